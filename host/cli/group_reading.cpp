@@ -8,10 +8,14 @@
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/share_group_describe_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
 
@@ -36,7 +40,8 @@ std::optional<std::string> copy(const std::optional<Text>& text) {
   return std::string(*text);
 }
 
-PartitionsByTopic partitions_of(const ConsumerGroupDescribeResponse::Assignment& assignment) {
+template <class Assignment>
+PartitionsByTopic partitions_of(const Assignment& assignment) {
   PartitionsByTopic all;
   for (const auto& topic : assignment.topic_partitions) {
     auto& numbers = all[std::string(topic.topic_name)];
@@ -88,31 +93,49 @@ std::int16_t error_of_group(const Response& message) {
   return message.groups.empty() ? std::int16_t{0} : message.groups.front().error_code;
 }
 
-void read_consumer_members(Client& client, GroupDescription& description) {
-  protocol::ConsumerGroupDescribeRequest request;
+// What the protocols with epochs tell alike. `add_rest(row, member, group)` adds what they do not.
+template <class Request, class Response, class AddRest>
+void read_epoch_members(Client& client, GroupDescription& description, const char* api,
+                        AddRest add_rest) {
+  Request request;
   request.group_ids.emplace_back(description.group.id);
-  const auto reply = client.ask_loaded<ConsumerGroupDescribeResponse>(
-      request, error_of_group<ConsumerGroupDescribeResponse>);
-  const auto* told = described_group(reply, "ConsumerGroupDescribe", description);
-  if (told == nullptr) return;
-  const auto& group = *told;
-  description.group.state = group.group_state;
-  description.epoch = group.group_epoch;
-  description.assignment_epoch = group.assignment_epoch;
-  description.assignor = group.assignor_name;
-  for (const auto& member : group.members) {
+  const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>);
+  const auto* group = described_group(reply, api, description);
+  if (group == nullptr) return;
+  description.group.state = group->group_state;
+  description.epoch = group->group_epoch;
+  description.assignment_epoch = group->assignment_epoch;
+  description.assignor = std::optional<std::string_view>(group->assignor_name).value_or("");
+  for (const auto& member : group->members) {
     MemberRow& row = description.members.emplace_back();
     row.id = member.member_id;
-    row.instance_id = copy(member.instance_id);
     row.rack = copy(member.rack_id);
     row.client_id = member.client_id;
     row.client_host = member.client_host;
     row.epoch = member.member_epoch;
+    add_rest(row, member, *group);
+  }
+}
+
+void read_consumer_members(Client& client, GroupDescription& description) {
+  const auto add_rest = [](MemberRow& row, const auto& member, const auto&) {
+    row.instance_id = copy(member.instance_id);
     row.topics.assign(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
     row.regex = copy(member.subscribed_topic_regex);
     row.assigned = partitions_of(member.assignment);
     row.target = partitions_of(member.target_assignment);
-  }
+  };
+  read_epoch_members<protocol::ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
+      client, description, "ConsumerGroupDescribe", add_rest);
+}
+
+void read_share_members(Client& client, GroupDescription& description) {
+  const auto add_rest = [](MemberRow& row, const auto& member, const auto&) {
+    row.topics.assign(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
+    row.assigned = partitions_of(member.assignment);
+  };
+  read_epoch_members<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(
+      client, description, "ShareGroupDescribe", add_rest);
 }
 
 void read_classic_members(Client& client, GroupDescription& description) {
@@ -161,29 +184,14 @@ std::vector<std::string> source_topics(const StreamsGroupDescribeResponse::Descr
 }
 
 void read_streams_members(Client& client, GroupDescription& description) {
-  protocol::StreamsGroupDescribeRequest request;
-  request.group_ids.emplace_back(description.group.id);
-  const auto reply = client.ask_loaded<StreamsGroupDescribeResponse>(
-      request, error_of_group<StreamsGroupDescribeResponse>);
-  const auto* told = described_group(reply, "StreamsGroupDescribe", description);
-  if (told == nullptr) return;
-  const auto& group = *told;
-  description.group.state = group.group_state;
-  description.epoch = group.group_epoch;
-  description.assignment_epoch = group.assignment_epoch;
-  description.assignor = group.assignor_name.value_or("");
-  for (const auto& member : group.members) {
-    MemberRow& row = description.members.emplace_back();
-    row.id = member.member_id;
+  const auto add_rest = [](MemberRow& row, const auto& member, const auto& group) {
     row.instance_id = copy(member.instance_id);
-    row.rack = copy(member.rack_id);
-    row.client_id = member.client_id;
-    row.client_host = member.client_host;
-    row.epoch = member.member_epoch;
     row.topics = source_topics(group);
     row.tasks = tasks_of(member.assignment);
     row.target_tasks = tasks_of(member.target_assignment);
-  }
+  };
+  read_epoch_members<protocol::StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
+      client, description, "StreamsGroupDescribe", add_rest);
 }
 
 // Committed offsets, and the partitions that somebody has without one.
@@ -217,6 +225,30 @@ Outcome<OffsetRows> committed_offsets(Client& client, const std::string& id) {
         OffsetRow& row = row_at(rows, std::string(topic.name), partition.partition_index);
         row.committed = partition.committed_offset;
         row.metadata = partition.metadata.value_or("");
+      }
+    }
+  }
+  return rows;
+}
+
+// Of a share group: all below its start offset is done with.
+Outcome<OffsetRows> start_offsets(Client& client, const std::string& id) {
+  using Response = protocol::DescribeShareGroupOffsetsResponse;
+  protocol::DescribeShareGroupOffsetsRequest request;
+  request.groups.push_back({id, std::nullopt});
+  const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>);
+  if (!reply) return std::unexpected(reply.error());
+  OffsetRows rows;
+  for (const auto& told : reply->message.groups) {
+    if (told.error_code != 0) {
+      return std::unexpected(kafka_failure("DescribeShareGroupOffsets", told.error_code));
+    }
+    for (const auto& topic : told.topics) {
+      for (const auto& partition : topic.partitions) {
+        if (partition.error_code != 0 || partition.start_offset == no_offset) continue;
+        OffsetRow& row = row_at(rows, std::string(topic.topic_name), partition.partition_index);
+        row.committed = partition.start_offset;
+        if (partition.lag >= 0) row.told_lag = partition.lag;
       }
     }
   }
@@ -265,6 +297,8 @@ void read_members(Client& client, GroupDescription& description) {
     read_consumer_members(client, description);
   } else if (type == "streams") {
     read_streams_members(client, description);
+  } else if (type == "share") {
+    read_share_members(client, description);
   } else if (type == "classic" || type.empty()) {
     read_classic_members(client, description);
   } else {
@@ -275,7 +309,9 @@ void read_members(Client& client, GroupDescription& description) {
 }
 
 void read_offsets(Client& client, GroupDescription& description) {
-  auto rows = committed_offsets(client, description.group.id);
+  const GroupRow& group = description.group;
+  auto rows =
+      group.type == "share" ? start_offsets(client, group.id) : committed_offsets(client, group.id);
   if (!rows) {
     description.offsets_unknown = rows.error().what;
     return;
@@ -283,7 +319,8 @@ void read_offsets(Client& client, GroupDescription& description) {
   for (const MemberRow& member : description.members) {
     for (const auto& [topic, partitions] : member.assigned) {
       for (const std::int32_t partition : partitions) {
-        row_at(*rows, topic, partition).member = member.id;
+        std::string& members = row_at(*rows, topic, partition).member;
+        members += (members.empty() ? "" : ",") + member.id;
       }
     }
   }

@@ -164,6 +164,7 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
 }  // namespace
 
 std::optional<std::int64_t> OffsetRow::lag() const {
+  if (told_lag) return told_lag;
   if (!committed || !end) return std::nullopt;
   return std::max<std::int64_t>(*end - *committed, 0);
 }

@@ -47,7 +47,8 @@ struct OffsetRow {
   std::optional<std::int64_t> committed;
   std::string metadata;
   Reading end = std::unexpected("");
-  std::string member;  // who has it; empty: nobody
+  std::string member;  // who has it, with commas between several; empty: nobody
+  std::optional<std::int64_t> told_lag = {};  // where records behind the offset may be done with
 
   [[nodiscard]] std::optional<std::int64_t> lag() const;
 };

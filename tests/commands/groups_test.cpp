@@ -4,8 +4,12 @@
 #include "streams_member.hpp"
 #include "topics.hpp"
 
+#include <muster/protocol/messages/alter_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/alter_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/offset_commit_request.hpp>
 #include <muster/protocol/messages/offset_commit_response.hpp>
+#include <muster/protocol/messages/share_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/share_group_heartbeat_response.hpp>
 
 #include <gmock/gmock.h>
 
@@ -105,6 +109,27 @@ TEST_F(Groups, OfStreamsShowTheTasksOfTheirMembers) {
   EXPECT_EQ(one.at("topics"), (nlohmann::json{"t"}));
   EXPECT_EQ(one.at("target_tasks").at("active"), (nlohmann::json{{"0", {0, 1}}}));
   EXPECT_THAT(group({"describe", "app"}).out, HasSubstr("active 0 0-1"));
+}
+
+TEST_F(Groups, ThatShareShowTheirMembersAndStartOffsets) {
+  protocol::AlterShareGroupOffsetsRequest alter;
+  alter.group_id = "workers";
+  alter.topics.push_back({"t", {{0, 0}, {1, 0}}});
+  ASSERT_EQ(client_.ask<protocol::AlterShareGroupOffsetsResponse>(alter, 0).message.error_code, 0);
+  protocol::ShareGroupHeartbeatRequest join;
+  join.group_id = "workers";
+  join.member_id = "worker";
+  join.subscribed_topic_names.emplace().emplace_back("t");
+  ASSERT_EQ(client_.ask<protocol::ShareGroupHeartbeatResponse>(join, 1).message.error_code, 0);
+
+  const auto told = group({"describe", "workers", "--json"}).json();
+
+  EXPECT_EQ(told.at("type"), "share");
+  EXPECT_EQ(told.at("assignor"), "simple");
+  EXPECT_EQ(told.at("members").at(0).at("id"), "worker");
+  EXPECT_EQ(told.at("members").at(0).at("topics"), (nlohmann::json{"t"}));
+  EXPECT_EQ(told.at("offsets").at(0).at("committed"), 0);
+  EXPECT_EQ(told.at("offsets").at(0).at("lag"), 1);
 }
 
 TEST_F(Groups, ShowTheirOffsetsAndLag) {
