@@ -1,6 +1,8 @@
 // The serial queue of a shard, and the ways into it.
 #include "runtime/shard.hpp"
 
+#include <algorithm>
+
 namespace muster::host {
 
 Shard::Shard(const SpaceContext& space, std::uint32_t index) : space_(space), index_(index) {}
@@ -114,6 +116,13 @@ void Shard::metadata_changed(std::shared_ptr<const MetadataChange> change) {
 
 void Shard::disconnected(std::uint64_t connection) {
   enqueue(Lane::ordinary, [this, connection] {
+    // Served after the load, they would leave behind what lasts as long as their connection.
+    const auto gone = std::ranges::stable_partition(awaiting_load_, [&](const Parked& one) {
+      return one.request.request->connection != connection;
+    });
+    const auto [refusal, why] = state_refusal();
+    for (const Parked& one : gone) refuse(one.request, *one.api, refusal, why);
+    awaiting_load_.erase(gone.begin(), gone.end());
     if (state_ != State::active) return;
     const std::uint64_t number = life_->number;
     for (std::size_t i = 0; life_ && life_->number == number && i < life_->protocols.size(); ++i) {

@@ -62,16 +62,21 @@ Error error_of(const sdk::Request& request, const No& no, Error error) {
   return of_session == Error::none ? Error::share_session_not_found : of_session;
 }
 
+// As a resource of Kafka's type GROUP.
+template <class Message>
+void route_to_group(const sdk::Request& request, sdk::RouteSink& out) {
+  out.key(sdk::text("32/", groups::parse<Message>(request).group_id.value_or("")));
+}
+
 }  // namespace
 
 void route(const sdk::Request& request, sdk::RouteSink& out) {
   if (is_state_request(request.api_key())) return route_state_request(request, out);
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
-    case ShareFetchRequest::api_key:
-      return out.key(groups::parse<ShareFetchRequest>(request).group_id.value_or(""));
+    case ShareFetchRequest::api_key: return route_to_group<ShareFetchRequest>(request, out);
     case ShareAcknowledgeRequest::api_key:
-      return out.key(groups::parse<ShareAcknowledgeRequest>(request).group_id.value_or(""));
+      return route_to_group<ShareAcknowledgeRequest>(request, out);
     default: return out.key(groups::parse<HeartbeatRequest>(request).group_id);
   }
 }

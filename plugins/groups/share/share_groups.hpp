@@ -28,11 +28,12 @@ class ShareGroups {
        HeartbeatRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
       {DescribeRequest::api_key, DescribeRequest::min_version, DescribeRequest::max_version,
        DescribeRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
+      // Clients send these to leaders, without asking for a coordinator or waiting for one to load.
       {ShareFetchRequest::api_key, ShareFetchRequest::min_version, ShareFetchRequest::max_version,
-       ShareFetchRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
+       ShareFetchRequest::first_flexible_version, MUSTER_SCOPE_RESOURCE, 1},
       {ShareAcknowledgeRequest::api_key, ShareAcknowledgeRequest::min_version,
        ShareAcknowledgeRequest::max_version, ShareAcknowledgeRequest::first_flexible_version,
-       MUSTER_SCOPE_GROUP, 1},
+       MUSTER_SCOPE_RESOURCE, 1},
       // The share coordinator's, and the offsets admin.
       {83, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},
       {84, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},

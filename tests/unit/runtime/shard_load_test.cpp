@@ -67,5 +67,16 @@ TEST_F(LoadingShard, KeepsThemIfItIsGivenBackBeforeItHasLoaded) {
   EXPECT_EQ(rig.answers->of(slot), "ok");
 }
 
+TEST_F(LoadingShard, RefusesThoseWhoseConnectionHasEnded) {
+  const auto gone = ask_of_resource("respond ok");
+  const auto other = rig.send("respond ok", "g", 2, of_resources);
+  rig.shard().disconnected(1);
+
+  rig.executor.settle();
+
+  EXPECT_EQ(rig.answers->of(gone), "refused 14");
+  EXPECT_EQ(rig.answers->of(other), "ok");
+}
+
 }  // namespace
 }  // namespace muster::testing
