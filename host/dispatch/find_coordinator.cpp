@@ -3,9 +3,6 @@
 #include "dispatch/permissions.hpp"
 #include "runtime/shard_of.hpp"
 
-#include <muster/protocol/apis.hpp>
-#include <muster/protocol/messages/create_topics_request.hpp>
-#include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
 
@@ -17,45 +14,22 @@ namespace {
 using protocol::FindCoordinatorRequest;
 using protocol::FindCoordinatorResponse;
 
-constexpr std::int8_t group_key = 0;
-constexpr std::int8_t transaction_key = 1;
-constexpr std::int8_t share_key = 2;
 constexpr std::int16_t first_with_batches = 4;
 constexpr std::int16_t first_with_share = 6;
-constexpr std::int16_t create_topics_version = 7;
-constexpr std::int32_t create_timeout_ms = 10000;
 
-bool is_share_key(std::string_view key) {
-  // group:topicId:partition
+// Of group:topicId:partition. Nothing: it is no such key.
+std::optional<std::string_view> group_of_share_key(std::string_view key) {
   const std::size_t last = key.rfind(':');
-  if (last == std::string_view::npos || last == 0) return false;
+  if (last == std::string_view::npos || last == 0) return std::nullopt;
   const std::size_t middle = key.rfind(':', last - 1);
-  if (middle == std::string_view::npos || middle == 0) return false;
+  if (middle == std::string_view::npos || middle == 0) return std::nullopt;
   const std::string_view partition = key.substr(last + 1);
-  return protocol::Uuid::from_string(key.substr(middle + 1, last - middle - 1)).has_value() &&
-         !partition.empty() &&
-         std::ranges::all_of(partition, [](char c) { return c >= '0' && c <= '9'; });
+  const bool is_well_formed =
+      protocol::Uuid::from_string(key.substr(middle + 1, last - middle - 1)).has_value() &&
+      !partition.empty() &&
+      std::ranges::all_of(partition, [](char c) { return c >= '0' && c <= '9'; });
+  return is_well_formed ? std::optional(key.substr(0, middle)) : std::nullopt;
 }
-
-// Answers a CreateTopics of the host's own: whether the topic exists now.
-class TopicCreated : public AnswerSink {
- public:
-  explicit TopicCreated(std::function<void(bool)> done) : done_(std::move(done)) {}
-
-  void deliver(std::uint64_t, Answer answer) override {
-    OwnedAnswer kept(std::move(answer));
-    kept.join();
-    const auto response =
-        protocol::decode<protocol::CreateTopicsResponse>(Bytes(kept.body), create_topics_version);
-    const bool exists = response && response->topics.size() == 1 &&
-                        (response->topics[0].error_code == code_of(Error::none) ||
-                         response->topics[0].error_code == code_of(Error::topic_already_exists));
-    done_(exists);
-  }
-
- private:
-  std::function<void(bool)> done_;
-};
 
 }  // namespace
 
@@ -91,48 +65,35 @@ void FindCoordinator::answer(const muster_request& request, ReplyTo to) {
     respond(request, to, true);
     return;
   }
-  create_topic(*kind, std::make_shared<StoredRequest>(request), std::move(to));
-}
-
-void FindCoordinator::create_topic(const CoordinatorKind& kind,
-                                   std::shared_ptr<StoredRequest> request, ReplyTo to) {
-  protocol::CreateTopicsRequest create;
-  create.timeout_ms = create_timeout_ms;
-  auto& topic = create.topics.emplace_back();
-  topic.name = kind.topic;
-  topic.num_partitions = static_cast<std::int32_t>(kind.partitions);
-  topic.replication_factor = -1;
-  topic.configs.push_back({"cleanup.policy", "compact"});
-  topic.configs.push_back({"compression.type", "producer"});
-  InternalCall call{protocol::api::create_topics, create_topics_version, {}, {}, {}, {}};
-  protocol::encode(create, create_topics_version, call.body);
-  auto created = std::make_shared<TopicCreated>(
-      [this, kept = std::move(request), answer_to = std::move(to)](bool exists) {
-        respond(kept->request(), answer_to, exists);
-      });
-  parts_.caller->call(std::move(call), ReplyTo{std::move(created), 0});
+  const auto kept = std::make_shared<StoredRequest>(request);
+  create_topic_of(*kind, *parts_.caller, [this, kept, answer_to = std::move(to)](bool exists) {
+    respond(kept->request(), answer_to, exists);
+  });
 }
 
 FindCoordinator::Coordinator FindCoordinator::refusal(const muster_request& request,
                                                       std::int8_t key_type,
                                                       std::string_view key) const {
-  const bool known = key_type == group_key || key_type == transaction_key ||
-                     (key_type == share_key && request.version >= first_with_share);
+  const bool known = key_type == group_key_type || key_type == transaction_key_type ||
+                     (key_type == share_key_type && request.version >= first_with_share);
   if (!known) return {Error::invalid_request, "Unknown coordinator key type.", -1, {}, -1};
-  if (key_type == share_key && !is_share_key(key)) {
+  if (key_type == share_key_type && !group_of_share_key(key)) {
     return {
         Error::invalid_request, "A share coordinator key is group:topicId:partition.", -1, {}, -1};
   }
-  const std::int32_t acl = key_type == transaction_key ? transactional_id_acl : group_acl;
-  if (!is_allowed(parts_.authorize, request, {describe_operation, acl, key})) {
-    return {key_type == transaction_key ? Error::transactional_id_authorization_failed
-                                        : Error::group_authorization_failed,
-            {},
-            -1,
-            {},
-            -1};
+  const auto unless = [&](const Permission& wanted, Error error) {
+    const bool may = is_allowed(parts_.authorize, request, wanted);
+    return Coordinator{may ? Error::none : error, {}, -1, {}, -1};
+  };
+  if (key_type == share_key_type) {
+    return unless({cluster_action_operation, cluster_acl, cluster_name},
+                  Error::cluster_authorization_failed);
   }
-  return {};
+  if (key_type == transaction_key_type) {
+    return unless({describe_operation, transactional_id_acl, key},
+                  Error::transactional_id_authorization_failed);
+  }
+  return unless({describe_operation, group_acl, key}, Error::group_authorization_failed);
 }
 
 FindCoordinator::Coordinator FindCoordinator::look_up(const muster_request& request,
@@ -147,12 +108,13 @@ FindCoordinator::Coordinator FindCoordinator::look_up(const muster_request& requ
         Error::coordinator_not_available, "No plugin coordinates this kind of key.", -1, {}, -1};
   }
   if (!topic_exists) return {Error::coordinator_not_available, {}, -1, {}, -1};
+  if (key_type == share_key_type) key = *group_of_share_key(key);
   Coordinator found;
   BytesCollector host;
   std::uint64_t epoch = 0;
   const muster_code code =
       parts_.node->owner(parts_.node->self, to_abi(std::string_view(kind->space)),
-                         shard_of(key, kind->partitions), host.sink(), &found.port, &epoch);
+                         shard_of(key, kind->shards), host.sink(), &found.port, &epoch);
   if (code != MUSTER_OK) return {Error::coordinator_not_available, {}, -1, {}, -1};
   found.host = host.text();
   found.node_id = parts_.node->node_id(parts_.node->self);

@@ -4,18 +4,11 @@
 // exists.
 #pragma once
 
+#include "dispatch/coordinator_kinds.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "runtime/stored_request.hpp"
 
 namespace muster::host {
-
-// One kind of coordinator: Kafka's key type, the space that serves it, its internal topic.
-struct CoordinatorKind {
-  std::int8_t key_type;
-  std::string space;
-  std::string topic;
-  std::uint32_t partitions;
-};
 
 class FindCoordinator {
  public:
@@ -39,8 +32,6 @@ class FindCoordinator {
   struct Coordinator;
 
   const CoordinatorKind* kind_of(std::int8_t key_type) const;
-  void create_topic(const CoordinatorKind& kind, std::shared_ptr<StoredRequest> request,
-                    ReplyTo to);
   void respond(const muster_request& request, const ReplyTo& to, bool topic_exists) const;
   // What is wrong with asking for this key; error none: nothing.
   Coordinator refusal(const muster_request& request, std::int8_t key_type,

@@ -8,6 +8,8 @@
 #include <muster/protocol/messages/produce_response.hpp>
 #include <muster/protocol/record_batch.hpp>
 
+#include <algorithm>
+
 namespace muster::host {
 namespace {
 
@@ -51,9 +53,19 @@ class Sent : public AnswerSink {
 
 }  // namespace
 
+const CoordinatorKind* MirrorTopics::missing(std::string_view topic,
+                                             const MetadataSnapshot& snapshot) const {
+  if (snapshot.by_name(topic) != nullptr) return nullptr;
+  const auto kind = std::ranges::find(parts_.kinds, topic, &CoordinatorKind::topic);
+  return kind == parts_.kinds.end() ? nullptr : &*kind;
+}
+
 MirrorTopics::Place MirrorTopics::place_of(const MirrorRecord& record,
                                            const MetadataSnapshot& snapshot) const {
   if (record.partition) return {record.topic, *record.partition};
+  if (const CoordinatorKind* kind = missing(record.topic, snapshot)) {
+    return {record.topic, shard_of(record.partition_key, kind->partitions)};
+  }
   const muster_topic* const topic = snapshot.by_name(record.topic);
   const std::uint32_t count = topic == nullptr ? 1 : std::max(topic->partition_count, 1u);
   return {record.topic, shard_of(record.partition_key, count)};
@@ -86,7 +98,16 @@ void MirrorTopics::enqueue(const Place& place, Buffer request) {
     queue.requests.push_back(std::move(request));
     if (std::exchange(queue.in_flight, true)) return;
   }
-  parts_.executor->post([this, place] { send_next(place); });
+  parts_.executor->post([this, place] { start_sending(place); });
+}
+
+void MirrorTopics::start_sending(const Place& place) {
+  const CoordinatorKind* const kind = missing(place.first, *parts_.metadata->current());
+  if (kind == nullptr) return send_next(place);
+  // Where that fails so do the batches, which is told.
+  create_topic_of(*kind, *parts_.caller, [this, place](bool) {
+    parts_.executor->post([this, place] { send_next(place); });
+  });
 }
 
 void MirrorTopics::send_next(const Place& place) {

@@ -4,6 +4,7 @@
 // order.
 #pragma once
 
+#include "dispatch/coordinator_kinds.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/mirror.hpp"
 #include "runtime/ports.hpp"
@@ -22,6 +23,7 @@ class MirrorTopics : public Mirror {
     Clock* clock = nullptr;
     Metadata* metadata = nullptr;
     Observer* observer = nullptr;
+    std::vector<CoordinatorKind> kinds;  // their topics are made where they are missing
   };
 
   explicit MirrorTopics(const Parts& parts) : parts_(parts) {}
@@ -35,8 +37,11 @@ class MirrorTopics : public Mirror {
     bool in_flight = false;
   };
 
+  // NULL: the topic exists, or is none that is made here.
+  const CoordinatorKind* missing(std::string_view topic, const MetadataSnapshot& snapshot) const;
   Place place_of(const MirrorRecord& record, const MetadataSnapshot& snapshot) const;
   void enqueue(const Place& place, Buffer request);
+  void start_sending(const Place& place);
   void send_next(const Place& place);
 
   Parts parts_;

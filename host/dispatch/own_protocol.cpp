@@ -35,6 +35,10 @@ muster_group_protocol_v1 own_protocol_table(std::span<const muster_api_claim> ap
   table.shard_space = "groups";
   table.create = create;
   table.destroy = destroy;
+  // Who reads Kafka's internal topics knows none of these records.
+  table.mirror = [](void*, muster_bytes, muster_bytes, const muster_mirror_sink*) {
+    return muster_code{MUSTER_OK};
+  };
   return table;
 }
 

@@ -14,6 +14,7 @@ namespace muster::host {
 // AclOperation.
 inline constexpr std::int32_t alter_operation = 7;
 inline constexpr std::int32_t describe_operation = 8;
+inline constexpr std::int32_t cluster_action_operation = 9;
 inline constexpr std::int32_t describe_configs_operation = 10;
 inline constexpr std::int32_t alter_configs_operation = 11;
 

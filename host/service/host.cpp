@@ -17,12 +17,6 @@
 namespace muster::host {
 namespace {
 
-// Kafka's key types of FindCoordinator and the topics behind them.
-constexpr std::int8_t group_key = 0;
-constexpr std::int8_t transaction_key = 1;
-constexpr const char* groups_topic = "__consumer_offsets";
-constexpr const char* transactions_topic = "__transaction_state";
-
 constexpr std::int64_t drain_step_ms = 5;
 
 LogSettings log_settings(const HostConfig& config) {
@@ -51,7 +45,7 @@ struct Host::Impl {
   std::string start();
   std::string create_plugins();
   void make_dispatcher();
-  Space& add_space(const char* name, const char* topic, const ProtocolSet& protocols);
+  Space& add_space(const CoordinatorKind& kind, const ProtocolSet& protocols);
   std::string listen();
   void listen_locally();
   std::string start_admin();
@@ -115,17 +109,14 @@ bool Host::stop(std::int64_t deadline_ms) {
 std::string Host::Impl::start() {
   if (auto why = create_plugins(); !why.empty()) return why;
   make_dispatcher();
-  struct Kind {
-    const ProtocolSet& protocols;
-    const char* space;
-    const char* topic;
-  };
-  for (const Kind& kind : {Kind{instances->groups(), "groups", groups_topic},
-                           Kind{instances->transactions(), "transactions", transactions_topic}}) {
-    if (kind.protocols.size() == 0) continue;
-    Space& space = add_space(kind.space, kind.topic, kind.protocols);
+  const std::pair<const ProtocolSet&, CoordinatorKind> kinds[] = {
+      {instances->groups(), group_coordinator(config.shard_count)},
+      {instances->transactions(), transaction_coordinator(config.shard_count)}};
+  for (const auto& [protocols, kind] : kinds) {
+    if (protocols.size() == 0) continue;
+    Space& space = add_space(kind, protocols);
     if (auto why = dispatcher->add_space(space); !why.empty()) return why;
-    if (&kind.protocols == &instances->groups()) {
+    if (kind.key_type == group_key_type) {
       groups = std::make_unique<GroupOverview>(metrics, space);
     }
   }
@@ -185,29 +176,32 @@ void Host::Impl::make_dispatcher() {
                                                config.node_id);
   FindCoordinator::Parts find;
   if (instances->groups().size() != 0) {
-    find.kinds.push_back({group_key, "groups", groups_topic, config.shard_count});
+    find.kinds.push_back(group_coordinator(config.shard_count));
+    if (const auto kind = share_coordinator(config.shard_count, *composition.options)) {
+      find.kinds.push_back(*kind);
+    }
   }
   if (instances->transactions().size() != 0) {
-    find.kinds.push_back({transaction_key, "transactions", transactions_topic, config.shard_count});
+    find.kinds.push_back(transaction_coordinator(config.shard_count));
   }
   find.metadata = &metadata;
   find.node = services.node();
   find.authorize = services.authorize();
-  find_coordinator = std::make_unique<FindCoordinator>(std::move(find));
+  find_coordinator = std::make_unique<FindCoordinator>(find);
   dispatcher = std::make_unique<Dispatcher>(
       DispatcherParts{broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
                       [this](std::uint64_t connection) { server->close_connection(connection); }});
   find_coordinator->set_caller(*dispatcher);
   if (composition.options->boolean("internal.topics.mirror")) {
     mirror = std::make_unique<MirrorTopics>(
-        MirrorTopics::Parts{dispatcher.get(), &pool, &clock, &metadata, &observer});
+        MirrorTopics::Parts{dispatcher.get(), &pool, &clock, &metadata, &observer, find.kinds});
   }
 }
 
-Space& Host::Impl::add_space(const char* name, const char* topic, const ProtocolSet& protocols) {
+Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& protocols) {
   SpaceContext context;
-  context.name = name;
-  context.internal_topic = topic;
+  context.name = kind.space;
+  context.internal_topic = kind.topic;
   context.mirror = mirror.get();
   context.shard_count = config.shard_count;
   context.protocols = &protocols;

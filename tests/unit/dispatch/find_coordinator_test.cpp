@@ -49,7 +49,8 @@ class FindCoordinatorTest : public ::testing::Test {
       return std::int32_t{from_abi(resource) != "secret"};
     };
     FindCoordinator::Parts parts;
-    parts.kinds.push_back({0, "groups", "__consumer_offsets", partitions});
+    parts.kinds.push_back(group_coordinator(partitions));
+    parts.kinds.push_back({share_key_type, "groups", partitions, "__share_group_state", 3});
     parts.metadata = &metadata_;
     parts.caller = &caller_;
     parts.node = &node_;
@@ -168,12 +169,25 @@ TEST_F(FindCoordinatorTest, AnUnknownKeyTypeIsInvalid) {
 
 TEST_F(FindCoordinatorTest, ShareKeysAreKnownFromVersion6AndMustBeWellFormed) {
   EXPECT_EQ(ask(5, many({share_key}, 2)).coordinators.at(0).error_code, invalid_request);
-  EXPECT_EQ(ask(6, many({share_key}, 2)).coordinators.at(0).error_code, coordinator_not_available);
   for (const std::string_view bad : {"", "g", "g:0", ":AAAAAAAAAAAAAAAAAAAAAQ:0",
                                      "g:AAAAAAAAAAAAAAAAAAAAAQ:", "g:AAAAAAAAAAAAAAAAAAAAAQ:-1",
                                      "g:AAAAAAAAAAAAAAAAAAAAAQ:x", "g:no-uuid:0", ":", "::"}) {
     EXPECT_EQ(ask(6, many({bad}, 2)).coordinators.at(0).error_code, invalid_request) << bad;
   }
+}
+
+TEST_F(FindCoordinatorTest, ShareStateHasATopicOfItsOwnAndLiesInItsGroupsShard) {
+  const std::uint64_t slot = send(6, many({share_key}, 2));
+  const InternalCall& call = caller_.calls.at(0).first;
+  const auto create = protocol::decode<protocol::CreateTopicsRequest>(call.body, call.version);
+  EXPECT_EQ(create->topics.at(0).name, "__share_group_state");
+  EXPECT_EQ(create->topics.at(0).num_partitions, 3);
+  EXPECT_EQ(create->topics.at(0).configs.at(0).value, "delete");
+
+  created(0);
+
+  EXPECT_EQ(read(slot, 6).coordinators.at(0).error_code, 0);
+  EXPECT_EQ(asked_.at(0).second, shard_of("g", partitions));
 }
 
 TEST_F(FindCoordinatorTest, AKindThatNobodyCoordinatesIsNotAvailable) {

@@ -43,7 +43,7 @@ struct MirrorRig {
   testing::ManualClock clock;
   Metadata metadata;
   testing::RecordingObserver observer;
-  MirrorTopics mirror{{&caller, &executor, &clock, &metadata, &observer}};
+  MirrorTopics mirror{{&caller, &executor, &clock, &metadata, &observer, {transaction_coordinator(50)}}};
 };
 
 TEST(MirrorTopics, OneRequestIsInFlightForAPartition) {
@@ -72,6 +72,20 @@ TEST(MirrorTopics, ABatchThatIsRefusedIsToldAndTheNextOneIsSent) {
 
   EXPECT_THAT(rig.observer.lines, ElementsAre(HasSubstr("__consumer_offsets-3")));
   EXPECT_THAT(rig.caller.calls, SizeIs(2));
+}
+
+TEST(MirrorTopics, ACoordinatorsTopicThatIsMissingIsMadeFirst) {
+  MirrorRig rig;
+  rig.mirror.append(0, {{"__transaction_state", "group-7", {}, {1}, {}}});
+  rig.executor.run_posted();
+  ASSERT_THAT(rig.caller.calls, SizeIs(1));
+  EXPECT_EQ(rig.caller.calls[0].first.api_key, 19);
+
+  rig.answer(0, 0);
+
+  ASSERT_THAT(rig.caller.calls, SizeIs(2));
+  const auto sent = protocol::decode<protocol::ProduceRequest>(rig.caller.calls[1].first.body, 12);
+  EXPECT_EQ(sent->topic_data.at(0).partition_data.at(0).index, 5);
 }
 
 }  // namespace

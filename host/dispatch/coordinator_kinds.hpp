@@ -1,0 +1,33 @@
+// Kafka's kinds of coordinator, as FindCoordinator names them, and their internal topics. Values;
+// [any]
+#pragma once
+
+#include "config/options.hpp"
+#include "runtime/ports.hpp"
+
+#include <functional>
+
+namespace muster::host {
+
+// Key types of FindCoordinator.
+inline constexpr std::int8_t group_key_type = 0;
+inline constexpr std::int8_t transaction_key_type = 1;
+inline constexpr std::int8_t share_key_type = 2;
+
+struct CoordinatorKind {
+  std::int8_t key_type;
+  std::string space;  // that serves it
+  std::uint32_t shards;
+  std::string topic;
+  std::uint32_t partitions;  // of the topic, when it is made
+};
+
+CoordinatorKind group_coordinator(std::uint32_t shards);
+CoordinatorKind transaction_coordinator(std::uint32_t shards);
+// Served by the shards of groups. Nothing: no plugin declares its topic.
+std::optional<CoordinatorKind> share_coordinator(std::uint32_t shards, const Options& options);
+
+// In the host's name. `done`, on any thread: whether the topic exists now.
+void create_topic_of(const CoordinatorKind& kind, Caller& caller, std::function<void(bool)> done);
+
+}  // namespace muster::host
