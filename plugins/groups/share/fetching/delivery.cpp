@@ -157,15 +157,13 @@ class Deliveries::Replay {
     group_.leaders[change.id].partition = std::move(*partition);
   }
   void operator()(LeaderChanged& change) {
-    const auto found = group_.leaders.find(change.id);
-    if (found == group_.leaders.end() || !found->second.partition) {
-      throw sdk::Failure(MUSTER_CORRUPT, "no such share partition is held");
-    }
+    Leader& leader = leader_of(change.id);
     const auto changes = read_changes(change.changes);
-    if (!changes || !found->second.partition->apply(*changes)) {
+    if (!changes || !leader.partition->apply(*changes)) {
       throw sdk::Failure(MUSTER_CORRUPT, "changes that do not fit a share partition");
     }
   }
+  void operator()(LeaderMeasured& change) { leader_of(change.id).record_bytes = change.record_bytes; }
   void operator()(LeaderDropped& change) { group_.leaders.erase(change.id); }
 
  private:
@@ -179,6 +177,13 @@ class Deliveries::Replay {
   Session& session_of(const std::string& member) {
     const auto found = group_.sessions.find(member);
     if (found == group_.sessions.end()) throw sdk::Failure(MUSTER_CORRUPT, "no such share session");
+    return found->second;
+  }
+  Leader& leader_of(const TopicPartition& id) {
+    const auto found = group_.leaders.find(id);
+    if (found == group_.leaders.end() || !found->second.partition) {
+      throw sdk::Failure(MUSTER_CORRUPT, "no such share partition is held");
+    }
     return found->second;
   }
   void end(Call call) {
@@ -219,6 +224,7 @@ void Deliveries::add_to(groups::Digest& digest) const {
     for (const auto& [token, call] : group.calls) digest.add(to_bytes(id, CallMade{token, call}));
     for (const auto& [at, leader] : group.leaders) {
       digest.add(to_bytes(id, LeaderMade{at, static_cast<std::int64_t>(leader.read_by)}));
+      digest.add(to_bytes(id, LeaderMeasured{at, leader.record_bytes}));
       if (leader.partition) {
         protocol::Buffer bytes;
         {

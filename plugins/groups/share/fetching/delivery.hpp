@@ -27,6 +27,7 @@ constexpr bool is_delivery_call(std::uint64_t token) { return token >= first_cal
 struct Leader {
   std::optional<SharePartition> partition;  // none: where it begins is being asked
   std::uint64_t read_by = 0;                // the call that reads it; 0: none does
+  std::int32_t record_bytes = 0;  // about what a record took in the last read; 0: unknown
 };
 
 // What the stored state makes of it; start_offset: where it begins if that does not say. Nothing:

@@ -111,6 +111,8 @@ void fields(Visit& visit, Value& of) {
     visit(of.id), visit(of.start_offset);
   } else if constexpr (std::is_same_v<Plain, LeaderChanged>) {
     visit(of.id), visit(of.changes);
+  } else if constexpr (std::is_same_v<Plain, LeaderMeasured>) {
+    visit(of.id), visit(of.record_bytes);
   } else if constexpr (std::is_same_v<Plain, LeaderDropped>) {
     visit(of.id);
   } else {

@@ -75,13 +75,17 @@ struct LeaderChanged {
   TopicPartition id;
   protocol::Bytes changes;
 };
+struct LeaderMeasured {
+  TopicPartition id;
+  std::int32_t record_bytes = 0;
+};
 struct LeaderDropped {
   TopicPartition id;
 };
 
 using DeliveryChange = std::variant<SessionOpened, SessionMoved, SessionNoted, SessionClosed,
                                     ConnectionGone, FetchWaits, FetchFailed, FetchDone, CallMade,
-                                    CallDone, LeaderMade, LeaderChanged, LeaderDropped>;
+                                    CallDone, LeaderMade, LeaderChanged, LeaderMeasured, LeaderDropped>;
 
 struct DeliveryNote {
   std::string_view group;

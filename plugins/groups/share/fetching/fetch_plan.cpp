@@ -1,7 +1,6 @@
 #include "fetching/fetch_plan.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +18,8 @@ using protocol::Error;
 
 // After which the host has answered any call.
 constexpr std::uint32_t longest_call_ms = 60'000;
+// Less than the host gives a call, which would fail its partitions.
+constexpr std::int64_t longest_read_ms = 25'000;
 
 class Planner {
  public:
@@ -52,7 +53,9 @@ class Planner {
       has_call_ = true;
       return;
     }
-    if (has_room(step_, *leader->partition)) reads_.push_back({id, offset});
+    if (!has_room(step_, *leader->partition)) return;
+    reads_.push_back({id, offset});
+    record_bytes_ = std::max(record_bytes_, leader->record_bytes);
   }
 
   void make_leader(const TopicPartition& id) {
@@ -103,9 +106,10 @@ class Planner {
     const std::int64_t left = fetch_.limits.deadline_ms - step_.context.now_ms();
     ReadLimits limits;
     limits.max_wait_ms = static_cast<std::int32_t>(
-        std::clamp<std::int64_t>(left, 0, std::numeric_limits<std::int32_t>::max()));
+        std::clamp<std::int64_t>(left, 0, longest_read_ms));
     limits.min_bytes = fetch_.limits.min_bytes;
     limits.max_bytes = fetch_.limits.max_bytes;
+    limits.useful_bytes = useful_bytes(fetch_.limits, record_bytes_);
     limits.read_committed = step_.context.settings.is_read_committed(step_.group_id);
     const protocol::Buffer body = fetch_body(reads_, limits);
     step_.call({CallKind::records, token_, reads_},
@@ -117,6 +121,7 @@ class Planner {
   const WaitingFetch& fetch_;
   bool has_call_ = false;
   std::vector<PartitionRead> reads_;
+  std::int32_t record_bytes_ = 0;  // the most of those that are read
   std::vector<TopicPartition> unknown_starts_;
   std::vector<PartitionResult> failed_;
 };

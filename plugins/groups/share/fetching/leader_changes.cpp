@@ -1,6 +1,7 @@
 #include "fetching/leader_changes.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "dead_letters/courier.hpp"
@@ -60,6 +61,16 @@ void count(const DeliveryMetrics& metrics, std::span<const AcknowledgeBatch> bat
   }
 }
 
+// Noted only where it differs by more than reads leave room for.
+void measure(DeliveryStep& step, const TopicPartition& id, std::span<const ReadBatch> batches) {
+  if (batches.empty()) return;
+  const ReadBatch& last = batches.back();
+  const auto records = static_cast<std::size_t>(last.last_offset - batches.front().base_offset) + 1;
+  const auto now = static_cast<std::int32_t>((last.position + last.size) / records + 1);
+  const std::int32_t before = step.group.find_leader(id)->record_bytes;
+  if (std::abs(now - before) > before / 8) step.note(LeaderMeasured{id, now});
+}
+
 }  // namespace
 
 bool has_room(const DeliveryStep& step, const SharePartition& partition) {
@@ -70,6 +81,7 @@ AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const Acq
                          const ReadResult& read) {
   const SharePartition& partition = *step.partition(id);
   const auto batches = read_batches(read);
+  measure(step, id, batches);
   auto& [outcome, acquisition, fetched, changes] = step.context.scratch;
   fetched.clear();
   for (const ReadBatch& one : batches) {

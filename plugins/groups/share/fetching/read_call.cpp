@@ -30,11 +30,22 @@ class MaxBytes {
 
 }  // namespace
 
+std::int32_t useful_bytes(const FetchLimits& limits, std::int32_t record_bytes) {
+  constexpr std::int64_t guessed_record_bytes = 2048;
+  // Brokers leave out a batch that does not fit: room for a usual one, and for a large one where
+  // going without it would mean waiting for bytes that are there.
+  const std::int64_t last_batch = limits.min_bytes > 1 ? 2 << 20 : 32 << 10;
+  const std::int64_t records =
+      limits.max_records * (record_bytes > 0 ? record_bytes : guessed_record_bytes);
+  const std::int64_t wanted = std::max<std::int64_t>(records + records / 4, limits.min_bytes);
+  return static_cast<std::int32_t>(std::min<std::int64_t>(wanted + last_batch, limits.max_bytes));
+}
+
 protocol::Buffer fetch_body(std::span<const PartitionRead> reads, const ReadLimits& limits) {
   FetchRequest request;
   request.max_wait_ms = limits.max_wait_ms;
   request.min_bytes = limits.min_bytes;
-  request.max_bytes = limits.max_bytes;
+  request.max_bytes = std::min(limits.max_bytes, limits.useful_bytes);
   request.isolation_level = limits.read_committed ? 1 : 0;
   const MaxBytes max_bytes(limits.max_bytes, reads.size());
   for (std::size_t i = 0; i < reads.size(); ++i) {

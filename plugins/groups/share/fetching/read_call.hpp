@@ -25,7 +25,12 @@ struct ReadLimits {
   std::int32_t min_bytes = 0;
   std::int32_t max_bytes = 0;
   bool read_committed = false;
+  std::int32_t useful_bytes = INT32_MAX;  // of all partitions together: no more is read
 };
+
+// How much of the logs is worth reading for one fetch. Clients allow 50 MB and take 500 records;
+// what is read beyond those is copied in vain. record_bytes: as seen lately; 0: none was seen.
+std::int32_t useful_bytes(const FetchLimits& limits, std::int32_t record_bytes);
 
 // As Kafka each partition gets its share of the bytes, the first one what is left over; where there
 // are fewer bytes than partitions, the last ones get none.

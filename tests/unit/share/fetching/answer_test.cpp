@@ -97,6 +97,12 @@ TEST(ShareFetchCall, SplitsTheBytesOverItsPartitions) {
   EXPECT_EQ(bytes_of(4, 2), (Split{1, 1, 0, 0}));
 }
 
+TEST(ShareFetchCall, ReadsWhatIsWaitedForAndNeverMoreThanIsAllowed) {
+  EXPECT_GT(useful_bytes({.min_bytes = 5 << 20, .max_bytes = 50 << 20, .max_records = 1}, 100),
+            6 << 20);
+  EXPECT_EQ(useful_bytes({.max_bytes = 1000, .max_records = INT32_MAX}, INT32_MAX), 1000);
+}
+
 TEST(ShareFetchCall, AsksByTopicIdWithTheRequestsLimits) {
   const Buffer body = fetch_body(reads_of(2), {500, 7, 1000, true});
   const auto request = protocol::decode<FetchRequest>(body, fetch_version);

@@ -120,7 +120,9 @@ std::optional<Buffer> FakeBroker::fetch(const Pending& waiting, std::int64_t now
         if (from.error == 0 && lost) out.error_code = offset_out_of_range;
         if (request.isolation_level == 1) out.aborted_transactions = from.aborted;
         if (out.error_code == 0) {
-          records.push_back(read(from, asked.fetch_offset, asked.partition_max_bytes, any));
+          const std::int32_t room = std::min(asked.partition_max_bytes,
+                                             request.max_bytes - static_cast<std::int32_t>(bytes));
+          records.push_back(read(from, asked.fetch_offset, room, any));
           out.records = records.back();
           bytes += records.back().size();
         }
@@ -130,6 +132,7 @@ std::optional<Buffer> FakeBroker::fetch(const Pending& waiting, std::int64_t now
   }
   const bool enough = static_cast<std::int64_t>(bytes) >= request.min_bytes;
   if (!enough && !failed && waiting.due_ms > now_ms) return std::nullopt;
+  fetched_bytes = bytes;
   Buffer body;
   protocol::encode(response, waiting.call.version, body);
   return body;

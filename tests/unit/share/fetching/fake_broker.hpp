@@ -54,6 +54,7 @@ class FakeBroker {
   void compact(std::string_view topic, std::int32_t partition, std::int64_t offset);
 
   LetterTopics letters;
+  std::size_t fetched_bytes = 0;  // of records in the newest answer to a Fetch
 
   struct Pending {
     testing::Call call;

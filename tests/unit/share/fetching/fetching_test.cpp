@@ -175,5 +175,19 @@ TEST_P(ShareFetching, AFullWindowIsReadAgainOnceItMoves) {
   EXPECT_EQ(rig.answer(rig.newest() - 1), "a:0 100-109x1");
 }
 
+TEST_P(ShareFetching, ReadsLittleMoreOfALongLogThanItGives) {
+  rig.produce("a:0", 500, 100);
+  rig.fetch({.add = {"a:0"}});
+
+  EXPECT_EQ(rig.fetch({.epoch = 1}), "a:0 500-999x1");
+  EXPECT_LT(rig.broker.fetched_bytes, 50'000U);
+}
+
+TEST_P(ShareFetching, ThatMayWaitLongerThanACallEndsEmptyBeforeThatFails) {
+  EXPECT_EQ(rig.fetch({.add = {"a:0"}, .max_wait_ms = 120'000}), "waits");
+  rig.pass(29'000);
+  EXPECT_EQ(rig.answer(), "a:0");
+}
+
 }  // namespace
 }  // namespace muster::share

@@ -46,6 +46,7 @@ std::vector<DeliveryChange> one_of_each() {
           CallDone{18},
           LeaderMade{at(3), 12},
           LeaderChanged{at(3), changes},
+          LeaderMeasured{at(3), 110},
           LeaderDropped{at(3)}};
 }
 
