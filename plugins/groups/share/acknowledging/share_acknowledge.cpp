@@ -54,6 +54,9 @@ void share_acknowledge(const DeliveryContext& context, const sdk::Request& reque
     decision.respond(protocol::Bytes(refuse_acknowledge(request.version(), error)));
   };
   const Error error = check_request(message, request, context.host, context.settings);
+  if (error == Error::unsupported_version) {
+    drop_sessions(context, message.group_id.value_or(""), decision);
+  }
   if (error != Error::none) return refuse(error);
 
   DeliveryStep step(context, *message.group_id, decision);
@@ -63,16 +66,17 @@ void share_acknowledge(const DeliveryContext& context, const sdk::Request& reque
   if (const Error wrong = check_session(message, session); wrong != Error::none)
     return refuse(wrong);
 
-  if (epoch == closing_epoch) step.see_own_changes();
-  end_overtaken_fetches(step, member);
-  if (epoch != closing_epoch) {
+  if (epoch == closing_epoch) {
+    step.see_own_changes();
+  } else {
+    end_overtaken_fetches(step, member, request.connection());
     step.note(SessionMoved{std::string(member), next_session_epoch(epoch), {}, {}});
   }
   TopicChecks topics(request, context.host, context.metadata());
   const bool knows_renew = request.version() >= first_with_renew;
   const AcknowledgingMember who{member, {knows_renew, knows_renew && message.is_renew_ack}};
   const auto results = acknowledge(step, who, acknowledgements_of(message.topics), topics);
-  if (epoch == closing_epoch) close_session(step, member, *session);
+  if (epoch == closing_epoch) close_session(step, member, request.connection());
   step.finish();
   decision.respond(protocol::Bytes(
       body_of(results, context.settings.lock_duration_ms(step.group_id), request.version())));

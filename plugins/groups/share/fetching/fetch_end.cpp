@@ -45,17 +45,6 @@ void end(DeliveryStep& step, std::uint64_t token) {
   step.wake_others_than(token);
 }
 
-template <class Ends>
-void end_those(DeliveryStep& step, std::string_view member, Ends ends) {
-  for (const auto& [token, fetch] : step.group.waiting) {
-    if (fetch.member == member && ends(fetch)) {
-      // What it read may be read by the request that is being decided.
-      step.set_freed();
-      end_with_error(step, token, fetch, Error::invalid_share_session_epoch);
-    }
-  }
-}
-
 }  // namespace
 
 std::vector<PartitionAnswer> to_answers(std::span<const PartitionResult> results) {
@@ -101,13 +90,26 @@ void end_with_error(DeliveryStep& step, std::uint64_t token, const WaitingFetch&
   end(step, token);
 }
 
-void end_overtaken_fetches(DeliveryStep& step, std::string_view member) {
-  end_those(step, member,
-            [](const WaitingFetch& fetch) { return fetch.session_epoch != opening_epoch; });
+void end_overtaken_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection) {
+  for (const auto& [token, fetch] : step.group.waiting) {
+    if (fetch.member != member || fetch.connection == connection) continue;
+    if (fetch.session_epoch == opening_epoch) continue;
+    // What it read may be read by the request that is being decided.
+    step.set_freed();
+    end_with_error(step, token, fetch, Error::invalid_share_session_epoch);
+  }
 }
 
-void end_fetches(DeliveryStep& step, std::string_view member) {
-  end_those(step, member, [](const WaitingFetch&) { return true; });
+void end_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection) {
+  for (const auto& [token, fetch] : step.group.waiting) {
+    if (fetch.member != member || fetch.is_refused) continue;
+    step.set_freed();
+    if (fetch.connection == connection) {
+      end_empty(step, token, fetch);
+    } else {
+      end_with_error(step, token, fetch, Error::invalid_share_session_epoch);
+    }
+  }
 }
 
 }  // namespace muster::share

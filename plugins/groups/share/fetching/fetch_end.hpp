@@ -31,10 +31,12 @@ void end_empty(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetc
 void end_with_error(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch,
                     protocol::Error error);
 
-// The session has moved on: nobody waits for the answers to its earlier requests.
-void end_overtaken_fetches(DeliveryStep& step, std::string_view member);
-// The session is closed, or opened anew: of the request that opened it neither.
-void end_fetches(DeliveryStep& step, std::string_view member);
+// A request over this connection has moved the session on: nobody waits for the answers to its
+// earlier ones over others. Those of the same connection go on, as Kafka would have served them
+// first.
+void end_overtaken_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection);
+// It has closed the session, or opened it anew: those of the same connection end without records.
+void end_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection);
 
 std::vector<PartitionAnswer> to_answers(std::span<const PartitionResult> results);
 

@@ -38,9 +38,8 @@ class ShareFetch {
     if (is_refused_) return;
     acknowledge_all();
     if (message_.share_session_epoch == closing_epoch) {
-      const Session* session = step_.group.find_session(member_);
       answer({});
-      return close_session(step_, member_, *session);
+      return close_session(step_, member_, request_.connection());
     }
     if (renews()) return answer({});
     fetch();
@@ -67,13 +66,13 @@ class ShareFetch {
       step_.see_own_changes();
       return {};
     }
-    end_overtaken_fetches(step_, member_);
+    end_overtaken_fetches(step_, member_, request_.connection());
     move_session(*known);
     return {};
   }
 
   Entered open_session(const Session* known) {
-    end_fetches(step_, member_);
+    end_fetches(step_, member_, request_.connection());
     const std::int64_t others = context_.sessions.now() - (known == nullptr ? 0 : 1);
     if (others >= context_.settings.max_share_sessions()) {
       if (known != nullptr) step_.note(SessionClosed{std::string(member_)});
@@ -191,6 +190,9 @@ class ShareFetch {
 void share_fetch(const DeliveryContext& context, const sdk::Request& request,
                  const ShareFetchRequest& message, sdk::Decision& decision) {
   const Error error = check_request(message, request, context.host, context.settings);
+  if (error == Error::unsupported_version) {
+    drop_sessions(context, message.group_id.value_or(""), decision);
+  }
   if (error != Error::none) {
     return send({.version = request.version(), .error = error}, std::nullopt, decision);
   }

@@ -8,7 +8,11 @@
 
 namespace muster::share {
 
-void close_session(DeliveryStep& step, std::string_view member, const Session& session);
+// The member has one. connection: over which it is closed.
+void close_session(DeliveryStep& step, std::string_view member, std::uint64_t connection);
+
+// The feature is off: the group's sessions and share partitions go, and nothing is stored of it.
+void drop_sessions(const DeliveryContext& context, std::string_view group, sdk::Decision& decision);
 
 // A connection is gone, and with it the sessions that it opened, and the share partitions of groups
 // that have no session left.

@@ -115,14 +115,39 @@ TEST_P(ShareSessions, ATopicThatIsDeletedIsUnknownFromThenOn) {
   EXPECT_EQ(rig.fetch({.epoch = 1}), "?:1 error 100");
 }
 
-TEST_P(ShareSessions, AMovedSessionEndsItsOlderFetches) {
+TEST_P(ShareSessions, AMovedSessionEndsItsOlderFetchesOfOtherConnections) {
   rig.fetch({.add = {"a:1"}, .max_wait_ms = 0});
   EXPECT_EQ(rig.fetch({.epoch = 1}), "waits");
   const std::uint64_t older = rig.newest();
-  EXPECT_EQ(rig.fetch({.epoch = 2}), "waits");
+  EXPECT_EQ(rig.fetch({.epoch = 2, .connection = 2}), "waits");
   EXPECT_EQ(rig.answer(older), "error 123");
   rig.produce("a:1", 1, 2);
   EXPECT_EQ(rig.answer(), "a:1 0-1x1");
+}
+
+TEST_P(ShareSessions, AFetchGoesOnWhenAnotherRequestFollowsItOnItsConnection) {
+  rig.fetch({.add = {"a:0"}});
+  EXPECT_EQ(rig.fetch({.epoch = 1}), "waits");
+  const std::uint64_t older = rig.newest();
+  EXPECT_EQ(rig.acknowledge({.epoch = 2, .acks = {"a:0 0-9 2"}}), "a:0 0");
+  EXPECT_EQ(rig.answer(older), "a:0 0-9x2");
+}
+
+TEST_P(ShareSessions, AFetchThatAClosingFollowsStillTellsOfItsAcknowledgements) {
+  rig.fetch({.add = {"a:0"}});
+  EXPECT_EQ(rig.fetch({.epoch = 1, .acks = {"a:0 0-9 1"}}), "waits");
+  const std::uint64_t older = rig.newest();
+  EXPECT_EQ(rig.acknowledge({.epoch = -1}), "");
+  EXPECT_EQ(rig.answer(older), "a:0");
+}
+
+TEST_P(ShareSessions, GoWithTheirLocksWhenTheFeatureIsTurnedOff) {
+  rig.fetch({.add = {"a:0"}});
+  rig.set("share.version", "0");
+  EXPECT_EQ(rig.fetch({.epoch = 1}), "error 35");
+  rig.set("share.version", "1");
+  EXPECT_EQ(rig.fetch({.epoch = 1}), "error 122");
+  EXPECT_EQ(rig.fetch({.add = {"a:0"}}), "a:0 0-9x1");
 }
 
 TEST_P(ShareSessions, AreGoneAfterAReload) {
