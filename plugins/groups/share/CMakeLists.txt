@@ -18,6 +18,8 @@ muster_add_plugin(share
     dead_letters/courier.cpp dead_letters/letter_batch.cpp dead_letters/letter_calls.cpp
     dead_letters/outbox.cpp dead_letters/outboxes.cpp dead_letters/source_records.cpp
 
+    metrics/delivery_metrics.cpp metrics/topic_metrics.cpp
+
     sessions/check_request.cpp sessions/close_session.cpp sessions/session.cpp
 
     acknowledging/acknowledge.cpp acknowledging/share_acknowledge.cpp

@@ -97,8 +97,8 @@ void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
     case DescribeRequest::api_key:
       return out.write(sdk::Bytes(refuse_description_request(request, no, error)));
     case ShareFetchRequest::api_key:
-      return out.write(sdk::Bytes(refuse_fetch(
-          request.version(), error_of<ShareFetchRequest>(request, no, error))));
+      return out.write(sdk::Bytes(
+          refuse_fetch(request.version(), error_of<ShareFetchRequest>(request, no, error))));
     case ShareAcknowledgeRequest::api_key:
       return out.write(sdk::Bytes(refuse_acknowledge(
           request.version(), error_of<ShareAcknowledgeRequest>(request, no, error))));

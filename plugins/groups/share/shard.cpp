@@ -32,14 +32,13 @@ Shard::Shard(ShareGroups& plugin, sdk::ShardHost host)
     : settings_(plugin.settings()),
       host_(plugin.host()),
       rebalances_(plugin.rebalances()),
-      delivery_metrics_(plugin.delivery_metrics()),
       sessions_(plugin.sessions()),
       shard_(host),
-      state_(plugin.sessions()) {}
+      state_(plugin.host(), plugin.sessions()) {}
 
 DeliveryContext Shard::delivery() const {
   return {state_.delivery(), state_.stored(), settings_,        host_, shard_, sessions_,
-          delivery_metrics_, scratch_,        state_.outboxes()};
+          topic_metrics_,    scratch_,        state_.outboxes()};
 }
 
 void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {

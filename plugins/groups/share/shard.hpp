@@ -56,13 +56,13 @@ class Shard {
   const Settings& settings_;
   const sdk::Host& host_;
   const sdk::Metric& rebalances_;
-  const DeliveryMetrics& delivery_metrics_;
   const SessionCount& sessions_;
   sdk::ShardHost shard_;
   State state_;
   // Room for the next answer, so that steady heartbeats allocate nothing; no state.
   mutable protocol::Buffer body_;
   mutable DeliveryScratch scratch_;
+  mutable TopicMetrics topic_metrics_{host_};
 };
 
 }  // namespace muster::share

@@ -10,8 +10,8 @@
 #include "declared_options.hpp"
 #include "membership/describe.hpp"
 #include "membership/validate.hpp"
-#include "settings.hpp"
 #include "sessions/check_request.hpp"
+#include "settings.hpp"
 #include "shard.hpp"
 #include "state/mirrored_state.hpp"
 #include "state/state_records.hpp"
@@ -52,8 +52,7 @@ class ShareGroups {
       : host_(host),
         settings_(values),
         rebalances_(sdk::coordinator_counter(host_, "share_group_rebalance_count",
-                                             "Share group rebalances")),
-        delivery_metrics_(host_) {
+                                             "Share group rebalances")) {
     sdk::declare_groups(host_, "share", {"Empty", "Stable", "Dead"});
   }
 
@@ -62,7 +61,6 @@ class ShareGroups {
   // Counted as Kafka counts them.
   [[nodiscard]] const sdk::Metric& rebalances() const { return rebalances_; }
 
-  [[nodiscard]] const DeliveryMetrics& delivery_metrics() const { return delivery_metrics_; }
   // Of all shards: their limit is the broker's.
   [[nodiscard]] SessionCount& sessions() { return sessions_; }
 
@@ -82,7 +80,6 @@ class ShareGroups {
   sdk::Host host_;
   Settings settings_;
   sdk::Metric rebalances_;
-  DeliveryMetrics delivery_metrics_;
   SessionCount sessions_;
 };
 

@@ -22,7 +22,7 @@ class State {
  public:
   using Groups = std::map<std::string, std::unique_ptr<Group>, std::less<>>;
 
-  explicit State(SessionCount& sessions) : delivery_(sessions) {}
+  State(const sdk::Host& host, SessionCount& sessions) : delivery_(host, sessions) {}
 
   [[nodiscard]] const Groups& groups() const { return groups_; }
   // NULL: not one of ours.

@@ -43,7 +43,8 @@ struct MirrorRig {
   testing::ManualClock clock;
   Metadata metadata;
   testing::RecordingObserver observer;
-  MirrorTopics mirror{{&caller, &executor, &clock, &metadata, &observer, {transaction_coordinator(50)}}};
+  MirrorTopics mirror{
+      {&caller, &executor, &clock, &metadata, &observer, {transaction_coordinator(50)}}};
 };
 
 TEST(MirrorTopics, OneRequestIsInFlightForAPartition) {

@@ -10,6 +10,7 @@ namespace muster::share {
 namespace {
 
 using protocol::Error;
+using Meter = TopicMetrics::Meter;
 
 void keep_last_of_each(std::vector<Acknowledgements>& all) {
   if (all.size() < 2) return;
@@ -34,11 +35,14 @@ std::vector<PartitionResult> acknowledge(DeliveryStep& step, const Acknowledging
   std::vector<PartitionResult> results;
   results.reserve(all.size());
   bool any_applied = false;
+  step.context.topic_metrics.begin_request();
   for (const Acknowledgements& one : all) {
     Error error = check(one, who.rules, topics);
     if (error == Error::none && !one.batches.empty()) {
       any_applied = true;
       error = apply_acknowledgements(step, one.id, who.member, one.batches);
+      step.context.count(Meter::acknowledgement, one.id);
+      if (error != Error::none) step.context.count(Meter::failed_acknowledgement, one.id);
     }
     results.push_back({one.id, error});
   }

@@ -10,9 +10,9 @@
 
 #include "dead_letters/letter_batch.hpp"
 #include "dead_letters/letter_calls.hpp"
-#include "dead_letters/letter_metrics.hpp"
 #include "fetching/leader_changes.hpp"
 #include "fetching/read_call.hpp"
+#include "metrics/letter_metrics.hpp"
 
 namespace muster::share {
 namespace {

@@ -50,6 +50,7 @@ class Delivered {
                            fetch_.acknowledged};
     const FetchAnswer answer = to_answer(step_, of, std::move(results_));
     send(answer, call_.fetch, RecordsOwner{reply, read.memory()}, step_.decision);
+    count_ended(step_, fetch_, &call_);
     step_.note(FetchDone{call_.fetch});
     step_.wake_others_than(call_.fetch);
   }
@@ -58,6 +59,8 @@ class Delivered {
   void add(const PartitionRead& asked, const ReadResult& read) {
     PartitionAnswer& result = results_.emplace_back();
     result.id = asked.id;
+    const PartitionMetrics& metrics = *step_.group.find_leader(asked.id)->metrics;
+    metrics.fetch_lock_time_ms.add(step_.context.now_ms() - call_.since_ms);
     if (read.error == Error::offset_out_of_range) {
       lost_start_.push_back(asked.id);
     } else if (read.error != Error::none) {
@@ -128,7 +131,7 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
       fail_start(step, asked.id, offset.error());
     } else if (const StoredState* stored = step.stored(asked.id)) {
       if (load_partition(*stored, *offset)) {
-        step.note(LeaderMade{asked.id, *offset});
+        lead(step, asked.id, *offset, call.since_ms);
       } else {
         fail_start(step, asked.id, Error::unknown_server_error);
       }

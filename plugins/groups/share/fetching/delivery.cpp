@@ -14,6 +14,12 @@ const std::string* find_group(const std::map<std::uint64_t, std::string>& in, st
   return found == in.end() ? nullptr : &found->second;
 }
 
+void show_in_flight(Leader& leader) {
+  leader.metrics->in_flight_records.set(leader.partition->in_flight_records());
+  leader.metrics->in_flight_batches.set(
+      static_cast<std::int64_t>(leader.partition->in_flight_batches()));
+}
+
 }  // namespace
 
 std::optional<SharePartition> load_partition(const StoredState& stored, std::int64_t start_offset) {
@@ -71,6 +77,8 @@ void Deliveries::close_session(std::string_view group, GroupDelivery& of,
     const auto members = connection->second.find(group);
     if (members != connection->second.end()) members->second.erase(member);
   }
+  metrics_.sessions.add(-1);
+  metrics_.session_partitions.add(-std::ssize(found->second.partitions));
   of.sessions.erase(found);
   session_count_.closed();
 }
@@ -100,12 +108,16 @@ class Deliveries::Replay {
     session.add(change.partitions, false);
     delivery_.by_connection_[change.connection][std::string(id_)].insert(change.member);
     delivery_.session_count_.opened();
+    delivery_.metrics_.sessions.add(1);
+    delivery_.metrics_.session_partitions.add(std::ssize(session.partitions));
   }
   void operator()(SessionMoved& change) {
     Session& session = session_of(change.member);
+    const std::int64_t before = std::ssize(session.partitions);
     session.epoch = change.epoch;
     session.add(change.added, true);
     session.forget(change.forgotten);
+    delivery_.metrics_.session_partitions.add(std::ssize(session.partitions) - before);
   }
   void operator()(SessionNoted& change) { session_of(change.member).note(change.answered); }
   void operator()(SessionClosed& change) { delivery_.close_session(id_, group_, change.member); }
@@ -154,7 +166,12 @@ class Deliveries::Replay {
     if (stored == nullptr) throw sdk::Failure(MUSTER_CORRUPT, "a share partition without a state");
     auto partition = load_partition(*stored, change.start_offset);
     if (!partition) throw sdk::Failure(MUSTER_CORRUPT, "the state of a share partition is none");
-    group_.leaders[change.id].partition = std::move(*partition);
+    Leader& leader = group_.leaders[change.id];
+    leader.partition = std::move(*partition);
+    leader.metrics.emplace(
+        delivery_.host_, sdk::text(sdk::label("group", id_), ',', sdk::label("topic", change.topic),
+                                   ",partition=", change.id.partition));
+    show_in_flight(leader);
   }
   void operator()(LeaderChanged& change) {
     Leader& leader = leader_of(change.id);
@@ -162,8 +179,15 @@ class Deliveries::Replay {
     if (!changes || !leader.partition->apply(*changes)) {
       throw sdk::Failure(MUSTER_CORRUPT, "changes that do not fit a share partition");
     }
+    for (const RunChange& run : changes->runs) {
+      if (run.kind != RunChange::Kind::add) continue;
+      leader.metrics->batch_records.add(run.last_offset - run.first_offset + 1);
+    }
+    show_in_flight(leader);
   }
-  void operator()(LeaderMeasured& change) { leader_of(change.id).record_bytes = change.record_bytes; }
+  void operator()(LeaderMeasured& change) {
+    leader_of(change.id).record_bytes = change.record_bytes;
+  }
   void operator()(LeaderDropped& change) { group_.leaders.erase(change.id); }
 
  private:
@@ -172,7 +196,9 @@ class Deliveries::Replay {
   GroupDelivery& find_or_make() {
     const auto found = delivery_.groups_.find(id_);
     if (found != delivery_.groups_.end()) return found->second;
-    return delivery_.groups_[std::string(id_)];
+    GroupDelivery& made = delivery_.groups_[std::string(id_)];
+    made.metrics.emplace(delivery_.host_, sdk::label("group", id_));
+    return made;
   }
   Session& session_of(const std::string& member) {
     const auto found = group_.sessions.find(member);

@@ -12,6 +12,7 @@
 
 #include "fetching/delivery_notes.hpp"
 #include "fetching/waiting_fetch.hpp"
+#include "metrics/delivery_metrics.hpp"
 #include "partition/share_partition.hpp"
 #include "sessions/session.hpp"
 #include "sessions/session_count.hpp"
@@ -27,7 +28,8 @@ constexpr bool is_delivery_call(std::uint64_t token) { return token >= first_cal
 struct Leader {
   std::optional<SharePartition> partition;  // none: where it begins is being asked
   std::uint64_t read_by = 0;                // the call that reads it; 0: none does
-  std::int32_t record_bytes = 0;  // about what a record took in the last read; 0: unknown
+  std::int32_t record_bytes = 0;            // about what a record took in the last read; 0: unknown
+  std::optional<PartitionMetrics> metrics;  // with the partition
 };
 
 // What the stored state makes of it; start_offset: where it begins if that does not say. Nothing:
@@ -39,6 +41,7 @@ struct GroupDelivery {
   std::map<TopicPartition, Leader> leaders;
   std::map<std::uint64_t, WaitingFetch> waiting;  // by token, which is as old as the request
   std::map<std::uint64_t, DeliveryCall> calls;
+  std::optional<GroupMetrics> metrics;  // with the first of any of these
 
   [[nodiscard]] const Leader* find_leader(const TopicPartition& id) const;
   [[nodiscard]] const Session* find_session(std::string_view member) const;
@@ -55,12 +58,14 @@ class Deliveries {
   // By group: its members whose sessions a connection opened, and groups that had such before.
   using Members = std::map<std::string, std::set<std::string>, std::less<>>;
 
-  explicit Deliveries(SessionCount& sessions) : session_count_(sessions) {}
+  Deliveries(const sdk::Host& host, SessionCount& sessions)
+      : host_(host), metrics_(host), session_count_(sessions) {}
   Deliveries(const Deliveries&) = delete;
   Deliveries& operator=(const Deliveries&) = delete;
   ~Deliveries();
 
   [[nodiscard]] const Groups& groups() const { return groups_; }
+  [[nodiscard]] const DeliveryMetrics& metrics() const { return metrics_; }
   // What there is; nothing of a group without any.
   [[nodiscard]] const GroupDelivery& of(std::string_view group) const;
   // Of the fetch, or the call; NULL: gone.
@@ -85,6 +90,8 @@ class Deliveries {
   void close_session(std::string_view group, GroupDelivery& of, const std::string& member);
   void forget_empty(std::string_view group);
 
+  const sdk::Host& host_;
+  DeliveryMetrics metrics_;
   SessionCount& session_count_;
   Groups groups_;
   std::map<std::uint64_t, std::string> fetches_;  // token -> group

@@ -5,8 +5,8 @@
 
 #include "dead_letters/outboxes.hpp"
 #include "fetching/delivery.hpp"
-#include "fetching/delivery_metrics.hpp"
 #include "fetching/delivery_scratch.hpp"
+#include "metrics/topic_metrics.hpp"
 #include "settings.hpp"
 #include "state/stored_states.hpp"
 
@@ -19,12 +19,16 @@ struct DeliveryContext {
   const sdk::Host& host;
   const sdk::ShardHost& shard;
   const SessionCount& sessions;  // of all shards
-  const DeliveryMetrics& metrics;
+  TopicMetrics& topic_metrics;
   DeliveryScratch& scratch;
   const Outboxes& outboxes;
 
   [[nodiscard]] std::int64_t now_ms() const { return shard.now_ms(); }
   [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
+  [[nodiscard]] const DeliveryMetrics& metrics() const { return delivery.metrics(); }
+  void count(TopicMetrics::Meter meter, const TopicPartition& id) const {
+    topic_metrics.count(meter, id.topic_id, metadata());
+  }
 };
 
 }  // namespace muster::share

@@ -98,7 +98,7 @@ void fields(Visit& visit, Value& of) {
   } else if constexpr (std::is_same_v<Plain, FetchWaits>) {
     auto& fetch = of.fetch;
     visit(of.token), visit(fetch.member), visit(fetch.connection), visit(fetch.version);
-    visit(fetch.session_epoch), visit(fetch.is_refused);
+    visit(fetch.session_epoch), visit(fetch.is_refused), visit(fetch.since_ms);
     auto& limits = fetch.limits;
     visit(limits.deadline_ms), visit(limits.min_bytes), visit(limits.max_bytes);
     visit(limits.max_records), visit(limits.batch_size), visit(limits.exact);
@@ -107,8 +107,9 @@ void fields(Visit& visit, Value& of) {
     visit(of.token), visit(of.failed);
   } else if constexpr (std::is_same_v<Plain, CallMade>) {
     visit(of.token), visit(of.call.kind), visit(of.call.fetch), visit(of.call.reads);
+    visit(of.call.since_ms);
   } else if constexpr (std::is_same_v<Plain, LeaderMade>) {
-    visit(of.id), visit(of.start_offset);
+    visit(of.id), visit(of.start_offset), visit(of.topic);
   } else if constexpr (std::is_same_v<Plain, LeaderChanged>) {
     visit(of.id), visit(of.changes);
   } else if constexpr (std::is_same_v<Plain, LeaderMeasured>) {

@@ -69,6 +69,7 @@ struct CallDone {
 struct LeaderMade {
   TopicPartition id;
   std::int64_t start_offset = 0;
+  std::string topic = {};  // its name, for the metrics
 };
 // As the share partition writes its changes.
 struct LeaderChanged {
@@ -83,9 +84,10 @@ struct LeaderDropped {
   TopicPartition id;
 };
 
-using DeliveryChange = std::variant<SessionOpened, SessionMoved, SessionNoted, SessionClosed,
-                                    ConnectionGone, FetchWaits, FetchFailed, FetchDone, CallMade,
-                                    CallDone, LeaderMade, LeaderChanged, LeaderMeasured, LeaderDropped>;
+using DeliveryChange =
+    std::variant<SessionOpened, SessionMoved, SessionNoted, SessionClosed, ConnectionGone,
+                 FetchWaits, FetchFailed, FetchDone, CallMade, CallDone, LeaderMade, LeaderChanged,
+                 LeaderMeasured, LeaderDropped>;
 
 struct DeliveryNote {
   std::string_view group;

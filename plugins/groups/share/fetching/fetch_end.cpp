@@ -58,6 +58,10 @@ std::vector<PartitionAnswer> to_answers(std::span<const PartitionResult> results
 
 FetchAnswer to_answer(DeliveryStep& step, const AnsweredFetch& of,
                       std::vector<PartitionAnswer> results) {
+  step.context.topic_metrics.begin_request();
+  for (const PartitionAnswer& one : results) {
+    if (one.error != Error::none) step.context.count(TopicMetrics::Meter::failed_fetch, one.id);
+  }
   FetchAnswer answer;
   answer.version = of.version;
   answer.lock_duration_ms = step.context.settings.lock_duration_ms(step.group_id);
@@ -74,6 +78,15 @@ FetchAnswer to_answer(DeliveryStep& step, const AnsweredFetch& of,
   }
   add_acknowledged(answer, of.acknowledged);
   return answer;
+}
+
+void count_ended(const DeliveryStep& step, const WaitingFetch& fetch, const DeliveryCall* call) {
+  const std::int64_t now_ms = step.context.now_ms();
+  const GroupMetrics& metrics = *step.group.metrics;
+  const std::int64_t read = call == nullptr ? 0 : std::ssize(call->reads);
+  metrics.fetch_ratio_percent.add(100 * read / std::ssize(fetch.partitions));
+  metrics.acquire_time_ms.add((call == nullptr ? now_ms : call->since_ms) - fetch.since_ms);
+  if (now_ms >= fetch.limits.deadline_ms) step.context.metrics().expired_fetches.add(1);
 }
 
 void end_empty(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch) {

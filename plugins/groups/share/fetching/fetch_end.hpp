@@ -26,6 +26,9 @@ struct AnsweredFetch {
 FetchAnswer to_answer(DeliveryStep& step, const AnsweredFetch& of,
                       std::vector<PartitionAnswer> results);
 
+// For the metrics. call: that read for it; NULL: none could.
+void count_ended(const DeliveryStep& step, const WaitingFetch& fetch, const DeliveryCall* call);
+
 // With the errors that are known, and no records.
 void end_empty(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch);
 void end_with_error(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch,

@@ -76,7 +76,8 @@ class Planner {
       failed_.push_back({id, Error::unknown_server_error});
       return;
     }
-    step_.note(LeaderMade{id, stored->start_offset});
+    lead(step_, id, stored->start_offset, step_.context.now_ms());
+    step_.take(id);
     if (has_room(step_, *partition)) reads_.push_back({id, partition->next_fetch_offset()});
   }
 
@@ -105,8 +106,8 @@ class Planner {
   void read() {
     const std::int64_t left = fetch_.limits.deadline_ms - step_.context.now_ms();
     ReadLimits limits;
-    limits.max_wait_ms = static_cast<std::int32_t>(
-        std::clamp<std::int64_t>(left, 0, longest_read_ms));
+    limits.max_wait_ms =
+        static_cast<std::int32_t>(std::clamp<std::int64_t>(left, 0, longest_read_ms));
     limits.min_bytes = fetch_.limits.min_bytes;
     limits.max_bytes = fetch_.limits.max_bytes;
     limits.useful_bytes = useful_bytes(fetch_.limits, record_bytes_);
@@ -169,7 +170,7 @@ void expire_fetch(const DeliveryContext& context, std::uint64_t token, sdk::Deci
   }
   // What it reads now is answered when its own wait is over, with what there is by then.
   if (step.group.reads_for(token)) return decision.park(token, longest_call_ms);
-  context.metrics.count_expired();
+  count_ended(step, fetch, nullptr);
   end_empty(step, token, fetch);
 }
 

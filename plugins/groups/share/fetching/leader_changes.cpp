@@ -54,7 +54,9 @@ bool has_type(std::span<const AcknowledgeBatch> batches, std::int8_t type) {
 void count(const DeliveryMetrics& metrics, std::span<const AcknowledgeBatch> batches) {
   for (const AcknowledgeBatch& batch : batches) {
     if (batch.types.size() == 1) {
-      metrics.count_acknowledged(batch.types.front(), batch.last_offset - batch.first_offset + 1);
+      // It may begin at -1, and end anywhere below the start offset.
+      const std::int64_t more = batch.last_offset - std::max<std::int64_t>(batch.first_offset, 0);
+      metrics.count_acknowledged(batch.types.front(), static_cast<double>(more) + 1);
       continue;
     }
     for (const std::int8_t type : batch.types) metrics.count_acknowledged(type, 1);
@@ -72,6 +74,13 @@ void measure(DeliveryStep& step, const TopicPartition& id, std::span<const ReadB
 }
 
 }  // namespace
+
+void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offset,
+          std::int64_t since_ms) {
+  const auto topic = step.context.metadata().by_id(sdk::Uuid{id.topic_id.bytes});
+  step.note(LeaderMade{id, start_offset, std::string(topic ? topic->name() : "")});
+  step.context.metrics().load_time_ms.add(step.context.now_ms() - since_ms);
+}
 
 bool has_room(const DeliveryStep& step, const SharePartition& partition) {
   return partition.can_acquire(step.context.settings.max_record_locks(step.group_id));
@@ -124,7 +133,7 @@ Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id, std::
   if (releases) step.take(id);
   if (releases || !has_room(step, *partition)) step.set_freed();
   put(step, id, outcome);
-  count(step.context.metrics, batches);
+  count(step.context.metrics(), batches);
   return Error::none;
 }
 
@@ -146,8 +155,9 @@ void expire_locks(DeliveryStep& step, const TopicPartition& id) {
   Outcome& outcome = step.context.scratch.outcome;
   partition->expire(step.context.now_ms(), rules_of(step), outcome);
   if (outcome.frees) step.set_freed();
+  const sdk::OwnedMetric& timeouts = step.group.find_leader(id)->metrics->lock_timeouts;
   for (const StateBatch& one : outcome.write.batches) {
-    step.context.metrics.count_lock_timeouts(one.last_offset - one.first_offset + 1);
+    timeouts.add(static_cast<double>(one.last_offset - one.first_offset + 1));
   }
   put(step, id, outcome);
   // Which lock is the next is known once this holds.

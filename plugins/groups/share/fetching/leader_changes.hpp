@@ -16,6 +16,10 @@
 
 namespace muster::share {
 
+// It is held here from now on, as its stored state has it. since_ms: when it was first wanted.
+void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offset,
+          std::int64_t since_ms);
+
 // Whether another fetch could get anything of it.
 bool has_room(const DeliveryStep& step, const SharePartition& partition);
 

@@ -134,7 +134,9 @@ class ShareFetch {
   void fetch() {
     std::vector<TopicPartition> wanted;
     std::vector<PartitionResult> failed;
+    context_.topic_metrics.begin_request();
     for (const SessionPartition& one : session_.partitions) {
+      context_.count(TopicMetrics::Meter::fetch, one.id);
       const Error error = topics_.check(one.id);
       if (error == Error::none) wanted.push_back(one.id);
       if (error != Error::none) failed.push_back({one.id, error});
@@ -157,8 +159,9 @@ class ShareFetch {
     waiting.connection = request_.connection();
     waiting.version = request_.version();
     waiting.session_epoch = message_.share_session_epoch;
+    waiting.since_ms = context_.now_ms();
     FetchLimits& limits = waiting.limits;
-    limits.deadline_ms = context_.now_ms() + std::max(message_.max_wait_ms, 0);
+    limits.deadline_ms = waiting.since_ms + std::max(message_.max_wait_ms, 0);
     limits.max_bytes = message_.max_bytes;
     limits.min_bytes = std::min(message_.min_bytes, limits.max_bytes);
     limits.max_records = message_.max_records;

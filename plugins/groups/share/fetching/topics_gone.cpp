@@ -13,6 +13,7 @@ void drop_gone_topics(const DeliveryContext& context, sdk::TopicChanges changes,
     if (change.what == sdk::Change::deleted) gone.insert({change.id.bytes});
   }
   if (gone.empty()) return;
+  for (const protocol::Uuid& topic_id : gone) context.topic_metrics.forget(topic_id);
   for (const auto& [group_id, group] : context.delivery.groups()) {
     DeliveryStep step(context, group_id, decision);
     for (const auto& [id, leader] : group.leaders) {

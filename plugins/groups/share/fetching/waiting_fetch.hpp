@@ -38,6 +38,7 @@ struct WaitingFetch {
   std::int16_t version = 0;
   std::int32_t session_epoch = 0;  // that the request carried
   bool is_refused = false;         // no session was free: it only waits to hear so
+  std::int64_t since_ms = 0;
   FetchLimits limits;
   std::vector<TopicPartition> partitions;  // in the order in which they are served
   std::vector<PartitionResult> failed;     // of these, or beside them
@@ -64,6 +65,7 @@ struct DeliveryCall {
   CallKind kind = CallKind::records;
   std::uint64_t fetch = 0;  // the request it reads for; 0: for none
   std::vector<PartitionRead> reads;
+  std::int64_t since_ms = 0;
 
   friend bool operator==(const DeliveryCall&, const DeliveryCall&) = default;
 };

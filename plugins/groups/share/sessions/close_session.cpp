@@ -14,7 +14,8 @@ void close_session(DeliveryStep& step, std::string_view member, std::uint64_t co
   step.note(SessionClosed{std::string(member)});
 }
 
-void drop_sessions(const DeliveryContext& context, std::string_view group, sdk::Decision& decision) {
+void drop_sessions(const DeliveryContext& context, std::string_view group,
+                   sdk::Decision& decision) {
   DeliveryStep step(context, group, decision);
   for (const auto& [token, fetch] : step.group.waiting) {
     end_with_error(step, token, fetch, protocol::Error::unsupported_version);
@@ -32,7 +33,7 @@ void close_sessions_of(const DeliveryContext& context, std::uint64_t connection,
     step.see_own_changes();
     for (const std::string& member : members) {
       close_session(step, member, connection);
-      context.metrics.count_eviction();
+      context.metrics().evictions.add(1);
     }
     step.note(ConnectionGone{connection});
     if (step.group.sessions.size() == members.size()) {

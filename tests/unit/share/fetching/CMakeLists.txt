@@ -3,7 +3,7 @@ find_package(ZLIB REQUIRED)
 add_executable(share_fetch_test
   fake_broker.cpp letter_topics.cpp share_rig.cpp
   acknowledging_test.cpp answer_test.cpp dead_letters_test.cpp fetching_test.cpp notes_test.cpp outboxes_test.cpp read_batches_test.cpp reset_policy_test.cpp session_test.cpp sessions_test.cpp
-  source_records_test.cpp)
+  metrics_test.cpp source_records_test.cpp)
 target_link_libraries(share_fetch_test PRIVATE
   muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main ZLIB::ZLIB)
 target_precompile_headers(share_fetch_test PRIVATE <gmock/gmock.h>)
