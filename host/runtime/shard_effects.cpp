@@ -177,8 +177,11 @@ void Shard::on_reply(const CallId& id, OwnedAnswer answer, Error error) {
 }
 
 void Shard::fire_due() {
-  wake_asked_ = no_deadline;
   const std::int64_t now = space_.clock->monotonic_ms();
+  // Left over from before an earlier time was asked for. If it asked for the next one too, there
+  // would be one more wake for ever after.
+  if (now < wake_asked_) return;
+  wake_asked_ = no_deadline;
   if (state_ == State::waiting && reload_at_ <= now) start_load();
   // What is left of a full turn is due again at once, behind what else is queued.
   int left = events_per_turn;

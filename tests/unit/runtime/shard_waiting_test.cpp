@@ -30,6 +30,20 @@ TEST(Timers, OfAFailedDecisionNeverStart) {
   EXPECT_THAT(rig.ask("state"), Not(HasSubstr("g/fired")));
 }
 
+TEST(Timers, ThatComeBeforeOthersLeaveNoWakesBehind) {
+  RuntimeRig rig;
+  rig.open();
+  rig.ask("timer late 1000\ntimer later 2000\nrespond ok");
+  for (int i = 0; i < 100; ++i) {
+    rig.ask("timer soon 1\nrespond ok");
+    rig.advance(1);
+  }
+
+  rig.advance(1000);
+
+  EXPECT_THAT(rig.executor.wakes, SizeIs(1));
+}
+
 TEST(Timers, CanBeCancelled) {
   RuntimeRig rig;
   rig.open();
