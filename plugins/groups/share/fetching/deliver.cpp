@@ -36,6 +36,7 @@ class Delivered {
 
   void deliver(const sdk::Reply& reply) {
     const FetchReply read(reply);
+    if (has_ended_early(read)) return wait_on();
     for (const PartitionRead& asked : call_.reads) {
       if (still_reads(step_, token_, asked.id)) add(asked, read.of(asked.id));
     }
@@ -56,6 +57,18 @@ class Delivered {
   }
 
  private:
+  // The call's time is up, the fetch's is not, and it has not got what it waits for.
+  [[nodiscard]] bool has_ended_early(const FetchReply& read) const {
+    if (fetch_.limits.deadline_ms - call_.since_ms <= longest_read_ms) return false;
+    if (step_.context.now_ms() - call_.since_ms < longest_read_ms) return false;
+    std::int64_t bytes = 0;
+    for (const PartitionRead& asked : call_.reads) {
+      if (read.of(asked.id).error != Error::none) return false;
+      bytes += std::ssize(read.of(asked.id).records);
+    }
+    return bytes < fetch_.limits.min_bytes;
+  }
+
   void add(const PartitionRead& asked, const ReadResult& read) {
     PartitionAnswer& result = results_.emplace_back();
     result.id = asked.id;
@@ -95,10 +108,10 @@ class Delivered {
     const auto others = std::ranges::count_if(step_.group.calls, [&](const auto& entry) {
       return entry.first != token_ && entry.second.fetch == call_.fetch;
     });
+    step_.wake();
     if (others > 0) return;
     if (left <= 0) return end_empty(step_, call_.fetch, fetch_);
     step_.decision.park(call_.fetch, static_cast<std::uint32_t>(left));
-    step_.wake();
   }
 
   DeliveryStep& step_;

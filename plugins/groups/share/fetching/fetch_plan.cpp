@@ -18,8 +18,6 @@ using protocol::Error;
 
 // After which the host has answered any call.
 constexpr std::uint32_t longest_call_ms = 60'000;
-// Less than the host gives a call, which would fail its partitions.
-constexpr std::int64_t longest_read_ms = 25'000;
 
 class Planner {
  public:

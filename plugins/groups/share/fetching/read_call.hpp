@@ -19,6 +19,8 @@ namespace muster::share {
 
 // The first version that names topics by their ids.
 inline constexpr std::int16_t fetch_version = 13;
+// Less than the host gives a call. A fetch that may wait longer reads again.
+inline constexpr std::int64_t longest_read_ms = 25'000;
 
 struct ReadLimits {
   std::int32_t max_wait_ms = 0;

@@ -183,9 +183,12 @@ TEST_P(ShareFetching, ReadsLittleMoreOfALongLogThanItGives) {
   EXPECT_LT(rig.broker.fetched_bytes, 50'000U);
 }
 
-TEST_P(ShareFetching, ThatMayWaitLongerThanACallEndsEmptyBeforeThatFails) {
+TEST_P(ShareFetching, ThatMayWaitLongerThanACallReadsAgain) {
   EXPECT_EQ(rig.fetch({.add = {"a:0"}, .max_wait_ms = 120'000}), "waits");
-  rig.pass(29'000);
+  EXPECT_LT(rig.broker.next_due_ms(), rig.host.now_ms + 30'000);
+  rig.pass(119'999);
+  EXPECT_EQ(rig.answer(), "waits");
+  rig.pass(1);
   EXPECT_EQ(rig.answer(), "a:0");
 }
 
