@@ -1,6 +1,6 @@
 # The runtime's core, the dispatcher and the plugins that were built, run from one seed.
-set(plugins classic consumer offsets rack-aware range sticky streams uniform)
-muster_tests_of(${plugins})
+set(plugins classic consumer offsets rack-aware range share share-simple sticky streams uniform)
+muster_tests_of(${plugins} share_fake_broker)
 
 # A host without threads, sockets or a clock of its own.
 add_library(muster_simulated_host STATIC
@@ -21,11 +21,12 @@ add_executable(simulation_test
   classic_assignor.cpp classic_member.cpp classic_member_answers.cpp consumer_member.cpp
   consumer_member_answers.cpp main.cpp member.cpp offset_ledger.cpp simulation_test.cpp streams_app.cpp
   streams_checks.cpp streams_member.cpp streams_member_answers.cpp waiting_test.cpp world.cpp world_checks.cpp
-  world_happenings.cpp world_streams.cpp)
+  world_happenings.cpp world_streams.cpp share/queue_model.cpp share/share_member.cpp share/share_world.cpp)
 target_link_libraries(simulation_test PRIVATE
-  muster_simulated_host muster_warnings "${RE2_LIBRARY}" GTest::gtest)
+  muster_simulated_host share_fake_broker muster_warnings "${RE2_LIBRARY}" GTest::gtest)
 gtest_discover_tests(simulation_test PROPERTIES LABELS simulation)
 add_test(NAME simulation_soak COMMAND simulation_test --soak)
 add_test(NAME simulation_streams_soak COMMAND simulation_test --streams-soak)
-set_tests_properties(simulation_soak simulation_streams_soak PROPERTIES
+add_test(NAME simulation_share_soak COMMAND simulation_test --share-soak)
+set_tests_properties(simulation_soak simulation_streams_soak simulation_share_soak PROPERTIES
   LABELS soak PROCESSORS 2 TIMEOUT 3600)

@@ -1,8 +1,7 @@
-// simulation_test [--seed N | --streams-seed N | --soak | --streams-soak] [GoogleTest options]
-//   --seed N, --streams-seed N   one run of consumers, or of Streams applications; every event
-//   printed
-//   --soak, --streams-soak       new seeds for MUSTER_SOAK_SECONDS (60), or of Streams applications
-//                                as many as MUSTER_SOAK_SEEDS (10000) says, whichever takes longer
+// simulation_test [--[streams-|share-]seed N | --[streams-|share-]soak] [GoogleTest options]
+//   seed  one run of consumers, Streams applications or share consumers; every event printed
+//   soak  new seeds for MUSTER_SOAK_SECONDS (60); of the latter two at least MUSTER_SOAK_SEEDS
+//         (10000)
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -29,7 +28,7 @@ std::uint64_t setting(const char* name, std::uint64_t otherwise) {
 int soak(Populace populace) {
   const std::chrono::seconds length(setting("MUSTER_SOAK_SECONDS", 60));
   const std::uint64_t least =
-      populace == Populace::streams ? setting("MUSTER_SOAK_SEEDS", 10000) : 0;
+      populace != Populace::consumers ? setting("MUSTER_SOAK_SEEDS", 10000) : 0;
   const auto start = std::chrono::steady_clock::now();
   const std::uint64_t first =
       setting("MUSTER_SOAK_FIRST", std::random_device{}() * std::uint64_t{1000});
@@ -53,7 +52,9 @@ int main(int argc, char** argv) {
   ::testing::InitGoogleTest(&argc, argv);
   const std::string_view wish = argc > 1 ? argv[1] : "";
   using muster::simulation::Populace;
-  const Populace populace = wish.starts_with("--streams") ? Populace::streams : Populace::consumers;
+  const Populace populace = wish.starts_with("--streams") ? Populace::streams
+                            : wish.starts_with("--share") ? Populace::share
+                                                          : Populace::consumers;
   if (wish.ends_with("seed") && argc > 2) {
     return muster::simulation::show(std::strtoull(argv[2], nullptr, 10), populace);
   }

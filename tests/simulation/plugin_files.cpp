@@ -13,6 +13,7 @@ const muster_export& built_plugin(const std::string& name) {
       {"classic", CLASSIC_PLUGIN_FILE}, {"consumer", CONSUMER_PLUGIN_FILE},
       {"offsets", OFFSETS_PLUGIN_FILE}, {"rack-aware", RACK_AWARE_PLUGIN_FILE},
       {"range", RANGE_PLUGIN_FILE},     {"sticky", STICKY_PLUGIN_FILE},
+      {"share", SHARE_PLUGIN_FILE},     {"share-simple", SHARE_SIMPLE_PLUGIN_FILE},
       {"streams", STREAMS_PLUGIN_FILE}, {"uniform", UNIFORM_PLUGIN_FILE}};
   void* const library = dlopen(files.at(name), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) throw std::runtime_error(dlerror());

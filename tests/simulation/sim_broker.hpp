@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +28,9 @@ class SimBroker {
   const Wanted& wanted() const { return asked_.front().topics; }
   // Ends the oldest request: all topics of it with this.
   void answer(protocol::Error error);
+
+  // Gets what is asked of topics and their records, in a run that has any.
+  std::function<void(const muster_request&, const muster_answer*)> logs;
 
  private:
   struct Asked {

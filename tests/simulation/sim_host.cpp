@@ -3,6 +3,8 @@
 
 #include "runtime/shard_of.hpp"
 
+#include <muster/abi/share_assignor.h>
+
 #include <stdexcept>
 
 #include "plugin_files.hpp"
@@ -21,14 +23,6 @@ void require(const std::string& why) {
   if (!why.empty()) throw std::logic_error(why);
 }
 
-host::ConfiguredValue number(const std::string& name, std::int64_t value) {
-  host::ConfiguredValue out;
-  out.name = name;
-  out.kind = host::ValueKind::integer;
-  out.text = std::to_string(value);
-  return out;
-}
-
 host::ConfiguredValue list(const std::string& name, std::vector<std::string> items) {
   host::ConfiguredValue out;
   out.name = name;
@@ -39,6 +33,14 @@ host::ConfiguredValue list(const std::string& name, std::vector<std::string> ite
 }
 
 }  // namespace
+
+host::ConfiguredValue number(const std::string& name, std::int64_t value) {
+  host::ConfiguredValue out;
+  out.name = name;
+  out.kind = host::ValueKind::integer;
+  out.text = std::to_string(value);
+  return out;
+}
 
 class SimHost::Observer : public host::Observer {
  public:
@@ -168,8 +170,8 @@ SimHost::~SimHost() {
 
 void SimHost::build_options(const SimSettings& settings) {
   host::OptionsInput input;
-  for (const char* name :
-       {"classic", "consumer", "offsets", "range", "rack-aware", "sticky", "streams", "uniform"}) {
+  for (const char* name : {"classic", "consumer", "offsets", "range", "rack-aware", "share",
+                           "share-simple", "sticky", "streams", "uniform"}) {
     input.declarers.push_back({name, {&built_plugin(name)}});
   }
   input.values = {number("assignor.wait.ms", settings.assignor_wait_ms),
@@ -191,15 +193,20 @@ void SimHost::build_options(const SimSettings& settings) {
   options_service_ = {sizeof options_service_, options_.get(), 0};
 }
 
+template <class Table>
+void* SimHost::create(const Table* table, const muster_options* options) {
+  host::ErrorText error;
+  void* const self = table->create(&services_->host, options, error.sink());
+  require(error.text());
+  destroy_.push_back([table, self] { table->destroy(self); });
+  return self;
+}
+
 template <class Wrapped, class Table>
 void SimHost::create_assignor(const Table* table, const std::string& name, const char* interface,
                               std::map<std::string, std::unique_ptr<Wrapped>>& into) {
-  host::ErrorText error;
-  void* const self = table->create(&services_->host, options_->table_for(name), error.sink());
-  require(error.text());
-  destroy_.push_back([table, self] { table->destroy(self); });
   auto& wrapped = into[name];
-  wrapped = std::make_unique<Wrapped>(*table, self);
+  wrapped = std::make_unique<Wrapped>(*table, create(table, options_->table_for(name)));
   assignor_set_.add(interface, name, wrapped->table(), wrapped.get());
 }
 
@@ -212,19 +219,19 @@ void SimHost::create_assignors() {
     create_assignor(static_cast<const muster_task_assignor_v1*>(built_plugin(name).table), name,
                     MUSTER_IFACE_TASK_ASSIGNOR, task_assignors_);
   }
+  const auto* simple =
+      static_cast<const muster_share_assignor_v1*>(built_plugin("share-simple").table);
+  assignor_set_.add(MUSTER_IFACE_SHARE_ASSIGNOR, "simple", simple,
+                    create(simple, options_->table_for("share-simple")));
 }
 
 void SimHost::create_protocols() {
   const auto add = [this](const std::string& name, const muster_group_protocol_v1* table,
                           const muster_options* options) {
-    host::ErrorText error;
-    void* const self = table->create(&services_->host, options, error.sink());
-    require(error.text());
-    destroy_.push_back([table, self] { table->destroy(self); });
-    require(protocols_.add({name, table, self}));
+    require(protocols_.add({name, table, create(table, options)}));
   };
   add("host", host::config_protocol(), nullptr);
-  for (const char* name : {"classic", "consumer", "offsets", "streams"}) {
+  for (const char* name : {"classic", "consumer", "offsets", "share", "streams"}) {
     add(name, static_cast<const muster_group_protocol_v1*>(built_plugin(name).table),
         options_->table_for(name));
   }

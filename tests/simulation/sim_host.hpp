@@ -40,6 +40,8 @@ struct SimSettings {
   std::vector<host::ConfiguredValue> values{};  // in place of what the host has without them
 };
 
+host::ConfiguredValue number(const std::string& name, std::int64_t value);
+
 class SimHost {
  public:
   explicit SimHost(const SimSettings& settings);
@@ -73,6 +75,8 @@ class SimHost {
   struct Services;
 
   void build_options(const SimSettings& settings);
+  template <class Table>
+  void* create(const Table* table, const muster_options* options);
   template <class Wrapped, class Table>
   void create_assignor(const Table* table, const std::string& name, const char* interface,
                        std::map<std::string, std::unique_ptr<Wrapped>>& into);

@@ -36,16 +36,24 @@ INSTANTIATE_TEST_SUITE_P(FromSeed, StreamsSimulation,
                          ::testing::Values(1, 51, 101, 151, 201, 251, 301, 351),
                          ::testing::PrintToStringParamName());
 
+TEST(ShareSimulation, EveryRecordFaresAsInTheModel) {
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    const std::string wrong = run_one(seed, Populace::share);
+    ASSERT_TRUE(wrong.empty()) << wrong;
+  }
+}
+
 // A simulation that never gets anywhere finds nothing.
 void expect_to_see(std::initializer_list<const char*> events, Populace populace) {
   std::map<std::string, int> seen;
   for (const char* event : events) seen[event] = 0;
   const auto is_missing = [](const auto& event) { return event.second == 0; };
   for (std::uint64_t seed = 1; seed <= 400 && std::ranges::any_of(seen, is_missing); ++seed) {
-    World world(seed, populace);
-    world.trace().watched = seen;
-    world.run();
-    seen = world.trace().watched;
+    seen = with_world(seed, populace, false, [&](auto world) {
+      world.trace().watched = seen;
+      world.run();
+      return world.trace().watched;
+    });
   }
   for (const auto& [event, count] : seen) EXPECT_GT(count, 0) << event;
 }
@@ -84,6 +92,12 @@ TEST(SimulationReach, EverythingThatMayHappenToApplicationsDoes) {
                  "streams.assignor.shadow",
                  "but has landed"},
                 Populace::streams);
+}
+
+TEST(SimulationReach, EverythingThatMayHappenToRecordsDoes) {
+  expect_to_see({"=4", " x6", "locks run out", "is exhausted", "dead letter", "refused with 121",
+                 "error 122", "writes land", "writes lost", "could not commit", "session expired"},
+                Populace::share);
 }
 
 TEST(SimulationOrder, TheSameSeedGivesTheSameRun) {

@@ -13,7 +13,7 @@ namespace muster::simulation {
 
 // Whose groups a world has: consumers' of both protocols, or of Streams applications with a few of
 // the others among them.
-enum class Populace { consumers, streams };
+enum class Populace { consumers, streams, share };  // the last one lives in a ShareWorld
 
 class World {
  public:

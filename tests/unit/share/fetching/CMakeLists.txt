@@ -1,11 +1,15 @@
 muster_tests_of(share)
 find_package(ZLIB REQUIRED)
+# The simulation and the fuzz target have their logs from it, too.
+add_library(share_fake_broker STATIC fake_broker.cpp letter_topics.cpp)
+target_link_libraries(share_fake_broker PUBLIC muster::sdk_testing muster::protocol PRIVATE muster_warnings)
+
 add_executable(share_fetch_test
-  fake_broker.cpp letter_topics.cpp share_rig.cpp
+  share_rig.cpp
   acknowledging_test.cpp answer_test.cpp dead_letters_test.cpp fetching_test.cpp notes_test.cpp outboxes_test.cpp read_batches_test.cpp reset_policy_test.cpp session_test.cpp sessions_test.cpp
   metrics_test.cpp source_records_test.cpp)
 target_link_libraries(share_fetch_test PRIVATE
-  muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main ZLIB::ZLIB)
+  share_fake_broker muster_warnings GTest::gmock_main ZLIB::ZLIB)
 target_precompile_headers(share_fetch_test PRIVATE <gmock/gmock.h>)
 muster_doors_of(share_fetch_test share)
 gtest_discover_tests(share_fetch_test TEST_PREFIX "unit." PROPERTIES LABELS unit)
