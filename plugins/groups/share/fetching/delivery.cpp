@@ -23,7 +23,7 @@ void show_in_flight(Leader& leader) {
 }  // namespace
 
 std::optional<SharePartition> load_partition(const StoredState& stored, std::int64_t start_offset) {
-  const bool has_start = stored.start_offset != uninitialized_start_offset;
+  const bool has_start = stored.start_offset >= 0;
   return SharePartition::load(has_start ? stored.start_offset : start_offset, stored.batches);
 }
 

@@ -46,7 +46,8 @@ void SharePartition::settle(const Run& run, DeliveryState to, Outcome& out) cons
   append(out.write.batches, {run.first_offset, run.last_offset, to, count});
   if (to == DeliveryState::available) out.frees = true;
   if (to == DeliveryState::acknowledged || to == DeliveryState::archived) {
-    out.write.delivery_complete_count += static_cast<std::int32_t>(run.size());
+    std::int32_t& complete = out.write.delivery_complete_count;
+    complete += static_cast<std::int32_t>(std::min<std::int64_t>(run.size(), INT32_MAX - complete));
     if (run.first_offset <= start_offset_) out.frees = true;
   }
 }

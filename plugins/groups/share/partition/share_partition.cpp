@@ -22,7 +22,9 @@ void Outcome::clear() {
 
 std::optional<SharePartition> SharePartition::load(std::int64_t start_offset,
                                                    std::span<const StateBatch> batches) {
+  if (start_offset < 0) return std::nullopt;
   SharePartition partition(start_offset);
+  std::int64_t records = 0;
   std::int64_t next = start_offset;
   for (const StateBatch& batch : batches) {
     if (batch.first_offset < next || batch.last_offset < batch.first_offset) return std::nullopt;
@@ -31,6 +33,8 @@ std::optional<SharePartition> SharePartition::load(std::int64_t start_offset,
         batch.delivery_state > DeliveryState::archived) {
       return std::nullopt;
     }
+    records += batch.last_offset - batch.first_offset + 1;
+    if (records > std::numeric_limits<std::int32_t>::max()) return std::nullopt;
     if (batch.first_offset > next) {
       partition.batches_.emplace_back(next, batch.first_offset - 1, Delivery{}, true);
     }

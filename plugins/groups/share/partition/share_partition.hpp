@@ -26,7 +26,7 @@ class SharePartition {
  public:
   // What is stored may have holes: records that were delivered and not acknowledged; they are
   // fetched again. Nothing: it cannot be (a batch below the start offset, one that ends before it
-  // begins, overlaps another or has an unknown state).
+  // begins, overlaps another or has an unknown state; more records than any window has).
   static std::optional<SharePartition> load(std::int64_t start_offset,
                                             std::span<const StateBatch> batches);
 

@@ -142,9 +142,8 @@ OffsetsDescription::Partition OffsetsDescription::describe(const TopicPartition&
 const StoredState* OffsetsDescription::lagging(const TopicPartition& at) const {
   const auto summary = context_.writes(question_.asked.group_id).summary(at, context_.metadata);
   const StoredState* state = context_.states.find(question_.asked.group_id, at);
-  const bool has_lag = summary && state != nullptr &&
-                       state->start_offset != uninitialized_start_offset &&
-                       state->delivery_complete_count != uninitialized_complete_count;
+  const bool has_lag = summary && state != nullptr && state->start_offset >= 0 &&
+                       state->delivery_complete_count >= 0;
   return has_lag ? state : nullptr;
 }
 
@@ -168,7 +167,9 @@ protocol::Buffer OffsetsDescription::answer(std::int16_t version, const OffsetsR
       const StoredState* state = ends == nullptr ? nullptr : lagging(at);
       if (state == nullptr) continue;
       if (const auto end = ends->of(at)) {
-        partition.lag = *end - state->start_offset - state->delivery_complete_count;
+        // Tools may set any start offset, also one far beyond the end.
+        const std::int64_t done = state->delivery_complete_count;
+        partition.lag = std::max(*end - state->start_offset, INT64_MIN + done) - done;
       } else {
         partition = {};
         partition.partition_index = at.partition;

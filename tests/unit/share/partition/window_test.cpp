@@ -202,5 +202,11 @@ TEST(ShareLogStart, CutsAHole) {
   EXPECT_EQ(held.acquire("a", {{5, 9}}), "5-9x1");
 }
 
+TEST(ShareWindow, ThatNoLogCouldHaveIsNotLoaded) {
+  const StateBatch endless[] = {{0, INT64_MAX - 1, DeliveryState::archiving, 1}};
+  EXPECT_FALSE(SharePartition::load(0, endless));
+  EXPECT_FALSE(SharePartition::load(INT64_MIN, {}));
+}
+
 }  // namespace
 }  // namespace muster::share
