@@ -5,7 +5,7 @@
 #   ctest --test-dir build/fuzz -L fuzz    a minute or two, from one seed
 #   ctest --test-dir build/fuzz -L soak -R fuzz    five minutes each, another way every time
 # What a run finds lies in build/fuzz/tests/fuzz as crash-*: bin/protocol_fuzz FILE repeats it.
-muster_tests_of(protocol_probes embedded_test_kit rocksdb_static streams_static)
+muster_tests_of(protocol_probes embedded_test_kit rocksdb_static streams_static share_fake_broker)
 find_package(ZLIB REQUIRED)
 add_custom_target(fuzz_targets)
 add_library(streams_story STATIC streams_story.cpp ../unit/streams/notation.cpp ../unit/streams/task_run.cpp)
@@ -14,11 +14,16 @@ target_link_libraries(streams_story
   PUBLIC streams_static muster::sdk_testing muster::protocol PRIVATE muster_warnings)
 
 # muster_fuzz(NAME RUNS LIBRARY...): the target NAME, its seeds, a run of that many inputs, a soak.
+# Without a NAME_seeds.cpp its seeds are random bytes.
 function(muster_fuzz name runs)
   set(seeds "${CMAKE_CURRENT_BINARY_DIR}/${name}_seeds_files")
   add_executable(${name} ${name}.cpp)
   target_link_libraries(${name} PRIVATE ${ARGN} muster_warnings)
-  add_executable(${name}_seeds ${name}_seeds.cpp)
+  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${name}_seeds.cpp")
+    add_executable(${name}_seeds ${name}_seeds.cpp)
+  else()
+    add_executable(${name}_seeds story_seeds.cpp)
+  endif()
   target_link_libraries(${name}_seeds PRIVATE ${ARGN} muster_warnings)
   add_dependencies(fuzz_targets ${name} ${name}_seeds)
   add_test(NAME ${name}_seeds COMMAND ${name}_seeds "${seeds}")
@@ -41,6 +46,7 @@ function(muster_fuzz name runs)
   add_test(NAME ${name}_soak COMMAND ${name} -max_total_time=300 ${limits} "${found}" "${seeds}")
   set_tests_properties(${name}_soak PROPERTIES
     LABELS soak FIXTURES_REQUIRED ${name}_seeds TIMEOUT 600)
+  set_tests_properties(${name} ${name}_soak PROPERTIES ENVIRONMENT UBSAN_OPTIONS=halt_on_error=1)
 endfunction()
 
 muster_fuzz(protocol_fuzz 300000 protocol_probes ZLIB::ZLIB)
@@ -48,3 +54,6 @@ muster_fuzz(batch_fuzz 1000000 embedded_test_kit)
 muster_fuzz(stored_fuzz 1000000 embedded_static rocksdb_static)
 muster_fuzz(streams_fuzz 1500 streams_story)
 muster_fuzz(streams_records_fuzz 15000 streams_story)
+muster_fuzz(share_fuzz 1500 share_fake_broker GTest::gtest)
+target_sources(share_fuzz PRIVATE ../unit/share/fetching/share_rig.cpp)
+muster_doors_of(share_fuzz share)

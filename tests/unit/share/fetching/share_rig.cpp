@@ -293,8 +293,9 @@ void ShareRig::disconnect(std::uint64_t connection) {
 }
 
 std::string ShareRig::read(const Asked& asked, const testing::Buffer& body) {
-  return asked.api_key == ShareFetchRequest::api_key ? read_fetch(asked, body)
-                                                     : read_acknowledge(asked, body);
+  if (asked.api_key == ShareFetchRequest::api_key) return read_fetch(asked, body);
+  if (asked.api_key == ShareAcknowledgeRequest::api_key) return read_acknowledge(asked, body);
+  return "answered";
 }
 
 std::string ShareRig::read_fetch(const Asked& asked, const testing::Buffer& body) {

@@ -85,6 +85,12 @@ class ShareRig : public testing::ProtocolRig {
 
   testing::RequestSpec spec_of(const Fetching& what);
   testing::RequestSpec spec_of(const Acknowledging& what);
+  // Without a body.
+  testing::RequestSpec spec(std::int16_t api_key, std::int16_t version, const std::string& group,
+                            std::uint64_t connection);
+  // Of other APIs than those two the answer reads "answered".
+  std::string decide_and_read(const testing::RequestSpec& spec);
+  protocol::Uuid id_of(std::string_view topic) const;
 
   // Lets timers, deadlines and the broker's long polls come due.
   void pass(std::int64_t ms);
@@ -101,14 +107,10 @@ class ShareRig : public testing::ProtocolRig {
     std::int16_t version;
   };
 
-  testing::RequestSpec spec(std::int16_t api_key, std::int16_t version, const std::string& group,
-                            std::uint64_t connection);
-  protocol::Uuid id_of(std::string_view topic) const;
   std::string name_of(const protocol::Uuid& id) const;
   std::string read(const Asked& asked, const testing::Buffer& body);
   std::string read_fetch(const Asked& asked, const testing::Buffer& body);
   std::string read_acknowledge(const Asked& asked, const testing::Buffer& body);
-  std::string decide_and_read(const testing::RequestSpec& spec);
   void reply(std::uint64_t token, std::int16_t error, const std::optional<testing::Buffer>& body);
   std::optional<std::int64_t> next_due_ms() const;
 

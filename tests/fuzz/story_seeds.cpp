@@ -1,4 +1,4 @@
-// Writes the seeds of streams_fuzz: stories from random bytes.
+// Writes the seeds of a target that tells stories: random bytes.
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -6,7 +6,7 @@
 
 int main(int argc, char** argv) {
   if (argc != 2) {
-    std::cerr << "usage: streams_fuzz_seeds FOLDER\n";
+    std::cerr << "usage: " << argv[0] << " FOLDER\n";
     return 2;
   }
   const std::filesystem::path folder = argv[1];
