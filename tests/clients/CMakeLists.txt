@@ -29,7 +29,7 @@ muster_client_test(client.share-renewal clients 900 kit.sh {} share-renewal
 
 muster_client_test(soak.consumer-848 soak 3600 soak.sh {} consumer-848 30)
 # Half an hour of mostly waiting, beside which others run.
-set_tests_properties(soak.consumer-848 PROPERTIES RUN_SERIAL FALSE)
+set_tests_properties(soak.consumer-848 PROPERTIES RUN_SERIAL FALSE COST 1800)
 
 # kill -9, again and again; see crash.sh.
 function(muster_crash_test name label timeout_s kills scenario)

@@ -12,7 +12,9 @@ function(muster_conformance prefix labels rows)
     set_tests_properties(${prefix}.${class} PROPERTIES
       ENVIRONMENT "MUSTER_BUILD=${CMAKE_BINARY_DIR}"
       LABELS "${labels}" TIMEOUT 1200 SKIP_REGULAR_EXPRESSION "^SKIPPED |\nSKIPPED ")
-    if(NOT prefix MATCHES "^soak")
+    if(prefix MATCHES "^soak")
+      set_tests_properties(${prefix}.${class} PROPERTIES TIMEOUT 2400)
+    else()
       set_tests_properties(${prefix}.${class} PROPERTIES RUN_SERIAL TRUE)
     endif()
   endforeach()
@@ -24,3 +26,10 @@ list(FILTER rows EXCLUDE REGEX "\tsoak$")
 list(FILTER long_rows INCLUDE REGEX "\tsoak$")
 muster_conformance(conformance conformance "${rows}")
 muster_conformance(soak.conformance soak "${long_rows}" soak)
+# A quarter of an hour, so it begins first.
+set_tests_properties(soak.conformance.ShareConsumerTest PROPERTIES COST 1000)
+
+add_test(NAME soak.streams-smoke COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/../with-muster.sh" --build "${CMAKE_BINARY_DIR}"
+  "${CMAKE_CURRENT_SOURCE_DIR}/conform.sh" smoke {} streams at_least_once)
+set_tests_properties(soak.streams-smoke PROPERTIES
+  LABELS soak PROCESSORS 2 TIMEOUT 1200 SKIP_REGULAR_EXPRESSION "^SKIPPED |\nSKIPPED ")
