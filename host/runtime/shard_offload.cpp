@@ -3,6 +3,12 @@
 #include "runtime/shard.hpp"
 
 namespace muster::host {
+namespace {
+
+// While an offload waits for the one before it its group may go, or change hands. Nobody's fault.
+constexpr std::string_view withdrawn = "it is not wanted any more";
+
+}  // namespace
 
 void Shard::start_offloads() {
   const Decision& decision = life_->decision;
@@ -68,6 +74,7 @@ void Shard::start_offload(std::uint32_t plugin, std::string key, std::uint64_t e
     }
   }
   if (code != MUSTER_OK) {
+    if (code == MUSTER_UNAVAILABLE) job->why = withdrawn;
     if (job->why.empty()) job->why = "task_input gave no input";
     job->outcome = code;
     task_done(job);
@@ -96,7 +103,7 @@ void Shard::finish_offload(const std::shared_ptr<OffloadJob>& job) {
   tokens_.cancel(TokenKey{TokenKind::offload, job->plugin, job->id});
 
   ProtocolShard& by = *life_->protocols[job->plugin];
-  if (job->outcome != MUSTER_OK) misbehaved(by, job->kind, job->why);
+  if (job->outcome != MUSTER_OK && job->why != withdrawn) misbehaved(by, job->kind, job->why);
   if (job->assignor != nullptr && job->started() &&
       AssignorSet::report(*job->assignor, job->outcome == MUSTER_OK)) {
     space_.observer->log(MUSTER_LOG_ERROR,

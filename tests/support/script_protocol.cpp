@@ -338,6 +338,7 @@ void ScriptProtocol::set_event_slots() {
       out->partitions(out->self, &view);
       return muster_code{MUSTER_OK};
     }
+    if (shard(object).kept("g/input") == "gone") return muster_code{MUSTER_UNAVAILABLE};
     out->bytes(out->self, bytes(text(key) + ":" + shard(object).kept("g/input")));
     return muster_code{MUSTER_OK};
   };

@@ -51,6 +51,21 @@ TEST(Offload, AskedForAgainWhileRunningRunsOnceMoreAfterwardsWithTheNewestEpoch)
   EXPECT_EQ(rig.space->offloads_waiting(), 0u);
 }
 
+TEST(Offload, ThatIsNotWantedAnyMoreWhenItsTurnComesIsNoFault) {
+  RuntimeRig rig;
+  rig.open();
+  rig.ask("note on_task note task %1\nrespond ok");
+  rig.ask("offload key 1 work/echo\nrespond ok");
+  rig.ask("offload key 2 work/echo\nrespond ok");
+  rig.ask("note input gone\nrespond ok");
+
+  rig.executor.run_job();
+
+  EXPECT_THAT(rig.ask("state"), HasSubstr("task=key 2 " + std::to_string(MUSTER_UNAVAILABLE)));
+  EXPECT_THAT(rig.executor.jobs, SizeIs(0));
+  EXPECT_THAT(rig.observer.faults, SizeIs(0));
+}
+
 TEST(Offload, KeysOfOneProtocolRunSideBySide) {
   RuntimeRig rig;
   rig.open();
