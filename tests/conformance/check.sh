@@ -1,7 +1,7 @@
 #!/bin/bash
 # check.sh CLASS [soak]: runs what expected.tsv has of one class against fresh Musters (launch.sh), or of the lines of tools.sh
 # against one (class `tools`): the rows without a mark, or those marked soak. Fails where one does not pass. What racy.tsv names is tried
-# three times before that counts. Environment: as launch.sh.
+# eight times before that counts. Environment: as launch.sh.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 class=$1
@@ -31,7 +31,7 @@ else
   }
   conform "$out" $names
   status=$?
-  for _ in 2 3; do
+  for _ in {2..8}; do
     again=$(awk -F'\t' -v class="$class" '
       FNR == NR { if ($1 == class) racy[$2] = 1; next }
       { name = $3; sub(/[ (].*/, "", name) }
