@@ -52,8 +52,8 @@ class DeadLetters : public ::testing::Test {
         "errors.deadletterqueue.auto.create.topics.enable=true"});
     client_ = std::make_unique<Client>(host_->port());
   }
+  // The connection stays until then: a host that saw it end would release what its member holds.
   void restart_after_a_kill() {
-    client_.reset();
     host_->kill();
     host_->wait();
     start();
@@ -192,10 +192,16 @@ TEST_F(DeadLetters, OfRecordsThatWereArchivingWhenTheHostWasKilledAreSentWhenItI
   EXPECT_THAT(letters(3),
               ElementsAre(rejected(0), rejected(1),
                           "t:0@3 of g x5 Offset delivery count exceeded the threshold. k=v"));
+  // Counted when the shard has heard that they are written; an answer after that is behind their
+  // archiving.
+  const std::string written_letters =
+      R"(kafka_server_sharegroupmetrics_deadletterqueuerecordcount_count{group="g"})";
+  const auto until = std::chrono::steady_clock::now() + patience;
+  while (!host_->get("/metrics").contains(written_letters + " 3")) {
+    ASSERT_LT(std::chrono::steady_clock::now(), until);
+  }
   EXPECT_EQ(deliver(), "2-2x1 4-4x1");
-  EXPECT_EQ(host_->metric("kafka_server_sharegroupmetrics_deadletterqueuerecordcount_count"
-                          R"({group="g"})"),
-            3);
+  EXPECT_EQ(host_->metric(written_letters), 3);
   restart_after_a_kill();
   EXPECT_EQ(deliver(), "2-2x1 4-4x1");
   EXPECT_EQ(letters(3).size(), 3U);
