@@ -176,8 +176,7 @@ class Alterer {
       if (verdict.error != Error::none) return verdict;
     }
     if (const Config* config = unknown_operation()) {
-      return invalid_request("Unknown operations type " +
-                             std::to_string(config->config_operation));
+      return invalid_request("Unknown operations type " + std::to_string(config->config_operation));
     }
     std::vector<std::string> names;
     for (const Config& config : resource_.configs) {

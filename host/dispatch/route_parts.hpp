@@ -15,7 +15,7 @@ struct RoutePart {
 
   Kind kind = Kind::keyed;
   std::uint16_t scope = MUSTER_SCOPE_GROUP;
-  std::string key;    // or the shard space
+  std::string key;  // or the shard space
   std::uint32_t shard = 0;
   Buffer body;
 };

@@ -4,10 +4,9 @@ namespace muster::host {
 namespace {
 
 void put_int32(Buffer& out, std::uint32_t value) {
-  const std::uint8_t bytes[] = {static_cast<std::uint8_t>(value >> 24),
-                                static_cast<std::uint8_t>(value >> 16),
-                                static_cast<std::uint8_t>(value >> 8),
-                                static_cast<std::uint8_t>(value)};
+  const std::uint8_t bytes[] = {
+      static_cast<std::uint8_t>(value >> 24), static_cast<std::uint8_t>(value >> 16),
+      static_cast<std::uint8_t>(value >> 8), static_cast<std::uint8_t>(value)};
   out.insert(out.end(), bytes, bytes + sizeof bytes);
 }
 

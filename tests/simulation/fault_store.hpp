@@ -34,7 +34,7 @@ class FaultStore {
   void lose(std::uint32_t shard, std::size_t landed);
   void regain(std::uint32_t shard);
 
-  std::function<bool()> at_once = [] { return false; };     // acknowledge before commit returns
+  std::function<bool()> at_once = [] { return false; };  // acknowledge before commit returns
   std::function<bool()> load_fails = [] { return false; };
   std::function<bool()> lost_while_loading = [] { return false; };
 

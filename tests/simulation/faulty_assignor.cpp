@@ -28,15 +28,9 @@ muster_code FaultyAssignor::assign(const muster_partition_assignor_view& view,
     }
     case AssignorFault::exception: throw std::runtime_error("a bug in an assignor");
     case AssignorFault::nobody: return MUSTER_OK;
-    case AssignorFault::stranger:
-      out.assign(out.self, 0, 1, &nobody);
-      return MUSTER_OK;
-    case AssignorFault::twice:
-      out.assign(out.self, 0, 1, &first);
-      break;
-    case AssignorFault::beyond:
-      out.assign(out.self, partitions, 1, &first);
-      break;
+    case AssignorFault::stranger: out.assign(out.self, 0, 1, &nobody); return MUSTER_OK;
+    case AssignorFault::twice: out.assign(out.self, 0, 1, &first); break;
+    case AssignorFault::beyond: out.assign(out.self, partitions, 1, &first); break;
     case AssignorFault::none: break;
   }
   return real_.assign(real_self_, &view, &out, error);

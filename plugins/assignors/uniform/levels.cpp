@@ -88,9 +88,8 @@ void Levels::sort_by_comparing(std::span<const std::uint32_t> subscribers, std::
   for (const std::uint32_t member : subscribers) {
     if (loads_[member] <= highest) sorted_.push_back(member);
   }
-  std::ranges::sort(sorted_, {}, [&](std::uint32_t member) {
-    return std::pair(loads_[member], member);
-  });
+  std::ranges::sort(sorted_, {},
+                    [&](std::uint32_t member) { return std::pair(loads_[member], member); });
 }
 
 void Levels::place_ends() {

@@ -13,8 +13,8 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int16_t member_epoch_version = 9;            // of OffsetCommit
-constexpr std::int16_t transactional_epoch_version = 6;     // of TxnOffsetCommit
+constexpr std::int16_t member_epoch_version = 9;         // of OffsetCommit
+constexpr std::int16_t transactional_epoch_version = 6;  // of TxnOffsetCommit
 
 bool is_transactional(const sdk::Commit& commit) {
   return commit.api_key() == protocol::TxnOffsetCommitRequest::api_key;
@@ -69,8 +69,7 @@ Error check(const Context& context, const Group& group, const sdk::Commit& commi
 void check_commit(const Context& context, const sdk::Commit& commit,
                   std::span<std::int16_t> errors) {
   const Group* group = context.state.find(commit.group());
-  const Error error =
-      group == nullptr ? Error::group_id_not_found : check(context, *group, commit);
+  const Error error = group == nullptr ? Error::group_id_not_found : check(context, *group, commit);
   std::ranges::fill(errors, static_cast<std::int16_t>(error));
 }
 

@@ -100,8 +100,7 @@ std::optional<CurrentAssignment> reconcile(const ReconcileInput& input) {
     case MemberState::unrevoked_partitions:
       if (!owns_any(input, current.pending_revocation)) return next_assignment(input);
       return input.subscription_changed ? drop_unsubscribed(input) : current;
-    case MemberState::unreleased_partitions:
-      return next_assignment(input);
+    case MemberState::unreleased_partitions: return next_assignment(input);
     case MemberState::unknown:
       if (input.owned == nullptr || !input.owned->empty()) return std::nullopt;
       return next_assignment(input);

@@ -57,8 +57,8 @@ class Permission {
   bool may_describe(const Input& input, std::size_t topic) {
     Answer& answer = known_[topic];
     if (answer == Answer::not_asked) {
-      const bool allowed = host_.allowed(who_, sdk::Operation::describe, sdk::Resource::topic,
-                                         input.topics[topic]);
+      const bool allowed =
+          host_.allowed(who_, sdk::Operation::describe, sdk::Resource::topic, input.topics[topic]);
       answer = allowed ? Answer::yes : Answer::no;
     }
     return answer == Answer::yes;

@@ -25,8 +25,7 @@ bool is_blank(std::optional<std::string_view> text) { return text && is_blank(*t
 
 std::optional<Refusal> check_ids(const HeartbeatRequest& heartbeat, std::int16_t version) {
   const bool needs_member_id = version >= member_id_required_version ||
-                               heartbeat.member_epoch > 0 ||
-                               heartbeat.member_epoch == leave_epoch;
+                               heartbeat.member_epoch > 0 || heartbeat.member_epoch == leave_epoch;
   if (needs_member_id && is_blank(heartbeat.member_id)) return invalid("MemberId can't be empty.");
   if (is_blank(heartbeat.group_id)) return invalid("GroupId can't be empty.");
   if (is_blank(heartbeat.instance_id)) return invalid("InstanceId can't be empty.");
@@ -42,8 +41,9 @@ std::optional<Refusal> check_join(const HeartbeatRequest& heartbeat) {
     return invalid("TopicPartitions must be empty when (re-)joining.");
   }
   if (!heartbeat.subscribed_topic_names && !heartbeat.subscribed_topic_regex) {
-    return invalid("Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when "
-                   "(re-)joining.");
+    return invalid(
+        "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when "
+        "(re-)joining.");
   }
   return std::nullopt;
 }

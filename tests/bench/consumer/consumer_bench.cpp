@@ -83,8 +83,8 @@ void apply_result(benchmark::State& state) {
   shard.assign_round_robin();
   shard.capture_view(static_cast<std::uint32_t>(state.range(0)));
   for (auto _ : state) shard.apply_captured();
-  state.counters["records"] = static_cast<double>(shard.records()) /
-                              static_cast<double>(state.iterations());
+  state.counters["records"] =
+      static_cast<double>(shard.records()) / static_cast<double>(state.iterations());
 }
 BENCHMARK(apply_result)->Arg(0)->Arg(10)->Arg(1000)->Unit(benchmark::kMillisecond);
 

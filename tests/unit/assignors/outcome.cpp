@@ -48,8 +48,8 @@ testing::AssertionResult is_complete(const Group& group, const Owners& owners) {
   each_partition(group, [&](std::uint32_t topic, std::uint32_t p) {
     if (owners[p] == MUSTER_NONE && subscribers(group, topic).empty()) return true;
     if (owners[p] < group.members.size() && group.is_subscribed(owners[p], topic)) return true;
-    result = testing::AssertionFailure() << "partition " << p << " of topic " << topic
-                                         << " belongs to " << owners[p];
+    result = testing::AssertionFailure()
+             << "partition " << p << " of topic " << topic << " belongs to " << owners[p];
     return false;
   });
   return result;

@@ -73,8 +73,7 @@ TEST(Options, StringReadsEveryTypeAsTextAndNoneAsEmpty) {
   ASSERT_TRUE(options);
   const muster_options* table = (*options)->table_for("p");
   const auto text = [&](std::string_view name) {
-    const muster_str value =
-        table->string(table->self, table->find(table->self, str(name)), {});
+    const muster_str value = table->string(table->self, table->find(table->self, str(name)), {});
     return std::string(value.data, value.size);
   };
   EXPECT_EQ(text("p.b"), "true");

@@ -119,10 +119,9 @@ TEST_F(Authorisation, OperationsThatAreDeniedAreNotShown) {
   protocol::MetadataRequest request;
   request.topics.emplace().emplace_back().name = "t";
   request.include_topic_authorized_operations = true;
-  EXPECT_EQ(rig.ask<protocol::MetadataResponse>(request, 9)
-                ->topics.at(0)
-                .topic_authorized_operations,
-            3576 - (1 << write_op));
+  EXPECT_EQ(
+      rig.ask<protocol::MetadataResponse>(request, 9)->topics.at(0).topic_authorized_operations,
+      3576 - (1 << write_op));
   protocol::DescribeClusterRequest cluster;
   cluster.include_cluster_authorized_operations = true;
   EXPECT_EQ(rig.ask<protocol::DescribeClusterResponse>(cluster, 0)->cluster_authorized_operations,
@@ -188,9 +187,8 @@ TEST_F(Authorisation, DescribeTopicPartitionsNeedsDescribe) {
   protocol::DescribeTopicPartitionsRequest request;
   EXPECT_TRUE(rig.ask<protocol::DescribeTopicPartitionsResponse>(request, 0)->topics.empty());
   request.topics.emplace_back().name = "t";
-  EXPECT_EQ(
-      rig.ask<protocol::DescribeTopicPartitionsResponse>(request, 0)->topics.at(0).error_code,
-      topic_refused);
+  EXPECT_EQ(rig.ask<protocol::DescribeTopicPartitionsResponse>(request, 0)->topics.at(0).error_code,
+            topic_refused);
 }
 
 TEST_F(Authorisation, InitProducerIdNeedsIdempotentWriteOrAnyWrite) {

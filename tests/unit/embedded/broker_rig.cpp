@@ -76,10 +76,10 @@ void Pending::on_pieces(void* self, const muster_piece* pieces, std::uint32_t co
   Buffer all;
   for (std::uint32_t i = 0; i < count; ++i) {
     const muster_piece& piece = pieces[i];
-    const Buffer bytes = piece.data != nullptr
-                             ? Buffer(piece.data, piece.data + piece.size)
-                             : read_file(piece.file, static_cast<std::int64_t>(piece.offset),
-                                         piece.size);
+    const Buffer bytes =
+        piece.data != nullptr
+            ? Buffer(piece.data, piece.data + piece.size)
+            : read_file(piece.file, static_cast<std::int64_t>(piece.offset), piece.size);
     all.insert(all.end(), bytes.begin(), bytes.end());
   }
   release(owner);

@@ -67,8 +67,7 @@ class Pending {
   Outcome outcome_ = Outcome::waiting;
   Buffer body_;
   std::size_t parts_ = 0;
-  muster_answer answer_{sizeof answer_, this, &on_body, &on_parts,
-                        &on_none,       &on_close, &on_pieces};
+  muster_answer answer_{sizeof answer_, this, &on_body, &on_parts, &on_none, &on_close, &on_pieces};
 };
 
 using Outcome = Pending::Outcome;

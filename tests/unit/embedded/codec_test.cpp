@@ -150,8 +150,7 @@ TEST(Codec, ZstdFramesMayCarryChecksums) {
   ZSTD_CCtx* context = ZSTD_createCCtx();
   ZSTD_CCtx_setParameter(context, ZSTD_c_checksumFlag, 1);
   Buffer frame(ZSTD_compressBound(plain.size()));
-  frame.resize(
-      ZSTD_compress2(context, frame.data(), frame.size(), plain.data(), plain.size()));
+  frame.resize(ZSTD_compress2(context, frame.data(), frame.size(), plain.data(), plain.size()));
   ZSTD_freeCCtx(context);
   expect_the_two_records(scan(Compression::zstd, frame), "checksum");
   frame.back() ^= 1;

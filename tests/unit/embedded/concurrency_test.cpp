@@ -56,8 +56,8 @@ TEST(Concurrency, NothingIsLostBetweenProducersAndLongPolls) {
       for (std::int32_t i = 0; i < batches_each; ++i) {
         for (const std::int32_t partition : {0, 1}) {
           const Buffer records = batch(2, {producer, 0, 2 * i});
-          const auto answer = rig.ask<protocol::ProduceResponse>(
-              produce_request("t", records, partition), 9);
+          const auto answer =
+              rig.ask<protocol::ProduceResponse>(produce_request("t", records, partition), 9);
           EXPECT_EQ(answer->responses[0].partition_responses[0].error_code, 0);
         }
       }

@@ -224,8 +224,7 @@ TEST(Fetch, NobodyFollowsThisBroker) {
   FetchRequest request = fetch_request("t", 0);
   request.replica_id = 5;
   auto response = rig.ask<FetchResponse>(request, 11);
-  EXPECT_EQ(response->responses[0].partitions[0].error_code,
-            code(Error::not_leader_or_follower));
+  EXPECT_EQ(response->responses[0].partitions[0].error_code, code(Error::not_leader_or_follower));
 
   request.topics[0].partitions[0].current_leader_epoch = 0;
   response = rig.ask<FetchResponse>(request, 11);

@@ -42,9 +42,8 @@ TEST(Garbage, RandomBytesNeverHurtAnyApiInAnyVersion) {
 
 TEST(Garbage, AnEmptyBodyIsAnsweredOrCloses) {
   BrokerRig rig;
-  for_each_version(rig, [&](std::int16_t api, std::int16_t version) {
-    expect_answered(rig, api, version, {});
-  });
+  for_each_version(
+      rig, [&](std::int16_t api, std::int16_t version) { expect_answered(rig, api, version, {}); });
 }
 
 TEST(Garbage, UnclaimedApisAndVersionsClose) {
@@ -70,12 +69,11 @@ void mutate(BrokerRig& rig, std::int16_t api, std::int16_t version, const Buffer
 TEST(Garbage, BrokenProducesAreAnsweredOrClose) {
   BrokerRig rig;
   create(rig, "t");
-  for (const auto codec : {protocol::Compression::none, protocol::Compression::gzip,
-                           protocol::Compression::snappy, protocol::Compression::lz4,
-                           protocol::Compression::zstd}) {
+  for (const auto codec :
+       {protocol::Compression::none, protocol::Compression::gzip, protocol::Compression::snappy,
+        protocol::Compression::lz4, protocol::Compression::zstd}) {
     const Buffer plain = batch(5, {1, 0, 0});
-    const Buffer records =
-        codec == protocol::Compression::none ? plain : compressed(plain, codec);
+    const Buffer records = codec == protocol::Compression::none ? plain : compressed(plain, codec);
     Buffer body;
     protocol::encode(produce_request("t", records), 9, body);
     mutate(rig, 0, 9, body);
@@ -86,9 +84,9 @@ TEST(Garbage, BrokenBlocksUnderAGoodChecksumAreAnswered) {
   BrokerRig rig;
   create(rig, "t");
   std::mt19937 random(11);
-  for (const auto codec : {protocol::Compression::none, protocol::Compression::gzip,
-                           protocol::Compression::snappy, protocol::Compression::lz4,
-                           protocol::Compression::zstd}) {
+  for (const auto codec :
+       {protocol::Compression::none, protocol::Compression::gzip, protocol::Compression::snappy,
+        protocol::Compression::lz4, protocol::Compression::zstd}) {
     const Buffer plain = batch(5);
     const Buffer good = codec == protocol::Compression::none ? plain : compressed(plain, codec);
     for (int round = 0; round < 300; ++round) {

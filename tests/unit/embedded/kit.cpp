@@ -1,10 +1,10 @@
 #include "kit.hpp"
 
 #include <lz4frame.h>
-#include <muster/protocol/crc32c.hpp>
 #include <snappy.h>
 #include <zlib.h>
 #include <zstd.h>
+#include <muster/protocol/crc32c.hpp>
 
 #include <stdexcept>
 
@@ -78,8 +78,7 @@ Buffer bytes_of(const Stored<std::vector<StoredPiece>>& pieces) {
 Buffer from_hex(std::string_view hex) {
   Buffer out;
   for (std::size_t i = 0; i + 1 < hex.size(); i += 2) {
-    out.push_back(
-        static_cast<std::uint8_t>(std::stoi(std::string(hex.substr(i, 2)), nullptr, 16)));
+    out.push_back(static_cast<std::uint8_t>(std::stoi(std::string(hex.substr(i, 2)), nullptr, 16)));
   }
   return out;
 }

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "kit.hpp"
-#include "log/memory_log.hpp"
 #include "log/disk_storage.hpp"
+#include "log/memory_log.hpp"
 
 namespace muster::embedded::test {
 namespace {
@@ -240,8 +240,7 @@ TEST_P(DurableLog, IsCutIntoSegmentsThatGoAsTheirBatchesDo) {
   for (std::int64_t at = 0; at < 8; ++at) {
     ASSERT_TRUE(log_->append({.batch = {big, Bytes(*big)}, .range = {at, at, at}}));
   }
-  EXPECT_THAT(segment_files(),
-              ElementsAre("00000000000000000000.log", "00000000000083886080.log"));
+  EXPECT_THAT(segment_files(), ElementsAre("00000000000000000000.log", "00000000000083886080.log"));
   // A stretch ends with its segment.
   EXPECT_EQ(read_bytes({3, 8, 50 << 20}).size(), big->size());
   EXPECT_EQ(read_bytes({4, 8, 50 << 20}).size(), std::size_t{50} << 20);

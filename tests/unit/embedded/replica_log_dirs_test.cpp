@@ -26,8 +26,8 @@ class ReplicaLogDirs : public ::testing::Test {
     for (const auto& topic : answer->results) {
       for (const auto& partition : topic.partitions) {
         if (!text.empty()) text += " ";
-        text += std::to_string(partition.partition_index) + ":" +
-                std::to_string(partition.error_code);
+        text +=
+            std::to_string(partition.partition_index) + ":" + std::to_string(partition.error_code);
       }
     }
     return text;

@@ -306,8 +306,7 @@ TEST_F(TopicConfigsOfASetBroker, WhatTheBrokerSetsIsShownAsTheBrokers) {
             "5000 4 message.max.bytes=5000 4 message.max.bytes=1048588 5");
   EXPECT_EQ(shown("cleanup.policy"),
             "compact 4 log.cleanup.policy=compact 4 log.cleanup.policy=delete 5");
-  EXPECT_EQ(shown("retention.bytes"),
-            "77 4 log.retention.bytes=77 4 log.retention.bytes=-1 5");
+  EXPECT_EQ(shown("retention.bytes"), "77 4 log.retention.bytes=77 4 log.retention.bytes=-1 5");
 }
 
 TEST_F(TopicConfigsOfASetBroker, EveryUnitOfRetentionIsASynonymOfItsOwnText) {

@@ -133,7 +133,9 @@ TEST_F(DamagedStore, WithATornWriteIsOpenedAfterAStartThatWasKilledMeanwhile) {
   put(torn, contents(torn) + garbage(40));
   const fs::path saved = folder_.path().string() + "-saved";
   fs::copy(folder_.path(), saved);
-  { ASSERT_TRUE(made()->created()); }
+  {
+    ASSERT_TRUE(made()->created());
+  }
   const fs::path begun = file(".log");
   ASSERT_NE(begun, torn);
   constexpr std::size_t empty_write = 19;

@@ -197,8 +197,7 @@ std::vector<Verdict> alter_all(Alteration& alteration, const std::vector<Resourc
   bool stumbled = false;
   for (const Resource& resource : resources) {
     if (times[{resource.resource_type, resource.resource_name}] > 1) {
-      verdicts.push_back(
-          fault(Error::invalid_request, "Each resource must appear at most once."));
+      verdicts.push_back(fault(Error::invalid_request, "Each resource must appear at most once."));
     } else {
       verdicts.push_back(alteration.admit(resource));
     }

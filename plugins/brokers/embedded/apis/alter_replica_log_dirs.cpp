@@ -41,8 +41,7 @@ Error judge(const Move& move, const TopicSet& topics, std::string_view only_fold
 }  // namespace
 
 void handle_alter_replica_log_dirs(Core& core, const sdk::Request& request, sdk::Answer& answer) {
-  const auto body =
-      protocol::decode<AlterReplicaLogDirsRequest>(request.body(), request.version());
+  const auto body = protocol::decode<AlterReplicaLogDirsRequest>(request.body(), request.version());
   if (!body) return answer.close();
   const bool allowed = core.may_cluster(request, sdk::Operation::alter);
   // Of several directories for one replica the last counts.

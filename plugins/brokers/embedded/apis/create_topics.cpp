@@ -46,8 +46,8 @@ class Creation {
     if (too_many()) return all_refused("Excessively large number of partitions per request.");
     std::map<std::string_view, int> times;
     for (const auto& asked : body_.topics) ++times[asked.name];
-    const bool may_create_all = core_.allowed(request_, sdk::Operation::create,
-                                              sdk::Resource::cluster, Core::cluster_name);
+    const bool may_create_all =
+        core_.allowed(request_, sdk::Operation::create, sdk::Resource::cluster, Core::cluster_name);
     for (const auto& asked : body_.topics) {
       int& count = times[asked.name];
       if (count == 0) continue;  // a repeated name was answered once
@@ -55,9 +55,8 @@ class Creation {
         refuse(asked.name, {Error::invalid_request, "Duplicate topic name."});
         count = 0;
       } else if (asked.name == cluster_metadata_topic) {
-        refuse(asked.name, {Error::invalid_request,
-                            sdk::text("Creation of internal topic ", asked.name,
-                                      " is prohibited.")});
+        refuse(asked.name, {Error::invalid_request, sdk::text("Creation of internal topic ",
+                                                              asked.name, " is prohibited.")});
       } else if (!may_create_all && !core_.may(request_, sdk::Operation::create, asked.name)) {
         refuse(asked.name, {Error::topic_authorization_failed, "Authorization failed."});
       } else {

@@ -23,12 +23,11 @@ class Deletion {
 
   DeleteTopicsResponse run() {
     if (!core_.settings.delete_topics) return all_refused();
-    may_delete_all_ = core_.allowed(request_, sdk::Operation::remove, sdk::Resource::cluster,
-                                    Core::cluster_name);
+    may_delete_all_ =
+        core_.allowed(request_, sdk::Operation::remove, sdk::Resource::cluster, Core::cluster_name);
     sort_out();
     for (const auto& [id, times] : ids_) {
-      times == 1 ? remove_by_id(id)
-                 : result({}, id, Error::invalid_request, "Duplicate topic id.");
+      times == 1 ? remove_by_id(id) : result({}, id, Error::invalid_request, "Duplicate topic id.");
     }
     for (const auto& [name, times] : names_) {
       times == 1 ? remove_by_name(name)
@@ -50,8 +49,8 @@ class Deletion {
     constexpr std::int16_t first_with_own_error = 3;
     const bool old = request_.version() < first_with_own_error;
     const Error error = old ? Error::invalid_request : Error::topic_deletion_disabled;
-    const std::string_view why = old ? "This version does not support topic deletion."
-                                     : "Topic deletion is disabled.";
+    const std::string_view why =
+        old ? "This version does not support topic deletion." : "Topic deletion is disabled.";
     for (const std::string_view name : body_.topic_names) result(name, {}, error, why);
     for (const auto& topic : body_.topics) result(topic.name, topic.topic_id, error, why);
     return std::move(response_);

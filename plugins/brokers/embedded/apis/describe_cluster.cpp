@@ -43,8 +43,8 @@ void handle_describe_cluster(Core& core, const sdk::Request& request, sdk::Answe
   broker.port = endpoint.port;
   if (!core.settings.rack.empty()) broker.rack = core.settings.rack;
   if (body->include_cluster_authorized_operations) {
-    const bool visible = core.allowed(request, sdk::Operation::describe, sdk::Resource::cluster,
-                                      Core::cluster_name);
+    const bool visible =
+        core.allowed(request, sdk::Operation::describe, sdk::Resource::cluster, Core::cluster_name);
     response.cluster_authorized_operations = visible ? core.cluster_operations(request) : 0;
   }
   reply(request, answer, response);

@@ -30,13 +30,12 @@ Error look_up(const Topic* topic, const Asked& asked, Found& out) {
 
 }  // namespace
 
-void handle_offset_for_leader_epoch(Core& core, const sdk::Request& request,
-                                    sdk::Answer& answer) {
+void handle_offset_for_leader_epoch(Core& core, const sdk::Request& request, sdk::Answer& answer) {
   const auto body =
       protocol::decode<OffsetForLeaderEpochRequest>(request.body(), request.version());
   if (!body) return answer.close();
-  const bool may_all = core.allowed(request, sdk::Operation::cluster_action,
-                                    sdk::Resource::cluster, Core::cluster_name);
+  const bool may_all = core.allowed(request, sdk::Operation::cluster_action, sdk::Resource::cluster,
+                                    Core::cluster_name);
   const Topics topics = core.topics.current();
   OffsetForLeaderEpochResponse response;
   for (const auto& asked : body->topics) {

@@ -12,11 +12,9 @@
 namespace muster::embedded {
 namespace {
 
-std::optional<TopicFault> name_fault(const TopicRegistry::Change& change,
-                                     const std::string& name) {
+std::optional<TopicFault> name_fault(const TopicRegistry::Change& change, const std::string& name) {
   if (change.before().by_name(name) != nullptr) {
-    return TopicFault{Error::topic_already_exists,
-                      sdk::text("Topic '", name, "' already exists.")};
+    return TopicFault{Error::topic_already_exists, sdk::text("Topic '", name, "' already exists.")};
   }
   if (auto alike = change.collision(name)) {
     return TopicFault{Error::invalid_topic_exception,
@@ -83,8 +81,7 @@ std::optional<TopicFault> count_fault(std::int32_t partition_count, std::int16_t
 
 }  // namespace
 
-std::optional<std::string> replicas_fault(const Core& core,
-                                          std::span<const std::int32_t> brokers) {
+std::optional<std::string> replicas_fault(const Core& core, std::span<const std::int32_t> brokers) {
   if (brokers.empty()) {
     return "The manual partition assignment includes an empty replica list.";
   }
@@ -104,8 +101,9 @@ std::optional<std::string> replicas_fault(const Core& core,
   return std::nullopt;
 }
 
-std::expected<TopicRegistry::NewTopic, TopicFault> judge_topic(
-    const Core& core, const TopicRegistry::Change& change, const WantedTopic& wanted) {
+std::expected<TopicRegistry::NewTopic, TopicFault> judge_topic(const Core& core,
+                                                               const TopicRegistry::Change& change,
+                                                               const WantedTopic& wanted) {
   if (auto fault = name_fault(change, wanted.name)) return std::unexpected(*std::move(fault));
   if (auto fault = null_config_fault(wanted)) return std::unexpected(*std::move(fault));
   auto config = TopicConfig::make(wanted.configs, core.topics.defaults());
@@ -120,9 +118,8 @@ std::expected<TopicRegistry::NewTopic, TopicFault> judge_topic(
     if (auto fault = count_fault(count, wanted.replication_factor)) {
       return std::unexpected(*std::move(fault));
     }
-    const std::int16_t replicas = wanted.replication_factor == -1
-                                      ? core.settings.replication_factor
-                                      : wanted.replication_factor;
+    const std::int16_t replicas = wanted.replication_factor == -1 ? core.settings.replication_factor
+                                                                  : wanted.replication_factor;
     if (replicas > 1) {
       return std::unexpected(TopicFault{
           Error::invalid_replication_factor,

@@ -33,8 +33,9 @@ struct TopicFault {
 };
 
 // The topic that would be made, or why it is not. Does not touch the change.
-std::expected<TopicRegistry::NewTopic, TopicFault> judge_topic(
-    const Core& core, const TopicRegistry::Change& change, const WantedTopic& wanted);
+std::expected<TopicRegistry::NewTopic, TopicFault> judge_topic(const Core& core,
+                                                               const TopicRegistry::Change& change,
+                                                               const WantedTopic& wanted);
 
 // A list of brokers that must be exactly this one.
 std::optional<std::string> replicas_fault(const Core& core, std::span<const std::int32_t> brokers);

@@ -60,7 +60,7 @@ Stored<void> SegmentFile::sync() const {
 }
 
 std::int64_t SegmentFile::size() const {
-  struct stat of {};
+  struct stat of{};
   return ::fstat(descriptor_, &of) == 0 ? static_cast<std::int64_t>(of.st_size) : 0;
 }
 

@@ -22,7 +22,7 @@ struct RecordError {
 
 struct Refusal {
   protocol::Error error = protocol::Error::unknown_server_error;
-  std::string message = {};                  // empty: none is sent
+  std::string message = {};  // empty: none is sent
   std::vector<RecordError> record_errors = {};
 };
 

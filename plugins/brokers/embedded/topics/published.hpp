@@ -15,8 +15,8 @@ template <class T>
 class Published {
  public:
   std::shared_ptr<const T> get() const {
-    const Stripe& stripe = stripes_[std::hash<std::thread::id>{}(std::this_thread::get_id()) %
-                                    stripes_.size()];
+    const Stripe& stripe =
+        stripes_[std::hash<std::thread::id>{}(std::this_thread::get_id()) % stripes_.size()];
     const std::lock_guard lock(stripe.mutex);
     return stripe.value;
   }

@@ -123,9 +123,8 @@ class ProtocolRig : public RigCore {
     std::vector<Outcome> fired;
     const std::int64_t until = host.now_ms + ms;
     for (;;) {
-      const auto next = std::ranges::min_element(timers, {}, [](const auto& timer) {
-        return std::pair{timer.second, timer.first};
-      });
+      const auto next = std::ranges::min_element(
+          timers, {}, [](const auto& timer) { return std::pair{timer.second, timer.first}; });
       if (next == timers.end() || next->second > until) break;
       host.now_ms = std::max(host.now_ms, next->second);
       fired.push_back(on_timer(std::string{next->first}));
