@@ -1,5 +1,6 @@
 #include "dispatch/coordinator_kinds.hpp"
 
+#include "runtime/call_reply.hpp"
 #include "runtime/kafka_error.hpp"
 
 #include <muster/protocol/apis.hpp>
@@ -12,25 +13,14 @@ namespace {
 constexpr std::int16_t create_topics_version = 7;
 constexpr std::int32_t create_timeout_ms = 10000;
 
-// Answers a CreateTopics of the host's own: whether the topic exists now.
-class TopicCreated : public AnswerSink {
- public:
-  explicit TopicCreated(std::function<void(bool)> done) : done_(std::move(done)) {}
-
-  void deliver(std::uint64_t, Answer answer) override {
-    OwnedAnswer kept(std::move(answer));
-    kept.join();
-    const auto response =
-        protocol::decode<protocol::CreateTopicsResponse>(Bytes(kept.body), create_topics_version);
-    const bool exists = response && response->topics.size() == 1 &&
-                        (response->topics[0].error_code == code_of(Error::none) ||
-                         response->topics[0].error_code == code_of(Error::topic_already_exists));
-    done_(exists);
-  }
-
- private:
-  std::function<void(bool)> done_;
-};
+// Whether the one topic of a CreateTopics exists now.
+bool topic_exists(Bytes body) {
+  const auto response =
+      protocol::decode<protocol::CreateTopicsResponse>(body, create_topics_version);
+  return response && response->topics.size() == 1 &&
+         (response->topics[0].error_code == code_of(Error::none) ||
+          response->topics[0].error_code == code_of(Error::topic_already_exists));
+}
 
 }  // namespace
 
@@ -63,7 +53,11 @@ void create_topic_of(const CoordinatorKind& kind, Caller& caller, std::function<
   topic.configs.push_back({"compression.type", "producer"});
   InternalCall call{protocol::api::create_topics, create_topics_version, {}, {}, {}, {}};
   protocol::encode(create, create_topics_version, call.body);
-  caller.call(std::move(call), ReplyTo{std::make_shared<TopicCreated>(std::move(done)), 0});
+  auto created = std::make_shared<CallReply>([then = std::move(done)](OwnedAnswer answer) {
+    answer.join();
+    then(topic_exists(answer.body));
+  });
+  caller.call(std::move(call), ReplyTo{std::move(created), 0});
 }
 
 }  // namespace muster::host

@@ -1,5 +1,6 @@
 #include "dispatch/mirror_topics.hpp"
 
+#include "runtime/call_reply.hpp"
 #include "runtime/kafka_error.hpp"
 #include "runtime/shard_of.hpp"
 
@@ -37,19 +38,6 @@ bool is_appended(Bytes body) {
          response->responses[0].partition_responses.size() == 1 &&
          response->responses[0].partition_responses[0].error_code == code_of(Error::none);
 }
-
-class Sent : public AnswerSink {
- public:
-  explicit Sent(std::function<void(bool)> done) : done_(std::move(done)) {}
-  void deliver(std::uint64_t, Answer answer) override {
-    OwnedAnswer kept(std::move(answer));
-    kept.join();
-    done_(is_appended(kept.body));
-  }
-
- private:
-  std::function<void(bool)> done_;
-};
 
 }  // namespace
 
@@ -122,8 +110,9 @@ void MirrorTopics::send_next(const Place& place) {
     call.body = std::move(queue.requests.front());
     queue.requests.pop_front();
   }
-  auto sent = std::make_shared<Sent>([this, place](bool good) {
-    if (!good) {
+  auto sent = std::make_shared<CallReply>([this, place](OwnedAnswer answer) {
+    answer.join();
+    if (!is_appended(answer.body)) {
       parts_.observer->log(MUSTER_LOG_WARN, "a batch could not be mirrored to " + place.first +
                                                 "-" + std::to_string(place.second));
     }

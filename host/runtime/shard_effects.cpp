@@ -1,5 +1,6 @@
 // What a decision starts once it is replayed: timers, parks, completions, offloads; and calls once
 // it is durable.
+#include "runtime/call_reply.hpp"
 #include "runtime/shard.hpp"
 
 namespace muster::host {
@@ -106,17 +107,6 @@ void Shard::start_calls(const muster_request* caller) {
 }
 
 namespace {
-
-// Brings a call's answer back into the shard's turn.
-class CallReply : public AnswerSink {
- public:
-  using Done = std::function<void(OwnedAnswer)>;
-  explicit CallReply(Done done) : done_(std::move(done)) {}
-  void deliver(std::uint64_t, Answer answer) override { done_(OwnedAnswer(std::move(answer))); }
-
- private:
-  Done done_;
-};
 
 // Keeps an answer's bytes alive for whoever retains the reply.
 struct HeldReply {
