@@ -61,7 +61,8 @@ void FindCoordinator::answer(const muster_request& request, ReplyTo to) {
   const bool asks = request.version < first_with_batches
                         ? may_ask(asked->key)
                         : std::ranges::any_of(asked->coordinator_keys, may_ask);
-  if (kind == nullptr || !asks || parts_.metadata->current()->by_name(kind->topic) != nullptr) {
+  const SnapshotPtr snapshot = parts_.metadata->current();
+  if (kind == nullptr || !asks || snapshot->by_name(kind->topic) != nullptr) {
     respond(request, to, true);
     return;
   }

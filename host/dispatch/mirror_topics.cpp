@@ -90,7 +90,8 @@ void MirrorTopics::enqueue(const Place& place, Buffer request) {
 }
 
 void MirrorTopics::start_sending(const Place& place) {
-  const CoordinatorKind* const kind = missing(place.first, *parts_.metadata->current());
+  const SnapshotPtr snapshot = parts_.metadata->current();
+  const CoordinatorKind* const kind = missing(place.first, *snapshot);
   if (kind == nullptr) return send_next(place);
   // Where that fails so do the batches, which is told.
   create_topic_of(*kind, *parts_.caller, [this, place](bool) {

@@ -97,7 +97,8 @@ SnapshotPtr Metadata::current() const {
 void Metadata::apply(const muster_topic* const* topics, const muster_topic_change* changes,
                      std::uint32_t count) {
   const std::lock_guard one_at_a_time(applying_);
-  MetadataSnapshot::Topics next = current()->topics();
+  const SnapshotPtr before = current();
+  MetadataSnapshot::Topics next = before->topics();
   auto change = std::make_shared<MetadataChange>();
   change->names.reserve(count);
   for (std::uint32_t i = 0; i < count; ++i) {

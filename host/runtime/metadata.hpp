@@ -12,6 +12,7 @@
 #include <unordered_map>
 
 #include <muster/abi/broker.h>
+#include <muster/sdk/snapshot.hpp>
 #include "runtime/bytes.hpp"
 
 namespace muster::host {
@@ -64,7 +65,7 @@ class MetadataSnapshot {
   muster_metadata_view view_{};
 };
 
-using SnapshotPtr = std::shared_ptr<const MetadataSnapshot>;
+using SnapshotPtr = sdk::Snapshot<MetadataSnapshot>;
 
 // A change as it travels to the shards: the snapshot after it and what happened.
 struct MetadataChange {

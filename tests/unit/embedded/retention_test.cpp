@@ -5,6 +5,7 @@
 
 #include "kit.hpp"
 #include "log/memory_log.hpp"
+#include "support/snapshot_rule.hpp"
 #include "topics/retention.hpp"
 
 namespace muster::embedded::test {
@@ -62,6 +63,9 @@ TEST_F(RetainedFrom, LooksThroughMoreBatchesThanOnePage) {
   append(999);
   EXPECT_EQ(start({{"retention.ms", "100"}}), 5000);
 }
+
+static_assert(
+    muster::testing::OnlyNamedCanBeDereferenced<decltype(std::declval<TopicRegistry>().current())>);
 
 TEST(Retention, CutsLogsOfTheBrokerAsTimePasses) {
   BrokerRig rig({{"log.retention.check.interval.ms", "1"}});

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 #include <xxhash.h>
 
+#include "support/snapshot_rule.hpp"
+
 namespace muster::host {
 namespace {
 
@@ -76,7 +78,9 @@ TEST(Metadata, AnOldSnapshotStaysAsItWas) {
   const SnapshotPtr before = metadata.current();
   apply(metadata, nullptr, "a", MUSTER_TOPIC_DELETED);
 
-  EXPECT_EQ(metadata.current()->view()->topic_count, 0u);
+  static_assert(testing::OnlyNamedCanBeDereferenced<decltype(metadata.current())>);
+  const SnapshotPtr after = metadata.current();
+  EXPECT_EQ(after->view()->topic_count, 0u);
   ASSERT_NE(before->by_name("a"), nullptr);
   EXPECT_EQ(before->by_name("a")->partition_count, 3u);
 }

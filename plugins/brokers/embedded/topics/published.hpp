@@ -9,12 +9,14 @@
 #include <thread>
 #include <utility>
 
+#include <muster/sdk/snapshot.hpp>
+
 namespace muster::embedded {
 
 template <class T>
 class Published {
  public:
-  std::shared_ptr<const T> get() const {
+  sdk::Snapshot<T> get() const {
     const Stripe& stripe =
         stripes_[std::hash<std::thread::id>{}(std::this_thread::get_id()) % stripes_.size()];
     const std::lock_guard lock(stripe.mutex);

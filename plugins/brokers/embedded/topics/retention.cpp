@@ -66,7 +66,8 @@ void Retention::run() {
 }
 
 void Retention::check() {
-  for (const TopicPtr& topic : parts_.topics.current()->all()) {
+  const Topics topics = parts_.topics.current();
+  for (const TopicPtr& topic : topics->all()) {
     for (const auto& partition : topic->partitions) {
       if (stopping_) return;
       cut(*topic, *partition);

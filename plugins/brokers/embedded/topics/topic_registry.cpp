@@ -35,7 +35,8 @@ TopicRegistry::TopicRegistry(RegistryParts parts)
 void TopicRegistry::watch(sdk::MetadataEvents events) {
   std::unique_lock lock(mutex_);
   std::vector<TopicNews> everything;
-  for (const TopicPtr& topic : current()->all()) {
+  const Topics topics = current();
+  for (const TopicPtr& topic : topics->all()) {
     everything.push_back({topic, sdk::Change::created});
   }
   const std::uint64_t number = announcer_.watch(events, std::move(everything));

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <muster/protocol/types.hpp>
+#include <muster/sdk/snapshot.hpp>
 
 #include "partition/partition.hpp"
 #include "topics/topic_config.hpp"
@@ -47,6 +48,6 @@ class TopicSet {
   std::unordered_map<protocol::Uuid, const Topic*> by_id_;
 };
 
-using Topics = std::shared_ptr<const TopicSet>;
+using Topics = sdk::Snapshot<TopicSet>;
 
 }  // namespace muster::embedded
