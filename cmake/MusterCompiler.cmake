@@ -9,9 +9,11 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM)
-  # BASEDIR and NOHASHDIR let a clone at another path hit the same cache; the sloppiness is what precompiled headers need.
-  set(launcher "${CMAKE_COMMAND};-E;env;CCACHE_BASEDIR=${CMAKE_SOURCE_DIR};CCACHE_NOHASHDIR=1"
-               "CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime" "${CCACHE_PROGRAM}")
+  # BASEDIR and NOHASHDIR let a clone at another path hit the same cache. Unity files include their
+  # sources by absolute path, which the prefix map keeps out of __FILE__.
+  set(launcher env "CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}" CCACHE_NOHASHDIR=1
+               CCACHE_SLOPPINESS=include_file_mtime,include_file_ctime "${CCACHE_PROGRAM}")
+  add_compile_options("-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=")
   set(CMAKE_C_COMPILER_LAUNCHER "${launcher}")
   set(CMAKE_CXX_COMPILER_LAUNCHER "${launcher}")
 endif()
@@ -32,8 +34,18 @@ if(MUSTER_SANITIZE)
 endif()
 
 add_library(muster_warnings INTERFACE)
-target_compile_options(muster_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Werror
+target_compile_options(muster_warnings INTERFACE -Wall -Wextra -Wpedantic
   $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor -Woverloaded-virtual>)
+option(MUSTER_WERROR "Treat compiler warnings as errors" OFF)
+if(MUSTER_WERROR)
+  target_compile_options(muster_warnings INTERFACE -Werror)
+endif()
+# In a unity file, these two warnings take other sources for headers and report their local names.
+if(CMAKE_UNITY_BUILD)
+  target_compile_options(muster_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage>)
+else()
+  target_compile_options(muster_warnings INTERFACE -Wshadow)
+endif()
 # GCC 12's library instantiates what it deprecates itself (std::get_temporary_buffer), which Clang
 # tells of where we call std::inplace_merge.
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)

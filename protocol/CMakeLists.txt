@@ -5,6 +5,8 @@ add_executable(muster_protocol_generator
   generator/emit_tables.cpp generator/expressions.cpp generator/indented.cpp generator/main.cpp
   generator/names.cpp generator/schema.cpp)
 target_link_libraries(muster_protocol_generator PRIVATE muster_warnings)
+# Nearly everything waits for the generator, and its runs are short.
+target_compile_options(muster_protocol_generator PRIVATE -O0)
 
 set(schemas "${CMAKE_CURRENT_SOURCE_DIR}/schemas")
 set(generated "${CMAKE_CURRENT_BINARY_DIR}/generated")
@@ -52,9 +54,9 @@ set(written_files
   src/crc32c.cpp src/java_duration.cpp src/java_string.cpp src/reader.cpp src/record_batch.cpp
   src/record_batch_builder.cpp src/records.cpp src/request_header.cpp src/types.cpp src/writer.cpp)
 add_library(muster_protocol STATIC ${written_files} ${generated_files})
-# Most of a generated file's compile time is its includes; six at a time still take under 5 s.
+# Most of a generated file's compile time is its includes, so they are batched in every preset.
 set_source_files_properties(${written_files} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-set_target_properties(muster_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 6)
+set_target_properties(muster_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 12)
 add_library(muster::protocol ALIAS muster_protocol)
 target_include_directories(muster_protocol PUBLIC
   "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>"

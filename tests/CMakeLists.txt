@@ -1,5 +1,5 @@
-# Each folder registers its own tests. Labels: unit, simulation, sockets, clients, conformance, fuzz and soak
-# (soak is the one that `./dev test` leaves out).
+# Each folder registers its own tests. The labels `full` and `soak` put a test in `./dev full` or
+# `./dev soak`; every other test runs in `./dev test`. Further labels name its area.
 find_package(GTest REQUIRED)
 include(GoogleTest)
 
@@ -18,10 +18,16 @@ endmacro()
 
 if(MUSTER_SANITIZE MATCHES thread)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/sanitizers/thread.cmake")
+elseif(MUSTER_SANITIZE)
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/sanitizers/address.cmake")
 endif()
 
-foreach(folder support bad_plugins unit abi simulation vectors fuzz tidy sockets commands differential clients conformance
-    bench)
+# Test code takes longer to compile than to run, so it is not optimised; the code under test is.
+# Benchmarks are, and so is a target that sets MUSTER_OPTIMIZE because it computes much.
+add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:MUSTER_OPTIMIZE>>>:-O0>)
+
+foreach(folder support bad_plugins unit abi simulation vectors fuzz tidy docs sockets commands differential clients
+    conformance bench)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()

@@ -27,7 +27,7 @@ constexpr std::int8_t topic_resource = 2;
 constexpr std::int8_t dynamic_topic_config = 1;  // the source of what is set on a topic itself
 constexpr std::int32_t request_timeout_ms = 10000;
 
-Form form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
+Form topic_form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
 
 TopicRow row_of(const MetadataResponse::MetadataResponseTopic& topic) {
   return {std::string(topic.name.value_or("")), topic.topic_id.to_string(), topic.partitions.size(),
@@ -168,7 +168,7 @@ Outcome<TopicRow> create(Client& client, const NewTopic& topic) {
                   static_cast<std::size_t>(std::max(result.num_partitions, 0)), false};
 }
 
-Outcome<void> remove(Client& client, const std::string& name) {
+Outcome<void> remove_topic(Client& client, const std::string& name) {
   protocol::DeleteTopicsRequest request;
   request.timeout_ms = request_timeout_ms;
   request.topics.emplace_back().name = name;
@@ -215,7 +215,7 @@ ExitCode list_topics_command(const RemoteScope& scope, const Streams& streams) {
   if (!client) return complain(client.error(), streams);
   const auto topics = all_topics(*client);
   if (!topics) return complain(topics.error(), streams);
-  print(*topics, form_of(scope), streams.out);
+  print(*topics, topic_form_of(scope), streams.out);
   return ExitCode::ok;
 }
 
@@ -225,7 +225,7 @@ ExitCode describe_topic_command(const RemoteScope& scope, const TopicAsked& aske
   if (!client) return complain(client.error(), streams);
   const auto description = describe(*client, asked.name);
   if (!description) return complain(description.error(), streams);
-  print(*description, {form_of(scope), asked.all_configs}, streams.out);
+  print(*description, {topic_form_of(scope), asked.all_configs}, streams.out);
   return ExitCode::ok;
 }
 
@@ -233,7 +233,7 @@ ExitCode delete_topic_command(const RemoteScope& scope, const std::string& name,
                               const Streams& streams) {
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
-  const auto removed = remove(*client, name);
+  const auto removed = remove_topic(*client, name);
   if (!removed) return complain(removed.error(), streams);
   if (scope.json) {
     const nlohmann::ordered_json json{{"deleted", name}};

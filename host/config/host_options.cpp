@@ -5,7 +5,7 @@ namespace muster::host {
 namespace {
 
 constexpr std::int32_t config_type_boolean = 1;
-constexpr std::int32_t config_type_int = 3;
+constexpr std::int32_t described_as_int = 3;
 constexpr std::int32_t config_type_long = 5;
 
 constexpr muster_option declared[] = {
@@ -44,7 +44,7 @@ constexpr muster_option declared[] = {
     {.name = "node.id",
      .type = MUSTER_OPTION_INT64,
      .scope = MUSTER_OPTION_HOST,
-     .config_type = config_type_int,
+     .config_type = described_as_int,
      .flags = 0,
      .default_value = "0",
      .min = "0",
@@ -60,7 +60,7 @@ constexpr muster_option declared[] = {
     {.name = "offsets.topic.num.partitions",
      .type = MUSTER_OPTION_INT64,
      .scope = MUSTER_OPTION_HOST,
-     .config_type = config_type_int,
+     .config_type = described_as_int,
      .flags = 0,
      .default_value = "50",
      .min = "1",
@@ -76,7 +76,7 @@ constexpr muster_option declared[] = {
     {.name = "socket.request.max.bytes",
      .type = MUSTER_OPTION_INT64,
      .scope = MUSTER_OPTION_HOST,
-     .config_type = config_type_int,
+     .config_type = described_as_int,
      .flags = 0,
      .default_value = "104857600",
      .min = "1024",

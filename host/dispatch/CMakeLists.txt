@@ -6,3 +6,5 @@ add_library(muster_host_dispatch STATIC
   find_coordinator.cpp mirror_topics.cpp own_protocol.cpp route_parts.cpp sasl.cpp)
 target_include_directories(muster_host_dispatch PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(muster_host_dispatch PUBLIC muster_host_runtime muster_host_config PRIVATE muster_warnings)
+# Its callbacks have the same names as those of configs.cpp.
+set_source_files_properties(features.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -11,9 +11,9 @@
 namespace muster::host {
 namespace {
 
-using Request = protocol::IncrementalAlterConfigsRequest;
-using Resource = Request::AlterConfigsResource;
-using Config = Request::AlterableConfig;
+using AlterRequest = protocol::IncrementalAlterConfigsRequest;
+using AlterResource = AlterRequest::AlterConfigsResource;
+using Config = AlterRequest::AlterableConfig;
 
 // Kafka's AlterConfigOp.OpType.
 enum class Operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
@@ -35,8 +35,8 @@ std::string joined(const std::vector<std::string>& names) {
 }
 
 // What AlterConfigs asks for, in the words of the other request.
-Resource to_incremental(const protocol::AlterConfigsRequest::AlterConfigsResource& resource) {
-  Resource out;
+AlterResource to_incremental(const protocol::AlterConfigsRequest::AlterConfigsResource& resource) {
+  AlterResource out;
   out.resource_type = resource.resource_type;
   out.resource_name = resource.resource_name;
   for (const auto& config : resource.configs) {
@@ -48,7 +48,7 @@ Resource to_incremental(const protocol::AlterConfigsRequest::AlterConfigsResourc
 class Alterer {
  public:
   // `replaces`: it is AlterConfigs.
-  Alterer(ConfigContext& context, const Resource& resource, bool replaces)
+  Alterer(ConfigContext& context, const AlterResource& resource, bool replaces)
       : context_(context), resource_(resource), replaces_(replaces) {}
 
   ResourceError run(Overrides& altered) {
@@ -211,7 +211,7 @@ class Alterer {
   }
 
   ConfigContext& context_;
-  const Resource& resource_;
+  const AlterResource& resource_;
   const bool replaces_;
 };
 
@@ -222,7 +222,7 @@ class Answers {
   Answers(ConfigContext& context, bool validate_only, bool duplicates)
       : context_(context), validate_only_(validate_only), duplicates_(duplicates) {}
 
-  void add(const Resource& resource, bool replaces) {
+  void add(const AlterResource& resource, bool replaces) {
     const Overrides& current = context_.overrides_of(resource.resource_name);
     Overrides altered = current;
     ResourceError verdict = duplicates_ ? invalid_request("Each resource must appear at most once.")
@@ -251,10 +251,10 @@ class Answers {
 
 // More than one resource in a part: the same one named several times.
 Alteration<protocol::IncrementalAlterConfigsResponse> alter_configs(ConfigContext& context,
-                                                                    const Request& request) {
+                                                                    const AlterRequest& request) {
   Answers<protocol::IncrementalAlterConfigsResponse> answers(context, request.validate_only,
                                                              request.resources.size() > 1);
-  for (const Resource& resource : request.resources) answers.add(resource, false);
+  for (const AlterResource& resource : request.resources) answers.add(resource, false);
   return answers.take();
 }
 

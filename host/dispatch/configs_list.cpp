@@ -6,8 +6,8 @@
 namespace muster::host {
 namespace {
 
-using Request = protocol::ListConfigResourcesRequest;
-using Response = protocol::ListConfigResourcesResponse;
+using ListRequest = protocol::ListConfigResourcesRequest;
+using ListResponse = protocol::ListConfigResourcesResponse;
 
 const std::vector<std::int8_t> types_of_version_0{16};
 const std::vector<std::int8_t> types_since_version_1{2, 4, 8, 16, 32};
@@ -16,20 +16,20 @@ const std::vector<std::int8_t>& supported(std::int16_t version) {
   return version == 0 ? types_of_version_0 : types_since_version_1;
 }
 
-bool asks_for(const Request& request, std::int16_t version, ResourceType type) {
+bool asks_for(const ListRequest& request, std::int16_t version, ResourceType type) {
   const auto& types = request.resource_types.empty() ? supported(version) : request.resource_types;
   return std::ranges::find(types, static_cast<std::int8_t>(type)) != types.end();
 }
 
-void add(Response& response, std::string_view name, ResourceType type) {
+void add(ListResponse& response, std::string_view name, ResourceType type) {
   response.config_resources.push_back({name, static_cast<std::int8_t>(type)});
 }
 
-void add_node(ConfigContext& context, Response& response, ResourceType type) {
+void add_node(ConfigContext& context, ListResponse& response, ResourceType type) {
   add(response, context.keep(std::to_string(context.node_id)), type);
 }
 
-void add_topics(ConfigContext& context, Response& response) {
+void add_topics(ConfigContext& context, ListResponse& response) {
   const muster_metadata_view* metadata = context.shard->metadata(context.shard->self);
   if (metadata == nullptr) return;
   for (std::uint32_t i = 0; i < metadata->topic_count; ++i) {
@@ -40,12 +40,12 @@ void add_topics(ConfigContext& context, Response& response) {
 
 }  // namespace
 
-bool asks_for_groups(const Request& request, std::int16_t version) {
+bool asks_for_groups(const ListRequest& request, std::int16_t version) {
   return asks_for(request, version, ResourceType::group);
 }
 
-Response list_config_resources(ConfigContext& context, const Request& request) {
-  Response response;
+ListResponse list_config_resources(ConfigContext& context, const ListRequest& request) {
+  ListResponse response;
   const std::int16_t version = context.request->version;
   const ResourceError verdict =
       authorize(context, describe_configs_operation, ResourceType::broker, {});

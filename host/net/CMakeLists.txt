@@ -5,5 +5,3 @@ add_library(muster_host_net STATIC
   answer_queue.cpp connection.cpp connection_send.cpp frames.cpp in_flight.cpp io_pool.cpp local_socket.cpp out_buffer.cpp server.cpp
   worker_pool.cpp)
 target_link_libraries(muster_host_net PUBLIC muster_host_dispatch PRIVATE Boost::headers Threads::Threads muster_warnings)
-# The two awaitable files dominate the build; what they share is compiled once.
-target_precompile_headers(muster_host_net PRIVATE <boost/asio/ip/tcp.hpp> <boost/asio/steady_timer.hpp> <functional> <memory>)

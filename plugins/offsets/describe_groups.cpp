@@ -16,7 +16,7 @@ using protocol::Error;
 using Described = protocol::DescribeGroupsResponse::DescribedGroup;
 
 constexpr std::int16_t first_version_with_operations = 3;
-constexpr std::int16_t first_version_with_group_id_not_found = 6;
+constexpr std::int16_t first_describe_with_group_id_not_found = 6;
 
 // A bit for each operation that Kafka knows for groups and the caller may do.
 std::int32_t allowed_operations(const Caller& caller, std::string_view group) {
@@ -44,7 +44,7 @@ void describe_groups(const ShardView& view, const sdk::Request& request,
     const auto owner = view.shard.find_group(id);
     const bool simple = !owner && view.offsets.knows(id);
     group.group_state = simple ? "Empty" : "Dead";
-    if (!simple && request.version() >= first_version_with_group_id_not_found) {
+    if (!simple && request.version() >= first_describe_with_group_id_not_found) {
       const bool other_type = owner && owner->has_facet();
       group.error_code = code(Error::group_id_not_found);
       group.error_message = messages.emplace_back(

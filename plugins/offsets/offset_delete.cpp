@@ -15,9 +15,9 @@ namespace {
 using protocol::Error;
 using protocol::OffsetDeleteRequest;
 using protocol::OffsetDeleteResponse;
-using ResponseTopic = OffsetDeleteResponse::OffsetDeleteResponseTopic;
-using RequestTopic = OffsetDeleteRequest::OffsetDeleteRequestTopic;
-using RequestPartition = OffsetDeleteRequest::OffsetDeleteRequestPartition;
+using DeletedTopic = OffsetDeleteResponse::OffsetDeleteResponseTopic;
+using TopicToDelete = OffsetDeleteRequest::OffsetDeleteRequestTopic;
+using PartitionToDelete = OffsetDeleteRequest::OffsetDeleteRequestPartition;
 
 class OffsetDelete {
  public:
@@ -32,9 +32,10 @@ class OffsetDelete {
 
  private:
   Error group_error() const;
-  void sort_topic(const RequestTopic& topic, sdk::Decision& out);
-  void refuse(const RequestTopic& topic, std::span<const RequestPartition> partitions, Error error);
-  void erase(const RequestTopic& topic, std::span<const RequestPartition* const> partitions,
+  void sort_topic(const TopicToDelete& topic, sdk::Decision& out);
+  void refuse(const TopicToDelete& topic, std::span<const PartitionToDelete> partitions,
+              Error error);
+  void erase(const TopicToDelete& topic, std::span<const PartitionToDelete* const> partitions,
              sdk::Decision& out);
   std::size_t offset_count() const;
 
@@ -42,8 +43,8 @@ class OffsetDelete {
   Caller caller_;
   const OffsetDeleteRequest& message_;
   std::optional<sdk::GroupOwner> owner_;
-  MergedTopics<ResponseTopic> refused_;
-  std::vector<ResponseTopic> results_;
+  MergedTopics<DeletedTopic> refused_;
+  std::vector<DeletedTopic> results_;
   std::set<const CommittedOffset*> erased_;
 };
 
@@ -53,12 +54,12 @@ OffsetDeleteResponse OffsetDelete::run(sdk::Decision& out) {
     answer.error_code = code(error);
     return answer;
   }
-  for (const RequestTopic& topic : message_.topics) sort_topic(topic, out);
+  for (const TopicToDelete& topic : message_.topics) sort_topic(topic, out);
   const bool emptied = !erased_.empty() && erased_.size() == offset_count();
   if (emptied && !owner_) note_emptied(message_.group_id, true, out);
   if (!erased_.empty()) view_.protocol.deletions.add(static_cast<double>(erased_.size()));
   answer.topics = std::move(refused_).merge(std::move(results_),
-                                            [](const ResponseTopic& topic) { return topic.name; });
+                                            [](const DeletedTopic& topic) { return topic.name; });
   return answer;
 }
 
@@ -81,14 +82,14 @@ Error OffsetDelete::group_error() const {
   return opaque ? Error::non_empty_group : Error::none;
 }
 
-void OffsetDelete::sort_topic(const RequestTopic& topic, sdk::Decision& out) {
+void OffsetDelete::sort_topic(const TopicToDelete& topic, sdk::Decision& out) {
   if (!caller_.may(sdk::Operation::read, sdk::Resource::topic, topic.name)) {
     return refuse(topic, topic.partitions, Error::topic_authorization_failed);
   }
   const auto known = view_.shard.metadata().by_name(topic.name);
   if (!known) return refuse(topic, topic.partitions, Error::unknown_topic_or_partition);
-  std::vector<const RequestPartition*> existing;
-  for (const RequestPartition& partition : topic.partitions) {
+  std::vector<const PartitionToDelete*> existing;
+  for (const PartitionToDelete& partition : topic.partitions) {
     const std::int32_t index = partition.partition_index;
     if (index < 0 || static_cast<std::uint32_t>(index) >= known->partition_count()) {
       refuse(topic, {&partition, 1}, Error::unknown_topic_or_partition);
@@ -99,21 +100,21 @@ void OffsetDelete::sort_topic(const RequestTopic& topic, sdk::Decision& out) {
   if (!existing.empty()) erase(topic, existing, out);
 }
 
-void OffsetDelete::refuse(const RequestTopic& topic, std::span<const RequestPartition> partitions,
+void OffsetDelete::refuse(const TopicToDelete& topic, std::span<const PartitionToDelete> partitions,
                           Error error) {
-  ResponseTopic& into = refused_.at(topic.name, [&] { return ResponseTopic{topic.name, {}}; });
-  for (const RequestPartition& partition : partitions) {
+  DeletedTopic& into = refused_.at(topic.name, [&] { return DeletedTopic{topic.name, {}}; });
+  for (const PartitionToDelete& partition : partitions) {
     into.partitions.push_back({partition.partition_index, code(error)});
   }
 }
 
-void OffsetDelete::erase(const RequestTopic& topic,
-                         std::span<const RequestPartition* const> partitions, sdk::Decision& out) {
+void OffsetDelete::erase(const TopicToDelete& topic,
+                         std::span<const PartitionToDelete* const> partitions, sdk::Decision& out) {
   const bool subscribed = owner_ && owner_->subscribes(message_.group_id, topic.name);
   const Error error = subscribed ? Error::group_subscribed_to_topic : Error::none;
-  ResponseTopic& result = results_.emplace_back();
+  DeletedTopic& result = results_.emplace_back();
   result.name = topic.name;
-  for (const RequestPartition* partition : partitions) {
+  for (const PartitionToDelete* partition : partitions) {
     result.partitions.push_back({partition->partition_index, code(error)});
     if (subscribed) continue;
     const OffsetPlace place{message_.group_id, topic.name, partition->partition_index};

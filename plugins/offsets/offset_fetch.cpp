@@ -11,7 +11,7 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int16_t first_version_with_topic_ids = 10;
+constexpr std::int16_t first_fetch_with_topic_ids = 10;
 
 FetchedPartition nothing(std::int32_t partition, Error error = Error::none) {
   FetchedPartition out;
@@ -43,7 +43,7 @@ class GroupFetch {
   FetchedGroup run();
 
  private:
-  bool by_id() const { return version_ >= first_version_with_topic_ids; }
+  bool by_id() const { return version_ >= first_fetch_with_topic_ids; }
   bool may_see(std::string_view topic) const {
     return caller_.may(sdk::Operation::describe, sdk::Resource::topic, topic);
   }

@@ -22,7 +22,7 @@ endforeach()
 get_property(sources GLOBAL PROPERTY ABI_HEADERS_ALONE)
 add_library(abi_headers_alone OBJECT ${sources})
 set_target_properties(abi_headers_alone PROPERTIES
-  CXX_STANDARD 20 C_STANDARD 11 C_EXTENSIONS OFF)
+  CXX_STANDARD 20 C_STANDARD 11 C_EXTENSIONS OFF UNITY_BUILD OFF)
 target_link_libraries(abi_headers_alone PRIVATE muster::sdk muster_warnings)
 
 # Doors. The broken fixtures show that the two checks can fail.
@@ -53,7 +53,7 @@ set_tests_properties(abi.entry_is_pure.other_major PROPERTIES
 
 # Whoever forgets something at the door is told so when the plugin is built.
 add_test(NAME abi.manifest_of_an_entry_without_an_id
-  COMMAND bad_plugins_manifest "${broken}/null_id/null_id.so" "${CMAKE_CURRENT_BINARY_DIR}/x.toml")
+  COMMAND muster_sdk_manifest "${broken}/null_id/null_id.so" "${CMAKE_CURRENT_BINARY_DIR}/x.toml")
 set_tests_properties(abi.manifest_of_an_entry_without_an_id PROPERTIES LABELS abi
   PASS_REGULAR_EXPRESSION "null_id.so does not give an id")
 
@@ -62,9 +62,7 @@ add_executable(abi_layer_test
   host_test.cpp keys_test.cpp needed_minor_test.cpp options_test.cpp share_assignor_test.cpp share_view_builder_test.cpp tables_test.cpp task_assignor_rig_test.cpp
   task_assignor_test.cpp task_view_builder_test.cpp types_test.cpp view_builder_test.cpp)
 target_link_libraries(abi_layer_test PRIVATE
-  muster::sdk_testing muster_warnings GTest::gtest_main ${CMAKE_DL_LIBS})
-target_compile_definitions(abi_layer_test PRIVATE
-  BAD_PLUGINS_FOLDER="${CMAKE_BINARY_DIR}/bad_plugins")
+  muster::sdk_testing muster_test_support muster_warnings GTest::gtest_main ${CMAKE_DL_LIBS})
 add_dependencies(abi_layer_test bad_plugins)
 gtest_discover_tests(abi_layer_test TEST_PREFIX abi. PROPERTIES LABELS abi)
 
@@ -86,7 +84,7 @@ find_program(RUSTC rustc HINTS "$ENV{HOME}/.cargo/bin")
 add_test(NAME sdk.installed.rust
   COMMAND "${CMAKE_COMMAND}" -D "RUSTC=$<$<BOOL:${RUSTC}>:${RUSTC}>" -D "NM=${CMAKE_NM}"
     -D "SOURCE=${PROJECT_SOURCE_DIR}/sdk/examples/assignor-rust/round_robin.rs"
-    -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/rust" -D "MANIFEST=$<TARGET_FILE:bad_plugins_manifest>"
+    -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/rust" -D "MANIFEST=$<TARGET_FILE:muster_sdk_manifest>"
     -D "ONE_SYMBOL=${CMAKE_CURRENT_SOURCE_DIR}/one_symbol.cmake"
     -D "ENTRY_IS_PURE=$<TARGET_FILE:abi_entry_is_pure>" -D "ASSIGNS=$<TARGET_FILE:abi_assigns>"
     -P "${CMAKE_CURRENT_SOURCE_DIR}/rust.cmake")

@@ -9,7 +9,9 @@
 #include <cstring>
 #include <string>
 
-namespace {
+#include "support/paths.hpp"
+
+namespace assignor_rig_test {
 
 using muster::testing::Assigned;
 using muster::testing::AssignorRig;
@@ -17,7 +19,7 @@ using muster::testing::PartitionViewBuilder;
 
 // The library stays mapped, as in a host.
 const muster_plugin* load(const std::string& name) {
-  const std::string file = std::string{BAD_PLUGINS_FOLDER "/"} + name + "/" + name + ".so";
+  const std::string file = muster::testing::bad_plugin_path(name);
   void* library = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) throw std::runtime_error(dlerror());
   void* symbol = dlsym(library, MUSTER_PLUGIN_ENTRY_NAME);
@@ -72,4 +74,4 @@ TEST(AssignorRig, CountsMovesAndSpread) {
   EXPECT_EQ(assigned.of(1), (std::vector<std::uint32_t>{1, 2, 3}));
 }
 
-}  // namespace
+}  // namespace assignor_rig_test

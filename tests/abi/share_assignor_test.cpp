@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <vector>
 
-namespace {
+namespace share_assignor_test {
 
 namespace sdk = muster::sdk;
 using muster::testing::ShareAssignorRig;
@@ -98,4 +98,4 @@ TEST(InputSink, OfAHostThatIsTooOldForSharesSaysSo) {
   EXPECT_THROW(sdk::InputSink{&old}.shares(group.build()), sdk::Failure);
 }
 
-}  // namespace
+}  // namespace share_assignor_test

@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <vector>
 
-namespace {
+namespace share_view_builder_test {
 
 using muster::sdk::ShareView;
 using muster::testing::ShareViewBuilder;
@@ -52,4 +52,4 @@ TEST(ShareViewBuilder, WhatDoesNotExistIsOwnedByNobody) {
   EXPECT_THROW(group.build(), std::logic_error);
 }
 
-}  // namespace
+}  // namespace share_view_builder_test

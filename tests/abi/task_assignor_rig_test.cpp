@@ -9,7 +9,9 @@
 #include <cstring>
 #include <string>
 
-namespace {
+#include "support/paths.hpp"
+
+namespace task_assignor_rig_test {
 
 using muster::testing::TaskAssignorRig;
 using muster::testing::TasksAssigned;
@@ -18,7 +20,7 @@ using Indexes = std::vector<std::uint32_t>;
 
 // The library stays mapped, as in a host.
 const muster_plugin* load(const std::string& name) {
-  const std::string file = std::string{BAD_PLUGINS_FOLDER "/"} + name + "/" + name + ".so";
+  const std::string file = muster::testing::bad_plugin_path(name);
   void* library = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) throw std::runtime_error(dlerror());
   void* symbol = dlsym(library, MUSTER_PLUGIN_ENTRY_NAME);
@@ -83,4 +85,4 @@ TEST(TaskAssignorRig, CountsMovesAndSpread) {
   EXPECT_EQ(assigned.warmup_of(0), (Indexes{1}));
 }
 
-}  // namespace
+}  // namespace task_assignor_rig_test

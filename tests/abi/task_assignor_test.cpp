@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace {
+namespace task_assignor_test {
 
 namespace sdk = muster::sdk;
 using muster::testing::TaskAssignorRig;
@@ -97,4 +97,4 @@ TEST(InputSink, OfAHostThatIsTooOldForTasksSaysSo) {
   EXPECT_THROW(sdk::InputSink{&old}.tasks(group.build()), sdk::Failure);
 }
 
-}  // namespace
+}  // namespace task_assignor_test

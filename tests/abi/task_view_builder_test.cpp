@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace {
+namespace task_view_builder_test {
 
 using muster::sdk::TaskView;
 using muster::testing::TaskViewBuilder;
@@ -124,4 +124,4 @@ TEST(TaskViewBuilder, AnEmptyGroupIsAnEmptyView) {
   EXPECT_TRUE(view.all_run_all());
 }
 
-}  // namespace
+}  // namespace task_view_builder_test

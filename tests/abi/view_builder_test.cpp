@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace {
+namespace view_builder_test {
 
 using muster::sdk::PartitionView;
 using muster::testing::PartitionViewBuilder;
@@ -73,4 +73,4 @@ TEST(PartitionViewBuilder, AnEmptyGroupIsAnEmptyView) {
   EXPECT_EQ(view.member_count(), 0U);
 }
 
-}  // namespace
+}  // namespace view_builder_test

@@ -2,10 +2,7 @@
 # Built into <build>/bad_plugins/NAME/NAME.so. A NAME.toml here is its manifest; without one, the
 # manifest is what its entry says.
 set(root "${CMAKE_BINARY_DIR}/bad_plugins")
-set(manifest_tool "${PROJECT_SOURCE_DIR}/sdk/cmake/manifest.c")
 
-add_executable(bad_plugins_manifest "${manifest_tool}")
-target_link_libraries(bad_plugins_manifest PRIVATE muster::sdk ${CMAKE_DL_LIBS})
 add_custom_target(bad_plugins ALL)
 
 file(GLOB sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.c *.cpp)
@@ -29,9 +26,9 @@ foreach(source IN LISTS sources)
   elseif(EXISTS "${manifest}")
     configure_file("${manifest}" "${root}/${name}/plugin.toml" COPYONLY)
   else()
-    add_dependencies(${target} bad_plugins_manifest)
+    add_dependencies(${target} muster_sdk_manifest)
     add_custom_command(TARGET ${target} POST_BUILD
-      COMMAND bad_plugins_manifest "$<TARGET_FILE:${target}>" "${root}/${name}/plugin.toml"
+      COMMAND muster_sdk_manifest "$<TARGET_FILE:${target}>" "${root}/${name}/plugin.toml"
       BYPRODUCTS "${root}/${name}/plugin.toml" VERBATIM)
   endif()
 endforeach()
@@ -44,7 +41,6 @@ muster_tests_of(muster embedded classic consumer offsets memory range rocksdb un
 
 # Task and share assignors, run by a shard.
 add_executable(bad_assignors_test shares_test.cpp tasks_test.cpp)
-target_compile_definitions(bad_assignors_test PRIVATE MUSTER_BAD_PLUGINS="${root}")
 target_link_libraries(bad_assignors_test PRIVATE muster_test_world muster::sdk_testing muster_warnings
   GTest::gmock_main ${CMAKE_DL_LIBS})
 add_dependencies(bad_assignors_test bad_plugins)
@@ -56,19 +52,9 @@ file(WRITE "${CMAKE_CURRENT_BINARY_DIR}/open_fails.toml" "${embedded_toml}
 name = \"bad\"
 path = \"${root}/store_open_fails/store_open_fails.so\"
 ")
-set(sockets "${PROJECT_SOURCE_DIR}/tests/sockets")
-add_executable(running_plugins_test running_test.cpp
-  "${sockets}/client.cpp" "${sockets}/heartbeats.cpp" "${sockets}/served.cpp"
-  "${sockets}/topics.cpp")
-target_compile_definitions(running_plugins_test PRIVATE
-  MUSTER_EXECUTABLE="$<TARGET_FILE:muster>"
-  MUSTER_EMBEDDED_TOML="${PROJECT_SOURCE_DIR}/config/embedded.toml"
-  MUSTER_OPEN_FAILS_TOML="${CMAKE_CURRENT_BINARY_DIR}/open_fails.toml"
-  MUSTER_BAD_PLUGINS="${root}")
+add_executable(running_plugins_test running_test.cpp)
 target_link_libraries(running_plugins_test PRIVATE
-  muster::protocol muster_test_support muster_warnings GTest::gmock_main)
-add_dependencies(running_plugins_test
-  muster embedded classic consumer offsets memory rack-aware range rocksdb share share-simple sticky streams uniform
-  bad_plugins)
+  sockets_kit muster_warnings GTest::gmock_main)
+add_dependencies(running_plugins_test bad_plugins)
 gtest_discover_tests(running_plugins_test TEST_PREFIX "sockets." PROPERTIES
   LABELS sockets TIMEOUT 120)

@@ -12,11 +12,13 @@
 #include <stdexcept>
 #include <string>
 
+#include "support/paths.hpp"
+
 namespace muster::testing {
 
 // The library stays mapped, as in a host.
 inline const muster_export& export_of_fixture(const std::string& fixture) {
-  const std::string file = MUSTER_BAD_PLUGINS "/" + fixture + "/" + fixture + ".so";
+  const std::string file = muster::testing::bad_plugin_path(fixture);
   void* library = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) throw std::runtime_error(dlerror());
   void* symbol = dlsym(library, MUSTER_PLUGIN_ENTRY_NAME);

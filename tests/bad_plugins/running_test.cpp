@@ -9,6 +9,8 @@
 
 #include <fstream>
 
+#include "support/paths.hpp"
+
 namespace muster::sockets {
 namespace {
 
@@ -20,12 +22,12 @@ constexpr std::int16_t not_coordinator = 16;
 class Host {
  public:
   Host(const std::string& fixture, const std::string& instead_of, const std::string& put) {
-    std::string config = testing::contents(MUSTER_EMBEDDED_TOML);
+    std::string config = testing::contents(muster::testing::source_path("config/embedded.toml"));
     const std::size_t at = config.find(instead_of);
     EXPECT_NE(at, std::string::npos) << instead_of;
     config.replace(at, instead_of.size(), put);
-    config += "\n[[plugin]]\nname = \"bad\"\npath = \"" MUSTER_BAD_PLUGINS "/" + fixture + "/" +
-              fixture + ".so\"\n";
+    config += "\n[[plugin]]\nname = \"bad\"\npath = \"" +
+              muster::testing::bad_plugin_path(fixture) + "\"\n";
     const auto file = folder_.path() / "bad.toml";
     std::ofstream(file) << config;
     served_ = std::make_unique<Served>(
@@ -152,13 +154,14 @@ TEST(RunningPlugin, ACommitThatIsFencedIsNotCoordinator) {
 TEST(RunningPlugin, AStoreThatCannotOpenItsSpaceEndsTheHostWithItsSentence) {
   const ScratchFolder folder;
   const auto run = [&](const std::string& words) {
-    const std::string command =
-        MUSTER_EXECUTABLE " serve " + words + " >" + (folder.path() / "log").string() + " 2>&1";
+    const std::string command = muster::testing::program_path("muster") + " serve " + words + " >" +
+                                (folder.path() / "log").string() + " 2>&1";
     return std::system(command.c_str());
   };
   EXPECT_NE(run("--set listener.bind=127.0.0.1:0 --set admin.bind= --set bind.store=bad "
                 "--set host.data_dir=" +
-                (folder.path() / "data").string() + " " + MUSTER_OPEN_FAILS_TOML),
+                (folder.path() / "data").string() + " " +
+                muster::testing::build_path("tests/bad_plugins/open_fails.toml")),
             0);
   EXPECT_THAT(testing::contents(folder.path() / "log"),
               ::testing::HasSubstr("the space was made with 7 shards"));

@@ -8,7 +8,7 @@
 #include "running_fixture.hpp"
 
 namespace muster::testing {
-namespace {
+namespace shares_test {
 
 // "m" subscribes one topic, "n" another, too; of that one partition is not initialized.
 ShareViewBuilder& two_members(ShareViewBuilder& group) {
@@ -64,5 +64,5 @@ TEST(ShareAssignorRig, SeesEachBrokenPromise) {
   EXPECT_EQ(problem_of("shares_fails"), "failed with code 2: no shares today");
 }
 
-}  // namespace
+}  // namespace shares_test
 }  // namespace muster::testing

@@ -7,7 +7,7 @@
 #include "running_fixture.hpp"
 
 namespace muster::testing {
-namespace {
+namespace tasks_test {
 
 // What a shard says of a fixture's run for two members of one process and one of another, the last
 // of which cannot run sub-topology "2".
@@ -50,5 +50,5 @@ TEST(BadTaskAssignor, FailingAndThrowingSayWhy) {
   EXPECT_EQ(fault_of("tasks_throws"), "an exception crossed the border: thrown by tasks");
 }
 
-}  // namespace
+}  // namespace tasks_test
 }  // namespace muster::testing

@@ -8,6 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "support/paths.hpp"
+
 namespace muster::commands {
 
 using ::muster::testing::contents;
@@ -20,7 +22,7 @@ nlohmann::json Ran::json() const {
 
 Ran muster(const std::vector<std::string>& arguments) {
   const sockets::ScratchFolder folder;
-  std::vector<std::string> words{MUSTER_EXECUTABLE};
+  std::vector<std::string> words{muster::testing::program_path("muster")};
   words.insert(words.end(), arguments.begin(), arguments.end());
   std::vector<char*> argv;
   for (std::string& word : words) argv.push_back(word.data());
@@ -36,7 +38,7 @@ Ran muster(const std::vector<std::string>& arguments) {
                                      0644);
   pid_t pid = -1;
   const int failed =
-      ::posix_spawn(&pid, MUSTER_EXECUTABLE, &actions, nullptr, argv.data(), environ);
+      ::posix_spawn(&pid, words.front().c_str(), &actions, nullptr, argv.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
   EXPECT_EQ(failed, 0);
   Ran ran;

@@ -6,9 +6,8 @@ add_library(muster_scripts STATIC
   server_options.cpp topologies.cpp transcript.cpp transcript_file.cpp)
 target_link_libraries(muster_scripts PUBLIC muster::protocol muster_test_support PRIVATE muster_warnings ZLIB::ZLIB)
 
-add_executable(streams_scripts main.cpp wire_server.cpp ../bench/client/kafka_client.cpp)
-target_include_directories(streams_scripts PRIVATE ../bench)
-target_link_libraries(streams_scripts PRIVATE muster_scripts muster_warnings)
+add_executable(streams_scripts main.cpp wire_server.cpp)
+target_link_libraries(streams_scripts PRIVATE bench_client muster_scripts muster_warnings)
 
 add_executable(scripts_test
   compare_test.cpp generate_test.cpp model_client_test.cpp promises_test.cpp renaming_test.cpp run_test.cpp
@@ -24,12 +23,11 @@ add_test(NAME scripts.wire COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/../with-muster.s
   "${CMAKE_CURRENT_SOURCE_DIR}/recorded.sh" $<TARGET_FILE:streams_scripts> {} 40)
 set_tests_properties(scripts.wire PROPERTIES LABELS sockets TIMEOUT 120)
 
-get_filename_component(recorded "../vectors/streams/scripts.txt.gz" ABSOLUTE)
 add_executable(sim_scripts_test sim_scripts_test.cpp sim_server.cpp)
 target_link_libraries(sim_scripts_test PRIVATE
   muster_scripts muster_simulated_host muster_warnings GTest::gtest)
-set_property(SOURCE sim_scripts_test.cpp PROPERTY COMPILE_DEFINITIONS
-  "MUSTER_KAFKA_TRANSCRIPTS=\"${recorded}\"" "MUSTER_EXCUSES=\"${CMAKE_CURRENT_SOURCE_DIR}/excuses.tsv\"")
 gtest_discover_tests(sim_scripts_test TEST_PREFIX "scripts." PROPERTIES LABELS simulation TIMEOUT 300)
 add_test(NAME scripts.soak COMMAND sim_scripts_test --soak)
 set_tests_properties(scripts.soak PROPERTIES LABELS soak PROCESSORS 2)
+
+set_target_properties(muster_scripts PROPERTIES MUSTER_OPTIMIZE ON)

@@ -5,7 +5,7 @@
 #include <sstream>
 
 namespace muster::differential {
-namespace {
+namespace compare_test {
 
 Entry entry(std::string seed, std::string step, std::vector<Field> answer) {
   return {std::move(seed), std::move(step), "ask", std::move(answer)};
@@ -141,5 +141,5 @@ TEST(Excuses, AnExcuseWithoutAReasonIsRefused) {
 
 TEST(Excuses, CommentsAndEmptyLinesAreNone) { EXPECT_TRUE(excuses("# a\n\n").empty()); }
 
-}  // namespace
+}  // namespace compare_test
 }  // namespace muster::differential

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 namespace muster::differential {
-namespace {
+namespace model_client_test {
 
 using Answer = protocol::StreamsGroupHeartbeatResponse;
 
@@ -62,5 +62,5 @@ TEST(ModelClient, AnotherErrorLeavesItAsItIs) {
   EXPECT_EQ(client.epoch(), 2);
 }
 
-}  // namespace
+}  // namespace model_client_test
 }  // namespace muster::differential

@@ -9,7 +9,7 @@ namespace muster::differential {
 namespace {
 
 constexpr std::string_view unknown_server_error = "-1";
-constexpr std::string_view group_id_not_found = "69";
+constexpr std::string_view no_such_group = "69";
 
 // "[0_0 0_1]"
 std::set<std::string> items_of(const std::string& list, bool& has_twice) {
@@ -83,7 +83,7 @@ std::string broken_promise(const Transcript& script) {
     if (broken.empty()) continue;
     return "seed " + entry.seed + " step " + entry.step + " " + entry.asked + ": " + broken;
   }
-  if (script.empty() || value_of(script.back(), "error_code") != group_id_not_found) {
+  if (script.empty() || value_of(script.back(), "error_code") != no_such_group) {
     return "the group is not gone in the end";
   }
   return {};

@@ -16,6 +16,7 @@
 #include "promises.hpp"
 #include "run.hpp"
 #include "sim_server.hpp"
+#include "support/paths.hpp"
 #include "transcript_file.hpp"
 
 namespace muster::differential {
@@ -39,8 +40,9 @@ std::string text_of(const Transcript& transcript) {
 }
 
 TEST(SimulatedScripts, AreAnsweredFieldByFieldAsKafkaAnsweredThem) {
-  const Transcript kafka = read_transcript_file(MUSTER_KAFKA_TRANSCRIPTS);
-  std::ifstream table(MUSTER_EXCUSES);
+  const Transcript kafka =
+      read_transcript_file(muster::testing::source_path("tests/vectors/streams/scripts.txt.gz"));
+  std::ifstream table(muster::testing::source_path("tests/differential/excuses.tsv"));
   ASSERT_TRUE(table);
   SimServer server;
   Transcript muster;

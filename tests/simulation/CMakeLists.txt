@@ -8,12 +8,6 @@ add_library(muster_simulated_host STATIC
   topics.cpp)
 target_link_libraries(muster_simulated_host PUBLIC muster_test_world PRIVATE muster_warnings ${CMAKE_DL_LIBS})
 add_dependencies(muster_simulated_host ${plugins})
-foreach(plugin ${plugins})
-  string(TOUPPER "${plugin}" name)
-  string(REPLACE "-" "_" name "${name}")
-  list(APPEND files "${name}_PLUGIN_FILE=\"$<TARGET_FILE:${plugin}>\"")
-endforeach()
-set_property(SOURCE plugin_files.cpp PROPERTY COMPILE_DEFINITIONS "${files}")
 
 find_path(RE2_INCLUDE re2/re2.h REQUIRED)
 find_library(RE2_LIBRARY re2 REQUIRED)
@@ -30,3 +24,5 @@ add_test(NAME simulation_streams_soak COMMAND simulation_test --streams-soak)
 add_test(NAME simulation_share_soak COMMAND simulation_test --share-soak)
 set_tests_properties(simulation_soak simulation_streams_soak simulation_share_soak PROPERTIES
   LABELS soak PROCESSORS 2 TIMEOUT 3600)
+
+set_target_properties(muster_simulated_host simulation_test PROPERTIES MUSTER_OPTIMIZE ON)

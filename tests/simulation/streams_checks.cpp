@@ -9,12 +9,12 @@
 namespace muster::simulation {
 namespace {
 
-using Describe = protocol::StreamsGroupDescribeRequest;
-using Described = protocol::StreamsGroupDescribeResponse;
+using StreamsDescribe = protocol::StreamsGroupDescribeRequest;
+using StreamsDescribed = protocol::StreamsGroupDescribeResponse;
 
 constexpr int missing_client_tags = 6;
 
-TaskSet to_set(const std::vector<Described::TaskIds>& ids) {
+TaskSet described_set(const std::vector<StreamsDescribed::TaskIds>& ids) {
   TaskSet out;
   for (const auto& of : ids) {
     for (const std::int32_t partition : of.partitions) {
@@ -24,8 +24,9 @@ TaskSet to_set(const std::vector<Described::TaskIds>& ids) {
   return out;
 }
 
-OwnedTasks to_tasks(const Described::Assignment& from) {
-  return {to_set(from.active_tasks), to_set(from.standby_tasks), to_set(from.warmup_tasks)};
+OwnedTasks to_tasks(const StreamsDescribed::Assignment& from) {
+  return {described_set(from.active_tasks), described_set(from.standby_tasks),
+          described_set(from.warmup_tasks)};
 }
 
 std::string text(const TaskSet& tasks) { return OwnedTasks{tasks, {}, {}}.text(); }
@@ -57,7 +58,7 @@ void World::check_tasks() {
 }
 
 void World::describe_streams(const std::string& group) {
-  Describe message;
+  StreamsDescribe message;
   message.group_ids = {group};
   message.include_topology_description = random_.chance(500);
   network_.ask(observer_, message, 1, [this](host::Bytes body) { on_streams_described(body); });
@@ -65,7 +66,7 @@ void World::describe_streams(const std::string& group) {
 
 // The coordinator's own view is held to the same.
 void World::on_streams_described(host::Bytes body) {
-  const auto answer = protocol::decode<Described>(body, 1);
+  const auto answer = protocol::decode<StreamsDescribed>(body, 1);
   if (!answer || answer->groups.size() != 1) return host_.trace.violated("describe is unreadable");
   const auto& group = answer->groups.front();
   if (group.error_code != 0) return;  // loading, away, or not there

@@ -1,5 +1,6 @@
 #include "heartbeats.hpp"
 
+#include "support/paths.hpp"
 #include "topics.hpp"
 
 namespace muster::sockets {
@@ -47,7 +48,7 @@ Heard Beating::heard() {
 }
 
 SleepyHost::SleepyHost(const std::string& set, const std::string& assignor) {
-  const std::string library = MUSTER_BAD_PLUGINS "/" + assignor + "/" + assignor + ".so";
+  const std::string library = muster::testing::bad_plugin_path(assignor);
   const auto file =
       with_assignor(config_.path(), library, R"(["uniform", "mine/)" + assignor + R"("])");
   host_ = std::make_unique<Served>(

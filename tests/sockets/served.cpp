@@ -14,6 +14,8 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "support/paths.hpp"
+
 namespace muster::sockets {
 
 using ::muster::testing::contents;
@@ -35,7 +37,7 @@ Served::~Served() {
 }
 
 void Served::start(const std::vector<std::string>& sets, const std::filesystem::path& file) {
-  std::vector<std::string> words{MUSTER_EXECUTABLE, "serve"};
+  std::vector<std::string> words{muster::testing::program_path("muster"), "serve"};
   if (!file.empty()) words.push_back(file.string());
   for (const std::string& set :
        {std::string("listener.bind=127.0.0.1:0"), std::string("admin.bind=127.0.0.1:0"),
@@ -55,7 +57,7 @@ void Served::start(const std::vector<std::string>& sets, const std::filesystem::
   ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, (folder_.path() / "log").c_str(),
                                      O_WRONLY | O_CREAT | O_APPEND, 0644);
   const int failed =
-      ::posix_spawn(&pid_, MUSTER_EXECUTABLE, &actions, nullptr, arguments.data(), environ);
+      ::posix_spawn(&pid_, words.front().c_str(), &actions, nullptr, arguments.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
   ::close(output[1]);
   output_ = output[0];
@@ -131,7 +133,7 @@ int Served::wait() {
 std::filesystem::path with_assignor(const std::filesystem::path& folder,
                                     const std::filesystem::path& library,
                                     const std::string& assignors) {
-  std::string text = contents(MUSTER_EMBEDDED_TOML);
+  std::string text = contents(muster::testing::source_path("config/embedded.toml"));
   const std::string known = "group.consumer.assignors = [\"uniform\", \"range\"]";
   const std::size_t at = text.find(known);
   EXPECT_NE(at, std::string::npos);

@@ -9,6 +9,8 @@
 
 #include <cstdlib>
 
+#include "support/paths.hpp"
+
 namespace muster::sockets {
 namespace {
 
@@ -25,16 +27,14 @@ class Starting : public ::testing::Test {
   Ended serve_with(const std::string& library, const std::string& sets = "") {
     const auto file = with_assignor(folder_.path(), library, R"(["uniform"])");
     const std::string log = (folder_.path() / "log").string();
-    const std::string command = MUSTER_EXECUTABLE " serve " + file.string() +
-                                " --set listener.bind=127.0.0.1:0 --set host.data_dir=" +
-                                (folder_.path() / "data").string() + " " + sets + " >" + log +
-                                " 2>&1";
+    const std::string command =
+        muster::testing::program_path("muster") + " serve " + file.string() +
+        " --set listener.bind=127.0.0.1:0 --set host.data_dir=" +
+        (folder_.path() / "data").string() + " " + sets + " >" + log + " 2>&1";
     const int status = std::system(command.c_str());  // NOLINT(concurrency-mt-unsafe)
     return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, testing::contents(log)};
   }
-  static std::string bad(const std::string& name) {
-    return MUSTER_BAD_PLUGINS "/" + name + "/" + name + ".so";
-  }
+  static std::string bad(const std::string& name) { return muster::testing::bad_plugin_path(name); }
 
   ScratchFolder folder_;
 };

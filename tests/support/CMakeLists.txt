@@ -1,6 +1,15 @@
-# Headers that tests share, under their path in tests/.
-add_library(muster_test_support INTERFACE)
-target_include_directories(muster_test_support INTERFACE "${PROJECT_SOURCE_DIR}/tests")
+# What all tests share: headers, under their path in tests/, and the locations of files.
+add_library(muster_test_support STATIC paths.cpp)
+target_include_directories(muster_test_support PUBLIC "${PROJECT_SOURCE_DIR}/tests")
+target_compile_definitions(muster_test_support PRIVATE
+  MUSTER_SOURCE_DIR="${PROJECT_SOURCE_DIR}" MUSTER_BUILD_DIR="${CMAKE_BINARY_DIR}")
+
+# Replaces operator new, to count allocations.
+add_library(muster_test_allocations OBJECT allocations.cpp)
+target_link_libraries(muster_test_allocations PRIVATE muster_test_support muster_warnings)
+
+add_library(muster_test_door OBJECT door.cpp)
+target_link_libraries(muster_test_door PRIVATE muster::sdk muster_test_support muster_warnings GTest::gtest)
 
 # What several tests of the host share: a world that is run by hand, and a protocol that does what a test says.
 add_library(muster_test_world STATIC script_protocol.cpp)
@@ -8,10 +17,10 @@ target_link_libraries(muster_test_world PUBLIC muster_host_dispatch muster_test_
 
 # muster_doors_of(TEST PLUGIN): the test links the plugin in, and knows where the built one lies.
 function(muster_doors_of test plugin)
-  set(support "${PROJECT_SOURCE_DIR}/tests/support")
-  target_sources(${test} PRIVATE "${support}/door.cpp" "${support}/plugin_file.cpp")
-  target_link_libraries(${test} PRIVATE ${plugin}_static muster_test_support ${CMAKE_DL_LIBS})
-  set_source_files_properties("${support}/plugin_file.cpp" PROPERTIES
-    COMPILE_DEFINITIONS "PLUGIN_FILE=\"$<TARGET_FILE:${plugin}>\"")
+  configure_file("${CMAKE_CURRENT_FUNCTION_LIST_DIR}/plugin_file.cpp.in" ${test}_plugin_file.cpp @ONLY)
+  target_sources(${test} PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/${test}_plugin_file.cpp")
+  target_link_libraries(${test} PRIVATE muster_test_door ${plugin}_static muster_test_support ${CMAKE_DL_LIBS})
   add_dependencies(${test} ${plugin})
 endfunction()
+
+set_target_properties(muster_test_world PROPERTIES MUSTER_OPTIMIZE ON)

@@ -1,6 +1,4 @@
 # Unit tests, mirroring the tree; each folder declares its own executables.
-# What a test says is compiled more often than it runs, and a third quicker this way; what it tests keeps its own options.
-add_compile_options($<$<CONFIG:RelWithDebInfo>:-O1>)
 file(GLOB unit_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true
   RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/*")
 set(MUSTER_UNIT "" CACHE STRING "Only these folders of tests/unit (empty: all)")

@@ -16,9 +16,9 @@ constexpr int rounds_max = 16;
 
 constexpr std::uint32_t never = UINT32_MAX;
 
-class Assignment {
+class HeterogeneousAssignment {
  public:
-  Assignment(const sdk::PartitionView& view, std::span<std::uint32_t> owner)
+  HeterogeneousAssignment(const sdk::PartitionView& view, std::span<std::uint32_t> owner)
       : view_(view),
         first_(view.topic_first()),
         owner_(owner),
@@ -58,7 +58,7 @@ class Assignment {
   Levels levels_;
 };
 
-void Assignment::keep_wanted() {
+void HeterogeneousAssignment::keep_wanted() {
   std::ranges::fill(owner_, MUSTER_NONE);
   std::vector<std::uint32_t> topics(view_.topic_count());
   std::iota(topics.begin(), topics.end(), 0u);
@@ -87,7 +87,7 @@ void Assignment::keep_wanted() {
 
 // More partitions per subscriber first, then fewer subscribers, then id. Topics that nobody wants
 // are left out.
-std::vector<std::uint32_t> Assignment::topics_in_order() const {
+std::vector<std::uint32_t> HeterogeneousAssignment::topics_in_order() const {
   struct Key {
     double per_subscriber;
     std::uint32_t subscribers, topic;
@@ -110,7 +110,7 @@ std::vector<std::uint32_t> Assignment::topics_in_order() const {
   return topics;
 }
 
-void Assignment::give_unowned(std::uint32_t topic) {
+void HeterogeneousAssignment::give_unowned(std::uint32_t topic) {
   if (unowned_[topic] == 0) return;
   levels_.start_low(subscribers_.of(topic), unowned_[topic]);
   for (std::uint32_t p = first_[topic]; p < first_[topic + 1]; ++p) {
@@ -120,7 +120,7 @@ void Assignment::give_unowned(std::uint32_t topic) {
   }
 }
 
-void Assignment::balance(std::span<const std::uint32_t> topics) {
+void HeterogeneousAssignment::balance(std::span<const std::uint32_t> topics) {
   constexpr auto none = static_cast<std::size_t>(-1);
   std::size_t last_changed = none;
   for (int round = 0; round < rounds_max; ++round) {
@@ -132,7 +132,7 @@ void Assignment::balance(std::span<const std::uint32_t> topics) {
   }
 }
 
-void Assignment::chain_partitions(std::uint32_t topic) {
+void HeterogeneousAssignment::chain_partitions(std::uint32_t topic) {
   const std::uint32_t first = first_[topic];
   const std::uint32_t count = partition_count(topic);
   lower_held_.resize(count);
@@ -146,7 +146,7 @@ void Assignment::chain_partitions(std::uint32_t topic) {
 
 // Returns how many partitions moved. Each moves once at most: what a member just got is not in its
 // chain.
-std::uint32_t Assignment::balance_topic(std::uint32_t topic) {
+std::uint32_t HeterogeneousAssignment::balance_topic(std::uint32_t topic) {
   const auto subscribers = subscribers_.of(topic);
   std::uint32_t& even_since = even_since_[subscribers_.list_of(topic)];
   if (even_since == moves_) return 0;
@@ -178,7 +178,7 @@ std::uint32_t Assignment::balance_topic(std::uint32_t topic) {
   return moved;
 }
 
-void Assignment::run() {
+void HeterogeneousAssignment::run() {
   keep_wanted();
   std::vector<std::uint32_t> topics = topics_in_order();
   for (const std::uint32_t topic : topics) give_unowned(topic);
@@ -189,7 +189,7 @@ void Assignment::run() {
 }  // namespace
 
 void assign_heterogeneous(const sdk::PartitionView& view, std::span<std::uint32_t> owner) {
-  Assignment(view, owner).run();
+  HeterogeneousAssignment(view, owner).run();
 }
 
 }  // namespace muster::uniform

@@ -23,7 +23,7 @@ enum class Kind : std::int8_t {
   handed_over = 6,
 };
 
-std::optional<std::string> owned(std::optional<std::string_view> text) {
+std::optional<std::string> owned_text(std::optional<std::string_view> text) {
   if (!text) return std::nullopt;
   return std::string(*text);
 }
@@ -55,9 +55,9 @@ Header read_header(Reader& in) {
     delay.extended = in.read_bool();
   }
   header.generation = in.read_int32();
-  header.protocol_type = owned(in.read_nullable_string(true));
-  header.protocol_name = owned(in.read_nullable_string(true));
-  header.leader = owned(in.read_nullable_string(true));
+  header.protocol_type = owned_text(in.read_nullable_string(true));
+  header.protocol_name = owned_text(in.read_nullable_string(true));
+  header.leader = owned_text(in.read_nullable_string(true));
   header.state_since_ms = in.read_int64();
   return header;
 }
@@ -112,7 +112,7 @@ SharedProtocols read_protocols(Reader& in) {
 Member read_member(Reader& in) {
   Member member;
   member.id = in.read_string(true);
-  member.instance_id = owned(in.read_nullable_string(true));
+  member.instance_id = owned_text(in.read_nullable_string(true));
   member.client_id = in.read_string(true);
   member.client_host = in.read_string(true);
   member.rebalance_timeout_ms = in.read_int32();

@@ -14,10 +14,11 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int16_t member_id_required_version = 4;
+constexpr std::int16_t join_member_id_required_version = 4;
 
 bool needs_member_id(const JoinRequest& join, std::int16_t version) {
-  return join.member_id.empty() && !join.group_instance_id && version >= member_id_required_version;
+  return join.member_id.empty() && !join.group_instance_id &&
+         version >= join_member_id_required_version;
 }
 
 // One of its protocols must be known to every classic member there is.

@@ -6,18 +6,19 @@
 namespace muster::streams {
 namespace {
 
-using Response = protocol::StreamsGroupHeartbeatResponse;
+using HeartbeatBody = protocol::StreamsGroupHeartbeatResponse;
 
-std::vector<Response::TopicPartition> to_message(const std::vector<PartitionsOfTopic>& topics) {
-  std::vector<Response::TopicPartition> out;
+std::vector<HeartbeatBody::TopicPartition> to_message(
+    const std::vector<PartitionsOfTopic>& topics) {
+  std::vector<HeartbeatBody::TopicPartition> out;
   out.reserve(topics.size());
   for (const PartitionsOfTopic& of : topics) out.push_back({of.topic, of.partitions});
   return out;
 }
 
-std::vector<Response::EndpointToPartitions> to_message(
+std::vector<HeartbeatBody::EndpointToPartitions> to_message(
     const std::vector<EndpointPartitions>& endpoints) {
-  std::vector<Response::EndpointToPartitions> out;
+  std::vector<HeartbeatBody::EndpointToPartitions> out;
   out.reserve(endpoints.size());
   for (const EndpointPartitions& from : endpoints) {
     auto& to = out.emplace_back();
@@ -32,7 +33,7 @@ std::vector<Response::EndpointToPartitions> to_message(
 }  // namespace
 
 void encode(const HeartbeatAnswer& answer, std::int16_t version, protocol::Buffer& out) {
-  Response response;
+  HeartbeatBody response;
   response.member_id = answer.member_id;
   response.member_epoch = answer.member_epoch;
   response.heartbeat_interval_ms = answer.heartbeat_interval_ms;
@@ -42,9 +43,9 @@ void encode(const HeartbeatAnswer& answer, std::int16_t version, protocol::Buffe
     response.status->push_back({static_cast<std::int8_t>(status.code), status.detail});
   }
   if (answer.tasks != nullptr) {
-    response.active_tasks = to_grouped<Response::TaskIds>(answer.tasks->active);
-    response.standby_tasks = to_grouped<Response::TaskIds>(answer.tasks->standby);
-    response.warmup_tasks = to_grouped<Response::TaskIds>(answer.tasks->warmup);
+    response.active_tasks = to_grouped<HeartbeatBody::TaskIds>(answer.tasks->active);
+    response.standby_tasks = to_grouped<HeartbeatBody::TaskIds>(answer.tasks->standby);
+    response.warmup_tasks = to_grouped<HeartbeatBody::TaskIds>(answer.tasks->warmup);
   }
   response.topology_description_required = answer.wants_description;
   response.endpoint_information_epoch = answer.endpoint_epoch;
@@ -53,7 +54,7 @@ void encode(const HeartbeatAnswer& answer, std::int16_t version, protocol::Buffe
 }
 
 void encode(const Refusal& refusal, std::int16_t version, protocol::Buffer& out) {
-  Response response;
+  HeartbeatBody response;
   response.error_code = static_cast<std::int16_t>(refusal.error);
   response.error_message = refusal.message;
   protocol::encode(response, version, out);

@@ -9,7 +9,7 @@ namespace {
 using Response = DescribeResponse;
 
 template <class Names>
-std::vector<std::string_view> ascending(const Names& names) {
+std::vector<std::string_view> sorted_views(const Names& names) {
   std::vector<std::string_view> out(names.begin(), names.end());
   std::ranges::sort(out);
   return out;
@@ -34,8 +34,8 @@ template <class Of>
 Response::Subtopology describe_one(const Of& of) {
   Response::Subtopology out;
   out.subtopology_id = of.id;
-  out.source_topics = ascending(of.source_topics);
-  out.repartition_sink_topics = ascending(of.repartition_sink_topics);
+  out.source_topics = sorted_views(of.source_topics);
+  out.repartition_sink_topics = sorted_views(of.repartition_sink_topics);
   out.state_changelog_topics = to_infos(of.state_changelog_topics);
   out.repartition_source_topics = to_infos(of.repartition_source_topics);
   return out;

@@ -11,7 +11,7 @@ namespace muster::streams {
 namespace {
 
 using protocol::Error;
-using Response = protocol::StreamsGroupTopologyDescriptionUpdateResponse;
+using UpdateResponse = protocol::StreamsGroupTopologyDescriptionUpdateResponse;
 
 constexpr std::int64_t first_pause_ms = 30'000;
 constexpr std::int64_t longest_pause_ms = 3'600'000;
@@ -31,7 +31,7 @@ bool is_known(const Settings& settings, const GroupMetadata& metadata,
          metadata.failed_description_topology_epoch == topology_epoch;
 }
 
-Refusal invalid(std::string why) { return {Error::invalid_request, std::move(why)}; }
+Refusal invalid_update(std::string why) { return {Error::invalid_request, std::move(why)}; }
 
 std::optional<Refusal> check_group(const Group* group, const DescriptionUpdate& message) {
   if (group == nullptr) {
@@ -44,9 +44,9 @@ std::optional<Refusal> check_group(const Group* group, const DescriptionUpdate& 
                              message.group_id, ".")};
   }
   if (!group->topology || group->topology->epoch != message.topology_epoch) {
-    return invalid(sdk::text("Topology epoch ", message.topology_epoch,
-                             " is not the current topology epoch of group ", message.group_id,
-                             "."));
+    return invalid_update(sdk::text("Topology epoch ", message.topology_epoch,
+                                    " is not the current topology epoch of group ",
+                                    message.group_id, "."));
   }
   return std::nullopt;
 }
@@ -85,17 +85,17 @@ std::optional<Refusal> check_description_update(const DescriptionUpdate& message
     return Refusal{Error::group_authorization_failed, std::nullopt};
   }
   if (!settings.keeps_descriptions()) return Refusal{Error::unsupported_version, std::nullopt};
-  if (message.group_id.empty()) return invalid("GroupId can't be empty.");
-  if (message.member_id.empty()) return invalid("MemberId can't be empty.");
+  if (message.group_id.empty()) return invalid_update("GroupId can't be empty.");
+  if (message.member_id.empty()) return invalid_update("MemberId can't be empty.");
   return std::nullopt;
 }
 
 protocol::Buffer refuse_description_update(const Refusal& refusal) {
-  Response response;
+  UpdateResponse response;
   response.error_code = static_cast<std::int16_t>(refusal.error);
   response.error_message = refusal.message;
   protocol::Buffer body;
-  protocol::encode(response, Response::max_version, body);
+  protocol::encode(response, UpdateResponse::max_version, body);
   return body;
 }
 
@@ -113,7 +113,7 @@ void update_description(const Context& context, const sdk::Request& request,
   draft.notes.description_asked = {};
   draft.emit(decision);
   protocol::Buffer body;
-  protocol::encode(Response{}, Response::max_version, body);
+  protocol::encode(UpdateResponse{}, UpdateResponse::max_version, body);
   decision.respond_owned(std::move(body));
 }
 

@@ -1,5 +1,6 @@
-# The native load tool of tests/bench/run.sh; built with the tests, run only by `./dev bench`.
+# The native load tool of tests/bench/run.sh.
+add_library(bench_streams_member STATIC streams_member.cpp)
+target_link_libraries(bench_streams_member PUBLIC bench_client)
 add_executable(heartbeat_load
-  heartbeat_load.cpp consumer_member.cpp streams_member.cpp ../client/kafka_client.cpp ../client/setting_up.cpp)
-target_include_directories(heartbeat_load PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(heartbeat_load PRIVATE muster_protocol)
+  heartbeat_load.cpp consumer_member.cpp)
+target_link_libraries(heartbeat_load PRIVATE bench_streams_member)

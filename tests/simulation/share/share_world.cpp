@@ -5,7 +5,7 @@
 namespace muster::simulation {
 namespace {
 
-constexpr int chaos_steps = 1000;
+constexpr int share_chaos_steps = 1000;
 constexpr int work_rounds_max = 2000;
 constexpr std::uint32_t shard = 0;
 constexpr const char* letter_topic = "dlq.jobs";
@@ -79,7 +79,7 @@ void ShareWorld::configure_group() {
 }
 
 std::string ShareWorld::run() {
-  for (int i = 0; i < chaos_steps && !failed(); ++i) {
+  for (int i = 0; i < share_chaos_steps && !failed(); ++i) {
     step();
     carry();
   }

@@ -1,17 +1,14 @@
 # The kit (groups, calls through the C table) serves tests/bench/assignors too.
 find_package(ZLIB REQUIRED)
 
-add_library(assignor_test_kit STATIC group.cpp assignor.cpp plugin_files.cpp plugin_library.cpp)
+add_library(assignor_test_kit STATIC group.cpp assignor.cpp plugin_files.cpp plugin_library.cpp vector_file.cpp)
 target_include_directories(assignor_test_kit PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(assignor_test_kit
-  PUBLIC muster::sdk_testing range_static uniform_static ${CMAKE_DL_LIBS} PRIVATE muster_warnings)
-get_filename_component(vectors "../../vectors/assignors" ABSOLUTE)
-set_property(SOURCE plugin_files.cpp PROPERTY COMPILE_DEFINITIONS
-  "MUSTER_PLUGIN_FOLDER=\"${CMAKE_BINARY_DIR}/plugins\"" "MUSTER_VECTOR_FOLDER=\"${vectors}\"")
+  PUBLIC muster::sdk_testing range_static uniform_static ${CMAKE_DL_LIBS} PRIVATE muster_test_support ZLIB::ZLIB muster_warnings)
 add_dependencies(assignor_test_kit range uniform)
 
 add_executable(assignors_test
-  outcome.cpp kafka_cases.cpp kafka_cases_test.cpp rack_model.cpp rack_option_test.cpp vector_file.cpp
+  outcome.cpp kafka_cases.cpp kafka_cases_test.cpp rack_model.cpp rack_option_test.cpp
   racks_test.cpp random_groups_test.cpp random_racks_test.cpp range_test.cpp uniform_test.cpp)
 target_link_libraries(assignors_test
   PRIVATE assignor_test_kit GTest::gmock_main ZLIB::ZLIB muster_warnings)
@@ -25,8 +22,7 @@ add_dependencies(task_assignor_test_kit rack-aware sticky)
 
 add_executable(task_assignors_test
   rack_aware_test.cpp random_streams.cpp random_streams_test.cpp random_zones_test.cpp
-  sticky_kafka_test.cpp sticky_rolling_test.cpp sticky_test.cpp streams_outcome.cpp task_cases.cpp
-  vector_file.cpp)
+  sticky_kafka_test.cpp sticky_rolling_test.cpp sticky_test.cpp streams_outcome.cpp task_cases.cpp)
 target_link_libraries(task_assignors_test
   PRIVATE task_assignor_test_kit GTest::gmock_main ZLIB::ZLIB muster_warnings)
 gtest_discover_tests(task_assignors_test PROPERTIES LABELS unit)
@@ -37,3 +33,5 @@ target_link_libraries(share_assignors_test
   PRIVATE assignor_test_kit GTest::gmock_main muster_warnings)
 add_dependencies(share_assignors_test share-simple)
 gtest_discover_tests(share_assignors_test PROPERTIES LABELS unit)
+
+set_target_properties(assignor_test_kit task_assignor_test_kit PROPERTIES MUSTER_OPTIMIZE ON)

@@ -1,14 +1,12 @@
-// The only source that the build tells paths to, so that a change of place recompiles nothing else.
 #include "plugin_files.hpp"
+#include "support/paths.hpp"
 
 namespace muster::assignors {
 
-std::string plugin_file(const std::string& name) {
-  return std::string(MUSTER_PLUGIN_FOLDER) + "/" + name + "/" + name + ".so";
-}
+std::string plugin_file(const std::string& name) { return muster::testing::plugin_path(name); }
 
 std::string vector_file(const std::string& name) {
-  return std::string(MUSTER_VECTOR_FOLDER) + "/" + name + ".txt.gz";
+  return muster::testing::source_path("tests/vectors/assignors/" + name + ".txt.gz");
 }
 
 }  // namespace muster::assignors

@@ -6,7 +6,7 @@
 #include "under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace racks_test {
 
 using testing::Each;
 using testing::ElementsAre;
@@ -263,5 +263,5 @@ TEST_P(RackAwareRange, NamesNobodyWhereNobodyWantsAnything) {
 MUSTER_LINKED_AND_LOADED(RackAwareUniform);
 MUSTER_LINKED_AND_LOADED(RackAwareRange);
 
-}  // namespace
+}  // namespace racks_test
 }  // namespace muster::assignors

@@ -8,7 +8,7 @@
 #include "under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace random_groups_test {
 
 constexpr int seeds = 300;
 
@@ -187,5 +187,5 @@ TEST_P(RandomGroupsRange, AreCompleteAndContiguousWhateverTheOwnersWere) {
 MUSTER_LINKED_AND_LOADED(RandomGroupsUniform);
 MUSTER_LINKED_AND_LOADED(RandomGroupsRange);
 
-}  // namespace
+}  // namespace random_groups_test
 }  // namespace muster::assignors

@@ -9,7 +9,7 @@
 #include "under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace random_racks_test {
 
 constexpr int seeds = 1500;
 
@@ -351,5 +351,5 @@ TEST_P(RandomRacksRange, ComeOutTheSameWhateverTheOwnersWere) {
 MUSTER_LINKED_AND_LOADED(RandomRacksUniform);
 MUSTER_LINKED_AND_LOADED(RandomRacksRange);
 
-}  // namespace
+}  // namespace random_racks_test
 }  // namespace muster::assignors

@@ -10,7 +10,7 @@
 #include "tasks_under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace random_streams_test {
 
 constexpr int seeds = 500;
 
@@ -145,5 +145,5 @@ TEST_P(RandomStreamsSticky, ComeOutTheSameEveryTime) {
 
 MUSTER_LINKED_AND_LOADED(RandomStreamsSticky);
 
-}  // namespace
+}  // namespace random_streams_test
 }  // namespace muster::assignors

@@ -10,7 +10,7 @@
 #include "tasks_under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace random_zones_test {
 
 constexpr int seeds = 500;
 
@@ -117,5 +117,5 @@ TEST_P(RandomZones, ComeOutTheSameEveryTime) {
 
 MUSTER_LINKED_AND_LOADED(RandomZones);
 
-}  // namespace
+}  // namespace random_zones_test
 }  // namespace muster::assignors

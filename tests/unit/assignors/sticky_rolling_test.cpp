@@ -5,7 +5,7 @@
 #include "tasks_under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace sticky_rolling_test {
 
 using ::testing::ElementsAre;
 using ::testing::Lt;
@@ -92,5 +92,5 @@ TEST_P(RollingSticky, GivesAllToAllAgainOnceAllKnowAll) {
 
 MUSTER_LINKED_AND_LOADED(RollingSticky);
 
-}  // namespace
+}  // namespace sticky_rolling_test
 }  // namespace muster::assignors

@@ -5,7 +5,7 @@
 #include "tasks_under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace sticky_test {
 
 using ::testing::Each;
 using ::testing::ElementsAre;
@@ -188,5 +188,5 @@ TEST_P(StickyTaskAssignor, GivesNothingWhereThereAreNoTasks) {
 
 MUSTER_LINKED_AND_LOADED(StickyTaskAssignor);
 
-}  // namespace
+}  // namespace sticky_test
 }  // namespace muster::assignors

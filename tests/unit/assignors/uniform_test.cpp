@@ -5,7 +5,7 @@
 #include "under_test.hpp"
 
 namespace muster::assignors {
-namespace {
+namespace uniform_test {
 
 using testing::Each;
 using testing::ElementsAre;
@@ -156,5 +156,5 @@ TEST_P(UniformAssignor, SharesNoListWhereSubscriptionsAreMany) {
 
 MUSTER_LINKED_AND_LOADED(UniformAssignor);
 
-}  // namespace
+}  // namespace uniform_test
 }  // namespace muster::assignors

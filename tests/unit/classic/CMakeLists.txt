@@ -7,6 +7,5 @@ add_executable(classic_test
   static_members_test.cpp sync_test.cpp)
 target_link_libraries(classic_test PRIVATE
   muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
-target_precompile_headers(classic_test PRIVATE classic_rig.hpp)
 muster_doors_of(classic_test classic)
 gtest_discover_tests(classic_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

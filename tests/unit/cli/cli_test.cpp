@@ -7,6 +7,8 @@
 
 #include <sstream>
 
+#include "support/paths.hpp"
+
 namespace muster::host {
 namespace {
 
@@ -15,7 +17,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::StartsWith;
 
-const std::string bad = MUSTER_BAD_PLUGINS;
+const std::string bad = muster::testing::build_path("bad_plugins");
 
 // Fixtures that load well stand for a whole host.
 std::string good_config(const std::string& more = "") {

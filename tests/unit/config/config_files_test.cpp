@@ -6,13 +6,15 @@
 #include <fstream>
 #include <iterator>
 
+#include "support/paths.hpp"
+
 namespace muster::host {
 
 extern const std::string_view builtin_config;
 
 namespace {
 
-const std::filesystem::path folder = std::filesystem::path(MUSTER_SOURCE_DIR) / "config";
+const std::filesystem::path folder = muster::testing::source_path("config");
 
 TEST(ConfigFiles, EachLoads) {
   int files = 0;

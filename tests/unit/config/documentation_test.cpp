@@ -7,13 +7,15 @@
 #include <fstream>
 #include <iterator>
 
+#include "support/paths.hpp"
+
 namespace muster::host {
 namespace {
 
 using ::testing::HasSubstr;
 
 std::string documentation() {
-  std::ifstream in(std::filesystem::path(MUSTER_SOURCE_DIR) / "docs" / "configuration.md");
+  std::ifstream in(muster::testing::source_path("docs/configuration.md"));
   return {std::istreambuf_iterator<char>(in), {}};
 }
 

@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 
 namespace muster::host::testing {
-namespace {
+namespace alter_configs_test {
 
 using ::testing::ElementsAre;
 using ::testing::Pair;
@@ -201,5 +201,5 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{{topic_type, "there"}, invalid_request, "Unsupported resource type: TOPIC"},
         Refusal{{5, "x"}, invalid_request, "Unknown resource type 5"}));
 
-}  // namespace
+}  // namespace alter_configs_test
 }  // namespace muster::host::testing

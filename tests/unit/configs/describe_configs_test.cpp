@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 namespace muster::host::testing {
-namespace {
+namespace describe_configs_test {
 
 using ::testing::AllOf;
 using ::testing::Contains;
@@ -196,5 +196,5 @@ TEST(DescribeConfigs, DenialIsPerResource) {
   EXPECT_EQ(rig.describe({{topic_type, "t"}})->results.at(0).error_code, 29);
 }
 
-}  // namespace
+}  // namespace describe_configs_test
 }  // namespace muster::host::testing

@@ -1,6 +1,6 @@
 muster_tests_of(consumer)
 add_executable(consumer_test
-  "${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp" beat.cpp classic_rig.cpp consumer_rig.cpp
+  beat.cpp classic_rig.cpp consumer_rig.cpp
   record_text.cpp topics.cpp
   assignor_run_test.cpp assignor_view_test.cpp bodies_test.cpp classic_join_test.cpp
   classic_member_test.cpp describe_test.cpp downgrade_test.cpp facet_test.cpp fencing_test.cpp
@@ -8,7 +8,6 @@ add_executable(consumer_test
   reconciliation_test.cpp records_test.cpp regex_test.cpp static_members_test.cpp steady_test.cpp
   timers_test.cpp topic_changes_test.cpp upgrade_test.cpp validation_test.cpp)
 target_link_libraries(consumer_test PRIVATE
-  muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
-target_precompile_headers(consumer_test PRIVATE <gmock/gmock.h> consumer_rig.hpp)
+  muster::sdk_testing muster::protocol muster_test_allocations muster_warnings GTest::gmock_main)
 muster_doors_of(consumer_test consumer)
 gtest_discover_tests(consumer_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

@@ -7,7 +7,7 @@
 #include "consumer_rig.hpp"
 
 namespace muster::consumer {
-namespace {
+namespace describe_test {
 
 using protocol::Error;
 using Request = protocol::ConsumerGroupDescribeRequest;
@@ -214,5 +214,5 @@ TEST_P(ConsumerGroupDescribe, NothingIsStored) {
   }
 }
 
-}  // namespace
+}  // namespace describe_test
 }  // namespace muster::consumer

@@ -9,7 +9,7 @@
 #include "classic_rig.hpp"
 
 namespace muster::consumer {
-namespace {
+namespace mixed_walk_test {
 
 constexpr int partition_count = 12;
 
@@ -180,5 +180,5 @@ TEST(MixedGroupRandomWalk, NoPartitionIsInTwoHandsAndAllAreInOneOnceItIsQuiet) {
   }
 }
 
-}  // namespace
+}  // namespace mixed_walk_test
 }  // namespace muster::consumer

@@ -9,7 +9,7 @@
 #include "consumer_rig.hpp"
 
 namespace muster::consumer {
-namespace {
+namespace random_walk_test {
 
 // A consumer as the Java client is one: revokes what it must at once and says so with its next
 // beat.
@@ -222,5 +222,5 @@ TEST(ConsumerGroupRandomWalk, NoPartitionIsInTwoHandsAndAllAreInOneOnceItIsQuiet
   }
 }
 
-}  // namespace
+}  // namespace random_walk_test
 }  // namespace muster::consumer

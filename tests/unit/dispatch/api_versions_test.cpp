@@ -10,7 +10,7 @@
 #include <gtest/gtest.h>
 
 namespace muster::host {
-namespace {
+namespace api_versions_test {
 
 using protocol::ApiVersionsRequest;
 using protocol::ApiVersionsResponse;
@@ -145,5 +145,5 @@ TEST_F(ApiVersionsTest, AFeatureAtLevel0IsNotFinalized) {
   EXPECT_GE(response.finalized_features_epoch, 0);
 }
 
-}  // namespace
+}  // namespace api_versions_test
 }  // namespace muster::host

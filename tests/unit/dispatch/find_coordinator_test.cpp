@@ -13,7 +13,7 @@
 #include <gtest/gtest.h>
 
 namespace muster::host {
-namespace {
+namespace find_coordinator_test {
 
 using protocol::FindCoordinatorRequest;
 using protocol::FindCoordinatorResponse;
@@ -263,5 +263,5 @@ TEST_F(FindCoordinatorTest, ABodyThatDoesNotParseCloses) {
   EXPECT_EQ(answers_->of(1), "(close)");
 }
 
-}  // namespace
+}  // namespace find_coordinator_test
 }  // namespace muster::host

@@ -13,17 +13,10 @@ add_executable(embedded_test
   topic_configs_test.cpp)
 target_link_libraries(embedded_test
   PRIVATE embedded_test_kit GTest::gmock_main ${CMAKE_DL_LIBS} muster_warnings)
-set_property(SOURCE plugin_file_test.cpp PROPERTY COMPILE_DEFINITIONS
-  "MUSTER_EMBEDDED_FILE=\"$<TARGET_FILE:embedded>\"")
-
-set_property(SOURCE documentation_test.cpp PROPERTY COMPILE_DEFINITIONS
-  "MUSTER_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\"")
 
 # What crash_test kills.
 add_executable(embedded_appender appender.cpp)
 target_link_libraries(embedded_appender PRIVATE embedded_test_kit muster_warnings)
-set_property(SOURCE crash_test.cpp PROPERTY COMPILE_DEFINITIONS
-  "MUSTER_APPENDER=\"$<TARGET_FILE:embedded_appender>\"")
 
 add_dependencies(embedded_test embedded embedded_appender)
 gtest_discover_tests(embedded_test TEST_PREFIX "embedded." PROPERTIES LABELS unit)

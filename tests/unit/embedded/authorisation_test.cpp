@@ -19,7 +19,7 @@
 #include "kit.hpp"
 
 namespace muster::embedded::test {
-namespace {
+namespace authorisation_test {
 
 constexpr std::int32_t topic_type = 2;
 constexpr std::int32_t cluster_type = 4;
@@ -206,5 +206,5 @@ TEST_F(Authorisation, InitProducerIdNeedsIdempotentWriteOrAnyWrite) {
   EXPECT_EQ(error(), code(Error::transactional_id_authorization_failed));
 }
 
-}  // namespace
+}  // namespace authorisation_test
 }  // namespace muster::embedded::test

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "kit.hpp"
+#include "support/paths.hpp"
 
 extern char** environ;
 
@@ -27,7 +28,7 @@ std::int64_t append_and_die(const std::string& folder, int acknowledgements) {
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_adddup2(&actions, ends[1], 1);
   posix_spawn_file_actions_addclose(&actions, ends[0]);
-  std::string program = MUSTER_APPENDER;
+  std::string program = muster::testing::program_path("embedded_appender");
   std::string argument = folder;
   std::array<char*, 3> arguments{program.data(), argument.data(), nullptr};
   pid_t child = -1;
@@ -97,8 +98,10 @@ TEST(Crash, LosesNothingThatWasAcknowledged) {
 
 TEST(FullDisk, TakesMoreOnceThereIsRoomAndLosesNothing) {
   const ScratchFolder folder;
-  std::FILE* const child =
-      popen((MUSTER_APPENDER " full '" + folder.path().string() + "'").c_str(), "r");
+  std::FILE* const child = popen((muster::testing::program_path("embedded_appender") + " full '" +
+                                  folder.path().string() + "'")
+                                     .c_str(),
+                                 "r");
   ASSERT_NE(child, nullptr);
   std::string said;
   std::array<char, 512> piece{};

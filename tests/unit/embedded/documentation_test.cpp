@@ -6,12 +6,13 @@
 #include <string>
 
 #include "settings.hpp"
+#include "support/paths.hpp"
 
 namespace muster::embedded::test {
 namespace {
 
 TEST(Documentation, ListsEveryOptionOfTheBrokerWithItsDefault) {
-  std::ifstream in(MUSTER_SOURCE_DIR "/docs/configuration.md");
+  std::ifstream in(muster::testing::source_path("docs/configuration.md"));
   const std::string text{std::istreambuf_iterator<char>(in), {}};
   for (const muster_option& option : declared_options) {
     const std::string value(option.default_value == nullptr ? "" : option.default_value);

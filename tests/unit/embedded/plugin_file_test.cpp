@@ -5,12 +5,13 @@
 #include <muster/protocol/apis.hpp>
 
 #include "kit.hpp"
+#include "support/paths.hpp"
 
 namespace muster::embedded::test {
 namespace {
 
 const muster_plugin& load() {
-  void* library = dlopen(MUSTER_EMBEDDED_FILE, RTLD_NOW | RTLD_LOCAL);
+  void* library = dlopen(muster::testing::plugin_path("embedded").c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) throw std::runtime_error(dlerror());
   const auto entry =
       reinterpret_cast<muster_plugin_entry_fn>(dlsym(library, MUSTER_PLUGIN_ENTRY_NAME));

@@ -15,7 +15,7 @@
 #include "topics/topic_config.hpp"
 
 namespace muster::embedded::test {
-namespace {
+namespace topic_configs_test {
 
 using protocol::AlterConfigsRequest;
 using protocol::AlterConfigsResponse;
@@ -380,5 +380,5 @@ TEST(TopicConfigWords, OtherResourcesAreTheHosts) {
   EXPECT_EQ(rig.ask<IncrementalAlterConfigsResponse>(alter, 1)->responses.at(0).error_code, 42);
 }
 
-}  // namespace
+}  // namespace topic_configs_test
 }  // namespace muster::embedded::test

@@ -5,6 +5,5 @@ add_executable(offsets_test
   records_test.cpp refusals_test.cpp sweep_test.cpp)
 target_link_libraries(offsets_test PRIVATE
   muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
-target_precompile_headers(offsets_test PRIVATE offsets_rig.hpp)
 muster_doors_of(offsets_test offsets)
 gtest_discover_tests(offsets_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

@@ -5,7 +5,7 @@
 #include "offsets_rig.hpp"
 
 namespace muster::offsets {
-namespace {
+namespace delete_groups_test {
 
 using protocol::DeleteGroupsRequest;
 using protocol::DeleteGroupsResponse;
@@ -108,5 +108,5 @@ TEST_P(DeleteGroups, AReloadBringsNothingBack) {
   EXPECT_EQ(rig.fetch("g", "orders", 0), -1);
 }
 
-}  // namespace
+}  // namespace delete_groups_test
 }  // namespace muster::offsets

@@ -5,7 +5,7 @@
 #include "offsets_rig.hpp"
 
 namespace muster::offsets {
-namespace {
+namespace describe_groups_test {
 
 using protocol::DescribeGroupsRequest;
 using protocol::DescribeGroupsResponse;
@@ -102,5 +102,5 @@ TEST_P(DescribeGroups, AnUnauthorisedIdIsRefusedAlone) {
   EXPECT_EQ(response->groups.at(1).group_state, "Empty");
 }
 
-}  // namespace
+}  // namespace describe_groups_test
 }  // namespace muster::offsets

@@ -5,7 +5,7 @@
 #include "offsets_rig.hpp"
 
 namespace muster::offsets {
-namespace {
+namespace list_groups_test {
 
 using protocol::ListGroupsRequest;
 using protocol::ListGroupsResponse;
@@ -127,5 +127,5 @@ TEST_P(ListGroups, AGroupOfOffsetsAloneIsListedAfterAReload) {
   EXPECT_EQ(names({}, 5), (Names{"c", "b", "d", "a"}));
 }
 
-}  // namespace
+}  // namespace list_groups_test
 }  // namespace muster::offsets

@@ -2,7 +2,7 @@
 #include "offsets_rig.hpp"
 
 namespace muster::offsets {
-namespace {
+namespace offset_commit_test {
 
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
@@ -273,5 +273,5 @@ TEST_P(OffsetCommit, ABodyThatEndsTooEarlyClosesTheConnection) {
   EXPECT_THAT(outcome.writes, IsEmpty());
 }
 
-}  // namespace
+}  // namespace offset_commit_test
 }  // namespace muster::offsets

@@ -5,7 +5,7 @@
 #include "offsets_rig.hpp"
 
 namespace muster::offsets {
-namespace {
+namespace offset_delete_test {
 
 using protocol::OffsetDeleteRequest;
 using protocol::OffsetDeleteResponse;
@@ -171,5 +171,5 @@ TEST_P(OffsetDelete, WhatAReloadForgetsIsForgotten) {
   expect_refused(rig, of("g", {{"orders", {{0}}}}), Error::group_id_not_found);
 }
 
-}  // namespace
+}  // namespace offset_delete_test
 }  // namespace muster::offsets

@@ -2,7 +2,7 @@
 #include "offsets_rig.hpp"
 
 namespace muster::offsets {
-namespace {
+namespace offset_fetch_test {
 
 using protocol::OffsetFetchRequest;
 using protocol::OffsetFetchResponse;
@@ -297,5 +297,5 @@ TEST_P(OffsetFetch, LargeAnswersLeaveWhole) {
   EXPECT_EQ(answer.rows.back(), row("wide", 1999, 1999));
 }
 
-}  // namespace
+}  // namespace offset_fetch_test
 }  // namespace muster::offsets

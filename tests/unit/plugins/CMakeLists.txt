@@ -6,9 +6,6 @@ target_link_libraries(probe_child PRIVATE muster_host_plugins muster_warnings)
 add_executable(plugins_test
   create_test.cpp door_test.cpp manifest_test.cpp probe_test.cpp registry_test.cpp
   table_check_test.cpp)
-target_compile_definitions(plugins_test PRIVATE
-  MUSTER_BAD_PLUGINS="${CMAKE_BINARY_DIR}/bad_plugins" MUSTER_PLUGINS="${CMAKE_BINARY_DIR}/plugins"
-  MUSTER_PROBE_CHILD="$<TARGET_FILE:probe_child>")
 target_link_libraries(plugins_test PRIVATE
   muster_host_plugins muster_test_support muster_warnings GTest::gmock_main)
 add_dependencies(plugins_test bad_plugins probe_child)

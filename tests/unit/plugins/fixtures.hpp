@@ -6,10 +6,12 @@
 #include <filesystem>
 #include <string>
 
+#include "support/paths.hpp"
+
 namespace muster::host::testing {
 
 inline std::filesystem::path bad_plugin(const std::string& name) {
-  return std::filesystem::path(MUSTER_BAD_PLUGINS) / name / (name + ".so");
+  return muster::testing::bad_plugin_path(name);
 }
 
 inline PluginDefinition definition(std::string name, std::filesystem::path path) {
@@ -20,7 +22,7 @@ inline PluginDefinition definition(std::string name, std::filesystem::path path)
 inline RegistryEnvironment no_probing() { return {{}, {}, {}, std::chrono::milliseconds(0)}; }
 
 inline RegistryEnvironment probing() {
-  return {MUSTER_PROBE_CHILD, {}, {}, std::chrono::milliseconds(2000)};
+  return {muster::testing::program_path("probe_child"), {}, {}, std::chrono::milliseconds(2000)};
 }
 
 }  // namespace muster::host::testing

@@ -8,6 +8,8 @@
 
 #include <sys/stat.h>
 
+#include "support/paths.hpp"
+
 namespace muster::host {
 namespace {
 
@@ -76,8 +78,8 @@ TEST_F(Probe, ProgramThatIsNotThereIsSaid) {
 }
 
 TEST_F(Probe, CleanlyFailedCreateIsLeftToTheRealHost) {
-  const auto result =
-      probe_in_child({MUSTER_PROBE_CHILD, testing::bad_plugin("create_fails"), 10s});
+  const auto result = probe_in_child(
+      {muster::testing::program_path("probe_child"), testing::bad_plugin("create_fails"), 10s});
   EXPECT_TRUE(result) << result.error();
 }
 

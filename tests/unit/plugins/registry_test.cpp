@@ -11,6 +11,8 @@
 
 #include <gmock/gmock.h>
 
+#include "support/paths.hpp"
+
 namespace muster::host {
 namespace {
 
@@ -133,7 +135,7 @@ TEST_F(RegistryTest, RefusedStoreIsComplainedOfOnce) {
 }
 
 TEST_F(RegistryTest, LooksForIdsOnTheSearchPath) {
-  environment_.search_path = {MUSTER_BAD_PLUGINS};
+  environment_.search_path = {muster::testing::build_path("bad_plugins")};
   config_.plugins = {definition("a", "")};
   config_.plugins[0].id = "org.example.bad.assign_fails";
   EXPECT_EQ(load()->statuses()[0].file, bad_plugin("assign_fails"));

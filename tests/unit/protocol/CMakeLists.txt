@@ -20,9 +20,7 @@ endwhile()
 # Objects, not an archive: nothing but its own initializer refers to a generated file.
 add_library(protocol_probes OBJECT ${probe_files} probes/vector_file.cpp)
 target_include_directories(protocol_probes PUBLIC probes)
-target_compile_definitions(protocol_probes PRIVATE
-  MUSTER_VECTORS="${CMAKE_CURRENT_SOURCE_DIR}/../../vectors/protocol/messages.txt.gz")
-target_link_libraries(protocol_probes PUBLIC muster::protocol PRIVATE muster_warnings ZLIB::ZLIB)
+target_link_libraries(protocol_probes PUBLIC muster::protocol muster_test_support PRIVATE muster_warnings ZLIB::ZLIB)
 
 add_executable(protocol_test
   apis_test.cpp batch_builder_test.cpp codec_test.cpp crc32c_test.cpp java_duration_test.cpp mutation_test.cpp

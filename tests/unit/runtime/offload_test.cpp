@@ -5,7 +5,7 @@
 #include <algorithm>
 
 namespace muster::testing {
-namespace {
+namespace offload_test {
 
 using ::testing::HasSubstr;
 using ::testing::SizeIs;
@@ -269,5 +269,5 @@ TEST(AssignorSet, OneGoodRunForgivesEarlierFaults) {
   EXPECT_FALSE(flaky->quarantined.load());
 }
 
-}  // namespace
+}  // namespace offload_test
 }  // namespace muster::testing

@@ -9,7 +9,7 @@
 #include <memory>
 
 namespace muster::testing {
-namespace {
+namespace share_assignor_test {
 
 using ::testing::ElementsAre;
 using View = muster_share_assignor_view;
@@ -120,5 +120,5 @@ TEST(ShareAssignorRun, AConsumersAssignorIsNotAskedForShares) {
   EXPECT_THAT(rig.results, ElementsAre(""));
 }
 
-}  // namespace
+}  // namespace share_assignor_test
 }  // namespace muster::testing

@@ -8,7 +8,7 @@
 #include <functional>
 
 namespace muster::testing {
-namespace {
+namespace task_assignor_test {
 
 using ::testing::ElementsAre;
 using ::testing::SizeIs;
@@ -369,5 +369,5 @@ TEST_F(TaskOffload, PastItsDeadlineTheRunHasFailed) {
   EXPECT_EQ(rig_->executor.abandoned, 1);
 }
 
-}  // namespace
+}  // namespace task_assignor_test
 }  // namespace muster::testing

@@ -5,8 +5,6 @@ target_link_libraries(store_rig
   PUBLIC memory_static rocksdb_static muster::sdk_testing muster_test_support GTest::gmock ${CMAKE_DL_LIBS}
   PRIVATE muster_warnings)
 target_include_directories(store_rig INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
-target_compile_definitions(store_rig PRIVATE
-  "MUSTER_MEMORY_FILE=\"$<TARGET_FILE:memory>\"" "MUSTER_ROCKSDB_FILE=\"$<TARGET_FILE:rocksdb>\"")
 add_dependencies(store_rig memory rocksdb)
 
 # What is killed, locked out, or runs out of space.
@@ -16,6 +14,5 @@ target_link_libraries(store_child PRIVATE store_rig muster_warnings)
 add_executable(stores_test
   child.cpp damage_test.cpp faults_test.cpp kill_test.cpp promises_test.cpp reopen_test.cpp)
 target_link_libraries(stores_test PRIVATE store_rig GTest::gmock_main muster_warnings)
-target_compile_definitions(stores_test PRIVATE MUSTER_STORE_CHILD="$<TARGET_FILE:store_child>")
 add_dependencies(stores_test store_child)
 gtest_discover_tests(stores_test TEST_PREFIX "stores." PROPERTIES LABELS unit)

@@ -8,10 +8,12 @@
 
 #include <stdexcept>
 
+#include "support/paths.hpp"
+
 namespace muster::stores {
 
 Child::Child(const std::vector<std::string>& arguments) {
-  std::vector<std::string> words{MUSTER_STORE_CHILD};
+  std::vector<std::string> words{muster::testing::program_path("store_child")};
   words.insert(words.end(), arguments.begin(), arguments.end());
   std::vector<char*> raw;
   for (std::string& word : words) raw.push_back(word.data());
@@ -22,7 +24,7 @@ Child::Child(const std::vector<std::string>& arguments) {
   ::posix_spawn_file_actions_init(&actions);
   ::posix_spawn_file_actions_adddup2(&actions, output[1], STDOUT_FILENO);
   const int failed =
-      ::posix_spawn(&pid_, MUSTER_STORE_CHILD, &actions, nullptr, raw.data(), environ);
+      ::posix_spawn(&pid_, words.front().c_str(), &actions, nullptr, raw.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
   ::close(output[1]);
   output_ = output[0];

@@ -8,6 +8,7 @@
 
 #include "memory_store.hpp"
 #include "rocks_store.hpp"
+#include "support/paths.hpp"
 
 namespace muster::stores {
 namespace {
@@ -40,7 +41,8 @@ const muster_store_v1& table_of(const StoreKind& kind) {
 }  // namespace
 
 const muster_export& export_of(const StoreKind& kind) {
-  return export_in(kind.name == "memory" ? MUSTER_MEMORY_FILE : MUSTER_ROCKSDB_FILE);
+  return export_in(
+      muster::testing::plugin_path(kind.name == "memory" ? "memory" : "rocksdb").c_str());
 }
 
 void PrintTo(const Loaded& record, std::ostream* out) {

@@ -6,7 +6,7 @@
 #include "streams_rig.hpp"
 
 namespace muster::streams {
-namespace {
+namespace assignment_test {
 
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
@@ -346,5 +346,5 @@ TEST_P(StreamsGroupAssignment, AMemberInANewersStateRecoversOnceItOwnsNothing) {
   EXPECT_EQ(beat(beats("m1", 2)), "2");
 }
 
-}  // namespace
+}  // namespace assignment_test
 }  // namespace muster::streams

@@ -8,7 +8,7 @@
 #include "streams_rig.hpp"
 
 namespace muster::streams {
-namespace {
+namespace handing_over_test {
 
 const Topology stateful{0, {Shape("0").reads({"a"}).keeps("log")}};
 
@@ -190,5 +190,5 @@ TEST_P(StreamsGroupHandingOver, RecordsOfAFormerOwnerThatComeLateTakeNothingFrom
   EXPECT_EQ(beat(beats("m3", 4)), "4 [A0:0 A0:1 A0:2]");
 }
 
-}  // namespace
+}  // namespace handing_over_test
 }  // namespace muster::streams

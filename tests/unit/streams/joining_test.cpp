@@ -5,7 +5,7 @@
 #include "streams_rig.hpp"
 
 namespace muster::streams {
-namespace {
+namespace joining_test {
 
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
@@ -210,5 +210,5 @@ TEST_P(StreamsGroupHeartbeat, ShutdownWhileLeavingWorksToo) {
   EXPECT_THAT(rig.beat(beats("m2", 3)).statuses, ElementsAre(HasSubstr("member m1")));
 }
 
-}  // namespace
+}  // namespace joining_test
 }  // namespace muster::streams

@@ -8,7 +8,7 @@
 #include "vectors.hpp"
 
 namespace muster::streams {
-namespace {
+namespace kafka_topologies_test {
 
 using Counts = std::map<std::string, std::int32_t, std::less<>>;
 
@@ -105,5 +105,5 @@ TEST(StreamsConfiguredTopologyOfKafka, IsTheSame) {
   }
 }
 
-}  // namespace
+}  // namespace kafka_topologies_test
 }  // namespace muster::streams

@@ -7,7 +7,7 @@
 #include "streams_rig.hpp"
 
 namespace muster::streams {
-namespace {
+namespace remembered_test {
 
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
@@ -109,5 +109,5 @@ TEST_P(StreamsGroupMemory, TheEndpointOfAMemberIsNotListedBesideItsHeirs) {
   EXPECT_EQ(answer.endpoints, "host:80 a:0,1 / ");
 }
 
-}  // namespace
+}  // namespace remembered_test
 }  // namespace muster::streams

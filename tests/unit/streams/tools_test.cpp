@@ -10,7 +10,7 @@
 #include "streams_rig.hpp"
 
 namespace muster::streams {
-namespace {
+namespace tools_test {
 
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
@@ -255,5 +255,5 @@ TEST_P(StreamsGroupTools, EndpointsAreToldWhenTheirEpochIsNotKnown) {
   EXPECT_EQ(rig.beat(joins("m2", both).knowing_endpoints(2)).endpoints, "h:1 a:0,1 b:0,1 / ");
 }
 
-}  // namespace
+}  // namespace tools_test
 }  // namespace muster::streams

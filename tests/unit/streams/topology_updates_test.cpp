@@ -7,7 +7,7 @@
 #include "streams_rig.hpp"
 
 namespace muster::streams {
-namespace {
+namespace topology_updates_test {
 
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
@@ -307,5 +307,5 @@ TEST_P(StreamsGroupTopology, TopicsThatTheCallerMayNotSeeAreNotJoined) {
   EXPECT_EQ(answer.message, std::nullopt);
 }
 
-}  // namespace
+}  // namespace topology_updates_test
 }  // namespace muster::streams

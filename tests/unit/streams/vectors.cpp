@@ -5,6 +5,8 @@
 
 #include <stdexcept>
 
+#include "support/paths.hpp"
+
 namespace muster::streams {
 namespace {
 
@@ -24,7 +26,7 @@ std::string read_all(const std::string& file) {
 }  // namespace
 
 std::vector<std::string> vector_lines(const std::string& file) {
-  std::string text = read_all(std::string(MUSTER_VECTOR_FOLDER) + '/' + file);
+  std::string text = read_all(muster::testing::source_path("tests/vectors/streams/") + file);
   if (text.ends_with('\n')) text.pop_back();
   return split(text, '\n');
 }

@@ -5,7 +5,7 @@
 #include "streams_rig.hpp"
 
 namespace muster::streams {
-namespace {
+namespace warmups_test {
 
 using ::testing::IsEmpty;
 
@@ -165,5 +165,5 @@ TEST_P(StreamsGroupWarmups, AnotherRebalanceGoesOnWithTheSameWarmups) {
   EXPECT_EQ(rig.state(), "Stable");
 }
 
-}  // namespace
+}  // namespace warmups_test
 }  // namespace muster::streams

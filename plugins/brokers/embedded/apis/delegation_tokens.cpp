@@ -13,14 +13,15 @@
 namespace muster::embedded {
 namespace {
 
-constexpr std::int16_t refused = protocol::code(Error::delegation_token_request_not_allowed);
+constexpr std::int16_t tokens_not_allowed =
+    protocol::code(Error::delegation_token_request_not_allowed);
 
 // For the requests that name one token.
 template <class Request, class Response>
 void refuse(const sdk::Request& request, sdk::Answer& answer) {
   if (!protocol::decode<Request>(request.body(), request.version())) return answer.close();
   Response response;
-  response.error_code = refused;
+  response.error_code = tokens_not_allowed;
   response.expiry_timestamp_ms = -1;
   reply(request, answer, response);
 }
@@ -41,7 +42,7 @@ void handle_create_delegation_token(Core&, const sdk::Request& request, sdk::Ans
   const auto [type, name] = split_principal(request.principal());
   const bool for_another = body->owner_principal_name && !body->owner_principal_name->empty();
   protocol::CreateDelegationTokenResponse response;
-  response.error_code = refused;
+  response.error_code = tokens_not_allowed;
   response.principal_type = for_another ? body->owner_principal_type.value_or(type) : type;
   response.principal_name = for_another ? *body->owner_principal_name : name;
   response.token_requester_principal_type = type;
@@ -67,7 +68,7 @@ void handle_describe_delegation_token(Core&, const sdk::Request& request, sdk::A
       protocol::decode<protocol::DescribeDelegationTokenRequest>(request.body(), request.version());
   if (!body) return answer.close();
   protocol::DescribeDelegationTokenResponse response;
-  response.error_code = refused;
+  response.error_code = tokens_not_allowed;
   reply(request, answer, response);
 }
 

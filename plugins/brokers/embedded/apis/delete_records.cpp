@@ -10,10 +10,10 @@ namespace {
 
 using protocol::DeleteRecordsRequest;
 using protocol::DeleteRecordsResponse;
-using Asked = DeleteRecordsRequest::DeleteRecordsPartition;
-using Result = DeleteRecordsResponse::DeleteRecordsPartitionResult;
+using PartitionToTrim = DeleteRecordsRequest::DeleteRecordsPartition;
+using TrimResult = DeleteRecordsResponse::DeleteRecordsPartitionResult;
 
-Error remove(Core& core, const Topic& topic, const Asked& asked, Result& out) {
+Error remove(Core& core, const Topic& topic, const PartitionToTrim& asked, TrimResult& out) {
   constexpr std::int64_t all = -1;
   const auto* partition = topic.partition(asked.partition_index);
   if (partition == nullptr) return Error::unknown_topic_or_partition;
@@ -39,8 +39,8 @@ void handle_delete_records(Core& core, const sdk::Request& request, sdk::Answer&
     topic_response.name = asked.name;
     const Topic* topic = topics->by_name(asked.name);
     const bool allowed = core.may(request, sdk::Operation::remove, asked.name);
-    for (const Asked& partition : asked.partitions) {
-      Result& out = topic_response.partitions.emplace_back();
+    for (const PartitionToTrim& partition : asked.partitions) {
+      TrimResult& out = topic_response.partitions.emplace_back();
       out.partition_index = partition.partition_index;
       out.low_watermark = -1;
       const Error error = !allowed           ? Error::topic_authorization_failed

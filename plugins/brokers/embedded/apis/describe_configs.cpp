@@ -16,17 +16,17 @@ namespace {
 
 using protocol::DescribeConfigsRequest;
 using protocol::DescribeConfigsResponse;
-using Resource = DescribeConfigsRequest::DescribeConfigsResource;
-using Result = DescribeConfigsResponse::DescribeConfigsResult;
+using DescribedResource = DescribeConfigsRequest::DescribeConfigsResource;
+using DescribedConfigs = DescribeConfigsResponse::DescribeConfigsResult;
 
-class Description {
+class ConfigsDescription {
  public:
-  Description(Core& core, const sdk::Request& request, const DescribeConfigsRequest& body)
+  ConfigsDescription(Core& core, const sdk::Request& request, const DescribeConfigsRequest& body)
       : core_(core), request_(request), body_(body), topics_(core.topics.current()) {}
 
   DescribeConfigsResponse run() {
-    for (const Resource& resource : body_.resources) {
-      Result& result = response_.results.emplace_back();
+    for (const DescribedResource& resource : body_.resources) {
+      DescribedConfigs& result = response_.results.emplace_back();
       result.resource_type = resource.resource_type;
       result.resource_name = resource.resource_name;
       describe(resource, result);
@@ -35,7 +35,7 @@ class Description {
   }
 
  private:
-  void describe(const Resource& resource, Result& result) {
+  void describe(const DescribedResource& resource, DescribedConfigs& result) {
     const std::string name(resource.resource_name);
     if (resource.resource_type != config_resource_topic) {
       return refuse(result, Error::invalid_request, "This broker describes topics only.");
@@ -53,7 +53,7 @@ class Description {
     }
   }
 
-  static bool wanted(const Resource& resource, std::string_view name) {
+  static bool wanted(const DescribedResource& resource, std::string_view name) {
     const auto& keys = resource.configuration_keys;
     return !keys || keys->empty() || std::ranges::find(*keys, name) != keys->end();
   }
@@ -73,7 +73,7 @@ class Description {
     }
   }
 
-  void refuse(Result& result, Error error, std::string why) {
+  void refuse(DescribedConfigs& result, Error error, std::string why) {
     result.error_code = protocol::code(error);
     result.error_message = keep(std::move(why));
   }
@@ -93,7 +93,7 @@ class Description {
 void handle_describe_configs(Core& core, const sdk::Request& request, sdk::Answer& answer) {
   const auto body = protocol::decode<DescribeConfigsRequest>(request.body(), request.version());
   if (!body) return answer.close();
-  Description description(core, request, *body);
+  ConfigsDescription description(core, request, *body);
   reply(request, answer, description.run());
 }
 

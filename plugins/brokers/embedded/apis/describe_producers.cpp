@@ -28,9 +28,9 @@ void show_producers(const Core& core, Partition& partition, Result& result) {
   }
 }
 
-class Description {
+class ProducersDescription {
  public:
-  Description(const Core& core, const sdk::Request& request)
+  ProducersDescription(const Core& core, const sdk::Request& request)
       : core_(core), request_(request), topics_(core.topics.current()) {}
 
   DescribeProducersResponse run(const DescribeProducersRequest& body) {
@@ -85,7 +85,7 @@ class Description {
 void handle_describe_producers(Core& core, const sdk::Request& request, sdk::Answer& answer) {
   const auto body = protocol::decode<DescribeProducersRequest>(request.body(), request.version());
   if (!body) return answer.close();
-  Description description(core, request);
+  ProducersDescription description(core, request);
   reply(request, answer, description.run(*body));
 }
 

@@ -15,7 +15,7 @@ namespace {
 
 using protocol::DescribeTopicPartitionsRequest;
 using protocol::DescribeTopicPartitionsResponse;
-using TopicResponse = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic;
+using DescribedTopic = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic;
 
 class Page {
  public:
@@ -39,7 +39,7 @@ class Page {
       }
     }
     for (const std::string_view name : hidden_) {
-      TopicResponse& out = response_.topics.emplace_back();
+      DescribedTopic& out = response_.topics.emplace_back();
       out.error_code = protocol::code(Error::topic_authorization_failed);
       out.name = name;
     }
@@ -65,7 +65,7 @@ class Page {
 
   DescribeTopicPartitionsResponse all_refused() {
     for (const auto& topic : body_.topics) {
-      TopicResponse& out = response_.topics.emplace_back();
+      DescribedTopic& out = response_.topics.emplace_back();
       out.error_code = protocol::code(Error::invalid_request);
       out.name = topic.name;
     }
@@ -79,7 +79,7 @@ class Page {
       if (!all_) add_unknown(name);
       return;
     }
-    TopicResponse& out = response_.topics.emplace_back();
+    DescribedTopic& out = response_.topics.emplace_back();
     out.name = name;
     out.topic_id = topic->id;
     out.is_internal = topic->internal;
@@ -95,7 +95,7 @@ class Page {
   }
 
   void add_unknown(std::string_view name) {
-    TopicResponse& out = response_.topics.emplace_back();
+    DescribedTopic& out = response_.topics.emplace_back();
     out.error_code = protocol::code(topic_name_fault(name) ? Error::invalid_topic_exception
                                                            : Error::unknown_topic_or_partition);
     out.name = name;
@@ -103,7 +103,7 @@ class Page {
     out.topic_authorized_operations = core_.topic_operations(request_, name);
   }
 
-  void add_partition(std::int32_t index, TopicResponse& topic) const {
+  void add_partition(std::int32_t index, DescribedTopic& topic) const {
     auto& out = topic.partitions.emplace_back();
     out.partition_index = index;
     out.leader_id = node_id_;

@@ -14,7 +14,7 @@ using protocol::FetchResponse;
 using protocol::Writer;
 
 constexpr std::int16_t first_with_session = 7;
-constexpr std::int16_t first_with_ids = 13;
+constexpr std::int16_t first_response_with_ids = 13;
 
 FetchResponse::PartitionData to_data(const FetchPlan& plan, const PlannedPartition& asked,
                                      const PartitionRead& read) {
@@ -86,7 +86,7 @@ class BodyWriter {
 
   void begin(const PlannedTopic& topic, std::size_t partitions) {
     Writer out(framing());
-    if (plan_.version >= first_with_ids) {
+    if (plan_.version >= first_response_with_ids) {
       out.write_uuid(topic.id);
     } else {
       out.write_string(topic.name, flexible_);

@@ -9,7 +9,7 @@ namespace {
 
 using protocol::FetchRequest;
 
-constexpr std::int16_t first_with_ids = 13;
+constexpr std::int16_t first_session_with_ids = 13;
 
 std::int32_t epoch_after(std::int32_t epoch) {
   return epoch == std::numeric_limits<std::int32_t>::max() ? 1 : epoch + 1;
@@ -29,7 +29,7 @@ std::size_t FetchSession::KeyHash::operator()(const Key& key) const {
 }
 
 FetchSession::FetchSession(std::int32_t id, const FetchPlan& plan, const FetchReads& reads)
-    : id_(id), by_ids_(plan.version >= first_with_ids), first_size_(partitions_in(plan)) {
+    : id_(id), by_ids_(plan.version >= first_session_with_ids), first_size_(partitions_in(plan)) {
   std::size_t next = 0;
   for (const PlannedTopic& topic : plan.topics) {
     for (const PlannedPartition& planned : topic.partitions) {
@@ -57,7 +57,7 @@ FetchSession::Next FetchSession::next(const Core& core, const sdk::Request& requ
     next.refusal = Error::invalid_fetch_session_epoch;
     return next;
   }
-  if (by_ids_ != (request.version() >= first_with_ids)) {
+  if (by_ids_ != (request.version() >= first_session_with_ids)) {
     next.refusal = Error::fetch_session_topic_id_error;
     return next;
   }

@@ -10,9 +10,9 @@ namespace {
 using protocol::OffsetForLeaderEpochRequest;
 using protocol::OffsetForLeaderEpochResponse;
 using Asked = OffsetForLeaderEpochRequest::OffsetForLeaderPartition;
-using Found = OffsetForLeaderEpochResponse::EpochEndOffset;
+using EpochEnd = OffsetForLeaderEpochResponse::EpochEndOffset;
 
-Error look_up(const Topic* topic, const Asked& asked, Found& out) {
+Error look_up(const Topic* topic, const Asked& asked, EpochEnd& out) {
   constexpr std::int32_t undefined_epoch = -1;
   const auto* partition = topic == nullptr ? nullptr : topic->partition(asked.partition);
   if (partition == nullptr || (*partition)->closed()) return Error::unknown_topic_or_partition;
@@ -44,7 +44,7 @@ void handle_offset_for_leader_epoch(Core& core, const sdk::Request& request, sdk
     const bool allowed = may_all || core.may(request, sdk::Operation::describe, asked.topic);
     const Topic* topic = topics->by_name(asked.topic);
     for (const Asked& partition : asked.partitions) {
-      Found& out = topic_response.partitions.emplace_back();
+      EpochEnd& out = topic_response.partitions.emplace_back();
       out.partition = partition.partition;
       const Error error =
           allowed ? look_up(topic, partition, out) : Error::topic_authorization_failed;

@@ -19,7 +19,7 @@ using protocol::ProduceRequest;
 using protocol::ProduceResponse;
 using PartitionResponse = ProduceResponse::PartitionProduceResponse;
 
-constexpr std::int16_t first_with_ids = 13;
+constexpr std::int16_t first_produce_with_ids = 13;
 constexpr std::string_view admin_client = "__admin_client";
 
 // Of the batches that are transactional: what decides about the whole request.
@@ -100,12 +100,12 @@ class Production {
 
  private:
   const Topic* find(const ProduceRequest::TopicProduceData& data) const {
-    return request_.version() >= first_with_ids ? topics_->by_id(data.topic_id)
-                                                : topics_->by_name(data.name);
+    return request_.version() >= first_produce_with_ids ? topics_->by_id(data.topic_id)
+                                                        : topics_->by_name(data.name);
   }
 
   Error refusal_of(const ProduceRequest::TopicProduceData& data, const Topic* topic) const {
-    const bool by_id = request_.version() >= first_with_ids;
+    const bool by_id = request_.version() >= first_produce_with_ids;
     if (topic == nullptr && by_id) return Error::unknown_topic_id;
     const std::string_view name = topic == nullptr ? data.name : topic->name;
     if (!core_.may(request_, sdk::Operation::write, name)) {

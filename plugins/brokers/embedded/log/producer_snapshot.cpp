@@ -13,7 +13,7 @@ constexpr std::uint32_t begins_with = 0x70726f31;
 constexpr std::size_t head_size = sizeof begins_with;
 constexpr std::size_t sum_size = sizeof(std::uint32_t);
 constexpr std::size_t batch_size = 24;
-constexpr std::size_t entry_size = 20 + ProducerEntry::kept * batch_size;
+constexpr std::size_t producer_size = 20 + ProducerEntry::kept * batch_size;
 
 void write(protocol::Writer& out, const ProducerEntry& producer) {
   out.write_int64(producer.producer_id);
@@ -52,7 +52,7 @@ bool makes_sense(const ProducerEntry& producer) {
 protocol::Buffer to_bytes(std::span<const ProducerEntry> producers) {
   protocol::Buffer bytes;
   protocol::Writer out(bytes);
-  out.reserve(head_size + producers.size() * entry_size + sum_size);
+  out.reserve(head_size + producers.size() * producer_size + sum_size);
   out.write_uint32(begins_with);
   for (const ProducerEntry& producer : producers) write(out, producer);
   out.flush();
@@ -63,7 +63,7 @@ protocol::Buffer to_bytes(std::span<const ProducerEntry> producers) {
 }
 
 std::optional<std::vector<ProducerEntry>> producer_snapshot(protocol::Bytes bytes) {
-  if (bytes.size() % entry_size != head_size + sum_size) return std::nullopt;
+  if (bytes.size() % producer_size != head_size + sum_size) return std::nullopt;
   const protocol::Bytes checked = bytes.first(bytes.size() - sum_size);
   protocol::Reader sum(bytes.last(sum_size));
   if (protocol::crc32c(checked) != static_cast<std::uint32_t>(sum.read_int32())) {

@@ -11,9 +11,10 @@ namespace {
 constexpr auto entry_size = static_cast<std::int64_t>(index_entry_size);
 // Entries that are read at once.
 constexpr std::int64_t page = 64;
-using Page = std::array<std::uint8_t, page * index_entry_size>;
+using IndexPage = std::array<std::uint8_t, page * index_entry_size>;
 
-std::span<const std::uint8_t, index_entry_size> entry_of(const Page& entries, std::int64_t number) {
+std::span<const std::uint8_t, index_entry_size> entry_of(const IndexPage& entries,
+                                                         std::int64_t number) {
   return std::span(entries)
       .subspan(static_cast<std::size_t>(number) * index_entry_size)
       .first<index_entry_size>();
@@ -51,7 +52,7 @@ Stored<std::int64_t> SegmentIndex::first_not(
 
 Stored<bool> SegmentIndex::walk(std::int64_t from,
                                 const std::function<bool(const IndexEntry&)>& see) const {
-  Page entries;
+  IndexPage entries;
   // Who looks for one entry reads one.
   for (std::int64_t count = 1; from < entries_; from += std::exchange(count, page)) {
     count = std::min(count, entries_ - from);
@@ -69,7 +70,7 @@ Stored<bool> SegmentIndex::walk(std::int64_t from,
 }
 
 Stored<bool> SegmentIndex::walk_back(const std::function<bool(const IndexEntry&)>& see) const {
-  Page entries;
+  IndexPage entries;
   for (std::int64_t to = entries_; to > 0;) {
     const std::int64_t count = std::min(page, to);
     to -= count;

@@ -10,7 +10,7 @@ namespace muster::embedded {
 namespace {
 
 // Batches that are looked at in one step.
-constexpr std::size_t page = 1000;
+constexpr std::size_t batches_per_step = 1000;
 // So that a very long interval is no overflow of the clock.
 constexpr std::int64_t longest_sleep_ms = 86'400'000;
 
@@ -32,14 +32,14 @@ Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& c
     return by_size && too_many >= batch.size;
   };
   for (;;) {
-    const auto batches = log.index(start, page);
+    const auto batches = log.index(start, batches_per_step);
     if (!batches) return std::unexpected(batches.error());
     for (const IndexedBatch& batch : *batches) {
       if (!due(batch)) return start;
       too_many -= batch.size;
       start = batch.range.last_offset + 1;
     }
-    if (batches->size() < page) return start;
+    if (batches->size() < batches_per_step) return start;
   }
 }
 

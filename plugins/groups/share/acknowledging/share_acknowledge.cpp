@@ -15,7 +15,7 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int16_t first_with_renew = 2;
+constexpr std::int16_t first_acknowledge_with_renew = 2;
 
 protocol::Buffer body_of(const std::vector<PartitionResult>& results, std::int32_t lock_duration_ms,
                          std::int16_t version) {
@@ -73,7 +73,7 @@ void share_acknowledge(const DeliveryContext& context, const sdk::Request& reque
     step.note(SessionMoved{std::string(member), next_session_epoch(epoch), {}, {}});
   }
   TopicChecks topics(request, context.host, context.metadata());
-  const bool knows_renew = request.version() >= first_with_renew;
+  const bool knows_renew = request.version() >= first_acknowledge_with_renew;
   const AcknowledgingMember who{member, {knows_renew, knows_renew && message.is_renew_ack}};
   const auto results = acknowledge(step, who, acknowledgements_of(message.topics), topics);
   if (epoch == closing_epoch) close_session(step, member, request.connection());

@@ -15,7 +15,7 @@ using protocol::Reader;
 using protocol::Writer;
 
 // A note's kind is the place of its change in the variant, behind this.
-constexpr std::uint8_t first_kind = 96;
+constexpr std::uint8_t first_letter_kind = 96;
 constexpr std::size_t letters_size = 8 + 8 + 2 + 1;
 
 void write(Writer& out, const LettersGivenUp& change) {
@@ -66,8 +66,8 @@ LettersMoved read_moved(Reader& in) {
   return {sending};
 }
 
-LetterChange read_change(std::uint8_t kind, Reader& in) {
-  switch (kind - first_kind) {
+LetterChange read_letter_change(std::uint8_t kind, Reader& in) {
+  switch (kind - first_letter_kind) {
     case 0: return read_given_up(in);
     case 1: return read_moved(in);
     default: return LettersDone{in.read_int64()};
@@ -80,7 +80,7 @@ groups::NoteBytes letter_note(const OutboxPlace& at, const LetterChange& change)
   groups::NoteBytes bytes;
   {
     Writer key(bytes.key);
-    key.write_int8(static_cast<std::int8_t>(first_kind + change.index()));
+    key.write_int8(static_cast<std::int8_t>(first_letter_kind + change.index()));
     key.write_uuid(at.second.topic_id);
     key.write_int32(at.second.partition);
     key.write_string(at.first, true);
@@ -93,8 +93,8 @@ groups::NoteBytes letter_note(const OutboxPlace& at, const LetterChange& change)
 }
 
 bool is_letter_note(Bytes key) {
-  return !key.empty() && key[0] >= first_kind &&
-         key[0] < first_kind + std::variant_size_v<LetterChange>;
+  return !key.empty() && key[0] >= first_letter_kind &&
+         key[0] < first_letter_kind + std::variant_size_v<LetterChange>;
 }
 
 const Outbox* Outboxes::find(const OutboxPlace& at) const {
@@ -115,7 +115,7 @@ void Outboxes::replay(Bytes key, Bytes value) {
   at.second.partition = of_key.read_int32();
   at.first = of_key.read_string(true);
   Reader in(value);
-  const LetterChange change = read_change(kind, in);
+  const LetterChange change = read_letter_change(kind, in);
   if (!is_letter_note(key) || !of_key.ok() || of_key.remaining() != 0 || !in.ok() ||
       in.remaining() != 0) {
     throw sdk::Failure(MUSTER_CORRUPT, "not a note about dead letters");

@@ -18,7 +18,7 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int16_t first_with_renew = 2;
+constexpr std::int16_t first_fetch_with_renew = 2;
 constexpr std::int8_t exact_mode = 1;  // the other one takes whole batches
 
 class ShareFetch {
@@ -49,7 +49,7 @@ class ShareFetch {
   using Entered = std::expected<void, Error>;
 
   [[nodiscard]] bool renews() const {
-    return request_.version() >= first_with_renew && message_.is_renew_ack;
+    return request_.version() >= first_fetch_with_renew && message_.is_renew_ack;
   }
   void refuse(Error error) {
     send({.version = request_.version(), .error = error}, std::nullopt, step_.decision);
@@ -126,7 +126,7 @@ class ShareFetch {
 
   void acknowledge_all() {
     if (!acknowledges(message_)) return;
-    const bool knows_renew = request_.version() >= first_with_renew;
+    const bool knows_renew = request_.version() >= first_fetch_with_renew;
     acknowledged_ = acknowledge(step_, {member_, {knows_renew, renews()}},
                                 acknowledgements_of(message_.topics), topics_);
   }

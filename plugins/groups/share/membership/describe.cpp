@@ -15,7 +15,7 @@ namespace {
 using protocol::Error;
 using Described = DescribeResponse::DescribedGroup;
 using TopicPartitions = DescribeResponse::TopicPartitions;
-constexpr auto& error_of = groups::error_of<Described>;
+constexpr auto& described_error = groups::error_of<Described>;
 
 // One answer; keeps the error texts that the message only views.
 class Description {
@@ -30,16 +30,16 @@ class Description {
   }
 
   Described of(std::string_view id) {
-    if (!context_.settings.enabled()) return error_of(id, Error::unsupported_version);
+    if (!context_.settings.enabled()) return described_error(id, Error::unsupported_version);
     if (!context_.host.allowed(who_, sdk::Operation::describe, sdk::Resource::group, id)) {
-      return error_of(id, Error::group_authorization_failed);
+      return described_error(id, Error::group_authorization_failed);
     }
-    if (id.empty()) return error_of(id, Error::invalid_group_id);
+    if (id.empty()) return described_error(id, Error::invalid_group_id);
     const Group* group = context_.state.find(id);
     if (group == nullptr) return not_found(id);
     Described out = describe(id, *group);
     if (may_see_topics(out)) return out;
-    Described refused = error_of(id, Error::topic_authorization_failed);
+    Described refused = described_error(id, Error::topic_authorization_failed);
     refused.error_message =
         "The group has described topic(s) that the client is not authorized to describe.";
     return refused;
@@ -47,7 +47,7 @@ class Description {
 
  private:
   Described not_found(std::string_view id) {
-    Described out = error_of(id, Error::group_id_not_found);
+    Described out = described_error(id, Error::group_id_not_found);
     out.error_message =
         texts_.emplace_back(owner_.empty() ? sdk::text("Group ", id, " not found.")
                                            : sdk::text("Group ", id, " is not a share group."));

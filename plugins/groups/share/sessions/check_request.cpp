@@ -7,7 +7,7 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::size_t longest_member_id = 36;
+constexpr std::size_t longest_session_member_id = 36;
 constexpr std::int16_t first_with_renew = 2;
 
 // Java counts what UTF-16 needs.
@@ -31,7 +31,7 @@ Error check_caller(const Message& message, const sdk::Request& request, const sd
     return Error::group_authorization_failed;
   }
   if (!message.member_id || message.member_id->empty() ||
-      java_size(*message.member_id) > longest_member_id) {
+      java_size(*message.member_id) > longest_session_member_id) {
     return Error::invalid_request;
   }
   return Error::none;

@@ -8,6 +8,8 @@
 #include <memory>
 #include <stdexcept>
 
+#include "support/paths.hpp"
+
 namespace muster::protocol::testing {
 namespace {
 
@@ -34,8 +36,9 @@ Vector parse(std::string_view line) {
 }  // namespace
 
 void for_each_vector(const std::function<void(const Vector&)>& visit) {
-  const std::unique_ptr<gzFile_s, int (*)(gzFile)> file(gzopen(MUSTER_VECTORS, "rb"), &gzclose);
-  if (!file) throw std::runtime_error(MUSTER_VECTORS ": cannot be opened");
+  const std::string path = muster::testing::source_path("tests/vectors/protocol/messages.txt.gz");
+  const std::unique_ptr<gzFile_s, int (*)(gzFile)> file(gzopen(path.c_str(), "rb"), &gzclose);
+  if (!file) throw std::runtime_error(path + ": cannot be opened");
   std::array<char, 1 << 16> chunk;
   std::string line;
   while (gzgets(file.get(), chunk.data(), static_cast<int>(chunk.size())) != nullptr) {
@@ -45,7 +48,7 @@ void for_each_vector(const std::function<void(const Vector&)>& visit) {
     visit(parse(line));
     line.clear();
   }
-  if (!line.empty()) throw std::runtime_error(MUSTER_VECTORS ": ends within a line");
+  if (!line.empty()) throw std::runtime_error(path + ": ends within a line");
 }
 
 Buffer from_hex(std::string_view text) {

@@ -8,7 +8,7 @@
 #include "fetching/delivery_notes.hpp"
 
 namespace muster::share {
-namespace {
+namespace notes_test {
 
 using protocol::Buffer;
 using protocol::Error;
@@ -110,5 +110,5 @@ TEST(ShareDeliveryKeys, TimersAreToldApart) {
   }
 }
 
-}  // namespace
+}  // namespace notes_test
 }  // namespace muster::share

@@ -7,7 +7,7 @@
 #include "fetching/read_batches.hpp"
 
 namespace muster::share {
-namespace {
+namespace read_batches_test {
 
 using protocol::Buffer;
 using protocol::Bytes;
@@ -134,5 +134,5 @@ TEST(ShareReadBatches, OfGarbageAscendAndStayInside) {
   }
 }
 
-}  // namespace
+}  // namespace read_batches_test
 }  // namespace muster::share

@@ -6,7 +6,7 @@
 #include "sessions/session.hpp"
 
 namespace muster::share {
-namespace {
+namespace session_test {
 
 TopicPartition at(std::int32_t partition) {
   protocol::Uuid topic;
@@ -147,5 +147,5 @@ TEST(ShareAcknowledgeBatches, NumbersAtTheEdgeOfTheirRangeAreNoTrap) {
   EXPECT_TRUE(well_formed({{most, most, {1}}}));
 }
 
-}  // namespace
+}  // namespace session_test
 }  // namespace muster::share

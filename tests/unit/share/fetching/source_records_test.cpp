@@ -10,7 +10,7 @@
 #include "dead_letters/source_records.hpp"
 
 namespace muster::share {
-namespace {
+namespace source_records_test {
 
 using protocol::Buffer;
 using protocol::Bytes;
@@ -131,5 +131,5 @@ TEST(ShareSourceRecords, OfBrokenBatchesAreNeverReadBeyondThem) {
   }
 }
 
-}  // namespace
+}  // namespace source_records_test
 }  // namespace muster::share

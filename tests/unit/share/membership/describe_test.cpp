@@ -7,7 +7,7 @@
 #include "share_rig.hpp"
 
 namespace muster::share {
-namespace {
+namespace describe_test {
 
 using Request = protocol::ShareGroupDescribeRequest;
 using Response = protocol::ShareGroupDescribeResponse;
@@ -81,5 +81,5 @@ TEST_P(ShareGroupDescribe, WithoutTheFeatureItIsUnsupported) {
   EXPECT_EQ(describe({"g"}).groups.at(0).error_code, 35);
 }
 
-}  // namespace
+}  // namespace describe_test
 }  // namespace muster::share

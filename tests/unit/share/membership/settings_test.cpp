@@ -12,6 +12,7 @@
 #include <string>
 
 #include "declared_options.hpp"
+#include "support/paths.hpp"
 
 namespace muster::share {
 namespace {
@@ -127,7 +128,7 @@ TEST_F(ShareSettings, BoundsThatContradictStopTheStart) {
 }
 
 TEST_F(ShareSettings, OfAGroupAreAllInTheDocumentation) {
-  std::ifstream in(MUSTER_CONFIGURATION_DOC);
+  std::ifstream in(muster::testing::source_path("docs/configuration.md"));
   const std::string text{std::istreambuf_iterator<char>(in), {}};
   for (const muster_option& option : declared_options) {
     if (option.scope != MUSTER_OPTION_GROUP || (option.flags & MUSTER_OPTION_INTERNAL) != 0) {

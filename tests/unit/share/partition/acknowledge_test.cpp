@@ -3,7 +3,7 @@
 #include "held.hpp"
 
 namespace muster::share {
-namespace {
+namespace acknowledge_test {
 
 constexpr std::int8_t gap = acknowledge_gap;
 constexpr std::int8_t accept = acknowledge_accept;
@@ -250,5 +250,5 @@ TEST(ShareDeadLetters, ThoseOnTheirWayAreKnownAfterALoad) {
   EXPECT_EQ(letters[1], (DeadLetters{2, 2, 5, false}));
 }
 
-}  // namespace
+}  // namespace acknowledge_test
 }  // namespace muster::share

@@ -3,7 +3,7 @@
 #include "held.hpp"
 
 namespace muster::share {
-namespace {
+namespace acquire_test {
 
 constexpr std::int8_t accept = acknowledge_accept;
 constexpr std::int8_t release = acknowledge_release;
@@ -217,5 +217,5 @@ TEST(ShareIsolation, LimitOfTwoIsolatesNothing) {
   EXPECT_EQ(held.acquire("a", {{0, 9}}), "0-9x2");
 }
 
-}  // namespace
+}  // namespace acquire_test
 }  // namespace muster::share

@@ -5,7 +5,7 @@
 #include "held.hpp"
 
 namespace muster::share {
-namespace {
+namespace window_test {
 
 constexpr std::int8_t accept = acknowledge_accept;
 constexpr DeliveryState available = DeliveryState::available;
@@ -208,5 +208,5 @@ TEST(ShareWindow, ThatNoLogCouldHaveIsNotLoaded) {
   EXPECT_FALSE(SharePartition::load(INT64_MIN, {}));
 }
 
-}  // namespace
+}  // namespace window_test
 }  // namespace muster::share

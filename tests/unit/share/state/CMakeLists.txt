@@ -5,6 +5,5 @@ add_executable(share_state_test
   records_test.cpp requests_test.cpp snapshots_test.cpp)
 target_link_libraries(share_state_test PRIVATE
   muster_host_config muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
-target_precompile_headers(share_state_test PRIVATE <gmock/gmock.h>)
 muster_doors_of(share_state_test share)
 gtest_discover_tests(share_state_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

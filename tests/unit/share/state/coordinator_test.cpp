@@ -4,7 +4,7 @@
 #include "state_rig.hpp"
 
 namespace muster::share {
-namespace {
+namespace coordinator_test {
 
 constexpr int invalid_request = 42;
 constexpr int unknown_topic_or_partition = 3;
@@ -243,5 +243,5 @@ TEST_F(ShareCoordinator, AllPartitionsOfAGroupGoTogether) {
   EXPECT_EQ(rig.stored(), 1U);
 }
 
-}  // namespace
+}  // namespace coordinator_test
 }  // namespace muster::share

@@ -8,7 +8,7 @@
 #include "state_rig.hpp"
 
 namespace muster::share {
-namespace {
+namespace snapshots_test {
 
 const TopicPartition place = at(1, 0);
 
@@ -146,5 +146,5 @@ TEST_F(ShareSnapshots, LiveRecordsInAnyOrderBringTheSameState) {
   }
 }
 
-}  // namespace
+}  // namespace snapshots_test
 }  // namespace muster::share
