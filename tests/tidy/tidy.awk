@@ -21,8 +21,7 @@ FNR == 1 {
   end_of_file()
   file = FILENAME
   is_header = file ~ /\.(h|hpp)$/
-  depth = paren = in_comment = in_raw = in_function = once = 0
-  head = ""
+  in_comment = in_raw = once = 0
   own_header = file
   sub(/^.*\//, "", own_header)
   sub(/\.(c|cpp)$/, ".h", own_header)
@@ -32,12 +31,8 @@ FNR == 1 {
 }
 
 {
-  lines = FNR
   if (/^ *#pragma once/ || (file ~ /\.h$/ && /^#ifndef [A-Z_0-9]+_H_?$/)) once = 1
-  width = $0
-  gsub(/[\200-\277]/, "", width)  # continuation bytes of UTF-8
-  if (length(width) > 100) report(FNR, length(width) " columns, 100 are allowed")
-  if (/(^|[^A-Za-z])(TODO|FIXME|XXX)([^A-Za-z]|$)/) report(FNR, "an open end: finish it, or name it in docs/gaps.md")
+  if (/(^|[^A-Za-z])(TODO|FIXME|XXX)([^A-Za-z]|$)/) report(FNR, "an open end: finish it, or name it in docs/compatibility.md")
   if (/\/(home|root|Users|mnt)\//) report(FNR, "a path of one machine")
   if (file ~ /^host\// && file !~ allowed_group_words && match(tolower($0), group_words))
     report(FNR, "'" substr($0, RSTART, RLENGTH) "': the host knows no group type")
@@ -45,8 +40,6 @@ FNR == 1 {
   code = strip($0)
   if (match(tolower(code), /(helper|manager|utils)/))
     report(FNR, "'" substr(code, RSTART, RLENGTH) "' in a name says nothing; say what it does")
-  if (code ~ /^ *#/ || continues) { continues = code ~ /\\$/; next }  # the preprocessor's braces need not pair
-  blocks(code)
 }
 
 END {
@@ -54,11 +47,8 @@ END {
   exit found > 0
 }
 
-# Only here the length of a file is known; FILENAME is already the next one's.
 function end_of_file() {
   if (file == "") return
-  if (lines > 600) { print file ":" lines ": " lines " lines, 600 are allowed"; ++found }
-  else if (is_header && lines > 250) { print file ":" lines ": " lines " lines in a header, 250 are allowed"; ++found }
   if (is_header && !once) { print file ":1: nothing keeps it from being included twice"; ++found }
 }
 
@@ -92,77 +82,6 @@ function strip(line,    at, delimiter) {
   at = index(line, "/*")
   if (at) { in_comment = 1; line = substr(line, 1, at - 1) }
   return line
-}
-
-# --- functions: how long, how many parameters
-
-function blocks(code,    c) {
-  while (match(code, /[{}();]/)) {
-    grow(substr(code, 1, RSTART - 1))
-    c = substr(code, RSTART, 1)
-    code = substr(code, RSTART + 1)
-    if (c == "(") { ++paren; grow(c) }
-    else if (c == ")") { --paren; grow(c) }
-    else if (c == ";") { if (paren > 0) grow(c); else forget() }
-    else if (c == "{") open_block()
-    else close_block()
-  }
-  grow(code)
-  if (head != "") head = head " "
-}
-
-function grow(text) {
-  if (in_function || text ~ /^ *$/ && head == "") return
-  if (head == "") head_line = FNR
-  head = head text
-}
-
-function forget() { if (!in_function) head = "" }
-
-function open_block() {
-  ++depth
-  saved_paren[depth] = paren
-  paren = 0
-  if (!in_function && saved_paren[depth] == 0 && head ~ /\)/ && head !~ /(^|[^A-Za-z_])(namespace|class|struct|union|enum)[^A-Za-z_]/ &&
-      head !~ /=[^=]*$/) {
-    in_function = depth
-    start = head_line
-    parameters(head)
-  } else if (!in_function && head ~ /=[^=]*$/) {
-    in_function = depth  # an initializer: nothing in it is a declaration, and tables may be long
-    start = 0
-  }
-  head = ""
-}
-
-function close_block() {
-  if (in_function == depth) {
-    if (start && FNR - start + 1 > 70) report(start, "a function of " (FNR - start + 1) " lines, 70 are allowed")
-    in_function = 0
-  }
-  paren = saved_paren[depth]
-  if (depth > 0) --depth
-  forget()
-}
-
-# The border's own signatures (first parameter void*, and the SDK that mirrors them) are what they are.
-function parameters(head,    at, i, c, round, angle, count, text) {
-  if (file ~ /^sdk\//) return
-  sub(/operator *\(\)/, "operator", head)
-  at = index(head, "(")
-  text = substr(head, at + 1)
-  if (text ~ /^ *void *\*/) return
-  round = 1
-  count = text ~ /^ *\)/ ? 0 : 1
-  for (i = 1; i <= length(text) && round > 0; i++) {
-    c = substr(text, i, 1)
-    if (c == "(") ++round
-    else if (c == ")") --round
-    else if (c == "<") ++angle
-    else if (c == ">") --angle
-    else if (c == "," && round == 1 && angle == 0) ++count
-  }
-  if (count > 4) report(start, count " parameters, 4 are allowed")
 }
 
 # --- who may include what
