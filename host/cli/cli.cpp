@@ -76,35 +76,38 @@ class CommandLine {
 
   void add_check() {
     CLI::App* check =
-        app_.add_subcommand("check", "Say everything that is wrong with a configuration");
+        app_.add_subcommand("check", "Validate a configuration without starting the host");
     add_source(*check);
     check->callback([this] { result_ = check_command(arguments_.source(), streams_); });
   }
 
   void add_source(CLI::App& command) {
-    command.add_option("CONFIG", arguments_.config, "TOML file; without one, the built-in default");
-    command.add_option("--set", arguments_.sets, "NAME=VALUE, as in docs/configuration.md")
+    command.add_option("CONFIG", arguments_.config,
+                       "TOML configuration file (default: the built-in configuration)");
+    command
+        .add_option("--set", arguments_.sets,
+                    "Override a setting with NAME=VALUE; see docs/configuration.md")
         ->allow_extra_args(false);
   }
 
   void add_topic() {
-    CLI::App* topic = app_.add_subcommand("topic", "Topics of a running host");
+    CLI::App* topic = app_.add_subcommand("topic", "Manage the topics of a running host");
     topic->require_subcommand(1);
-    CLI::App* create = topic->add_subcommand("create", "Make a topic");
+    CLI::App* create = topic->add_subcommand("create", "Create a topic");
     create->add_option("NAME", arguments_.new_topic.name)->required()->option_text(" ");
     create
         ->add_option("--partitions", arguments_.new_topic.partitions,
-                     "How many; otherwise num.partitions of the host")
+                     "Number of partitions (default: the host's num.partitions)")
         ->check(CLI::PositiveNumber)
         ->option_text("N");
     create
         ->add_option("--replication-factor", arguments_.new_topic.replication_factor,
-                     "Otherwise as the host is configured")
+                     "Replication factor (default: the host's setting)")
         ->check(CLI::PositiveNumber)
         ->option_text("N");
     create
         ->add_option("--config", arguments_.new_topic.configs,
-                     "Such as retention.ms=60000; may be given again")
+                     "Topic config, such as retention.ms=60000; can be repeated")
         ->allow_extra_args(false)
         ->option_text("NAME=VALUE");
     add_remote(*create);
@@ -112,21 +115,21 @@ class CommandLine {
       result_ = create_topic_command(arguments_.remote, arguments_.new_topic, streams_);
     });
 
-    CLI::App* list = topic->add_subcommand("list", "All topics");
+    CLI::App* list = topic->add_subcommand("list", "List all topics");
     add_remote(*list);
     list->callback([this] { result_ = list_topics_command(arguments_.remote, streams_); });
 
     CLI::App* describe =
-        topic->add_subcommand("describe", "The partitions, offsets and configs of a topic");
+        topic->add_subcommand("describe", "Show a topic's partitions, offsets and configs");
     describe->add_option("NAME", arguments_.topic.name)->required()->option_text(" ");
     describe->add_flag("--all-configs", arguments_.topic.all_configs,
-                       "Those as well that are not set on the topic");
+                       "Include configs that are not set on the topic");
     add_remote(*describe);
     describe->callback([this] {
       result_ = describe_topic_command(arguments_.remote, arguments_.topic, streams_);
     });
 
-    CLI::App* remove = topic->add_subcommand("delete", "Delete a topic and what is in it");
+    CLI::App* remove = topic->add_subcommand("delete", "Delete a topic and its records");
     remove->add_option("NAME", arguments_.topic.name)->required()->option_text(" ");
     add_remote(*remove);
     remove->callback([this] {
@@ -135,14 +138,16 @@ class CommandLine {
   }
 
   void add_group() {
-    CLI::App* group = app_.add_subcommand("group", "Groups of a running host");
+    CLI::App* group = app_.add_subcommand("group", "Manage the groups of a running host");
     group->require_subcommand(1);
-    CLI::App* list = group->add_subcommand("list", "All groups, or those of a state or type");
-    list->add_option("--state", arguments_.filter.states, "Only these, such as Stable or Empty")
+    CLI::App* list = group->add_subcommand("list", "List all groups, or filter by state or type");
+    list->add_option("--state", arguments_.filter.states,
+                     "Filter by state, such as Stable or Empty")
         ->delimiter(',')
         ->allow_extra_args(false)
         ->option_text("STATE,...");
-    list->add_option("--type", arguments_.filter.types, "Only these, such as consumer or classic")
+    list->add_option("--type", arguments_.filter.types,
+                     "Filter by type, such as consumer or classic")
         ->delimiter(',')
         ->allow_extra_args(false)
         ->option_text("TYPE,...");
@@ -158,28 +163,29 @@ class CommandLine {
       one->callback(
           [this, command] { result_ = command(arguments_.remote, arguments_.id, streams_); });
     };
-    add("describe", "The members, assignment, offsets and lag of a group", group_describe_command);
-    add("offsets", "Only the offsets and lag of a group", group_offsets_command);
-    add("delete", "Delete a group without members, and its offsets", group_delete_command);
+    add("describe", "Show a group's members, assignment, offsets and lag", group_describe_command);
+    add("offsets", "Show a group's offsets and lag", group_offsets_command);
+    add("delete", "Delete an empty group and its offsets", group_delete_command);
   }
 
   void add_remote(CLI::App& command) {
     RemoteScope& remote = arguments_.remote;
     const auto add = [&](CLI::Option* option, const char* value) {
-      return option->option_text(value)->group("Where the host is");
+      return option->option_text(value)->group("Connection options");
     };
     CLI::Option* server =
-        add(command.add_option("--server", remote.server, "As Kafka clients connect to it"),
+        add(command.add_option("--server", remote.server, "Address of the host's Kafka listener"),
             "HOST:PORT");
     CLI::Option* folder =
         add(command.add_option("--data-dir", remote.data_dir,
-                               "Its data folder, on this machine (default: data)"),
+                               "Data directory of a host on this machine (default: data)"),
             "FOLDER");
     CLI::Option* file =
         add(command.add_option("--config-file", remote.config_file,
-                               "The configuration it runs with, which names its data folder"),
+                               "Configuration file that names the host's data directory"),
             "FILE");
-    add(command.add_option("--timeout", remote.timeout_s, "To wait for an answer (default: 15)")
+    add(command
+            .add_option("--timeout", remote.timeout_s, "Time to wait for a response (default: 15)")
             ->check(CLI::Range(1, 3600)),
         "SECONDS");
     server->excludes(folder)->excludes(file);
@@ -188,28 +194,28 @@ class CommandLine {
   }
 
   void add_plugin() {
-    CLI::App* plugin = app_.add_subcommand("plugin", "What plugins there are and what they offer");
+    CLI::App* plugin = app_.add_subcommand("plugin", "Inspect and test plugins");
     plugin->require_subcommand(1);
-    CLI::App* list = plugin->add_subcommand("list", "All plugins, and their state in a CONFIG");
+    CLI::App* list = plugin->add_subcommand(
+        "list", "List plugins, with their state if a configuration is given");
     add_scope(*list);
     list->callback([this] { result_ = list_command(arguments_.scope(), streams_); });
 
-    CLI::App* describe = plugin->add_subcommand("describe", "One plugin, by its id");
+    CLI::App* describe = plugin->add_subcommand("describe", "Show the plugin with the given id");
     describe->add_option("ID", arguments_.id)->required();
     add_scope(*describe);
     describe->callback(
         [this] { result_ = describe_command(arguments_.scope(), arguments_.id, streams_); });
 
-    CLI::App* options = plugin->add_subcommand("options", "The options of one plugin, by its id");
+    CLI::App* options =
+        plugin->add_subcommand("options", "List the options of the plugin with the given id");
     options->add_option("ID", arguments_.id)->required();
     add_scope(*options);
     options->callback(
         [this] { result_ = options_command(arguments_.scope(), arguments_.id, streams_); });
 
     CLI::App* probe =
-        plugin->add_subcommand("probe",
-                               "Try a library in a process of its own, and say whether "
-                               "it can be used");
+        plugin->add_subcommand("probe", "Test a plugin library in a separate process");
     probe->add_option("FILE", arguments_.library)->required();
     // What that process of its own runs; not for people.
     probe->add_flag("--here", arguments_.here)->group("");
@@ -218,8 +224,10 @@ class CommandLine {
   }
 
   void add_scope(CLI::App& command) {
-    command.add_option("--config", arguments_.plugin_config, "Of this configuration");
-    command.add_option("--folder", arguments_.folders, "Of these folders")->allow_extra_args(false);
+    command.add_option("--config", arguments_.plugin_config,
+                       "Configuration file to take the plugins from");
+    command.add_option("--folder", arguments_.folders, "Directories to search for plugins")
+        ->allow_extra_args(false);
   }
 
   const CliHooks& hooks_;

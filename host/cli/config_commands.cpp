@@ -34,7 +34,7 @@ ExitCode check_command(const ConfigSource& source, const Streams& streams) {
   if (!composition) return complain(composition.error(), streams);
   for (const PluginStatus& status : composition->registry->statuses()) {
     if (status.state != LoadState::refused) continue;
-    streams.err << "optional plugin '" << status.definition << "' is left out: " << status.why
+    streams.err << "optional plugin '" << status.definition << "' was skipped: " << status.why
                 << "\n";
   }
   streams.out << config->source << ": good\n";

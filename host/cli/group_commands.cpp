@@ -41,7 +41,7 @@ Outcome<void> remove(Client& client, const std::string& id) {
   if (!reply) return std::unexpected(reply.error());
   const std::string what = "cannot delete group '" + id + "'";
   if (reply->message.results.empty()) {
-    return std::unexpected(Failure{what + ": no answer about it"});
+    return std::unexpected(Failure{what + ": the response has no result for this group"});
   }
   const auto& result = reply->message.results.front();
   if (result.error_code == 0) return {};

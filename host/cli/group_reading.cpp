@@ -211,7 +211,7 @@ Outcome<OffsetRows> committed_offsets(Client& client, const std::string& id) {
   group.topics = std::nullopt;
   const auto version = client.version_of<protocol::OffsetFetchRequest>(newest_by_name);
   if (!version || *version < groups_version) {
-    return std::unexpected(Failure{"the host is too old to tell all offsets of a group"});
+    return std::unexpected(Failure{"the host is too old to list all offsets of a group"});
   }
   const auto reply = client.ask_loaded<OffsetFetchResponse>(
       request, error_of_group<OffsetFetchResponse>, newest_by_name);
@@ -303,7 +303,7 @@ void read_members(Client& client, GroupDescription& description) {
     read_classic_members(client, description);
   } else {
     description.members_unknown =
-        "this command does not know how groups of type '" + type + "' tell their members";
+        "this command cannot list the members of groups of type '" + type + "'";
   }
   std::ranges::sort(description.members, {}, &MemberRow::id);
 }

@@ -113,7 +113,7 @@ std::string subscription(const MemberRow& member) {
 
 void print_members(const GroupDescription& description, std::ostream& out) {
   if (!description.members_unknown.empty()) {
-    out << "members   not told: " << printable(description.members_unknown) << "\n";
+    out << "members   unavailable: " << printable(description.members_unknown) << "\n";
     return;
   }
   out << "members   " << description.members.size() << "\n";
@@ -140,11 +140,11 @@ void print_members(const GroupDescription& description, std::ostream& out) {
 
 void print_offset_table(const GroupDescription& description, std::ostream& out) {
   if (!description.offsets_unknown.empty()) {
-    out << "offsets   not told: " << printable(description.offsets_unknown) << "\n";
+    out << "offsets   unavailable: " << printable(description.offsets_unknown) << "\n";
     return;
   }
   if (description.offsets.empty()) {
-    out << "offsets   none is committed\n";
+    out << "offsets   none committed\n";
     return;
   }
   TextTable table({{"TOPIC"},

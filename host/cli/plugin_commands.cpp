@@ -126,7 +126,7 @@ ExitCode describe_command(const PluginScope& scope, const std::string& id, const
   const Manifest* manifest = find_id(found, id, streams);
   if (manifest == nullptr) return ExitCode::failed;
   streams.out << "id       " << manifest->id << "\nversion  " << manifest->version << "\nlicense  "
-              << manifest->license << "\nborder   " << manifest->abi << "\nlibrary  "
+              << manifest->license << "\nabi      " << manifest->abi << "\nlibrary  "
               << manifest->library.string() << "\n";
   for (const ManifestExport& e : manifest->exports) {
     streams.out << "export   " << e.interface_id << " " << e.name << ", " << e.options.size()

@@ -159,7 +159,8 @@ Outcome<TopicRow> create(Client& client, const NewTopic& topic) {
   const auto reply = client.ask<protocol::CreateTopicsResponse>(request);
   if (!reply) return std::unexpected(reply.error());
   const std::string what = "cannot create topic '" + topic.name + "'";
-  if (reply->message.topics.empty()) return std::unexpected(Failure{what + ": no answer about it"});
+  if (reply->message.topics.empty())
+    return std::unexpected(Failure{what + ": the response has no result for this group"});
   const auto& result = reply->message.topics.front();
   if (result.error_code != 0) {
     return std::unexpected(kafka_failure(what, result.error_code, result.error_message));
@@ -177,7 +178,7 @@ Outcome<void> remove_topic(Client& client, const std::string& name) {
   if (!reply) return std::unexpected(reply.error());
   const std::string what = "cannot delete topic '" + name + "'";
   if (reply->message.responses.empty()) {
-    return std::unexpected(Failure{what + ": no answer about it"});
+    return std::unexpected(Failure{what + ": the response has no result for this group"});
   }
   const auto& result = reply->message.responses.front();
   if (result.error_code == 0) return {};

@@ -63,7 +63,7 @@ std::string text_of(const std::vector<std::int32_t>& nodes) {
 
 void print_configs(const TopicDescription& description, bool all, std::ostream& out) {
   if (!description.configs_unknown.empty()) {
-    out << "\nconfigs     not told: " << printable(description.configs_unknown) << "\n";
+    out << "\nconfigs     unavailable: " << printable(description.configs_unknown) << "\n";
     return;
   }
   TextTable table({{"CONFIG"}, {"VALUE"}, {"SET"}});
@@ -74,7 +74,7 @@ void print_configs(const TopicDescription& description, bool all, std::ostream& 
     ++count;
   }
   if (count == 0) {
-    out << "\nconfigs     none is set on the topic\n";
+    out << "\nconfigs     none set on the topic\n";
     return;
   }
   out << "\n";

@@ -48,8 +48,8 @@ void ConfigReader::finish_plugins() {
       fail(plugin.origin, "a [[plugin]] needs a name");
     } else if (!is_plain_name(plugin.name) || plugin.name == "host" || plugin.name == "unknown") {
       fail(plugin.origin, "'" + plugin.name +
-                              "' cannot name a plugin: letters, digits, '-', '_' and '.' only, no "
-                              "'.' in front, and neither 'host' nor 'unknown'");
+                              "' is not a valid plugin name: use only letters, digits, '-', '_' "
+                              "and '.', with no leading '.'; 'host' and 'unknown' are reserved");
     } else if (!names.insert(plugin.name).second) {
       fail(plugin.origin, "two plugins are named '" + plugin.name + "'");
     } else if (plugin.id.empty() && plugin.path.empty()) {

@@ -132,7 +132,7 @@ void ConfigReader::read_listener(ListenerConfig& listener, const TomlNode& node)
 
 void ConfigReader::read_plugins(const TomlNode& node) {
   if (node.kind != Kind::array) {
-    return fail(node.origin, "each plugin is a table of its own: [[plugin]]");
+    return fail(node.origin, "'plugin' must be an array of tables: [[plugin]]");
   }
   for (const TomlNode& item : node.items) read_plugin(item);
 }

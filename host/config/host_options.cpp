@@ -23,7 +23,8 @@ constexpr muster_option declared[] = {
      .max_of = nullptr,
      .above = nullptr,
      .names = nullptr,
-     .doc = "A connection that is silent for longer is closed; a negative value means never.",
+     .doc = "Connections that are idle for longer than this are closed. A negative value disables "
+            "the timeout.",
      .since = "0.1.0"},
     {.name = "internal.topics.mirror",
      .type = MUSTER_OPTION_BOOL,
@@ -39,7 +40,7 @@ constexpr muster_option declared[] = {
      .max_of = nullptr,
      .above = nullptr,
      .names = nullptr,
-     .doc = "Shows what groups commit as records of __consumer_offsets, for tools that read it.",
+     .doc = "Mirrors committed offsets to __consumer_offsets, for tools that read that topic.",
      .since = "0.1.0"},
     {.name = "node.id",
      .type = MUSTER_OPTION_INT64,
@@ -55,7 +56,7 @@ constexpr muster_option declared[] = {
      .max_of = nullptr,
      .above = nullptr,
      .names = nullptr,
-     .doc = "The id under which clients see this host as a broker.",
+     .doc = "The broker id that this host reports to clients.",
      .since = "0.1.0"},
     {.name = "offsets.topic.num.partitions",
      .type = MUSTER_OPTION_INT64,
@@ -71,7 +72,8 @@ constexpr muster_option declared[] = {
      .max_of = nullptr,
      .above = nullptr,
      .names = nullptr,
-     .doc = "The number of shards that groups are spread over; it cannot change for a data folder.",
+     .doc = "The number of shards that groups are distributed over. It cannot be changed for an "
+            "existing data directory.",
      .since = "0.1.0"},
     {.name = "socket.request.max.bytes",
      .type = MUSTER_OPTION_INT64,
@@ -87,7 +89,8 @@ constexpr muster_option declared[] = {
      .max_of = nullptr,
      .above = nullptr,
      .names = nullptr,
-     .doc = "The largest request that is read; a connection that claims a larger one is closed.",
+     .doc = "The maximum request size in bytes. A connection that announces a larger request is "
+            "closed.",
      .since = "0.1.0"},
 };
 

@@ -83,7 +83,7 @@ SettingResult set_data_dir(HostConfig& config, const SettingValue& value) {
 SettingResult set_search_path(HostConfig& config, const SettingValue& value) {
   config.plugin_search_path.clear();
   for (const std::string& item : value.items) {
-    if (item.empty()) return std::unexpected("must not hold an empty folder name");
+    if (item.empty()) return std::unexpected("must not contain an empty directory name");
     config.plugin_search_path.push_back((value.folder / item).lexically_normal());
   }
   return {};
@@ -112,52 +112,59 @@ using Limits = LimitsConfig;
 constexpr Setting settings[] = {
     {"admin.bind", string, 0, 0, "",
      "Address of the admin listener (/healthz, /readyz, /metrics, /api/v1/plugins, "
-     "/api/v1/groups/ID); empty: none.",
+     "/api/v1/groups/ID). An empty value disables it.",
      set_admin},
-    {"bind.broker", string, 0, 0, "", "The plugin that is the data plane.", set_bound_broker},
-    {"bind.groups", list, 0, 0, "", "The group protocols that are on.", set_bound_groups},
-    {"bind.store", string, 0, 0, "", "The plugin that keeps the coordinator's state.",
+    {"bind.broker", string, 0, 0, "", "The broker plugin, which provides the data plane.",
+     set_bound_broker},
+    {"bind.groups", list, 0, 0, "", "The enabled group protocol plugins.", set_bound_groups},
+    {"bind.store", string, 0, 0, "", "The plugin that stores the coordinator's state.",
      set_bound_store},
     {"host.assignor_deadline_ms", integer, 1, 3600000, "30000",
-     "A worker that takes longer for one task is written off and replaced.",
+     "A worker thread that spends longer than this on one task is abandoned and replaced.",
      set_number<&Config::assignor_deadline_ms>},
     {"host.check_border", string, 0, 0, "off",
-     "off or on: whether calls between host and group protocols are checked for their threads.",
+     "Whether calls between the host and group protocols are checked against the plugin ABI's "
+     "threading rules: off or on.",
      set_check_border},
     {"host.data_dir", string, 0, 0, "data",
-     "The folder that holds everything that is kept; relative to the working directory.",
+     "Directory for all persistent data. A relative path starts at the working directory.",
      set_data_dir},
     {"host.threads", integer, 0, 256, "0",
-     "Threads that serve connections and shards; 0: as many as cores, at most 4.",
+     "Number of threads that serve connections and shards. 0 means one per core, up to 4.",
      set_number<&Config::threads>},
     {"host.workers", integer, 1, 256, "2",
-     "Threads for assignors, regular expressions and loading.", set_number<&Config::workers>},
+     "Number of worker threads for assignors, regular expressions and shard loading.",
+     set_number<&Config::workers>},
     {"limits.connection_bytes", integer, 1024, most, "8388608",
-     "Bytes of unanswered requests at which a connection is not read any more.",
+     "Reading from a connection pauses when its in-flight requests reach this many bytes.",
      set_limit<&Limits::connection_bytes>},
     {"limits.connection_requests", integer, 1, 1000000, "64",
-     "Unanswered requests at which a connection is not read any more.",
+     "Reading from a connection pauses when it has this many requests in flight.",
      set_limit<&Limits::connection_requests>},
     {"limits.in_flight_bytes", integer, 1048576, most, "268435456",
-     "Bytes of unanswered requests at which no connection is read until they are below 3/4.",
+     "Reading from all connections pauses when in-flight requests reach this many bytes, and "
+     "resumes below 3/4 of it.",
      set_limit<&Limits::in_flight_bytes>},
     {"limits.shard_uncommitted_bytes", integer, 1024, most, "4194304",
-     "Bytes of uncommitted batches at which a shard's queue waits.",
+     "A shard pauses its queue when its uncommitted batches reach this many bytes.",
      set_limit<&Limits::shard_uncommitted_bytes>},
     {"limits.shard_uncommitted_ms", integer, 1, 3600000, "5000",
-     "Age of the oldest uncommitted batch at which a shard's queue waits.",
+     "A shard pauses its queue when its oldest uncommitted batch reaches this age.",
      set_limit<&Limits::shard_uncommitted_ms>},
     {"listener.advertised", string, 0, 0, "",
-     "Address that clients are told; empty: the bound one.", set_first_listener<'a'>},
+     "Address advertised to clients. If empty, the bound address is used.",
+     set_first_listener<'a'>},
     {"listener.bind", string, 0, 0, "127.0.0.1:9092",
-     "Address that Kafka clients connect to; port 0: a free one.", set_first_listener<'b'>},
+     "Address to listen on for Kafka clients. Port 0 selects a free port.",
+     set_first_listener<'b'>},
     {"listener.name", string, 0, 0, "PLAINTEXT", "Name of the listener.", set_first_listener<'n'>},
-    {"log.format", string, 0, 0, "text", "text or json: how a line of the log looks.",
-     set_log_format},
-    {"log.level", string, 0, 0, "info", "debug, info, warn or error: the least that is logged.",
+    {"log.format", string, 0, 0, "text", "Log format: text or json.", set_log_format},
+    {"log.level", string, 0, 0, "info", "Minimum log level: debug, info, warn or error.",
      set_log_level},
     {"plugins.search_path", list, 0, 0, "",
-     "Folders that hold plugins, one folder each; empty: beside the executable.", set_search_path},
+     "Directories to search for plugins, with one subdirectory per plugin. If empty, plugins are "
+     "found relative to the executable.",
+     set_search_path},
 };
 
 }  // namespace

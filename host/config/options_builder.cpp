@@ -159,8 +159,7 @@ void OptionsBuilder::apply_defaults() {
     auto standard = parse_option(option, option.default_value);
     if (!standard) {
       fail({}, "option '" + std::string(option.name) + "' of plugin " + declarers_of(state) +
-                   " has a default that is not legal: '" + option.default_value +
-                   "': " + standard.error());
+                   " has an invalid default: '" + option.default_value + "': " + standard.error());
       continue;
     }
     state.standard = std::move(*standard);
@@ -178,8 +177,7 @@ void OptionsBuilder::check_defaults() {
     const auto bad = bad_defaults_.find(&state);
     if (bad == bad_defaults_.end() || state.configured) continue;
     fail({}, "option '" + std::string(state.declaration->name) +
-                 "' must be set, because of its "
-                 "default '" +
+                 "' must be set, because the host cannot use its default '" +
                  state.declaration->default_value + "': " + bad->second);
   }
 }
@@ -247,7 +245,7 @@ void OptionsBuilder::resolve_references() {
     const bool same_scope = state.above < 0 || at(state.above).declaration->scope == option.scope;
     if (!same_scope) {
       fail({}, "option '" + std::string(option.name) + "' must be above '" + option.above +
-                   "', which has another scope");
+                   "', which has a different scope");
       state.above = -1;
     }
   }
@@ -258,7 +256,7 @@ void OptionsBuilder::resolve_reference(OptionState& state, const char* name, std
   handle = impl_->handle_of(name);
   if (handle >= 0 || input_.alone) return;
   fail({}, "option '" + std::string(state.declaration->name) + "' of plugin " +
-               declarers_of(state) + " refers to '" + name + "', which nobody declares");
+               declarers_of(state) + " refers to '" + name + "', which is not declared");
 }
 
 // A group's default is the host's value; where that is a list and the group's a single name (the

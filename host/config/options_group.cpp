@@ -53,8 +53,8 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
       const auto& definitions = at->second;
       if (slash == std::string_view::npos) {
         if (definitions.size() == 1) return std::string(bare);
-        return std::unexpected("'" + std::string(bare) + "' is offered by '" + definitions[0] +
-                               "' and '" + definitions[1] + "': write " + definitions[0] + "/" +
+        return std::unexpected("'" + std::string(bare) + "' is exported by '" + definitions[0] +
+                               "' and '" + definitions[1] + "': use " + definitions[0] + "/" +
                                std::string(bare));
       }
       if (std::ranges::find(definitions, wanted.substr(0, slash)) != definitions.end()) {
@@ -62,7 +62,7 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
       }
     }
   }
-  return std::unexpected("no loaded plugin offers '" + std::string(name) + "' as " +
+  return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
                          std::string(interface_id));
 }
 
@@ -201,23 +201,23 @@ std::expected<void, std::string> Options::check_group(const Overrides& overrides
 std::string Options::set_group(std::string_view group, std::string_view name,
                                std::optional<std::string> value) {
   const std::int32_t handle = impl_->handle_of(name);
-  if (handle < 0) return value ? "no plugin has this option" : "";
+  if (handle < 0) return value ? "no loaded plugin declares this option" : "";
   if (!value) {
     impl_->groups.set(group, handle, std::nullopt);
     return {};
   }
   const OptionState& state = impl_->states[static_cast<std::size_t>(handle)];
-  if (state.declaration->scope != MUSTER_OPTION_GROUP) return "no group has this option";
+  if (state.declaration->scope != MUSTER_OPTION_GROUP) return "not a group option";
   auto parsed = impl_->parse(state, *value);
   // Stored under another plugin set: a value that this one cannot read leaves the default in force.
   if (!parsed) {
     impl_->groups.set(group, handle, std::nullopt);
-    return "the default is in force: " + parsed.error();
+    return "using the default: " + parsed.error();
   }
   const std::string read = parsed->text;
   OptionValue effective = impl_->clamp(state, std::move(*parsed));
   std::string why;
-  if (effective.text != read) why = "out of bounds, " + effective.text + " is in force";
+  if (effective.text != read) why = "out of range, " + effective.text + " is used instead";
   impl_->groups.set(group, handle, GroupValues::Own{std::move(*value), std::move(effective)});
   return why;
 }

@@ -111,7 +111,7 @@ std::string_view to_string(TomlNode::Kind kind) {
     case TomlNode::Kind::array: return "a list";
     case TomlNode::Kind::table: return "a table";
   }
-  return "nothing known";
+  return "a value of unknown type";
 }
 
 std::expected<TomlNode, ConfigErrors> parse_toml(std::string_view text, const std::string& source) {
@@ -127,7 +127,7 @@ std::expected<TomlNode, ConfigErrors> parse_toml(std::string_view text, const st
 std::expected<TomlNode, ConfigErrors> parse_toml_file(const std::filesystem::path& file) {
   std::error_code ignored;
   if (std::filesystem::is_directory(file, ignored)) {
-    return std::unexpected(one_error({file.string(), 0}, "this is a folder, not a TOML file"));
+    return std::unexpected(one_error({file.string(), 0}, "this is a directory, not a TOML file"));
   }
   std::ifstream in(file, std::ios::binary);
   if (!in) {

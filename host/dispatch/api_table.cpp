@@ -23,7 +23,7 @@ std::string ApiTable::add_space(Space& space) {
     const std::string& claimant = space.context().protocols->at(claimants.creator).name;
     if (made.built_in != BuiltIn::none) {
       return "'" + claimant + "' claims API key " + std::to_string(key) +
-             ", which the host itself answers";
+             ", which the host handles itself";
     }
     if (made.protocols != nullptr) {
       return "API key " + std::to_string(key) + " is claimed in the shard spaces '" +
@@ -42,16 +42,16 @@ std::string ApiTable::add_broker(const Broker& broker) {
     ApiEntry& made = entry(claim.key);
     const std::string key = "API key " + std::to_string(claim.key);
     if (made.built_in != BuiltIn::none) {
-      return "'" + broker.name + "' claims " + key + ", which the host itself answers";
+      return "'" + broker.name + "' claims " + key + ", which the host handles itself";
     }
     if (made.protocols == nullptr) {
       made.claim = claim;
     } else if (made.claim.min != claim.min || made.claim.max != claim.max ||
                made.claim.first_flexible != claim.first_flexible) {
-      return key + " is claimed with other versions by '" + broker.name + "' and by '" +
+      return key + " is claimed with different versions by '" + broker.name + "' and by '" +
              made.space->context().protocols->at(made.protocols->creator).name + "'";
     } else if (claim.creates != 0 && made.protocols->creator_declared) {
-      return key + " has two claimants that create: '" + broker.name + "' and '" +
+      return key + " is claimed with 'creates' set by two plugins: '" + broker.name + "' and '" +
              made.space->context().protocols->at(made.protocols->creator).name + "'";
     }
     made.broker = &claim;

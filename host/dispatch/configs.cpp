@@ -166,7 +166,7 @@ muster_code decide(void* shard, const muster_request* request, const muster_deci
     case ListConfigResourcesRequest::api_key: code = decide_list(context, *decision); break;
     default: break;
   }
-  if (code != MUSTER_OK) fail(error, "a part of a config request cannot be read");
+  if (code != MUSTER_OK) fail(error, "cannot parse part of a config request");
   return code;
 }
 

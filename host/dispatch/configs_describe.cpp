@@ -25,9 +25,9 @@ struct MetricsConfig {
 
 // Kafka's configs of client metrics subscriptions.
 constexpr MetricsConfig metrics_configs[] = {
-    {"interval.ms", "300000", 3, "How often clients push their metrics"},
-    {"match", "", 7, "Which clients push"},
-    {"metrics", "", 7, "Prefixes of the names of the metrics that are pushed"},
+    {"interval.ms", "300000", 3, "The interval at which clients push metrics"},
+    {"match", "", 7, "The criteria that select which clients push metrics"},
+    {"metrics", "", 7, "The name prefixes of the metrics to push"},
 };
 
 class Describer {

@@ -156,7 +156,7 @@ void Dispatcher::to_part(const Passing& whole, const RoutePart& part, const Repl
     if (space != nullptr && space == whole.api.space && part.shard < space->size()) {
       to_shard(std::move(passing), *space, part.shard);
     } else {
-      refuse(passing, Error::not_coordinator, "no such shard here");
+      refuse(passing, Error::not_coordinator, "the shard does not exist on this host");
     }
     return;
   }
@@ -167,7 +167,8 @@ void Dispatcher::to_part(const Passing& whole, const RoutePart& part, const Repl
       if (whole.api.broker != nullptr) {
         to_broker(own, to);
       } else {
-        refuse(passing, Error::invalid_request, "no broker serves this part");
+        refuse(passing, Error::invalid_request,
+               "no broker plugin handles this part of the request");
       }
       return;
     default: to_group(std::move(passing));
@@ -195,7 +196,7 @@ void Dispatcher::to_resource(Passing keyed) {
   }
   Space* const space = keyed.api.space;
   if (space == nullptr) {
-    refuse(keyed, Error::invalid_request, "nobody serves this kind of resource");
+    refuse(keyed, Error::invalid_request, "no plugin handles this resource type");
     return;
   }
   const std::uint32_t shard =

@@ -79,8 +79,11 @@ FindCoordinator::Coordinator FindCoordinator::refusal(const muster_request& requ
                      (key_type == share_key_type && request.version >= first_with_share);
   if (!known) return {Error::invalid_request, "Unknown coordinator key type.", -1, {}, -1};
   if (key_type == share_key_type && !group_of_share_key(key)) {
-    return {
-        Error::invalid_request, "A share coordinator key is group:topicId:partition.", -1, {}, -1};
+    return {Error::invalid_request,
+            "A share coordinator key must have the form group:topicId:partition.",
+            -1,
+            {},
+            -1};
   }
   const auto unless = [&](const Permission& wanted, Error error) {
     const bool may = is_allowed(parts_.authorize, request, wanted);
@@ -105,8 +108,11 @@ FindCoordinator::Coordinator FindCoordinator::look_up(const muster_request& requ
   }
   const CoordinatorKind* const kind = kind_of(key_type);
   if (kind == nullptr) {
-    return {
-        Error::coordinator_not_available, "No plugin coordinates this kind of key.", -1, {}, -1};
+    return {Error::coordinator_not_available,
+            "No loaded plugin coordinates this key type.",
+            -1,
+            {},
+            -1};
   }
   if (!topic_exists) return {Error::coordinator_not_available, {}, -1, {}, -1};
   if (key_type == share_key_type) key = *group_of_share_key(key);

@@ -114,8 +114,8 @@ void MirrorTopics::send_next(const Place& place) {
   auto sent = std::make_shared<CallReply>([this, place](OwnedAnswer answer) {
     answer.join();
     if (!is_appended(answer.body)) {
-      parts_.observer->log(MUSTER_LOG_WARN, "a batch could not be mirrored to " + place.first +
-                                                "-" + std::to_string(place.second));
+      parts_.observer->log(MUSTER_LOG_WARN, "cannot mirror a batch to " + place.first + "-" +
+                                                std::to_string(place.second));
     }
     parts_.executor->post([this, place] { send_next(place); });
   });

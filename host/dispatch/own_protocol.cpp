@@ -11,8 +11,9 @@ void* create(const muster_host* host, const muster_options*, const muster_error_
   const auto find = [&](std::string_view id) { return host->get_service(host->self, to_abi(id)); };
   const auto* service = static_cast<const HostOptionsService*>(find(MUSTER_SERVICE_HOST_OPTIONS));
   if (service == nullptr) {
-    error->error(error->self,
-                 to_abi(std::string_view("the host does not offer " MUSTER_SERVICE_HOST_OPTIONS)));
+    error->error(
+        error->self,
+        to_abi(std::string_view("the host does not provide " MUSTER_SERVICE_HOST_OPTIONS)));
     return nullptr;
   }
   return new OwnProtocol{service,

@@ -148,7 +148,7 @@ bool Connection::handle_frames() {
     }
   }
   if (frames_.broken()) {
-    shared_->parts.observer->refused_frame("a frame of an illegal length");
+    shared_->parts.observer->refused_frame("invalid frame length");
     return false;
   }
   return good;
@@ -159,13 +159,13 @@ bool Connection::handle_frame(Bytes frame) {
   const auto prefix = protocol::peek_request(frame);
   const ApiEntry* const api = prefix ? dispatcher.apis().find(prefix->api_key) : nullptr;
   if (api == nullptr) {
-    shared_->parts.observer->refused_frame("an unknown API key");
+    shared_->parts.observer->refused_frame("unknown API key");
     return false;
   }
   const bool known_version =
       prefix->api_version >= api->claim.min && prefix->api_version <= api->claim.max;
   if (!known_version && api->built_in != BuiltIn::api_versions) {
-    shared_->parts.observer->refused_frame("an unsupported version of an API");
+    shared_->parts.observer->refused_frame("unsupported API version");
     return false;
   }
   const auto split = protocol::split_request(frame, api->claim.first_flexible);

@@ -43,10 +43,10 @@ bool somebody_listens(const sockaddr_un& address) {
 std::string clear_away(const std::string& path, const sockaddr_un& address) {
   struct stat there{};
   if (::lstat(path.c_str(), &there) != 0) return {};
-  if (!S_ISSOCK(there.st_mode)) return "'" + path + "' is there and is no socket";
+  if (!S_ISSOCK(there.st_mode)) return "'" + path + "' exists and is not a socket";
   if (somebody_listens(address)) return "another host listens on '" + path + "'";
   if (::unlink(path.c_str()) == 0 || errno == ENOENT) return {};
-  return "'" + path + "' of a host that is gone cannot be removed: " + reason(errno);
+  return "'" + path + "' is a stale socket that cannot be removed: " + reason(errno);
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ std::expected<LocalSocketFile, std::string> LocalSocketFile::bind(
   const std::string text = path.string();
   if (text.size() >= socket_path_bytes_max) {
     return std::unexpected("'" + text + "' has " + std::to_string(text.size()) +
-                           " bytes, and the path of a socket at most " +
+                           " bytes, but the limit for a Unix socket path is " +
                            std::to_string(socket_path_bytes_max - 1));
   }
   const sockaddr_un address = address_of(text);
@@ -65,12 +65,13 @@ std::expected<LocalSocketFile, std::string> LocalSocketFile::bind(
     if (std::string why = clear_away(text, address); !why.empty()) return std::unexpected(why);
     failed = bind_to(socket, address);
   }
-  if (failed != 0) return std::unexpected("'" + text + "' cannot be made: " + reason(failed));
+  if (failed != 0) return std::unexpected("'" + text + "' cannot be created: " + reason(failed));
   LocalSocketFile file(path);
   struct stat made{};
   // Nobody can connect before it listens, so that there is no moment in which others may.
   if (::chmod(text.c_str(), S_IRUSR | S_IWUSR) != 0 || ::lstat(text.c_str(), &made) != 0) {
-    return std::unexpected("'" + text + "' cannot be kept from others: " + reason(errno));
+    return std::unexpected("cannot set permissions 0600 on socket '" + text +
+                           "': " + reason(errno));
   }
   file.device_ = made.st_dev;
   file.inode_ = made.st_ino;

@@ -56,13 +56,13 @@ std::string unescaped(std::string_view text) {
 
 Answer group_answer(std::string_view path, const AdminHandlers& handlers) {
   auto json = handlers.group_json(unescaped(path.substr(groups_path.size())));
-  if (!json) return {.status = http::status::not_found, .body = "no such group is known here\n"};
+  if (!json) return {.status = http::status::not_found, .body = "group not found\n"};
   return {.type = "application/json", .body = *std::move(json)};
 }
 
 Answer route(http::verb method, std::string_view path, const AdminHandlers& handlers) {
   if (method != http::verb::get) {
-    return {.status = http::status::method_not_allowed, .body = "only GET\n"};
+    return {.status = http::status::method_not_allowed, .body = "only GET is supported\n"};
   }
   if (path == "/healthz") return {.body = "ok\n"};
   if (path == "/readyz") {
@@ -78,7 +78,9 @@ Answer route(http::verb method, std::string_view path, const AdminHandlers& hand
   }
   if (path.starts_with(groups_path)) return group_answer(path, handlers);
   return {.status = http::status::not_found,
-          .body = "/healthz, /readyz, /metrics, /api/v1/plugins and /api/v1/groups/ID are here\n"};
+          .body =
+              "not found; the routes are /healthz, /readyz, /metrics, /api/v1/plugins and "
+              "/api/v1/groups/ID\n"};
 }
 
 std::string serialize(const Answer& answer, bool keep_alive) {

@@ -54,11 +54,11 @@ std::expected<Instance, std::string> create_instance(const Export& exported,
     void* self = slots_of(exported).create(&host, &options, &sink);
     if (self != nullptr) return Instance{exported, self};
   } catch (const std::exception& error) {
-    return std::unexpected(who + ": it threw: " + error.what());
+    return std::unexpected(who + ": create threw an exception: " + error.what());
   } catch (...) {
-    return std::unexpected(who + ": it threw");
+    return std::unexpected(who + ": create threw an exception");
   }
-  return std::unexpected(message.empty() ? who + ", and it does not say why"
+  return std::unexpected(message.empty() ? who + ": the plugin gave no error message"
                                          : who + ": " + message);
 }
 

@@ -39,7 +39,7 @@ Result<dll::shared_library*> map(const std::filesystem::path& file) {
     const std::lock_guard lock(mutex);
     return mapped.emplace_back(std::move(library)).get();
   } catch (const std::exception& error) {
-    return std::unexpected("it cannot be loaded: " + dlopen_reason(error.what()));
+    return std::unexpected("cannot load the library: " + dlopen_reason(error.what()));
   }
 }
 
@@ -47,9 +47,9 @@ Result<const muster_plugin*> ask(muster_plugin_entry_fn entry) {
   try {
     return entry(MUSTER_ABI_MAJOR);
   } catch (const std::exception& error) {
-    return std::unexpected(std::string("its entry threw: ") + error.what());
+    return std::unexpected(std::string("the entry point threw an exception: ") + error.what());
   } catch (...) {
-    return std::unexpected("its entry threw");
+    return std::unexpected("the entry point threw an exception");
   }
 }
 
@@ -58,7 +58,7 @@ Result<const muster_plugin*> ask_twice(muster_plugin_entry_fn entry) {
   const auto first = ask(entry);
   if (!first) return first;
   if (*first == nullptr) {
-    return std::unexpected("it does not serve a host of border " +
+    return std::unexpected("the entry point returned NULL for plugin ABI " +
                            std::to_string(MUSTER_ABI_MAJOR) + "." +
                            std::to_string(MUSTER_ABI_MINOR));
   }
@@ -67,7 +67,7 @@ Result<const muster_plugin*> ask_twice(muster_plugin_entry_fn entry) {
   const auto second = ask(entry);
   if (!second) return second;
   if (*second != *first || (*second)->struct_size != size || (*second)->export_count != exports) {
-    return std::unexpected("its entry is not pure: it gave another answer when it was asked again");
+    return std::unexpected("the entry point returned a different descriptor on a second call");
   }
   return first;
 }
@@ -76,7 +76,7 @@ Result<const muster_plugin*> load_descriptor(const std::filesystem::path& file) 
   const auto library = map(file);
   if (!library) return std::unexpected(library.error());
   if (!(*library)->has(MUSTER_PLUGIN_ENTRY_NAME)) {
-    return std::unexpected("it is no plugin: it does not export " MUSTER_PLUGIN_ENTRY_NAME);
+    return std::unexpected("not a plugin: the library does not export " MUSTER_PLUGIN_ENTRY_NAME);
   }
   const auto descriptor =
       ask_twice(&(*library)->get<const muster_plugin*(std::uint32_t)>(MUSTER_PLUGIN_ENTRY_NAME));

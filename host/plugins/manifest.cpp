@@ -43,14 +43,14 @@ std::expected<void, std::string> compare_exports(const Manifest& manifest,
   }
   for (const std::string& e : promised) {
     if (!given.contains(e)) {
-      return std::unexpected(manifest.file.string() + " promises " + e +
-                             ", which the library does not offer");
+      return std::unexpected(manifest.file.string() + " lists " + e +
+                             ", which the library does not export");
     }
   }
   for (const std::string& e : given) {
     if (!promised.contains(e)) {
-      return std::unexpected(manifest.file.string() + " does not mention " + e +
-                             ", which the library offers");
+      return std::unexpected(manifest.file.string() + " does not list " + e +
+                             ", which the library exports");
     }
   }
   return {};
@@ -62,7 +62,7 @@ std::expected<Manifest, std::string> read_manifest(const fs::path& library) {
   const fs::path file = library.parent_path() / manifest_name;
   std::error_code ignored;
   if (!fs::exists(file, ignored)) {
-    return std::unexpected(file.string() + " is missing, which must say what the plugin is");
+    return std::unexpected(file.string() + " is missing; every plugin needs a manifest");
   }
   const auto root = parse_toml_file(file);
   if (!root) return std::unexpected(root.error().to_string());
@@ -85,8 +85,8 @@ std::expected<Manifest, std::string> read_manifest(const fs::path& library) {
 
 std::expected<void, std::string> compare(const Manifest& manifest, const muster_plugin& plugin) {
   const auto differ = [&](std::string_view what, std::string_view promised, const char* given) {
-    return std::unexpected(manifest.file.string() + " says " + std::string(what) + " " +
-                           in_quotes(promised) + ", but the library says " +
+    return std::unexpected(manifest.file.string() + " declares " + std::string(what) + " " +
+                           in_quotes(promised) + ", but the library declares " +
                            in_quotes(text_or_nothing(given)));
   };
   if (manifest.id != text_or_nothing(plugin.id)) return differ("id", manifest.id, plugin.id);

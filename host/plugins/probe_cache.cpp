@@ -51,7 +51,7 @@ void ProbeCache::add(std::uint64_t content_hash) {
 std::expected<std::uint64_t, std::string> content_hash(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   if (!in) {
-    return std::unexpected(file.string() + ": it cannot be read: " + std::strerror(errno));
+    return std::unexpected(file.string() + ": cannot read the library: " + std::strerror(errno));
   }
   // Block by block: every start does this for every plugin.
   const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state(XXH3_createState(),

@@ -118,19 +118,18 @@ class Watch {
 // "its entry", "its create of 'x'".
 std::string culprit(const Progress& progress) {
   if (progress.stage.starts_with("create ")) {
-    return "its create of '" + progress.stage.substr(7) + "'";
+    return "the create callback of '" + progress.stage.substr(7) + "'";
   }
-  return progress.stage == "entry" ? "its entry" : "the process that tried it";
+  return progress.stage == "entry" ? "the entry point" : "startup or shutdown";
 }
 
 std::string how_it_ended(const Progress& progress, int status) {
   const std::string who = culprit(progress);
   if (WIFSIGNALED(status)) {
-    return who + " crashed (" + ::strsignal(WTERMSIG(status)) +
-           ") when it was tried in a process of its own";
+    return who + " crashed (" + ::strsignal(WTERMSIG(status)) + ") in the probe process";
   }
-  return who + " ended the process that tried it (exit code " +
-         std::to_string(WEXITSTATUS(status)) + ")";
+  return who + " terminated the probe process (exit code " + std::to_string(WEXITSTATUS(status)) +
+         ")";
 }
 
 // A child may close its output and live on. nullopt: it had to be killed.
@@ -168,8 +167,7 @@ std::expected<void, std::string> probe_in_child(const ProbeRequest& request) {
   const std::string library = request.library.string() + ": ";
   if (!status) {
     return std::unexpected(library + culprit(progress) + " hung for " +
-                           seconds_text(request.patience) +
-                           " when it was tried in a process of its own");
+                           seconds_text(request.patience) + " in the probe process");
   }
   if (progress.stage == "refused") return std::unexpected(progress.message);
   if (progress.stage == "passed" && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) {

@@ -65,10 +65,10 @@ std::expected<Export, std::string> Registry::find_export(std::string_view interf
   }
   if (found.size() == 1) return std::move(found.front());
   if (found.empty()) {
-    return std::unexpected("no loaded plugin offers '" + std::string(name) + "' as " +
+    return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
                            std::string(interface_id));
   }
-  return std::unexpected("'" + std::string(name) + "' is offered by '" + found[0].definition +
+  return std::unexpected("'" + std::string(name) + "' is exported by '" + found[0].definition +
                          "' and '" + found[1].definition + "'");
 }
 

@@ -60,8 +60,9 @@ class RegistryLoader {
     status.state = LoadState::refused;
     status.why = good.error();
     if (!definition.optional) {
-      errors_.errors.push_back(
-          {definition.origin, "plugin '" + definition.name + "' is refused: " + status.why, true});
+      errors_.errors.push_back({definition.origin,
+                                "plugin '" + definition.name + "' was rejected: " + status.why,
+                                true});
     }
   }
 
@@ -73,8 +74,8 @@ class RegistryLoader {
     status.version = manifest->version;
     status.license = manifest->license;
     if (!definition.id.empty() && definition.id != manifest->id) {
-      return std::unexpected(manifest->file.string() + " is of '" + manifest->id + "', not of '" +
-                             definition.id + "'");
+      return std::unexpected(manifest->file.string() + " declares id '" + manifest->id +
+                             "', not '" + definition.id + "'");
     }
     status.id = manifest->id;
     if (Verdict good = probe(status); !good) return good;
@@ -105,7 +106,7 @@ class RegistryLoader {
     std::string message = "no plugin with the id '" + definition.id + "' is on the search path (" +
                           text_of(environment_.search_path) + ")" +
                           did_you_mean(definition.id, known);
-    for (const std::string& error : scanned_.errors) message += "; skipped there: " + error;
+    for (const std::string& error : scanned_.errors) message += "; skipped: " + error;
     return std::unexpected(message);
   }
 
@@ -130,7 +131,7 @@ class RegistryLoader {
       const bool said = entry->status.state == LoadState::refused && !entry->status.optional;
       if (needed && !said) {
         const std::string why = entry->status.why.empty() ? "" : ": " + entry->status.why;
-        fail(bound.origin, "'" + definition + "' is needed here, but is " +
+        fail(bound.origin, "'" + definition + "' is required here, but is " +
                                std::string(to_string(entry->status.state)) + why);
       }
       return {};
@@ -140,7 +141,7 @@ class RegistryLoader {
       std::erase_if(found, [&](const Export& e) { return e.name != bound.name.substr(slash + 1); });
     }
     if (found.empty()) {
-      fail(bound.origin, "plugin '" + definition + "' offers no " + interface_id +
+      fail(bound.origin, "plugin '" + definition + "' exports no " + interface_id +
                              (slash == std::string::npos ? "" : " of that name: " + bound.name));
     }
     return found;
@@ -156,7 +157,7 @@ class RegistryLoader {
                 Export& target) {
     const std::vector<Export> found = resolve(bound, interface_id, true);
     if (found.size() > 1) {
-      fail(bound.origin, "'bind." + std::string(what) + "' must say which: " + bound.name + "/" +
+      fail(bound.origin, "'bind." + std::string(what) + "' is ambiguous: use " + bound.name + "/" +
                              found[0].name + " or " + bound.name + "/" + found[1].name);
     }
     if (!found.empty()) target = found.front();

@@ -68,23 +68,23 @@ Verdict check_slots(const void* table, std::span<const Slot> slots) {
   std::memcpy(&size, table, sizeof size);
   for (const Slot& slot : slots) {
     if (slot.offset + sizeof(void*) > size) {
-      return std::unexpected("its table is too short for the slot '" + std::string(slot.name) +
-                             "'");
+      return std::unexpected("the function table is too short for callback '" +
+                             std::string(slot.name) + "'");
     }
     void* function = nullptr;
     std::memcpy(&function, static_cast<const char*>(table) + slot.offset, sizeof function);
     if (function == nullptr) {
-      return std::unexpected("its slot '" + std::string(slot.name) + "' is NULL");
+      return std::unexpected("required callback '" + std::string(slot.name) + "' is NULL");
     }
   }
   return {};
 }
 
 Verdict check_api(const muster_api_claim& api) {
-  const std::string who = "its claim of API " + std::to_string(api.key);
+  const std::string who = "the claim for API " + std::to_string(api.key);
   if (api.key < 0 || api.min < 0 || api.min > api.max) {
-    return std::unexpected(who + " has versions " + std::to_string(api.min) + " to " +
-                           std::to_string(api.max));
+    return std::unexpected(who + " has an invalid version range: " + std::to_string(api.min) +
+                           " to " + std::to_string(api.max));
   }
   if (api.scope > MUSTER_SCOPE_TRANSACTION || api.creates > 1) {
     return std::unexpected(who + " has an unknown scope");
@@ -93,12 +93,12 @@ Verdict check_api(const muster_api_claim& api) {
 }
 
 Verdict check_apis(const muster_api_claim* apis, std::uint32_t count) {
-  if (count > 0 && apis == nullptr) return std::unexpected("its list of APIs is NULL");
+  if (count > 0 && apis == nullptr) return std::unexpected("the API list is NULL");
   for (std::uint32_t i = 0; i < count; ++i) {
     if (Verdict good = check_api(apis[i]); !good) return good;
     for (std::uint32_t j = 0; j < i; ++j) {
       if (apis[j].key == apis[i].key) {
-        return std::unexpected("it claims API " + std::to_string(apis[i].key) + " twice");
+        return std::unexpected("the plugin claims API " + std::to_string(apis[i].key) + " twice");
       }
     }
   }
@@ -106,10 +106,10 @@ Verdict check_apis(const muster_api_claim* apis, std::uint32_t count) {
 }
 
 Verdict check_types(const muster_type_claim* types, std::uint32_t count) {
-  if (count > 0 && types == nullptr) return std::unexpected("its list of record types is NULL");
+  if (count > 0 && types == nullptr) return std::unexpected("the record type list is NULL");
   for (std::uint32_t i = 0; i < count; ++i) {
     if (types[i].first < 0 || types[i].first > types[i].last) {
-      return std::unexpected("it claims the record types " + std::to_string(types[i].first) +
+      return std::unexpected("invalid record type range: " + std::to_string(types[i].first) +
                              " to " + std::to_string(types[i].last));
     }
   }
@@ -122,7 +122,7 @@ Verdict check_protocol(const muster_group_protocol_v1& table) {
   if (Verdict good = check_types(table.types, table.type_count); !good) return good;
   const std::string_view space = table.shard_space == nullptr ? "" : table.shard_space;
   if (space != "groups" && space != "transactions") {
-    return std::unexpected("its shard space is '" + std::string(space) +
+    return std::unexpected("the shard space is '" + std::string(space) +
                            "', not 'groups' or 'transactions'");
   }
   const bool has_facet =
@@ -130,7 +130,7 @@ Verdict check_protocol(const muster_group_protocol_v1& table) {
       table.facet != nullptr;
   if (!has_facet) return {};
   Verdict good = check_slots(table.facet, facet_slots);
-  if (!good) return std::unexpected("in its facet, " + good.error());
+  if (!good) return std::unexpected("in the facet, " + good.error());
   return good;
 }
 
@@ -146,7 +146,7 @@ Verdict check_broker(const muster_broker_v1& table) {
 
 Verdict check_store(const muster_store_v1& table) {
   if (Verdict good = check_slots(&table, store_slots); !good) return good;
-  if (table.max_batch_bytes == 0) return std::unexpected("its max_batch_bytes is 0");
+  if (table.max_batch_bytes == 0) return std::unexpected("max_batch_bytes is 0");
   return {};
 }
 
@@ -164,7 +164,7 @@ bool is_known_interface(const char* interface_id) {
 Verdict check_table(const muster_export& exported) {
   const std::string_view id = exported.interface_id;
   if (!is_known_interface(exported.interface_id)) return {};
-  if (exported.table == nullptr) return std::unexpected("its table is NULL");
+  if (exported.table == nullptr) return std::unexpected("the function table is NULL");
   if (id == MUSTER_IFACE_GROUP_PROTOCOL) {
     return check_protocol(*static_cast<const muster_group_protocol_v1*>(exported.table));
   }

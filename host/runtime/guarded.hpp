@@ -14,7 +14,7 @@ namespace muster::host {
 template <class Call>
 muster_code guarded(const muster_error_sink* error, const Call& call) {
   const auto thrown = [error](const char* what) {
-    constexpr std::string_view crossed = "an exception crossed the border";
+    constexpr std::string_view crossed = "an exception crossed the plugin ABI";
     const std::string text =
         what == nullptr ? std::string(crossed) : std::string(crossed) + ": " + what;
     if (error != nullptr) error->error(error->self, to_abi(std::string_view(text)));

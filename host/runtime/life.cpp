@@ -165,7 +165,7 @@ LoadResult Life::load() {
                              &sink, error.sink());
   });
   owner_changes.clear();
-  if (code != MUSTER_OK) return {code, "the store could not load it: " + error.text()};
+  if (code != MUSTER_OK) return {code, "the store could not load the shard: " + error.text()};
   if (!replay.wrong.empty()) return {MUSTER_CORRUPT, std::move(replay.wrong)};
   own_unknown();
   return {};

@@ -40,7 +40,7 @@ std::shared_ptr<OffloadJob> OffloadJob::stand_in() const {
   failed->assignor = assignor;
   if (started()) failed->take();
   failed->outcome = MUSTER_UNAVAILABLE;
-  failed->why = failed->started() ? "it did not finish in time" : "no worker was free in time";
+  failed->why = failed->started() ? "the task timed out" : "timed out waiting for a free worker";
   return failed;
 }
 

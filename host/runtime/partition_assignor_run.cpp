@@ -25,8 +25,8 @@ class PartitionAssignorRun final : public AssignorRun {
   }
 
   std::optional<std::string> check() override {
-    if (!in_range_) return "it named a partition that does not exist";
-    if (twice_) return "it gave a partition to two members";
+    if (!in_range_) return "the assignment contains a partition that does not exist";
+    if (twice_) return "a partition was assigned to two members";
     return check_assignment(view_, owner_);
   }
 

@@ -20,11 +20,11 @@ Subscribers::Subscribers(const muster_partition_assignor_view& view)
 std::string Subscribers::wrong_with(std::uint32_t topic, std::uint32_t partition,
                                     std::uint32_t member) const {
   if (member >= view_.member_count) {
-    return partition_name(view_, topic, partition) + " was given to member " +
+    return partition_name(view_, topic, partition) + " was assigned to member " +
            std::to_string(member) + " of " + std::to_string(view_.member_count);
   }
   if (!subscribes(member, topic)) {
-    return partition_name(view_, topic, partition) + " was given to '" +
+    return partition_name(view_, topic, partition) + " was assigned to '" +
            std::string(from_abi(view_.member_ids[member])) + "', which does not subscribe to it";
   }
   return {};

@@ -36,13 +36,13 @@ std::string ProtocolSet::add_apis(const Protocol& protocol, std::size_t index) {
       api.creator = index;
     } else if (api.claim.min != claim.min || api.claim.max != claim.max ||
                api.claim.first_flexible != claim.first_flexible || api.claim.scope != claim.scope) {
-      return key + " is claimed with other versions or another scope by '" +
+      return key + " is claimed with different versions or scopes by '" +
              protocols_[api.creator].name + "' and by '" + protocol.name + "'";
     }
     if (claim.creates != 0) {
       if (api.creator_declared) {
-        return key + " has two claimants that create: '" + protocols_[api.creator].name +
-               "' and '" + protocol.name + "'";
+        return key + " is claimed with 'creates' set by two plugins: '" +
+               protocols_[api.creator].name + "' and '" + protocol.name + "'";
       }
       api.creator = index;
       api.creator_declared = true;

@@ -92,11 +92,12 @@ void Shard::decide(ProtocolShard& by, PendingRequest pending, const ApiClaimants
       decide_as_creator(std::move(pending), api, static_cast<int>(by.index));
       return;
     }
-    misbehaved(by, "decide", "it handed on a request that it creates for itself");
+    misbehaved(by, "decide",
+               "the plugin passed on a request for which it is the creating protocol");
     code = MUSTER_INTERNAL;
   }
   if (code == MUSTER_OK && decision.reply == Decision::Reply::nothing && decision.closes.empty()) {
-    misbehaved(by, "decide", "it neither answered nor parked");
+    misbehaved(by, "decide", "the plugin neither responded to the request nor parked it");
     code = MUSTER_INTERNAL;
   }
   if (code != MUSTER_OK || !acceptable(by, "decide")) {
@@ -133,12 +134,12 @@ bool Shard::acceptable(const ProtocolShard& by, const char* slot) {
   if (decision.records == 0) return true;
   const std::uint64_t most = space_.store->max_batch_bytes;
   if (most != 0 && decision.record_bytes > most) {
-    misbehaved(by, slot, "its records are larger than the store takes in one batch");
+    misbehaved(by, slot, "the decision's records exceed the store's maximum batch size");
     return false;
   }
   for (const Decision::Entry& entry : decision.entries) {
     if (entry.note || life_->owner_of(to_abi(decision.bytes(entry.key))) >= 0) continue;
-    misbehaved(by, slot, "a record of a type that no loaded protocol claims");
+    misbehaved(by, slot, "a record has a type that no loaded protocol claims");
     return false;
   }
   return true;
@@ -164,7 +165,7 @@ bool Shard::replay_decision() {
           entry.tombstone ? muster_bytes{nullptr, 0} : to_abi(life.decision.bytes(entry.value))};
       const int owner = entry.note ? static_cast<int>(entry.plugin) : life.owner_of(record.key);
       if (owner < 0) {
-        fail(MUSTER_INTERNAL, "a record of a type that no loaded protocol claims");
+        fail(MUSTER_INTERNAL, "a record has a type that no loaded protocol claims");
         return false;
       }
       const std::uint64_t its = entry.note ? sequence - 1 : sequence++;
@@ -197,7 +198,7 @@ bool Shard::hand_over() {
       life.deciding = false;
       if (code != MUSTER_OK) {
         misbehaved(by, "on_owner", error.text());
-        fail(MUSTER_INTERNAL, "a group could not change hands");
+        fail(MUSTER_INTERNAL, "a group could not be transferred to another protocol");
         return false;
       }
     }

@@ -41,7 +41,7 @@ void Shard::park(ProtocolShard& by, PendingRequest pending, const ApiClaimants& 
     ask_for_wake();
     return;
   }
-  misbehaved(by, "decide", "it parked under a token that is in use");
+  misbehaved(by, "decide", "the plugin parked a request with a token that is already in use");
   refuse(pending, api, Error::unknown_server_error, "the group protocol failed");
 }
 

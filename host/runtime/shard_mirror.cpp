@@ -32,7 +32,8 @@ std::vector<MirrorRecord> Shard::mirrored() const {
       const muster_code code = guarded(nullptr, [&] {
         return protocol.table->mirror(protocol.self, record.key, record.value, &sink);
       });
-      if (code != MUSTER_OK) space_.observer->misbehaved(protocol.name, "mirror", "it failed");
+      if (code != MUSTER_OK)
+        space_.observer->misbehaved(protocol.name, "mirror", "the callback failed");
       continue;
     }
     MirrorRecord& made = shown.emplace_back();

@@ -6,7 +6,7 @@ namespace muster::host {
 namespace {
 
 // While an offload waits for the one before it its group may go, or change hands. Nobody's fault.
-constexpr std::string_view withdrawn = "it is not wanted any more";
+constexpr std::string_view withdrawn = "the task was cancelled";
 
 }  // namespace
 
@@ -61,7 +61,7 @@ void Shard::start_offload(std::uint32_t plugin, std::string key, std::uint64_t e
   if (!is_work && job->assignor == nullptr) {
     job->why = "no such assignor";
   } else if (is_work && !offers(by.protocol.table, &muster_group_protocol_v1::work)) {
-    job->why = "it has no work slot";
+    job->why = "the plugin has no work callback";
   } else if (offers(by.protocol.table, &muster_group_protocol_v1::task_input)) {
     code = guarded(nullptr, [&] {
       return by.protocol.table->task_input(by.object, to_abi(std::string_view(job->key)), epoch,
@@ -75,7 +75,7 @@ void Shard::start_offload(std::uint32_t plugin, std::string key, std::uint64_t e
   }
   if (code != MUSTER_OK) {
     if (code == MUSTER_UNAVAILABLE) job->why = withdrawn;
-    if (job->why.empty()) job->why = "task_input gave no input";
+    if (job->why.empty()) job->why = "task_input returned no input";
     job->outcome = code;
     task_done(job);
     return;

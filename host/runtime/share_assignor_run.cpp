@@ -42,7 +42,7 @@ class ShareAssignorRun final : public AssignorRun {
   }
 
   std::optional<std::string> check() override {
-    if (!in_range_) return "it named a partition that does not exist";
+    if (!in_range_) return "the assignment contains a partition that does not exist";
     std::ranges::sort(shares_);
     const Subscribers subscribers(group_);
     auto share = shares_.begin();
@@ -86,7 +86,7 @@ class ShareAssignorRun final : public AssignorRun {
                                 std::uint32_t partition, std::span<const Share> shares) const {
     const auto name = [&] { return partition_name(group_, topic, partition); };
     if (view_.assignable[partition] == 0) {
-      return shares.empty() ? std::string{} : name() + " was given away and is not assignable";
+      return shares.empty() ? std::string{} : name() + " was assigned but is not assignable";
     }
     if (shares.empty() && subscribers.has_some(topic)) {
       return name() + " has subscribers but no member";
@@ -96,7 +96,7 @@ class ShareAssignorRun final : public AssignorRun {
       std::string wrong = subscribers.wrong_with(topic, partition, member);
       if (!wrong.empty()) return wrong;
       if (i > 0 && shares[i - 1].member == member) {
-        return name() + " was given to '" + std::string(from_abi(group_.member_ids[member])) +
+        return name() + " was assigned to '" + std::string(from_abi(group_.member_ids[member])) +
                "' twice";
       }
     }

@@ -29,7 +29,8 @@ std::string Space::open() {
                            context_.shard_count, &events_, error.sink());
   if (code == MUSTER_OK) return {};
   if (code == MUSTER_INVALID_ARGUMENT && !error.text().empty()) {
-    return error.text() + "; set offsets.topic.num.partitions to the number it was made with";
+    return error.text() +
+           "; set offsets.topic.num.partitions to the value that the store was created with";
   }
   return error.text().empty() ? "the store refused to open '" + context_.name + "'" : error.text();
 }

@@ -14,14 +14,14 @@ TaskPlacement::TaskPlacement(const muster_task_assignor_view& view)
 
 bool TaskPlacement::in_range(std::uint32_t first, std::uint32_t count) {
   if (first <= active_.size() && count <= active_.size() - first) return true;
-  if (!spoiled_) spoiled_ = "it named a task that does not exist";
+  if (!spoiled_) spoiled_ = "the assignment contains a task that does not exist";
   return false;
 }
 
 bool TaskPlacement::exists(std::uint32_t task, std::uint32_t member) {
   if (member < view_.member_count) return true;
   if (!spoiled_) {
-    spoiled_ = name(task) + " was given to member " + std::to_string(member) + " of " +
+    spoiled_ = name(task) + " was assigned to member " + std::to_string(member) + " of " +
                std::to_string(view_.member_count);
   }
   return false;
@@ -35,7 +35,7 @@ void TaskPlacement::take_active(void* self, std::uint32_t first, std::uint32_t c
     if (members[i] == MUSTER_NONE || !placement.exists(first + i, members[i])) continue;
     std::uint32_t& member = placement.active_[first + i];
     if (member != MUSTER_NONE && !placement.spoiled_) {
-      placement.spoiled_ = placement.name(first + i) + " was given to two active members";
+      placement.spoiled_ = placement.name(first + i) + " was assigned as active to two members";
     }
     member = members[i];
   }
@@ -74,8 +74,9 @@ std::vector<Replica> TaskPlacement::active_replicas() const {
 std::optional<std::string> TaskPlacement::check() {
   if (spoiled_) return spoiled_;
   if (warmups_.size() > view_.num_warmup_replicas) {
-    return "it named " + std::to_string(warmups_.size()) + " warm-ups, " +
-           std::to_string(view_.num_warmup_replicas) + " are allowed";
+    return "the assignment has " + std::to_string(warmups_.size()) +
+           " warm-up tasks, but at most " + std::to_string(view_.num_warmup_replicas) +
+           " are allowed";
   }
   // Assignors that go through the tasks once leave them sorted.
   for (std::vector<Replica>* replicas : {&standbys_, &warmups_}) {
@@ -104,7 +105,7 @@ std::optional<std::string> TaskPlacement::check_subtopology(std::uint32_t subtop
       std::optional<std::string> wrong;
       for (; !wrong && next < replicas.size() && replicas[next].task == task; ++next) {
         wrong = stateful ? check_holder(subtopology, replicas[next])
-                         : name(task) + " is stateless and was given to more than one member";
+                         : name(task) + " is stateless but was assigned to more than one member";
       }
       return wrong;
     };
@@ -117,12 +118,12 @@ std::optional<std::string> TaskPlacement::check_subtopology(std::uint32_t subtop
 std::optional<std::string> TaskPlacement::check_holder(std::uint32_t subtopology,
                                                        const Replica& holder) {
   if (!runs(holder.member, subtopology)) {
-    return name(holder.task) + " was given to '" +
+    return name(holder.task) + " was assigned to '" +
            std::string(from_abi(view_.member_ids[holder.member])) + "', which cannot run it";
   }
   const std::uint32_t process = view_.member_processes[holder.member];
   if (last_task_[process] == holder.task) {
-    return name(holder.task) + " was given to the process '" +
+    return name(holder.task) + " was assigned to process '" +
            std::string(from_abi(view_.process_ids[process])) + "' twice";
   }
   last_task_[process] = holder.task;

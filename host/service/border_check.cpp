@@ -56,7 +56,7 @@ class Turn {
       before_ = shard.deciding;
       return;
     }
-    shard.protocol.complain(slot, "[shard]: two threads are in one shard at once");
+    shard.protocol.complain(slot, "[shard]: two threads entered the same shard concurrently");
   }
   Turn(const Turn&) = delete;
   Turn& operator=(const Turn&) = delete;
@@ -68,7 +68,7 @@ class Turn {
     const std::int64_t took_ms = shard_.protocol.clock.monotonic_ms() - started_ms_;
     if (took_ms <= slow_ms) return;
     shard_.protocol.complain(
-        slot_, "[shard]: it took " + std::to_string(took_ms) + " ms and must not block");
+        slot_, "[shard]: the callback took " + std::to_string(took_ms) + " ms but must not block");
   }
 
   // What the plugin gets instead of a slot's argument.
@@ -150,7 +150,8 @@ struct DecisionSlot<Member> {
       (shard.deciding->*Member)(shard.deciding->self, arguments...);
       return;
     }
-    shard.protocol.complain(name, "a decision was used after its slot, or on another thread");
+    shard.protocol.complain(
+        name, "a decision was used after its callback returned, or on another thread");
     drop(arguments...);
   }
 };
@@ -164,7 +165,7 @@ struct PlaceSlot<Member> {
   static Value call(void* self, Arguments... arguments) {
     CheckedShard& shard = CheckedShard::of(self);
     if (!shard.here()) {
-      shard.protocol.complain(name, "muster_shard was asked outside of a slot of its shard");
+      shard.protocol.complain(name, "muster_shard was used outside a callback of its shard");
     }
     return (shard.place_inner->*Member)(shard.place_inner->self, arguments...);
   }

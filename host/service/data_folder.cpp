@@ -21,7 +21,7 @@ constexpr const char* lock_name = ".lock";
 std::string reason(int error) { return std::generic_category().message(error); }
 
 std::string cannot_write(const fs::path& root, int error) {
-  return "the data folder " + root.string() + " cannot be written: " + reason(error);
+  return "the data directory " + root.string() + " cannot be written: " + reason(error);
 }
 
 // So that a folder that is there now is there after a power failure.
@@ -104,11 +104,10 @@ std::string DataFolder::lock() {
   const std::string pid = read_pid(file);
   ::close(file);
   if (error != EWOULDBLOCK) {
-    return "the data folder " + root_.string() + " cannot be locked: " + reason(error);
+    return "the data directory " + root_.string() + " cannot be locked: " + reason(error);
   }
-  return "the data folder " + root_.string() + " is in use by the host with pid " +
-         (pid.empty() ? "(not told yet)" : pid) +
-         "; stop that one, or give this one another host.data_dir";
+  return "the data directory " + root_.string() + " is in use by the host with pid " +
+         (pid.empty() ? "(unknown)" : pid) + "; stop that host, or set a different host.data_dir";
 }
 
 }  // namespace muster::host

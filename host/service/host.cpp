@@ -100,7 +100,7 @@ bool Host::stop(std::int64_t deadline_ms) {
       std::future_status::ready) {
     return true;
   }
-  impl_->log.warn("host", "a plugin is still at work; the process ends without it",
+  impl_->log.warn("host", "a plugin is still busy; exiting without waiting for it",
                   {{"waited_ms", deadline_ms}});
   (void)impl_.release();  // whoever is inside needs it
   return false;
@@ -129,10 +129,10 @@ std::string Host::Impl::start() {
   });
   const Broker& broker = instances->broker();
   if (broker.table->watch(broker.self, metadata.events()) != MUSTER_OK) {
-    return "the broker '" + broker.name + "' does not tell its topics";
+    return "the broker '" + broker.name + "' failed to start watching topic metadata";
   }
   pool.on_pause([this](std::int64_t ms) {
-    log.warn("net", "the process was stopped; sessions are extended", {{"ms", ms}});
+    log.warn("net", "the process was paused; extending sessions", {{"ms", ms}});
     for (const auto& space : spaces) {
       for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).paused(ms);
     }
@@ -155,7 +155,7 @@ std::string Host::Impl::start() {
 std::string Host::Impl::create_plugins() {
   for (const PluginStatus& status : composition.registry->statuses()) {
     if (status.state != LoadState::refused) continue;
-    log.warn("host", "an optional plugin is left out",
+    log.warn("host", "skipped an optional plugin",
              {{"plugin", status.definition}, {"why", status.why}});
   }
   instances = std::make_unique<Instances>(*composition.registry, *composition.options, services,
@@ -265,21 +265,21 @@ std::string Host::Impl::not_ready() const {
 // What is only known by looking is looked at when it is asked for.
 std::string Host::Impl::metrics_text() {
   if (groups) groups->count();
-  metrics.gauge({"muster_in_flight_bytes", "Bytes of requests that are not answered yet"})
+  metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
       .set(static_cast<double>(server->in_flight_bytes()));
-  metrics.gauge({"muster_workers_written_off", "Workers that are past their deadline right now"})
+  metrics.gauge({"muster_workers_written_off", "Worker threads currently past their deadline"})
       .set(static_cast<double>(pool.workers_written_off()));
   for (const auto& space : spaces) {
     const std::string labels = "space=" + space->context().name;
-    metrics.gauge({"muster_shards_active", "Shards that are loaded and serve", labels})
+    metrics.gauge({"muster_shards_active", "Shards that are loaded and serving requests", labels})
         .set(space->active());
     metrics
-        .gauge({"muster_shards_stalled", "Shards that wait for uncommitted batches before more",
+        .gauge({"muster_shards_stalled", "Shards that are paused until pending batches commit",
                 labels})
         .set(space->stalled());
     metrics
-        .gauge({"muster_offloads_waiting", "Offloads that wait for the running one of their key",
-                labels})
+        .gauge({"muster_offloads_waiting",
+                "Offloaded tasks waiting for a running task with the same key", labels})
         .set(space->offloads_waiting());
   }
   return metrics.text();
@@ -323,7 +323,9 @@ void Host::Impl::drain(std::int64_t deadline_ms) {
     std::this_thread::sleep_for(std::chrono::milliseconds(drain_step_ms));
   }
   const std::size_t left = server->connections();
-  if (left != 0) log.warn("host", "connections are cut off", {{"connections", left}});
+  if (left != 0)
+    log.warn("host", "closing connections that are still open at the shutdown deadline",
+             {{"connections", left}});
 }
 
 void Host::Impl::stop() {

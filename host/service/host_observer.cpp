@@ -5,25 +5,24 @@ namespace muster::host {
 HostObserver::HostObserver(Log& log, Metrics& metrics)
     : log_(log),
       metrics_(metrics),
-      connections_(metrics.gauge({"muster_connections", "Client connections that are open"})),
-      requests_(metrics.counter({"muster_requests_total", "Requests that were read"})),
-      unread_(metrics.gauge({"muster_connections_unread",
-                             "Client connections that a limit or a refused frame keeps from "
-                             "being read"})),
+      connections_(metrics.gauge({"muster_connections", "Open client connections"})),
+      requests_(metrics.counter({"muster_requests_total", "Requests received"})),
+      unread_(metrics.gauge(
+          {"muster_connections_unread",
+           "Client connections on which reading is paused by a limit or a rejected frame"})),
       idle_(metrics.counter({"muster_connections_idle_closed_total",
-                             "Client connections that were silent for too long"})),
+                             "Client connections closed by the idle timeout"})),
       accept_failures_(metrics.counter(
           {"muster_accept_failures_total", "Connections that could not be accepted"})),
-      refused_frames_(
-          metrics.counter({"muster_refused_frames_total", "Frames that closed their connection"})) {
-}
+      refused_frames_(metrics.counter({"muster_refused_frames_total",
+                                       "Rejected frames that caused a connection to be closed"})) {}
 
 void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
                               std::string_view why) {
   const std::string name(plugin);
   metrics_
-      .counter({"muster_plugin_faults_total", "Slots that failed or broke a rule of the border",
-                "plugin=" + name})
+      .counter({"muster_plugin_faults_total",
+                "Plugin callbacks that failed or violated the plugin ABI", "plugin=" + name})
       .add();
   std::uint64_t count = 0;
   {
@@ -32,7 +31,7 @@ void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
   }
   // A plugin that fails each time must not fill the log: told at 1, 2, 4, 8, ... times.
   if ((count & (count - 1)) != 0) return;
-  log_.warn("runtime", "a plugin misbehaved",
+  log_.warn("runtime", "a plugin callback failed or violated the ABI",
             {{"plugin", plugin}, {"slot", slot}, {"why", why}, {"times", count}});
 }
 
@@ -49,7 +48,7 @@ void HostObserver::accept_failed(std::string_view why) {
   accept_failures_.add();
   const std::uint64_t count = accept_failures_.value();
   if ((count & (count - 1)) != 0) return;
-  log_.error("net", "a connection cannot be accepted", {{"why", why}, {"times", count}});
+  log_.error("net", "cannot accept a connection", {{"why", why}, {"times", count}});
 }
 
 void HostObserver::refused_frame(std::string_view why) {

@@ -81,8 +81,8 @@ std::string Instances::add_protocol(Protocol protocol) {
   const std::string_view space = protocol.table->shard_space;
   if (space == "groups") return groups_.add(std::move(protocol));
   if (space == "transactions") return transactions_.add(std::move(protocol));
-  return "plugin '" + protocol.name + "' lives in the unknown shard space '" + std::string(space) +
-         "'; there are 'groups' and 'transactions'";
+  return "plugin '" + protocol.name + "' declares unknown shard space '" + std::string(space) +
+         "'; expected 'groups' or 'transactions'";
 }
 
 }  // namespace muster::host

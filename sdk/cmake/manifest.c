@@ -122,9 +122,9 @@ static const muster_plugin* ask(const char* file) {
   memcpy(&entry, &symbol, sizeof entry);
   plugin = entry(MUSTER_ABI_MAJOR);
   if (plugin == NULL) {
-    fprintf(stderr, "%s does not serve border major %d\n", file, MUSTER_ABI_MAJOR);
+    fprintf(stderr, "%s does not support plugin ABI major version %d\n", file, MUSTER_ABI_MAJOR);
   } else if (missing(plugin) != NULL) {
-    fprintf(stderr, "the entry of %s does not give %s\n", file, missing(plugin));
+    fprintf(stderr, "the entry point of %s does not provide %s\n", file, missing(plugin));
     plugin = NULL;
   }
   return plugin;

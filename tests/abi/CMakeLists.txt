@@ -55,7 +55,7 @@ set_tests_properties(abi.entry_is_pure.other_major PROPERTIES
 add_test(NAME abi.manifest_of_an_entry_without_an_id
   COMMAND muster_sdk_manifest "${broken}/null_id/null_id.so" "${CMAKE_CURRENT_BINARY_DIR}/x.toml")
 set_tests_properties(abi.manifest_of_an_entry_without_an_id PROPERTIES LABELS abi
-  PASS_REGULAR_EXPRESSION "null_id.so does not give an id")
+  PASS_REGULAR_EXPRESSION "null_id.so does not provide an id")
 
 add_executable(abi_layer_test
   answers_test.cpp assignor_rig_test.cpp barrier_test.cpp decision_test.cpp facet_test.cpp

@@ -41,11 +41,12 @@ TEST(AssignorRig, FindsNothingWrongWithARightAssignment) {
 }
 
 TEST(AssignorRig, SeesEachBrokenPromise) {
-  EXPECT_EQ(problem_of("assign_member_out_of_range"), "partition 0 is given to nobody");
+  EXPECT_EQ(problem_of("assign_member_out_of_range"),
+            "partition 0 is assigned to an unknown member");
   EXPECT_EQ(problem_of("assign_partition_out_of_range"), "partition 4 does not exist");
   EXPECT_EQ(problem_of("assign_range_overflows"), "partition 4294967295 does not exist");
-  EXPECT_EQ(problem_of("assign_twice"), "partition 0 is given twice");
-  EXPECT_EQ(problem_of("assign_to_non_subscriber"), "partition 2 went to a non-subscriber");
+  EXPECT_EQ(problem_of("assign_twice"), "partition 0 is assigned twice");
+  EXPECT_EQ(problem_of("assign_to_non_subscriber"), "partition 2 is assigned to a non-subscriber");
   EXPECT_EQ(problem_of("assign_incomplete"), "partition 0 has no owner");
   EXPECT_EQ(problem_of("assign_fails"), "failed with code 2: no assignment today");
   EXPECT_EQ(problem_of("assign_unknown_code"), "failed with code 77: ");

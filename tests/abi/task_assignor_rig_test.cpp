@@ -41,10 +41,11 @@ std::string problem_of(const std::string& name) {
 TEST(TaskAssignorRig, SeesEachBrokenPromise) {
   EXPECT_EQ(problem_of("tasks_task_out_of_range"), "task 6 does not exist");
   EXPECT_EQ(problem_of("tasks_range_overflows"), "task 4294967295 does not exist");
-  EXPECT_EQ(problem_of("tasks_member_out_of_range"), "task 0_0 is given to nobody");
+  EXPECT_EQ(problem_of("tasks_member_out_of_range"), "task 0_0 is assigned to an unknown member");
   EXPECT_EQ(problem_of("tasks_active_twice"), "task 0_0 has two active members");
   EXPECT_EQ(problem_of("tasks_incomplete"), "task 0_0 has no active member");
-  EXPECT_EQ(problem_of("tasks_to_who_cannot_run"), "task 2_0 went to a member that cannot run it");
+  EXPECT_EQ(problem_of("tasks_to_who_cannot_run"),
+            "task 2_0 is assigned to a member that cannot run it");
   EXPECT_EQ(problem_of("tasks_standby_beside_active"), "task 0_0 is on one process twice");
   EXPECT_EQ(problem_of("tasks_warmup_on_active_process"), "task 0_0 is on one process twice");
   EXPECT_EQ(problem_of("tasks_standby_twice"), "task 0_0 is on one process twice");
@@ -60,7 +61,7 @@ TEST(TaskAssignorRig, AnAssignorThatRemembersIsNoFunction) {
   const std::vector<const muster_task_assignor_view*> views{&empty.build(), &group.build()};
   TaskAssignorRig remembers(load("tasks_remembers"));
   EXPECT_EQ(remembers.assign(*views[1]).problem, "");
-  EXPECT_EQ(remembers.impurity(views), "view 1 gave another result when it ran again");
+  EXPECT_EQ(remembers.impurity(views), "view 1 produced a different result on a second run");
   TaskAssignorRig pure(load("tasks_fails"));
   EXPECT_EQ(pure.impurity(views), "");
 }

@@ -32,33 +32,36 @@ std::string problem_of(const std::string& fixture) {
 }
 
 TEST(BadShareAssignor, WhatDoesNotExistIsRefused) {
-  EXPECT_EQ(fault_of("shares_partition_out_of_range"), "it named a partition that does not exist");
-  EXPECT_EQ(fault_of("shares_range_overflows"), "it named a partition that does not exist");
-  EXPECT_EQ(fault_of("shares_member_out_of_range"), "a-0 was given to member 2 of 2");
+  EXPECT_EQ(fault_of("shares_partition_out_of_range"),
+            "the assignment contains a partition that does not exist");
+  EXPECT_EQ(fault_of("shares_range_overflows"),
+            "the assignment contains a partition that does not exist");
+  EXPECT_EQ(fault_of("shares_member_out_of_range"), "a-0 was assigned to member 2 of 2");
 }
 
 TEST(BadShareAssignor, APartitionIsSharedByMembersThatSubscribeItOnceEach) {
-  EXPECT_EQ(fault_of("shares_twice"), "a-0 was given to 'm' twice");
+  EXPECT_EQ(fault_of("shares_twice"), "a-0 was assigned to 'm' twice");
   EXPECT_EQ(fault_of("shares_to_non_subscriber"),
-            "b-2 was given to 'm', which does not subscribe to it");
+            "b-2 was assigned to 'm', which does not subscribe to it");
 }
 
 TEST(BadShareAssignor, AllThatIsAssignableAndNothingElseIsGiven) {
   EXPECT_EQ(fault_of("shares_incomplete"), "a-0 has subscribers but no member");
-  EXPECT_EQ(fault_of("shares_not_assignable"), "b-1 was given away and is not assignable");
+  EXPECT_EQ(fault_of("shares_not_assignable"), "b-1 was assigned but is not assignable");
 }
 
 TEST(BadShareAssignor, FailingAndThrowingSayWhy) {
   EXPECT_EQ(fault_of("shares_fails"), "no shares today");
-  EXPECT_EQ(fault_of("shares_throws"), "an exception crossed the border: thrown by shares");
+  EXPECT_EQ(fault_of("shares_throws"), "an exception crossed the plugin ABI: thrown by shares");
 }
 
 TEST(ShareAssignorRig, SeesEachBrokenPromise) {
   EXPECT_EQ(problem_of("shares_partition_out_of_range"), "partition 5 does not exist");
   EXPECT_EQ(problem_of("shares_range_overflows"), "partition 4294967295 does not exist");
-  EXPECT_EQ(problem_of("shares_member_out_of_range"), "partition 0 is given to nobody");
-  EXPECT_EQ(problem_of("shares_twice"), "partition 0 is given to one member twice");
-  EXPECT_EQ(problem_of("shares_to_non_subscriber"), "partition 4 went to a non-subscriber");
+  EXPECT_EQ(problem_of("shares_member_out_of_range"),
+            "partition 0 is assigned to an unknown member");
+  EXPECT_EQ(problem_of("shares_twice"), "partition 0 is assigned to one member twice");
+  EXPECT_EQ(problem_of("shares_to_non_subscriber"), "partition 4 is assigned to a non-subscriber");
   EXPECT_EQ(problem_of("shares_incomplete"), "partition 0 has no member");
   EXPECT_EQ(problem_of("shares_not_assignable"), "partition 3 is not assignable");
   EXPECT_EQ(problem_of("shares_fails"), "failed with code 2: no shares today");

@@ -21,33 +21,37 @@ std::string fault_of(const std::string& fixture) {
 }
 
 TEST(BadTaskAssignor, WhatDoesNotExistIsRefused) {
-  EXPECT_EQ(fault_of("tasks_task_out_of_range"), "it named a task that does not exist");
-  EXPECT_EQ(fault_of("tasks_range_overflows"), "it named a task that does not exist");
-  EXPECT_EQ(fault_of("tasks_member_out_of_range"), "task 0_0 was given to member 3 of 3");
+  EXPECT_EQ(fault_of("tasks_task_out_of_range"),
+            "the assignment contains a task that does not exist");
+  EXPECT_EQ(fault_of("tasks_range_overflows"),
+            "the assignment contains a task that does not exist");
+  EXPECT_EQ(fault_of("tasks_member_out_of_range"), "task 0_0 was assigned to member 3 of 3");
 }
 
 TEST(BadTaskAssignor, EachTaskRunsOnceAtOneThatCan) {
   EXPECT_EQ(fault_of("tasks_incomplete"), "task 0_0 has no active member");
-  EXPECT_EQ(fault_of("tasks_active_twice"), "task 0_0 was given to two active members");
-  EXPECT_EQ(fault_of("tasks_to_who_cannot_run"), "task 2_0 was given to 'a', which cannot run it");
+  EXPECT_EQ(fault_of("tasks_active_twice"), "task 0_0 was assigned as active to two members");
+  EXPECT_EQ(fault_of("tasks_to_who_cannot_run"),
+            "task 2_0 was assigned to 'a', which cannot run it");
 }
 
 TEST(BadTaskAssignor, AProcessHoldsATaskOnce) {
-  EXPECT_EQ(fault_of("tasks_standby_beside_active"), "task 0_0 was given to the process 'p' twice");
+  EXPECT_EQ(fault_of("tasks_standby_beside_active"), "task 0_0 was assigned to process 'p' twice");
   EXPECT_EQ(fault_of("tasks_warmup_on_active_process"),
-            "task 0_0 was given to the process 'p' twice");
-  EXPECT_EQ(fault_of("tasks_standby_twice"), "task 0_0 was given to the process 'q' twice");
+            "task 0_0 was assigned to process 'p' twice");
+  EXPECT_EQ(fault_of("tasks_standby_twice"), "task 0_0 was assigned to process 'q' twice");
 }
 
 TEST(BadTaskAssignor, ReplicasAreOfStateAndWarmUpsAreFew) {
   EXPECT_EQ(fault_of("tasks_stateless_standby"),
-            "task 1_0 is stateless and was given to more than one member");
-  EXPECT_EQ(fault_of("tasks_too_many_warmups"), "it named 4 warm-ups, 2 are allowed");
+            "task 1_0 is stateless but was assigned to more than one member");
+  EXPECT_EQ(fault_of("tasks_too_many_warmups"),
+            "the assignment has 4 warm-up tasks, but at most 2 are allowed");
 }
 
 TEST(BadTaskAssignor, FailingAndThrowingSayWhy) {
   EXPECT_EQ(fault_of("tasks_fails"), "no tasks today");
-  EXPECT_EQ(fault_of("tasks_throws"), "an exception crossed the border: thrown by tasks");
+  EXPECT_EQ(fault_of("tasks_throws"), "an exception crossed the plugin ABI: thrown by tasks");
 }
 
 }  // namespace tasks_test

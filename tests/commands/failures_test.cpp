@@ -66,7 +66,7 @@ TEST(Commands, SayThatNobodyListens) {
   const Mute nobody;
   const Ran listed = muster({"group", "list", "--server", nobody.server()});
   EXPECT_EQ(listed.code, 5);
-  EXPECT_EQ(listed.err, "nobody listens on " + nobody.server() + "\n");
+  EXPECT_EQ(listed.err, "connection refused by " + nobody.server() + "\n");
 }
 
 TEST(Commands, WaitNoLongerThanTheyAreTold) {
@@ -74,7 +74,7 @@ TEST(Commands, WaitNoLongerThanTheyAreTold) {
   mute.listen();
   const Ran listed = muster({"group", "list", "--server", mute.server(), "--timeout", "1"});
   EXPECT_EQ(listed.code, 5);
-  EXPECT_EQ(listed.err, "no answer from " + mute.server() + " within 1 s\n");
+  EXPECT_EQ(listed.err, "no response from " + mute.server() + " within 1 s\n");
 }
 
 TEST(Commands, SayThatWhatListensIsNoKafka) {

@@ -43,7 +43,7 @@ TEST_F(Starting, APluginThatThrowsWhenItIsCreatedIsNamed) {
   const Ended ended = serve_with(bad("create_throws"));
   EXPECT_EQ(ended.code, 1) << ended.said;
   EXPECT_THAT(ended.said, HasSubstr("plugin 'mine'"));
-  EXPECT_THAT(ended.said, HasSubstr("it threw"));
+  EXPECT_THAT(ended.said, HasSubstr("create threw an exception"));
 }
 
 TEST_F(Starting, ATaskAssignorThatCannotBeCreatedIsNamed) {
@@ -82,7 +82,7 @@ TEST_F(Starting, ADataFolderThatIsInUseIsToldWithWhoHoldsIt) {
       serve_with(bad("assign_sleeps"), "--set host.data_dir=" + other.data_dir().string());
   EXPECT_EQ(ended.code, 1) << ended.said;
   EXPECT_THAT(ended.said,
-              HasSubstr("the data folder " + other.data_dir().string() +
+              HasSubstr("the data directory " + other.data_dir().string() +
                         " is in use by the host with pid " + std::to_string(other.pid())));
 }
 
@@ -102,8 +102,10 @@ TEST_F(Starting, AnotherNumberOfShardsIsToldWithWhatKeepsTheOld) {
   const Ended ended =
       serve_with(bad("assign_sleeps"), "--set offsets.topic.num.partitions=4 --set " + folder);
   EXPECT_EQ(ended.code, 1) << ended.said;
-  EXPECT_THAT(ended.said, HasSubstr("was made with 3 shards, not with 4; "
-                                    "set offsets.topic.num.partitions to the number"));
+  EXPECT_THAT(
+      ended.said,
+      HasSubstr(
+          "was made with 3 shards, not with 4; set offsets.topic.num.partitions to the value"));
 }
 
 }  // namespace

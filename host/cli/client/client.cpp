@@ -62,13 +62,13 @@ std::optional<std::int16_t> Client::common_version(std::int16_t api_key, Version
 }
 
 Failure Client::not_offered(std::int16_t api_key) const {
-  return {"the host at " + wire_.target().text() + " does not offer " + api_name(api_key) +
-          (theirs_.contains(api_key) ? " in a version that is known here" : "")};
+  return {"the host at " + wire_.target().text() + " does not support " + api_name(api_key) +
+          (theirs_.contains(api_key) ? " in any version that this command supports" : "")};
 }
 
 Failure Client::unreadable(std::int16_t api_key) const {
-  return {"the answer of " + wire_.target().text() + " to " + api_name(api_key) +
-          " cannot be read"};
+  return {"the response from " + wire_.target().text() + " to " + api_name(api_key) +
+          " cannot be parsed"};
 }
 
 Outcome<Buffer> Client::exchange(const protocol::RequestHeader& header, std::int16_t first_flexible,

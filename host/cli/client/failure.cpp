@@ -10,23 +10,23 @@ using protocol::Error;
 // What people meet most; Kafka's own messages come with the answer where it has one.
 std::string_view meaning(Error error) {
   switch (error) {
-    case Error::unknown_topic_or_partition: return "there is no such topic or partition";
-    case Error::topic_already_exists: return "a topic of that name is there";
-    case Error::invalid_topic_exception: return "a topic may not be called so";
-    case Error::invalid_partitions: return "a topic cannot have so many partitions";
-    case Error::invalid_config: return "the host does not take these configs";
-    case Error::group_id_not_found: return "there is no such group";
+    case Error::unknown_topic_or_partition: return "the topic or partition does not exist";
+    case Error::topic_already_exists: return "the topic already exists";
+    case Error::invalid_topic_exception: return "the topic name is invalid";
+    case Error::invalid_partitions: return "the number of partitions is invalid";
+    case Error::invalid_config: return "the configuration is invalid";
+    case Error::group_id_not_found: return "the group does not exist";
     case Error::non_empty_group: return "the group has members";
-    case Error::invalid_group_id: return "a group may not be called so";
-    case Error::coordinator_load_in_progress: return "the host still loads its groups";
-    case Error::coordinator_not_available: return "nobody coordinates groups there right now";
+    case Error::invalid_group_id: return "the group id is invalid";
+    case Error::coordinator_load_in_progress: return "the coordinator is still loading";
+    case Error::coordinator_not_available: return "the coordinator is not available";
     case Error::not_coordinator: return "another host coordinates this group";
     case Error::not_leader_or_follower: return "another host leads this partition";
     case Error::topic_authorization_failed:
     case Error::group_authorization_failed:
-    case Error::cluster_authorization_failed: return "it is not allowed";
-    case Error::unsupported_version: return "the host does not take this request";
-    case Error::request_timed_out: return "the host did not get it done in time";
+    case Error::cluster_authorization_failed: return "the operation is not permitted";
+    case Error::unsupported_version: return "the host rejected the request";
+    case Error::request_timed_out: return "the request timed out";
     case Error::not_controller: return "another host is the controller";
     default: return {};
   }

@@ -31,13 +31,13 @@ Failure unreachable(std::string what) { return {std::move(what), ExitCode::unrea
 
 Failure no_answer(const Target& target) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(target.patience).count();
-  return unreachable("no answer from " + target.text() + " within " + std::to_string(seconds) +
+  return unreachable("no response from " + target.text() + " within " + std::to_string(seconds) +
                      " s");
 }
 
 Failure closed(const Target& target) {
   return unreachable("the connection to " + target.text() +
-                     " was closed without an answer; is it where Kafka clients connect?");
+                     " was closed without a response; check that it is a Kafka listener");
 }
 
 // 0: ready; otherwise the error.
@@ -68,11 +68,11 @@ std::string no_host(const Target& target, int error) {
   switch (error) {
     case ENOENT:
       return "no host is running in " + folder +
-             "; start one there with `muster serve`, or say where with --data-dir or --server";
+             "; start one there with `muster serve`, or select another with --data-dir or --server";
     case ECONNREFUSED:
       return "no host is running in " + folder + " any more; start one there with `muster serve`";
     case ETIMEDOUT:
-    case EAGAIN: return "the host in " + folder + " takes no connection";
+    case EAGAIN: return "the host in " + folder + " is not accepting connections";
     default: return "'" + target.text() + "' cannot be opened: " + reason(error);
   }
 }
@@ -80,14 +80,14 @@ std::string no_host(const Target& target, int error) {
 Outcome<int> connect_locally(const Target& target, Clock::time_point until) {
   const std::string path = target.text();
   if (path.size() >= socket_path_bytes_max) {
-    return std::unexpected(unreachable("'" + path + "' is too long for the path of a socket, " +
+    return std::unexpected(unreachable("'" + path + "' is too long for a Unix socket path, " +
                                        "so no host can listen there; use --server"));
   }
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   path.copy(address.sun_path, path.size());
   const int socket = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (socket < 0) return std::unexpected(unreachable("no socket: " + reason(errno)));
+  if (socket < 0) return std::unexpected(unreachable("cannot create a socket: " + reason(errno)));
   const int failed =
       connect_to(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address, until);
   if (failed == 0) return socket;
@@ -103,8 +103,8 @@ Outcome<int> connect_remotely(const Target& target, Clock::time_point until) {
   const int unresolved = ::getaddrinfo(
       target.server->host.c_str(), std::to_string(target.server->port).c_str(), &wanted, &found);
   if (unresolved != 0) {
-    return std::unexpected(
-        unreachable("'" + target.server->host + "' has no address: " + ::gai_strerror(unresolved)));
+    return std::unexpected(unreachable("'" + target.server->host +
+                                       "' cannot be resolved: " + ::gai_strerror(unresolved)));
   }
   int connected = -1;
   int failed = 0;
@@ -121,7 +121,7 @@ Outcome<int> connect_remotely(const Target& target, Clock::time_point until) {
   if (connected >= 0) return connected;
   if (failed == ETIMEDOUT) return std::unexpected(no_answer(target));
   if (failed == ECONNREFUSED) {
-    return std::unexpected(unreachable("nobody listens on " + target.text()));
+    return std::unexpected(unreachable("connection refused by " + target.text()));
   }
   return std::unexpected(unreachable("cannot connect to " + target.text() + ": " + reason(failed)));
 }

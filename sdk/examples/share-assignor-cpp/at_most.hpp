@@ -15,7 +15,7 @@ class AtMost {
       muster::sdk::int_option("at.most.members")
           .by_default("2")
           .range("1", "1000")
-          .doc("How many members of a share group read one partition, at most."),
+          .doc("The maximum number of share group members assigned to one partition."),
   };
 
   AtMost(const muster::sdk::Host& /*host*/, const muster::sdk::Options& options)

@@ -96,14 +96,14 @@ TEST_F(Cli, WrongConfigurationIsCodeThreeAndOneLineAMistake) {
 
 TEST_F(Cli, CheckGoesAsFarAsThePluginsAndTheirOptions) {
   EXPECT_EQ(run({"check", folder_.write("c.toml", good_config())}), 3);
-  EXPECT_THAT(err(), HasSubstr("plugin 'b' offers no muster.broker/1"));
+  EXPECT_THAT(err(), HasSubstr("plugin 'b' exports no muster.broker/1"));
 }
 
 TEST_F(Cli, CheckOfARefusedPluginIsCodeFour) {
   const auto file = folder_.write("c.toml", good_config("[[plugin]]\nname = \"x\"\npath = \"" +
                                                         bad + "/null_slot/null_slot.so\"\n"));
   EXPECT_EQ(run({"check", file}), 4);
-  EXPECT_THAT(err(), HasSubstr("c.toml:10: plugin 'x' is refused: "));
+  EXPECT_THAT(err(), HasSubstr("c.toml:10: plugin 'x' was rejected: "));
 }
 
 TEST_F(Cli, ListShowsWhatIsOnTheSearchPathWithoutRunningIt) {
@@ -124,7 +124,7 @@ TEST_F(Cli, ListOfAConfigurationShowsStates) {
   EXPECT_EQ(run({"plugin", "list", "--config", file}), 0);
   EXPECT_THAT(out(), HasSubstr("disabled"));
   EXPECT_THAT(out(), HasSubstr("refused"));
-  EXPECT_THAT(out(), HasSubstr("slot 'assign' is NULL"));
+  EXPECT_THAT(out(), HasSubstr("callback 'assign' is NULL"));
 }
 
 TEST_F(Cli, DescribeKnowsOnePlugin) {
@@ -148,7 +148,7 @@ TEST_F(Cli, ProbeOfAGoodPluginSaysWhatItIs) {
 
 TEST_F(Cli, ProbeOfABadPluginIsCodeFour) {
   EXPECT_EQ(run({"plugin", "probe", bad + "/entry_crashes/entry_crashes.so"}), 4);
-  EXPECT_THAT(err(), HasSubstr("entry_crashes.so: its entry "));
+  EXPECT_THAT(err(), HasSubstr("entry_crashes.so: the entry point "));
   EXPECT_EQ(run({"plugin", "probe", bad + "/lying_id/lying_id.so"}), 4);
   EXPECT_THAT(err(), HasSubstr("org.example.honest"));
   EXPECT_EQ(run({"plugin", "probe", "/nowhere.so"}), 4);

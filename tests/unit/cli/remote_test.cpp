@@ -84,21 +84,21 @@ TEST_F(Remote, AFolderWithoutAHostIsCodeFiveAndSaysWhatToDo) {
   const std::string folder = folder_.path().string();
   EXPECT_EQ(run({"topic", "list", "--data-dir", folder}), 5);
   EXPECT_EQ(err_.str(), "no host is running in '" + folder +
-                            "'; start one there with `muster serve`, or say where with "
+                            "'; start one there with `muster serve`, or select another with "
                             "--data-dir or --server\n");
   EXPECT_THAT(out_.str(), IsEmpty());
 }
 
 TEST_F(Remote, AFolderWithALongPathCannotHaveASocket) {
   EXPECT_EQ(run({"topic", "list", "--data-dir", "/" + std::string(100, 'x')}), 5);
-  EXPECT_THAT(err_.str(), HasSubstr("is too long for the path of a socket"));
+  EXPECT_THAT(err_.str(), HasSubstr("is too long for a Unix socket path"));
 }
 
 TEST(KafkaFailure, SaysNameAndMessage) {
   EXPECT_EQ(kafka_failure("cannot", 36, "It is there.").what,
             "cannot: TOPIC_ALREADY_EXISTS: It is there.");
   EXPECT_EQ(kafka_failure("cannot", 36).what,
-            "cannot: TOPIC_ALREADY_EXISTS: a topic of that name is there");
+            "cannot: TOPIC_ALREADY_EXISTS: the topic already exists");
   EXPECT_EQ(kafka_failure("cannot", 999).what, "cannot: error 999");
 }
 

@@ -99,7 +99,7 @@ TEST(TopicReport, ConfigsThatAreNotToldSayWhy) {
   TopicDescription description = orders();
   description.configs_unknown = "DescribeConfigs: INVALID_REQUEST";
   EXPECT_THAT(printed(description, TopicForm{}),
-              HasSubstr("not told: DescribeConfigs: INVALID_REQUEST\n"));
+              HasSubstr("unavailable: DescribeConfigs: INVALID_REQUEST\n"));
   const json read = json::parse(printed(description, TopicForm{Form::json}));
   EXPECT_TRUE(read.at("configs").is_null());
   EXPECT_EQ(read.at("configs_unknown"), "DescribeConfigs: INVALID_REQUEST");
@@ -205,7 +205,7 @@ TEST(GroupReport, WhatATypeDoesNotTellIsASentence) {
   GroupDescription description = readers();
   description.members.clear();
   description.members_unknown = "it is new";
-  EXPECT_THAT(printed(description, Form::text), HasSubstr("members   not told: it is new\n"));
+  EXPECT_THAT(printed(description, Form::text), HasSubstr("members   unavailable: it is new\n"));
   const json read = json::parse(printed(description, Form::json));
   EXPECT_TRUE(read.at("members").is_null());
   EXPECT_EQ(read.at("members_unknown"), "it is new");

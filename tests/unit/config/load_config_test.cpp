@@ -242,11 +242,11 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"[[plugin]]\nname = \"a\"\nid = \"x\"\nenabled = 1\n",
                 "c.toml:4: 'enabled' of a [[plugin]] must be a boolean, but is an integer"},
         Mistake{"[[plugin]]\nname = \"a/b\"\nid = \"x\"\n",
-                "c.toml:1: 'a/b' cannot name a plugin: letters, digits, '-', '_' and '.' only, no "
-                "'.' in front, and neither 'host' nor 'unknown'"},
+                "c.toml:1: 'a/b' is not a valid plugin name: use only letters, digits, '-', '_' "
+                "and '.', with no leading '.'; 'host' and 'unknown' are reserved"},
         Mistake{"[[plugin]]\nname = \"..\"\nid = \"x\"\n",
-                "c.toml:1: '..' cannot name a plugin: letters, digits, '-', '_' and '.' only, no "
-                "'.' in front, and neither 'host' nor 'unknown'"}));
+                "c.toml:1: '..' is not a valid plugin name: use only letters, digits, '-', '_' and "
+                "'.', with no leading '.'; 'host' and 'unknown' are reserved"}));
 
 INSTANTIATE_TEST_SUITE_P(
     Options, Mistakes,
@@ -277,7 +277,7 @@ TEST_F(LoadConfig, BindThatNamesNothingIsRefused) {
 
 TEST_F(LoadConfig, OnePluginTableIsNotAList) {
   EXPECT_THAT(complaint("[plugin]\nname = \"a\"\n"),
-              HasSubstr("c.toml:1: each plugin is a table of its own: [[plugin]]"));
+              HasSubstr("c.toml:1: 'plugin' must be an array of tables: [[plugin]]"));
 }
 
 TEST_F(LoadConfig, AllMistakesAreReportedInFileOrder) {

@@ -193,13 +193,13 @@ TEST(Options, DeclarationThatLiesIsRefused) {
   FakePlugin plugin("p");
   plugin.options({host_option("x", MUSTER_OPTION_INT64, "many")});
   EXPECT_THAT(errors_of({{plugin.declarer()}, {}, {}}),
-              HasSubstr("option 'x' of plugin 'p' has a default that is not legal: 'many'"));
+              HasSubstr("option 'x' of plugin 'p' has an invalid default: 'many'"));
 
   auto orphan = host_option("y", MUSTER_OPTION_INT64, "1");
   orphan.above = "z";
   plugin.options({orphan});
   EXPECT_EQ(errors_of({{plugin.declarer()}, {}, {}}),
-            "option 'y' of plugin 'p' refers to 'z', which nobody declares");
+            "option 'y' of plugin 'p' refers to 'z', which is not declared");
 }
 
 class NamedExports : public ::testing::Test {
@@ -231,15 +231,15 @@ TEST_F(NamedExports, KafkasClassNamesBecomeExportNames) {
 TEST_F(NamedExports, NameThatNobodyOffersIsRefused) {
   EXPECT_EQ(errors_of(input({configured("group.consumer.assignors", ValueKind::list, "rr")})),
             "x.toml:7: invalid value 'rr' for option 'group.consumer.assignors': no loaded plugin "
-            "offers 'rr' as muster.consumer.partition-assignor/1");
+            "exports 'rr' as muster.consumer.partition-assignor/1");
 }
 
 TEST_F(NamedExports, DefaultThatNamesAMissingPluginMattersOnlyWhereItIsInForce) {
   range_.offers(MUSTER_IFACE_PARTITION_ASSIGNOR, "mine");
-  EXPECT_EQ(errors_of(input({})),
-            "option 'group.consumer.assignors' must be set, because of its default "
-            "'uniform,range': no loaded plugin offers 'range' as "
-            "muster.consumer.partition-assignor/1");
+  EXPECT_EQ(
+      errors_of(input({})),
+      "option 'group.consumer.assignors' must be set, because the host cannot use its default "
+      "'uniform,range': no loaded plugin exports 'range' as muster.consumer.partition-assignor/1");
   EXPECT_EQ(errors_of(input({configured("group.consumer.assignors", ValueKind::list, "mine")})),
             "");
 }
@@ -248,7 +248,7 @@ TEST_F(NamedExports, NameThatTwoOfferNeedsItsDefinition) {
   range_.offers(MUSTER_IFACE_PARTITION_ASSIGNOR, "uniform");
   EXPECT_THAT(
       errors_of(input({configured("group.consumer.assignors", ValueKind::list, "uniform")})),
-      HasSubstr("'uniform' is offered by 'uniform' and 'range': write uniform/uniform"));
+      HasSubstr("'uniform' is exported by 'uniform' and 'range': use uniform/uniform"));
 }
 
 TEST_F(NamedExports, DefinitionAndExportNameAreAccepted) {

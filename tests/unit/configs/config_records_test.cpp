@@ -62,18 +62,19 @@ TEST(ConfigRecords, AValueThatABoundHasLeftBehindIsTold) {
                          {"consumer.session.timeout.ms", "99999"}};
   rig.rig().replay(false, group_config_key("g"), group_config_value(stored));
   EXPECT_EQ(rig.options().int64("consumer.session.timeout.ms", "g"), 60000);
-  EXPECT_THAT(rig.rig().host.log_lines,
-              ElementsAre(Pair(MUSTER_LOG_WARN,
-                               "group g: consumer.session.timeout.ms = 99999: out of bounds, "
-                               "60000 is in force")));
+  EXPECT_THAT(
+      rig.rig().host.log_lines,
+      ElementsAre(Pair(
+          MUSTER_LOG_WARN,
+          "group g: consumer.session.timeout.ms = 99999: out of range, 60000 is used instead")));
 }
 
 TEST(ConfigRecords, OptionOfAPluginThatIsGoneIsKept) {
   ConfigRig rig;
   rig.rig().replay(false, group_config_key("g"), group_config_value({{"gone.option", "1"}}));
-  EXPECT_THAT(
-      rig.rig().host.log_lines,
-      ElementsAre(Pair(MUSTER_LOG_WARN, "group g: gone.option = 1: no plugin has this option")));
+  EXPECT_THAT(rig.rig().host.log_lines,
+              ElementsAre(Pair(MUSTER_LOG_WARN,
+                               "group g: gone.option = 1: no loaded plugin declares this option")));
   EXPECT_EQ(rig.alter("g", {"consumer.session.timeout.ms", set, "46000"}),
             "40 Unknown group config name: gone.option");
   EXPECT_EQ(rig.alter("g", {"gone.option", remove, std::nullopt}), "");

@@ -75,10 +75,10 @@ TEST(ApiTable, WhatTheHostAnswersCannotBeClaimed) {
   EXPECT_EQ(apis.add_built_in(BuiltIn::find_coordinator, {key, 0, 1, 1, 0, 0}), "");
   const BrokerOf broker({{18, 0, 5, 3, 0, 0}});
   EXPECT_EQ(apis.add_broker(broker.broker()),
-            "'embedded' claims API key 18, which the host itself answers");
+            "'embedded' claims API key 18, which the host handles itself");
   testing::ScriptProtocol a{{0x4000, key, true}};
   SpaceOf groups("groups", {&a});
-  EXPECT_EQ(apis.add_space(*groups.space), "'a' claims API key 900, which the host itself answers");
+  EXPECT_EQ(apis.add_space(*groups.space), "'a' claims API key 900, which the host handles itself");
 }
 
 TEST(ApiTable, TwoSpacesCannotClaimOneKey) {
@@ -101,7 +101,7 @@ TEST(ApiTable, AKeySharedWithTheBrokerNeedsTheSameVersions) {
     SpaceOf groups("groups", {&a});
     EXPECT_EQ(apis.add_space(*groups.space), "");
     const BrokerOf broker({other});
-    EXPECT_THAT(apis.add_broker(broker.broker()), HasSubstr("other versions by 'embedded'"));
+    EXPECT_THAT(apis.add_broker(broker.broker()), HasSubstr("different versions by 'embedded'"));
   }
 }
 
@@ -119,7 +119,7 @@ TEST(ApiTable, OneOfProtocolsAndBrokerCreates) {
   EXPECT_EQ(broker_creates(true, 0), "protocol");
   EXPECT_EQ(broker_creates(false, 0), "protocol");
   EXPECT_EQ(broker_creates(false, 1), "broker");
-  EXPECT_THAT(broker_creates(true, 1), HasSubstr("two claimants that create"));
+  EXPECT_THAT(broker_creates(true, 1), HasSubstr("'creates' set by two plugins"));
 }
 
 TEST(ApiTable, EntriesAscendByKey) {

@@ -80,20 +80,20 @@ TEST_F(LocalSocket, AFileThatIsNoSocketIsLeftAlone) {
   std::ofstream(path_) << "mine";
   const auto file = LocalSocketFile::bind(open(), path_);
   ASSERT_FALSE(file);
-  EXPECT_THAT(file.error(), HasSubstr("is there and is no socket"));
+  EXPECT_THAT(file.error(), HasSubstr("exists and is not a socket"));
   EXPECT_TRUE(fs::is_regular_file(path_));
 }
 
 TEST_F(LocalSocket, APathThatIsTooLongSaysHowLongItMayBe) {
   const auto file = LocalSocketFile::bind(open(), folder_.path() / std::string(100, 'x'));
   ASSERT_FALSE(file);
-  EXPECT_THAT(file.error(), HasSubstr("the path of a socket at most 107"));
+  EXPECT_THAT(file.error(), HasSubstr("the limit for a Unix socket path is 107"));
 }
 
 TEST_F(LocalSocket, AFolderThatIsMissingSaysSo) {
   const auto file = LocalSocketFile::bind(open(), folder_.path() / "none" / "muster.sock");
   ASSERT_FALSE(file);
-  EXPECT_THAT(file.error(), HasSubstr("cannot be made: No such file or directory"));
+  EXPECT_THAT(file.error(), HasSubstr("cannot be created: No such file or directory"));
 }
 
 }  // namespace

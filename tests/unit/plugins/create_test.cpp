@@ -33,14 +33,14 @@ TEST(Create, FailureCarriesThePluginsMessage) {
 
 TEST(Create, FailureWithoutAMessageSaysSo) {
   EXPECT_EQ(failure("create_fails_silently"),
-            "plugin 'mine': muster.consumer.partition-assignor/1 'create_fails_silently' could "
-            "not be created, and it does not say why");
+            "plugin 'mine': muster.consumer.partition-assignor/1 'create_fails_silently' could not "
+            "be created: the plugin gave no error message");
 }
 
 TEST(Create, ExceptionIsCaught) {
   EXPECT_EQ(failure("create_throws"),
             "plugin 'mine': muster.consumer.partition-assignor/1 'create_throws' could not be "
-            "created: it threw: thrown by create");
+            "created: create threw an exception: thrown by create");
 }
 
 TEST(Create, FailureOfATaskAssignorCarriesItsMessageToo) {

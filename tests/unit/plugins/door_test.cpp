@@ -43,20 +43,20 @@ TEST_P(BrokenAtTheDoor, IsRefusedInOneSentence) {
 
 INSTANTIATE_TEST_SUITE_P(
     Plugins, BrokenAtTheDoor,
-    ::testing::Values(Broken{"not_a_library", {"cannot be loaded: /", "file too short"}},
+    ::testing::Values(Broken{"not_a_library", {"cannot load the library: /", "file too short"}},
                       Broken{"missing_symbol", {"fixture_symbol_that_nobody_has"}},
                       Broken{"no_entry", {"does not export muster_plugin_entry"}},
                       Broken{"no_manifest", {"no_manifest/plugin.toml is missing"}},
                       Broken{"bad_manifest", {"bad_manifest/plugin.toml:1: "}},
-                      Broken{"entry_null", {"does not serve a host of border 0.1"}},
-                      Broken{"other_major", {"made for border 1.0", "this host has 0.1"}},
-                      Broken{"newer_minor", {"needs border 0.99", "this host has 0.1"}},
-                      Broken{"entry_throws", {"its entry threw"}},
-                      Broken{"entry_changes", {"its entry is not pure"}},
+                      Broken{"entry_null", {"returned NULL for plugin ABI 0.1"}},
+                      Broken{"other_major", {"built for plugin ABI 1.0", "this host provides 0.1"}},
+                      Broken{"newer_minor", {"requires plugin ABI 0.99", "this host provides 0.1"}},
+                      Broken{"entry_throws", {"the entry point threw an exception"}},
+                      Broken{"entry_changes", {"the entry point returned a different descriptor"}},
                       Broken{"lying_id", {"'org.example.honest'", "'org.example.bad.lying_id'"}},
                       Broken{"lying_version", {"'9.9.9'", "'0.1.0'"}},
                       Broken{"lying_exports", {"'promised'"}}, Broken{"null_id", {"has no id"}},
-                      Broken{"no_exports", {"offers nothing"}},
+                      Broken{"no_exports", {"has no exports"}},
                       Broken{"duplicate_export",
                              {"muster.consumer.partition-assignor/1 'duplicate_export' twice"}},
                       Broken{"unknown_interface", {"muster.unheard-of/7"}},
@@ -64,8 +64,8 @@ INSTANTIATE_TEST_SUITE_P(
                           "null_table",
                           {"muster.consumer.partition-assignor/1 'null_table'", "table is NULL"}},
                       Broken{"short_plugin", {"descriptor is too short"}},
-                      Broken{"short_table", {"too short for the slot 'assign'"}},
-                      Broken{"null_slot", {"slot 'assign' is NULL"}},
+                      Broken{"short_table", {"too short for callback 'assign'"}},
+                      Broken{"null_slot", {"callback 'assign' is NULL"}},
                       Broken{"bad_option", {"'bad.option.number'", "'many'"}},
                       Broken{"unknown_option_type", {"'bad.option.number'", "unknown type 99"}}),
     test_name);
@@ -81,12 +81,13 @@ TEST_P(BrokenInAChild, IsRefusedInOneSentence) {
 
 INSTANTIATE_TEST_SUITE_P(
     Plugins, BrokenInAChild,
-    ::testing::Values(Broken{"entry_crashes", {"its entry ", "process"}},
-                      Broken{"entry_hangs", {"its entry hung for 2 s"}},
-                      Broken{"create_crashes", {"its create of 'create_crashes' ", "process"}},
-                      Broken{"create_hangs", {"its create of 'create_hangs' hung for 2 s"}},
-                      Broken{"entry_throws", {"its entry threw"}},
-                      Broken{"null_slot", {"slot 'assign' is NULL"}}),
+    ::testing::Values(
+        Broken{"entry_crashes", {"the entry point ", "process"}},
+        Broken{"entry_hangs", {"the entry point hung for 2 s"}},
+        Broken{"create_crashes", {"the create callback of 'create_crashes' ", "process"}},
+        Broken{"create_hangs", {"the create callback of 'create_hangs' hung for 2 s"}},
+        Broken{"entry_throws", {"the entry point threw an exception"}},
+        Broken{"null_slot", {"callback 'assign' is NULL"}}),
     test_name);
 
 }  // namespace

@@ -84,7 +84,7 @@ TEST_F(ManifestTest, LibraryThatOffersMoreThanPromisedIsALie) {
   const auto verdict = compare(*manifest, descriptor);
   ASSERT_FALSE(verdict);
   EXPECT_EQ(verdict.error(), manifest->file.string() +
-                                 " does not mention muster.store/1 's', which the library offers");
+                                 " does not list muster.store/1 's', which the library exports");
 }
 
 }  // namespace

@@ -38,9 +38,9 @@ TEST_F(Probe, IsAskedWithTheLibrarysName) {
 
 TEST_F(Probe, PassesOnlyWithItsLastWordAndCodeZero) {
   EXPECT_EQ(with_program("exit 0"),
-            "/x/lib.so: the process that tried it ended the process that tried it (exit code 0)");
+            "/x/lib.so: startup or shutdown terminated the probe process (exit code 0)");
   EXPECT_EQ(with_program("echo muster-probe entry; exit 0"),
-            "/x/lib.so: its entry ended the process that tried it (exit code 0)");
+            "/x/lib.so: the entry point terminated the probe process (exit code 0)");
   EXPECT_THAT(with_program("echo muster-probe passed; exit 3"), HasSubstr("(exit code 3)"));
 }
 
@@ -51,24 +51,24 @@ TEST_F(Probe, WhatThePluginPrintsIsNoWordOfTheProbe) {
 }
 
 TEST_F(Probe, CrashNamesTheSignal) {
-  EXPECT_EQ(with_program("echo 'muster-probe create a'; kill -SEGV $$"),
-            "/x/lib.so: its create of 'a' crashed (Segmentation fault) when it was tried in a "
-            "process of its own");
+  EXPECT_EQ(
+      with_program("echo 'muster-probe create a'; kill -SEGV $$"),
+      "/x/lib.so: the create callback of 'a' crashed (Segmentation fault) in the probe process");
 }
 
 TEST_F(Probe, HangIsKilled) {
   EXPECT_EQ(with_program("echo muster-probe entry; exec sleep 600", 50ms),
-            "/x/lib.so: its entry hung for 50 ms when it was tried in a process of its own");
+            "/x/lib.so: the entry point hung for 50 ms in the probe process");
 }
 
 TEST_F(Probe, HangBehindAClosedOutputIsKilledToo) {
   EXPECT_EQ(with_program("echo muster-probe entry; exec sleep 600 >&-", 50ms),
-            "/x/lib.so: its entry hung for 50 ms when it was tried in a process of its own");
+            "/x/lib.so: the entry point hung for 50 ms in the probe process");
 }
 
 TEST_F(Probe, EndlessTalkIsBounded) {
   EXPECT_THAT(with_program("echo muster-probe entry; exec cat /dev/zero", 200ms),
-              HasSubstr("its entry hung"));
+              HasSubstr("the entry point hung"));
 }
 
 TEST_F(Probe, ProgramThatIsNotThereIsSaid) {

@@ -65,7 +65,7 @@ TEST_F(RegistryTest, TellsTaskAssignorsFromPartitionAssignors) {
   ASSERT_EQ(assignors.size(), 1u);
   EXPECT_EQ(assignors[0].definition, "tasks");
   EXPECT_EQ(registry->find_export(MUSTER_IFACE_PARTITION_ASSIGNOR, "tasks_fails").error(),
-            "no loaded plugin offers 'tasks_fails' as muster.consumer.partition-assignor/1");
+            "no loaded plugin exports 'tasks_fails' as muster.consumer.partition-assignor/1");
 }
 
 TEST_F(RegistryTest, FindsOneExportByNameOrDefinitionAndName) {
@@ -77,9 +77,9 @@ TEST_F(RegistryTest, FindsOneExportByNameOrDefinitionAndName) {
 
   EXPECT_EQ(find("assign_fails")->definition, "two");
   EXPECT_EQ(find("twin/assign_twice")->definition, "twin");
-  EXPECT_EQ(find("assign_twice").error(), "'assign_twice' is offered by 'one' and 'twin'");
+  EXPECT_EQ(find("assign_twice").error(), "'assign_twice' is exported by 'one' and 'twin'");
   EXPECT_EQ(find("two/assign_twice").error(),
-            "no loaded plugin offers 'two/assign_twice' as muster.consumer.partition-assignor/1");
+            "no loaded plugin exports 'two/assign_twice' as muster.consumer.partition-assignor/1");
 }
 
 TEST_F(RegistryTest, BindsStoreAndGroups) {
@@ -95,15 +95,15 @@ TEST_F(RegistryTest, BindsStoreAndGroups) {
 
 TEST_F(RegistryTest, BindingToTheWrongKindIsRefused) {
   bind(config_.bind.store, "one");
-  EXPECT_EQ(errors(), "c.toml:9: plugin 'one' offers no muster.store/1");
+  EXPECT_EQ(errors(), "c.toml:9: plugin 'one' exports no muster.store/1");
   bind(config_.bind.store, "store/other");
   EXPECT_EQ(errors(),
-            "c.toml:9: plugin 'store' offers no muster.store/1 of that name: store/other");
+            "c.toml:9: plugin 'store' exports no muster.store/1 of that name: store/other");
 }
 
 TEST_F(RegistryTest, RefusedPluginStopsTheHostUnlessItIsOptional) {
   config_.plugins[1] = definition("one", bad_plugin("null_slot"));
-  EXPECT_THAT(errors(), ::testing::StartsWith("c.toml:4: plugin 'one' is refused: "));
+  EXPECT_THAT(errors(), ::testing::StartsWith("c.toml:4: plugin 'one' was rejected: "));
   const auto refused = Registry::load(config_, environment_);
   EXPECT_TRUE(refused.error().errors[0].about_plugin);
 
@@ -121,17 +121,17 @@ TEST_F(RegistryTest, DisabledAndOptionalPluginsMayBeLeftOutOfGroupsOnly) {
 
   config_.plugins[0].enabled = false;
   bind(config_.bind.store, "store");
-  EXPECT_EQ(errors(), "c.toml:9: 'store' is needed here, but is disabled");
+  EXPECT_EQ(errors(), "c.toml:9: 'store' is required here, but is disabled");
 
   config_.plugins[0] = definition("store", bad_plugin("no_exports"));
   config_.plugins[0].optional = true;
-  EXPECT_THAT(errors(), HasSubstr("c.toml:9: 'store' is needed here, but is refused: "));
+  EXPECT_THAT(errors(), HasSubstr("c.toml:9: 'store' is required here, but is refused: "));
 }
 
 TEST_F(RegistryTest, RefusedStoreIsComplainedOfOnce) {
   config_.plugins[0] = definition("store", bad_plugin("no_exports"));
   bind(config_.bind.store, "store");
-  EXPECT_THAT(errors(), ::testing::Not(HasSubstr("needed")));
+  EXPECT_THAT(errors(), ::testing::Not(HasSubstr("required")));
 }
 
 TEST_F(RegistryTest, LooksForIdsOnTheSearchPath) {
@@ -146,12 +146,12 @@ TEST_F(RegistryTest, LooksForIdsOnTheSearchPath) {
 
 TEST_F(RegistryTest, MissingFileAndWrongIdAreSaid) {
   config_.plugins = {definition("a", "/nowhere/a.so")};
-  EXPECT_EQ(errors(), "c.toml:4: plugin 'a' is refused: /nowhere/a.so does not exist");
+  EXPECT_EQ(errors(), "c.toml:4: plugin 'a' was rejected: /nowhere/a.so does not exist");
 
   config_.plugins = {definition("a", bad_plugin("assign_fails"))};
   config_.plugins[0].id = "org.example.mine";
   EXPECT_THAT(errors(),
-              HasSubstr("is of 'org.example.bad.assign_fails', not of 'org.example.mine'"));
+              HasSubstr("declares id 'org.example.bad.assign_fails', not 'org.example.mine'"));
 }
 
 TEST_F(RegistryTest, QuarantineShowsInTheStates) {
@@ -183,8 +183,8 @@ TEST_F(RegistryTest, LibraryThatFailedIsTriedAgain) {
   environment_ = testing::probing();
   environment_.cache_dir = folder.path();
   config_.plugins = {definition("one", bad_plugin("entry_crashes"))};
-  EXPECT_THAT(errors(), HasSubstr("its entry "));
-  EXPECT_THAT(errors(), HasSubstr("its entry "));
+  EXPECT_THAT(errors(), HasSubstr("the entry point "));
+  EXPECT_THAT(errors(), HasSubstr("the entry point "));
 }
 
 TEST_F(RegistryTest, DeclarersAreTheLoadedDefinitions) {

@@ -65,33 +65,33 @@ TEST_F(ProtocolTable, OptionalSlotsMayBeMissing) {
 
 TEST_F(ProtocolTable, DecideMustBeThere) {
   table_.decide = nullptr;
-  EXPECT_EQ(verdict(), "its slot 'decide' is NULL");
+  EXPECT_EQ(verdict(), "required callback 'decide' is NULL");
   table_.struct_size = offsetof(muster_group_protocol_v1, decide);
-  EXPECT_EQ(verdict(), "its table is too short for the slot 'decide'");
+  EXPECT_EQ(verdict(), "the function table is too short for callback 'decide'");
 }
 
 TEST_F(ProtocolTable, ClaimsMustMakeSense) {
   api_.min = 2;
-  EXPECT_EQ(verdict(), "its claim of API 68 has versions 2 to 1");
+  EXPECT_EQ(verdict(), "the claim for API 68 has an invalid version range: 2 to 1");
   api_ = {68, 0, 1, 0, 9, 1};
-  EXPECT_EQ(verdict(), "its claim of API 68 has an unknown scope");
+  EXPECT_EQ(verdict(), "the claim for API 68 has an unknown scope");
   api_ = {68, 0, 1, 0, MUSTER_SCOPE_GROUP, 1};
   type_ = {8, 3};
-  EXPECT_EQ(verdict(), "it claims the record types 8 to 3");
+  EXPECT_EQ(verdict(), "invalid record type range: 8 to 3");
 }
 
 TEST_F(ProtocolTable, OneApiIsClaimedOnce) {
   const muster_api_claim both[] = {api_, api_};
   table_.apis = both;
   table_.api_count = 2;
-  EXPECT_EQ(verdict(), "it claims API 68 twice");
+  EXPECT_EQ(verdict(), "the plugin claims API 68 twice");
 }
 
 TEST_F(ProtocolTable, ShardSpaceMustBeKnown) {
   table_.shard_space = "topics";
-  EXPECT_EQ(verdict(), "its shard space is 'topics', not 'groups' or 'transactions'");
+  EXPECT_EQ(verdict(), "the shard space is 'topics', not 'groups' or 'transactions'");
   table_.shard_space = nullptr;
-  EXPECT_EQ(verdict(), "its shard space is '', not 'groups' or 'transactions'");
+  EXPECT_EQ(verdict(), "the shard space is '', not 'groups' or 'transactions'");
 }
 
 TEST_F(ProtocolTable, FacetMustBeWhole) {
@@ -99,7 +99,7 @@ TEST_F(ProtocolTable, FacetMustBeWhole) {
   table_.facet = &facet;
   EXPECT_EQ(verdict(), "");
   facet.expires = nullptr;
-  EXPECT_EQ(verdict(), "in its facet, its slot 'expires' is NULL");
+  EXPECT_EQ(verdict(), "in the facet, required callback 'expires' is NULL");
 }
 
 TEST(BrokerTable, RoutesOnlyIfItClaimsWhatIsRouted) {
@@ -112,14 +112,14 @@ TEST(BrokerTable, RoutesOnlyIfItClaimsWhatIsRouted) {
   EXPECT_TRUE(check_table(exported));
 
   api.scope = MUSTER_SCOPE_TOPIC;
-  EXPECT_EQ(check_table(exported).error(), "its slot 'route' is NULL");
+  EXPECT_EQ(check_table(exported).error(), "required callback 'route' is NULL");
 }
 
 TEST(StoreTable, MustTakeSomething) {
   auto table = filled<muster_store_v1>();
   table.max_batch_bytes = 0;
   const muster_export exported{MUSTER_IFACE_STORE, "s", &table, nullptr, 0, nullptr, 0};
-  EXPECT_EQ(check_table(exported).error(), "its max_batch_bytes is 0");
+  EXPECT_EQ(check_table(exported).error(), "max_batch_bytes is 0");
 }
 
 TEST(ShareAssignorTable, MustHaveAllItsSlots) {
@@ -127,9 +127,9 @@ TEST(ShareAssignorTable, MustHaveAllItsSlots) {
   const muster_export exported{MUSTER_IFACE_SHARE_ASSIGNOR, "s", &table, nullptr, 0, nullptr, 0};
   EXPECT_TRUE(check_table(exported));
   table.assign = nullptr;
-  EXPECT_EQ(check_table(exported).error(), "its slot 'assign' is NULL");
+  EXPECT_EQ(check_table(exported).error(), "required callback 'assign' is NULL");
   table.struct_size = offsetof(muster_share_assignor_v1, assign);
-  EXPECT_EQ(check_table(exported).error(), "its table is too short for the slot 'assign'");
+  EXPECT_EQ(check_table(exported).error(), "the function table is too short for callback 'assign'");
 }
 
 TEST(TaskAssignorTable, MustHaveAllItsSlots) {
@@ -137,9 +137,9 @@ TEST(TaskAssignorTable, MustHaveAllItsSlots) {
   const muster_export exported{MUSTER_IFACE_TASK_ASSIGNOR, "t", &table, nullptr, 0, nullptr, 0};
   EXPECT_TRUE(check_table(exported));
   table.assign = nullptr;
-  EXPECT_EQ(check_table(exported).error(), "its slot 'assign' is NULL");
+  EXPECT_EQ(check_table(exported).error(), "required callback 'assign' is NULL");
   table.struct_size = offsetof(muster_task_assignor_v1, assign);
-  EXPECT_EQ(check_table(exported).error(), "its table is too short for the slot 'assign'");
+  EXPECT_EQ(check_table(exported).error(), "the function table is too short for callback 'assign'");
 }
 
 TEST(Descriptor, OptionOfTheHostMayNotTakeBoundsFromAnother) {
@@ -163,7 +163,7 @@ TEST(Descriptor, FeatureLevelsMustHoldTheDefault) {
   const muster_plugin plugin{sizeof plugin, MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, 1, "org.x", "1",
                              "MIT",         &exported};
   EXPECT_EQ(check_descriptor(plugin).error(),
-            "its feature 'f' has the levels 0 to 1 and the default 2");
+            "feature 'f' has invalid levels: 0 to 1 with default 2");
 }
 
 TEST(Descriptor, IdMustBeAReverseDnsName) {

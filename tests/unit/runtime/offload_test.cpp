@@ -238,8 +238,8 @@ TEST(AssignmentCheck, EachSubscribedPartitionGoesToASubscriberOnce) {
   const View view;
   EXPECT_EQ(view.check({0, 0, 1}), "good");
   EXPECT_THAT(view.check({0, MUSTER_NONE, 1}), HasSubstr("t-1 has subscribers but no owner"));
-  EXPECT_THAT(view.check({0, 1, 1}), HasSubstr("t-1 was given to 'n'"));
-  EXPECT_THAT(view.check({0, 0, 2}), HasSubstr("u-0 was given to member 2 of 2"));
+  EXPECT_THAT(view.check({0, 1, 1}), HasSubstr("t-1 was assigned to 'n'"));
+  EXPECT_THAT(view.check({0, 0, 2}), HasSubstr("u-0 was assigned to member 2 of 2"));
 }
 
 TEST(AssignorSet, AfterFaultsInARowTheNextHealthyOneStandsIn) {

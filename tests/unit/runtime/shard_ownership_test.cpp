@@ -69,7 +69,7 @@ TEST(Ownership, TheCreatorMayNotHandARequestOn) {
   rig.open();
   EXPECT_EQ(rig.ask("record mine 1\nhandon"), "refused -1");
   EXPECT_TRUE(rig.kept().empty());
-  EXPECT_THAT(rig.observer.faults.at(0), HasSubstr("a decide: it handed on"));
+  EXPECT_THAT(rig.observer.faults.at(0), HasSubstr("a decide: the plugin passed on"));
 }
 
 TEST(Ownership, AnOwnerIsToldOnlyAsFarAsTheAskersStructReaches) {
@@ -167,7 +167,7 @@ TEST(Claims, ClaimantsOfOneApiMustClaimTheSameVersions) {
   b.table()->apis = &other;
   host::ProtocolSet set;
   EXPECT_EQ(set.add({"a", a.table(), &a}), "");
-  EXPECT_THAT(set.add({"b", b.table(), &b}), HasSubstr("other versions"));
+  EXPECT_THAT(set.add({"b", b.table(), &b}), HasSubstr("different versions"));
 }
 
 TEST(Claims, OverlappingRecordTypesAreRefusedWithBothNames) {

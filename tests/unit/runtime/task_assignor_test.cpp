@@ -86,28 +86,28 @@ TEST_F(TaskCheck, OneMemberIsActive) {
               active(out, {0, 1, 2});
               active(out, {0});
             }),
-            "task 0_0 was given to two active members");
+            "task 0_0 was assigned as active to two members");
 }
 
 TEST_F(TaskCheck, MembersAndTasksExist) {
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) { active(out, {0, 3, 2}); }),
-            "task 0_1 was given to member 3 of 3");
+            "task 0_1 was assigned to member 3 of 3");
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) { active(out, {0, 1, 2, 0}); }),
-            "it named a task that does not exist");
+            "the assignment contains a task that does not exist");
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) {
               active(out, {0, 1, 2});
               standby(out, 3, 0);
             }),
-            "it named a task that does not exist");
+            "the assignment contains a task that does not exist");
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) {
               active(out, {0, 1, 2});
               warmup(out, 1, 7);
             }),
-            "task 0_1 was given to member 7 of 3");
+            "task 0_1 was assigned to member 7 of 3");
 }
 
 TEST_F(TaskCheck, AProcessHoldsATaskOnce) {
-  const std::string twice_at_p = "task 0_0 was given to the process 'p' twice";
+  const std::string twice_at_p = "task 0_0 was assigned to process 'p' twice";
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) {
               active(out, {0, 1, 2});
               standby(out, 0, 0);
@@ -132,7 +132,7 @@ TEST_F(TaskCheck, AProcessHoldsATaskOnce) {
 }
 
 TEST_F(TaskCheck, StatelessTasksHaveNoReplicas) {
-  const std::string refused = "task 1_0 is stateless and was given to more than one member";
+  const std::string refused = "task 1_0 is stateless but was assigned to more than one member";
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) {
               active(out, {0, 1, 2});
               standby(out, 2, 0);
@@ -151,7 +151,7 @@ TEST_F(TaskCheck, WarmUpsAreAsManyAsTheGroupAllows) {
               warmup(out, 1, 2);
               warmup(out, 0, 2);
             }),
-            "it named 2 warm-ups, 1 are allowed");
+            "the assignment has 2 warm-up tasks, but at most 1 are allowed");
 }
 
 TEST_F(TaskCheck, WhoRunsAnotherTopologyGetsOnlyWhatItCanRun) {
@@ -159,12 +159,12 @@ TEST_F(TaskCheck, WhoRunsAnotherTopologyGetsOnlyWhatItCanRun) {
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) { active(out, {0, 0, 1}); }),
             "good");
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) { active(out, {0, 1, 1}); }),
-            "task 0_1 was given to 'b', which cannot run it");
+            "task 0_1 was assigned to 'b', which cannot run it");
   EXPECT_EQ(check([](const View&, const muster_task_sink& out) {
               active(out, {0, 0, 1});
               standby(out, 0, 1);
             }),
-            "task 0_0 was given to 'b', which cannot run it");
+            "task 0_0 was assigned to 'b', which cannot run it");
 }
 
 TEST_F(TaskCheck, ATaskThatNobodyCanRunStaysWithoutAMember) {

@@ -147,8 +147,9 @@ TEST_F(BorderChecks, ADecisionThatWasKeptIsToldOfAndDoesNothing) {
   EXPECT_EQ(answers, 0);
   EXPECT_EQ(released, 2);
   ASSERT_EQ(complaints.told.size(), 2U);
-  EXPECT_EQ(complaints.told[0],
-            "mine respond_shared: a decision was used after its slot, or on another thread");
+  EXPECT_EQ(
+      complaints.told[0],
+      "mine respond_shared: a decision was used after its callback returned, or on another thread");
 }
 
 TEST_F(BorderChecks, ADecisionFilledOnAnotherThreadIsToldOf) {
@@ -158,14 +159,14 @@ TEST_F(BorderChecks, ADecisionFilledOnAnotherThreadIsToldOf) {
   };
   decide();
   EXPECT_EQ(answers, 0);
-  EXPECT_THAT(complaints.told, ElementsAre("mine no_response: a decision was used after its slot, "
-                                           "or on another thread"));
+  EXPECT_THAT(complaints.told, ElementsAre("mine no_response: a decision was used after its "
+                                           "callback returned, or on another thread"));
 }
 
 TEST_F(BorderChecks, AShardThatIsAskedOutsideOfItsSlotsIsToldOf) {
   EXPECT_EQ(plugin.place->now_ms(plugin.place->self), 42);
   EXPECT_THAT(complaints.told,
-              ElementsAre("mine now_ms: muster_shard was asked outside of a slot of its shard"));
+              ElementsAre("mine now_ms: muster_shard was used outside a callback of its shard"));
 }
 
 TEST_F(BorderChecks, TwoThreadsInOneShardAreToldOf) {
@@ -185,7 +186,7 @@ TEST_F(BorderChecks, TwoThreadsInOneShardAreToldOf) {
   seen.count_down();
   first.join();
   EXPECT_THAT(complaints.told,
-              ElementsAre("mine decide: [shard]: two threads are in one shard at once"));
+              ElementsAre("mine decide: [shard]: two threads entered the same shard concurrently"));
 }
 
 TEST_F(BorderChecks, ASlotThatTookLongIsToldOf) {
@@ -195,7 +196,7 @@ TEST_F(BorderChecks, ASlotThatTookLongIsToldOf) {
   };
   decide();
   EXPECT_THAT(complaints.told,
-              ElementsAre("mine decide: [shard]: it took 11 ms and must not block"));
+              ElementsAre("mine decide: [shard]: the callback took 11 ms but must not block"));
 }
 
 }  // namespace

@@ -41,9 +41,9 @@ TEST_F(DataFolderTest, IsOneHostsAloneUntilThatIsGone) {
   DataFolder second(scratch_);
   const auto refused = second.folder_of("a");
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error(), "the data folder " + scratch_.string() +
+  EXPECT_EQ(refused.error(), "the data directory " + scratch_.string() +
                                  " is in use by the host with pid " + std::to_string(::getpid()) +
-                                 "; stop that one, or give this one another host.data_dir");
+                                 "; stop that host, or set a different host.data_dir");
   EXPECT_EQ(second.fault(), refused.error());
   first.reset();
   EXPECT_TRUE(second.folder_of("a"));
@@ -60,7 +60,7 @@ TEST_F(DataFolderTest, ThatCannotBeMadeIsTold) {
   DataFolder folder(scratch_ / "file" / "data");
   const auto refused = folder.folder_of("a");
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error(), AllOf(HasSubstr("the data folder " + scratch_.string()),
+  EXPECT_THAT(refused.error(), AllOf(HasSubstr("the data directory " + scratch_.string()),
                                      HasSubstr("cannot be written: Not a directory")));
 }
 

@@ -100,7 +100,7 @@ TEST_F(ReopenedStore, HasManyBatchesAfterManyReopenings) {
 TEST(OpenStore, RefusesAHostThatKeepsNothing) {
   const Store store({"rocksdb", true}, {});
   EXPECT_FALSE(store.created());
-  EXPECT_THAT(store.complaint, HasSubstr("no folder for data"));
+  EXPECT_THAT(store.complaint, HasSubstr("no data directory"));
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ auto guarded(Complaint complaint, Body&& body, OnFailure&& on_failure) noexcept
     complaint.say(exception.what());
     return on_failure(MUSTER_INTERNAL);
   } catch (...) {
-    complaint.say("something that is no std::exception was thrown");
+    complaint.say("an exception not derived from std::exception was thrown");
     return on_failure(MUSTER_INTERNAL);
   }
 }

@@ -92,7 +92,8 @@ class MetadataEvents {
   // topics[i] is what changes[i] made of it; NULL for a deleted one.
   void changed(std::span<const muster_topic* const> topics,
                std::span<const muster_topic_change> changes) const {
-    if (topics.size() != changes.size()) throw Failure(MUSTER_INTERNAL, "one topic per change");
+    if (topics.size() != changes.size())
+      throw Failure(MUSTER_INTERNAL, "expected one topic per change");
     offered(table_, &muster_metadata_events::changed)(table_->self, topics.data(), changes.data(),
                                                       static_cast<std::uint32_t>(topics.size()));
   }

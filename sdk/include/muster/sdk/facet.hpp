@@ -156,7 +156,7 @@ class GroupOwner {
   // errors: one a partition; all 0 = may.
   void check_commit(const muster_commit& commit, std::span<std::int16_t> errors) const {
     if (errors.size() != commit.partition_count) {
-      throw Failure(MUSTER_INTERNAL, "one error a partition");
+      throw Failure(MUSTER_INTERNAL, "expected one error code per partition");
     }
     const auto ask = slot(&muster_group_facet_v1::check_commit);
     require_ok(ask(table_.shard, &commit, errors.data(), decision()),
@@ -209,7 +209,8 @@ class GroupOwner {
   }
   const muster_decision* decision() const {
     if (table_.decision == nullptr) {
-      throw Failure(MUSTER_INTERNAL, "this facet slot needs a decision, and here is none");
+      throw Failure(MUSTER_INTERNAL,
+                    "this facet callback requires a decision, but none is available");
     }
     return table_.decision;
   }

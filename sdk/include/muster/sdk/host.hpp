@@ -217,7 +217,7 @@ inline ShardOwner Host::owner(std::string_view space, std::uint32_t shard) const
 inline std::string Host::data_folder() const {
   detail::Collected path;
   const auto ask = offered(node_, &muster_node_v1::data_folder);
-  require_ok(ask(node_->self, path.sink()), "the host has no folder for data");
+  require_ok(ask(node_->self, path.sink()), "the host has no data directory");
   return path.take();
 }
 

@@ -27,7 +27,7 @@ struct Instance {
       return T(host);
     } else {
       static_assert(std::is_default_constructible_v<T>,
-                    "construct it from (Host, Options), (Host) or nothing");
+                    "the class must be constructible from (Host, Options), (Host) or no arguments");
       return T();
     }
   }

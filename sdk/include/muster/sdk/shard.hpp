@@ -43,7 +43,7 @@ class ShardHost {
     const auto find = offered(table_, &muster_shard::find_group);
     const muster_code code = find(table_->self, to_str(group), &owner);
     if (code == MUSTER_UNAVAILABLE) return std::nullopt;
-    require_ok(code, "the directory failed");
+    require_ok(code, "the group directory lookup failed");
     return GroupOwner{owner};
   }
 

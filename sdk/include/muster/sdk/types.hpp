@@ -139,7 +139,7 @@ constexpr bool covers(const Table& table, Member Table::* member) {
 template <class Table, class Slot>
 Slot offered(const Table* table, Slot Table::* slot) {
   if (table == nullptr || !covers(*table, slot) || table->*slot == nullptr) {
-    throw Failure(MUSTER_UNAVAILABLE, "the host does not offer this slot");
+    throw Failure(MUSTER_UNAVAILABLE, "the host does not provide this callback");
   }
   return table->*slot;
 }

@@ -88,14 +88,15 @@ class OwnerCollector {
   }
   void take(std::uint64_t partition, std::uint32_t member) {
     if (partition >= out_->owner.size()) return complain(partition, "does not exist");
-    if (member >= view_.member_count) return complain(partition, "is given to nobody");
-    if (out_->owner[partition] != MUSTER_NONE) complain(partition, "is given twice");
+    if (member >= view_.member_count)
+      return complain(partition, "is assigned to an unknown member");
+    if (out_->owner[partition] != MUSTER_NONE) complain(partition, "is assigned twice");
     out_->owner[partition] = member;
   }
   void check(std::uint32_t partition, std::uint32_t topic) {
     const std::uint32_t member = out_->owner[partition];
     if (member == MUSTER_NONE) return complain(partition, "has no owner");
-    if (!subscribes(view_, member, topic)) complain(partition, "went to a non-subscriber");
+    if (!subscribes(view_, member, topic)) complain(partition, "is assigned to a non-subscriber");
   }
   void complain(std::uint64_t partition, std::string_view what) {
     if (!out_->problem.empty()) return;

@@ -53,7 +53,7 @@ class AssignorRigOf {
     for (std::size_t left = 4 * views.size(); left > 0; --left) {
       const std::size_t at = random() % views.size();
       if (run(life.self, *views[at]) == alone[at]) continue;
-      return "view " + std::to_string(at) + " gave another result when it ran again";
+      return "view " + std::to_string(at) + " produced a different result on a second run";
     }
     return {};
   }

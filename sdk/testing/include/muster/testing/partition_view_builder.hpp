@@ -43,7 +43,7 @@ class PartitionViewBuilder {
     return *this;
   }
   PartitionViewBuilder& member(ViewMember member) {
-    if (!members_.emplace(member.id, member).second) throw std::logic_error("member twice");
+    if (!members_.emplace(member.id, member).second) throw std::logic_error("duplicate member");
     return *this;
   }
 

@@ -59,14 +59,14 @@ class ProtocolRig : public RigCore {
   // The whole way of a request: route, decide part by part, join. All parts live in this shard.
   Buffer answer(const RequestSpec& spec) {
     const Routed routed = route(spec);
-    if (routed.code != MUSTER_OK) throw std::logic_error("route refused the body");
+    if (routed.code != MUSTER_OK) throw std::logic_error("route rejected the request body");
     std::vector<Buffer> bodies;
     for (const RoutedPart& part : routed.parts) {
       RequestSpec one = spec;
       one.body = part.body;
       one.key = part.key;
       const Outcome outcome = decide(one);
-      if (!outcome.response) throw std::logic_error("no answer: " + outcome.error);
+      if (!outcome.response) throw std::logic_error("no response: " + outcome.error);
       bodies.push_back(*outcome.response);
     }
     return join(spec, bodies);

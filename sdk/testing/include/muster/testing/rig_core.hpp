@@ -61,7 +61,7 @@ class RigCore {
   void reload() {
     const Buffer before = digest(MUSTER_DIGEST_DURABLE);
     table_->shard_close(std::exchange(shard_object_, nullptr));
-    if (load() != MUSTER_OK) throw std::logic_error("the shard does not load again");
+    if (load() != MUSTER_OK) throw std::logic_error("the shard failed to reload");
     if (loaded.records().empty() && digest(MUSTER_DIGEST_DURABLE) != before) {
       throw std::logic_error("the durable state differs after a reload");
     }
@@ -179,7 +179,7 @@ inline void RigCore::apply(Outcome& outcome) {
     if (!write.is_note) shard.keep(write.key, write.value);
     if (write.is_note || claims(write.key)) {
       if (replay(write.is_note, write.key, write.value) != MUSTER_OK) {
-        throw std::logic_error("replay refused what a slot emitted");
+        throw std::logic_error("replay rejected a record or note that a callback emitted");
       }
     } else if (const auto group = group_of(write.key); group && !write.value) {
       // A foreign protocol's tombstone gives the id up.

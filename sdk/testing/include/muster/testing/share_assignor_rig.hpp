@@ -86,9 +86,10 @@ class ShareCollector {
   void take(std::uint64_t partition, std::uint32_t member) {
     if (partition >= out_->members.size()) return complain(partition, "does not exist");
     if (member == MUSTER_NONE) return;
-    if (member >= group_.member_count) return complain(partition, "is given to nobody");
+    if (member >= group_.member_count)
+      return complain(partition, "is assigned to an unknown member");
     if (!out_->members[partition].insert(member).second) {
-      complain(partition, "is given to one member twice");
+      complain(partition, "is assigned to one member twice");
     }
   }
   void check(std::uint32_t partition, std::uint32_t topic) {
@@ -99,7 +100,8 @@ class ShareCollector {
     }
     if (members.empty()) return complain(partition, "has no member");
     for (const std::uint32_t member : members) {
-      if (!subscribes(group_, member, topic)) complain(partition, "went to a non-subscriber");
+      if (!subscribes(group_, member, topic))
+        complain(partition, "is assigned to a non-subscriber");
     }
   }
   void complain(std::uint64_t partition, std::string_view what) {

@@ -81,7 +81,7 @@ class ShareViewBuilder {
         if (owned == topics.end()) continue;
         for (const std::uint32_t number : owned->second) {
           if (number >= shared_.topic_first[topic + 1] - shared_.topic_first[topic]) {
-            throw std::logic_error(id + " owns what does not exist");
+            throw std::logic_error(id + " owns a partition that does not exist");
           }
           partitions_.push_back(shared_.topic_first[topic] + number);
         }

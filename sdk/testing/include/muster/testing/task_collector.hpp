@@ -94,7 +94,7 @@ class TaskCollector {
       if (task >= out_->active.size()) {
         complain("task " + std::to_string(task), "does not exist");
       } else if (member >= view_.member_count) {
-        complain(name(static_cast<std::uint32_t>(task)), "is given to nobody");
+        complain(name(static_cast<std::uint32_t>(task)), "is assigned to an unknown member");
       } else {
         take(static_cast<std::uint32_t>(task), member);
       }
@@ -139,7 +139,8 @@ class TaskCollector {
     if (out_->active[task] != MUSTER_NONE) members.push_back(out_->active[task]);
     std::set<std::uint32_t> processes;
     for (const std::uint32_t member : members) {
-      if (!runs(member, subtopology)) complain(name(task), "went to a member that cannot run it");
+      if (!runs(member, subtopology))
+        complain(name(task), "is assigned to a member that cannot run it");
       if (!processes.insert(view_.member_processes[member]).second) {
         complain(name(task), "is on one process twice");
       }

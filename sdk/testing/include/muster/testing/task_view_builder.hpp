@@ -40,7 +40,7 @@ class TaskViewBuilder {
   TaskViewBuilder& member(TaskMember member) {
     if (member.process.empty()) member.process = member.id;
     const std::string id = member.id;
-    if (!members_.emplace(id, std::move(member)).second) throw std::logic_error("member twice");
+    if (!members_.emplace(id, std::move(member)).second) throw std::logic_error("duplicate member");
     return *this;
   }
   // Takes one that left, for the next build.
@@ -110,7 +110,7 @@ class TaskViewBuilder {
 
   TaskViewBuilder& subtopology(std::string id, Subtopology what) {
     if (!subtopologies_.emplace(std::move(id), what).second) {
-      throw std::logic_error("sub-topology twice");
+      throw std::logic_error("duplicate subtopology");
     }
     return *this;
   }
