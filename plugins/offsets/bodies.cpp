@@ -52,7 +52,7 @@ void join_entries(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink&
   Response whole;
   for (const sdk::Bytes part : parts) {
     auto answer = protocol::decode<Response>(part, request.version());
-    if (!answer) throw sdk::Failure(MUSTER_INTERNAL, "a part's answer cannot be read");
+    if (!answer) throw sdk::Failure(MUSTER_INTERNAL, "cannot decode a partial response");
     auto& more = (*answer).*Entries;
     auto& all = whole.*Entries;
     all.insert(all.end(), std::make_move_iterator(more.begin()),
@@ -67,7 +67,7 @@ void join_lists(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& o
   Response whole;
   for (const sdk::Bytes part : parts) {
     const auto answer = protocol::decode<Response>(part, request.version());
-    if (!answer) throw sdk::Failure(MUSTER_INTERNAL, "a part's answer cannot be read");
+    if (!answer) throw sdk::Failure(MUSTER_INTERNAL, "cannot decode a partial response");
     if (answer->error_code == code(protocol::Error::not_coordinator)) continue;
     if (answer->error_code != 0) {
       whole.groups.clear();
@@ -102,7 +102,8 @@ void OffsetsProtocol::route(const sdk::Request& request, sdk::RouteSink& out) co
       return route_ids(distinct(message.groups_names), request, out,
                        [](std::string_view id) { return protocol::DeleteGroupsRequest{{id}}; });
     }
-    default: throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that was not claimed");
+    default:
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
 }
 
@@ -119,7 +120,10 @@ void OffsetsProtocol::join(const sdk::Request& request, sdk::Parts parts,
       return join_entries<DeleteGroupsResponse, &DeleteGroupsResponse::results>(request, parts,
                                                                                 out);
     case ListGroupsRequest::api_key: return join_lists(request, parts, out);
-    default: throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that is never split");
+    default:
+      throw sdk::Failure(
+          MUSTER_INVALID_ARGUMENT,
+          "requests of this API are never split, so there are no responses to merge");
   }
 }
 

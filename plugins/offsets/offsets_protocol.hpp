@@ -44,15 +44,15 @@ class OffsetsProtocol {
       sdk::int_option("offset.metadata.max.bytes")
           .by_default("4096")
           .range("0", "2147483647")
-          .doc("Longest metadata of a committed offset, in UTF-16 units."),
+          .doc("Maximum length of a committed offset's metadata, in UTF-16 code units."),
       sdk::int_option("offsets.retention.minutes")
           .by_default("10080")
           .range("1", "2147483647")
-          .doc("How long offsets that nobody uses are kept."),
+          .doc("How long unused committed offsets are retained."),
       sdk::long_option("offsets.retention.check.interval.ms")
           .by_default("600000")
           .range("1", nullptr)
-          .doc("How often expired offsets and groups are looked for."),
+          .doc("Interval between checks for expired offsets and groups."),
   };
 
   OffsetsProtocol(const sdk::Host& services, const sdk::Options& values)
@@ -63,8 +63,8 @@ class OffsetsProtocol {
         commits(sdk::coordinator_counter(host, "offset_commit_count", "Committed offsets")),
         expirations(sdk::coordinator_counter(host, "offset_expiration_count", "Expired offsets")),
         deletions(sdk::coordinator_counter(host, "offset_deletion_count",
-                                           "Offsets that OffsetDelete removed")),
-        count(sdk::coordinator_gauge(host, "offset_count", "Offsets that are kept")) {}
+                                           "Offsets deleted by OffsetDelete")),
+        count(sdk::coordinator_gauge(host, "offset_count", "Offsets currently stored")) {}
 
   void route(const sdk::Request& request, sdk::RouteSink& out) const;
   void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;

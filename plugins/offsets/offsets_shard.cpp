@@ -66,7 +66,8 @@ void OffsetsShard::decide(const sdk::Request& request, sdk::Decision& out) const
     case protocol::DescribeGroupsRequest::api_key:
       return handle(&describe_groups, view, request, out);
     case protocol::DeleteGroupsRequest::api_key: return handle(&delete_groups, view, request, out);
-    default: throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that was not claimed");
+    default:
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
 }
 

@@ -140,7 +140,7 @@ void replay_record(sdk::Bytes key, std::optional<sdk::Bytes> value, CommittedOff
 }
 
 void replay_note(sdk::Bytes key, std::optional<sdk::Bytes> value, CommittedOffsets& into) {
-  if (key.empty()) throw sdk::Failure(MUSTER_CORRUPT, "a note without a type");
+  if (key.empty()) throw sdk::Failure(MUSTER_CORRUPT, "missing note type");
   const std::string_view rest = sdk::as_text(key.subspan(1));
   switch (static_cast<NoteType>(key[0])) {
     case NoteType::emptied_group: {
@@ -164,7 +164,7 @@ void replay_note(sdk::Bytes key, std::optional<sdk::Bytes> value, CommittedOffse
       return;
     }
   }
-  throw sdk::Failure(MUSTER_CORRUPT, "a note of an unknown type");
+  throw sdk::Failure(MUSTER_CORRUPT, "unknown or malformed note");
 }
 
 }  // namespace muster::offsets

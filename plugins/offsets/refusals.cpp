@@ -73,7 +73,8 @@ void OffsetsProtocol::refuse(const sdk::Request& request, std::int16_t kafka_err
       return refuse_whole<ListGroupsRequest, ListGroupsResponse>(request, kafka_error, out);
     case OffsetDeleteRequest::api_key:
       return refuse_whole<OffsetDeleteRequest, OffsetDeleteResponse>(request, kafka_error, out);
-    default: throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that was not claimed");
+    default:
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
 }
 

@@ -30,7 +30,7 @@ Versions parse_versions(const std::string& text) {
   if (used == text.size()) return {first, first};
   if (text.substr(used) == "+") return {first, open_end};
   if (text[used] == '-') return {first, std::stoi(text.substr(used + 1))};
-  throw std::runtime_error("versions '" + text + "' make no sense");
+  throw std::runtime_error("version range '" + text + "' is invalid");
 }
 
 Versions versions_of(const Json& json, const char* key) {
@@ -137,15 +137,15 @@ class Loader {
       throw std::runtime_error("field " + field.name + ": " + why);
     };
     if (field.tag && json.at("taggedVersions") != json.at("versions")) {
-      refuse("tagged in some of its versions only");
+      refuse("a field must be tagged in all of its versions or in none");
     }
     const bool can_be_null = field.array || field.kind == Kind::string ||
                              field.kind == Kind::bytes || field.kind == Kind::structure;
-    if (field.optional() && !can_be_null) refuse("this type has no null");
+    if (field.optional() && !can_be_null) refuse("this type is not nullable");
     const bool plain_default = !field.array && field.kind != Kind::structure &&
                                field.kind != Kind::bytes && field.kind != Kind::uuid;
     if (field.default_value && field.default_value != "null" && !plain_default) {
-      refuse("this type has no default but null");
+      refuse("the default of this type must be null");
     }
     if (field.array &&
         (field.kind == Kind::bytes || field.kind == Kind::boolean || field.kind == Kind::float64)) {
@@ -165,7 +165,7 @@ const Struct& Message::find(const std::string& struct_name) const {
   for (const Struct& s : structs) {
     if (s.name == struct_name) return s;
   }
-  throw std::runtime_error("no struct " + struct_name);
+  throw std::runtime_error("unknown struct " + struct_name);
 }
 
 std::string read_file(const std::filesystem::path& path) {

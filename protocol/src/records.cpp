@@ -15,7 +15,7 @@ std::optional<Bytes> read_nullable(Reader& in) {
 bool RecordReader::next(Record& record) {
   if (!in_.ok()) return false;
   if (left_ <= 0) {
-    if (in_.remaining() > 0) in_.fail("bytes behind the last record");
+    if (in_.remaining() > 0) in_.fail("trailing bytes after the last record");
     return false;
   }
   --left_;
@@ -26,7 +26,8 @@ bool RecordReader::next(Record& record) {
   }
   const std::size_t after = in_.remaining() - static_cast<std::size_t>(size);
   read_body(record);
-  if (in_.ok() && in_.remaining() != after) in_.fail("record of another length than it says");
+  if (in_.ok() && in_.remaining() != after)
+    in_.fail("record size differs from its declared length");
   return in_.ok();
 }
 

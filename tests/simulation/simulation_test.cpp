@@ -72,7 +72,7 @@ TEST(SimulationReach, EverythingThatMayHappenToApplicationsDoes) {
   expect_to_see({"has committed",
                  "is refused its commit",
                  "its session expired",
-                 "did not give up its tasks",
+                 "did not revoke its tasks",
                  "error 113",
                  "error 111",
                  "error 132",

@@ -102,10 +102,8 @@ TEST_F(Starting, AnotherNumberOfShardsIsToldWithWhatKeepsTheOld) {
   const Ended ended =
       serve_with(bad("assign_sleeps"), "--set offsets.topic.num.partitions=4 --set " + folder);
   EXPECT_EQ(ended.code, 1) << ended.said;
-  EXPECT_THAT(
-      ended.said,
-      HasSubstr(
-          "was made with 3 shards, not with 4; set offsets.topic.num.partitions to the value"));
+  EXPECT_THAT(ended.said, HasSubstr("was created with 3 shards and cannot be opened with 4; set "
+                                    "offsets.topic.num.partitions to the value"));
 }
 
 }  // namespace

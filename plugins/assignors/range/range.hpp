@@ -21,7 +21,7 @@ class RangeAssignor {
   static constexpr const char* host_co_partitioned_name =
       "group.consumer.assignor.range.co.partitioned";
   static constexpr const char* co_partitioned_doc =
-      "Whether range, where it looks at racks, keeps topics co-partitioned.";
+      "Whether the range assignor keeps topics co-partitioned during rack-aware assignment.";
   static constexpr muster_option options[] = {
       racks::host_rack_aware_option,
       racks::rack_aware_option,

@@ -13,40 +13,42 @@ namespace muster::embedded {
 inline constexpr muster_option declared_options[] = {
     sdk::bool_option("auto.create.topics.enable")
         .by_default("true")
-        .doc("Metadata requests that allow it create the topics they name"),
-    sdk::bool_option("delete.topic.enable").by_default("true").doc("Topics may be deleted"),
+        .doc("Whether a Metadata request may create missing topics automatically"),
+    sdk::bool_option("delete.topic.enable").by_default("true").doc("Whether topics can be deleted"),
     sdk::int_option("num.partitions")
         .by_default("1")
         .range("1", "2147483647")
-        .doc("Partitions of a topic that does not say how many"),
+        .doc("Default number of partitions for a new topic"),
     sdk::int_option("default.replication.factor")
         .by_default("1")
         .range("1", "32767")
-        .doc("Replicas of a topic that does not say how many; this broker holds one"),
+        .doc("Default replication factor for a new topic; this broker stores a single replica"),
     sdk::int_option("message.max.bytes")
         .by_default("1048588")
         .range("0", "2147483647")
-        .doc("Largest record batch; topics override it as max.message.bytes"),
+        .doc("Maximum record batch size in bytes; the topic config max.message.bytes overrides it"),
     sdk::int_option("fetch.max.bytes")
         .by_default("57671680")
         .range("1024", "2147483647")
-        .doc("Most bytes in one answer to a fetch"),
+        .doc("Maximum size of a Fetch response in bytes"),
     sdk::int_option("max.incremental.fetch.session.cache.slots")
         .by_default("1000")
         .range("0", "2147483647")
-        .doc("Most fetch sessions; clients without one name all partitions in every fetch"),
+        .doc("Maximum number of fetch sessions; a client without a session must send full Fetch "
+             "requests"),
     sdk::string_option("log.message.timestamp.type")
         .by_default("CreateTime")
         .one_of("CreateTime,LogAppendTime")
-        .doc("Whose clock records carry"),
+        .doc("Whether record timestamps are set by the producer (CreateTime) or the broker "
+             "(LogAppendTime)"),
     sdk::long_option("log.message.timestamp.before.max.ms")
         .by_default("9223372036854775807")
         .range("0", nullptr)
-        .doc("How far a record's timestamp may lie in the past"),
+        .doc("How far a record's timestamp may be behind the broker's clock"),
     sdk::long_option("log.message.timestamp.after.max.ms")
         .by_default("3600000")
         .range("0", nullptr)
-        .doc("How far a record's timestamp may lie in the future"),
+        .doc("How far a record's timestamp may be ahead of the broker's clock"),
     sdk::int_option("producer.id.expiration.ms")
         .by_default("86400000")
         .range("1", "2147483647")
@@ -54,50 +56,54 @@ inline constexpr muster_option declared_options[] = {
     sdk::string_option("log.storage")
         .by_default("disk")
         .one_of("disk,memory")
-        .doc("disk: topics and records are kept in log.dir; memory: they end with the process"),
-    sdk::string_option("log.dir").doc(
-        "The folder of topics and records; empty: 'log' in the plugin's own folder in "
-        "host.data_dir"),
+        .doc("Where topics and records are stored: 'disk' uses log.dir; 'memory' loses them when "
+             "the process exits"),
+    sdk::string_option("log.dir").doc("Directory for topics and records; if empty, 'log' in the "
+                                      "plugin's directory under host.data_dir"),
     sdk::long_option("log.flush.interval.messages")
         .by_default("9223372036854775807")
         .range("1", nullptr)
-        .doc("Records of a partition after which they are forced to the disk; without that they "
-             "survive the end of the process, but not of the machine"),
+        .doc("Number of records written to a partition before it is synced to disk; unsynced "
+             "records survive a process crash but not a machine failure"),
     sdk::list_option("log.cleanup.policy")
         .by_default("delete")
         .one_of("compact,delete")
-        .doc("What happens to old records; topics override it as cleanup.policy"),
+        .doc(
+            "Default cleanup policy for old records; the topic config cleanup.policy overrides it"),
     sdk::int_option("log.segment.bytes")
         .by_default("1073741824")
         .range("1048576", "2147483647")
-        .doc("Most bytes of a segment, and so of a batch; topics override it as segment.bytes"),
+        .doc("Maximum segment size in bytes, which also limits the batch size; the topic config "
+             "segment.bytes overrides it"),
     sdk::int_option("max.decompressed.message.bytes")
         .by_default("2147483639")
         .range("1", "2147483639")
-        .doc("Largest record once it is unpacked; topics override it"),
+        .doc("Maximum size of a decompressed record; a topic config can override it"),
     sdk::long_option("log.retention.ms")
         .range("-1", nullptr)
-        .doc("How long records are kept, -1: for ever; topics override it as retention.ms"),
+        .doc("How long records are retained, or -1 for no limit; the topic config retention.ms "
+             "overrides it"),
     sdk::int_option("log.retention.minutes")
         .range("-1", "2147483647")
-        .doc("How long in minutes, where log.retention.ms is not set"),
+        .doc("Retention time in minutes, used if log.retention.ms is not set"),
     sdk::int_option("log.retention.hours")
         .by_default("168")
         .range("-1", "2147483647")
-        .doc("How long in hours, where neither log.retention.ms nor log.retention.minutes is set"),
+        .doc("Retention time in hours, used if neither log.retention.ms nor log.retention.minutes "
+             "is set"),
     sdk::long_option("log.retention.bytes")
         .by_default("-1")
-        .doc("Most bytes of a partition before the oldest records are deleted, -1: any size; "
-             "topics override it as retention.bytes"),
+        .doc("Partition size in bytes above which the oldest records are deleted, or -1 for no "
+             "limit; the topic config retention.bytes overrides it"),
     sdk::long_option("log.retention.check.interval.ms")
         .by_default("300000")
         .range("1", nullptr)
-        .doc("How often logs are cut by retention.ms and retention.bytes of their topics"),
+        .doc("How often each topic's retention.ms and retention.bytes are enforced"),
     sdk::int_option("max.request.partition.size.limit")
         .by_default("2000")
         .range("1", "2147483647")
-        .doc("Most partitions in one answer of DescribeTopicPartitions"),
-    sdk::string_option("broker.rack").doc("The rack this broker says it is in"),
+        .doc("Maximum number of partitions in a DescribeTopicPartitions response"),
+    sdk::string_option("broker.rack").doc("Rack ID that this broker advertises"),
 };
 
 struct Settings {

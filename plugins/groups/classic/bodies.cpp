@@ -50,7 +50,7 @@ protocol::Buffer refusal(const sdk::Request& request, const No& no, Error error)
       return earlier ? *std::move(earlier) : leave_error(error, version);
     }
     default:
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that this protocol does not create");
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not route this API key");
   }
 }
 
@@ -68,7 +68,7 @@ void route(const sdk::Request& request, sdk::RouteSink& out) {
     case HeartbeatRequest::api_key: return route_by_group<HeartbeatRequest>(request, out);
     case LeaveGroupRequest::api_key: return route_by_group<LeaveGroupRequest>(request, out);
     default:
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that this protocol does not create");
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not route this API key");
   }
 }
 

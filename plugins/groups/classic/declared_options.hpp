@@ -10,11 +10,11 @@ inline constexpr muster_option declared_options[] = {
     sdk::int_option("group.min.session.timeout.ms")
         .by_default("6000")
         .range("0", "2147483647")
-        .doc("The shortest session timeout that a classic member may ask for."),
+        .doc("Minimum session timeout that a classic group member may request."),
     sdk::int_option("group.max.session.timeout.ms")
         .by_default("1800000")
         .range("0", "2147483647")
-        .doc("The longest session timeout that a classic member may ask for."),
+        .doc("Maximum session timeout that a classic group member may request."),
     sdk::int_option("group.initial.rebalance.delay.ms")
         .by_default("3000")
         .range("0", "2147483647")
@@ -22,7 +22,7 @@ inline constexpr muster_option declared_options[] = {
     sdk::int_option("group.max.size")
         .by_default("2147483647")
         .range("1", "2147483647")
-        .doc("The most members a classic group may have."),
+        .doc("Maximum number of members in a classic group."),
 };
 
 }  // namespace muster::classic

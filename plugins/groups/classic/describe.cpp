@@ -33,7 +33,7 @@ class Description {
     }
     const Group* group = context_.state.find(id);
     if (group == nullptr) {
-      throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("no classic group ", id));
+      throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown classic group ", id));
     }
     describe(*group, out);
     if (wants_operations_) out.authorized_operations = operations(id);

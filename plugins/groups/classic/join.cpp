@@ -184,7 +184,7 @@ void JoinGroup::add(Draft& draft, std::string member_id) const {
   member.join = draft.request();
   draft.set_pending(member.id, false);
   draft.start_timer(Timer::session, member.id, new_member_join_timeout_ms);
-  const std::string why = reason(sdk::text("member ", member.id, " joins"));
+  const std::string why = reason(sdk::text("member ", member.id, " joined"));
   draft.put(std::move(member));
   rebalance_or_complete_join(draft, why);
 }
@@ -216,12 +216,12 @@ void JoinGroup::rejoin(Draft& draft, const Member& member) const {
     // The answer to its join may have been lost.
     case GroupState::completing_rebalance:
       if (offers_the_same) return answer_again(draft, member, is_leader);
-      return update(draft, member, "changes its protocols");
+      return update(draft, member, "changed its protocols");
     // A leader that rejoins has seen what others have not: topics that changed.
     case GroupState::stable:
-      if (is_leader) return update(draft, member, "leads and rejoins");
+      if (is_leader) return update(draft, member, "rejoined as the leader");
       if (offers_the_same) return answer_again(draft, member, false);
-      return update(draft, member, "changes its protocols");
+      return update(draft, member, "changed its protocols");
     case GroupState::empty: break;
   }
   draft.answer(error(Error::unknown_member_id, member.id));

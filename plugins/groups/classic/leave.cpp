@@ -31,7 +31,7 @@ std::vector<Identity> leaving(const LeaveGroupRequest& message, std::int16_t ver
 
 void remove(Draft& draft, const std::string& member_id, const Identity& identity) {
   draft.context.host.info("group ", draft.group_id, ": member ", member_id,
-                          " leaves: ", identity.reason.value_or("not provided"));
+                          " left: ", identity.reason.value_or("not provided"));
   draft.cancel_timer(Timer::session, member_id);
   remove_member(draft, member_id);
 }

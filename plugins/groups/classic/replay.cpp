@@ -84,9 +84,9 @@ void State::remove(std::string_view group, sdk::Directory& directory) {
 }
 
 void State::replay_note(const sdk::Replayed& replayed) {
-  if (!replayed.value) corrupt("unknown note");
+  if (!replayed.value) corrupt("unknown or malformed note");
   auto read = read_note(replayed.key, *replayed.value);
-  if (!read) corrupt("unknown note");
+  if (!read) corrupt("unknown or malformed note");
   if (std::holds_alternative<HandedOverNote>(read->note)) {
     const auto gone = handed_over_.find(read->group);
     if (gone != handed_over_.end()) handed_over_.erase(gone);

@@ -30,7 +30,7 @@ Shard::Shard(ClassicGroups& plugin, sdk::ShardHost host)
 const Group& Shard::existing(std::string_view group) const {
   const Group* found = state_.find(group);
   if (found == nullptr) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("no classic group ", group));
+    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown classic group ", group));
   }
   return *found;
 }
@@ -39,7 +39,7 @@ namespace {
 
 void rebalance_if_wanted(Draft& draft) {
   if (!draft.header.wants_rebalance()) return;
-  prepare_rebalance(draft, "the group comes from another protocol");
+  prepare_rebalance(draft, "the group was converted from another protocol");
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ void Shard::on_loaded(sdk::Decision& decision) const {
     Draft draft(context, id, *group);
     for (const auto& [member_id, member] : group->roster.members()) draft.start_session(member);
     if (group->roster.members().size() > settings_.max_size) {
-      prepare_rebalance(draft, "the group has more members than it may have");
+      prepare_rebalance(draft, "the group exceeds its maximum size");
     }
     rebalance_if_wanted(draft);
     draft.emit(decision);
@@ -75,13 +75,13 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
       return describe_groups(context, request, groups::parse<DescribeGroupsRequest>(request),
                              decision);
     default:
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that this protocol does not claim");
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
 }
 
 void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   const auto key = parse_timer_key(text);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a timer of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown timer key");
   const Group* group = state_.find(key->group);
   if (group == nullptr) return;
   const Context context = this->context();

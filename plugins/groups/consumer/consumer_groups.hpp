@@ -66,7 +66,7 @@ class ConsumerGroups {
   }
   void work(const sdk::Work& work, sdk::BytesSink& out) const {
     if (work.kind != regex_work) {
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not work of this protocol");
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown work kind");
     }
     out.write(sdk::Bytes(match_regexes(host_, work.input)));
   }

@@ -106,7 +106,7 @@ void become_classic(Draft& draft, const AllStaying& members, bool rebalance) {
   draft.records.classic_group(value);
   for (const auto& [id, member] : group.members()) draft.cancel_timers(id);
   answer_all_waiting(draft);
-  draft.context.host.info("group ", draft.group_id, " becomes a classic group");
+  draft.context.host.info("group ", draft.group_id, " is downgraded to a classic group");
 }
 
 }  // namespace

@@ -115,7 +115,7 @@ void apply_matches(Draft& draft, sdk::Bytes result) {
     }
     draft.records.regex(pattern, now);
   }
-  if (!in.ok()) throw sdk::Failure(MUSTER_CORRUPT, "the result of work/regex cannot be read");
+  if (!in.ok()) throw sdk::Failure(MUSTER_CORRUPT, "cannot decode the result of work/regex");
   draft.notes.resolved_version = version;
   const std::uint64_t hash = draft.hash_after(change);
   if (!topics_changed && hash == group.metadata_hash) return;

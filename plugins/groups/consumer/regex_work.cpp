@@ -43,7 +43,7 @@ Input read_input(sdk::Bytes bytes) {
   protocol::read_array(in, input.patterns, strings);
   protocol::read_array(in, input.topics, strings);
   if (!in.ok() || in.remaining() != 0) {
-    throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "the input of work/regex cannot be read");
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "cannot decode the input of work/regex");
   }
   return input;
 }
@@ -89,7 +89,8 @@ Names matches(const Input& input, std::string_view pattern, Permission& permissi
 }  // namespace
 
 protocol::Buffer regex_input(const Context& context, const Group& group) {
-  if (!group.notes.regex_run) throw sdk::Failure(MUSTER_UNAVAILABLE, "nobody asked for a match");
+  if (!group.notes.regex_run)
+    throw sdk::Failure(MUSTER_UNAVAILABLE, "no regular expression resolution is pending");
   const sdk::Metadata metadata = context.metadata();
   const Names patterns = [&] {
     Names out;

@@ -117,7 +117,7 @@ class Replay {
     const Member* member = group == nullptr ? nullptr : group->find_member(key.member_id);
     if (member == nullptr) return;
     if (member->current.epoch != leave_epoch || group->targets().contains(key.member_id)) {
-      corrupt("a member is removed that still has an assignment");
+      corrupt("tombstone for a member that still has an assignment");
     }
     group->drop_member(key.member_id);
   }
@@ -127,7 +127,7 @@ class Replay {
     if (in_.value) {
       CurrentAssignment current = to_current(value_of<CurrentValue>(in_));
       if (!own(key.group_id).put_current(key.member_id, std::move(current))) {
-        corrupt("two members hold a partition");
+        corrupt("a partition is assigned to two members");
       }
     } else if (Group* group = known(key.group_id)) {
       group->drop_current(key.member_id);
@@ -153,7 +153,8 @@ class Replay {
       group.assignment_epoch = value.assignment_epoch;
       group.assignment_timestamp_ms = value.assignment_timestamp;
     } else if (Group* group = known(key.group_id)) {
-      if (!group->targets().empty()) corrupt("an assignment is removed that still has members");
+      if (!group->targets().empty())
+        corrupt("tombstone for a target assignment that still has members");
       group->assignment_epoch = -1;
       group->assignment_timestamp_ms = 0;
     }
@@ -171,7 +172,7 @@ class Replay {
     const Group* group = known(key.group_id);
     if (group == nullptr) return;
     if (!group->members().empty() || !group->targets().empty() || group->assignment_epoch != -1) {
-      corrupt("a group is removed that still has members or an assignment");
+      corrupt("tombstone for a group that still has members or an assignment");
     }
     for (const auto& [token, waiting] : group->waiting) state_.waiting_.erase(token);
     state_.groups_.erase(state_.groups_.find(key.group_id));
@@ -240,7 +241,7 @@ void State::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
     case protocol::ConsumerGroupTargetAssignmentMemberKey::record_type: return replay.target();
     case protocol::ConsumerGroupCurrentMemberAssignmentKey::record_type: return replay.current();
     case protocol::ConsumerGroupRegularExpressionKey::record_type: return replay.regex();
-    default: corrupt("unknown type");
+    default: corrupt("unknown record type");
   }
 }
 
@@ -248,7 +249,7 @@ void State::replay_note(const sdk::Replayed& replayed) {
   std::optional<protocol::Bytes> value;
   if (replayed.value) value = *replayed.value;
   std::optional<Note> note = read_note(replayed.key, value);
-  if (!note) corrupt("unknown note");
+  if (!note) corrupt("unknown or malformed note");
   if (const auto* topics = std::get_if<NewTopicsNote>(&*note)) {
     new_topics_version_ = topics->version;
   } else if (auto* of_group = std::get_if<GroupNote>(&*note)) {

@@ -30,7 +30,7 @@ void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
 const Group& Shard::existing(std::string_view group) const {
   const Group* found = state_.find(group);
   if (found == nullptr) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("no consumer group ", group));
+    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown consumer group ", group));
   }
   return *found;
 }
@@ -76,7 +76,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
     case LeaveRequest::api_key:
       return leave(context, request, groups::parse<LeaveRequest>(request), decision);
     default:
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that this protocol does not claim");
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
 }
 
@@ -118,7 +118,7 @@ std::string_view reason(Timer timer) {
 
 void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   const auto key = parse_timer_key(text);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a timer of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown timer key");
   const Group* group = state_.find(key->group);
   const Member* member = group == nullptr ? nullptr : group->find_member(key->member);
   if (member == nullptr) return;
@@ -146,7 +146,7 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a task of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
   const Group& group = existing(key->group);
   const Context context = this->context();
   if (key->offload == Offload::regex) return out.bytes(regex_input(context, group));
@@ -156,7 +156,7 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
   const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a task of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
   const Group* group = state_.find(key->group);
   if (group == nullptr) return;  // gone meanwhile
   const Context context = this->context();
@@ -172,7 +172,7 @@ void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
 void Shard::on_matches(const sdk::TaskResult& result, Draft& draft) const {
   draft.notes.regex_run.reset();
   if (result.ok()) return apply_matches(draft, result.bytes());
-  host_.warn("group ", draft.group_id, ": its regular expressions could not be matched");
+  host_.warn("group ", draft.group_id, ": cannot resolve its regular expression subscriptions");
 }
 
 // A result is used if it is newer than the target the group has, even if the group has moved on
@@ -188,8 +188,8 @@ void Shard::on_assignment(const sdk::Task& task, const sdk::TaskResult& result,
   std::optional<NewAssignment> assignment;
   if (!result.ok()) {
     draft.notes.assignor_failed_at_ms = draft.context.now_ms();
-    host_.error("group ", draft.group_id, ": no assignment for epoch ", epoch, " by '", task.kind,
-                "'; the last one stays");
+    host_.error("group ", draft.group_id, ": no assignment was computed for epoch ", epoch, " by '",
+                task.kind, "'; keeping the previous assignment");
   } else if (epoch > draft.group.assignment_epoch) {
     draft.notes.assignor_failed_at_ms = 0;
     targets = apply_assignment(draft, epoch, result.partitions());

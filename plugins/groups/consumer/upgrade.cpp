@@ -48,7 +48,8 @@ Exported export_of(std::string_view group_id, const sdk::GroupOwner& owner) {
 template <class Value>
 Value decoded(const protocol::Buffer& bytes) {
   auto value = protocol::decode_value<Value>(bytes);
-  if (!value) throw sdk::Failure(MUSTER_CORRUPT, "a classic group was exported in another form");
+  if (!value)
+    throw sdk::Failure(MUSTER_CORRUPT, "the exported classic group has an unexpected format");
   return std::move(*value);
 }
 
@@ -65,7 +66,8 @@ constexpr std::string_view custom_assignor =
 ClassicMemberMetadata classic_of(const Details& details) {
   ClassicMemberMetadata out;
   const auto& classic = details.classic_member_metadata;
-  if (!classic) throw sdk::Failure(MUSTER_CORRUPT, "a classic member was exported without itself");
+  if (!classic)
+    throw sdk::Failure(MUSTER_CORRUPT, "an exported classic member has no classic member metadata");
   out.session_timeout_ms = classic->session_timeout_ms;
   for (const auto& protocol : classic->supported_protocols) {
     out.supported_protocols.push_back(
@@ -192,7 +194,7 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
                                                           const sdk::GroupOwner& owner,
                                                           const sdk::Listed& listed) {
   const auto refused = [&](std::string_view why) {
-    context.host.info("group ", group_id, " stays a classic group: ", why);
+    context.host.info("group ", group_id, " cannot be upgraded from the classic protocol: ", why);
     return std::unexpected(cannot(group_id, why));
   };
   if (!context.settings.upgrade_allowed()) return refused("online upgrade is disabled.");
@@ -209,13 +211,14 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
   for (const ClassicMember& member : value.members) {
     const auto details = exported.members.find(member.member_id);
     if (details == exported.members.end()) {
-      throw sdk::Failure(MUSTER_CORRUPT, "a classic group was exported without a member's details");
+      throw sdk::Failure(MUSTER_CORRUPT,
+                         "the exported classic group lacks the metadata of a member");
     }
     const std::string_view why = conversion.add(member, decoded<Details>(details->second));
     if (!why.empty()) return refused(why);
   }
   conversion.finish();
-  context.host.info("group ", group_id, " becomes a consumer group");
+  context.host.info("group ", group_id, " is upgraded to a consumer group");
   return upgraded;
 }
 

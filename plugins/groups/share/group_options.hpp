@@ -14,14 +14,14 @@ inline constexpr muster_option group_options[] = {
         .bounds_of("group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms")
         .range("1", int_max)
         .above("share.heartbeat.interval.ms")
-        .doc("How long a member may be silent before it is removed.")
+        .doc("Time without a heartbeat after which a member is removed.")
         .since(since_first),
     sdk::int_option("share.heartbeat.interval.ms")
         .per_group()
         .default_of("group.share.heartbeat.interval.ms")
         .bounds_of("group.share.min.heartbeat.interval.ms", "group.share.max.heartbeat.interval.ms")
         .range("1", int_max)
-        .doc("The heartbeat interval that members are told.")
+        .doc("Heartbeat interval sent to members.")
         .since(since_first),
     sdk::int_option("share.assignment.interval.ms")
         .per_group()
@@ -29,13 +29,13 @@ inline constexpr muster_option group_options[] = {
         .bounds_of("group.share.min.assignment.interval.ms",
                    "group.share.max.assignment.interval.ms")
         .range("0", int_max)
-        .doc("Least time between two assignments of the group; 0: none.")
+        .doc("Minimum time between two assignments of the group; 0 disables the delay.")
         .since(since_first),
     sdk::bool_option("share.assignor.offload.enable")
         .per_group()
         .internal()
         .default_of("group.share.assignor.offload.enable")
-        .doc("Accepted as in Kafka; assignors always run apart.")
+        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
         .since(since_first),
     sdk::int_option("share.record.lock.duration.ms")
         .per_group()
@@ -50,7 +50,7 @@ inline constexpr muster_option group_options[] = {
         .default_of("group.share.delivery.count.limit")
         .bounds_of("group.share.min.delivery.count.limit", "group.share.max.delivery.count.limit")
         .range("2", int_max)
-        .doc("How often a record is delivered before it is given up.")
+        .doc("Maximum number of delivery attempts before a record is archived.")
         .since(since_first),
     sdk::int_option("share.partition.max.record.locks")
         .per_group()
@@ -58,7 +58,7 @@ inline constexpr muster_option group_options[] = {
         .bounds_of("group.share.min.partition.max.record.locks",
                    "group.share.max.partition.max.record.locks")
         .range("100", int_max)
-        .doc("The most records of a partition that the group may have in flight.")
+        .doc("Maximum number of in-flight records per partition for the group.")
         .since(since_first),
     sdk::string_option("share.auto.offset.reset")
         .per_group()
@@ -70,7 +70,7 @@ inline constexpr muster_option group_options[] = {
         .per_group()
         .by_default("read_uncommitted")
         .one_of("read_committed,read_uncommitted")
-        .doc("Whether records of transactions that were aborted are delivered.")
+        .doc("Whether records from aborted transactions are delivered.")
         .since(since_first),
     sdk::bool_option("share.renew.acknowledge.enable")
         .per_group()
@@ -80,12 +80,13 @@ inline constexpr muster_option group_options[] = {
     sdk::string_option("errors.deadletterqueue.topic.name")
         .per_group()
         .by_default("")
-        .doc("The topic for records that are given up; empty: none.")
+        .doc("Dead-letter topic for records that are rejected or reach the delivery count limit; "
+             "empty disables it.")
         .since(since_first),
     sdk::bool_option("errors.deadletterqueue.copy.record.enable")
         .per_group()
         .by_default("false")
-        .doc("Whether dead-letter records have the key and value of the record.")
+        .doc("Whether dead-letter records include the key and value of the original record.")
         .since(since_first),
 };
 

@@ -84,7 +84,7 @@ class Replay {
     const Member* member = group == nullptr ? nullptr : group->find_member(key.member_id);
     if (member == nullptr) return;
     if (member->current.epoch != leave_epoch || group->targets().contains(key.member_id)) {
-      corrupt("a member is removed that still has an assignment");
+      corrupt("tombstone for a member that still has an assignment");
     }
     group->drop_member(key.member_id);
   }
@@ -101,7 +101,7 @@ class Replay {
     const Group* group = known(key.group_id);
     if (group == nullptr) return;
     if (!group->members().empty() || !group->targets().empty() || group->assignment_epoch != -1) {
-      corrupt("a group is removed that still has members or an assignment");
+      corrupt("tombstone for a group that still has members or an assignment");
     }
     for (const auto& [token, waiting] : group->waiting) state_.waiting_.erase(token);
     state_.groups_.erase(state_.groups_.find(key.group_id));
@@ -116,7 +116,8 @@ class Replay {
       group.assignment_epoch = value.assignment_epoch;
       group.assignment_timestamp_ms = value.assignment_timestamp;
     } else if (Group* group = known(key.group_id)) {
-      if (!group->targets().empty()) corrupt("an assignment is removed that still has members");
+      if (!group->targets().empty())
+        corrupt("tombstone for a target assignment that still has members");
       group->assignment_epoch = -1;
       group->assignment_timestamp_ms = 0;
     }
@@ -176,7 +177,7 @@ class Replay {
       return state_.descriptions_.replay(in_.key, value);
     }
     std::optional<Note> note = read_note(in_.key, value);
-    if (!note) corrupt("unknown note");
+    if (!note) corrupt("unknown or malformed note");
     std::visit([this](auto& of) { apply(of); }, *note);
   }
 
@@ -235,7 +236,7 @@ void State::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
       return replay.state_partitions();
     case snapshot_type: return replay.stored_snapshot();
     case update_type: return replay.stored_state();
-    default: corrupt("unknown type");
+    default: corrupt("unknown record type");
   }
 }
 

@@ -48,7 +48,7 @@ void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
 const Group& Shard::existing(std::string_view group) const {
   const Group* found = state_.find(group);
   if (found == nullptr) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("no share group ", group));
+    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown share group ", group));
   }
   return *found;
 }
@@ -85,7 +85,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
       return share_acknowledge(delivery(), request, groups::parse<ShareAcknowledgeRequest>(request),
                                decision);
     default:
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that this protocol does not claim");
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
 }
 
@@ -97,7 +97,7 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
     return on_letter_timer(delivery(), *timer, decision);
   }
   const auto key = parse_timer_key(text);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a timer of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown timer key");
   const Group* group = state_.find(key->group);
   if (group == nullptr) return;
   if (key->timer == Timer::session) return on_session_expired(*key, *group, decision);
@@ -132,14 +132,14 @@ void Shard::on_disconnect(std::uint64_t connection, sdk::Decision& decision) con
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   const auto id = group_of_assign_key(task.key);
-  if (!id) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a task of this protocol");
+  if (!id) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
   out.shares(AssignorView(*id, existing(*id), context().metadata()).table());
 }
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
   const auto id = group_of_assign_key(task.key);
-  if (!id) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a task of this protocol");
+  if (!id) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
   const Group* group = state_.find(*id);
   if (group == nullptr) return;  // gone meanwhile
   const Context context = this->context();
@@ -161,8 +161,8 @@ void Shard::on_assignment(const sdk::Task& task, const sdk::TaskResult& result,
   std::optional<NewAssignment> assignment;
   if (!result.ok()) {
     draft.notes.assignor_failed_at_ms = draft.context.now_ms();
-    host_.error("group ", draft.group_id, ": no assignment for epoch ", epoch, " by '", task.kind,
-                "'; the last one stays");
+    host_.error("group ", draft.group_id, ": no assignment was computed for epoch ", epoch, " by '",
+                task.kind, "'; keeping the previous assignment");
   } else if (epoch > draft.group.assignment_epoch) {
     draft.notes.assignor_failed_at_ms = 0;
     targets = apply_assignment(draft, epoch, result.shares());

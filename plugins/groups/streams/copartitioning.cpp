@@ -29,8 +29,8 @@ std::optional<std::string> wrong_place(const Subtopology& of, std::string_view w
                                        std::span<const std::int16_t> places, std::size_t size) {
   const auto outside = place_outside(places, size);
   if (!outside) return std::nullopt;
-  return text("A copartition group of subtopology ", of.id, " names ", what, ' ', *outside,
-              ", but there are ", size, ".");
+  return text("A copartition group of subtopology ", of.id, " refers to ", what, ' ', *outside,
+              ", but the number of such topics is ", size, ".");
 }
 
 }  // namespace

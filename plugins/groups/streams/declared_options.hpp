@@ -21,47 +21,47 @@ inline constexpr muster_option declared_options[] = {
         .by_default("45000")
         .range("1", int_max)
         .above("group.streams.heartbeat.interval.ms")
-        .doc("How long a member may be silent before it is removed.")
+        .doc("Time without a heartbeat after which a member is removed.")
         .since(since_first),
     sdk::int_option("group.streams.min.session.timeout.ms")
         .by_default("45000")
         .range("1", int_max)
-        .doc("Lower bound of a group's own session timeout.")
+        .doc("Minimum session timeout that a group config may set.")
         .since(since_first),
     sdk::int_option("group.streams.max.session.timeout.ms")
         .by_default("60000")
         .range("1", int_max)
-        .doc("Upper bound of a group's own session timeout.")
+        .doc("Maximum session timeout that a group config may set.")
         .since(since_first),
     sdk::int_option("group.streams.heartbeat.interval.ms")
         .by_default("5000")
         .range("1", int_max)
-        .doc("The heartbeat interval that members are told.")
+        .doc("Heartbeat interval sent to members.")
         .since(since_first),
     sdk::int_option("group.streams.min.heartbeat.interval.ms")
         .by_default("5000")
         .range("1", int_max)
-        .doc("Lower bound of a group's own heartbeat interval.")
+        .doc("Minimum heartbeat interval that a group config may set.")
         .since(since_first),
     sdk::int_option("group.streams.max.heartbeat.interval.ms")
         .by_default("15000")
         .range("1", int_max)
-        .doc("Upper bound of a group's own heartbeat interval.")
+        .doc("Maximum heartbeat interval that a group config may set.")
         .since(since_first),
     sdk::int_option("group.streams.max.size")
         .by_default(int_max)
         .range("1", int_max)
-        .doc("The most members a streams group may have.")
+        .doc("Maximum number of members in a streams group.")
         .since(since_first),
     sdk::int_option("group.streams.num.standby.replicas")
         .by_default("0")
         .range("0", int_max)
-        .doc("How many standby replicas a stateful task has.")
+        .doc("Number of standby replicas for each stateful task.")
         .since(since_first),
     sdk::int_option("group.streams.max.standby.replicas")
         .by_default("2")
         .range("0", int_max)
-        .doc("Upper bound of a group's own number of standby replicas.")
+        .doc("Maximum number of standby replicas that a group config may set.")
         .since(since_first),
     sdk::int_option("group.streams.initial.rebalance.delay.ms")
         .by_default("3000")
@@ -71,17 +71,17 @@ inline constexpr muster_option declared_options[] = {
     sdk::int_option("group.streams.assignment.interval.ms")
         .by_default("1000")
         .range("0", int_max)
-        .doc("Least time between two assignments of a group; 0: none.")
+        .doc("Minimum time between two assignments of a group; 0 disables the delay.")
         .since(since_first),
     sdk::int_option("group.streams.min.assignment.interval.ms")
         .by_default("0")
         .range("0", int_max)
-        .doc("Lower bound of a group's own assignment interval.")
+        .doc("Minimum assignment interval that a group config may set.")
         .since(since_first),
     sdk::int_option("group.streams.max.assignment.interval.ms")
         .by_default("15000")
         .range("0", int_max)
-        .doc("Upper bound of a group's own assignment interval.")
+        .doc("Maximum assignment interval that a group config may set.")
         .since(since_first),
     sdk::list_option("group.streams.assignors")
         .by_default("sticky")
@@ -90,22 +90,23 @@ inline constexpr muster_option declared_options[] = {
         .since(since_first),
     sdk::list_option("group.streams.rack.aware.assignment.tags")
         .by_default("")
-        .doc("Client tags over whose values standby tasks are to be spread.")
+        .doc("Client tags used to spread standby tasks for rack awareness.")
         .since(since_first),
     sdk::int_option("group.streams.num.warmup.replicas")
         .by_default("2")
         .range("0", int_max)
-        .doc("How many tasks of a group may warm up at a time before they move.")
+        .doc("Maximum number of concurrent warm-up tasks in a group.")
         .since(since_first),
     sdk::int_option("group.streams.max.warmup.replicas")
         .by_default("20")
         .range("0", int_max)
-        .doc("Upper bound of a group's own number of warm-up replicas.")
+        .doc("Maximum number of warm-up replicas that a group config may set.")
         .since(since_first),
     sdk::long_option("group.streams.acceptable.recovery.lag")
         .by_default("10000")
         .range("0", long_max)
-        .doc("How far behind a task's state may be where the task is to run.")
+        .doc("Maximum lag at which a task's state counts as caught up, so that the task can become "
+             "active.")
         .since(since_first),
     sdk::int_option("group.streams.task.offset.interval.ms")
         .internal()
@@ -117,38 +118,39 @@ inline constexpr muster_option declared_options[] = {
         .internal()
         .by_default("15000")
         .range("1", int_max)
-        .doc("Lower bound of a group's own task offset interval.")
+        .doc("Minimum task offset interval that a group config may set.")
         .since(since_first),
     sdk::bool_option("group.streams.assignor.offload.enable")
         .internal()
         .by_default("true")
-        .doc("Accepted as in Kafka; assignors always run apart.")
+        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
         .since(since_first),
     sdk::list_option("group.coordinator.rebalance.protocols")
         .by_default("classic,consumer,streams")
         .one_of("classic,consumer,share,streams")
-        .doc("The group protocols that are on.")
+        .doc("Enabled group protocols.")
         .since(since_first),
     sdk::int_option("streams.version")
         .internal()
         .by_default("1")
         .range("0", "1")
-        .doc("The level of the feature streams.version, as the host has it.")
+        .doc("The host's level of the streams.version feature.")
         .since(since_first),
     sdk::string_option("streams.topology.updates")
         .by_default("kip")
         .one_of("kip,kafka")
-        .doc("Whether a newer topology replaces a group's, as in KIP-1071, or is refused.")
+        .doc("Whether a newer topology replaces the group's topology, as in KIP-1071, or is "
+             "rejected.")
         .since(since_first),
     sdk::string_option("streams.topology.descriptions")
         .by_default("keep")
         .one_of("keep,none")
-        .doc("Whether members are asked to describe their topology, and the description is kept.")
+        .doc("Whether topology descriptions are requested from members and stored.")
         .since(since_first),
     sdk::long_option("assignor.wait.ms")
         .by_default("250")
         .range("0", "60000")
-        .doc("How long a heartbeat waits for the assignor it asked for; 0: not at all.")
+        .doc("How long a heartbeat waits for the assignment it triggered; 0 disables waiting.")
         .since(since_first),
 
     sdk::int_option("streams.session.timeout.ms")
@@ -157,7 +159,7 @@ inline constexpr muster_option declared_options[] = {
         .bounds_of("group.streams.min.session.timeout.ms", "group.streams.max.session.timeout.ms")
         .range("1", int_max)
         .above("streams.heartbeat.interval.ms")
-        .doc("How long a member may be silent before it is removed.")
+        .doc("Time without a heartbeat after which a member is removed.")
         .since(since_first),
     sdk::int_option("streams.heartbeat.interval.ms")
         .per_group()
@@ -165,14 +167,14 @@ inline constexpr muster_option declared_options[] = {
         .bounds_of("group.streams.min.heartbeat.interval.ms",
                    "group.streams.max.heartbeat.interval.ms")
         .range("1", int_max)
-        .doc("The heartbeat interval that members are told.")
+        .doc("Heartbeat interval sent to members.")
         .since(since_first),
     sdk::int_option("streams.num.standby.replicas")
         .per_group()
         .default_of("group.streams.num.standby.replicas")
         .bounds_of(nullptr, "group.streams.max.standby.replicas")
         .range("0", int_max)
-        .doc("How many standby replicas a stateful task has.")
+        .doc("Number of standby replicas for each stateful task.")
         .since(since_first),
     sdk::int_option("streams.initial.rebalance.delay.ms")
         .per_group()
@@ -186,36 +188,38 @@ inline constexpr muster_option declared_options[] = {
         .bounds_of("group.streams.min.assignment.interval.ms",
                    "group.streams.max.assignment.interval.ms")
         .range("0", int_max)
-        .doc("Least time between two assignments of the group; 0: none.")
+        .doc("Minimum time between two assignments of the group; 0 disables the delay.")
         .since(since_first),
     without_repetition(sdk::list_option("streams.rack.aware.assignment.tags")
                            .per_group()
                            .default_of("group.streams.rack.aware.assignment.tags")
-                           .doc("Client tags over whose values standby tasks are to be spread.")
+                           .doc("Client tags used to spread standby tasks for rack awareness.")
                            .since(since_first)),
     sdk::string_option("streams.assignor.name")
         .per_group()
         .default_of("group.streams.assignors")
         .names(MUSTER_IFACE_TASK_ASSIGNOR)
-        .doc("The assignor of the group; none: the first of group.streams.assignors.")
+        .doc("Assignor for the group; defaults to the first entry of group.streams.assignors.")
         .since(since_first),
     sdk::string_option("streams.assignor.shadow")
         .per_group()
         .names(MUSTER_IFACE_TASK_ASSIGNOR)
-        .doc("An assignor whose results are measured beside the group's own, and never used.")
+        .doc("Shadow assignor, whose results are measured for comparison with the group's assignor "
+             "but never applied.")
         .since(since_first),
     sdk::int_option("streams.num.warmup.replicas")
         .per_group()
         .default_of("group.streams.num.warmup.replicas")
         .bounds_of(nullptr, "group.streams.max.warmup.replicas")
         .range("0", int_max)
-        .doc("How many tasks of the group may warm up at a time before they move.")
+        .doc("Maximum number of concurrent warm-up tasks in the group.")
         .since(since_first),
     sdk::long_option("streams.acceptable.recovery.lag")
         .per_group()
         .default_of("group.streams.acceptable.recovery.lag")
         .range("0", long_max)
-        .doc("How far behind a task's state may be where the task is to run.")
+        .doc("Maximum lag at which a task's state counts as caught up, so that the task can become "
+             "active.")
         .since(since_first),
     sdk::int_option("streams.task.offset.interval.ms")
         .per_group()
@@ -229,7 +233,7 @@ inline constexpr muster_option declared_options[] = {
         .per_group()
         .internal()
         .default_of("group.streams.assignor.offload.enable")
-        .doc("Accepted as in Kafka; assignors always run apart.")
+        .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
         .since(since_first),
 };
 

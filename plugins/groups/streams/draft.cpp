@@ -102,7 +102,9 @@ void Draft::emit_notes(sdk::Decision& decision) const {
 
 void Draft::emit(sdk::Decision& decision) const {
   if (taken_over_ && taken_over_->remove(group_id) != 0) {
-    throw sdk::Failure(MUSTER_INTERNAL, sdk::text("group ", group_id, " could not be taken over"));
+    throw sdk::Failure(
+        MUSTER_INTERNAL,
+        sdk::text("group ", group_id, " could not be removed from its previous protocol"));
   }
   records.emit(decision);
   emit_notes(decision);

@@ -58,7 +58,7 @@ std::expected<SettledTopology, Refusal> settle_topology(Draft& draft,
   }
   draft.records.topology(sent);
   if (*step == TopologyStep::replace) remember_topology(draft, *group.topology);
-  draft.context.host.info("group ", draft.group_id, ": topology of epoch ", sent.epoch,
+  draft.context.host.info("group ", draft.group_id, ": accepted topology epoch ", sent.epoch,
                           " from member ", heartbeat.member_id);
   return SettledTopology{std::make_shared<const Topology>(std::move(sent)), true};
 }

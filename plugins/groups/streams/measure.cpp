@@ -70,19 +70,21 @@ void Measurements::take(const sdk::Host& host, const OffloadKey& key, const sdk:
   const auto count = [&](std::string_view name, std::string_view help, double by) {
     host.counter(name, help, labels).add(by);
   };
-  count("muster_streams_assignments", "Assignments of groups that have an assignor in shadow.", 1);
+  count("muster_streams_assignments", "Assignor runs for groups that have a shadow assignor.", 1);
   if (!result.ok()) {
-    count("muster_streams_assignments_failed", "Those of them that the assignor failed.", 1);
+    count("muster_streams_assignments_failed",
+          "Failed assignor runs for groups that have a shadow assignor.", 1);
     return;
   }
   const Measured measured = measure(result.tasks());
   run.measured = measured;
   count("muster_streams_assignments_moved_tasks",
-        "Tasks that they take from one member for another.", measured.moved);
+        "Tasks moved between members by the measured assignments.", measured.moved);
   count("muster_streams_assignments_spread",
-        "Sum over them: active tasks of the member with most minus those of the one with fewest.",
+        "Difference between the highest and lowest active task count per member, summed over the "
+        "measured assignments.",
         measured.spread);
-  count("muster_streams_assignments_ms", "What they took.",
+  count("muster_streams_assignments_ms", "Total time spent computing the measured assignments.",
         static_cast<double>(measured.elapsed_ms));
   host.info("group ", key.group, ": epoch ", task.epoch, " by '", assignor, "' (", role,
             "): moves ", measured.moved, " tasks, spread ", measured.spread, ", ",

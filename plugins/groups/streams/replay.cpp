@@ -124,7 +124,7 @@ class Replay {
     Group* group = known(key.group_id);
     if (group == nullptr) return;
     if (!group->members().empty() || group->assignment_epoch != -1) {
-      corrupt("a group is removed that still has members or an assignment");
+      corrupt("tombstone for a group that still has members or an assignment");
     }
     index_topics(key.group_id, *group, nullptr);
     for (const auto& [token, waiting] : group->waiting) state_.waiting_.erase(token);
@@ -141,7 +141,7 @@ class Replay {
     const Member* member = group == nullptr ? nullptr : group->find_member(key.member_id);
     if (member == nullptr) return;
     if (member->current.epoch != leave_epoch || group->targets().contains(key.member_id)) {
-      corrupt("a member is removed that still has an assignment");
+      corrupt("tombstone for a member that still has an assignment");
     }
     group->drop_member(key.member_id);
   }
@@ -154,7 +154,8 @@ class Replay {
       group.assignment_epoch = value.assignment_epoch;
       group.assignment_timestamp_ms = value.assignment_timestamp;
     } else if (Group* group = known(key.group_id)) {
-      if (!group->targets().empty()) corrupt("an assignment is removed that still has members");
+      if (!group->targets().empty())
+        corrupt("tombstone for a target assignment that still has members");
       group->assignment_epoch = -1;
       group->assignment_timestamp_ms = 0;
     }
@@ -193,12 +194,12 @@ class Replay {
 
   void description() {
     const auto id = group_of_description(in_.key);
-    if (!id) corrupt("the key of a description");
+    if (!id) corrupt("invalid topology description key");
     if (!in_.value) {
       if (Group* group = known(*id)) group->description.reset();
       return;
     }
-    if (!read_description(*in_.value)) corrupt("a description");
+    if (!read_description(*in_.value)) corrupt("invalid topology description");
     own(*id).description =
         std::make_shared<const protocol::Buffer>(in_.value->begin(), in_.value->end());
   }
@@ -207,7 +208,7 @@ class Replay {
     std::optional<protocol::Bytes> value;
     if (in_.value) value = *in_.value;
     std::optional<Note> note = read_note(in_.key, value);
-    if (!note) corrupt("unknown note");
+    if (!note) corrupt("unknown or malformed note");
     std::visit([this](auto& of) { apply(of); }, *note);
   }
 
@@ -299,7 +300,7 @@ void State::replay(const sdk::Replayed& record, sdk::Directory& directory) {
     case protocol::StreamsGroupCurrentMemberAssignmentKey::record_type: return replay.current();
     case protocol::StreamsGroupTopologyKey::record_type: return replay.topology();
     case description_type: return replay.description();
-    default: corrupt("unknown type");
+    default: corrupt("unknown record type");
   }
 }
 

@@ -30,7 +30,7 @@ void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
 const Group& Shard::existing(std::string_view group) const {
   const Group* found = state_.find(group);
   if (found == nullptr)
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("no streams group ", group));
+    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown streams group ", group));
   return *found;
 }
 
@@ -73,7 +73,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
       return update_description(context, request, groups::parse<DescriptionUpdate>(request),
                                 decision);
     default:
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "an API that this protocol does not claim");
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
 }
 
@@ -95,14 +95,14 @@ bool is_still_due(Timer timer, const Member& member) {
 }
 
 std::string_view reason(Timer timer) {
-  return timer == Timer::rebalance ? "it did not give up its tasks in time" : "its session expired";
+  return timer == Timer::rebalance ? "it did not revoke its tasks in time" : "its session expired";
 }
 
 }  // namespace
 
 void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   const auto key = parse_timer_key(text);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a timer of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown timer key");
   const Group* group = state_.find(key->group);
   if (group == nullptr) return;
   if (key->timer == Timer::delay) return on_delay(key->group, *group, decision);
@@ -144,14 +144,14 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a task of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
   const std::string_view id = key->group;
   const Group& group = existing(id);
   const Context context = this->context();
   if (!group.topology) throw sdk::Failure(MUSTER_UNAVAILABLE, "the group has no topology");
   const auto& configured = configured_.of(id, group.topology, context.metadata());
   if (!configured || !configured->is_ready()) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, "the group's topology is not ready any more");
+    throw sdk::Failure(MUSTER_UNAVAILABLE, "the group's topology is no longer ready");
   }
   out.tasks(GroupTaskView({id, group, *configured, settings_}).table());
 }
@@ -159,7 +159,7 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
   const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a task of this protocol");
+  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
   const Group* group = state_.find(key->group);
   if (group == nullptr) return;  // gone meanwhile
   if (settings_.shadow_assignor(key->group).empty()) {
@@ -188,8 +188,8 @@ void Shard::on_assignment(const sdk::Task& task, const sdk::TaskResult& result,
   std::optional<NewAssignment> assignment;
   if (!result.ok()) {
     draft.notes.assignor_failed_at_ms = draft.context.now_ms();
-    host_.error("group ", draft.group_id, ": no assignment for epoch ", epoch, " by '", task.kind,
-                "'; the last one stays");
+    host_.error("group ", draft.group_id, ": no assignment was computed for epoch ", epoch, " by '",
+                task.kind, "'; keeping the previous assignment");
   } else if (!is_of_no_use && epoch > draft.group.assignment_epoch) {
     draft.notes.assignor_failed_at_ms = 0;
     targets = apply_assignment(draft, epoch, result.tasks());

@@ -31,9 +31,9 @@ std::size_t assignor_of(const Draft& draft) {
   const auto chosen = settings.chosen_assignor(draft.group_id);
   if (chosen) return *chosen;
   if (settings.wanted_assignor(draft.group_id) != settings.assignor_name(0)) {
-    draft.context.host.warn("group ", draft.group_id, ": there is no assignor '",
+    draft.context.host.warn("group ", draft.group_id, ": unknown assignor '",
                             settings.wanted_assignor(draft.group_id), "'; '",
-                            settings.assignor_name(0), "' assigns");
+                            settings.assignor_name(0), "' is used instead");
   }
   return 0;
 }

@@ -58,13 +58,14 @@ std::expected<TopologyStep, Refusal> compare_topology(const Topology* stored, co
   if (sent.epoch == stored->epoch) {
     const auto difference = first_difference(*stored, sent);
     if (!difference) return TopologyStep::keep;
-    return std::unexpected(wrong_epoch(text("The topology is not the group's of the same epoch ",
-                                            sent.epoch, ": ", *difference, ".")));
+    return std::unexpected(
+        wrong_epoch(text("The topology differs from the group's topology with the same epoch ",
+                         sent.epoch, ": ", *difference, ".")));
   }
   if (sent.epoch - 1 == stored->epoch) return TopologyStep::replace;
-  return std::unexpected(
-      wrong_epoch(text("Topology epoch ", sent.epoch,
-                       " is not the next after the group's topology epoch ", stored->epoch, ".")));
+  return std::unexpected(wrong_epoch(text("Topology epoch ", sent.epoch,
+                                          " must be one greater than the group's topology epoch ",
+                                          stored->epoch, ".")));
 }
 
 }  // namespace muster::streams

@@ -27,7 +27,8 @@ struct Loaded {
 }  // namespace
 
 void MemoryStore::open(const sdk::OpenSpace& request) {
-  if (request.shards == 0) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "a space has no shards");
+  if (request.shards == 0)
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "a shard space must have at least one shard");
   Space* space = nullptr;
   {
     const std::unique_lock lock(mutex_);
@@ -42,8 +43,8 @@ void MemoryStore::open(const sdk::OpenSpace& request) {
   const auto count = static_cast<std::uint32_t>(space->shards.size());
   if (count != request.shards) {
     throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
-                       sdk::text("space ", request.space, " was made with ", count,
-                                 " shards, not with ", request.shards));
+                       sdk::text("shard space ", request.space, " was created with ", count,
+                                 " shards and cannot be opened with ", request.shards));
   }
   for (std::uint32_t i = 0; i < count; ++i) {
     std::uint64_t epoch = 0;
@@ -65,7 +66,8 @@ void MemoryStore::load(const sdk::ShardLife& life, sdk::RecordSink& out) {
       throw sdk::Failure(MUSTER_FENCED, sdk::text("the shard is at epoch ", shard.epoch));
     }
     if (life.epoch > shard.epoch) {
-      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, sdk::text("nobody gained epoch ", life.epoch));
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                         sdk::text("the store never granted epoch ", life.epoch));
     }
     shard.failed = false;
     shard.next_sequence = 0;

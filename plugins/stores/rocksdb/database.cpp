@@ -66,10 +66,13 @@ std::unique_ptr<rocksdb::DB> open_database(const std::string& folder, const sdk:
   rocksdb::Options options = database_options();
   const WalDamage damage = find_wal_damage(folder);
   if (damage.lost) {
-    require(rocksdb::Status::Corruption("writes follow damage in " + *damage.lost), folder);
+    require(
+        rocksdb::Status::Corruption("corrupt data is followed by later writes in " + *damage.lost),
+        folder);
   }
   if (damage.last_write_is_torn) {
-    host.warn("the last write to ", folder, " was torn; it was not acknowledged and is left out");
+    host.warn("the last write to ", folder,
+              " was torn; it was never acknowledged and is discarded");
     options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   }
   rocksdb::DB* opened = nullptr;

@@ -27,7 +27,7 @@ std::string describe(const rocksdb::Status& status, const std::string& folder) {
   }
   if (status.IsCorruption()) {
     return sdk::text("the data in ", folder, " is damaged (", status.ToString(),
-                     "); restore the folder from a copy, or remove it to start empty");
+                     "); restore the directory from a backup, or remove it to start empty");
   }
   return sdk::text(folder, ": ", status.ToString());
 }

@@ -50,11 +50,11 @@ void RocksStore::check_format() {
   const auto version = read_format(found);
   if (version == format_version) return;
   if (!version) {
-    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("the format of ", folder_, " is damaged"));
+    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("the format version in ", folder_, " is damaged"));
   }
   throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
-                     sdk::text(folder_, " has format ", *version, "; this store knows format ",
-                               format_version, " only"));
+                     sdk::text(folder_, " has format version ", *version,
+                               "; this store supports version ", format_version, " only"));
 }
 
 std::optional<SpaceInfo> RocksStore::read_info(std::string_view space) const {
@@ -64,19 +64,20 @@ std::optional<SpaceInfo> RocksStore::read_info(std::string_view space) const {
   require(status, folder_);
   const auto info = read_space(found);
   if (!info) {
-    throw sdk::Failure(MUSTER_CORRUPT,
-                       sdk::text("what ", folder_, " says about space ", space, " is damaged"));
+    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("the metadata in ", folder_, " for shard space ",
+                                                 space, " is damaged"));
   }
   return info;
 }
 
 void RocksStore::open(const sdk::OpenSpace& request) {
-  if (request.shards == 0) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "a space has no shards");
+  if (request.shards == 0)
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "a shard space must have at least one shard");
   const SpaceInfo known = read_info(request.space).value_or(SpaceInfo{request.shards, 0});
   if (known.shards != request.shards) {
     throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
-                       sdk::text("space ", request.space, " was made with ", known.shards,
-                                 " shards, not with ", request.shards));
+                       sdk::text("shard space ", request.space, " was created with ", known.shards,
+                                 " shards and cannot be opened with ", request.shards));
   }
   const std::uint64_t epoch = known.epoch + 1;
   require(database_->Put(durable(), space_key(request.space), space_value({known.shards, epoch})),
@@ -101,8 +102,8 @@ RocksStore::Space& RocksStore::space(std::string_view name, std::uint32_t shards
 void RocksStore::load(const sdk::ShardLife& life, sdk::RecordSink& out) {
   CommitState& shard = this->shard(life.id);
   if (const muster_code code = commits_->begin_load(shard, life.epoch); code != MUSTER_OK) {
-    throw sdk::Failure(
-        code, code == MUSTER_FENCED ? "the shard has a newer owner" : "nobody gained this epoch");
+    throw sdk::Failure(code, code == MUSTER_FENCED ? "the shard has a newer owner"
+                                                   : "the store never granted this epoch");
   }
   // After a failed write the database refuses everything until it has found room by itself; told to
   // go on before that, it may end the process.

@@ -28,8 +28,9 @@ class RocksStore {
       sdk::string_option("store.sync")
           .by_default("always")
           .one_of("always,os")
-          .doc("When a commit counts as durable: 'always' once it is on disk, 'os' once the "
-               "operating system has it, which outlives this process but not a power failure"),
+          .doc("When a commit counts as durable: 'always' after it is synced to disk; 'os' after "
+               "it is written to the operating system, which survives a process crash but not a "
+               "power failure"),
   };
 
   RocksStore(const sdk::Host& host, const sdk::Options& values);

@@ -111,7 +111,7 @@ TEST(FullDisk, TakesMoreOnceThereIsRoomAndLosesNothing) {
     GTEST_SKIP() << "no right to mount a small disk";
   }
   EXPECT_EQ(ended, 0);
-  EXPECT_THAT(said, ::testing::HasSubstr("takes no more until there is room"));
+  EXPECT_THAT(said, ::testing::HasSubstr("writes are rejected until disk space is available"));
   EXPECT_THAT(said, ::testing::EndsWith("\nrefused, as before\ngoes on\n11 more\nall readable\n"));
 }
 

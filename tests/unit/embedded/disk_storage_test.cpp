@@ -231,7 +231,7 @@ TEST_F(DurableStorage, GoesOnOnceThereIsRoomForBatches) {
     const auto refused = log->append({{big, Bytes(*big)}, {1, 1, 1}});
     ASSERT_FALSE(refused);
     EXPECT_THAT(refused.error().what,
-                HasSubstr("takes no more until there is room: File too large"));
+                HasSubstr("writes are rejected until disk space is available: File too large"));
     EXPECT_EQ(log->append({{big, Bytes(*big)}, {1, 1, 1}}).error().what, "");
   }
   EXPECT_EQ(log->offsets().end, 1);
@@ -250,7 +250,7 @@ TEST_F(DurableStorage, TakesNoMoreTopicsOnceTheDatabaseCouldNotBeWritten) {
       const FileSizeLimit limit(20'000);
       Stored<void> done;
       for (std::uint8_t number = 1; done; ++number) done = create(*storage, number);
-      EXPECT_THAT(done.error().what, HasSubstr("takes no more until the broker starts again"));
+      EXPECT_THAT(done.error().what, HasSubstr("writes are rejected until the broker restarts"));
     }
     // There is room again, and it was said before.
     const auto refused = create(*storage, 99);

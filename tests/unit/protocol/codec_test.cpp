@@ -200,8 +200,8 @@ TEST(Records, KeyIsItsTypeAndItsFields) {
 
 TEST(Records, KeyOfAnotherTypeOrCutOffIsAnError) {
   EXPECT_EQ(decode_key<OffsetCommitKey>(from_hex("0002000167")).error().what,
-            "another record type");
-  EXPECT_EQ(decode_key<OffsetCommitKey>(from_hex("00")).error().what, "another record type");
+            "unexpected record type");
+  EXPECT_EQ(decode_key<OffsetCommitKey>(from_hex("00")).error().what, "unexpected record type");
   EXPECT_EQ(record_type(from_hex("00")), std::nullopt);
   const auto cut = decode_key<OffsetCommitKey>(from_hex("00010001"));
   ASSERT_FALSE(cut);
@@ -222,7 +222,7 @@ TEST(Records, ValueSaysItsVersion) {
 TEST(Records, ValueOfAnUnknownVersionIsAnError) {
   EXPECT_EQ(decode_value<OffsetCommitValue>(from_hex("0063")).error().what, "unsupported version");
   EXPECT_EQ(decode_value<OffsetCommitValue>(from_hex("ffff")).error().what, "unsupported version");
-  EXPECT_EQ(decode_value<OffsetCommitValue>({}).error().what, "value without a version");
+  EXPECT_EQ(decode_value<OffsetCommitValue>({}).error().what, "record value has no version");
 }
 
 TEST(Records, ConsumerMembersSayExplicitlyThatTheyAreNotClassic) {

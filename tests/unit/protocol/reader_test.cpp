@@ -33,12 +33,12 @@ TEST(Reader, FirstFailureSticksAndEmptiesTheReader) {
   in.read_int16();
   EXPECT_EQ(in.read_int32(), 0);
   EXPECT_FALSE(in.ok());
-  EXPECT_EQ(in.error(), "frame ends too early");
+  EXPECT_EQ(in.error(), "truncated frame");
   EXPECT_EQ(in.error_offset(), 2U);
   EXPECT_EQ(in.remaining(), 0U);
   EXPECT_EQ(in.read_int8(), 0);
   in.fail("another");
-  EXPECT_EQ(in.error(), "frame ends too early");
+  EXPECT_EQ(in.error(), "truncated frame");
 }
 
 TEST(Reader, UvarintsOfUpToFiveBytes) {
@@ -75,7 +75,7 @@ TEST(Reader, VarlongsOfUpToTenBytes) {
   const Buffer too_long{0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x02};
   Reader in(too_long);
   in.read_varlong();
-  EXPECT_EQ(in.error(), "varlong beyond 64 bits");
+  EXPECT_EQ(in.error(), "varlong exceeds 64 bits");
 }
 
 TEST(Reader, StringsAreViewsIntoTheFrame) {
@@ -104,13 +104,13 @@ TEST(Reader, NullWhereItIsIllegalFails) {
   const Buffer compact{0};
   Reader string_in(compact);
   string_in.read_string(true);
-  EXPECT_EQ(string_in.error(), "null where a string must be");
+  EXPECT_EQ(string_in.error(), "non-nullable string is null");
   Reader bytes_in(plain);
   bytes_in.read_bytes(false);
-  EXPECT_EQ(bytes_in.error(), "null where bytes must be");
+  EXPECT_EQ(bytes_in.error(), "non-nullable bytes field is null");
   Reader count_in(plain);
   EXPECT_EQ(count_in.read_count(false, 1), 0);
-  EXPECT_EQ(count_in.error(), "null where an array must be");
+  EXPECT_EQ(count_in.error(), "non-nullable array is null");
 }
 
 TEST(Reader, LengthsBeyondTheFrameFail) {
@@ -126,7 +126,7 @@ TEST(Reader, CompactLengthBeyond31BitsFails) {
   const Buffer largest{0xFF, 0xFF, 0xFF, 0xFF, 0x0F};
   Reader in(largest);
   EXPECT_EQ(in.read_nullable_bytes(true), Bytes{});
-  EXPECT_EQ(in.error(), "length beyond 31 bits");
+  EXPECT_EQ(in.error(), "length exceeds 31 bits");
 }
 
 TEST(Reader, CompactStringBeyond32767BytesFails) {
@@ -196,7 +196,7 @@ TEST(Reader, TaggedFieldSeesNoByteBeyondItsOwn) {
     in.read_int32();
     return true;
   });
-  EXPECT_EQ(in.error(), "frame ends too early");
+  EXPECT_EQ(in.error(), "truncated frame");
 }
 
 TEST(Reader, TaggedFieldThatLeavesBytesOverFails) {
@@ -206,7 +206,7 @@ TEST(Reader, TaggedFieldThatLeavesBytesOverFails) {
     in.read_int8();
     return true;
   });
-  EXPECT_EQ(in.error(), "tagged field shorter than its size");
+  EXPECT_EQ(in.error(), "tagged field shorter than its declared size");
 }
 
 TEST(Reader, PresenceMarkers) {

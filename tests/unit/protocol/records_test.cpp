@@ -60,21 +60,23 @@ TEST(RecordReader, RecordLongerThanTheBatchIsAFault) {
 }
 
 TEST(RecordReader, CountThatDisagreesWithTheBlockIsAFault) {
-  EXPECT_EQ(fault(two_record_block(), 1), "bytes behind the last record");
-  EXPECT_EQ(fault(two_record_block(), 3), "frame ends too early");
-  EXPECT_EQ(fault(two_record_block(), -1), "bytes behind the last record");
+  EXPECT_EQ(fault(two_record_block(), 1), "trailing bytes after the last record");
+  EXPECT_EQ(fault(two_record_block(), 3), "truncated frame");
+  EXPECT_EQ(fault(two_record_block(), -1), "trailing bytes after the last record");
   EXPECT_EQ(fault({}, 0), "");
 }
 
 TEST(RecordReader, FieldsThatDoNotFillTheRecordAreAFault) {
-  EXPECT_EQ(fault(from_hex("12000000026b02760000"), 1), "record of another length than it says");
-  EXPECT_EQ(fault(from_hex("0e000000026b02760000"), 1), "record of another length than it says");
+  EXPECT_EQ(fault(from_hex("12000000026b02760000"), 1),
+            "record size differs from its declared length");
+  EXPECT_EQ(fault(from_hex("0e000000026b02760000"), 1),
+            "record size differs from its declared length");
 }
 
 TEST(RecordReader, FalseHeaderCountsAndKeysAreFaults) {
   EXPECT_EQ(fault(from_hex("10000000026b027601"), 1), "negative header count");
   EXPECT_EQ(fault(from_hex("14000000026b0276020100"), 1), "record header without a key");
-  EXPECT_EQ(fault(from_hex("18000000026b0276feffffff0f"), 1), "frame ends too early");
+  EXPECT_EQ(fault(from_hex("18000000026b0276feffffff0f"), 1), "truncated frame");
 }
 
 TEST(RecordReader, EveryCutIsAFault) {

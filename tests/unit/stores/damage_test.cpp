@@ -75,7 +75,7 @@ class DamagedStore : public ::testing::Test {
     const auto store = made();
     EXPECT_FALSE(store->created());
     EXPECT_THAT(store->complaint, AllOf(HasSubstr("is damaged"), HasSubstr(folder_.path().string()),
-                                        HasSubstr("restore the folder from a copy")));
+                                        HasSubstr("restore the directory from a backup")));
   }
 
   ScratchFolder folder_;

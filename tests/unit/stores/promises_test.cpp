@@ -36,7 +36,8 @@ TEST_P(StorePromises, OpeningGainsEveryShardAtAHigherEpochEachTime) {
 TEST_P(StorePromises, AnotherNumberOfShardsIsRefusedAndNamed) {
   store.open("groups", 3);
   EXPECT_EQ(store.open("groups", 4), MUSTER_INVALID_ARGUMENT);
-  EXPECT_EQ(store.complaint, "space groups was made with 3 shards, not with 4");
+  EXPECT_EQ(store.complaint,
+            "shard space groups was created with 3 shards and cannot be opened with 4");
   EXPECT_EQ(store.open("transactions", 4), MUSTER_OK);
 }
 

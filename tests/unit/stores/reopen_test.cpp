@@ -49,7 +49,8 @@ TEST_F(ReopenedStore, RefusesAnotherNumberOfShardsAndKeepsWhatItHas) {
   reopened(2).commit(1, 1, {{"a", "1"}}, 1);
   Store& other = reopened(3);
   EXPECT_EQ(code_, MUSTER_INVALID_ARGUMENT);
-  EXPECT_EQ(other.complaint, "space groups was made with 2 shards, not with 3");
+  EXPECT_EQ(other.complaint,
+            "shard space groups was created with 2 shards and cannot be opened with 3");
   Store& again = reopened(2);
   EXPECT_EQ(code_, MUSTER_OK);
   EXPECT_THAT(again.loaded(again.epoch(1), 1), ElementsAre(Loaded{1, "a", "1"}));

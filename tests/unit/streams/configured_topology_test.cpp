@@ -166,10 +166,11 @@ TEST_F(StreamsConfiguredTopology, ANegativePartitionCountIsRefused) {
 TEST_F(StreamsConfiguredTopology, ACopartitionGroupOutsideItsSubtopologyIsRefused) {
   const std::vector<Subtopology> outside{Shape("0").reads({"a"}).joins({0, 1}, {})};
   expect_refused(outside,
-                 "A copartition group of subtopology 0 names source topic 1, but there are 1.");
+                 "A copartition group of subtopology 0 refers to source topic 1, but the number of "
+                 "such topics is 1.");
   expect_refused({Shape("0").reads({"a"}).joins({}, {-1})},
-                 "A copartition group of subtopology 0 names repartition source topic -1, but "
-                 "there are 0.");
+                 "A copartition group of subtopology 0 refers to repartition source topic -1, but "
+                 "the number of such topics is 0.");
   EXPECT_EQ(try_configure(outside, TopologyUpdates::kafka).error(),
             (Refusal{Error::unknown_server_error, std::nullopt}));
 }

@@ -152,10 +152,9 @@ TEST(StreamsTopologyRulesOfTheKip, AnotherTopologyOfTheSameEpochIsRefusedWithThe
   const Topology stored = word_count(5);
   const auto verdict = compare_topology(&stored, {5, {}}, TopologyUpdates::kip);
   ASSERT_FALSE(verdict);
-  EXPECT_EQ(verdict.error(),
-            (Refusal{Error::streams_invalid_topology_epoch,
-                     "The topology is not the group's of the same epoch 5: subtopology 0 is "
-                     "missing."}));
+  EXPECT_EQ(verdict.error(), (Refusal{Error::streams_invalid_topology_epoch,
+                                      "The topology differs from the group's topology with the "
+                                      "same epoch 5: subtopology 0 is missing."}));
 }
 
 TEST(StreamsTopologyRulesOfTheKip, TheNextEpochReplacesTheTopology) {
@@ -169,7 +168,7 @@ TEST(StreamsTopologyRulesOfTheKip, AnEpochFurtherAheadIsRefused) {
   ASSERT_FALSE(verdict);
   EXPECT_EQ(verdict.error(),
             (Refusal{Error::streams_invalid_topology_epoch,
-                     "Topology epoch 7 is not the next after the group's topology epoch 5."}));
+                     "Topology epoch 7 must be one greater than the group's topology epoch 5."}));
 }
 
 // Taken from a java.util.HashMap.

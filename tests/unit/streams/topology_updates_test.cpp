@@ -54,8 +54,8 @@ TEST_P(StreamsGroupTopology, AnotherOneAtTheSameEpochIsRefusedEvenIfTheGroupIsEm
   rig.beat(joins("m1", first));
   const Beat other = joins("m2", of_epoch(0, {Shape("0").reads({"b"})}));
   EXPECT_EQ(refusal(other),
-            "error 131: The topology is not the group's of the same epoch 0: the source topics of "
-            "subtopology 0 differ.");
+            "error 131: The topology differs from the group's topology with the same epoch 0: the "
+            "source topics of subtopology 0 differ.");
   rig.beat(leaves("m1"));
   EXPECT_EQ(beat(other), "error 131");
   rig.remove_group();

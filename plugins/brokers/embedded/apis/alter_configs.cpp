@@ -109,7 +109,7 @@ class Alteration {
   Verdict admit(const Resource& resource) const {
     if (auto good = check_form(resource); !good) return good;
     if (resource.resource_type != config_resource_topic) {
-      return fault(Error::invalid_request, "This broker alters topics only.");
+      return fault(Error::invalid_request, "This broker can only alter topic configurations.");
     }
     if (!core_.may(request_, sdk::Operation::alter_configs, std::string(resource.resource_name))) {
       return fault(Error::topic_authorization_failed, "Topic authorization failed.");

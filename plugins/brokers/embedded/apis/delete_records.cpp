@@ -22,7 +22,8 @@ Error remove(Core& core, const Topic& topic, const PartitionToTrim& asked, TrimR
   const std::int64_t offset = asked.offset == all ? (*partition)->offsets().end : asked.offset;
   if (offset < 0) return Error::offset_out_of_range;
   const Trimmed trimmed = (*partition)->trim(offset);
-  if (!trimmed.fault.empty()) core.host.error("a log could not be cut: ", trimmed.fault);
+  if (!trimmed.fault.empty())
+    core.host.error("cannot delete records from the log: ", trimmed.fault);
   out.low_watermark = trimmed.start;
   return trimmed.error;
 }

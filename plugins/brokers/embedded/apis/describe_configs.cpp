@@ -38,7 +38,8 @@ class ConfigsDescription {
   void describe(const DescribedResource& resource, DescribedConfigs& result) {
     const std::string name(resource.resource_name);
     if (resource.resource_type != config_resource_topic) {
-      return refuse(result, Error::invalid_request, "This broker describes topics only.");
+      return refuse(result, Error::invalid_request,
+                    "This broker can only describe topic configurations.");
     }
     if (!core_.may(request_, sdk::Operation::describe_configs, name)) {
       return refuse(result, Error::topic_authorization_failed, "Topic authorization failed.");

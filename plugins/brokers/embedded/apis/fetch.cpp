@@ -17,7 +17,7 @@ namespace {
 
 // What its session makes of the reads, and the answer.
 void answer_reads(Core& core, const FetchPlan& plan, FetchReads reads, sdk::Answer& answer) {
-  if (!reads.fault.empty()) core.host.error("a log could not be read: ", reads.fault);
+  if (!reads.fault.empty()) core.host.error("cannot read the log: ", reads.fault);
   AnsweredSession session;
   if (plan.session != nullptr) {
     session = {plan.session->tell(plan, reads), plan.session->id()};

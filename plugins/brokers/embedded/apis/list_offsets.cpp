@@ -185,7 +185,7 @@ class Lookup {
     if (fault != Error::none) return fault;
     const auto found = offset_at(**partition, asked.timestamp);
     if (!found) {
-      core_.host.error("a log could not be read: ", found.error().what);
+      core_.host.error("cannot read the log: ", found.error().what);
       return Error::kafka_storage_error;
     }
     out.offset = found->offset;

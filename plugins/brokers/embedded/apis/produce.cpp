@@ -137,7 +137,7 @@ class Production {
               PartitionResponse& out) {
     const Appended appended = partition.append(batch, {now_ms_, flush_messages});
     if (!appended.fault.empty()) {
-      core_.host.error("a log could not be written: ", appended.fault);
+      core_.host.error("cannot write to the log: ", appended.fault);
     }
     out.error_code = protocol::code(appended.error);
     out.base_offset = appended.base_offset;

@@ -79,7 +79,8 @@ Stored<void> DiskLog::restore() {
   if (auto done = segments_.restore(boot_is_known_); !done) return done;
   if (*bounds) {
     const auto stored = bounds_value(**bounds);
-    if (!stored) return std::unexpected(parts_.database->unreadable("no bounds of a log"));
+    if (!stored)
+      return std::unexpected(parts_.database->unreadable("invalid log start and end offsets"));
     state_.offsets = *stored;
   }
   const auto last = segments_.last();

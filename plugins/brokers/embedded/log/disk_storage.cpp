@@ -114,8 +114,9 @@ Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
   const auto stored_format = database_->get(std::string(format_key));
   if (!stored_format) return std::unexpected(stored_format.error());
   if (*stored_format && number_value(**stored_format) != format) {
-    return std::unexpected(StorageError{
-        sdk::text("the log in ", database_->folder().string(), " is of another release's format")});
+    return std::unexpected(
+        StorageError{sdk::text("the log in ", database_->folder().string(),
+                               " has a format version that this release does not support")});
   }
   auto stored_id = database_->get(std::string(cluster_id_key));
   if (!stored_id) return std::unexpected(std::move(stored_id.error()));
@@ -152,7 +153,7 @@ Stored<std::vector<StoredTopic>> DiskStorage::topics() const {
   const RocksWalk walk(*database_, "t", "u");
   for (walk->SeekToFirst(); walk->Valid(); walk->Next()) {
     auto topic = topic_of(walk.key(), walk.value());
-    if (!topic) return std::unexpected(database_->unreadable("no topic"));
+    if (!topic) return std::unexpected(database_->unreadable("invalid topic metadata"));
     topics.push_back(*std::move(topic));
   }
   if (!walk->status().ok()) {

@@ -62,7 +62,7 @@ StorageError open_fault(const std::filesystem::path& folder, const rocksdb::Stat
   const std::string why = status.ToString();
   const std::string where = folder.string();
   if (why.find("/LOCK") != std::string::npos && why.find("ermission") == std::string::npos) {
-    return {sdk::text("the folder ", where, " is in use: another process keeps its log there")};
+    return {sdk::text("the directory ", where, " is in use by another process")};
   }
   if (status.IsCorruption()) return {sdk::text("the log in ", where, " is damaged: ", why)};
   return {sdk::text("the log in ", where, " cannot be opened: ", why)};
@@ -75,7 +75,7 @@ Stored<std::shared_ptr<RocksDatabase>> RocksDatabase::open(const std::filesystem
   std::filesystem::create_directories(folder, error);
   if (error) {
     return std::unexpected(StorageError{
-        sdk::text("the folder ", folder.string(), " cannot be made: ", error.message())});
+        sdk::text("the directory ", folder.string(), " cannot be created: ", error.message())});
   }
   std::shared_ptr<RocksDatabase> database(new RocksDatabase(folder));
   rocksdb::DB* db = nullptr;
@@ -109,11 +109,11 @@ Stored<void> RocksDatabase::write(rocksdb::WriteBatch& batch, bool sync) {
   if (status.IsNoSpace()) {
     Writing going_on = Writing::goes_on;
     const bool first = writing_.compare_exchange_strong(going_on, Writing::waits_for_room);
-    return std::unexpected(first ? unwritable("until there is room", status.ToString())
+    return std::unexpected(first ? unwritable("until disk space is available", status.ToString())
                                  : StorageError{});
   }
   const bool first = writing_.exchange(Writing::over) != Writing::over;
-  return std::unexpected(first ? unwritable("until the broker starts again", status.ToString())
+  return std::unexpected(first ? unwritable("until the broker restarts", status.ToString())
                                : StorageError{});
 }
 
@@ -124,7 +124,7 @@ Stored<void> RocksDatabase::put(const std::string& key, const std::string& value
 }
 
 StorageError RocksDatabase::unwritable(std::string_view until, const std::string& why) const {
-  return {sdk::text("the log in ", folder_.string(), " could not be written, and takes no more ",
+  return {sdk::text("the log in ", folder_.string(), " could not be written; writes are rejected ",
                     until, ": ", why)};
 }
 

@@ -30,9 +30,9 @@ std::unexpected<StorageError> SegmentFile::fault(const char* what, int error) co
 
 std::unexpected<StorageError> SegmentFile::unwritten(int error) const {
   const bool full = error == ENOSPC || error == EDQUOT || error == EFBIG;
-  return fault(
-      full ? "could not be written, and takes no more until there is room" : "could not be written",
-      error);
+  return fault(full ? "could not be written; writes are rejected until disk space is available"
+                    : "could not be written",
+               error);
 }
 
 std::unexpected<StorageError> SegmentFile::damaged() const {
@@ -40,7 +40,7 @@ std::unexpected<StorageError> SegmentFile::damaged() const {
 }
 
 std::unexpected<StorageError> SegmentFile::ends_too_early() const {
-  return std::unexpected(StorageError{sdk::text(path_, " ends too early")});
+  return std::unexpected(StorageError{sdk::text(path_, " is truncated")});
 }
 
 Stored<void> SegmentFile::write(std::int64_t at, protocol::Bytes bytes) const {
@@ -55,7 +55,7 @@ Stored<void> SegmentFile::write(std::int64_t at, protocol::Bytes bytes) const {
 }
 
 Stored<void> SegmentFile::sync() const {
-  if (::fdatasync(descriptor_) != 0) return fault("could not be brought to disk", errno);
+  if (::fdatasync(descriptor_) != 0) return fault("could not be synced to disk", errno);
   return {};
 }
 
@@ -97,7 +97,7 @@ Stored<void> SegmentFile::copy(std::int64_t at, std::span<std::uint8_t> into) co
 }
 
 Stored<void> SegmentFile::cut(std::int64_t size) const {
-  if (::ftruncate(descriptor_, size) != 0) return fault("could not be cut", errno);
+  if (::ftruncate(descriptor_, size) != 0) return fault("could not be truncated", errno);
   return {};
 }
 
@@ -128,7 +128,7 @@ StorageError SegmentFiles::failed(StorageError why) {
 
 StorageError SegmentFiles::end_writing(StorageError why) {
   if (over_.exchange(true)) return {};
-  why.what += "; nothing more is written until the broker starts again";
+  why.what += "; writes are rejected until the broker restarts";
   return why;
 }
 

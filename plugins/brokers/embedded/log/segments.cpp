@@ -32,7 +32,7 @@ Stored<void> sync_folder(const std::string& folder) {
   if (opened >= 0) ::close(opened);
   if (good) return {};
   return std::unexpected(
-      StorageError{sdk::text("the folder ", folder, " could not be brought to disk")});
+      StorageError{sdk::text("the directory ", folder, " could not be synced to disk")});
 }
 
 std::string digits(std::int64_t number) {

@@ -55,7 +55,7 @@ void Announcer::drain(std::unique_lock<std::mutex>& lock) {
       tell(news);
     } catch (const std::exception& fault) {
       // The change itself stands; the host has missed it, and nothing can be undone here.
-      host_.error("the host could not be told of a topic change: ", fault.what());
+      host_.error("cannot notify the host of a topic change: ", fault.what());
     }
     lock.lock();
     ++delivered_;

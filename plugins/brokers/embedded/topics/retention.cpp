@@ -77,10 +77,11 @@ void Retention::check() {
 
 void Retention::cut(const Topic& topic, Partition& partition) {
   const auto start = retained_from(partition.log(), *topic.config, parts_.host.wall_ms());
-  if (!start) return parts_.host.error("a log could not be read: ", start.error().what);
+  if (!start) return parts_.host.error("cannot read the log: ", start.error().what);
   if (*start <= partition.offsets().start) return;
   const Trimmed trimmed = partition.trim(*start);
-  if (!trimmed.fault.empty()) parts_.host.error("a log could not be cut: ", trimmed.fault);
+  if (!trimmed.fault.empty())
+    parts_.host.error("cannot delete records from the log: ", trimmed.fault);
 }
 
 }  // namespace muster::embedded

@@ -173,13 +173,13 @@ void TopicRegistry::Change::make_configured() {
 
 void TopicRegistry::Change::log() const {
   const sdk::Host& host = registry_.parts_.host;
-  for (const TopicPtr& topic : quiet_news_) host.info("topic ", topic->name, " has new configs");
+  for (const TopicPtr& topic : quiet_news_) host.info("updated topic config name=", topic->name);
   for (const TopicNews& news : news_) {
     if (news.what == sdk::Change::deleted) {
-      host.info("topic ", news.topic->name, " is deleted");
+      host.info("deleted topic name=", news.topic->name);
     } else {
-      host.info("topic ", news.topic->name, " has ", news.topic->partitions.size(),
-                news.what == sdk::Change::created ? " partitions, new" : " partitions");
+      host.info(news.what == sdk::Change::created ? "created" : "updated",
+                " topic name=", news.topic->name, " partitions=", news.topic->partitions.size());
     }
   }
 }

@@ -60,7 +60,7 @@ class Courier {
   // As Kafka looks at the topic each time: it may have changed since the last.
   void start() {
     const Settings& settings = step_.context.settings;
-    if (topic_.empty()) return end_all("the group has no dead-letter topic any more");
+    if (topic_.empty()) return end_all("the group no longer has a dead-letter topic");
     if (topic_.starts_with("__")) {
       return end_all(sdk::text("dead-letter topic ", topic_, " must not begin with __"));
     }
@@ -73,7 +73,7 @@ class Courier {
     }
     if (!settings.creates_dead_letter_topics()) {
       return end_all(sdk::text("there is no dead-letter topic ", topic_,
-                               ", and none is created automatically"));
+                               ", and automatic creation is disabled"));
     }
     call(LetterCall::creation, box_.record_count(), create_letter_topic(topic_));
   }
@@ -93,8 +93,9 @@ class Courier {
     const auto topic = read_letter_topic(reply);
     if (!topic) return fail(topic.error());
     if (!topic->takes_letters) {
-      return end(box_.sending.records,
-                 sdk::text("topic ", topic_, " has no errors.deadletterqueue.group.enable=true"));
+      return end(
+          box_.sending.records,
+          sdk::text("topic ", topic_, " does not set errors.deadletterqueue.group.enable=true"));
     }
     max_batch_bytes_ = topic->max_batch_bytes;
     if (!step_.context.settings.copies_dead_letters(step_.group_id)) {
@@ -169,7 +170,7 @@ class Courier {
   void end(std::int64_t records, std::string_view why) {
     step_.context.host.error("group ", at_.first, ": ", records, " records of ", source_topic(),
                              '-', at_.second.partition,
-                             " are archived without a dead letter: ", why);
+                             " are archived without a dead-letter record: ", why);
     done(records);
   }
 

@@ -48,7 +48,7 @@ LettersGivenUp read_given_up(Reader& in) {
     one.last_offset = in.read_int64();
     one.delivery_count = in.read_int16();
     one.rejected = in.read_bool();
-    if (one.first_offset < 0 || one.last_offset < one.first_offset) in.fail("no offsets");
+    if (one.first_offset < 0 || one.last_offset < one.first_offset) in.fail("invalid offset range");
   }
   return change;
 }
@@ -61,7 +61,7 @@ LettersMoved read_moved(Reader& in) {
   sending.failures = in.read_int32();
   sending.max_batch_bytes = in.read_int32();
   if (sending.call < LetterCall::none || sending.call > LetterCall::letters) {
-    in.fail("no kind of call");
+    in.fail("unknown call kind");
   }
   return {sending};
 }
@@ -118,7 +118,7 @@ void Outboxes::replay(Bytes key, Bytes value) {
   const LetterChange change = read_letter_change(kind, in);
   if (!is_letter_note(key) || !of_key.ok() || of_key.remaining() != 0 || !in.ok() ||
       in.remaining() != 0) {
-    throw sdk::Failure(MUSTER_CORRUPT, "not a note about dead letters");
+    throw sdk::Failure(MUSTER_CORRUPT, "invalid dead-letter note");
   }
   Outbox& box = boxes_[at];
   if (const auto* given_up = std::get_if<LettersGivenUp>(&change)) {

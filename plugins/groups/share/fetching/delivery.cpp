@@ -163,9 +163,11 @@ class Deliveries::Replay {
 
   void operator()(LeaderMade& change) {
     const StoredState* stored = stored_.find(id_, change.id);
-    if (stored == nullptr) throw sdk::Failure(MUSTER_CORRUPT, "a share partition without a state");
+    if (stored == nullptr)
+      throw sdk::Failure(MUSTER_CORRUPT, "the share partition has no stored state");
     auto partition = load_partition(*stored, change.start_offset);
-    if (!partition) throw sdk::Failure(MUSTER_CORRUPT, "the state of a share partition is none");
+    if (!partition)
+      throw sdk::Failure(MUSTER_CORRUPT, "the stored share partition state is invalid");
     Leader& leader = group_.leaders[change.id];
     leader.partition = std::move(*partition);
     leader.metrics.emplace(
@@ -177,7 +179,8 @@ class Deliveries::Replay {
     Leader& leader = leader_of(change.id);
     const auto changes = read_changes(change.changes);
     if (!changes || !leader.partition->apply(*changes)) {
-      throw sdk::Failure(MUSTER_CORRUPT, "changes that do not fit a share partition");
+      throw sdk::Failure(MUSTER_CORRUPT,
+                         "the changes are inconsistent with the share partition's state");
     }
     for (const RunChange& run : changes->runs) {
       if (run.kind != RunChange::Kind::add) continue;
@@ -208,7 +211,7 @@ class Deliveries::Replay {
   Leader& leader_of(const TopicPartition& id) {
     const auto found = group_.leaders.find(id);
     if (found == group_.leaders.end() || !found->second.partition) {
-      throw sdk::Failure(MUSTER_CORRUPT, "no such share partition is held");
+      throw sdk::Failure(MUSTER_CORRUPT, "the share partition is not loaded");
     }
     return found->second;
   }
@@ -265,7 +268,7 @@ void Deliveries::add_to(groups::Digest& digest) const {
 
 void Deliveries::replay(protocol::Bytes key, protocol::Bytes value, const StoredStates& stored) {
   auto note = read_delivery_note(key, value);
-  if (!note) throw sdk::Failure(MUSTER_CORRUPT, "not a note of this protocol");
+  if (!note) throw sdk::Failure(MUSTER_CORRUPT, "invalid share group note");
   {
     Replay replay(*this, note->group, stored);
     std::visit(replay, note->change);

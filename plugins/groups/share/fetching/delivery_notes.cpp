@@ -61,7 +61,7 @@ class In {
   }
   void operator()(CallKind& value) {
     value = static_cast<CallKind>(from_.read_int8());
-    if (value < CallKind::records || value > CallKind::log_start) from_.fail("no kind of call");
+    if (value < CallKind::records || value > CallKind::log_start) from_.fail("unknown call kind");
   }
   void operator()(TopicPartition& value) {
     value.topic_id = from_.read_uuid();

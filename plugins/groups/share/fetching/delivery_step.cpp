@@ -39,7 +39,9 @@ void DeliveryStep::change(const TopicPartition& id, const PartitionChanges& chan
   note(LeaderChanged{id, bytes});
   if (!sees_own_changes_) return;
   SharePartition& after = changed_.try_emplace(id, *partition(id)).first->second;
-  if (!after.apply(changes)) throw sdk::Failure(MUSTER_INTERNAL, "changes that do not fit");
+  if (!after.apply(changes))
+    throw sdk::Failure(MUSTER_INTERNAL,
+                       "the changes are inconsistent with the share partition's state");
 }
 
 void DeliveryStep::wake() {

@@ -202,7 +202,7 @@ std::optional<Refusal> Heartbeat::leave(sdk::Decision& decision) const {
   if (!found) return found.error();
   const Group& group = **found;
   if (group.find_member(message_.member_id) == nullptr) return unknown_member();
-  context_.host.info("group ", message_.group_id, ": member ", message_.member_id, " leaves");
+  context_.host.info("group ", message_.group_id, ": member ", message_.member_id, " left");
   Draft draft(context_, message_.group_id, group);
   remove_member(draft, message_.member_id);
   draft.emit(decision);

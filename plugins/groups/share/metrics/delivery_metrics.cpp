@@ -15,7 +15,7 @@ std::string of_partitions(std::string_view name) {
 
 sdk::Metric acknowledgements(const sdk::Host& host, std::string_view type) {
   return host.counter(of_groups("recordacknowledgements_total"),
-                      "Records acknowledged by their members", sdk::label("ackType", type));
+                      "Records acknowledged by share group members", sdk::label("ackType", type));
 }
 
 }  // namespace
@@ -23,14 +23,14 @@ sdk::Metric acknowledgements(const sdk::Host& host, std::string_view type) {
 DeliveryMetrics::DeliveryMetrics(const sdk::Host& host)
     : acknowledged{acknowledgements(host, "Accept"), acknowledgements(host, "Release"),
                    acknowledgements(host, "Reject"), acknowledgements(host, "Renew")},
-      load_time_ms(host, of_groups("partitionloadtimems"), "Time until a share partition is held"),
-      sessions(host.gauge(of_sessions("sharesessionscount"), "Share sessions that are open")),
+      load_time_ms(host, of_groups("partitionloadtimems"), "Time taken to load a share partition"),
+      sessions(host.gauge(of_sessions("sharesessionscount"), "Open share sessions")),
       session_partitions(
           host.gauge(of_sessions("sharepartitionscount"), "Partitions of all share sessions")),
       evictions(host.counter(of_sessions("sharesessionevictions_total"),
-                             "Share sessions that ended with their connection")),
+                             "Share sessions evicted because their connection closed")),
       expired_fetches(host.counter("kafka_server_delayedsharefetchmetrics_expires_total",
-                                   "Share fetches that waited until their time was up")) {}
+                                   "Share fetches that expired while waiting")) {}
 
 void DeliveryMetrics::count_acknowledged(std::int8_t type, double records) const {
   if (type > 0) acknowledged.at(static_cast<std::size_t>(type - 1)).add(records);
@@ -38,20 +38,21 @@ void DeliveryMetrics::count_acknowledged(std::int8_t type, double records) const
 
 GroupMetrics::GroupMetrics(const sdk::Host& host, std::string_view labels)
     : fetch_ratio_percent(host, of_groups("requesttopicpartitionsfetchratio"),
-                          "Percent of its partitions that a fetch could read", labels),
+                          "Percentage of its requested partitions that a share fetch acquired",
+                          labels),
       acquire_time_ms(host, of_groups("topicpartitionsacquiretimems"),
-                      "Time until a fetch could read any of its partitions", labels) {}
+                      "Time a share fetch waited to acquire any of its partitions", labels) {}
 
 PartitionMetrics::PartitionMetrics(const sdk::Host& host, std::string_view labels)
     : in_flight_records(host.gauge(of_partitions("inflightmessagecount"),
-                                   "Records from start to end offset", labels)),
+                                   "In-flight records between the start and end offsets", labels)),
       in_flight_batches(host.gauge(of_partitions("inflightbatchcount"),
-                                   "Batches from start to end offset", labels)),
+                                   "In-flight batches between the start and end offsets", labels)),
       batch_records(host, of_partitions("inflightbatchmessagecount"),
-                    "Records of a batch that comes into flight", labels),
+                    "Records per new in-flight batch", labels),
       fetch_lock_time_ms(host, of_partitions("fetchlocktimems"),
-                         "Time for which one fetch had the partition to itself", labels),
+                         "Time for which a share fetch held the partition's fetch lock", labels),
       lock_timeouts(host.counter(of_partitions("acquisitionlocktimeout_total"),
-                                 "Records whose lock ran out", labels)) {}
+                                 "Records whose acquisition lock expired", labels)) {}
 
 }  // namespace muster::share

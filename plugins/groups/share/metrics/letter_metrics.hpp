@@ -23,7 +23,8 @@ inline void count_letter_request(const sdk::Host& host, std::string_view group) 
 
 inline void count_failed_letter_request(const sdk::Host& host, std::string_view group) {
   host.counter("kafka_server_sharegroupmetrics_deadletterqueuefailedproducerequests_total",
-               "Batches that did not get into dead-letter topics", sdk::label("group", group))
+               "Batches that could not be written to dead-letter topics",
+               sdk::label("group", group))
       .add(1);
 }
 

@@ -10,9 +10,9 @@ TopicMetrics::Counts TopicMetrics::counts_of(std::string_view labels) const {
     return Count{sdk::OwnedMetric(host_.counter(whole, help, labels))};
   };
   return {make("totalsharefetch", "Share fetches"),
-          make("failedsharefetch", "Share fetches with a partition that failed"),
+          make("failedsharefetch", "Share fetches with a partition error"),
           make("totalshareacknowledgement", "Requests with acknowledgements"),
-          make("failedshareacknowledgement", "Requests with acknowledgements that were refused")};
+          make("failedshareacknowledgement", "Requests with failed acknowledgements")};
 }
 
 void TopicMetrics::count(Meter meter, const protocol::Uuid& topic_id,

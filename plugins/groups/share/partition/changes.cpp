@@ -28,7 +28,7 @@ void read(Reader& in, std::int64_t before, RunChange& run) {
   const unsigned state = head & 15U;
   if (kind > static_cast<unsigned>(RunChange::Kind::set) ||
       state > static_cast<unsigned>(DeliveryState::archived)) {
-    return in.fail("no such change");
+    return in.fail("unknown change kind or delivery state");
   }
   run.kind = static_cast<RunChange::Kind>(kind);
   run.delivery_state = static_cast<DeliveryState>(state);
@@ -39,10 +39,10 @@ void read(Reader& in, std::int64_t before, RunChange& run) {
   const std::int32_t count = in.read_varint();
   if (run.first_offset < 0 || more < 0 || run.first_offset > last_possible ||
       more > last_possible - run.first_offset) {
-    return in.fail("no such offsets");
+    return in.fail("invalid offset range");
   }
   if (count < 0 || count > std::numeric_limits<std::int16_t>::max()) {
-    return in.fail("no such delivery count");
+    return in.fail("invalid delivery count");
   }
   run.last_offset = run.first_offset + more;
   run.delivery_count = static_cast<std::int16_t>(count);

@@ -118,7 +118,8 @@ auto with_api(std::int16_t api_key, Visit&& visit) {
     case Write::Request::api_key: return visit(Write{});
     case Delete::Request::api_key: return visit(Delete{});
     case ReadSummary::Request::api_key: return visit(ReadSummary{});
-    default: throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a request of the share coordinator");
+    default:
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "the API key is not a share coordinator API");
   }
 }
 

@@ -47,7 +47,7 @@ Deletion delete_offsets(const StateContext& context, const sdk::Request& request
       set_error(out, Error::unknown_topic_or_partition);
     } else if (!forget(group, *topic, deletion.writes)) {
       set_error(out, Error::unknown_topic_or_partition);
-      out.error_message = "The group has no offsets of this topic.";
+      out.error_message = "The group has no offsets for this topic.";
     } else {
       out.topic_id = protocol::Uuid{topic->id().bytes};
       deletion.topics.push_back(out.topic_id);

@@ -14,14 +14,18 @@ constexpr std::optional<std::string_view> text_of(protocol::Error error) {
   switch (error) {
     case Error::invalid_request:
       return "The share partition is not initialized, or a partition or epoch is negative.";
-    case Error::fenced_leader_epoch: return "A newer leader has read this share partition.";
-    case Error::fenced_state_epoch: return "The share partition was initialized again since.";
+    case Error::fenced_leader_epoch:
+      return "The leader epoch is older than the share partition's leader epoch.";
+    case Error::fenced_state_epoch:
+      return "The state epoch is stale because the share partition was reinitialized.";
     case Error::unknown_topic_or_partition: return "There is no such topic or partition.";
-    case Error::topic_authorization_failed: return "The caller may not use this topic.";
-    case Error::group_authorization_failed: return "The caller may not use this group.";
-    case Error::cluster_authorization_failed: return "Only brokers may do this.";
+    case Error::topic_authorization_failed:
+      return "The client is not authorized to access this topic.";
+    case Error::group_authorization_failed:
+      return "The client is not authorized to access this group.";
+    case Error::cluster_authorization_failed: return "This operation is restricted to brokers.";
     case Error::non_empty_group: return "The group has members.";
-    case Error::group_id_not_found: return "There is no share group of this name.";
+    case Error::group_id_not_found: return "The share group does not exist.";
     default: return std::nullopt;
   }
 }

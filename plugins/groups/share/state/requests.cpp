@@ -100,7 +100,7 @@ void administer(const Context& context, const sdk::Request& request, sdk::Decisi
 const DescribeOffsetsRequest::DescribeShareGroupOffsetsRequestGroup& only_group(
     const DescribeOffsetsRequest& message) {
   if (message.groups.size() == 1) return message.groups.front();
-  throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "not a description of one group");
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "the request must describe exactly one group");
 }
 
 void describe(const Context& context, const sdk::Request& request, sdk::Decision& decision) {
@@ -166,7 +166,7 @@ void answer_description(const Context& context, std::uint64_t token, const sdk::
   if (waiting == nullptr) return;  // the shard has been loaded anew since
   const auto message =
       protocol::decode<DescribeOffsetsRequest>(protocol::Bytes(waiting->body), waiting->version);
-  if (!message) throw sdk::Failure(MUSTER_INTERNAL, "a waiting request cannot be read");
+  if (!message) throw sdk::Failure(MUSTER_INTERNAL, "cannot decode a parked request");
   const auto& asked = only_group(*message);
   const StateContext stored = context.stored();
   const KnownGroup group = known_group(context, asked.group_id, {});

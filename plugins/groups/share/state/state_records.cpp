@@ -37,7 +37,7 @@ void write_place(Writer& out, std::int16_t type, std::string_view group, const T
 }
 
 SnapshotKey read_place(Reader& in, std::int16_t type) {
-  if (in.read_int16() != type) refuse("another record type");
+  if (in.read_int16() != type) refuse("unexpected record type");
   SnapshotKey key;
   key.group = in.read_string(false);
   key.at.topic_id = in.read_uuid();
@@ -145,7 +145,7 @@ UpdateKey read_update_key(Bytes bytes) {
   const SnapshotKey place = read_place(in, update_type);
   const UpdateKey key{place.group, place.at, in.read_int32()};
   require_whole(in);
-  if (key.number < 1 || key.number > most_updates) refuse("an update of an impossible number");
+  if (key.number < 1 || key.number > most_updates) refuse("update number out of range");
   return key;
 }
 

@@ -62,10 +62,10 @@ void WaitingDescriptions::replay(Bytes bytes, std::optional<Bytes> value) {
     waiting.version = in.read_int16();
     const Bytes body = in.read_bytes(true);
     waiting.body.assign(body.begin(), body.end());
-    if (!in.ok()) throw sdk::Failure(MUSTER_CORRUPT, "a note of a request that cannot be read");
+    if (!in.ok()) throw sdk::Failure(MUSTER_CORRUPT, "cannot decode the note of a parked request");
   }
   if (!key.ok() || first != waiting_description_note) {
-    throw sdk::Failure(MUSTER_CORRUPT, "not a note of a request that waits");
+    throw sdk::Failure(MUSTER_CORRUPT, "invalid note for a parked request");
   }
   if (value) {
     waiting_.insert_or_assign(request_id, std::move(waiting));

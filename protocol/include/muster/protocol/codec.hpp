@@ -63,7 +63,7 @@ inline std::optional<std::int16_t> record_type(Bytes key) {
 template <class Key>
 std::expected<Key, DecodeError> decode_key(Bytes key) {
   if (record_type(key) != Key::record_type) {
-    return std::unexpected(DecodeError{"another record type", 0});
+    return std::unexpected(DecodeError{"unexpected record type", 0});
   }
   auto decoded = decode<Key>(key.subspan(2), 0);
   if (!decoded) decoded.error().offset += 2;
@@ -88,7 +88,7 @@ Buffer encode_value(const Value& value, std::int16_t version = Value::max_versio
 
 template <class Value>
 std::expected<Value, DecodeError> decode_value(Bytes value) {
-  if (value.size() < 2) return std::unexpected(DecodeError{"value without a version", 0});
+  if (value.size() < 2) return std::unexpected(DecodeError{"record value has no version", 0});
   auto decoded = decode<Value>(value.subspan(2), Reader(value).read_int16());
   if (!decoded) decoded.error().offset += 2;
   return decoded;

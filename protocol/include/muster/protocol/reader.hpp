@@ -60,7 +60,7 @@ class Reader {
   std::string_view read_string(bool compact) {
     const std::int32_t length = read_string_length(compact);
     if (length < 0) [[unlikely]]
-      return fail("null where a string must be"), std::string_view{};
+      return fail("non-nullable string is null"), std::string_view{};
     return as_text(read_raw(static_cast<std::size_t>(length)));
   }
   std::optional<std::string_view> read_nullable_string(bool compact) {
@@ -71,7 +71,7 @@ class Reader {
   Bytes read_bytes(bool compact) {
     const std::int32_t length = read_length(compact);
     if (length < 0) [[unlikely]]
-      return fail("null where bytes must be"), Bytes{};
+      return fail("non-nullable bytes field is null"), Bytes{};
     return read_raw(static_cast<std::size_t>(length));
   }
   std::optional<Bytes> read_nullable_bytes(bool compact) {
@@ -94,7 +94,7 @@ class Reader {
   std::int32_t read_count(bool compact, std::size_t minimal_size) {
     const std::int32_t count = read_nullable_count(compact, minimal_size);
     if (count < 0) [[unlikely]]
-      return fail("null where an array must be"), 0;
+      return fail("non-nullable array is null"), 0;
     return count;
   }
 
@@ -119,7 +119,7 @@ class Reader {
       if (!on_tag(tag)) cursor_ = field_end;
       if (!ok()) return;
       end_ = frame_end;
-      if (cursor_ != field_end) return fail("tagged field shorter than its size");
+      if (cursor_ != field_end) return fail("tagged field shorter than its declared size");
     }
   }
   void skip_tagged_fields() {
@@ -129,7 +129,7 @@ class Reader {
  private:
   const std::uint8_t* take(std::size_t size) {
     if (size > remaining()) [[unlikely]]
-      return fail("frame ends too early"), nullptr;
+      return fail("truncated frame"), nullptr;
     const std::uint8_t* at = cursor_;
     cursor_ += size;
     return at;
@@ -149,7 +149,7 @@ class Reader {
   std::int32_t read_compact_length() {
     const std::uint32_t raw = read_uvarint();
     if (raw > 0x80000000U) [[unlikely]]
-      return fail("length beyond 31 bits"), 0;
+      return fail("length exceeds 31 bits"), 0;
     return ok() ? static_cast<std::int32_t>(raw - 1) : 0;
   }
   std::int32_t read_length(bool compact) { return compact ? read_compact_length() : read_int32(); }

@@ -8,7 +8,8 @@ namespace muster::racks {
 inline constexpr const char* rack_aware_name = "consumer.assignor.rack.aware";
 inline constexpr const char* host_rack_aware_name = "group.consumer.assignor.rack.aware";
 inline constexpr const char* rack_aware_doc =
-    "Whether uniform and range give partitions to members in the racks of replicas.";
+    "Whether the uniform and range assignors prefer members in the same rack as a partition's "
+    "replicas.";
 
 inline constexpr muster_option host_rack_aware_option =
     sdk::bool_option(host_rack_aware_name).by_default("false").doc(rack_aware_doc).since("0.1.0");
