@@ -54,8 +54,9 @@ typedef struct muster_broker_v1 {
   void* (*create)(const muster_host* host, const muster_options* options,
                   const muster_error_sink* error);
   void (*destroy)(void* self); /* [control] */
-  /* As a group protocol's, [pure]; (optional, join anyway) where all APIs have scope broker, which
-   * are not routed. */
+  /* [pure] These three work as in muster_group_protocol_v1. `route` and `refuse` are required
+   * unless every claimed API has MUSTER_SCOPE_BROKER, which is not routed. `join` may be NULL if
+   * `route` is NULL or always produces exactly one part. */
   muster_code (*route)(void* self, const muster_request* request, const muster_route_sink* out);
   muster_code (*join)(void* self, const muster_request* request, const muster_bytes* parts,
                       uint32_t count, const muster_bytes_sink* out);

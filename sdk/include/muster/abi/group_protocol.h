@@ -20,8 +20,9 @@ extern "C" {
 
 #define MUSTER_IFACE_GROUP_PROTOCOL "muster.group-protocol/1"
 
-/* Given to replay only, good until it returns: the one place where ownership of a group id changes.
- * own fails if another plugin owns it, and so must the replay; own or disown twice is fine. */
+/* Passed only to `replay` and valid until it returns; ownership of a group ID changes nowhere else.
+ * `own` fails if another plugin owns the ID, and `replay` must then fail too. Both calls are
+ * idempotent. */
 typedef struct muster_directory {
   uint32_t struct_size;
   void* self;
@@ -90,12 +91,13 @@ typedef struct muster_listed_sink {
 
 /* The group facet: what cross-cutting APIs ask the owner of a group id. All [shard], called from
  * within a slot of the plugin that asks; they read, and emit only where they get a decision; they
- * call no host service but clock, options, metadata and the log, and no other facet. Only the last
- * slot may be NULL. Failing: a code that is not MUSTER_OK, or Kafka's UNKNOWN_SERVER_ERROR (-1). */
+ * call no host service but clock, options, metadata and the log, and no other facet. Only `report`
+ * may be NULL. Failing: a code that is not MUSTER_OK, or Kafka's UNKNOWN_SERVER_ERROR (-1). */
 typedef struct muster_group_facet_v1 {
   uint32_t struct_size;
   muster_code (*describe_listed)(void* shard, muster_str group, const muster_listed_sink* out);
-  /* Fills errors[partition_count] with Kafka errors, 0 = may. Decision: what a commit renews. */
+  /* Fills errors[partition_count] with Kafka error codes; 0 allows the commit for that partition.
+   * Use `decision` for anything that a commit renews, such as a session timer. */
   muster_code (*check_commit)(void* shard, const muster_commit* commit, int16_t* errors,
                               const muster_decision* decision);
   /* -> Kafka error, 0 = may. member.data NULL: not asked by a member. */
@@ -111,7 +113,8 @@ typedef struct muster_group_facet_v1 {
    * the decision, even if the conversion that asked is then refused. */
   muster_code (*export_group)(void* shard, muster_str group, const muster_decision* decision,
                               const muster_record_sink* out);
-  /* (optional) The rest, for people: a JSON object. Asked in the shard's turn, within no slot. */
+  /* (optional) Writes protocol-specific details of the group as a JSON object for the admin API.
+   * Unlike the callbacks above, the host calls it directly, between the shard's other callbacks. */
   muster_code (*report)(void* shard, muster_str group, const muster_bytes_sink* out);
 } muster_group_facet_v1;
 
@@ -131,7 +134,8 @@ typedef struct muster_topic_change {
 typedef struct muster_input_sink {
   uint32_t struct_size;
   void* self;
-  void (*bytes)(void* self, muster_bytes input); /* "work/..."; the others: assignors' */
+  void (*bytes)(void* self, muster_bytes input); /* for a kind "work/..." */
+  /* For a kind that names an assignor: the callback that matches the assignor's interface. */
   void (*partitions)(void* self, const muster_partition_assignor_view* view);
   void (*tasks)(void* self, const muster_task_assignor_view* view);
   void (*shares)(void* self, const muster_share_assignor_view* view);
@@ -164,8 +168,9 @@ typedef struct muster_reply {
 #define MUSTER_DIGEST_DURABLE 0 /* must be equal after a reload */
 #define MUSTER_DIGEST_NOTED 1
 
-/* Slots marked (optional) may be NULL. `self` is what create returned, `shard` what shard_open
- * returned; NULL from either is a failure. What failing means slot by slot: docs/border.md. */
+/* Slots marked (optional) may be NULL; all others are required. `self` is what create returned,
+ * `shard` what shard_open returned; NULL from either is a failure. What failing means slot by slot:
+ * docs/border.md. */
 typedef struct muster_group_protocol_v1 {
   uint32_t struct_size;
   const muster_api_claim* apis;
@@ -182,17 +187,19 @@ typedef struct muster_group_protocol_v1 {
   /* Three [pure] slots about bodies, called for APIs of scope group on their creator. A body that
    * route cannot parse (MUSTER_INVALID_ARGUMENT) closes the connection. */
   muster_code (*route)(void* self, const muster_request* request, const muster_route_sink* out);
-  /* [pure] (optional) Folds the parts' answers in part order; never called for one part. */
+  /* [pure] (optional if `route` always produces exactly one part) Merges the parts' responses in
+   * part order. It is never called for a single part. */
   muster_code (*join)(void* self, const muster_request* request, const muster_bytes* parts,
                       uint32_t count, const muster_bytes_sink* out);
-  /* [pure] The body that says no. */
+  /* [pure] Writes to `out` the response that reports `kafka_error` for `request`. */
   muster_code (*refuse)(void* self, const muster_request* request, int16_t kafka_error,
                         muster_str why, const muster_bytes_sink* out);
 
   /* [worker] (optional) Sees its input and nothing that shards change. */
   muster_code (*work)(void* self, muster_str kind, muster_bytes input, const muster_bytes_sink* out,
                       const muster_error_sink* error);
-  /* [pure] (optional, then: as it is) What the record is in its topic. */
+  /* [pure] (optional) Converts a record for its mirror topic. If NULL, records are mirrored
+   * unchanged. */
   muster_code (*mirror)(void* self, muster_bytes key, muster_bytes value,
                         const muster_mirror_sink* out);
 
@@ -206,22 +213,31 @@ typedef struct muster_group_protocol_v1 {
   muster_code (*replay)(void* shard, uint64_t sequence, int32_t kind, muster_bytes key,
                         muster_bytes value, const muster_directory* directory);
 
-  /* [shard] From here on all read, and only read. (optional) */
+  /* Every callback below is [shard] and must not modify the plugin's state. */
+
+  /* (optional) Called once per load, after the last stored record was replayed. Timers are not
+   * stored, so set them again here. */
   muster_code (*on_loaded)(void* shard, const muster_decision* decision,
                            const muster_error_sink* error);
+  /* (required) Handles one request, or one part of a split request. It must respond, park the
+   * request, declare that there is no response, close the connection or hand the request on (see
+   * muster_decision); otherwise the host treats the call as failed. */
   muster_code (*decide)(void* shard, const muster_request* request, const muster_decision* decision,
                         const muster_error_sink* error);
   /* (optional) Late perhaps, never early. */
   muster_code (*on_timer)(void* shard, muster_str key, const muster_decision* decision,
                           const muster_error_sink* error);
-  /* park's deadline: complete or renew, else the host refuses with REQUEST_TIMED_OUT. (optional) */
+  /* (optional) Called when a parked request reaches its deadline. Unless this completes the request
+   * or renews the deadline, the host responds with REQUEST_TIMED_OUT. */
   muster_code (*on_expired)(void* shard, uint64_t token, const muster_decision* decision,
                             const muster_error_sink* error);
   /* (optional) After the records of the decision that offloaded were replayed. */
   muster_code (*task_input)(void* shard, muster_str key, uint64_t epoch, muster_str kind,
                             const muster_input_sink* out);
-  /* (optional) outcome: how the work went. result: work's bytes, or a muster_..._assignment (its
-   * pointers live until the slot returns); empty if outcome is not MUSTER_OK. */
+  /* (optional) Delivers the result of an offload. `result` holds the bytes that `work` wrote or,
+   * depending on the assignor's interface, a muster_partition_assignment, muster_task_assignment or
+   * muster_share_assignment, whose pointers are valid until the callback returns. It is empty if
+   * `outcome` is not MUSTER_OK. */
   muster_code (*on_task)(void* shard, muster_str key, uint64_t epoch, muster_str kind,
                          muster_code outcome, muster_bytes result, const muster_decision* decision,
                          const muster_error_sink* error);
