@@ -1,0 +1,17 @@
+# Checks that docs/options.md matches the declarations and that Markdown links resolve.
+find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)
+
+add_test(NAME docs.links
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/links.py" "${PROJECT_SOURCE_DIR}")
+add_test(NAME docs.tools COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/tools_test.py")
+set_tests_properties(docs.links docs.tools PROPERTIES LABELS unit)
+
+# The option tables need the host and every plugin, which a partial build lacks.
+if(MUSTER_ONLY)
+  return()
+endif()
+add_executable(host_declarations host_declarations.cpp)
+target_link_libraries(host_declarations PRIVATE muster_host_config muster_warnings)
+add_test(NAME docs.options COMMAND Python3::Interpreter
+  "${CMAKE_CURRENT_SOURCE_DIR}/option_tables.py" "${PROJECT_BINARY_DIR}" --check)
+set_tests_properties(docs.options PROPERTIES LABELS unit)
