@@ -2,6 +2,7 @@
 #include <random>
 
 #include "classic_rig.hpp"
+#include "support/garbage.hpp"
 
 namespace muster::classic {
 namespace {
@@ -21,14 +22,11 @@ class ClassicGarbage : public ClassicTest {
     return body;
   }
   // Routed, refused and decided, as far as the host would take it.
-  void feed(testing::RequestSpec spec) {
-    rig.route(spec);
-    rig.try_refuse(spec, static_cast<std::int16_t>(random() % 130));
-    const testing::Outcome outcome = rig.decide(spec);
-    if (outcome.code != MUSTER_OK) return;
-    EXPECT_NE(outcome.response.has_value(), !outcome.parks.empty());
+  void feed(const testing::RequestSpec& spec) {
+    tally.feed(rig, spec, static_cast<std::int16_t>(random() % 130));
   }
 
+  testing::GarbageTally tally;
   std::mt19937 random{20260101};
 };
 BOTH_DOORS(ClassicGarbage);
@@ -42,6 +40,8 @@ TEST_P(ClassicGarbage, RandomBodiesAreRefusedOrAnswered) {
     spec.id = random();
     feed(spec);
   }
+  EXPECT_EQ(tally.routed, 0);
+  EXPECT_TRUE(rig.shard.stored.empty());
 }
 
 TEST_P(ClassicGarbage, SlightlyWrongRequestsAreAnsweredOrRefused) {
@@ -60,6 +60,7 @@ TEST_P(ClassicGarbage, SlightlyWrongRequestsAreAnsweredOrRefused) {
     feed(spec);
     if (i % 100 == 0) rig.advance(5000);
   }
+  tally.expect_both_paths();
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "classic_rig.hpp"
+#include "support/garbage.hpp"
 
 namespace muster::consumer {
 namespace {
@@ -23,20 +24,11 @@ class ConsumerGroupGarbage : public ::testing::TestWithParam<Door> {
     return bytes;
   }
   // Routed, refused and decided, as far as the host would take it.
-  void feed(testing::RequestSpec spec) {
-    const testing::Routed routed = rig.route(spec);
-    rig.try_refuse(spec, static_cast<std::int16_t>(random() % 130));
-    for (const testing::RoutedPart& part : routed.parts) {
-      spec.body = part.body;
-      spec.key = part.key;
-      const testing::Outcome outcome = rig.decide(spec);
-      if (outcome.code == MUSTER_OK) {
-        EXPECT_NE(outcome.response.has_value(), !outcome.parks.empty());
-      }
-    }
-    rig.decide(spec);
+  void feed(const testing::RequestSpec& spec) {
+    tally.feed(rig, spec, static_cast<std::int16_t>(random() % 130));
   }
 
+  testing::GarbageTally tally;
   std::mt19937 random{20260101};
   ClassicRig rig{GetParam()};
 };
@@ -52,6 +44,8 @@ TEST_P(ConsumerGroupGarbage, RandomBodiesAreRefused) {
     spec.id = random();
     feed(spec);
   }
+  EXPECT_EQ(tally.routed, 0);
+  EXPECT_TRUE(rig.shard.stored.empty());
 }
 
 TEST_P(ConsumerGroupGarbage, SlightlyWrongHeartbeatsAreAnsweredOrRefused) {
@@ -66,6 +60,7 @@ TEST_P(ConsumerGroupGarbage, SlightlyWrongHeartbeatsAreAnsweredOrRefused) {
     feed(spec);
   }
   rig.reload();
+  tally.expect_both_paths();
 }
 
 TEST_P(ConsumerGroupGarbage, SlightlyWrongJoinsOfClassicMembersAreAnsweredOrRefused) {
@@ -79,9 +74,7 @@ TEST_P(ConsumerGroupGarbage, SlightlyWrongJoinsOfClassicMembersAreAnsweredOrRefu
     spec.id = 5000U + static_cast<std::uint64_t>(i);
     spec.key = "g";
     const testing::Outcome outcome = rig.decide(spec);
-    if (outcome.code == MUSTER_OK && !outcome.handed_on) {
-      EXPECT_NE(outcome.response.has_value(), !outcome.parks.empty());
-    }
+    if (!outcome.handed_on) testing::GarbageTally::expect_handled(outcome);
   }
   rig.reload();
 }
@@ -92,19 +85,31 @@ TEST_P(ConsumerGroupGarbage, SlightlyWrongExportsOfClassicGroupsAreTakenOrRefuse
   const auto good = rig.classic.export_writes;
   Beat join = joins("m1", {"foo"});
   join.owner = "classic";
+  int taken = 0;
   for (int i = 0; i < 1500; ++i) {
     rig.classic.export_writes = good;
     auto& [key, value] = rig.classic.export_writes[random() % good.size()];
     value = changed(value);
     rig.own("g", rig.classic);
     const testing::Outcome outcome = rig.decide(rig.spec_of(join));
-    if (!outcome.writes.empty()) rig.reload();
+    if (outcome.writes.empty()) {
+      EXPECT_TRUE(outcome.code == MUSTER_CORRUPT || outcome.response) << outcome.error;
+      EXPECT_EQ(rig.owner_of("g"), "classic");
+    } else {
+      ++taken;
+      rig.reload();
+      EXPECT_EQ(rig.owner_of("g"), "consumer");
+    }
     rig.shard.stored.clear();
     rig.reload_changed();
   }
+  EXPECT_GT(taken, 0);
+  EXPECT_LT(taken, 1500);
 }
 
 TEST_P(ConsumerGroupGarbage, RandomRecordsAndNotesAreRefused) {
+  const testing::Buffer durable = rig.digest(MUSTER_DIGEST_DURABLE);
+  const testing::Buffer noted = rig.digest(MUSTER_DIGEST_NOTED);
   for (int i = 0; i < 4000; ++i) {
     testing::Buffer key = bytes(30);
     if (random() % 2 == 0) {
@@ -113,9 +118,17 @@ TEST_P(ConsumerGroupGarbage, RandomRecordsAndNotesAreRefused) {
     }
     std::optional<testing::Buffer> value;
     if (random() % 4 != 0) value = bytes(50);
-    rig.replay(random() % 3 == 0, key, value);
+    const bool is_note = random() % 3 == 0;
+    // Keys of types 3, 4 and 6 hold only the group ID, so these are valid tombstones, with no
+    // effect.
+    const auto type = testing::type_of(key).value_or(-1);
+    const bool is_valid = !is_note && !value && (type == 3 || type == 4 || type == 6);
+    ASSERT_EQ(rig.replay(is_note, key, value), is_valid ? MUSTER_OK : MUSTER_CORRUPT)
+        << ::testing::PrintToString(key) << ' ' << ::testing::PrintToString(value);
   }
-  rig.send(joins("m1", {"foo"}));
+  EXPECT_EQ(rig.digest(MUSTER_DIGEST_DURABLE), durable);
+  EXPECT_EQ(rig.digest(MUSTER_DIGEST_NOTED), noted);
+  EXPECT_EQ(rig.beat(joins("m1", {"foo"})).error, 0);
 }
 
 TEST_P(ConsumerGroupGarbage, SlightlyWrongRecordsAreReadOrRefused) {
@@ -126,27 +139,46 @@ TEST_P(ConsumerGroupGarbage, SlightlyWrongRecordsAreReadOrRefused) {
   rig.match();
   rig.beat(beats("m1", 2));
   const auto stored = rig.shard.stored;
+  int refused = 0;
   for (int i = 0; i < 2000; ++i) {
     auto one = std::next(stored.begin(), static_cast<std::ptrdiff_t>(random() % stored.size()));
-    rig.replay(false, random() % 3 == 0 ? changed(one->first) : one->first,
-               changed(one->second.second));
+    const muster_code code = rig.replay(false, random() % 3 == 0 ? changed(one->first) : one->first,
+                                        changed(one->second.second));
+    EXPECT_TRUE(code == MUSTER_OK || code == MUSTER_CORRUPT) << code;
+    refused += code == MUSTER_CORRUPT ? 1 : 0;
     if (random() % 50 == 0) rig.reload_changed();
   }
-  rig.digest(MUSTER_DIGEST_DURABLE);
+  EXPECT_GT(refused, 0);
+  EXPECT_LT(refused, 2000);
+  EXPECT_FALSE(rig.digest(MUSTER_DIGEST_DURABLE).empty());
 }
 
 TEST_P(ConsumerGroupGarbage, RandomWorkTasksAndTokensAreRefused) {
   rig.topic("foo", 3);
   rig.send(joins_regex("m1", "f.*"));
+  int refused_inputs = 0;
+  int refused_results = 0;
   for (int i = 0; i < 2000; ++i) {
     testing::ByteCollector result;
     testing::ErrorText error;
     const testing::Buffer input = changed(rig.matches.front().input);
-    rig.table()->work(rig.self(), testing::to_str("work/regex"), testing::to_bytes(input),
-                      result.table(), error.table());
-    rig.on_task({"regex g", random(), "work/regex"}, MUSTER_OK,
-                testing::to_bytes(changed(result.bytes)));
+    const muster_code code =
+        rig.table()->work(rig.self(), testing::to_str("work/regex"), testing::to_bytes(input),
+                          result.table(), error.table());
+    if (code != MUSTER_OK) {
+      ++refused_inputs;
+      EXPECT_TRUE(error.text.contains("the input of work/regex")) << error.text;
+      EXPECT_TRUE(result.bytes.empty());
+    }
+    const testing::Outcome outcome = rig.on_task({"regex g", random(), "work/regex"}, MUSTER_OK,
+                                                 testing::to_bytes(changed(result.bytes)));
+    if (outcome.code != MUSTER_OK) {
+      ++refused_results;
+      EXPECT_TRUE(outcome.error.contains("the result of work/regex")) << outcome.error;
+    }
   }
+  EXPECT_GT(refused_inputs, 0);
+  EXPECT_GE(refused_results, refused_inputs);
   testing::ByteCollector none;
   testing::ErrorText why;
   EXPECT_EQ(rig.table()->work(rig.self(), testing::to_str("work/other"),

@@ -84,6 +84,7 @@ TEST(Garbage, BrokenBlocksUnderAGoodChecksumAreAnswered) {
   BrokerRig rig;
   create(rig, "t");
   std::mt19937 random(11);
+  int refused = 0;
   for (const auto codec :
        {protocol::Compression::none, protocol::Compression::gzip, protocol::Compression::snappy,
         protocol::Compression::lz4, protocol::Compression::zstd}) {
@@ -94,9 +95,11 @@ TEST(Garbage, BrokenBlocksUnderAGoodChecksumAreAnswered) {
       const std::size_t at = 21 + random() % (records.size() - 21);
       records[at] = static_cast<std::uint8_t>(random());
       fix_crc(records);
-      produce(rig, "t", records);
+      refused += produce(rig, "t", records).error_code != 0 ? 1 : 0;
     }
   }
+  EXPECT_GT(refused, 0);
+  EXPECT_LT(refused, 5 * 300);
   // Whatever was let in can be read again.
   for (const std::int64_t timestamp : {std::int64_t{-3}, std::int64_t{0}, start_ms + 3}) {
     EXPECT_EQ(list_offset(rig, "t", timestamp).error_code, 0);

@@ -75,7 +75,7 @@ TEST_F(WorkerPoolTest, JobsOfOneWorkerRunInTheOrderTheyWereGiven) {
   WorkerPool pool(1);
   for (int i = 0; i < 100; ++i) pool.run(job([&order, i] { order.push_back(i); }));
   pool.run(job([&] { done.set_value(); }));
-  done.get_future().wait();
+  EXPECT_EQ(done.get_future().wait_for(std::chrono::minutes(1)), std::future_status::ready);
   ASSERT_EQ(order.size(), 100u);
   EXPECT_TRUE(std::ranges::is_sorted(order));
 }
@@ -107,7 +107,7 @@ TEST_F(WorkerPoolTest, AnAbandonedWorkerIsReplacedAndItsSuccessorTakesTheQueue) 
     hanging->wait_started();
     pool.run(job([&] { done.set_value(); }));
     pool.abandon(hanging);
-    done.get_future().wait();
+    EXPECT_EQ(done.get_future().wait_for(std::chrono::minutes(1)), std::future_status::ready);
     hanging->let_go();
   }
 }
@@ -159,7 +159,7 @@ TEST_F(WorkerPoolTest, OneThatNobodyReplacedWorksAgainWhenItComesBack) {
   }
   pool.run(job([&] { done.set_value(); }));
   all.back()->let_go();
-  done.get_future().wait();
+  EXPECT_EQ(done.get_future().wait_for(std::chrono::minutes(1)), std::future_status::ready);
   all.pop_back();
   for (const auto& one : all) one->let_go();
 }
@@ -188,7 +188,7 @@ TEST_F(WorkerPoolTest, AJobThatIsAbandonedInTheQueueNeverRuns) {
   pool.run(job([&] { done.set_value(); }));
   pool.abandon(queued);
   hanging->let_go();
-  done.get_future().wait();
+  EXPECT_EQ(done.get_future().wait_for(std::chrono::minutes(1)), std::future_status::ready);
   EXPECT_FALSE(ran);
 }
 

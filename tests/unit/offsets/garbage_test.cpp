@@ -56,13 +56,16 @@ void expect_kept_promise(const Outcome& outcome) {
   if (outcome.code == MUSTER_OK) {
     EXPECT_TRUE(outcome.response.has_value() != !outcome.closed.empty());
   } else {
+    EXPECT_EQ(outcome.code, MUSTER_INVALID_ARGUMENT) << outcome.error;
     EXPECT_TRUE(outcome.writes.empty());
   }
 }
 
 void drive(OffsetsRig& rig, const RequestSpec& spec) {
   const auto routed = rig.route(spec);
-  rig.try_refuse(spec, 16);
+  EXPECT_TRUE(routed.code == MUSTER_OK || routed.code == MUSTER_INVALID_ARGUMENT) << routed.code;
+  const auto [code, response] = rig.try_refuse(spec, 16);
+  EXPECT_EQ(code, response.empty() ? MUSTER_INVALID_ARGUMENT : MUSTER_OK);
   expect_kept_promise(rig.decide(spec));
   for (const auto& part : routed.parts) {
     RequestSpec one = spec;

@@ -5,6 +5,7 @@
 
 #include "shapes.hpp"
 #include "streams_rig.hpp"
+#include "support/garbage.hpp"
 
 namespace muster::streams {
 namespace {
@@ -24,20 +25,11 @@ class StreamsGroupGarbage : public ::testing::TestWithParam<Door> {
     return body;
   }
   // Routed, refused and decided, as far as the host would take it.
-  void feed(testing::RequestSpec spec) {
-    const testing::Routed routed = rig.route(spec);
-    rig.try_refuse(spec, static_cast<std::int16_t>(random() % 130));
-    for (const testing::RoutedPart& part : routed.parts) {
-      spec.body = part.body;
-      spec.key = part.key;
-      const testing::Outcome outcome = rig.decide(spec);
-      if (outcome.code == MUSTER_OK) {
-        EXPECT_NE(outcome.response.has_value(), !outcome.parks.empty());
-      }
-    }
-    rig.decide(spec);
+  void feed(const testing::RequestSpec& spec) {
+    tally.feed(rig, spec, static_cast<std::int16_t>(random() % 130));
   }
 
+  testing::GarbageTally tally;
   std::mt19937 random{20260101};
   StreamsRig rig{GetParam()};
 };
@@ -53,6 +45,8 @@ TEST_P(StreamsGroupGarbage, RandomBodiesAreRefused) {
     spec.id = random();
     feed(spec);
   }
+  EXPECT_EQ(tally.routed, 0);
+  EXPECT_TRUE(rig.shard.stored.empty());
 }
 
 TEST_P(StreamsGroupGarbage, SlightlyWrongHeartbeatsAreAnsweredOrRefused) {
@@ -72,6 +66,7 @@ TEST_P(StreamsGroupGarbage, SlightlyWrongHeartbeatsAreAnsweredOrRefused) {
     feed(spec);
   }
   rig.reload();
+  tally.expect_both_paths();
 }
 
 }  // namespace

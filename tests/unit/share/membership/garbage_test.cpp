@@ -4,6 +4,7 @@
 #include <random>
 
 #include "share_rig.hpp"
+#include "support/garbage.hpp"
 
 namespace muster::share {
 namespace {
@@ -23,20 +24,11 @@ class ShareGroupGarbage : public ::testing::TestWithParam<Door> {
     return body;
   }
   // Routed, refused and decided, as far as the host would take it.
-  void feed(testing::RequestSpec spec) {
-    const testing::Routed routed = rig.route(spec);
-    rig.try_refuse(spec, static_cast<std::int16_t>(random() % 130));
-    for (const testing::RoutedPart& part : routed.parts) {
-      spec.body = part.body;
-      spec.key = part.key;
-      const testing::Outcome outcome = rig.decide(spec);
-      if (outcome.code == MUSTER_OK) {
-        EXPECT_NE(outcome.response.has_value(), !outcome.parks.empty());
-      }
-    }
-    rig.decide(spec);
+  void feed(const testing::RequestSpec& spec) {
+    tally.feed(rig, spec, static_cast<std::int16_t>(random() % 130));
   }
 
+  testing::GarbageTally tally;
   std::mt19937 random{20260101};
   ShareRig rig{GetParam()};
 };
@@ -51,6 +43,8 @@ TEST_P(ShareGroupGarbage, RandomBodiesAreRefused) {
     spec.id = random();
     feed(spec);
   }
+  EXPECT_EQ(tally.routed, 0);
+  EXPECT_TRUE(rig.shard.stored.empty());
 }
 
 TEST_P(ShareGroupGarbage, SlightlyWrongHeartbeatsAreAnsweredOrRefused) {
@@ -64,6 +58,7 @@ TEST_P(ShareGroupGarbage, SlightlyWrongHeartbeatsAreAnsweredOrRefused) {
     feed(spec);
   }
   rig.reload();
+  tally.expect_both_paths();
 }
 
 TEST_P(ShareGroupGarbage, RecordsThatAreWrongAreCorruptOrRead) {

@@ -7,24 +7,15 @@
 
 #include "requests_rig.hpp"
 #include "state_rig.hpp"
+#include "support/garbage.hpp"
 
 namespace muster::share {
 namespace {
 
 class ShareStateGarbage : public ::testing::TestWithParam<Door> {
  protected:
-  void feed(testing::RequestSpec spec) {
-    const testing::Routed routed = rig.route(spec);
-    rig.try_refuse(spec, static_cast<std::int16_t>(random() % 130));
-    for (const testing::RoutedPart& part : routed.parts) {
-      spec.body = part.body;
-      spec.key = part.key;
-      const testing::Outcome outcome = rig.decide(spec);
-      if (outcome.code == MUSTER_OK) {
-        EXPECT_NE(outcome.response.has_value(), !outcome.parks.empty());
-      }
-    }
-    rig.decide(spec);
+  void feed(const testing::RequestSpec& spec) {
+    tally.feed(rig, spec, static_cast<std::int16_t>(random() % 130));
   }
   testing::Buffer changed(testing::Buffer body) {
     for (std::size_t i = 0; i <= random() % 3 && !body.empty(); ++i) {
@@ -34,6 +25,7 @@ class ShareStateGarbage : public ::testing::TestWithParam<Door> {
     return body;
   }
 
+  testing::GarbageTally tally;
   std::mt19937 random{20260101};
   RequestsRig rig{GetParam()};
 };
@@ -50,6 +42,8 @@ TEST_P(ShareStateGarbage, RandomBodiesAreRefused) {
     spec.id = random();
     feed(spec);
   }
+  EXPECT_EQ(tally.routed, 0);
+  EXPECT_TRUE(rig.shard.stored.empty());
 }
 
 TEST_P(ShareStateGarbage, SlightlyWrongRequestsAreAnsweredOrRefused) {
@@ -76,6 +70,7 @@ TEST_P(ShareStateGarbage, SlightlyWrongRequestsAreAnsweredOrRefused) {
     feed(spec);
   }
   rig.reload();
+  tally.expect_both_paths();
 }
 
 }  // namespace
