@@ -15,6 +15,7 @@ while [ $# -gt 0 ]; do
 done
 [ $# -gt 0 ] || { sed -n 2p "$0" >&2; exit 2; }
 work=$(mktemp -d)
+: >"$work/log"
 "$build/bin/muster" serve "$config" --set listener.bind=127.0.0.1:0 --set admin.bind=127.0.0.1:0 \
   --set "host.data_dir=$work/data" "${sets[@]}" >"$work/log" 2>&1 &
 server=$!
@@ -46,4 +47,6 @@ for _ in $(seq 200); do
 done
 kill -0 $server 2>/dev/null && failed "the server did not end within 20 s of SIGTERM"
 wait $server || failed "the server ended with $? after SIGTERM"
+! grep -E 'runtime error: |Sanitizer: ' "$work/log" || failed "the server's log has a sanitizer report"
+[ $status != 77 ] || "$here/skip.sh" "$1 cannot run on this machine" || exit
 exit $status

@@ -1,51 +1,56 @@
-# Scenarios with real clients, each against a Muster of its own. They take the whole machine one after the other: what they
-# wait for has deadlines. A missing toolchain shows as a skipped test with the reason in its output.
+# Scenarios with real clients. Each test has its own Muster, so they can run concurrently. See README.md.
 
-# muster_client_test(NAME LABEL TIMEOUT_S SCRIPT ARG... [SET NAME=VALUE...]): {} in ARG is the server's address; SET gives it options.
-function(muster_client_test name label timeout_s script)
-  cmake_parse_arguments(PARSE_ARGV 4 with "" "" "SET")
-  list(TRANSFORM with_SET PREPEND "--set;")
-  add_test(NAME ${name} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/../with-muster.sh" --build "${CMAKE_BINARY_DIR}"
-    ${with_SET} "${CMAKE_CURRENT_SOURCE_DIR}/${script}" ${with_UNPARSED_ARGUMENTS})
+# muster_client_command(NAME LABELS COMMAND...). The timeout allows for downloading the client on first use.
+function(muster_client_command name labels)
+  add_test(NAME ${name} COMMAND ${ARGN})
   set_tests_properties(${name} PROPERTIES
-    LABELS ${label} RUN_SERIAL TRUE TIMEOUT ${timeout_s} SKIP_REGULAR_EXPRESSION "^SKIPPED |\nSKIPPED ")
+    LABELS "clients;${labels}" TIMEOUT 1200 SKIP_RETURN_CODE 77 ENVIRONMENT KIT_TOPOLOGY_DESCRIPTION=required)
 endfunction()
 
-# The first run fetches the client from its registry, hence the long limit.
-foreach(scenario consumer-848 classic migration streams share kafkajs platformatic)
-  muster_client_test(client.${scenario} clients 900 kit.sh {} ${scenario})
-endforeach()
-foreach(scenario librdkafka franz-go)
-  foreach(part classic consumer share)
-    muster_client_test(client.${scenario}.${part} clients 900 kit.sh {} ${scenario} ${part})
-  endforeach()
-endforeach()
-foreach(part groups share streams all-kinds)
-  muster_client_test(client.admin.${part} clients 900 kit.sh {} admin ${part})
-endforeach()
-# Locks of a second, so that 20 times the lock duration is no long wait.
-muster_client_test(client.share-renewal clients 900 kit.sh {} share-renewal
-  SET group.share.min.record.lock.duration.ms=1000)
+set(here "${CMAKE_CURRENT_SOURCE_DIR}")
+set(with_muster "${here}/../with-muster.sh" --build "${CMAKE_BINARY_DIR}")
 
-muster_client_test(soak.consumer-848 soak 3600 soak.sh {} consumer-848 30)
-# Half an hour of mostly waiting, beside which others run.
-set_tests_properties(soak.consumer-848 PROPERTIES RUN_SERIAL FALSE COST 1800)
-
-# kill -9, again and again; see crash.sh.
-function(muster_crash_test name label timeout_s kills scenario)
-  add_test(NAME ${name} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/crash.sh" "${CMAKE_BINARY_DIR}" ${kills} ${scenario})
-  set_tests_properties(${name} PROPERTIES
-    LABELS ${label} RUN_SERIAL TRUE TIMEOUT ${timeout_s} SKIP_REGULAR_EXPRESSION "^SKIPPED |\nSKIPPED ")
+# muster_client_test(LABELS SCENARIO [PART]) registers client.SCENARIO[.PART].
+function(muster_client_test labels)
+  list(JOIN ARGN . name)
+  muster_client_command(client.${name} "${labels}" ${with_muster} "${here}/kit.sh" {} ${ARGN})
 endfunction()
-muster_crash_test(client.crash clients 900 5 crash)
-foreach(scenario crash share-crash)
-  muster_crash_test(soak.${scenario} soak 3600 50 ${scenario})
-endforeach()
 
-# Swapping an assignor is a change of configuration. Builds on what sdk.installed leaves; makes it where that did not run.
-add_test(NAME sdk.swap COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/swap.sh" "${CMAKE_BINARY_DIR}"
+# ./dev test
+muster_client_test(consumer consumer-848)
+foreach(protocol classic streams share)
+  muster_client_test(${protocol} ${protocol})
+endforeach()
+muster_client_command(client.crash "broker;offsets" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 5 crash)
+set_tests_properties(client.consumer-848 client.classic client.streams client.share client.crash PROPERTIES COST 40)
+
+# ./dev full
+muster_client_test("full;classic;consumer" migration)
+muster_client_test("full;classic" kafkajs)
+muster_client_test("full;classic;consumer" platformatic)
+foreach(protocol classic consumer share)
+  muster_client_test("full;${protocol}" librdkafka ${protocol})
+  muster_client_test("full;${protocol}" franz-go ${protocol})
+endforeach()
+muster_client_test("full;tools;classic;consumer;offsets" admin groups)
+muster_client_test("full;tools;share" admin share)
+muster_client_test("full;tools;streams" admin streams)
+muster_client_test("full;tools" admin all-kinds)
+# One-second locks keep the wait for 20 lock durations short.
+muster_client_command(client.share-renewal "full;share" ${with_muster} --set group.share.min.record.lock.duration.ms=1000
+  "${here}/kit.sh" {} share-renewal)
+# Uses the example plugins that sdk.installed builds, and builds them if that test has not run.
+muster_client_command(sdk.swap "full;consumer;streams" "${here}/swap.sh" "${CMAKE_BINARY_DIR}"
   -D "SOURCE=${PROJECT_SOURCE_DIR}" -D "GENERATOR=${CMAKE_GENERATOR}" -D "CC=${CMAKE_C_COMPILER}"
   -D "CXX=${CMAKE_CXX_COMPILER}" -D "NM=${CMAKE_NM}" -D "CCACHE=${CCACHE_PROGRAM}")
-set_tests_properties(sdk.swap PROPERTIES
-  LABELS clients RUN_SERIAL TRUE TIMEOUT 900 DEPENDS sdk.installed
-  SKIP_REGULAR_EXPRESSION "^SKIPPED |\nSKIPPED ")
+set_tests_properties(sdk.swap PROPERTIES DEPENDS sdk.installed)
+
+# ./dev soak
+muster_client_command(soak.consumer-848 "soak;consumer" ${with_muster} "${here}/soak.sh" {} consumer-848 30)
+muster_client_command(soak.crash "soak;broker;offsets" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 50 crash)
+muster_client_command(soak.share-crash "soak;share" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 50 share-crash)
+set_tests_properties(soak.consumer-848 soak.crash soak.share-crash PROPERTIES TIMEOUT 3600)
+set_tests_properties(soak.consumer-848 PROPERTIES COST 1800)
+
+# These keep a core busy or have one-second deadlines.
+set_tests_properties(client.crash client.share-renewal sdk.swap soak.crash soak.share-crash PROPERTIES PROCESSORS 2)

@@ -8,25 +8,32 @@ build=$1 kills=$2 scenario=${3:-crash} seed=${4:-$RANDOM}
 work=$(mktemp -d)
 
 # Below the ports that connections get by themselves: a client that asks for a port nobody listens on may meet itself.
+# The lock keeps other crash tests off the port while the host is down.
+. "$here/jvm.sh"
+mkdir -p "$cache_root/ports"
 port=
-for _ in $(seq 100); do
-  port=$((20000 + RANDOM % 10000))
-  (: >"/dev/tcp/127.0.0.1/$port") 2>/dev/null || break
+for candidate in $(shuf -i 20000-20199); do
+  exec 7>"$cache_root/ports/$candidate"
+  if flock -n 7 && ! (: >"/dev/tcp/127.0.0.1/$candidate") 2>/dev/null; then
+    port=$candidate
+    break
+  fi
 done
+[ -n "$port" ] || { echo "FAIL $scenario: no free port from 20000 to 20199"; exit 1; }
 
 end() {
   [ ! -f "$work/pid" ] || kill -9 "$(cat "$work/pid")" 2>/dev/null
 }
 trap end EXIT
 export CRASH_COMMAND=${CRASH_HOST:-$build/bin/muster$'\n'serve$'\n'$here/../../config/embedded.toml}
-export CRASH_WORK=$work CRASH_KILLS=$kills CRASH_SEED=$seed KIT_TIMEOUT=$((60 + kills * 20))
+export CRASH_WORK=$work CRASH_KILLS=$kills CRASH_SEED=$seed KIT_TIMEOUT=$((180 + kills * 20))
 "$here/kit.sh" "127.0.0.1:$port" "$scenario"
 status=$?
 end
 if [ $status = 0 ] || [ $status = 77 ]; then
   rm -rf "$work"
 else
-  grep -vE ' info |^(listening|admin) on ' "$work/host.log" | tail -n 40 | sed 's/^/  muster: /'
+  grep -svE ' info |^(listening|admin) on ' "$work/host.log" | tail -n 40 | sed 's/^/  muster: /'
   echo "FAIL $scenario: seed $seed; the host's folder is $work"
 fi
 exit $status

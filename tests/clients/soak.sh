@@ -5,11 +5,11 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 runs=0
 until [ $SECONDS -ge $(($3 * 60)) ]; do
-  last=$("$here/kit.sh" "$1" "$2" 2>&1 | tee /dev/stderr | tail -1)
-  case $last in
-    PASS*) runs=$((runs + 1)) ;;
-    SKIPPED*) exit 77 ;;
-    *) echo "FAIL soak $2: run $((runs + 1)): $last"; exit 1 ;;
+  "$here/kit.sh" "$1" "$2"
+  case $? in
+    0) runs=$((runs + 1)) ;;
+    77) exit 77 ;;
+    *) echo "FAIL soak $2: run $((runs + 1))"; exit 1 ;;
   esac
 done
 echo "PASS soak $2: $runs runs in $((SECONDS / 60)) minutes"
