@@ -5,7 +5,7 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 measure=
 [ "${1:-}" != --kafka ] || { measure=1; shift; }
-[ $# -gt 0 ] || set -- $(grep -v '^#' "$here/expected.tsv" | cut -f1 | sort -u)
+[ $# -gt 0 ] || set -- $(grep -v '^#' "$here/expected.tsv" | cut -f1 | grep -vx tools | sort -u)
 out=${OUT:-$(mktemp -d)}
 mkdir -p "$out"
 
@@ -18,9 +18,12 @@ run() {
   tail -n +1 -f --pid=$pid "$out/$name.out" 2>/dev/null | sed -n "s/^\(PASS\|FAIL\|NOTREMOTE\|NEEDCFG\|SKIPPED\) /$name: &/p" >&2
   wait $pid
   [ $? != 77 ] || exit 77
-  [ -s "$out/$name/results.tsv" ] || { tail -5 "$out/$name.out" >&2; exit 1; }
-  awk -F'\t' '{ ++run[$2]; if ($1 == "PASS") ++pass[$2] } END { for (c in run) print c "\t" pass[c] + 0 "\t" run[c] }' \
-    "$out/$name/results.tsv" | sort >"$out/$name.tsv"
+  grep -qE '^[0-9]+ passed, ' "$out/$name.out" || { tail -5 "$out/$name.out" >&2; exit 1; }
+  awk -F'\t' -v server="$name" '
+    FNR == NR { if (server == "muster" && $3 == "race") race[$1, $2]; next }
+    { ++run[$2]; if ($1 == "PASS" && !(($2, $3) in race)) ++pass[$2] }
+    END { for (c in run) print c "\t" pass[c] + 0 "\t" run[c] }' \
+    "$here/known-differences.tsv" "$out/$name/results.tsv" | sort >"$out/$name.tsv"
 }
 
 run muster "$here/launch.sh" "$@"

@@ -1,18 +1,20 @@
 #!/bin/bash
 # Launcher for conform.sh: one Muster in the foreground, data under $CONF_DIR. The contract is in README.md.
 # Environment: CONF_PORT CONF_PROPS CONF_FEATURES CONF_DIR, and MUSTER_BUILD (build/release of this tree), MUSTER_CONFIG
-# (config/kafka-defaults.toml). Kafka's property names are Muster's option names; properties.tsv says which of them mean nothing here.
+# (config/kafka-defaults.toml), TOPOLOGY_UPDATES (a value for streams.topology.updates).
+# Kafka's property names are Muster's option names; properties.tsv says which of them mean nothing here.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 muster=${MUSTER_BUILD:-$here/../../build/release}/bin/muster
 
-declare -A wanted=([node.id]=0 [offsets.topic.num.partitions]=1 [group.initial.rebalance.delay.ms]=0 [internal.topics.mirror]=true
-  [streams.topology.updates]=kafka)
+declare -A wanted=([node.id]=0 [offsets.topic.num.partitions]=1 [group.initial.rebalance.delay.ms]=0 [internal.topics.mirror]=true)
+[ -z "${TOPOLOGY_UPDATES:-}" ] || wanted[streams.topology.updates]=$TOPOLOGY_UPDATES
 
 # Java's way of writing a property: NAME=VALUE, with backslashes before blanks, colons and equals signs in the name.
 if [ -n "${CONF_PROPS:-}" ]; then
   while IFS= read -r line; do
     case $line in '#'* | '') continue ;; esac
+    case $line in *\\*) ;; *) wanted[${line%%=*}]=${line#*=}; continue ;; esac
     name=$(sed -E 's/^(([^=\\]|\\.)*)=.*$/\1/; s/\\(.)/\1/g' <<<"$line")
     wanted[$name]=$(sed -E 's/^([^=\\]|\\.)*=//; s/\\(.)/\1/g' <<<"$line")
   done <"$CONF_PROPS"
@@ -31,13 +33,15 @@ word_of() {
   printf 'unknown\t\n'
 }
 
-# is_declared NAME: whether a plugin of this build has it, options by name and features as features.NAME. Asked at most once.
+# is_declared NAME: whether a plugin of this build has it, options by name and features as features.NAME. The servers of one run
+# share the list, which takes two processes per plugin to make.
 is_declared() {
-  [ -n "${declared:-}" ] || declared=$("$muster" plugin list | while read -r id _; do
+  local declared=$CONF_DIR/../declared-options
+  [ -s "$declared" ] || "$muster" plugin list | while read -r id _; do
     "$muster" plugin options "$id" | awk '/^[^ ]/ { print $1 }'
     "$muster" plugin describe "$id" | awk '$1 == "feature" { print "features." $2 }'
-  done)
-  grep -qxF -- "$1" <<<"$declared"
+  done >"$declared"
+  grep -qxF -- "$1" "$declared"
 }
 sets=()
 while IFS= read -r name; do
