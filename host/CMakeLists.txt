@@ -5,7 +5,7 @@ foreach(folder config plugins observe runtime dispatch net service cli)
   endif()
 endforeach()
 
-add_executable(muster main.cpp)
+add_executable(muster main.cpp service/serve.cpp)
 target_link_libraries(muster PRIVATE muster_host_cli muster_host_service muster_warnings)
 
 # What one thread allocates another gives back here, which glibc is slow at. Plugins get it with the process.

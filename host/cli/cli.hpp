@@ -9,7 +9,7 @@
 
 namespace muster::host {
 
-// Exit codes, as docs/configuration.md lists them.
+// Exit codes, as docs/command-line.md lists them.
 enum class ExitCode : int {
   ok = 0,
   failed = 1,         // it ran and failed

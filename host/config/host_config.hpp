@@ -1,5 +1,5 @@
 // The typed configuration of a host, as read from TOML and --set. Plain data, made once at start.
-// Owner: host/config. What each setting means: docs/configuration.md.
+// Owner: host/config. What each setting means: docs/options.md.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,7 @@
 // The debug host: wraps a group protocol's table so that every call over it is looked at. It tells
-// who breaks a thread tag or keeps a sink, as the border promises or forbids it (docs/border.md);
-// nothing else changes. For plugin authors and tests; costs some nanoseconds a call. [any]
+// who breaks a thread tag or keeps a sink, as the border promises or forbids it
+// (docs/plugin-abi.md); nothing else changes. For plugin authors and tests; costs some nanoseconds
+// a call. [any]
 #pragma once
 
 #include "runtime/ports.hpp"

@@ -15,7 +15,7 @@
 namespace muster::host {
 namespace {
 
-// Together the longest that SIGTERM takes: docs/configuration.md, "How it ends".
+// Together the longest that SIGTERM takes: docs/operations.md, "Shutdown".
 constexpr std::int64_t drain_deadline_ms = 10000;
 constexpr std::int64_t stop_deadline_ms = 2000;
 

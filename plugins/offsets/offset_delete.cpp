@@ -15,7 +15,7 @@ namespace {
 using protocol::Error;
 using protocol::OffsetDeleteRequest;
 using protocol::OffsetDeleteResponse;
-using DeletedTopic = OffsetDeleteResponse::OffsetDeleteResponseTopic;
+using DeletionResult = OffsetDeleteResponse::OffsetDeleteResponseTopic;
 using TopicToDelete = OffsetDeleteRequest::OffsetDeleteRequestTopic;
 using PartitionToDelete = OffsetDeleteRequest::OffsetDeleteRequestPartition;
 
@@ -43,8 +43,8 @@ class OffsetDelete {
   Caller caller_;
   const OffsetDeleteRequest& message_;
   std::optional<sdk::GroupOwner> owner_;
-  MergedTopics<DeletedTopic> refused_;
-  std::vector<DeletedTopic> results_;
+  MergedTopics<DeletionResult> refused_;
+  std::vector<DeletionResult> results_;
   std::set<const CommittedOffset*> erased_;
 };
 
@@ -59,7 +59,7 @@ OffsetDeleteResponse OffsetDelete::run(sdk::Decision& out) {
   if (emptied && !owner_) note_emptied(message_.group_id, true, out);
   if (!erased_.empty()) view_.protocol.deletions.add(static_cast<double>(erased_.size()));
   answer.topics = std::move(refused_).merge(std::move(results_),
-                                            [](const DeletedTopic& topic) { return topic.name; });
+                                            [](const DeletionResult& topic) { return topic.name; });
   return answer;
 }
 
@@ -102,7 +102,7 @@ void OffsetDelete::sort_topic(const TopicToDelete& topic, sdk::Decision& out) {
 
 void OffsetDelete::refuse(const TopicToDelete& topic, std::span<const PartitionToDelete> partitions,
                           Error error) {
-  DeletedTopic& into = refused_.at(topic.name, [&] { return DeletedTopic{topic.name, {}}; });
+  DeletionResult& into = refused_.at(topic.name, [&] { return DeletionResult{topic.name, {}}; });
   for (const PartitionToDelete& partition : partitions) {
     into.partitions.push_back({partition.partition_index, code(error)});
   }
@@ -112,7 +112,7 @@ void OffsetDelete::erase(const TopicToDelete& topic,
                          std::span<const PartitionToDelete* const> partitions, sdk::Decision& out) {
   const bool subscribed = owner_ && owner_->subscribes(message_.group_id, topic.name);
   const Error error = subscribed ? Error::group_subscribed_to_topic : Error::none;
-  DeletedTopic& result = results_.emplace_back();
+  DeletionResult& result = results_.emplace_back();
   result.name = topic.name;
   for (const PartitionToDelete* partition : partitions) {
     result.partitions.push_back({partition->partition_index, code(error)});

@@ -4,7 +4,7 @@ namespace muster::differential {
 namespace {
 
 using Response = protocol::StreamsGroupHeartbeatResponse;
-using Request = protocol::StreamsGroupHeartbeatRequest;
+using ModelHeartbeat = protocol::StreamsGroupHeartbeatRequest;
 
 constexpr std::int16_t unknown_member_id = 25;
 constexpr std::int16_t group_id_not_found = 69;
@@ -56,8 +56,8 @@ void ModelClient::left() {
   held_ = before_ = {};
 }
 
-std::vector<Request::TaskIds> listed(const Tasks& tasks) {
-  std::vector<Request::TaskIds> all;
+std::vector<ModelHeartbeat::TaskIds> listed(const Tasks& tasks) {
+  std::vector<ModelHeartbeat::TaskIds> all;
   all.reserve(tasks.size());
   for (const auto& [subtopology, partitions] : tasks) {
     all.push_back({subtopology, {partitions.begin(), partitions.end()}});

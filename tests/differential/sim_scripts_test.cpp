@@ -57,7 +57,7 @@ TEST(SimulatedScripts, AreAnsweredFieldByFieldAsKafkaAnsweredThem) {
   std::ostringstream differing;
   for (const Difference& difference : found.differences) write(differing, difference);
   EXPECT_TRUE(found.differences.empty()) << differing.str();
-  // docs/gaps.md says where ties are not met.
+  // docs/compatibility.md says where ties are not met.
   EXPECT_LE(found.ties.size(), 8U);
 }
 

@@ -1,5 +1,5 @@
-// A store that does what docs/border.md promises and no more: batches wait until the run says that
-// they are durable or lost, ownership comes and goes, loads fail. Tests only; one thread.
+// A store that does what docs/plugin-abi.md promises and no more: batches wait until the run says
+// that they are durable or lost, ownership comes and goes, loads fail. Tests only; one thread.
 #pragma once
 
 #include <muster/abi/store.h>

@@ -1,4 +1,4 @@
-// What keeps a host from starting: one sentence and the exit code of docs/configuration.md.
+// What keeps a host from starting: one sentence and the exit code of docs/command-line.md.
 #include "served.hpp"
 
 #include "support/contents.hpp"

@@ -13,7 +13,7 @@ namespace {
 using protocol::Error;
 using sdk::text;
 using TaskIds = HeartbeatRequest::TaskIds;
-using TaskOffset = HeartbeatRequest::TaskOffset;
+using ReportedOffset = HeartbeatRequest::TaskOffset;
 
 Refusal unknown_member(const HeartbeatRequest& heartbeat) {
   return {Error::unknown_member_id, text("Member ", heartbeat.member_id,
@@ -103,10 +103,10 @@ std::optional<Refusal> check_tasks(const ConfiguredTopology& topology,
   return std::nullopt;
 }
 
-std::optional<Refusal> check_offsets(const std::optional<std::vector<TaskOffset>>& offsets) {
+std::optional<Refusal> check_offsets(const std::optional<std::vector<ReportedOffset>>& offsets) {
   if (!offsets) return std::nullopt;
   std::vector<std::pair<std::string_view, std::int32_t>> seen;
-  for (const TaskOffset& offset : *offsets) {
+  for (const ReportedOffset& offset : *offsets) {
     seen.emplace_back(offset.subtopology_id, offset.partition);
   }
   std::ranges::sort(seen);

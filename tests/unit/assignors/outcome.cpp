@@ -44,11 +44,11 @@ std::uint32_t moves(const Group& group, const Owners& owners) {
 }
 
 testing::AssertionResult is_complete(const Group& group, const Owners& owners) {
-  auto result = testing::AssertionSuccess();
+  auto result = ::testing::AssertionSuccess();
   each_partition(group, [&](std::uint32_t topic, std::uint32_t p) {
     if (owners[p] == MUSTER_NONE && subscribers(group, topic).empty()) return true;
     if (owners[p] < group.members.size() && group.is_subscribed(owners[p], topic)) return true;
-    result = testing::AssertionFailure()
+    result = ::testing::AssertionFailure()
              << "partition " << p << " of topic " << topic << " belongs to " << owners[p];
     return false;
   });
@@ -58,18 +58,18 @@ testing::AssertionResult is_complete(const Group& group, const Owners& owners) {
 testing::AssertionResult is_even(const Group& group, const Owners& owners) {
   const auto each = loads(group, owners);
   const auto [least, most] = std::ranges::minmax_element(each);
-  if (each.empty() || *most - *least <= 1) return testing::AssertionSuccess();
-  return testing::AssertionFailure() << "loads from " << *least << " to " << *most;
+  if (each.empty() || *most - *least <= 1) return ::testing::AssertionSuccess();
+  return ::testing::AssertionFailure() << "loads from " << *least << " to " << *most;
 }
 
 testing::AssertionResult is_settled(const Group& group, const Owners& owners) {
   const auto each = loads(group, owners);
-  auto result = testing::AssertionSuccess();
+  auto result = ::testing::AssertionSuccess();
   each_partition(group, [&](std::uint32_t topic, std::uint32_t p) {
     for (const std::uint32_t m : subscribers(group, topic)) {
       if (each[owners[p]] <= each[m] + 1) continue;
-      result = testing::AssertionFailure() << "partition " << p << " of topic " << topic
-                                           << " could go from " << owners[p] << " to " << m;
+      result = ::testing::AssertionFailure() << "partition " << p << " of topic " << topic
+                                             << " could go from " << owners[p] << " to " << m;
       return false;
     }
     return true;

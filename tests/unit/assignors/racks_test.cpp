@@ -8,9 +8,9 @@
 namespace muster::assignors {
 namespace racks_test {
 
-using testing::Each;
-using testing::ElementsAre;
-using testing::IsEmpty;
+using ::testing::Each;
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
 
 constexpr std::uint32_t nobody = MUSTER_NONE;
 constexpr std::uint32_t rackless = UINT32_MAX;
@@ -168,7 +168,7 @@ TEST_P(RackAwareUniform, ChoosesByRacksAmongThoseThatWantTheSame) {
 
   const Owners owners = uniform.assign(group);
 
-  EXPECT_THAT(owners, ElementsAre(1, 0, testing::_, testing::_));
+  EXPECT_THAT(owners, ElementsAre(1, 0, ::testing::_, ::testing::_));
   EXPECT_TRUE(is_settled(group, owners));
 }
 

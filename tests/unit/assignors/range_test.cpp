@@ -7,9 +7,9 @@
 namespace muster::assignors {
 namespace {
 
-using testing::Each;
-using testing::ElementsAre;
-using testing::IsEmpty;
+using ::testing::Each;
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
 
 TEST_P(RangeAssignor, CutsEachTopicAndGivesTheFirstMembersOneMore) {
   const Group group = homogeneous_group(3, 2, 4);

@@ -7,9 +7,9 @@
 namespace muster::assignors {
 namespace uniform_test {
 
-using testing::Each;
-using testing::ElementsAre;
-using testing::IsEmpty;
+using ::testing::Each;
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
 
 constexpr std::uint32_t nobody = MUSTER_NONE;
 

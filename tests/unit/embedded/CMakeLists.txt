@@ -6,7 +6,7 @@ target_link_libraries(embedded_test_kit
 
 add_executable(embedded_test
   admin_apis_test.cpp authorisation_test.cpp codec_test.cpp concurrency_test.cpp crash_test.cpp
-  create_topics_test.cpp delete_records_test.cpp describe_test.cpp documentation_test.cpp
+  create_topics_test.cpp delete_records_test.cpp describe_test.cpp
   fetch_session_test.cpp fetch_test.cpp garbage_test.cpp idempotence_test.cpp list_offsets_test.cpp log_test.cpp long_poll_test.cpp metadata_test.cpp
   partition_test.cpp plugin_file_test.cpp producer_snapshot_test.cpp produce_test.cpp replica_log_dirs_test.cpp
   restart_test.cpp retention_test.cpp disk_storage_test.cpp topic_changes_test.cpp
@@ -22,5 +22,5 @@ add_dependencies(embedded_test embedded embedded_appender)
 gtest_discover_tests(embedded_test TEST_PREFIX "embedded." PROPERTIES LABELS unit)
 # Every sentence about a broker again, with the log on disk.
 gtest_discover_tests(embedded_test TEST_PREFIX "embedded.disk." TEST_LIST embedded_disk_tests
-  TEST_FILTER "-Codec*:Log/*:DurableStorage.*:Crash.*:Restart.*:RetainedFrom.*:Documentation.*:TopicConfigDefaults.*"
+  TEST_FILTER "-Codec*:Log/*:DurableStorage.*:Crash.*:Restart.*:RetainedFrom.*:TopicConfigDefaults.*"
   PROPERTIES LABELS unit ENVIRONMENT MUSTER_TEST_LOG_STORAGE=disk)

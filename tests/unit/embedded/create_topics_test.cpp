@@ -3,7 +3,7 @@
 #include "kit.hpp"
 
 namespace muster::embedded::test {
-namespace {
+namespace create_topics_test {
 
 using protocol::CreateTopicsRequest;
 using protocol::CreateTopicsResponse;
@@ -228,5 +228,5 @@ TEST(CreateTopics, ADefaultThatCannotBeReachedIsRefused) {
             code(Error::invalid_replication_factor));
 }
 
-}  // namespace
+}  // namespace create_topics_test
 }  // namespace muster::embedded::test

@@ -10,7 +10,7 @@
 #include "kit.hpp"
 
 namespace muster::embedded::test {
-namespace {
+namespace fetch_session_test {
 
 using protocol::FetchRequest;
 using protocol::FetchResponse;
@@ -363,5 +363,5 @@ TEST_F(Slots, WhatItHasNowIsItsSize) {
   EXPECT_FALSE(is_there(same));
 }
 
-}  // namespace
+}  // namespace fetch_session_test
 }  // namespace muster::embedded::test

@@ -19,6 +19,7 @@ while(left GREATER 0)
 endwhile()
 # Objects, not an archive: nothing but its own initializer refers to a generated file.
 add_library(protocol_probes OBJECT ${probe_files} probes/vector_file.cpp)
+set_target_properties(protocol_probes PROPERTIES UNITY_BUILD OFF)
 target_include_directories(protocol_probes PUBLIC probes)
 target_link_libraries(protocol_probes PUBLIC muster::protocol muster_test_support PRIVATE muster_warnings ZLIB::ZLIB)
 

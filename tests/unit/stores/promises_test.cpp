@@ -1,4 +1,4 @@
-// What docs/border.md promises of stores, of each of ours.
+// What docs/plugin-abi.md promises of stores, of each of ours.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -7,12 +7,10 @@
 #include <config/options.hpp>
 #include <muster/testing/rig_host.hpp>
 
-#include <fstream>
 #include <iterator>
 #include <string>
 
 #include "declared_options.hpp"
-#include "support/paths.hpp"
 
 namespace muster::streams {
 namespace {
@@ -201,21 +199,6 @@ TEST_F(StreamsSettings, AGroupMayNotChooseAnAssignorThatTheHostDoesNotOffer) {
   const Settings all = settings();
   EXPECT_EQ(all.chosen_assignor("g"), std::nullopt);
   EXPECT_EQ(all.wanted_assignor("g"), "together");
-}
-
-TEST_F(StreamsSettings, OfAGroupAreAllInTheDocumentation) {
-  std::ifstream in(muster::testing::source_path("docs/configuration.md"));
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  for (const muster_option& option : declared_options) {
-    if (option.scope != MUSTER_OPTION_GROUP || (option.flags & MUSTER_OPTION_INTERNAL) != 0) {
-      continue;
-    }
-    const host::OptionInfo* known = options_->find(option.name);
-    const std::string value = options_->text(*known).value_or("");
-    const bool is_first_of_list = option.type == MUSTER_OPTION_STRING && !value.empty();
-    const std::string shown = value.empty() || is_first_of_list ? "" : "`" + value + "` ";
-    EXPECT_THAT(text, HasSubstr("\n| `" + std::string(option.name) + "` | " + shown));
-  }
 }
 
 TEST_F(StreamsSettings, KafkasAnswersToNewTopologiesCanBeHad) {

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 namespace muster::streams {
-namespace {
+namespace status_test {
 
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
@@ -70,5 +70,5 @@ TEST(StreamsStatus, ErrorsOfCreationAreToldOnlyWhileTopicsAreMissing) {
   EXPECT_EQ(statuses[0].detail, "Internal topics are missing: a");
 }
 
-}  // namespace
+}  // namespace status_test
 }  // namespace muster::streams

@@ -1,4 +1,4 @@
-/* muster.store/1: durable keys and values per shard. Promises: docs/border.md. */
+/* muster.store/1: durable keys and values per shard. Promises: docs/plugin-abi.md. */
 #ifndef MUSTER_ABI_STORE_H
 #define MUSTER_ABI_STORE_H
 

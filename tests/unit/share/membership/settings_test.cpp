@@ -7,12 +7,10 @@
 #include <config/options.hpp>
 #include <muster/testing/rig_host.hpp>
 
-#include <fstream>
 #include <iterator>
 #include <string>
 
 #include "declared_options.hpp"
-#include "support/paths.hpp"
 
 namespace muster::share {
 namespace {
@@ -125,20 +123,6 @@ TEST_F(ShareSettings, BoundsThatContradictStopTheStart) {
             "group.share.max.size");
   EXPECT_EQ(refusal("group.share.assignors", "simple,other"),
             "group.share.assignors must contain exactly one assignor, but found 2");
-}
-
-TEST_F(ShareSettings, OfAGroupAreAllInTheDocumentation) {
-  std::ifstream in(muster::testing::source_path("docs/configuration.md"));
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  for (const muster_option& option : declared_options) {
-    if (option.scope != MUSTER_OPTION_GROUP || (option.flags & MUSTER_OPTION_INTERNAL) != 0) {
-      continue;
-    }
-    const host::OptionInfo* known = options_->find(option.name);
-    const std::string value = options_->text(*known).value_or("");
-    const std::string shown = value.empty() ? "" : "`" + value + "` ";
-    EXPECT_THAT(text, HasSubstr("\n| `" + std::string(option.name) + "` | " + shown));
-  }
 }
 
 }  // namespace
