@@ -20,8 +20,9 @@ namespace muster::sockets {
 
 using ::muster::testing::contents;
 
-Served::Served(const std::vector<std::string>& sets, const std::filesystem::path& file) {
-  start(sets, file);
+Served::Served(const std::vector<std::string>& sets, const std::filesystem::path& file,
+               const std::vector<std::string>& prefix) {
+  start(sets, file, prefix);
 }
 
 Served::~Served() {
@@ -36,8 +37,10 @@ Served::~Served() {
   ::close(output_);
 }
 
-void Served::start(const std::vector<std::string>& sets, const std::filesystem::path& file) {
+void Served::start(const std::vector<std::string>& sets, const std::filesystem::path& file,
+                   const std::vector<std::string>& prefix) {
   std::vector<std::string> words{muster::testing::program_path("muster"), "serve"};
+  words.insert(words.begin(), prefix.begin(), prefix.end());
   if (!file.empty()) words.push_back(file.string());
   for (const std::string& set :
        {std::string("listener.bind=127.0.0.1:0"), std::string("admin.bind=127.0.0.1:0"),
@@ -57,7 +60,7 @@ void Served::start(const std::vector<std::string>& sets, const std::filesystem::
   ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, (folder_.path() / "log").c_str(),
                                      O_WRONLY | O_CREAT | O_APPEND, 0644);
   const int failed =
-      ::posix_spawn(&pid_, words.front().c_str(), &actions, nullptr, arguments.data(), environ);
+      ::posix_spawnp(&pid_, words.front().c_str(), &actions, nullptr, arguments.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
   ::close(output[1]);
   output_ = output[0];

@@ -17,9 +17,10 @@ using testing::ScratchFolder;
 
 class Served {
  public:
-  // `sets` as of --set; an empty file: the built-in configuration.
-  explicit Served(const std::vector<std::string>& sets = {},
-                  const std::filesystem::path& file = {});
+  // `sets` as of --set; an empty file: the built-in configuration. `prefix` is a command that
+  // executes the host, such as prlimit or env.
+  explicit Served(const std::vector<std::string>& sets = {}, const std::filesystem::path& file = {},
+                  const std::vector<std::string>& prefix = {});
   // Stops it and expects that it goes well.
   ~Served();
   Served(const Served&) = delete;
@@ -45,7 +46,8 @@ class Served {
   int wait();
 
  private:
-  void start(const std::vector<std::string>& sets, const std::filesystem::path& file);
+  void start(const std::vector<std::string>& sets, const std::filesystem::path& file,
+             const std::vector<std::string>& prefix);
   void read_ports(int output);
 
   ScratchFolder folder_;
