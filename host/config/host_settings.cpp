@@ -122,6 +122,9 @@ constexpr Setting settings[] = {
     {"host.assignor_deadline_ms", integer, 1, 3600000, "30000",
      "A worker thread that spends longer than this on one task is abandoned and replaced.",
      set_number<&Config::assignor_deadline_ms>},
+    {"host.callback_deadline_ms", integer, 100, 3600000, "10000",
+     "A shard callback that runs longer than this is logged and fails /healthz until it returns.",
+     set_number<&Config::callback_deadline_ms>},
     {"host.check_border", string, 0, 0, "off",
      "Whether calls between the host and group protocols are checked against the plugin ABI's "
      "threading rules: off or on.",

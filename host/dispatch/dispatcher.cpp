@@ -83,7 +83,7 @@ void Dispatcher::route(Passing whole) {
   const ApiEntry& api = whole.api;
   RouteParts routed;
   routed.frame(from_abi(whole.request.body));
-  const muster_code code = guarded(nullptr, [&]() -> muster_code {
+  const muster_code code = guarded(site(creator_name(api), "route"), nullptr, [&]() -> muster_code {
     if (api.broker_creates()) {
       const Broker& broker = parts_.broker;
       if (!offers(broker.table, &muster_broker_v1::route)) return MUSTER_INTERNAL;
@@ -213,9 +213,15 @@ void Dispatcher::to_shard(Passing keyed, Space& space, std::uint32_t shard) {
   space.shard(shard).submit(keyed.request, *keyed.api.protocols, std::move(keyed.to));
 }
 
+const std::string& Dispatcher::creator_name(const ApiEntry& api) const {
+  if (api.broker_creates()) return parts_.broker.name;
+  return api.space->context().protocols->at(api.protocols->creator).name;
+}
+
 void Dispatcher::to_broker(const muster_request& request, ReplyTo to) {
   const Broker& broker = parts_.broker;
   auto* const answer = new BrokerAnswer(std::move(to));
+  const PluginCall running(blocking_site(broker.name, "handle"));
   broker.table->handle(broker.self, &request, answer->table());
 }
 
@@ -223,16 +229,18 @@ void Dispatcher::refuse(const Passing& passing, Error error, std::string_view wh
   const ApiEntry& api = passing.api;
   const muster_request& request = passing.request;
   BytesCollector body;
-  const muster_code code = guarded(nullptr, [&]() -> muster_code {
-    if (!api.broker_creates()) {
-      const Protocol& creator = api.space->context().protocols->at(api.protocols->creator);
-      return creator.table->refuse(creator.self, &request, code_of(error), to_abi(why),
-                                   body.sink());
-    }
-    const Broker& broker = parts_.broker;
-    if (!offers(broker.table, &muster_broker_v1::refuse)) return MUSTER_INTERNAL;
-    return broker.table->refuse(broker.self, &request, code_of(error), to_abi(why), body.sink());
-  });
+  const muster_code code =
+      guarded(site(creator_name(api), "refuse"), nullptr, [&]() -> muster_code {
+        if (!api.broker_creates()) {
+          const Protocol& creator = api.space->context().protocols->at(api.protocols->creator);
+          return creator.table->refuse(creator.self, &request, code_of(error), to_abi(why),
+                                       body.sink());
+        }
+        const Broker& broker = parts_.broker;
+        if (!offers(broker.table, &muster_broker_v1::refuse)) return MUSTER_INTERNAL;
+        return broker.table->refuse(broker.self, &request, code_of(error), to_abi(why),
+                                    body.sink());
+      });
   if (code == MUSTER_OK) {
     passing.to.body(body.buffer());
   } else {
@@ -244,7 +252,7 @@ bool Dispatcher::join(const ApiEntry& api, const muster_request& request,
                       const std::vector<muster_bytes>& parts, Buffer& out) const {
   BytesCollector body;
   const auto count = static_cast<std::uint32_t>(parts.size());
-  const muster_code code = guarded(nullptr, [&]() -> muster_code {
+  const muster_code code = guarded(site(creator_name(api), "join"), nullptr, [&]() -> muster_code {
     if (!api.broker_creates()) {
       const Protocol& creator = api.space->context().protocols->at(api.protocols->creator);
       if (!offers(creator.table, &muster_group_protocol_v1::join)) return MUSTER_INTERNAL;
@@ -293,6 +301,7 @@ void Dispatcher::disconnected(std::uint64_t connection, const TouchedShards& tou
     }
   }
   if (parts_.broker.table != nullptr && offers(parts_.broker.table, &muster_broker_v1::gone)) {
+    const PluginCall running(blocking_site(parts_.broker.name, "gone"));
     parts_.broker.table->gone(parts_.broker.self, connection);
   }
 }

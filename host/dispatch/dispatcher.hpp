@@ -61,6 +61,7 @@ class Dispatcher : public Caller {
     TouchedShards* touched;
   };
 
+  const std::string& creator_name(const ApiEntry& api) const;
   void to_broker(const muster_request& request, ReplyTo to);
   void route(Passing whole);
   void fan_out(const Passing& whole, const RouteParts& routed);

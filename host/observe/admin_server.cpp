@@ -64,7 +64,11 @@ Answer route(http::verb method, std::string_view path, const AdminHandlers& hand
   if (method != http::verb::get) {
     return {.status = http::status::method_not_allowed, .body = "only GET is supported\n"};
   }
-  if (path == "/healthz") return {.body = "ok\n"};
+  if (path == "/healthz") {
+    const std::string why = handlers.unhealthy();
+    if (why.empty()) return {.body = "ok\n"};
+    return {.status = http::status::service_unavailable, .body = why + "\n"};
+  }
   if (path == "/readyz") {
     const std::string why = handlers.not_ready();
     if (why.empty()) return {.body = "ready\n"};

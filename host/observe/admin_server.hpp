@@ -21,6 +21,8 @@ struct AdminHandlers {
   std::function<std::string()> plugins_json;
   // Nothing: no group of that id is known.
   std::function<std::optional<std::string>(std::string_view id)> group_json;
+  // Why /healthz fails; empty if the host is healthy.
+  std::function<std::string()> unhealthy = [] { return std::string(); };
 };
 
 class AdminServer {

@@ -7,12 +7,14 @@
 #include <exception>
 
 #include "runtime/bytes.hpp"
+#include "runtime/plugin_call.hpp"
 
 namespace muster::host {
 
 // Runs a call that returns a muster_code; `error` hears what was thrown.
 template <class Call>
-muster_code guarded(const muster_error_sink* error, const Call& call) {
+muster_code guarded(CallSite at, const muster_error_sink* error, const Call& call) {
+  const PluginCall running(at);
   const auto thrown = [error](const char* what) {
     constexpr std::string_view crossed = "an exception crossed the plugin ABI";
     const std::string text =

@@ -12,7 +12,7 @@ ProtocolShard::ProtocolShard(Life& its_life, std::uint32_t its_index, const Prot
 
 ProtocolShard::~ProtocolShard() {
   if (object == nullptr) return;
-  guarded(nullptr, [this] {
+  guarded(site(protocol.name, "shard_close"), nullptr, [this] {
     protocol.table->shard_close(object);
     return muster_code{MUSTER_OK};
   });
@@ -45,7 +45,7 @@ std::string Life::replay(std::uint64_t sequence, int plugin, bool note,
                          const muster_record& record) {
   ProtocolShard& target = *protocols[static_cast<std::size_t>(plugin)];
   replaying_ = plugin;
-  const muster_code code = guarded(nullptr, [&] {
+  const muster_code code = guarded(site(target.protocol.name, "replay"), nullptr, [&] {
     return target.protocol.table->replay(target.object, sequence,
                                          note ? MUSTER_REPLAY_NOTE : MUSTER_REPLAY_RECORD,
                                          record.key, record.value, &directory_table_);
@@ -128,7 +128,7 @@ std::string Life::open_protocols() {
         std::make_unique<ProtocolShard>(*this, i, space.protocols->at(i), shard));
     ErrorText error;
     const Protocol& protocol = opened->protocol;
-    const muster_code code = guarded(error.sink(), [&] {
+    const muster_code code = guarded(site(protocol.name, "shard_open"), error.sink(), [&] {
       opened->object = protocol.table->shard_open(protocol.self, &opened->context, error.sink());
       return opened->object == nullptr ? MUSTER_INTERNAL : MUSTER_OK;
     });
@@ -160,7 +160,7 @@ LoadResult Life::load() {
   } replay{*this, {}};
   const muster_record_sink sink{sizeof sink, &replay, &Replay::record};
   ErrorText error;
-  const muster_code code = guarded(error.sink(), [&] {
+  const muster_code code = guarded(blocking_site(space.store_name, "load"), error.sink(), [&] {
     return space.store->load(space.store_self, to_abi(std::string_view(space.name)), shard, epoch,
                              &sink, error.sink());
   });

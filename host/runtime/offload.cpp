@@ -47,7 +47,7 @@ std::shared_ptr<OffloadJob> OffloadJob::stand_in() const {
 void OffloadJob::run_work() {
   BytesCollector collector;
   ErrorText error;
-  outcome = guarded(error.sink(), [&] {
+  outcome = guarded(blocking_site(protocol->name, "work"), error.sink(), [&] {
     return protocol->table->work(protocol->self, to_abi(std::string_view(kind)),
                                  to_abi(Bytes(input.bytes())), collector.sink(), error.sink());
   });
@@ -59,7 +59,8 @@ void OffloadJob::run_assignor() {
   AssignorRun& run = *input.assignor_run();
   ErrorText error;
   const std::int64_t start = clock->monotonic_ms();
-  outcome = guarded(error.sink(), [&] { return run.assign(*assignor, error.sink()); });
+  outcome = guarded(blocking_site(assignor->name, "assign"), error.sink(),
+                    [&] { return run.assign(*assignor, error.sink()); });
   const std::int64_t elapsed_ms = clock->monotonic_ms() - start;
   why = error.text();
   if (outcome != MUSTER_OK) return;

@@ -2,6 +2,7 @@
 // them.
 #include <atomic>
 
+#include "runtime/plugin_call.hpp"
 #include "runtime/shard.hpp"
 
 namespace muster::host {
@@ -39,9 +40,12 @@ void Shard::commit() {
   if (space_.mirror != nullptr) batch.mirrored = mirrored();
 
   CommitToken* const raw = token.release();
-  space_.store->commit(space_.store_self, to_abi(std::string_view(space_.name)), index_, life.epoch,
-                       first, batch_.data(), static_cast<std::uint32_t>(batch_.size()),
-                       &Shard::commit_done, raw);
+  {
+    const PluginCall running(site(space_.store_name, "commit"));
+    space_.store->commit(space_.store_self, to_abi(std::string_view(space_.name)), index_,
+                         life.epoch, first, batch_.data(),
+                         static_cast<std::uint32_t>(batch_.size()), &Shard::commit_done, raw);
+  }
   if (raw->phase.exchange(CommitToken::Phase::returned) == CommitToken::Phase::done) {
     committed(std::unique_ptr<CommitToken>(raw));
     return;

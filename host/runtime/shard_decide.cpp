@@ -60,8 +60,8 @@ muster_code Shard::call_slot(ProtocolShard& by, const char* name, const void* co
   life.owner_changes.clear();
   life.deciding = true;
   ErrorText error;
-  const muster_code code =
-      guarded(error.sink(), [&] { return call(context, by.port.table(), error.sink()); });
+  const muster_code code = guarded(site(by.protocol.name, name), error.sink(),
+                                   [&] { return call(context, by.port.table(), error.sink()); });
   life.deciding = false;
   if (code != MUSTER_OK) misbehaved(by, name, error.text());
   return code;
@@ -191,7 +191,7 @@ bool Shard::hand_over() {
       if (!offers(by.protocol.table, &muster_group_protocol_v1::on_owner)) continue;
       ErrorText error;
       life.deciding = true;
-      const muster_code code = guarded(error.sink(), [&] {
+      const muster_code code = guarded(site(by.protocol.name, "on_owner"), error.sink(), [&] {
         return by.protocol.table->on_owner(by.object, to_abi(std::string_view(change.group)), mine,
                                            by.port.table(), error.sink());
       });
@@ -210,7 +210,7 @@ void Shard::refuse(const PendingRequest& pending, const ApiClaimants& api, Error
                    std::string_view why) {
   const Protocol& protocol = space_.protocols->at(api.creator);
   BytesCollector body;
-  const muster_code code = guarded(nullptr, [&] {
+  const muster_code code = guarded(site(protocol.name, "refuse"), nullptr, [&] {
     return protocol.table->refuse(protocol.self, pending.request, code_of(error), to_abi(why),
                                   body.sink());
   });

@@ -29,7 +29,7 @@ std::vector<MirrorRecord> Shard::mirrored() const {
     const int owner = life_->owner_of(record.key);
     const Protocol& protocol = space_.protocols->at(static_cast<std::size_t>(owner));
     if (offers(protocol.table, &muster_group_protocol_v1::mirror)) {
-      const muster_code code = guarded(nullptr, [&] {
+      const muster_code code = guarded(site(protocol.name, "mirror"), nullptr, [&] {
         return protocol.table->mirror(protocol.self, record.key, record.value, &sink);
       });
       if (code != MUSTER_OK)

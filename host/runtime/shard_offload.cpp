@@ -63,7 +63,7 @@ void Shard::start_offload(std::uint32_t plugin, std::string key, std::uint64_t e
   } else if (is_work && !offers(by.protocol.table, &muster_group_protocol_v1::work)) {
     job->why = "the plugin has no work callback";
   } else if (offers(by.protocol.table, &muster_group_protocol_v1::task_input)) {
-    code = guarded(nullptr, [&] {
+    code = guarded(site(by.protocol.name, "task_input"), nullptr, [&] {
       return by.protocol.table->task_input(by.object, to_abi(std::string_view(job->key)), epoch,
                                            to_abi(text), job->input.sink());
     });

@@ -23,8 +23,9 @@ void read_listed(const ProtocolShard& owner, std::string_view group, GroupReadin
         reading.protocol_type = from_abi(protocol_type);
         reading.state = from_abi(state);
       }};
-  const muster_code code =
-      guarded(nullptr, [&] { return facet->describe_listed(owner.object, to_abi(group), &sink); });
+  const muster_code code = guarded(site(owner.protocol.name, "describe_listed"), nullptr, [&] {
+    return facet->describe_listed(owner.object, to_abi(group), &sink);
+  });
   if (code == MUSTER_OK) return;
   for (std::string* field : {&out.type, &out.protocol_type, &out.state}) field->clear();
 }
@@ -33,8 +34,9 @@ std::string read_report(const ProtocolShard& owner, std::string_view group) {
   const muster_group_facet_v1* facet = facet_of(owner);
   if (facet == nullptr || !offers(facet, &muster_group_facet_v1::report)) return {};
   BytesCollector report;
-  const muster_code code =
-      guarded(nullptr, [&] { return facet->report(owner.object, to_abi(group), report.sink()); });
+  const muster_code code = guarded(site(owner.protocol.name, "report"), nullptr, [&] {
+    return facet->report(owner.object, to_abi(group), report.sink());
+  });
   return code == MUSTER_OK ? report.text() : std::string();
 }
 

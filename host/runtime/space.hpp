@@ -36,6 +36,7 @@ struct SpaceContext {
   const ProtocolSet* protocols = nullptr;
   const muster_store_v1* store = nullptr;
   void* store_self = nullptr;
+  std::string store_name;
   Clock* clock = nullptr;
   Executor* executor = nullptr;
   Caller* caller = nullptr;

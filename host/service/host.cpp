@@ -9,6 +9,7 @@
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
+#include "service/watchdog.hpp"
 
 #include <chrono>
 #include <future>
@@ -74,6 +75,7 @@ struct Host::Impl {
   std::unique_ptr<Dispatcher> dispatcher;
   std::unique_ptr<MirrorTopics> mirror;
   std::unique_ptr<Server> server;
+  std::optional<Watchdog> watchdog;
   std::unique_ptr<AdminServer> admin;
   std::atomic<bool> draining{false};
 };
@@ -137,6 +139,7 @@ std::string Host::Impl::start() {
       for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).paused(ms);
     }
   });
+  watchdog.emplace(log, config.callback_deadline_ms);
   pool.start();
   for (const auto& space : spaces) {
     if (auto why = space->open(); !why.empty()) return why;
@@ -207,6 +210,7 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.protocols = &protocols;
   context.store = instances->store().table;
   context.store_self = instances->store().self;
+  context.store_name = composition.registry->bound_store().definition;
   context.clock = &clock;
   context.executor = &pool;
   context.caller = dispatcher.get();
@@ -253,6 +257,7 @@ void Host::Impl::listen_locally() {
 
 std::string Host::Impl::not_ready() const {
   if (draining) return "shutting down";
+  if (auto hung = watchdog->problem(); !hung.empty()) return hung;
   for (const auto& space : spaces) {
     const std::uint32_t active = space->active();
     if (active == space->size()) continue;
@@ -291,7 +296,8 @@ std::string Host::Impl::start_admin() {
       config.admin->host, config.admin->port,
       {[this] { return not_ready(); }, [this] { return metrics_text(); },
        [this] { return composition.registry->statuses_json(); },
-       [this](std::string_view id) { return groups ? groups->json_of(id) : std::nullopt; }});
+       [this](std::string_view id) { return groups ? groups->json_of(id) : std::nullopt; },
+       [this] { return watchdog->problem(); }});
   if (!started) return started.error();
   admin = std::move(*started);
   return {};
@@ -330,6 +336,7 @@ void Host::Impl::drain(std::int64_t deadline_ms) {
 
 void Host::Impl::stop() {
   admin.reset();
+  watchdog.reset();
   pool.stop();
   server.reset();
   spaces.clear();

@@ -4,6 +4,7 @@
 #include "dispatch/features.hpp"
 #include "dispatch/own_protocol.hpp"
 #include "plugins/create.hpp"
+#include "runtime/plugin_call.hpp"
 
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>
@@ -20,11 +21,15 @@ Instances::~Instances() {
 }
 
 std::string Instances::make(const Export& from, void*& self) {
+  const PluginCall running(blocking_site(from.definition, "create"));
   auto made = create_instance(from, *services_.host_for(from.definition),
                               *options_.table_for(from.definition));
   if (!made) return made.error();
   self = made->self;
-  destroy_.push_back([instance = std::move(*made)] { destroy_instance(instance); });
+  destroy_.push_back([instance = std::move(*made)] {
+    const PluginCall destroying(blocking_site(instance.exported.definition, "destroy"));
+    destroy_instance(instance);
+  });
   return {};
 }
 

@@ -3,6 +3,7 @@
 // Threads: the caller's is [control]; one more only waits for signals.
 #include "cli/cli.hpp"
 #include "service/allocator.hpp"
+#include "service/crash_report.hpp"
 #include "service/host.hpp"
 
 #include <atomic>
@@ -63,6 +64,7 @@ int end(Host& host, ExitCode code) {
 
 int serve(const HostConfig& config) {
   keep_little_freed_memory();
+  report_fatal_signals();
   const auto signals = watch_signals();
   auto composition = compose(config, registry_environment(config));
   if (!composition) {
