@@ -67,10 +67,32 @@ std::expected<fs::path, std::string> DataFolder::folder_of(const std::string& de
   const std::lock_guard hold(mutex_);
   const fs::path folder = root_ / definition;
   std::string why = take();
+  used_.insert(definition);
+  if (why.empty() && bound_.contains(definition)) why = check_state(root_, definition, bound_);
   if (why.empty()) why = make(folder);
   if (why.empty()) return folder;
   fault_ = why;
   return std::unexpected(why);
+}
+
+void DataFolder::protect(PluginNames bound) {
+  const std::lock_guard hold(mutex_);
+  bound_ = std::move(bound);
+}
+
+std::vector<std::string> DataFolder::record_state() {
+  const std::lock_guard hold(mutex_);
+  std::vector<std::string> warnings;
+  for (const std::string& plugin : used_) {
+    if (bound_.contains(plugin) && !mark_state(root_, plugin))
+      warnings.push_back(cannot_write(root_, errno));
+  }
+  if (!used_.empty()) sync_folder(root_);
+  for (const std::string& name : unused_state(root_, used_)) {
+    warnings.push_back((root_ / name).string() +
+                       " holds state, but no plugin uses it as its data directory");
+  }
+  return warnings;
 }
 
 std::string DataFolder::claim() {

@@ -8,6 +8,9 @@
 #include <filesystem>
 #include <mutex>
 #include <string>
+#include <vector>
+
+#include "service/state_markers.hpp"
 
 namespace muster::host {
 
@@ -25,6 +28,10 @@ class DataFolder {
   [[nodiscard]] std::string claim();
   // Why a plugin got no folder; empty: nobody was refused.
   [[nodiscard]] std::string fault() const;
+  // Names the bound store and broker. `folder_of` refuses them if state would be left behind.
+  void protect(PluginNames bound);
+  // Call once the plugins have started. Marks their state and returns warnings for the operator.
+  [[nodiscard]] std::vector<std::string> record_state();
 
  private:
   std::string take();
@@ -35,6 +42,8 @@ class DataFolder {
   mutable std::mutex mutex_;
   int locked_ = -1;
   std::string fault_;
+  PluginNames bound_;
+  PluginNames used_;
 };
 
 }  // namespace muster::host

@@ -164,7 +164,12 @@ std::string Host::Impl::create_plugins() {
   instances = std::make_unique<Instances>(*composition.registry, *composition.options, services,
                                           config.node_id);
   if (config.check_border) instances->check_border(observer, clock);
+  data_folder.protect({composition.registry->bound_store().definition,
+                       composition.registry->bound_broker().definition});
   std::string why = instances->create();
+  if (why.empty()) {
+    for (const std::string& warning : data_folder.record_state()) log.warn("host", warning);
+  }
   // What the plugin says of it is only that there is no folder.
   return why.empty() || data_folder.fault().empty() ? why : data_folder.fault();
 }

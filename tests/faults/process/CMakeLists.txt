@@ -1,4 +1,4 @@
-add_executable(process_faults_test callbacks_test.cpp)
+add_executable(process_faults_test callbacks_test.cpp left_state_test.cpp)
 target_link_libraries(process_faults_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)
 add_dependencies(process_faults_test bad_plugin_decide_misbehaves bad_plugin_assign_crashes)
 gtest_discover_tests(process_faults_test TEST_PREFIX "faults." PROPERTIES LABELS faults TIMEOUT 120)
