@@ -26,7 +26,7 @@ endif()
 # Benchmarks are, and so is a target that sets MUSTER_OPTIMIZE because it computes much.
 add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:MUSTER_OPTIMIZE>>>:-O0>)
 
-foreach(folder support bad_plugins unit abi simulation vectors fuzz tidy docs sockets faults commands differential clients
+foreach(folder support bad_plugins unit abi simulation vectors fuzz tidy docs sockets faults released commands differential clients
     conformance bench)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

@@ -35,7 +35,6 @@ lint_python() {
 
 lint() {
   case $1 in
-    tests/vectors/released/*) ;;  # Copies of released files.
     *.c | *.cpp | *.h | *.hpp) lint_c "$1" ;;
     *.sh) shellcheck --external-sources --source-path=SCRIPTDIR "$1" ;;
     *.py) lint_python "$1" ;;
