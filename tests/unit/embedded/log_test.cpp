@@ -241,8 +241,8 @@ TEST_P(DurableLog, IsCutIntoSegmentsThatGoAsTheirBatchesDo) {
     ASSERT_TRUE(log_->append({.batch = {big, Bytes(*big)}, .range = {at, at, at}}));
   }
   EXPECT_THAT(segment_files(), ElementsAre("00000000000000000000.log", "00000000000083886080.log"));
-  // A stretch ends with its segment.
-  EXPECT_EQ(read_bytes({3, 8, 50 << 20}).size(), big->size());
+  // A read continues in the next segment.
+  EXPECT_EQ(read_bytes({3, 8, 50 << 20}).size(), std::size_t{50} << 20);
   EXPECT_EQ(read_bytes({4, 8, 50 << 20}).size(), std::size_t{50} << 20);
   ASSERT_TRUE(log_->trim(3));
   EXPECT_EQ(segment_files().size(), 2U);

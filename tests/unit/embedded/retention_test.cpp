@@ -16,10 +16,12 @@ constexpr std::int64_t batch_size = 100;
 class RetainedFrom : public ::testing::Test {
  protected:
   // A batch of two offsets.
-  void append(std::int64_t timestamp) {
+  void append(std::int64_t timestamp, std::int64_t written_ms = 0) {
     const std::int64_t at = log_.offsets().end;
     auto bytes = std::make_shared<Buffer>(batch_size);
-    ASSERT_TRUE(log_.append({.batch = {bytes, Bytes(*bytes)}, .range = {at, at + 1, timestamp}}));
+    ASSERT_TRUE(log_.append({.batch = {bytes, Bytes(*bytes)},
+                             .range = {at, at + 1, timestamp},
+                             .written_ms = written_ms}));
   }
   std::int64_t start(const ConfigOverrides& configs, std::int64_t now_ms = 1000) const {
     return *retained_from(log_, *TopicConfig::make(configs, {}), now_ms);
@@ -40,6 +42,13 @@ TEST_F(RetainedFrom, KeepsWhatIsAsOldAsRetentionMsAndCutsWhatIsOlder) {
 TEST_F(RetainedFrom, EndsAtTheFirstBatchThatStays) {
   for (const std::int64_t timestamp : {100, 990, 100}) append(timestamp);
   EXPECT_EQ(start({{"retention.ms", "500"}}), 2);
+}
+
+TEST_F(RetainedFrom, ABatchWithoutATimestampAgesFromItsAppend) {
+  append(-1, 400);
+  append(100, 900);
+  EXPECT_EQ(start({{"retention.ms", "600"}}), 0);
+  EXPECT_EQ(start({{"retention.ms", "599"}}), 4);
 }
 
 TEST_F(RetainedFrom, NeverKeepsLessThanRetentionBytes) {

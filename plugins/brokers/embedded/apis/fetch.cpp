@@ -42,7 +42,7 @@ class FetchWait final : public Waiting,
   // `first` is what was read before it was decided to wait.
   void start(const FetchReads& first) {
     collect_slots(first);
-    missing_ = plan_.min_bytes - first.bytes;
+    missing_ = plan_.min_bytes - first.bytes - first.withheld_bytes;
     core_.waits.park(shared_from_this());
     bool moved = false;
     for (std::size_t i = 0; i < slots_.size(); ++i) {

@@ -156,6 +156,9 @@ FetchReads read_all(const FetchPlan& plan) {
       reads.failed |= read.error != Error::none;
       reads.diverged |= read.diverges;
       reads.bytes += read.size;
+      if (read.size == 0 && asked.offset < read.offsets.end && !budget.at_least_one) {
+        reads.withheld_bytes += std::clamp<std::int64_t>(asked.max_bytes, 0, budget.bytes);
+      }
       if (read.size > 0) budget.at_least_one = false;
       budget.bytes = std::max<std::int64_t>(0, budget.bytes - read.size);
     }

@@ -63,6 +63,8 @@ struct PartitionRead {
 struct FetchReads {
   std::vector<PartitionRead> partitions;  // of all topics, in the plan's order
   std::int64_t bytes = 0;
+  // Room left empty because the next batch did not fit. As in Kafka, it counts towards min_bytes.
+  std::int64_t withheld_bytes = 0;
   bool failed = false;    // somebody must hear of an error now
   bool diverged = false;  // or of another history
   std::string fault;      // of the storage, for the log
@@ -75,7 +77,7 @@ bool needs_reading(const FetchPlan& plan);
 
 // Whether the client would rather have this than wait for more.
 inline bool satisfied(const FetchPlan& plan, const FetchReads& reads) {
-  return reads.bytes >= plan.min_bytes || reads.failed || reads.diverged;
+  return reads.bytes + reads.withheld_bytes >= plan.min_bytes || reads.failed || reads.diverged;
 }
 
 }  // namespace muster::embedded

@@ -153,10 +153,13 @@ Stored<std::vector<StoredPiece>> DiskLog::read(const ReadLimits& limits) const {
   if (size > limits.max_bytes && !limits.at_least_one) return pieces;
   const std::int64_t position = (*first)->position;
   const std::int64_t wanted = std::min(std::max(limits.max_bytes, size), end - position);
-  if (wanted <= 0) return pieces;
-  auto piece = segments_.read(position, wanted);
-  if (!piece) return std::unexpected(std::move(piece.error()));
-  if (piece->size != 0) pieces.push_back(*std::move(piece));
+  // One piece for each segment. An error in a later one is reported when the client gets there.
+  for (std::int64_t done = 0; done < wanted; done += pieces.back().size) {
+    auto piece = segments_.read(position + done, wanted - done);
+    if (!piece && pieces.empty()) return std::unexpected(std::move(piece.error()));
+    if (!piece || piece->size == 0) break;
+    pieces.push_back(*std::move(piece));
+  }
   return pieces;
 }
 
@@ -165,7 +168,7 @@ Stored<std::vector<IndexedBatch>> DiskLog::index(std::int64_t offset, std::size_
   if (most == 0) return batches;
   const std::int64_t from = std::max(offset, offsets().start);
   auto looked = segments_.for_each(from, [&](const IndexEntry& entry) {
-    batches.push_back({entry.range, entry.size});
+    batches.push_back({entry.range, entry.size, entry.written_ms});
     return batches.size() < most;
   });
   if (!looked) return std::unexpected(std::move(looked.error()));

@@ -44,6 +44,7 @@ struct BatchRange {
 struct IndexedBatch {
   BatchRange range;
   std::int64_t size = 0;
+  std::int64_t written_ms = 0;  // by the broker's clock; negative if unknown
 
   friend bool operator==(const IndexedBatch&, const IndexedBatch&) = default;
 };

@@ -29,8 +29,8 @@ Stored<void> MemoryLog::append(LogAppend append) {
   const std::int64_t before = entries_.empty() ? no_timestamp : entries_.back().greatest_timestamp;
   offsets_.end = append.range.last_offset + 1;
   bytes_ += size_of(append.batch);
-  entries_.push_back(
-      {std::move(append.batch), append.range, std::max(before, append.range.max_timestamp)});
+  entries_.push_back({std::move(append.batch), append.range,
+                      std::max(before, append.range.max_timestamp), append.written_ms});
   return {};
 }
 
@@ -86,7 +86,7 @@ Stored<std::vector<IndexedBatch>> MemoryLog::index(std::int64_t offset, std::siz
   std::vector<IndexedBatch> found;
   const std::shared_lock lock(mutex_);
   for (auto at = holding(offset); at != entries_.end() && found.size() < most; ++at) {
-    found.push_back({at->range, size_of(at->batch)});
+    found.push_back({at->range, size_of(at->batch), at->written_ms});
   }
   return found;
 }

@@ -29,6 +29,7 @@ class MemoryLog : public PartitionLog {
     BatchRange range;
     // The greatest timestamp up to and with this batch: never falls, so it can be searched.
     std::int64_t greatest_timestamp = no_timestamp;
+    std::int64_t written_ms = 0;
   };
   using Entries = std::deque<Entry>;
 

@@ -24,8 +24,9 @@ Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& c
   const bool by_size = config.retention_bytes >= 0;
   std::int64_t too_many = by_size ? log.bytes() - config.retention_bytes : 0;
   const auto due = [&](const IndexedBatch& batch) {
-    // A batch without timestamps has no age.
-    const std::int64_t written_ms = batch.range.max_timestamp;
+    // A batch without timestamps ages from its append, where Kafka uses the file's mtime.
+    const std::int64_t written_ms =
+        batch.range.max_timestamp >= 0 ? batch.range.max_timestamp : batch.written_ms;
     if (config.retention_ms >= 0 && written_ms >= 0 && now_ms - written_ms > config.retention_ms) {
       return true;
     }
