@@ -20,7 +20,7 @@ muster_add_plugin(embedded
     apis/partition_reassignments.cpp apis/produce.cpp apis/scram_credentials.cpp
     apis/topic_creation.cpp apis/transactions.cpp
     broker.cpp core.cpp settings.cpp plugin.cpp
-    log/disk_log.cpp log/disk_storage.cpp log/index_entry.cpp log/memory_log.cpp
+    log/disk_log.cpp log/disk_storage.cpp log/file_budget.cpp log/index_entry.cpp log/memory_log.cpp
     log/producer_snapshot.cpp
     log/rocks_database.cpp log/rocks_keys.cpp log/segment_file.cpp log/segment_index.cpp
     log/segments.cpp log/segments_restore.cpp

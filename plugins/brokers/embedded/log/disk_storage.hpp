@@ -6,6 +6,7 @@
 #include <mutex>
 #include <vector>
 
+#include "log/file_budget.hpp"
 #include "log/rocks_database.hpp"
 #include "log/rocks_keys.hpp"
 #include "log/segment_file.hpp"
@@ -32,11 +33,9 @@ class DiskStorage final : public LogStorage, public MetadataStorage {
   Stored<std::int64_t> reserve_producer_ids(std::int64_t count) override;
 
  private:
-  static constexpr std::size_t most_open_files = 512;
-
   DiskStorage(std::shared_ptr<RocksDatabase> database, std::string boot_id)
       : database_(std::move(database)),
-        files_(std::make_shared<SegmentFiles>(most_open_files)),
+        files_(std::make_shared<SegmentFiles>(cached_files_limit())),
         boot_id_(std::move(boot_id)) {}
   Stored<void> begin(const protocol::Uuid& new_cluster_id);
   // That were cut short.

@@ -12,6 +12,8 @@
 
 #include <muster/sdk/text.hpp>
 
+#include "log/file_budget.hpp"
+
 namespace muster::embedded {
 namespace {
 
@@ -65,14 +67,15 @@ std::int64_t SegmentFile::size() const {
 }
 
 Stored<StoredPiece> SegmentFile::read(std::int64_t at, std::int64_t size) const {
-  if (size < sent_from_file_bytes) {
+  auto pin = size < sent_from_file_bytes ? nullptr : pin_file(shared_from_this());
+  if (pin == nullptr) {
     auto copied = copy(at, size);
     if (!copied) return std::unexpected(std::move(copied.error()));
     return StoredPiece{.owner = std::move(copied->owner), .bytes = copied->bytes, .size = size};
   }
   if (this->size() < at + size) return ends_too_early();
   return StoredPiece{
-      .owner = shared_from_this(), .bytes = {}, .file = descriptor_, .offset = at, .size = size};
+      .owner = std::move(pin), .bytes = {}, .file = descriptor_, .offset = at, .size = size};
 }
 
 Stored<StoredBatch> SegmentFile::copy(std::int64_t at, std::int64_t size) const {
