@@ -15,6 +15,7 @@
 #include <chrono>
 #include <optional>
 #include <thread>
+#include <vector>
 
 namespace muster::host {
 namespace {
@@ -28,6 +29,8 @@ constexpr std::chrono::seconds patience{10};
 constexpr std::uint32_t most_header_bytes = 8192;
 // Between two tries to accept where the process has no file descriptor left, or the like.
 constexpr std::chrono::milliseconds accept_again{100};
+// The host reserves file descriptors for this many: see net/connection_quota.cpp.
+constexpr std::size_t most_sessions = 32;
 
 struct Answer {
   http::status status = http::status::ok;
@@ -114,6 +117,10 @@ class Session : public std::enable_shared_from_this<Session> {
     read();
   }
 
+  bool is_open() const { return socket_.is_open(); }
+  auto deadline() const { return timer_.expiry(); }
+  void evict() { close(); }
+
  private:
   void read() {
     if (filled_ == buffer_.size()) return close();
@@ -175,6 +182,21 @@ struct AdminServer::Impl {
   std::uint16_t port = 0;
   std::thread thread;
 
+  std::vector<std::weak_ptr<Session>> sessions;
+
+  // At the limit the connection closest to its timeout is closed, so a health probe always gets in.
+  void admit(tcp::socket socket) {
+    std::erase_if(sessions,
+                  [](const auto& weak) { return weak.expired() || !weak.lock()->is_open(); });
+    if (sessions.size() >= most_sessions) {
+      const auto deadline = [](const auto& weak) { return weak.lock()->deadline(); };
+      std::ranges::min_element(sessions, {}, deadline)->lock()->evict();
+    }
+    const auto session = std::make_shared<Session>(std::move(socket), handlers);
+    sessions.push_back(session);
+    session->start();
+  }
+
   void accept() {
     acceptor.async_accept([this](error_code error, tcp::socket socket) {
       if (error == asio::error::operation_aborted) return;
@@ -183,7 +205,7 @@ struct AdminServer::Impl {
         again.async_wait([this](error_code) { accept(); });
         return;
       }
-      std::make_shared<Session>(std::move(socket), handlers)->start();
+      admit(std::move(socket));
       accept();
     });
   }
