@@ -7,6 +7,7 @@
 #include <muster/protocol/messages/find_coordinator_response.hpp>
 
 #include <algorithm>
+#include <tuple>
 
 namespace muster::host {
 namespace {
@@ -29,6 +30,14 @@ std::optional<std::string_view> group_of_share_key(std::string_view key) {
       !partition.empty() &&
       std::ranges::all_of(partition, [](char c) { return c >= '0' && c <= '9'; });
   return is_well_formed ? std::optional(key.substr(0, middle)) : std::nullopt;
+}
+
+std::pair<std::string, std::int32_t> advertised_on(const muster_node_v1& node,
+                                                   muster_str listener) {
+  BytesCollector host;
+  std::int32_t port = -1;
+  node.advertised(node.self, listener, host.sink(), &port);
+  return {host.text(), port};
 }
 
 }  // namespace
@@ -124,6 +133,11 @@ FindCoordinator::Coordinator FindCoordinator::look_up(const muster_request& requ
                          shard_of(key, kind->shards), host.sink(), &found.port, &epoch);
   if (code != MUSTER_OK) return {Error::coordinator_not_available, {}, -1, {}, -1};
   found.host = host.text();
+  // `owner` names this host by its first listener, but the client needs the one that it came in on.
+  if (request.listener.size != 0 &&
+      advertised_on(*parts_.node, {}) == std::pair(found.host, found.port)) {
+    std::tie(found.host, found.port) = advertised_on(*parts_.node, request.listener);
+  }
   found.node_id = parts_.node->node_id(parts_.node->self);
   return found;
 }

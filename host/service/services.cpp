@@ -116,6 +116,9 @@ Services::Owner Services::owner(std::string_view space, std::uint32_t shard) con
     return found;
   }
   found.host = elsewhere.substr(0, colon);
+  if (found.host.starts_with('[') && found.host.ends_with(']')) {
+    found.host = found.host.substr(1, found.host.size() - 2);
+  }
   std::from_chars(elsewhere.data() + colon + 1, elsewhere.data() + elsewhere.size(), found.port);
   return found;
 }
