@@ -108,6 +108,10 @@ void ConfigReader::finish_host_options() {
       if (configured.name == "node.id") config_.node_id = static_cast<std::int32_t>(narrow);
       if (configured.name == "offsets.topic.num.partitions") config_.shard_count = narrow;
       if (configured.name == "socket.request.max.bytes") config_.limits.max_frame_bytes = narrow;
+      if (configured.name == "max.connections") config_.limits.max_connections = narrow;
+      if (configured.name == "max.connections.per.ip") {
+        config_.limits.max_connections_per_ip = narrow;
+      }
       if (configured.name == "connections.max.idle.ms") {
         config_.limits.connections_max_idle_ms = value->integer;
       }

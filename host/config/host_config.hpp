@@ -57,6 +57,9 @@ struct LimitsConfig {
   std::uint32_t shard_uncommitted_ms = 5000;
   std::uint32_t max_frame_bytes = 104857600;      // option socket.request.max.bytes
   std::int64_t connections_max_idle_ms = 600000;  // option connections.max.idle.ms; < 0: never
+
+  std::uint32_t max_connections = INT32_MAX;         // option max.connections
+  std::uint32_t max_connections_per_ip = INT32_MAX;  // option max.connections.per.ip
 };
 
 // One [[plugin]]: where a plugin comes from. What it is used for stands in [bind] and [options].

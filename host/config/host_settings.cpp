@@ -145,8 +145,8 @@ constexpr Setting settings[] = {
      "Reading from a connection pauses when it has this many requests in flight.",
      set_limit<&Limits::connection_requests>},
     {"limits.in_flight_bytes", integer, 1048576, most, "268435456",
-     "Reading from all connections pauses when in-flight requests reach this many bytes, and "
-     "resumes below 3/4 of it.",
+     "Host-wide limit on in-flight requests and, separately, on partly received requests. Half of "
+     "it applies to unsent responses.",
      set_limit<&Limits::in_flight_bytes>},
     {"limits.shard_uncommitted_bytes", integer, 1024, most, "4194304",
      "A shard pauses its queue when its uncommitted batches reach this many bytes.",
@@ -155,7 +155,8 @@ constexpr Setting settings[] = {
      "A shard pauses its queue when its oldest uncommitted batch reaches this age.",
      set_limit<&Limits::shard_uncommitted_ms>},
     {"listener.advertised", string, 0, 0, "",
-     "Address advertised to clients. If empty, the bound address is used.",
+     "Address advertised to clients. If empty, the bound address is used, or the machine's host "
+     "name for a wildcard address.",
      set_first_listener<'a'>},
     {"listener.bind", string, 0, 0, "127.0.0.1:9092",
      "Address to listen on for Kafka clients. Port 0 selects a free port.",

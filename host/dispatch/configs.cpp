@@ -154,6 +154,7 @@ muster_code decide(void* shard, const muster_request* request, const muster_deci
                         request,
                         own.groups,
                         {}};
+  context.node_configs = service.node_configs;
   muster_code code = MUSTER_INVALID_ARGUMENT;
   switch (request->api_key) {
     case DescribeConfigsRequest::api_key: code = decide_describe(context, *decision); break;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "config/options.hpp"
+#include "dispatch/node_configs.hpp"
 #include "dispatch/permissions.hpp"
 #include "runtime/bytes.hpp"
 #include "runtime/kafka_error.hpp"
@@ -55,6 +56,7 @@ struct ConfigContext {
   const GroupConfigs& groups;
   // Text that answers point to until they are encoded.
   std::deque<std::string> texts;
+  const NodeConfigs* node_configs = nullptr;
 
   std::string_view keep(std::string text) { return texts.emplace_back(std::move(text)); }
   [[nodiscard]] const Overrides& overrides_of(std::string_view group) const;

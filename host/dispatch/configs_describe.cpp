@@ -125,7 +125,24 @@ class Describer {
       add(entries, option, context_.options.text(option), host_synonyms(option));
       entries.back().read_only = true;
     }
+    if (context_.node_configs != nullptr) fill_node(entries);
     return {};
+  }
+
+  // A plugin's option of the same name takes precedence.
+  void fill_node(std::vector<Entry>& entries) {
+    for (auto& [name, config] : context_.node_configs->all()) {
+      if (!is_asked_for(name) || context_.options.find(name) != nullptr) continue;
+      Entry& entry = entries.emplace_back();
+      entry.name = name;
+      entry.value = context_.keep(std::move(config.value));
+      entry.read_only = true;
+      entry.config_source = static_broker_source;
+      if (request_.include_synonyms) entry.synonyms = {{name, entry.value, static_broker_source}};
+      entry.config_type = static_cast<std::int8_t>(config.type);
+      entry.documentation = std::nullopt;
+      if (request_.include_documentation) entry.documentation = config.doc;
+    }
   }
 
   // As of a subscription that nobody made: there are no others.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "config/options.hpp"
+#include "dispatch/node_configs.hpp"
 
 #include <muster/abi/group_protocol.h>
 #include <muster/abi/host.h>
@@ -19,6 +20,7 @@ struct HostOptionsService {
   std::uint32_t struct_size;
   Options* options;
   std::int32_t node_id;
+  const NodeConfigs* node_configs = nullptr;
 };
 
 // The `self` of such a protocol.

@@ -10,7 +10,17 @@ void put_int32(Buffer& out, std::uint32_t value) {
   out.insert(out.end(), bytes, bytes + sizeof bytes);
 }
 
+std::size_t memory_of(const OwnedAnswer& answer) {
+  return answer.body.size() + bytes_in_memory(answer.shared);
+}
+
 }  // namespace
+
+void AnswerQueue::discard() {
+  closing_ = true;
+  for (Waiting& waiting : waiting_) waiting.answer = {};
+  held_bytes_ = 0;
+}
 
 std::uint64_t AnswerQueue::open(const ResponseShape& shape) {
   waiting_.push_back({shape, false, {}});
@@ -50,6 +60,7 @@ bool AnswerQueue::fill(std::uint64_t slot, Answer answer, OutBuffer& out) {
     Waiting& waiting = waiting_[slot - head_];
     waiting.answered = true;
     waiting.answer = OwnedAnswer(std::move(answer));
+    held_bytes_ += memory_of(waiting.answer);
     return true;
   }
   if (!send_front(std::move(answer), out)) {
@@ -58,6 +69,7 @@ bool AnswerQueue::fill(std::uint64_t slot, Answer answer, OutBuffer& out) {
   }
   while (!waiting_.empty() && waiting_.front().answered) {
     OwnedAnswer next = std::move(waiting_.front().answer);
+    held_bytes_ -= memory_of(next);
     if (!send_front(next.release(), out)) {
       closing_ = true;
       return false;

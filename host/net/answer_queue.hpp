@@ -25,6 +25,10 @@ class AnswerQueue {
 
   std::size_t unanswered() const { return waiting_.size(); }
   std::size_t unanswered_bytes() const { return unanswered_bytes_; }
+  // The memory of finished responses that wait for an earlier one.
+  std::size_t held_bytes() const { return held_bytes_; }
+  // Drops those responses when the connection closes. Later calls of fill() return false.
+  void discard();
 
  private:
   struct Waiting {
@@ -39,6 +43,7 @@ class AnswerQueue {
   std::uint64_t head_ = 0;
   std::deque<Waiting> waiting_;
   std::size_t unanswered_bytes_ = 0;
+  std::size_t held_bytes_ = 0;
   bool closing_ = false;
 };
 

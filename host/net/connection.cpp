@@ -34,6 +34,7 @@ Connection::Connection(asio::io_context& context, StreamSocket socket,
       shared_(std::move(shared)),
       identity_(std::move(identity)),
       room_(context),
+      stall_check_(context),
       frames_(shared_->parts.limits.max_frame_bytes),
       active_ms_(shared_->parts.clock->monotonic_ms()) {}
 
@@ -52,18 +53,25 @@ asio::awaitable<void> Connection::run() {
   while (!closing_) {
     if (!may_read()) {
       co_await wait_for_room();
+    } else if (fetch_delay_ == FetchDelay::due) {
+      co_await delay_fetch();
     } else if (!stalled_frames_) {
-      const auto space = frames_.space();
+      const auto space = frame_space();
+      if (space.empty()) continue;
       const std::size_t count =
           co_await socket_.async_read_some(asio::buffer(space.data(), space.size()),
                                            asio::redirect_error(asio::use_awaitable, error));
       if (error) break;
       frames_.arrived(count);
+      moved_bytes_ += count;
     }
+    if (shut_) break;
     // What came before an illegal request is still answered: then flush() shuts.
     if (!handle_frames()) draining_ = true;
+    if (reservation_ == Reservation::granted && frames_.buffered() == 0) release_frame();
     flush();
   }
+  release_frame();
   // What is closing or draining still owes bytes, perhaps: then flush() shuts when they are out.
   const bool owes = writing_ || (draining_ && answers_.unanswered() != 0);
   if (!owes || (!closing_ && !draining_)) shut();
@@ -73,10 +81,15 @@ bool Connection::has_room() const {
   const LimitsConfig& limits = shared_->parts.limits;
   return !draining_ && answers_.unanswered() < limits.connection_requests &&
          answers_.unanswered_bytes() < limits.connection_bytes &&
-         out_.size() < limits.connection_bytes;
+         out_.size() + answers_.held_bytes() < limits.connection_bytes &&
+         reservation_ != Reservation::queued && (unsent_bytes_ == 0 || !shared_->unsent_full());
 }
 
-bool Connection::may_read() const { return has_room() && !shared_->in_flight.full(); }
+// One small request at a time is always read, so that large ones cannot hold up heartbeats.
+bool Connection::may_read() const {
+  return has_room() && (!shared_->in_flight.full() ||
+                        (answers_.unanswered() == 0 && reservation_ == Reservation::none));
+}
 
 // Whoever makes room cancels the wait; without room it looks for a peer that is gone.
 asio::awaitable<void> Connection::wait_for_room() {
@@ -100,7 +113,9 @@ asio::awaitable<void> Connection::wait_for_room() {
     room_.expires_after(hang_up_check);
     co_await room_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
     if (waits_for_room_ && hung_up()) shut();
+    resume();  // other connections may have sent their responses
   }
+  if (reservation_ == Reservation::granted) excuse_stall();
   waits_for_room_ = false;
   shared_->parts.observer->unread(-1);
 }
@@ -133,6 +148,10 @@ bool Connection::handle_frames() {
     if (stalled_frames_) break;
     const auto frame = frames_.next();
     if (!frame) break;
+    if (defers(*frame)) {
+      frames_.put_back(*frame);
+      break;
+    }
     ++count;
     good = handle_frame(*frame) && !closing_;
   }

@@ -7,6 +7,7 @@
 
 #include "dispatch/dispatcher.hpp"
 #include "net/answer_queue.hpp"
+#include "net/frame_budget.hpp"
 #include "net/frames.hpp"
 #include "net/in_flight.hpp"
 #include "net/server.hpp"
@@ -24,10 +25,17 @@ using StreamSocket = boost::asio::generic::stream_protocol::socket;
 struct ConnectionShared {
   ServerParts parts;
   InFlight in_flight;
+  FrameBudget frame_budget;
+  std::atomic<std::uint64_t> unsent_bytes{0};
   std::function<void(std::uint64_t)> ended;
 
   explicit ConnectionShared(ServerParts its_parts)
-      : parts(its_parts), in_flight(its_parts.limits.in_flight_bytes) {}
+      : parts(its_parts),
+        in_flight(its_parts.limits.in_flight_bytes),
+        frame_budget(its_parts.limits.in_flight_bytes) {}
+
+  std::uint64_t unsent_limit() const { return parts.limits.in_flight_bytes / 2; }
+  bool unsent_full() const { return unsent_bytes.load(std::memory_order_relaxed) > unsent_limit(); }
 };
 
 struct ConnectionIdentity {
@@ -49,6 +57,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   void close();
   void drain();
   void close_if_idle(std::int64_t since_ms);
+  const std::string& client_host() const { return identity_.client_host; }
 
  private:
   boost::asio::awaitable<void> run();
@@ -63,6 +72,19 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   // Looks whether the peer is gone, where reading would not show it.
   bool hung_up();
 
+  // Where to read to. Empty if the frame must wait for the budget, or the connection was closed.
+  std::span<std::uint8_t> frame_space();
+  void release_frame();
+  // Updates the host-wide sum of unsent responses. May close the connection.
+  void count_unsent();
+  // Whether `frame` is a Fetch that must go through delay_fetch() first.
+  bool defers(Bytes frame);
+  boost::asio::awaitable<void> delay_fetch();
+  // Exempts the current interval from the check for a stalled client.
+  void excuse_stall();
+  void watch_for_stall();
+  void evict(std::string_view why);
+
   void take(std::uint64_t slot, Answer answer);
   void fetch_mailbox();
   void flush();
@@ -76,6 +98,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   std::shared_ptr<ConnectionShared> shared_;
   const ConnectionIdentity identity_;
   boost::asio::steady_timer room_;  // cancelled when there is room to read again
+  boost::asio::steady_timer stall_check_;
   Frames frames_;
   AnswerQueue answers_;
   TouchedShards touched_;
@@ -83,6 +106,13 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   OutBuffer sending_;
   std::size_t sent_ = 0;
   std::size_t counted_bytes_ = 0;  // of ours in the host-wide sum
+  std::size_t unsent_bytes_ = 0;   // our share of ConnectionShared::unsent_bytes
+  std::size_t moved_bytes_ = 0;    // received or sent since the last stall check
+  enum class Reservation : std::uint8_t { none, queued, granted };
+  Reservation reservation_ = Reservation::none;
+  enum class FetchDelay : std::uint8_t { none, due, served };
+  FetchDelay fetch_delay_ = FetchDelay::none;
+  bool watches_stall_ = false;
   bool handling_ = false;
   bool writing_ = false;
   bool closing_ = false;  // after what is in the buffers

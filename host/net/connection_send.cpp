@@ -55,13 +55,14 @@ std::size_t send_file(int socket, const OutPiece& piece, boost::system::error_co
 }  // namespace
 
 void Connection::flush() {
-  if (shut_ || writing_) return;
+  if (shut_) return;
+  if (writing_) return count_unsent();
   while (!out_.empty()) {
     sending_.swap(out_);
     sent_ = 0;
     if (!send_now()) {
       if (!shut_) send_rest();
-      return;
+      return count_unsent();
     }
     sending_.clear();
   }
@@ -69,6 +70,7 @@ void Connection::flush() {
     shut();
     return;
   }
+  count_unsent();
   resume();
 }
 
@@ -82,7 +84,9 @@ std::size_t Connection::send_some(boost::system::error_code& error) {
 bool Connection::send_now() {
   while (sent_ < sending_.size()) {
     boost::system::error_code error;
-    sent_ += send_some(error);
+    const std::size_t count = send_some(error);
+    sent_ += count;
+    moved_bytes_ += count;
     if (error == asio::error::would_block || error == asio::error::try_again) return false;
     if (error == asio::error::interrupted) continue;
     if (error) {
@@ -124,6 +128,9 @@ void Connection::shut() {
   room_.cancel();
   out_.clear();
   sending_.clear();
+  answers_.discard();
+  stall_check_.cancel();
+  shared_->unsent_bytes -= std::exchange(unsent_bytes_, 0);
   shared_->in_flight.remove(std::exchange(counted_bytes_, 0));
   shared_->parts.observer->closed();
   // Posted: a protocol's on_disconnect may end a request of this very connection.

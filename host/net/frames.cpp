@@ -22,10 +22,28 @@ std::span<std::uint8_t> Frames::space() {
   if (memory_.empty()) memory_.resize(first_bytes);
   if (end_ == memory_.size()) {
     // Doubling keeps pace with a large frame, its own length is the most that is needed.
-    const std::size_t most = std::max(length_bytes + wanted_, memory_.size() + first_bytes);
+    std::size_t most = std::max(length_bytes + wanted_, memory_.size() + first_bytes);
+    if (const std::size_t whole = large_frame_bytes(); whole != 0) {
+      memory_.reserve(whole);
+      most = whole;
+    } else if (memory_.size() < idle_bytes) {
+      most = std::min(most, idle_bytes);
+    }
     memory_.resize(std::min(memory_.size() * 2, most));
   }
   return {memory_.data() + end_, memory_.size() - end_};
+}
+
+std::size_t Frames::large_frame_bytes() const {
+  const std::size_t whole = length_bytes + wanted_;
+  return buffered() >= idle_bytes && whole > buffered() ? whole : 0;
+}
+
+void Frames::put_back(Bytes frame) { begin_ -= length_bytes + frame.size(); }
+
+void Frames::clear() {
+  memory_ = Buffer();
+  begin_ = end_ = wanted_ = 0;
 }
 
 std::optional<Bytes> Frames::next() {

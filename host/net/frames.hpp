@@ -1,5 +1,5 @@
-// Finds whole frames in what a socket brought. Memory grows with the bytes that came, never with a
-// claimed length.
+// Finds whole frames in what a socket brought. Resident memory grows with the bytes that came,
+// never with a claimed length. A frame over 64 KiB is allocated once and does not move as it grows.
 #pragma once
 
 #include "runtime/bytes.hpp"
@@ -18,6 +18,13 @@ class Frames {
 
   // The next whole frame without its length, or nothing yet. Valid until the next call of space().
   std::optional<Bytes> next();
+  // Undoes the last call of next(), which returned `frame`.
+  void put_back(Bytes frame);
+  // After next() returned nothing: the size of the incomplete frame if space() needs more than
+  // 64 KiB to go on with it, otherwise 0.
+  std::size_t large_frame_bytes() const;
+  // Drops what is buffered and frees the memory.
+  void clear();
   // A length that no frame may have was claimed: the connection must close.
   bool broken() const { return broken_; }
   std::size_t buffered() const { return end_ - begin_; }

@@ -8,7 +8,16 @@ constexpr std::size_t kept_capacity = 64u << 10;
 
 }  // namespace
 
+std::size_t bytes_in_memory(const SharedParts& parts) {
+  std::size_t total = 0;
+  for (const muster_bytes& part : parts.parts()) {
+    if (part.data != nullptr) total += part.size;
+  }
+  return total;
+}
+
 void OutBuffer::append(SharedParts parts) {
+  shared_memory_bytes_ += bytes_in_memory(parts);
   shared_bytes_ += parts.size();
   shared_.push_back({bytes_.size(), std::move(parts)});
 }
@@ -21,12 +30,14 @@ void OutBuffer::clear() {
   }
   shared_.clear();
   shared_bytes_ = 0;
+  shared_memory_bytes_ = 0;
 }
 
 void OutBuffer::swap(OutBuffer& other) noexcept {
   bytes_.swap(other.bytes_);
   shared_.swap(other.shared_);
   std::swap(shared_bytes_, other.shared_bytes_);
+  std::swap(shared_memory_bytes_, other.shared_memory_bytes_);
 }
 
 }  // namespace muster::host

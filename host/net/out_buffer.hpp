@@ -13,10 +13,14 @@ struct OutPiece {
   InFile in;
 };
 
+// The size of the parts that are not in files.
+std::size_t bytes_in_memory(const SharedParts& parts);
+
 class OutBuffer {
  public:
   bool empty() const { return bytes_.empty() && shared_.empty(); }
   std::size_t size() const { return bytes_.size() + shared_bytes_; }
+  std::size_t memory_bytes() const { return bytes_.size() + shared_memory_bytes_; }
   Buffer& bytes() { return bytes_; }
   // The parts go out after what was appended so far. The pieces must not be empty in total.
   void append(SharedParts parts);
@@ -58,6 +62,7 @@ class OutBuffer {
   Buffer bytes_;
   std::vector<Insert> shared_;
   std::size_t shared_bytes_ = 0;
+  std::size_t shared_memory_bytes_ = 0;
 };
 
 }  // namespace muster::host

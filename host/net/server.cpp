@@ -1,6 +1,8 @@
 #include "net/server.hpp"
 
+#include "net/addresses.hpp"
 #include "net/connection.hpp"
+#include "net/connection_quota.hpp"
 #include "net/io_contexts.hpp"
 #include "net/local_socket.hpp"
 
@@ -34,6 +36,14 @@ std::optional<tcp::endpoint> tcp_endpoint(const Stream::endpoint& generic) {
   return endpoint;
 }
 
+// An IPv4 client has the same name on a dual-stack listener as on an IPv4 one.
+std::string client_host_of(asio::ip::address address) {
+  if (address.is_v6() && address.to_v6().is_v4_mapped()) {
+    address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+  }
+  return "/" + address.to_string();
+}
+
 }  // namespace
 
 struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
@@ -64,6 +74,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   asio::steady_timer sweep;
   mutable std::mutex mutex;
   std::unordered_map<std::uint64_t, std::shared_ptr<Connection>> connections;
+  ConnectionQuota quota{parts.limits, parts.connection_capacity};  // guarded by mutex
   std::uint64_t last_id = 0;
   bool draining = false;
 };
@@ -73,17 +84,23 @@ Server::Server(ServerParts parts) : impl_(std::make_shared<Impl>(parts)) {
     const auto impl = weak.lock();
     if (!impl) return;
     const std::lock_guard lock(impl->mutex);
-    impl->connections.erase(id);
+    if (const auto ended = impl->connections.extract(id)) {
+      impl->quota.remove(ended.mapped()->client_host());
+    }
   };
 }
 
 Server::~Server() = default;
 
-std::string Server::bind(const ListenerConfig& listener) {
+std::expected<Address, std::string> Server::bind(const ListenerConfig& listener) {
+  const auto failure = [&](const std::string& why) {
+    return std::unexpected("cannot listen on " + host_and_port(listener.bind) + ": " + why);
+  };
+  const auto ip = resolve_host(listener.bind.host);
+  if (!ip) return failure(ip.error());
   boost::system::error_code error;
-  const auto address = asio::ip::make_address(
-      listener.bind.host == "localhost" ? "127.0.0.1" : listener.bind.host, error);
-  if (error) return "'" + listener.bind.host + "' is not an IP address";
+  const auto address = asio::ip::make_address(*ip, error);
+  if (error) return failure(error.message());
   auto& front = impl_->parts.pool->contexts().all.front();
   Impl::Listener& made = impl_->listeners.emplace_back(listener.name, front);
   const tcp::endpoint endpoint(address, listener.bind.port);
@@ -91,9 +108,8 @@ std::string Server::bind(const ListenerConfig& listener) {
   if (!error) made.acceptor.set_option(asio::socket_base::reuse_address(true), error);
   if (!error) made.acceptor.bind(endpoint, error);
   if (!error) made.acceptor.listen(asio::socket_base::max_listen_connections, error);
-  if (!error) return {};
-  return "cannot listen on " + listener.bind.host + ":" + std::to_string(listener.bind.port) +
-         ": " + error.message();
+  if (error) return failure(error.message());
+  return Address{*ip, bound(impl_->listeners.size() - 1)};
 }
 
 std::string Server::bind_local(const std::filesystem::path& path, const std::string& listener) {
@@ -155,11 +171,15 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
   ConnectionIdentity identity;
   identity.listener = listener.name;
   const auto peer = tcp_endpoint(remote);
-  identity.client_host = peer ? "/" + peer->address().to_string() : "/local";
+  identity.client_host = peer ? client_host_of(peer->address()) : std::string(local_client_host);
   std::shared_ptr<Connection> connection;
   {
     const std::lock_guard lock(mutex);
     if (draining) return;
+    if (const std::string why = quota.add(identity.client_host); !why.empty()) {
+      parts.observer->closed_by_limit(identity.client_host, why);
+      return;
+    }
     identity.id = ++last_id;
     connection = std::make_shared<Connection>(context, std::move(socket), shared, identity);
     connections.emplace(identity.id, connection);
@@ -221,5 +241,7 @@ void Server::close_connection(std::uint64_t connection) {
 }
 
 std::uint64_t Server::in_flight_bytes() const { return impl_->shared->in_flight.bytes(); }
+std::uint64_t Server::receiving_bytes() const { return impl_->shared->frame_budget.bytes(); }
+std::uint64_t Server::unsent_bytes() const { return impl_->shared->unsent_bytes; }
 
 }  // namespace muster::host

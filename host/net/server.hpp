@@ -22,6 +22,7 @@ class NetObserver {
   virtual void requests(std::uint64_t count) = 0;
   virtual void unread(int by) = 0;  // connections that are open but not read, more or less
   virtual void closed_idle() = 0;
+  virtual void closed_by_limit(std::string_view client_host, std::string_view why) = 0;
   virtual void accept_failed(std::string_view why) = 0;
   virtual void refused_frame(std::string_view why) = 0;
 };
@@ -33,6 +34,7 @@ struct ServerParts {
   Clock* clock = nullptr;
   std::atomic<std::uint64_t>* request_ids = nullptr;
   LimitsConfig limits;
+  std::uint64_t connection_capacity = 0;  // what the open file limit allows
 };
 
 class Server {
@@ -42,8 +44,8 @@ class Server {
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Binds. Empty: fine; otherwise one sentence why not. Port 0 takes a free one: see `bound`.
-  [[nodiscard]] std::string bind(const ListenerConfig& listener);
+  // Returns the IP address and port that were bound, or an error message. Port 0 takes a free one.
+  [[nodiscard]] std::expected<Address, std::string> bind(const ListenerConfig& listener);
   // Listens on a socket in the file system as well, for who may open it; after the listeners, of
   // which `listener` names the one that it counts as. Empty: fine; otherwise why not.
   [[nodiscard]] std::string bind_local(const std::filesystem::path& path,
@@ -57,6 +59,8 @@ class Server {
   std::size_t connections() const;
   void close_connection(std::uint64_t connection);
   std::uint64_t in_flight_bytes() const;
+  std::uint64_t receiving_bytes() const;
+  std::uint64_t unsent_bytes() const;
 
  private:
   struct Impl;

@@ -4,11 +4,14 @@
 #include "dispatch/api_versions.hpp"
 #include "dispatch/find_coordinator.hpp"
 #include "dispatch/mirror_topics.hpp"
+#include "net/addresses.hpp"
+#include "net/connection_quota.hpp"
 #include "net/io_pool.hpp"
 #include "observe/admin_server.hpp"
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
+#include "service/node_description.hpp"
 #include "service/watchdog.hpp"
 
 #include <chrono>
@@ -57,6 +60,8 @@ struct Host::Impl {
   void stop();
 
   HostConfig config;
+  // Raised before any plugin is created, because plugins size their file caches by it.
+  const std::uint64_t open_files = raise_open_file_limit();
   SystemClock clock;
   Log log;
   Metrics metrics;
@@ -145,6 +150,7 @@ std::string Host::Impl::start() {
     if (auto why = space->open(); !why.empty()) return why;
   }
   if (auto why = start_admin(); !why.empty()) return why;
+  describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
   server->accept();
   for (std::size_t i = 0; i < config.listeners.size(); ++i) {
     const ListenerConfig& listener = config.listeners[i];
@@ -230,17 +236,27 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
 }
 
 std::string Host::Impl::listen() {
-  server = std::make_unique<Server>(
-      ServerParts{&pool, dispatcher.get(), &observer, &clock, &request_ids, config.limits});
-  std::vector<NodeAddress> addresses;
-  for (std::size_t i = 0; i < config.listeners.size(); ++i) {
-    const ListenerConfig& listener = config.listeners[i];
-    if (auto why = server->bind(listener); !why.empty()) return why;
-    const Address& advertised = listener.advertised;
-    addresses.push_back({listener.name,
-                         advertised.host.empty() ? listener.bind.host : advertised.host,
-                         advertised.port == 0 ? server->bound(i) : advertised.port});
+  const std::uint64_t capacity = connection_capacity(open_files, config);
+  const std::uint64_t wanted = config.limits.max_connections;
+  if (wanted > capacity && wanted != LimitsConfig{}.max_connections) {
+    log.warn("net", "the open file limit lowers max.connections; raise ulimit -n",
+             {{"open_files", open_files}, {"connections", capacity}});
   }
+  metrics.gauge({"muster_connections_max", "Client connections that the host accepts"})
+      .set(static_cast<double>(std::min(wanted, capacity)));
+  server = std::make_unique<Server>(ServerParts{&pool, dispatcher.get(), &observer, &clock,
+                                                &request_ids, config.limits, capacity});
+  std::vector<BoundListener> listeners;
+  std::vector<NodeAddress> addresses;
+  for (const ListenerConfig& listener : config.listeners) {
+    const auto bound = server->bind(listener);
+    if (!bound) return bound.error();
+    const Address advertised = advertised_address(listener, *bound);
+    listeners.push_back({listener, *bound, advertised});
+    addresses.push_back({listener.name, advertised.host, advertised.port});
+  }
+  for (const std::string& warning : listener_warnings(listeners)) log.warn("net", warning);
+  describe_node(instances->node_configs(), config.node_id, listeners);
   services.set_addresses(std::move(addresses));
   listen_locally();
   return {};
@@ -277,6 +293,10 @@ std::string Host::Impl::metrics_text() {
   if (groups) groups->count();
   metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
       .set(static_cast<double>(server->in_flight_bytes()));
+  metrics.gauge({"muster_receiving_bytes", "Bytes reserved for partly received requests"})
+      .set(static_cast<double>(server->receiving_bytes()));
+  metrics.gauge({"muster_unsent_bytes", "Bytes of memory held by unsent responses"})
+      .set(static_cast<double>(server->unsent_bytes()));
   metrics.gauge({"muster_workers_written_off", "Worker threads currently past their deadline"})
       .set(static_cast<double>(pool.workers_written_off()));
   for (const auto& space : spaces) {
@@ -297,8 +317,10 @@ std::string Host::Impl::metrics_text() {
 
 std::string Host::Impl::start_admin() {
   if (!config.admin) return {};
+  const auto ip = resolve_host(config.admin->host);
+  if (!ip) return "the admin listener " + ip.error();
   auto started = AdminServer::start(
-      config.admin->host, config.admin->port,
+      *ip, config.admin->port,
       {[this] { return not_ready(); }, [this] { return metrics_text(); },
        [this] { return composition.registry->statuses_json(); },
        [this](std::string_view id) { return groups ? groups->json_of(id) : std::nullopt; },

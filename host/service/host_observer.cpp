@@ -12,6 +12,8 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
            "Client connections on which reading is paused by a limit or a rejected frame"})),
       idle_(metrics.counter({"muster_connections_idle_closed_total",
                              "Client connections closed by the idle timeout"})),
+      limited_(metrics.counter({"muster_connections_limit_closed_total",
+                                "Client connections closed by a connection or buffer limit"})),
       accept_failures_(metrics.counter(
           {"muster_accept_failures_total", "Connections that could not be accepted"})),
       refused_frames_(metrics.counter({"muster_refused_frames_total",
@@ -41,6 +43,19 @@ void HostObserver::log(int level, std::string_view message) {
                         : level == MUSTER_LOG_WARN ? Severity::warn
                                                    : Severity::error;
   log_.write(severity, "runtime", message);
+}
+
+// Clients reconnect at once, so each reason is logged only the 1st, 2nd, 4th, ... time.
+void HostObserver::closed_by_limit(std::string_view client_host, std::string_view why) {
+  limited_.add();
+  std::uint64_t count = 0;
+  {
+    const std::lock_guard lock(mutex_);
+    count = ++limit_closures_[std::string(why)];
+  }
+  if ((count & (count - 1)) != 0) return;
+  log_.warn("net", "closing a connection",
+            {{"client", client_host}, {"why", why}, {"times", count}});
 }
 
 // Told at 1, 2, 4, 8, ... times: it comes again and again while its cause lasts.

@@ -21,6 +21,7 @@ class HostObserver : public Observer, public NetObserver {
   void requests(std::uint64_t count) override { requests_.add(count); }
   void unread(int by) override { unread_.add(by); }
   void closed_idle() override { idle_.add(); }
+  void closed_by_limit(std::string_view client_host, std::string_view why) override;
   void accept_failed(std::string_view why) override;
   void refused_frame(std::string_view why) override;
 
@@ -31,10 +32,13 @@ class HostObserver : public Observer, public NetObserver {
   Counter& requests_;
   Gauge& unread_;
   Counter& idle_;
+  Counter& limited_;
   Counter& accept_failures_;
   Counter& refused_frames_;
   std::mutex mutex_;
   std::map<std::string, std::uint64_t, std::less<>> faults_;  // by plugin and slot
+
+  std::map<std::string, std::uint64_t> limit_closures_;  // by reason; guarded by mutex_
 };
 
 }  // namespace muster::host

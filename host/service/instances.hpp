@@ -3,6 +3,7 @@
 
 #include "config/options.hpp"
 #include "dispatch/api_table.hpp"
+#include "dispatch/node_configs.hpp"
 #include "plugins/registry.hpp"
 #include "runtime/assignor_set.hpp"
 #include "runtime/protocol_set.hpp"
@@ -38,6 +39,7 @@ class Instances {
   // The protocols of a shard space; empty where nothing lives there.
   const ProtocolSet& groups() const { return groups_; }
   const ProtocolSet& transactions() const { return transactions_; }
+  NodeConfigs& node_configs() { return node_configs_; }
 
  private:
   std::string make(const Export& from, void*& self);
@@ -47,6 +49,7 @@ class Instances {
   const Registry& registry_;
   Options& options_;
   Services& services_;
+  NodeConfigs node_configs_;
   std::int32_t node_id_;
   BoundStore store_;
   Broker broker_;

@@ -2,6 +2,7 @@
 //
 // Threads: the caller's is [control]; one more only waits for signals.
 #include "cli/cli.hpp"
+#include "net/addresses.hpp"
 #include "service/allocator.hpp"
 #include "service/crash_report.hpp"
 #include "service/host.hpp"
@@ -77,9 +78,10 @@ int serve(const HostConfig& config) {
     return end(host, ExitCode::failed);
   }
   signals->serving = true;
-  std::printf("listening on %s:%u\n", config.listeners.front().bind.host.c_str(), host.port());
+  std::printf("listening on %s\n",
+              host_and_port({config.listeners.front().bind.host, host.port()}).c_str());
   if (host.admin_port() != 0) {
-    std::printf("admin on %s:%u\n", config.admin->host.c_str(), host.admin_port());
+    std::printf("admin on %s\n", host_and_port({config.admin->host, host.admin_port()}).c_str());
   }
   std::fflush(stdout);
   signals->asked.get_future().wait();

@@ -133,6 +133,20 @@ TEST(Frames, MemoryGrowsWithTheBytesThatCame) {
   EXPECT_EQ(next(frames), body);
 }
 
+TEST(Frames, ALargeFrameIsAllocatedOnceAndNeverMoves) {
+  constexpr std::size_t start = 64u << 10;
+  const Buffer bytes = framed(Buffer(1u << 20, 7));
+  Frames frames(frame_bytes_max);
+  const std::size_t before = live_bytes;
+  bring(frames, Bytes(bytes).first(start));
+  EXPECT_FALSE(frames.next());
+  EXPECT_EQ(frames.large_frame_bytes(), bytes.size());
+  const std::uint8_t* const memory = frames.space().data() - start;
+  bring(frames, Bytes(bytes).subspan(start));
+  EXPECT_LE(live_bytes, before + bytes.size() + 16384);
+  EXPECT_EQ(frames.next().value().data(), memory + 4);
+}
+
 TEST(Frames, ALargeFramesMemoryIsGivenBack) {
   Frames frames(frame_bytes_max);
   const std::size_t before = live_bytes;

@@ -1,0 +1,37 @@
+// Resolves listener addresses, chooses what to advertise and finds misleading listener settings.
+//
+// Threads: [control]. Resolving a name may block.
+#pragma once
+
+#include "config/host_config.hpp"
+
+#include <expected>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace muster::host {
+
+// HOST:PORT, with an IPv6 address in brackets.
+[[nodiscard]] std::string host_and_port(const Address& address);
+
+// The IP address of a name or literal. Like Kafka, it prefers IPv4.
+[[nodiscard]] std::expected<std::string, std::string> resolve_host(const std::string& host);
+
+// This machine's host name if it resolves, otherwise the IPv4 address of one of its interfaces.
+[[nodiscard]] std::string machine_host();
+
+struct BoundListener {
+  ListenerConfig config;
+  Address bound;  // the IP address and the actual port
+  Address advertised;
+};
+
+// The address to give to clients, which is never a wildcard: `machine` supplies the replacement.
+[[nodiscard]] Address advertised_address(const ListenerConfig& config, const Address& bound,
+                                         std::string (*machine)() = machine_host);
+
+// One message for each setting that probably does not do what its author expects.
+[[nodiscard]] std::vector<std::string> listener_warnings(std::span<const BoundListener> listeners);
+
+}  // namespace muster::host

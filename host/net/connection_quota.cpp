@@ -1,0 +1,61 @@
+#include "net/connection_quota.hpp"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <cassert>
+
+namespace muster::host {
+namespace {
+
+// The local socket may exceed the limits by this many, so that commands work on a full host.
+constexpr std::uint64_t spare_local_connections = 4;
+// For the admin listener's 32 connections, the spare local ones, standard streams and locks.
+constexpr std::uint64_t fixed_descriptors = 56;
+constexpr std::uint64_t descriptors_per_thread = 3;  // epoll, eventfd and timerfd
+
+}  // namespace
+
+std::uint64_t raise_open_file_limit() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return RLIM_INFINITY;
+  const rlimit raised{limit.rlim_max, limit.rlim_max};
+  return ::setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised.rlim_cur : limit.rlim_cur;
+}
+
+std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& config) {
+  // docs/network.md lists what the built-in plugins do with this share.
+  const std::uint64_t storage = std::min(open_files / 2, 1024 + open_files / 16);
+  const std::uint64_t reserved = storage + fixed_descriptors +
+                                 descriptors_per_thread * config.threads + config.listeners.size();
+  // Even a very low limit leaves room for some clients.
+  return std::max(open_files - std::min(open_files, reserved), open_files / 8);
+}
+
+std::string ConnectionQuota::add(const std::string& client_host) {
+  const bool local = client_host == local_client_host;
+  const std::uint64_t spare = local ? spare_local_connections : 0;
+  if (total_ >= limits_.max_connections + spare) {
+    return "max.connections (" + std::to_string(limits_.max_connections) + ") is reached";
+  }
+  if (total_ >= capacity_ + spare) {
+    return "the open file limit caps max.connections at " + std::to_string(capacity_) +
+           "; raise ulimit -n";
+  }
+  std::uint32_t& count = by_host_[client_host];
+  if (!local && count >= limits_.max_connections_per_ip) {
+    return "max.connections.per.ip (" + std::to_string(count) + ") is reached";
+  }
+  ++count;
+  ++total_;
+  return {};
+}
+
+void ConnectionQuota::remove(const std::string& client_host) {
+  const auto found = by_host_.find(client_host);
+  assert(found != by_host_.end());
+  if (--found->second == 0) by_host_.erase(found);
+  --total_;
+}
+
+}  // namespace muster::host

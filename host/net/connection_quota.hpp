@@ -1,0 +1,39 @@
+// Counts client connections against max.connections, max.connections.per.ip and the share of the
+// process's file descriptors that storage does not need. Not thread-safe.
+#pragma once
+
+#include "config/host_config.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+namespace muster::host {
+
+// The client host of connections to the local socket.
+inline constexpr std::string_view local_client_host = "/local";
+
+// Raises the soft limit of open files to the hard limit if it can, and returns the limit in force.
+std::uint64_t raise_open_file_limit();
+
+// How many client connections fit into a limit of `open_files`.
+[[nodiscard]] std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& config);
+
+class ConnectionQuota {
+ public:
+  ConnectionQuota(const LimitsConfig& limits, std::uint64_t capacity)
+      : limits_(limits), capacity_(capacity) {}
+
+  // Counts a connection and returns an empty string, or returns why it is refused.
+  [[nodiscard]] std::string add(const std::string& client_host);
+  void remove(const std::string& client_host);
+
+ private:
+  LimitsConfig limits_;
+  std::uint64_t capacity_;
+  std::uint64_t total_ = 0;
+  std::unordered_map<std::string, std::uint32_t> by_host_;
+};
+
+}  // namespace muster::host

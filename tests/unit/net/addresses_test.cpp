@@ -1,0 +1,43 @@
+// What a listener advertises and which settings are warned of. Nothing here opens a socket.
+#include "net/addresses.hpp"
+
+#include <gmock/gmock.h>
+
+namespace muster::host::addresses_test {
+
+BoundListener listener(const ListenerConfig& config) {
+  const Address bound{resolve_host(config.bind.host).value(), 9092};
+  return {config, bound, advertised_address(config, bound, [] { return std::string("machine"); })};
+}
+
+std::vector<std::string> warnings(const ListenerConfig& config) {
+  return listener_warnings(std::vector{listener(config)});
+}
+
+auto one_with(const char* text) { return ::testing::ElementsAre(::testing::HasSubstr(text)); }
+
+TEST(Addresses, AWildcardIsNeverAdvertised) {
+  for (const char* any : {"0.0.0.0", "0", "::", "0:0::0", "::ffff:0.0.0.0"}) {
+    EXPECT_EQ(listener({"A", {any, 0}, {}}).advertised, (Address{"machine", 9092}));
+    EXPECT_EQ(listener({"A", {any, 0}, {any, 7}}).advertised, (Address{"machine", 7}));
+    EXPECT_EQ(listener({"A", {"::1", 0}, {any, 7}}).advertised, (Address{"::1", 7}));
+    EXPECT_THAT(warnings({"A", {any, 0}, {}}), one_with("advertises machine:9092 because"));
+  }
+}
+
+TEST(Addresses, UsualSettingsGetNoWarning) {
+  EXPECT_THAT(warnings({}), ::testing::IsEmpty());
+  EXPECT_THAT(warnings({"A", {"localhost", 0}, {}}), ::testing::IsEmpty());
+  EXPECT_THAT(warnings({"A", {"0.0.0.0", 9092}, {"localhost", 29092}}), ::testing::IsEmpty());
+}
+
+TEST(Addresses, MisleadingSettingsGetAWarning) {
+  for (const char* name : {"SSL", "SASL_PLAINTEXT", "external_tls"}) {
+    EXPECT_THAT(warnings({name, {"::1", 0}, {}}), one_with("serves plaintext"));
+  }
+  EXPECT_THAT(warnings({"A", {"::1", 9092}, {"kafka.test", 9092}}), one_with("only on [::1]:9092"));
+  EXPECT_THAT(warnings({"A", {"::1", 0}, {"::1", 7}}), one_with("random port"));
+  EXPECT_THAT(listener_warnings(std::vector{listener({}), listener({})}), one_with("and so does"));
+}
+
+}  // namespace muster::host::addresses_test

@@ -1,0 +1,30 @@
+// Which connections are counted against which limit.
+#include "net/connection_quota.hpp"
+
+#include <gtest/gtest.h>
+
+namespace muster::host {
+namespace {
+
+TEST(ConnectionQuota, CountsEachAddressAndLetsTheLocalSocketIntoAFullHost) {
+  ConnectionQuota quota({.max_connections = 2, .max_connections_per_ip = 1}, 100);
+  EXPECT_EQ(quota.add("/a"), "");
+  EXPECT_EQ(quota.add("/a"), "max.connections.per.ip (1) is reached");
+  EXPECT_EQ(quota.add("/b"), "");
+  EXPECT_EQ(quota.add("/c"), "max.connections (2) is reached");
+  quota.remove("/a");
+  EXPECT_EQ(quota.add("/a"), "");
+  for (int i = 0; i < 4; ++i) EXPECT_EQ(quota.add("/local"), "");
+  EXPECT_EQ(quota.add("/local"), "max.connections (2) is reached");
+}
+
+TEST(ConnectionQuota, CapacityLeavesDescriptorsForStorage) {
+  HostConfig config;
+  config.threads = 4;
+  EXPECT_EQ(connection_capacity(64, config), 8U);
+  EXPECT_EQ(connection_capacity(1024, config), 443U);
+  EXPECT_EQ(connection_capacity(65536, config), 60347U);
+}
+
+}  // namespace
+}  // namespace muster::host
