@@ -31,7 +31,7 @@ put plugins/groups/consumer/deep/join.cpp <<<'#include "group.hpp"
 #include "../../streams/tasks.hpp"
 #include "host/runtime/near.hpp"
 #include <muster/sdk/plugin.hpp>
-#include <re2/re2.h>
+#include <patterns/pattern.hpp>
 #include <spdlog/spdlog.h>
 #include <vector>'
 put protocol/src/codec.cpp <<<'#include <zlib.h>'

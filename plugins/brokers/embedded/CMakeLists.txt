@@ -1,8 +1,6 @@
 find_package(Threads REQUIRED)
 find_path(ROCKSDB_INCLUDE rocksdb/db.h REQUIRED)
 find_library(ROCKSDB_LIBRARY rocksdb REQUIRED)
-find_path(RE2_INCLUDE re2/re2.h REQUIRED)
-find_library(RE2_LIBRARY re2 REQUIRED)
 
 muster_add_plugin(embedded
   ID org.muster.broker.embedded
@@ -29,4 +27,4 @@ muster_add_plugin(embedded
     topics/announcer.cpp topics/retention.cpp topics/topic_config.cpp
     topics/topic_config_words.cpp topics/topic_name.cpp topics/topic_registry.cpp
     topics/topic_set.cpp
-  LIBRARIES record_codecs muster::protocol "${ROCKSDB_LIBRARY}" "${RE2_LIBRARY}" Threads::Threads)
+  LIBRARIES record_codecs muster::protocol "${ROCKSDB_LIBRARY}" name_patterns Threads::Threads)

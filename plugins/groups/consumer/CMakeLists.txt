@@ -1,7 +1,4 @@
-# The consumer group protocol (KIP-848). RE2 is what Kafka's server matches subscriptions with.
-find_path(RE2_INCLUDE re2/re2.h REQUIRED)
-find_library(RE2_LIBRARY re2 REQUIRED)
-
+# The consumer group protocol (KIP-848).
 muster_add_plugin(consumer
   ID org.muster.consumer-group
   VERSION 0.1.0
@@ -12,4 +9,4 @@ muster_add_plugin(consumer
     ownership.cpp plugin.cpp reconcile.cpp record_batch.cpp regex.cpp regex_work.cpp replay.cpp
     settings.cpp shard.cpp shard_facet.cpp subject.cpp target.cpp upgrade.cpp
     validate.cpp
-  LIBRARIES group_common muster::protocol "${RE2_LIBRARY}")
+  LIBRARIES group_common muster::protocol name_patterns)

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <common/run_lost.hpp>
+#include <patterns/pattern.hpp>
 
 namespace muster::consumer {
 namespace {
@@ -14,6 +15,8 @@ using protocol::Error;
 
 // Between two matches of a group, however urgent.
 constexpr std::int64_t least_interval_ms = 10'000;
+constexpr std::size_t max_regexes_per_group = 1'000;
+constexpr std::size_t max_quoted_regex_bytes = 1'000;
 
 std::expected<RegexUpdate, Refusal> classify(Draft& draft, std::string_view before,
                                              std::string_view after) {
@@ -26,11 +29,14 @@ std::expected<RegexUpdate, Refusal> classify(Draft& draft, std::string_view befo
     return group.resolved(after) == nullptr ? RegexUpdate::changed
                                             : RegexUpdate::changed_and_resolved;
   }
-  if (const auto problem = regex_problem(after)) {
+  if (const auto translated = patterns::translate(after); !translated) {
+    const std::string shown = after.size() > max_quoted_regex_bytes
+                                  ? sdk::text("of ", after.size(), " bytes")
+                                  : sdk::text('`', after, '`');
     return std::unexpected(
         Refusal{Error::invalid_regular_expression,
-                sdk::text("SubscribedTopicRegex `", after,
-                          "` is not a valid regular expression: ", *problem, ".")});
+                sdk::text("SubscribedTopicRegex ", shown,
+                          " is not a valid regular expression: ", translated.error(), ".")});
   }
   return RegexUpdate::changed;
 }
@@ -81,6 +87,12 @@ std::expected<RegexUpdate, Refusal> update_regexes(Draft& draft, const MemberMet
     update = *classified;
   }
   const std::size_t wanted = count_after(draft.group, before.regex(), after.regex());
+  if (wanted > std::max(max_regexes_per_group, draft.group.subscribed_regexes().size())) {
+    return std::unexpected(
+        Refusal{Error::invalid_regular_expression,
+                sdk::text("The group has reached the limit of ", max_regexes_per_group,
+                          " different regular expressions.")});
+  }
   const bool is_new = !after.regex().empty() && draft.group.subscribers_of(after.regex()) == 0;
   if (wanted > 0 && is_due(draft.context, draft.group, wanted, is_new)) {
     draft.notes.regex_run = RegexRun{std::string(caller.principal), std::string(caller.client_host),
@@ -94,6 +106,7 @@ void apply_matches(Draft& draft, sdk::Bytes result) {
   protocol::Reader in{protocol::Bytes(result)};
   const std::int64_t version = in.read_int64();
   const std::int64_t timestamp = in.read_int64();
+  const bool complete = in.read_bool();
   const Group& group = draft.group;
   SubscriptionChange change;
   bool topics_changed = false;
@@ -102,12 +115,14 @@ void apply_matches(Draft& draft, sdk::Bytes result) {
   resolved.reserve(static_cast<std::size_t>(std::max(count, 0)));
   for (std::int32_t i = 0; i < count && in.ok(); ++i) {
     const std::string_view pattern = in.read_string(true);
+    const bool finished = in.read_bool();
     std::vector<std::string_view> topics;
     protocol::read_array(in, topics, {true, 0, 1});
     if (!in.ok() || group.subscribers_of(pattern) == 0) continue;
-    const ResolvedRegex& now =
-        resolved.emplace_back(ResolvedRegex{to_topic_names(topics), version, timestamp});
     const ResolvedRegex* before = group.resolved(pattern);
+    const ResolvedRegex& now = resolved.emplace_back(
+        ResolvedRegex{finished || before == nullptr ? to_topic_names(topics) : before->topics,
+                      version, timestamp});
     if (now.topics != (before == nullptr ? TopicNames{} : before->topics)) {
       topics_changed = true;
       if (before != nullptr) change.by_regex(before->topics, -1);
@@ -116,7 +131,8 @@ void apply_matches(Draft& draft, sdk::Bytes result) {
     draft.records.regex(pattern, now);
   }
   if (!in.ok()) throw sdk::Failure(MUSTER_CORRUPT, "cannot decode the result of work/regex");
-  draft.notes.resolved_version = version;
+  // -1 precedes every metadata version, so another run follows an incomplete one.
+  draft.notes.resolved_version = complete ? version : -1;
   const std::uint64_t hash = draft.hash_after(change);
   if (!topics_changed && hash == group.metadata_hash) return;
   draft.bump(hash);

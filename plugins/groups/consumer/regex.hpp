@@ -1,5 +1,5 @@
 // Subscriptions by regular expression: validity, when to match anew, the matching itself on the
-// pool, and what its result changes. RE2 syntax, the whole topic name must match.
+// pool, and what its result changes. RE2/J syntax, the whole topic name must match.
 #pragma once
 
 #include <muster/sdk/protocol_slots.hpp>
@@ -26,7 +26,7 @@ enum class RegexUpdate {
 };
 
 // [shard] What a member's new metadata means for the group's regular expressions; asks for a match
-// if one is due. Refuses an expression that does not compile.
+// if one is due. Refuses an expression that does not compile or exceeds a limit.
 std::expected<RegexUpdate, Refusal> update_regexes(Draft& draft, const MemberMetadata& before,
                                                    const MemberMetadata& after,
                                                    const RegexCaller& caller);
@@ -35,7 +35,7 @@ std::expected<RegexUpdate, Refusal> update_regexes(Draft& draft, const MemberMet
 bool match_is_due(const Context& context, const Group& group);
 
 // [shard] What a match needs, built when it starts.
-protocol::Buffer regex_input(const Context& context, const Group& group);
+protocol::Buffer regex_input(const Context& context, std::string_view group_id, const Group& group);
 
 // [worker] Only topics that the caller may describe count. Throws for a foreign input.
 protocol::Buffer match_regexes(const sdk::Host& host, sdk::Bytes input);
@@ -43,8 +43,5 @@ protocol::Buffer match_regexes(const sdk::Host& host, sdk::Bytes input);
 // [shard] Takes a result in: expressions that nobody has any more are skipped. Throws for foreign
 // bytes.
 void apply_matches(Draft& draft, sdk::Bytes result);
-
-// [any] Why it does not compile, in RE2/J's words; nothing if it does.
-std::optional<std::string> regex_problem(std::string_view pattern);
 
 }  // namespace muster::consumer

@@ -2,10 +2,12 @@
 #include <muster/protocol/arrays.hpp>
 #include <muster/sdk/text.hpp>
 
+#include <algorithm>
+#include <map>
 #include <memory>
 #include <vector>
 
-#include <re2/re2.h>
+#include <patterns/pattern.hpp>
 
 #include "regex.hpp"
 
@@ -18,13 +20,12 @@ using Names = std::vector<std::string_view>;
 
 constexpr protocol::ArrayLayout strings{true, 0, 1};
 
-RE2::Options quiet() {
-  RE2::Options options;
-  options.set_log_errors(false);
-  return options;
-}
+// Other groups need the workers too. After this time a pattern is abandoned, and a run starts no
+// further pattern.
+constexpr std::int64_t match_limit_ms = 500;
 
 struct Input {
+  std::string_view group;
   std::string_view principal;
   std::string_view client_host;
   std::int64_t version = 0;
@@ -36,6 +37,7 @@ struct Input {
 Input read_input(sdk::Bytes bytes) {
   Reader in{protocol::Bytes(bytes)};
   Input input;
+  input.group = in.read_string(true);
   input.principal = in.read_string(true);
   input.client_host = in.read_string(true);
   input.version = in.read_int64();
@@ -71,30 +73,40 @@ class Permission {
   std::vector<Answer> known_;
 };
 
-Names matches(const Input& input, std::string_view pattern, Permission& permission) {
+// Returns nothing if the time limit was reached.
+std::optional<Names> matches(const sdk::Host& host, const Input& input, std::string_view pattern,
+                             Permission& permission) {
   Names out;
-  const RE2 regex(re2::StringPiece(pattern.data(), pattern.size()), quiet());
-  // Checked when a member brought it: an expression that does not compile matches nothing.
-  if (!regex.ok()) return out;
+  const patterns::Pattern regex(pattern);
+  const std::int64_t deadline_us = host.monotonic_us() + match_limit_ms * 1000;
   for (std::size_t i = 0; i < input.topics.size(); ++i) {
-    const std::string_view topic = input.topics[i];
-    if (RE2::FullMatch(re2::StringPiece(topic.data(), topic.size()), regex) &&
-        permission.may_describe(input, i)) {
-      out.push_back(topic);
+    if (host.monotonic_us() > deadline_us) {
+      host.warn("group ", input.group, ": the regular expression that starts with `",
+                pattern.substr(0, 100), "` exceeded the limit of ", match_limit_ms, " ms after ", i,
+                " of ", input.topics.size(), " topics and keeps its previous topics; simplify it");
+      return std::nullopt;
     }
+    const std::string_view topic = input.topics[i];
+    if (regex.matches(topic) && permission.may_describe(input, i)) out.push_back(topic);
   }
   return out;
 }
 
 }  // namespace
 
-protocol::Buffer regex_input(const Context& context, const Group& group) {
+protocol::Buffer regex_input(const Context& context, std::string_view group_id,
+                             const Group& group) {
   if (!group.notes.regex_run)
     throw sdk::Failure(MUSTER_UNAVAILABLE, "no regular expression resolution is pending");
   const sdk::Metadata metadata = context.metadata();
   const Names patterns = [&] {
     Names out;
     for (const auto& [pattern, members] : group.subscribed_regexes()) out.push_back(pattern);
+    // The least recently matched go first, so that runs which end early still reach every pattern.
+    std::ranges::stable_sort(out, {}, [&](std::string_view pattern) {
+      const ResolvedRegex* resolved = group.resolved(pattern);
+      return resolved == nullptr ? std::int64_t{-1} : resolved->timestamp;
+    });
     return out;
   }();
   Names topics;
@@ -103,6 +115,7 @@ protocol::Buffer regex_input(const Context& context, const Group& group) {
   protocol::Buffer input;
   {
     Writer out(input);
+    out.write_string(group_id, true);
     out.write_string(group.notes.regex_run->principal, true);
     out.write_string(group.notes.regex_run->client_host, true);
     out.write_int64(static_cast<std::int64_t>(metadata.version()));
@@ -116,39 +129,28 @@ protocol::Buffer regex_input(const Context& context, const Group& group) {
 protocol::Buffer match_regexes(const sdk::Host& host, sdk::Bytes bytes) {
   const Input input = read_input(bytes);
   Permission permission(host, input);
+  std::map<std::string_view, std::optional<Names>> matched;
+  std::size_t finished = 0;
+  const std::int64_t deadline_us = host.monotonic_us() + match_limit_ms * 1000;
+  for (const std::string_view pattern : input.patterns) {
+    const auto& topics = matched[pattern] = matches(host, input, pattern, permission);
+    if (topics) ++finished;
+    if (host.monotonic_us() > deadline_us) break;
+  }
   protocol::Buffer result;
   {
     Writer out(result);
     out.write_int64(input.version);
     out.write_int64(input.timestamp);
-    out.write_count(input.patterns.size(), true);
-    for (const std::string_view pattern : input.patterns) {
+    out.write_bool(finished == input.patterns.size());
+    out.write_count(matched.size(), true);
+    for (const auto& [pattern, topics] : matched) {
       out.write_string(pattern, true);
-      protocol::write_array(out, matches(input, pattern, permission), strings);
+      out.write_bool(topics.has_value());
+      protocol::write_array(out, topics.value_or(Names{}), strings);
     }
   }
   return result;
-}
-
-std::optional<std::string> regex_problem(std::string_view pattern) {
-  const RE2 regex(re2::StringPiece(pattern.data(), pattern.size()), quiet());
-  switch (regex.error_code()) {
-    case RE2::NoError: return std::nullopt;
-    case RE2::ErrorBadEscape: return "invalid escape sequence";
-    case RE2::ErrorBadCharClass: return "invalid character class";
-    case RE2::ErrorBadCharRange: return "invalid character class range";
-    case RE2::ErrorMissingBracket: return "missing closing ]";
-    case RE2::ErrorMissingParen: return "missing closing )";
-    case RE2::ErrorUnexpectedParen: return "unexpected )";
-    case RE2::ErrorTrailingBackslash: return "trailing backslash at end of expression";
-    case RE2::ErrorRepeatArgument: return "missing argument to repetition operator";
-    case RE2::ErrorRepeatSize: return "invalid repeat count";
-    case RE2::ErrorRepeatOp: return "invalid nested repetition operator";
-    case RE2::ErrorBadPerlOp: return "invalid or unsupported Perl syntax";
-    case RE2::ErrorBadUTF8: return "invalid UTF-8";
-    case RE2::ErrorBadNamedCapture: return "invalid named capture";
-    default: return regex.error();
-  }
 }
 
 }  // namespace muster::consumer

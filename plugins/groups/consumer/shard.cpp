@@ -149,7 +149,7 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
   const Group& group = existing(key->group);
   const Context context = this->context();
-  if (key->offload == Offload::regex) return out.bytes(regex_input(context, group));
+  if (key->offload == Offload::regex) return out.bytes(regex_input(context, key->group, group));
   out.partitions(AssignorView(key->group, group, context.metadata()).table());
 }
 

@@ -261,5 +261,46 @@ TEST_P(ConsumerGroupRegex, AStaticReplacementKeepsTheMatches) {
   for (const std::string& line : rig.stored()) EXPECT_THAT(line, ::testing::Not(HasSubstr("16")));
 }
 
+TEST_P(ConsumerGroupRegex, TheDialectIsThatOfRe2j) {
+  EXPECT_EQ(rig.send(joins_regex("m1", "\\C*"))->error, 128);
+  rig.send(joins_regex("m1", "(?<n>topic)-1"));
+  rig.match();
+  EXPECT_THAT(rig.stored().at(0), HasSubstr("[topic-1]"));
+}
+
+TEST_P(ConsumerGroupRegex, ARefusalNamesTheLimit) {
+  EXPECT_EQ(rig.send(joins_regex("m", std::string(40'000, 'a')))->message,
+            "SubscribedTopicRegex of 40000 bytes is not a valid regular expression: it exceeds the "
+            "limit of 32767 bytes.");
+  for (int i = 0; i < 1000; ++i) {
+    ASSERT_EQ(rig.send(joins_regex(std::to_string(i), std::to_string(i)))->error, 0);
+  }
+  EXPECT_EQ(rig.send(joins_regex("m", "new"))->message,
+            "The group has reached the limit of 1000 different regular expressions.");
+  EXPECT_EQ(rig.send(joins_regex("m", "7"))->error, 0);
+}
+
+TEST_P(ConsumerGroupRegex, ASlowMatchKeepsThePreviousTopicsAndIsRepeated) {
+  settle();
+  rig.topic("topic-3", 1);
+  // A clock that advances whenever it is read.
+  static std::int64_t now_us = 0;
+  static std::int64_t step_us = 0;
+  const muster_host& host = *rig.host.table();
+  const void* service = host.get_service(host.self, testing::to_str(MUSTER_SERVICE_CLOCK));
+  auto& clock = *static_cast<muster_clock_v1*>(const_cast<void*>(service));
+  const auto match_taking = [&](std::int64_t ms_per_topic) {
+    rig.pass(10'001);
+    rig.send(beats("m1", 2));
+    step_us = ms_per_topic * 1000;
+    const auto usual = std::exchange(clock.monotonic_us, +[](void*) { return now_us += step_us; });
+    rig.match();
+    clock.monotonic_us = usual;
+    return rig.stored().at(0);
+  };
+  EXPECT_THAT(match_taking(501), HasSubstr("[topic-1,topic-2]"));
+  EXPECT_THAT(match_taking(0), HasSubstr("[topic-1,topic-2,topic-3]"));
+}
+
 }  // namespace
 }  // namespace muster::consumer

@@ -1,8 +1,7 @@
 // DescribeTransactions, ListTransactions: nobody coordinates transactions here, so there are none.
-// RE2 is what Kafka's server matches transactional ids with.
 #include "apis/handlers.hpp"
 
-#include <re2/re2.h>
+#include <patterns/pattern.hpp>
 
 #include <algorithm>
 
@@ -25,10 +24,6 @@ Error judge(const Core& core, const sdk::Request& request, std::string_view id) 
   return allowed ? Error::not_coordinator : Error::transactional_id_authorization_failed;
 }
 
-bool is_regex(std::string_view pattern) {
-  return RE2(re2::StringPiece(pattern.data(), pattern.size()), RE2::Quiet).ok();
-}
-
 }  // namespace
 
 void handle_describe_transactions(Core& core, const sdk::Request& request, sdk::Answer& answer) {
@@ -49,7 +44,7 @@ void handle_list_transactions(Core&, const sdk::Request& request, sdk::Answer& a
       protocol::decode<protocol::ListTransactionsRequest>(request.body(), request.version());
   if (!body) return answer.close();
   protocol::ListTransactionsResponse response;
-  if (!is_regex(body->transactional_id_pattern.value_or(""))) {
+  if (!patterns::translate(body->transactional_id_pattern.value_or(""))) {
     response.error_code = protocol::code(Error::invalid_regular_expression);
     return reply(request, answer, response);
   }
