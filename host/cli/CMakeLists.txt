@@ -7,6 +7,6 @@ add_library(muster_host_cli STATIC
   plugin_commands.cpp remote_scope.cpp text_table.cpp topic_commands.cpp topic_report.cpp
   client/client.cpp client/failure.cpp client/wire.cpp)
 target_link_libraries(muster_host_cli
-  PUBLIC muster_host_config muster_host_plugins muster::protocol
+  PUBLIC muster_host_config muster_host_observe muster_host_plugins muster::protocol
   PRIVATE muster_warnings CLI11::CLI11 nlohmann_json::nlohmann_json)
 target_compile_definitions(muster_host_cli PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")

@@ -4,6 +4,7 @@
 #include "cli/commands.hpp"
 #include "cli/group_commands.hpp"
 #include "cli/topic_commands.hpp"
+#include "observe/valid_text.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -44,8 +45,9 @@ class CommandLine {
  public:
   explicit CommandLine(const CliHooks& hooks)
       : hooks_(hooks),
-        streams_{hooks.out == nullptr ? std::cout : *hooks.out,
-                 hooks.err == nullptr ? std::cerr : *hooks.err} {
+        out_(hooks.out == nullptr ? std::cout : *hooks.out),
+        err_(hooks.err == nullptr ? std::cerr : *hooks.err),
+        streams_{out_.stream(), err_.stream()} {
     app_.require_subcommand(1);
     add_serve();
     add_check();
@@ -231,6 +233,8 @@ class CommandLine {
   }
 
   const CliHooks& hooks_;
+  PrintableStream out_;
+  PrintableStream err_;
   Streams streams_;
   CLI::App app_{"Muster: a Kafka group coordinator composed from plugins", "muster"};
   Arguments arguments_;

@@ -1,6 +1,8 @@
 // Aligned columns for a terminal. Owner: host/cli. Pure.
 #pragma once
 
+#include "observe/valid_text.hpp"
+
 #include <iosfwd>
 #include <string>
 #include <string_view>
@@ -14,9 +16,6 @@ struct Column {
   std::string title;
   Align align = Align::left;
 };
-
-// Bytes that steer a terminal as "\x1b", so that a name cannot.
-[[nodiscard]] std::string printable(std::string_view text);
 
 class TextTable {
  public:

@@ -2,6 +2,8 @@
 // take this file a quarter of a minute to compile).
 #include "observe/admin_server.hpp"
 
+#include "observe/valid_text.hpp"
+
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -13,6 +15,7 @@
 #include <array>
 #include <charconv>
 #include <chrono>
+#include <limits>
 #include <optional>
 #include <thread>
 #include <vector>
@@ -64,8 +67,9 @@ Answer group_answer(std::string_view path, const AdminHandlers& handlers) {
 }
 
 Answer route(http::verb method, std::string_view path, const AdminHandlers& handlers) {
-  if (method != http::verb::get) {
-    return {.status = http::status::method_not_allowed, .body = "only GET is supported\n"};
+  if (method != http::verb::get && method != http::verb::head) {
+    return {.status = http::status::method_not_allowed,
+            .body = "only GET and HEAD are supported\n"};
   }
   if (path == "/healthz") {
     const std::string why = handlers.unhealthy();
@@ -90,13 +94,34 @@ Answer route(http::verb method, std::string_view path, const AdminHandlers& hand
               "/api/v1/groups/ID\n"};
 }
 
-std::string serialize(const Answer& answer, bool keep_alive) {
+// Removes the query, and the scheme and authority of a target in absolute form.
+std::string_view path_of(std::string_view target) {
+  constexpr std::string_view scheme = "http://";
+  target = target.substr(0, target.find('?'));
+  if (!target.starts_with(scheme)) return target;
+  return target.substr(std::min(target.find('/', scheme.size()), target.size()));
+}
+
+Answer rejection(error_code error) {
+  if (error == http::error::header_limit) {
+    return {.status = http::status::request_header_fields_too_large,
+            .body = "the request header exceeds the limit of " + std::to_string(most_header_bytes) +
+                    " bytes\n"};
+  }
+  return {.status = http::status::bad_request,
+          .body = "malformed request: " + error.message() + "\n"};
+}
+
+std::string serialize(Answer answer, bool keep_alive, bool head) {
+  // The reason for an error can quote a path or a plugin's message.
+  if (answer.status != http::status::ok) answer.body = printable_lines(answer.body);
   std::string text = "HTTP/1.1 " + std::to_string(static_cast<int>(answer.status)) + " ";
   text += std::string(http::obsolete_reason(answer.status));
   text += "\r\nContent-Type: " + std::string(answer.type);
   text += "\r\nContent-Length: " + std::to_string(answer.body.size());
-  text += keep_alive ? "\r\n\r\n" : "\r\nConnection: close\r\n\r\n";
-  return text + answer.body;
+  if (answer.status == http::status::method_not_allowed) text += "\r\nAllow: GET, HEAD";
+  text += keep_alive ? "\r\nConnection: keep-alive\r\n\r\n" : "\r\nConnection: close\r\n\r\n";
+  return head ? text : text + answer.body;
 }
 
 // One client. Lives as long as one of its operations waits.
@@ -109,6 +134,8 @@ class Session : public std::enable_shared_from_this<Session> {
   void start() {
     parser_.emplace();
     parser_->header_limit(most_header_bytes);
+    parser_->body_limit(std::numeric_limits<std::uint64_t>::max());  // A body is never parsed.
+    header_bytes_ = 0;
     timer_.expires_after(patience);
     timer_.async_wait([self = shared_from_this()](error_code error) {
       if (!error) self->close();
@@ -123,7 +150,6 @@ class Session : public std::enable_shared_from_this<Session> {
 
  private:
   void read() {
-    if (filled_ == buffer_.size()) return close();
     socket_.async_read_some(asio::buffer(buffer_.data() + filled_, buffer_.size() - filled_),
                             [self = shared_from_this()](error_code error, std::size_t size) {
                               if (error) return self->close();
@@ -133,27 +159,56 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
   void parse() {
+    if (header_bytes_ == 0) head_ = std::string_view(buffer_.data(), filled_).starts_with("HEAD ");
     error_code error;
     const std::size_t used = parser_->put(asio::buffer(buffer_.data(), filled_), error);
     std::copy(buffer_.begin() + static_cast<std::ptrdiff_t>(used),
               buffer_.begin() + static_cast<std::ptrdiff_t>(filled_), buffer_.begin());
     filled_ -= used;
-    if (error && error != http::error::need_more) return close();
-    if (!parser_->is_done()) return read();
+    header_bytes_ += used;
+    const bool incomplete =
+        error == http::error::need_more || (!error && !parser_->is_header_done());
+    // Beast's own limit does not count the lines that it consumed in earlier calls.
+    if (header_bytes_ + (incomplete ? filled_ : 0) > most_header_bytes) {
+      return send(rejection(http::error::header_limit), false);
+    }
+    if (incomplete) return read();
+    if (error) return send(rejection(error), false);
     respond();
   }
 
   void respond() {
     const auto& request = parser_->get();
     const std::string_view target(request.target().data(), request.target().size());
-    const bool keep_alive = request.keep_alive();
-    out_ = serialize(route(request.method(), target.substr(0, target.find('?')), handlers_),
-                     keep_alive);
+    Answer answer;
+    try {
+      answer = route(request.method(), path_of(target), handlers_);
+    } catch (const std::exception& error) {
+      answer = {.status = http::status::internal_server_error,
+                .body = std::string(error.what()) + "\n"};
+    }
+    // No route reads a body, so a request that has one is the last of its connection.
+    send(std::move(answer), request.keep_alive() && parser_->is_done());
+  }
+
+  void send(Answer answer, bool keep_alive) {
+    out_ = serialize(std::move(answer), keep_alive, head_);
     asio::async_write(socket_, asio::buffer(out_),
                       [self = shared_from_this(), keep_alive](error_code error, std::size_t) {
-                        if (error || !keep_alive) return self->close();
-                        self->start();
+                        if (error) return self->close();
+                        if (keep_alive) return self->start();
+                        self->socket_.shutdown(tcp::socket::shutdown_send, error);
+                        self->discard_input();
                       });
+  }
+
+  // Closing with unread input resets the connection, and the client could lose the response.
+  void discard_input() {
+    socket_.async_read_some(asio::buffer(buffer_),
+                            [self = shared_from_this()](error_code error, std::size_t) {
+                              if (error) return self->close();
+                              self->discard_input();
+                            });
   }
 
   void close() {
@@ -169,6 +224,8 @@ class Session : public std::enable_shared_from_this<Session> {
   std::optional<http::request_parser<http::empty_body>> parser_;
   std::array<char, 2 * most_header_bytes> buffer_{};
   std::size_t filled_ = 0;
+  std::size_t header_bytes_ = 0;  // of the current request, consumed by the parser
+  bool head_ = false;
   std::string out_;
 };
 

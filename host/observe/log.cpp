@@ -2,6 +2,7 @@
 #include "observe/log.hpp"
 
 #include "observe/json_text.hpp"
+#include "observe/valid_text.hpp"
 
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/base_sink.h>
@@ -56,22 +57,16 @@ Severity severity_of(std::int32_t border_level) {
 
 // One event is one line, whatever a client or a plugin put into it.
 void append_plain(std::string& out, std::string_view text) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '\n') {
-      out += "\\n";
-    } else if (byte < 0x20 || byte == 0x7f) {
-      out += {'\\', 'x', digits[byte >> 4U], digits[byte & 15U]};
-    } else {
-      out += c;
-    }
+  for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
+    out += printable(text.substr(0, end)) + "\\n";
+    text.remove_prefix(end + 1);
   }
+  out += printable(text);
 }
 
 std::string text_line(std::string_view component, std::string_view message,
                       std::initializer_list<LogField> fields) {
-  std::string line(component);
+  std::string line = printable(component);
   line += ": ";
   append_plain(line, message);
   for (const LogField& field : fields) {

@@ -1,6 +1,8 @@
 // Metrics: who has which name, the border's table, the text form by prometheus-cpp.
 #include "observe/metrics.hpp"
 
+#include "observe/valid_text.hpp"
+
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
@@ -28,6 +30,24 @@ std::string legal_name(std::string_view name, bool is_label) {
   return out;
 }
 
+// prometheus-cpp escapes label values, but not help texts.
+std::string legal_help(std::string_view help) {
+  std::string out;
+  for (const char c : printable_lines(help)) {
+    if (c == '\\' || c == '\n') out += '\\';
+    out += c == '\n' ? 'n' : c;
+  }
+  return out;
+}
+
+// Prometheus rejects a scrape with a repeated label or a label called __name__.
+std::string unused_label(std::string name, const Labels& labels) {
+  while (name == "__name__" || std::ranges::count(labels, name, &Labels::value_type::name) != 0) {
+    name += '_';
+  }
+  return name;
+}
+
 // In a value a backslash makes what follows it part of the value.
 Labels parse_labels(std::string_view text) {
   Labels labels;
@@ -35,7 +55,10 @@ Labels parse_labels(std::string_view text) {
   std::string value;
   bool has_value = false;
   const auto end_label = [&] {
-    if (has_value) labels.push_back({legal_name(name, true), value});
+    // To Prometheus, an empty label and an absent one are the same series.
+    if (!value.empty()) {
+      labels.push_back({unused_label(legal_name(name, true), labels), distinct_text(value)});
+    }
     name.clear();
     value.clear();
     has_value = false;
@@ -74,6 +97,14 @@ struct Family {
   MetricType type = MetricType::Untyped;
   std::map<Labels, Series> series;
 };
+
+// Whether a histogram already writes samples with this name.
+bool is_histogram_sample(const std::string& name, const std::map<std::string, Family>& families) {
+  if (!name.ends_with("_bucket") && !name.ends_with("_count") && !name.ends_with("_sum"))
+    return false;
+  const auto found = families.find(name.substr(0, name.rfind('_')));
+  return found != families.end() && found->second.type == MetricType::Histogram;
+}
 
 prometheus::ClientMetric histogram_metric(const Histogram& histogram) {
   prometheus::ClientMetric metric;
@@ -154,6 +185,15 @@ class Handles {
 
 }  // namespace
 
+std::string metric_label(std::string_view name, std::string_view value) {
+  std::string label = std::string(name) + '=';
+  for (const char c : value) {
+    if (c == ',' || c == '\\') label += '\\';
+    label += c;
+  }
+  return label;
+}
+
 std::size_t metric_stripe() noexcept {
   static std::atomic<std::size_t> next{0};
   thread_local const std::size_t mine = next.fetch_add(1, std::memory_order_relaxed);
@@ -195,7 +235,7 @@ struct Metrics::Impl {
     Family& family = families[legal_name(name.name, false)];
     if (family.type == MetricType::Untyped) {
       family.type = type;
-      family.help = name.help;
+      family.help = legal_help(name.help);
     }
     Labels labels = parse_labels(name.labels);
     if (family.type != type) {
@@ -253,7 +293,8 @@ Metrics::Metrics() : impl_(std::make_unique<Impl>()) {
     Series* series = impl.handles.find(handle);
     if (series == nullptr) return;
     if (series->gauge) series->gauge->add(by);
-    if (series->counter && by > 0) series->counter->add(static_cast<std::uint64_t>(by));
+    if (series->counter && by > 0 && by < 0x1p64)
+      series->counter->add(static_cast<std::uint64_t>(by));
   };
   table.drop = [](void* self, std::int32_t handle) {
     Impl& impl = *static_cast<Impl*>(self);
@@ -291,7 +332,7 @@ std::string Metrics::text() const {
   std::vector<prometheus::MetricFamily> families;
   const std::lock_guard lock(impl_->mutex);
   for (const auto& [name, family] : impl_->families) {
-    if (family.series.empty()) continue;
+    if (family.series.empty() || is_histogram_sample(name, impl_->families)) continue;
     prometheus::MetricFamily& out = families.emplace_back();
     out.name = name;
     out.help = family.help;

@@ -73,6 +73,9 @@ struct MetricName {
   std::string_view labels = {};
 };
 
+// Returns "name=value" for MetricName::labels, with the value escaped.
+[[nodiscard]] std::string metric_label(std::string_view name, std::string_view value);
+
 class Metrics {
  public:
   Metrics();

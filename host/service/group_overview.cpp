@@ -68,13 +68,13 @@ void GroupOverview::count() {
     by_type[of.first] += count;
     metrics_
         .gauge({MUSTER_COORDINATOR_METRICS + of.first + "_group_count", "Groups by state",
-                "state=" + of.second})
+                metric_label("state", of.second)})
         .set(static_cast<double>(count));
   }
   for (const auto& [type, count] : by_type) {
     metrics_
         .gauge({MUSTER_COORDINATOR_METRICS "group_count", "Groups by rebalance protocol",
-                "protocol=" + type})
+                metric_label("protocol", type)})
         .set(static_cast<double>(count));
   }
 }

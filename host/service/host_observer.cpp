@@ -24,7 +24,8 @@ void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
   const std::string name(plugin);
   metrics_
       .counter({"muster_plugin_faults_total",
-                "Plugin callbacks that failed or violated the plugin ABI", "plugin=" + name})
+                "Plugin callbacks that failed or violated the plugin ABI",
+                metric_label("plugin", name)})
       .add();
   std::uint64_t count = 0;
   {

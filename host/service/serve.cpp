@@ -3,6 +3,7 @@
 // Threads: the caller's is [control]; one more only waits for signals.
 #include "cli/cli.hpp"
 #include "net/addresses.hpp"
+#include "observe/valid_text.hpp"
 #include "service/allocator.hpp"
 #include "service/crash_report.hpp"
 #include "service/host.hpp"
@@ -69,12 +70,12 @@ int serve(const HostConfig& config) {
   const auto signals = watch_signals();
   auto composition = compose(config, registry_environment(config));
   if (!composition) {
-    std::fprintf(stderr, "%s\n", composition.error().to_string().c_str());
+    std::fprintf(stderr, "%s\n", printable_lines(composition.error().to_string()).c_str());
     return static_cast<int>(exit_code_of(composition.error()));
   }
   Host host(config, std::move(*composition));
   if (const std::string why = host.start(); !why.empty()) {
-    std::fprintf(stderr, "%s\n", why.c_str());
+    std::fprintf(stderr, "%s\n", printable_lines(why).c_str());
     return end(host, ExitCode::failed);
   }
   signals->serving = true;

@@ -66,7 +66,7 @@ void Measurements::take(const sdk::Host& host, const OffloadKey& key, const sdk:
   run.assignor = assignor;
   run.epoch = task.epoch;
   const std::string_view role = roles[is_shadow ? 1 : 0];
-  const std::string labels = sdk::text("assignor=", assignor, ",role=", role);
+  const std::string labels = sdk::text(sdk::label("assignor", assignor), ",role=", role);
   const auto count = [&](std::string_view name, std::string_view help, double by) {
     host.counter(name, help, labels).add(by);
   };

@@ -58,6 +58,7 @@ class AdminServerTest : public ::testing::Test {
         {[this] { return std::string(ready_ ? "" : "3 of 50 shards are loading"); },
          [] { return std::string("metric 1\n"); }, [] { return std::string("[]"); },
          [](std::string_view id) {
+           if (id == "throws") throw std::runtime_error("caf\xe9");
            return id == "a/b %" ? std::optional<std::string>("{}\n") : std::nullopt;
          }});
     EXPECT_TRUE(server);
@@ -116,9 +117,36 @@ TEST_F(AdminServerTest, PipelinedRequestsOfOneConnectionAreAnsweredInOrder) {
 TEST_F(AdminServerTest, GarbageClosesAndSilenceHoldsUpNobody) {
   const Client silent(server_->port());
   silent.send("GET /heal");
-  EXPECT_EQ(exchange("\x01\x02\x03\r\n\r\n"), "");
-  EXPECT_EQ(exchange("GET / HTTP/1.1\r\nX: " + std::string(20000, 'x')), "");
+  EXPECT_THAT(exchange("\x01\x02\x03\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
+  EXPECT_THAT(exchange("GET / HTTP/1.1\r\nX: " + std::string(20000, 'x')),
+              StartsWith("HTTP/1.1 431 "));
   EXPECT_THAT(get("/healthz"), StartsWith("HTTP/1.1 200 OK\r\n"));
+}
+
+TEST_F(AdminServerTest, HeadGetsTheHeaderOfGetAndNoBody) {
+  for (const std::string path : {"/metrics", "/missing", "/bad target"}) {
+    const std::string whole = get(path);
+    EXPECT_EQ(exchange("HEAD " + path + " HTTP/1.1\r\nConnection: close\r\n\r\n"),
+              whole.substr(0, whole.find("\r\n\r\n") + 4));
+  }
+}
+
+TEST_F(AdminServerTest, ARequestWithABodyGetsOneResponse) {
+  const std::string response = exchange(
+      "POST /metrics HTTP/1.1\r\nContent-Length: 2000000\r\n\r\n" + std::string(2'000'000, 'x'));
+  EXPECT_THAT(response, HasSubstr("\r\nAllow: GET, HEAD\r\n"));
+  EXPECT_EQ(response.rfind("HTTP/1.1"), 0U);
+  EXPECT_THAT(exchange("GET /metrics HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"),
+              EndsWith("metric 1\n"));
+}
+
+TEST_F(AdminServerTest, AnAbsoluteTargetIsRoutedByItsPath) {
+  EXPECT_THAT(get("http://localhost/metrics?a=/b"), EndsWith("metric 1\n"));
+}
+
+TEST_F(AdminServerTest, AHandlerThatThrowsGives500) {
+  EXPECT_THAT(get("/api/v1/groups/throws"),
+              ::testing::AllOf(StartsWith("HTTP/1.1 500 "), EndsWith("caf\\xe9\n")));
 }
 
 TEST_F(AdminServerTest, TakenPortIsOneSentence) {

@@ -1,0 +1,102 @@
+#include "observe/valid_text.hpp"
+
+#include <bit>
+
+namespace muster::host {
+namespace {
+
+constexpr char32_t invalid_byte = 0x110000;  // One past the last code point.
+
+struct Character {
+  char32_t value;
+  std::string_view bytes;
+
+  [[nodiscard]] bool is_high_control() const { return value >= 0x7F && value < 0xA0; }
+  [[nodiscard]] bool is_layout() const { return value == '\n' || value == '\t'; }
+  [[nodiscard]] bool is_printable() const {
+    return value >= 0x20 && !is_high_control() && value != invalid_byte;
+  }
+};
+
+Character first_character(std::string_view text) {
+  const auto lead = static_cast<unsigned char>(text.front());
+  if (lead < 0x80) return {lead, text.substr(0, 1)};
+  const Character invalid{invalid_byte, text.substr(0, 1)};
+  const auto size = static_cast<std::size_t>(std::countl_one(lead));
+  if (size < 2 || size > 4 || size > text.size()) return invalid;
+  char32_t value = lead & (0x7FU >> size);
+  for (const char c : text.substr(1, size - 1)) {
+    const auto byte = static_cast<unsigned char>(c);
+    if ((byte & 0xC0U) != 0x80) return invalid;
+    value = value << 6U | (byte & 0x3FU);
+  }
+  constexpr char32_t smallest[] = {0x80, 0x800, 0x10000};
+  const bool is_surrogate = value >= 0xD800 && value < 0xE000;
+  if (value < smallest[size - 2] || value >= invalid_byte || is_surrogate) return invalid;
+  return {value, text.substr(0, size)};
+}
+
+std::string in_hex(std::string_view prefix, std::string_view bytes) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string out;
+  for (const char c : bytes) {
+    const auto byte = static_cast<unsigned char>(c);
+    out += prefix;
+    out += {digits[byte >> 4U], digits[byte & 15U]};
+  }
+  return out;
+}
+
+// `escape` returns the replacement for a character, or an empty string to keep it.
+template <class Escape>
+std::string with_escapes(std::string_view text, const Escape& escape) {
+  std::string out;
+  out.reserve(text.size());
+  while (!text.empty()) {
+    const Character character = first_character(text);
+    const std::string replacement = escape(character);
+    out += replacement.empty() ? character.bytes : std::string_view(replacement);
+    text.remove_prefix(character.bytes.size());
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string printable(std::string_view text) {
+  return with_escapes(
+      text, [](const Character& c) { return c.is_printable() ? "" : in_hex("\\x", c.bytes); });
+}
+
+std::string printable_lines(std::string_view text) {
+  return with_escapes(text, [](const Character& c) {
+    // JSON strings may contain these unescaped. Their last byte equals their code point.
+    if (c.is_high_control()) return in_hex("\\u00", c.bytes.substr(c.bytes.size() - 1));
+    return c.is_printable() || c.is_layout() ? "" : in_hex("\\x", c.bytes);
+  });
+}
+
+std::string distinct_text(std::string_view text) {
+  return with_escapes(text, [](const Character& c) {
+    constexpr std::string_view marker = "\uFFFD";
+    return (c.is_printable() || c.is_layout()) && c.bytes != marker ? "" : in_hex(marker, c.bytes);
+  });
+}
+
+int PrintableStream::overflow(int byte) {
+  if (byte != traits_type::eof()) line_ += static_cast<char>(byte);
+  if (byte == '\n') write_line();
+  return target_ ? traits_type::not_eof(byte) : traits_type::eof();
+}
+
+int PrintableStream::sync() {
+  write_line();
+  return target_.flush() ? 0 : -1;
+}
+
+void PrintableStream::write_line() {
+  target_ << printable_lines(line_);
+  line_.clear();
+}
+
+}  // namespace muster::host
