@@ -54,6 +54,7 @@ bool Dispatcher::ready(const Space& space) const {
 }
 
 void Dispatcher::metadata_changed(const MetadataSnapshot& snapshot) {
+  for (MirrorHint& hint : mirror_hints_) hint.metadata_changed(snapshot);
   for (SpaceEntry& entry : spaces_) {
     entry.ready->store(snapshot.by_name(entry.space->context().internal_topic) != nullptr,
                        std::memory_order_release);
@@ -66,6 +67,7 @@ void Dispatcher::dispatch(const muster_request& request, ReplyTo to, TouchedShar
     to.deliver({AnswerKind::close, {}, {}});
     return;
   }
+  for (MirrorHint& hint : mirror_hints_) hint.inspect(request);
   switch (api->built_in) {
     case BuiltIn::api_versions: parts_.api_versions->answer(request, apis_, to); return;
     case BuiltIn::find_coordinator: parts_.find_coordinator->answer(request, std::move(to)); return;

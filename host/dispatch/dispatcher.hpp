@@ -4,10 +4,12 @@
 #pragma once
 
 #include "dispatch/api_table.hpp"
+#include "dispatch/mirror_hint.hpp"
 #include "dispatch/route_parts.hpp"
 #include "runtime/shard.hpp"
 
 #include <bitset>
+#include <deque>
 #include <functional>
 #include <map>
 
@@ -35,6 +37,10 @@ class Dispatcher : public Caller {
   // [control] While starting. Empty: fine; otherwise one sentence why not.
   [[nodiscard]] std::string add_space(Space& space);
   [[nodiscard]] std::string finish();
+  // [control] While starting. Declares an internal topic that receives no records.
+  void add_unmirrored(const std::string& topic, Observer& observer) {
+    mirror_hints_.emplace_back(topic, observer);
+  }
 
   const ApiTable& apis() const { return apis_; }
   // The version must be one that the table has (ApiVersions: any).
@@ -76,6 +82,7 @@ class Dispatcher : public Caller {
 
   DispatcherParts parts_;
   ApiTable apis_;
+  std::deque<MirrorHint> mirror_hints_;
   std::vector<SpaceEntry> spaces_;
 };
 

@@ -4,6 +4,7 @@
 
 #include "runtime/bytes.hpp"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,7 +23,10 @@ struct MirrorRecord {
 class Mirror {
  public:
   virtual ~Mirror() = default;
-  virtual void append(std::uint32_t shard, std::vector<MirrorRecord> records) = 0;
+  // Called once, on any thread, unless the host stops first. False: a record is not in its topic.
+  using Done = std::function<void(bool written)>;
+  // `records` is not empty.
+  virtual void append(std::uint32_t shard, std::vector<MirrorRecord> records, Done done) = 0;
 };
 
 }  // namespace muster::host

@@ -129,6 +129,7 @@ class Shard {
     std::size_t bytes = 0;
     std::vector<MirrorRecord> mirrored;
     bool is_done = false;
+    bool awaits_mirror = false;
   };
   struct CommitToken;
   using SlotCall = muster_code (*)(const void*, const muster_decision*, const muster_error_sink*);
@@ -192,6 +193,9 @@ class Shard {
   bool durable() const { return durable_batch_ == queued_batch_; }
   void commit();
   std::vector<MirrorRecord> mirrored() const;
+  void mirror_stored();
+  void mirror_done(std::uint64_t batch, bool written);
+  void release_durable();
   static void commit_done(void* owner, muster_code code);
   void committed(std::unique_ptr<CommitToken> token);
   void answer(PendingRequest pending, const ApiClaimants& api, Answer answer);
@@ -239,6 +243,7 @@ class Shard {
   std::vector<muster_record> batch_;
   std::uint64_t queued_batch_ = 0;
   std::uint64_t durable_batch_ = 0;
+  std::uint64_t mirrored_batch_ = 0;  // the last one that was handed to the mirror
   std::size_t uncommitted_bytes_ = 0;
   std::deque<Uncommitted> uncommitted_;  // from durable_batch_ + 1 to queued_batch_
 };

@@ -73,10 +73,15 @@ void Shard::committed(std::unique_ptr<CommitToken> token) {
     return;
   }
   uncommitted_[token->batch - durable_batch_ - 1].is_done = true;
+  if (space_.mirror != nullptr) mirror_stored();
+  release_durable();
+}
+
+void Shard::release_durable() {
   for (; !uncommitted_.empty() && uncommitted_.front().is_done; uncommitted_.pop_front()) {
     Uncommitted& batch = uncommitted_.front();
+    if (batch.awaits_mirror) break;
     ++durable_batch_;
-    if (!batch.mirrored.empty()) space_.mirror->append(index_, std::move(batch.mirrored));
     uncommitted_bytes_ -= batch.bytes;
   }
   stalled_ = stalled_ && uncommitted_bytes_ > space_.limits.uncommitted_bytes / 2;
@@ -141,7 +146,7 @@ void Shard::close_life(Error error, std::string_view why) {
   calls_.clear();
   leave_offloads();
   life_.reset();
-  queued_batch_ = durable_batch_ = 0;
+  queued_batch_ = durable_batch_ = mirrored_batch_ = 0;
   uncommitted_bytes_ = 0;
   uncommitted_.clear();
   stalled_ = false;

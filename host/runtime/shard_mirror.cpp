@@ -47,4 +47,38 @@ std::vector<MirrorRecord> Shard::mirrored() const {
   return shown;
 }
 
+// Responses wait for the mirror as they wait for the store. An acknowledged commit is therefore in
+// the topic even if the process ends next, and clients cannot outrun the mirror.
+void Shard::mirror_stored() {
+  while (mirrored_batch_ < queued_batch_) {
+    Uncommitted& batch = uncommitted_[mirrored_batch_ - durable_batch_];
+    if (!batch.is_done) return;
+    ++mirrored_batch_;
+    if (batch.mirrored.empty()) continue;
+    batch.awaits_mirror = true;
+    const auto done = [this, life = life_->number, number = mirrored_batch_](bool written) {
+      enqueue(Lane::urgent, [this, life, number, written] {
+        if (life_ && life_->number == life) mirror_done(number, written);
+      });
+    };
+    space_.mirror->append(index_, std::move(batch.mirrored), done);
+  }
+}
+
+void Shard::mirror_done(std::uint64_t batch, bool written) {
+  uncommitted_[batch - durable_batch_ - 1].awaits_mirror = false;
+  if (!written) {
+    // The store has the batch, so the shard stays loaded. To clients this is a lost response.
+    for (Held& held : std::exchange(held_, {})) {
+      if (held.batch < batch || held.call || held.close_connection != 0) {
+        held_.push_back(std::move(held));
+      } else {
+        refuse(held.answered.request, *held.answered.api, Error::coordinator_not_available,
+               "cannot write to the internal topic (internal.topics.mirror)");
+      }
+    }
+  }
+  release_durable();
+}
+
 }  // namespace muster::host

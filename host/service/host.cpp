@@ -209,6 +209,8 @@ void Host::Impl::make_dispatcher() {
   if (composition.options->boolean("internal.topics.mirror")) {
     mirror = std::make_unique<MirrorTopics>(
         MirrorTopics::Parts{dispatcher.get(), &pool, &clock, &metadata, &observer, find.kinds});
+  } else {
+    for (const CoordinatorKind& kind : find.kinds) dispatcher->add_unmirrored(kind.topic, observer);
   }
 }
 
@@ -352,7 +354,9 @@ void Host::Impl::drain(std::int64_t deadline_ms) {
   for (const auto& space : spaces) {
     for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).drain();
   }
-  while (server->connections() != 0 && clock.monotonic_ms() < until) {
+  if (mirror) mirror->retry();
+  while ((server->connections() != 0 || (mirror && mirror->busy())) &&
+         clock.monotonic_ms() < until) {
     std::this_thread::sleep_for(std::chrono::milliseconds(drain_step_ms));
   }
   const std::size_t left = server->connections();

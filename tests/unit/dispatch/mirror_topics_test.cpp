@@ -5,6 +5,7 @@
 
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/record_batch.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -18,13 +19,28 @@ using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
 struct MirrorRig {
-  void append(std::uint32_t partition) {
+  MirrorRig() {
+    muster_topic topic{};
+    topic.struct_size = sizeof topic;
+    topic.name = to_abi(std::string_view("__consumer_offsets"));
+    topic.partition_count = 50;
+    const muster_topic* const topics = &topic;
+    muster_topic_change change{topic.name, topic.id, MUSTER_TOPIC_CREATED};
+    metadata.events()->changed(metadata.events()->self, &topics, &change, 1);
+  }
+  std::int32_t records_in(std::size_t call) {
+    const auto sent =
+        protocol::decode<protocol::ProduceRequest>(caller.calls.at(call).first.body, 12);
+    return protocol::RecordBatchView::first(*sent->topic_data.at(0).partition_data.at(0).records)
+        ->record_count();
+  }
+  void append(std::uint32_t partition, std::size_t bytes = 1) {
     MirrorRecord record;
     record.topic = "__consumer_offsets";
     record.partition = partition;
     record.key = {1};
-    record.value = Buffer{2};
-    mirror.append(partition, {record});
+    record.value = Buffer(bytes);
+    mirror.append(partition, {record}, [this](bool written) { outcomes.push_back(written); });
     executor.run_posted();
   }
   void answer(std::size_t call, std::int16_t error) {
@@ -38,13 +54,18 @@ struct MirrorRig {
     executor.run_posted();
   }
 
+  std::vector<bool> outcomes;
   testing::RecordingCaller caller;
   testing::ManualExecutor executor;
   testing::ManualClock clock;
   Metadata metadata;
   testing::RecordingObserver observer;
-  MirrorTopics mirror{
-      {&caller, &executor, &clock, &metadata, &observer, {transaction_coordinator(50)}}};
+  MirrorTopics mirror{{&caller,
+                       &executor,
+                       &clock,
+                       &metadata,
+                       &observer,
+                       {group_coordinator(50), transaction_coordinator(50)}}};
 };
 
 TEST(MirrorTopics, OneRequestIsInFlightForAPartition) {
@@ -69,7 +90,7 @@ TEST(MirrorTopics, ABatchThatIsRefusedIsToldAndTheNextOneIsSent) {
   rig.append(3);
   rig.append(3);
 
-  rig.answer(0, 3);
+  rig.answer(0, code_of(Error::invalid_record));
 
   EXPECT_THAT(rig.observer.lines, ElementsAre(HasSubstr("__consumer_offsets-3")));
   EXPECT_THAT(rig.caller.calls, SizeIs(2));
@@ -77,7 +98,7 @@ TEST(MirrorTopics, ABatchThatIsRefusedIsToldAndTheNextOneIsSent) {
 
 TEST(MirrorTopics, ACoordinatorsTopicThatIsMissingIsMadeFirst) {
   MirrorRig rig;
-  rig.mirror.append(0, {{"__transaction_state", "group-7", {}, {1}, {}}});
+  rig.mirror.append(0, {{"__transaction_state", "group-7", {}, {1}, {}}}, [](bool) {});
   rig.executor.run_posted();
   ASSERT_THAT(rig.caller.calls, SizeIs(1));
   EXPECT_EQ(rig.caller.calls[0].first.api_key, 19);
@@ -87,6 +108,44 @@ TEST(MirrorTopics, ACoordinatorsTopicThatIsMissingIsMadeFirst) {
   ASSERT_THAT(rig.caller.calls, SizeIs(2));
   const auto sent = protocol::decode<protocol::ProduceRequest>(rig.caller.calls[1].first.body, 12);
   EXPECT_EQ(sent->topic_data.at(0).partition_data.at(0).index, 5);
+}
+
+TEST(MirrorTopics, RecordsOutliveARetriableErrorAndPrecedeTheNextAppend) {
+  MirrorRig rig;
+  for (std::size_t call = 0; call < 2; ++call) {
+    rig.append(3);
+    rig.answer(call, code_of(Error::kafka_storage_error));
+  }
+  rig.append(3);
+  rig.answer(2, 0);
+
+  EXPECT_EQ(rig.records_in(2), 3);
+  EXPECT_THAT(rig.outcomes, ElementsAre(false, false, true));
+  EXPECT_THAT(rig.observer.lines, SizeIs(1));
+}
+
+TEST(MirrorTopics, TheBacklogIsBoundedAndIsSentOnRetry) {
+  MirrorRig rig;
+  for (int i = 0; i < 5; ++i) rig.append(3, 400'000);
+  rig.answer(0, code_of(Error::kafka_storage_error));
+  EXPECT_THAT(rig.observer.lines, ElementsAre(HasSubstr("dropped so far: 3")));
+
+  rig.mirror.retry();
+  rig.executor.run_posted();
+  EXPECT_TRUE(rig.mirror.busy());
+  rig.answer(1, 0);
+
+  EXPECT_EQ(rig.records_in(1), 2);
+  EXPECT_FALSE(rig.mirror.busy());
+}
+
+TEST(MirrorTopics, AHugeRecordIsSkippedWithoutFailingItsGroup) {
+  MirrorRig rig;
+  rig.append(3, 2'000'000);
+  rig.answer(0, code_of(Error::message_too_large));
+
+  EXPECT_THAT(rig.outcomes, ElementsAre(true));
+  EXPECT_THAT(rig.observer.lines, ElementsAre(HasSubstr("max.message.bytes")));
 }
 
 }  // namespace

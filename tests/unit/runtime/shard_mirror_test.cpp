@@ -6,7 +6,8 @@ namespace {
 
 class RecordingMirror : public host::Mirror {
  public:
-  void append(std::uint32_t shard, std::vector<host::MirrorRecord> records) override {
+  void append(std::uint32_t shard, std::vector<host::MirrorRecord> records, Done done) override {
+    waiting.push_back(std::move(done));
     for (host::MirrorRecord& record : records) {
       const std::string value =
           record.value ? std::string(record.value->begin(), record.value->end()) : "(tombstone)";
@@ -15,6 +16,7 @@ class RecordingMirror : public host::Mirror {
     }
   }
   std::vector<std::string> lines;
+  std::vector<Done> waiting;
 };
 
 TEST(Mirror, GetsRecordsAsTheyAreInOrderOnceTheyAreDurableAndNoNotes) {
@@ -69,6 +71,25 @@ TEST(Mirror, ShowsARecordAsItsOwnersMirrorSlotSays) {
   rig.ask("record k one\nrespond ok");
 
   EXPECT_THAT(mirror.lines, ::testing::ElementsAre("0 other-99 x"));
+}
+
+TEST(Mirror, ResponsesWaitForItInOrderAndFailWithIt) {
+  RecordingMirror mirror;
+  RuntimeRig rig(&mirror);
+  rig.open();
+  const auto first = rig.send("record k one\nrespond ok");
+  const auto second = rig.send("record k two\nrespond ok");
+  const auto third = rig.send("record k three\nrespond ok");
+  mirror.waiting.at(1)(true);
+  EXPECT_THAT(rig.answers->order, ::testing::IsEmpty());
+
+  mirror.waiting.at(2)(false);
+  mirror.waiting.at(0)(true);
+
+  EXPECT_EQ(rig.answers->of(first), "ok");
+  EXPECT_EQ(rig.answers->of(second), "ok");
+  EXPECT_THAT(rig.answers->of(third), ::testing::HasSubstr("15"));
+  EXPECT_EQ(rig.ask("respond ok"), "ok");
 }
 
 }  // namespace
