@@ -181,7 +181,7 @@ void MirrorTopics::handle_error(const Place& place, Error error, Outcomes& outco
     return wake(place, queue);
   }
   // The metadata of a huge group, or a record for a plugin's own topic that nobody has created.
-  // Neither is an offset commit, and failing would stop the group permanently.
+  // No retry can succeed, so failing the request would stop the group permanently.
   const bool skip = (too_large && queue.sent_bytes > max_batch_bytes) ||
                     (error == Error::unknown_topic_or_partition &&
                      std::ranges::count(parts_.kinds, place.first, &CoordinatorKind::topic) == 0);
