@@ -123,6 +123,9 @@ class Output {
     if (operand.product * copies > max_count) return write_out(operand.start, times);
     text_ +=
         '{' + std::to_string(times.min) + ',' + (times.max ? std::to_string(*times.max) : "") + '}';
+    // RE2 merges adjacent repetitions of one class, and compiles the result in quadratic time.
+    // An empty capture keeps them apart.
+    if (times.max && *times.max > times.min) text_ += "()";
     operand.product *= copies;
     pass_product_outward();
   }

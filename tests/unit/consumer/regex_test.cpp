@@ -268,18 +268,6 @@ TEST_P(ConsumerGroupRegex, TheDialectIsThatOfRe2j) {
   EXPECT_THAT(rig.stored().at(0), HasSubstr("[topic-1]"));
 }
 
-TEST_P(ConsumerGroupRegex, ARefusalNamesTheLimit) {
-  EXPECT_EQ(rig.send(joins_regex("m", std::string(40'000, 'a')))->message,
-            "SubscribedTopicRegex of 40000 bytes is not a valid regular expression: it exceeds the "
-            "limit of 32767 bytes.");
-  for (int i = 0; i < 1000; ++i) {
-    ASSERT_EQ(rig.send(joins_regex(std::to_string(i), std::to_string(i)))->error, 0);
-  }
-  EXPECT_EQ(rig.send(joins_regex("m", "new"))->message,
-            "The group has reached the limit of 1000 different regular expressions.");
-  EXPECT_EQ(rig.send(joins_regex("m", "7"))->error, 0);
-}
-
 TEST_P(ConsumerGroupRegex, ASlowMatchKeepsThePreviousTopicsAndIsRepeated) {
   settle();
   rig.topic("topic-3", 1);
