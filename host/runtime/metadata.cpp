@@ -1,7 +1,5 @@
 #include "runtime/metadata.hpp"
 
-#include <cstring>
-
 namespace muster::host {
 
 TopicInfo::TopicInfo(const muster_topic& source)
@@ -21,45 +19,28 @@ TopicInfo::TopicInfo(const muster_topic& source)
   view_.hash = topic_hash(view_);
 }
 
-std::size_t MetadataSnapshot::IdHash::operator()(const muster_uuid& id) const {
-  std::size_t hash;
-  std::memcpy(&hash, id.bytes + 8, sizeof hash);  // ids are random: any eight bytes will do
-  return hash;
-}
-
-bool MetadataSnapshot::IdEqual::operator()(const muster_uuid& a, const muster_uuid& b) const {
-  return std::memcmp(a.bytes, b.bytes, sizeof a.bytes) == 0;
-}
-
 MetadataSnapshot::MetadataSnapshot(Topics topics, std::uint64_t version)
     : topics_(std::move(topics)) {
-  ordered_.reserve(topics_.size());
-  for (const auto& [name, topic] : topics_) {
-    ordered_.push_back(&topic->view());
-    names_.emplace(name, &topic->view());
-    ids_.emplace(topic->view().id, &topic->view());
-  }
   view_.struct_size = sizeof view_;
   view_.self = this;
   view_.version = version;
-  view_.topic_count = static_cast<std::uint32_t>(ordered_.size());
+  view_.topic_count = static_cast<std::uint32_t>(topics_.size());
   view_.by_name = [](void* self, muster_str name) {
     return static_cast<MetadataSnapshot*>(self)->by_name(from_abi(name));
   };
   view_.by_id = [](void* self, const muster_uuid* id) -> const muster_topic* {
-    const auto& ids = static_cast<MetadataSnapshot*>(self)->ids_;
-    const auto found = ids.find(*id);
-    return found == ids.end() ? nullptr : found->second;
+    const TopicInfo* found = static_cast<MetadataSnapshot*>(self)->topics_.by_id(*id);
+    return found == nullptr ? nullptr : &found->view();
   };
   view_.at = [](void* self, std::uint32_t index) -> const muster_topic* {
-    const auto& ordered = static_cast<MetadataSnapshot*>(self)->ordered_;
-    return index < ordered.size() ? ordered[index] : nullptr;
+    const auto& ordered = static_cast<MetadataSnapshot*>(self)->topics_.all();
+    return index < ordered.size() ? &ordered[index]->view() : nullptr;
   };
 }
 
 const muster_topic* MetadataSnapshot::by_name(std::string_view name) const {
-  const auto found = names_.find(name);
-  return found == names_.end() ? nullptr : found->second;
+  const TopicInfo* found = topics_.by_name(name);
+  return found == nullptr ? nullptr : &found->view();
 }
 
 Metadata::Metadata() : current_(std::make_shared<MetadataSnapshot>(MetadataSnapshot::Topics{}, 0)) {
@@ -103,12 +84,10 @@ void Metadata::apply(const muster_topic* const* topics, const muster_topic_chang
   change->names.reserve(count);
   for (std::uint32_t i = 0; i < count; ++i) {
     const std::string_view name = from_abi(changes[i].name);
-    // The map's key lives in the old value, so a changed topic is taken out before the new one goes
-    // in.
-    next.erase(name);
-    if (changes[i].what != MUSTER_TOPIC_DELETED) {
-      auto info = std::make_shared<const TopicInfo>(*topics[i]);
-      next.emplace(info->name(), info);
+    if (changes[i].what == MUSTER_TOPIC_DELETED) {
+      next.erase(name);
+    } else {
+      next.put(std::make_shared<const TopicInfo>(*topics[i]));
     }
     const auto& kept = change->names.emplace_back(name);
     change->changes.push_back({to_abi(std::string_view(kept)), changes[i].id, changes[i].what});

@@ -13,6 +13,7 @@
 
 #include <muster/abi/broker.h>
 #include <muster/sdk/snapshot.hpp>
+#include <muster/sdk/topic_index.hpp>
 #include "runtime/bytes.hpp"
 
 namespace muster::host {
@@ -25,6 +26,7 @@ class TopicInfo {
 
   const muster_topic& view() const { return view_; }
   std::string_view name() const { return name_; }
+  const muster_uuid& id() const { return view_.id; }
 
  private:
   std::string name_;
@@ -39,8 +41,7 @@ std::uint64_t topic_hash(const muster_topic& topic);
 
 class MetadataSnapshot {
  public:
-  using Topics =
-      std::map<std::string_view, std::shared_ptr<const TopicInfo>>;  // keys live in the values
+  using Topics = sdk::TopicIndex<TopicInfo, &TopicInfo::name, &TopicInfo::id>;
 
   MetadataSnapshot(Topics topics, std::uint64_t version);
   MetadataSnapshot(const MetadataSnapshot&) = delete;
@@ -51,17 +52,7 @@ class MetadataSnapshot {
   const muster_topic* by_name(std::string_view name) const;
 
  private:
-  struct IdHash {
-    std::size_t operator()(const muster_uuid& id) const;
-  };
-  struct IdEqual {
-    bool operator()(const muster_uuid& a, const muster_uuid& b) const;
-  };
-
   Topics topics_;
-  std::vector<const muster_topic*> ordered_;
-  std::unordered_map<std::string_view, const muster_topic*> names_;
-  std::unordered_map<muster_uuid, const muster_topic*, IdHash, IdEqual> ids_;
   muster_metadata_view view_{};
 };
 

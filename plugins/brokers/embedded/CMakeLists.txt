@@ -26,5 +26,4 @@ muster_add_plugin(embedded
     records/batch_check.cpp records/record_scanner.cpp
     topics/announcer.cpp topics/retention.cpp topics/topic_config.cpp
     topics/topic_config_words.cpp topics/topic_name.cpp topics/topic_registry.cpp
-    topics/topic_set.cpp
   LIBRARIES record_codecs muster::protocol "${ROCKSDB_LIBRARY}" name_patterns Threads::Threads)

@@ -24,9 +24,9 @@ T or_throw(Stored<T> result) {
 
 TopicRegistry::TopicRegistry(RegistryParts parts)
     : parts_(std::move(parts)), announcer_(parts_.host, parts_.rack) {
-  std::vector<TopicPtr> topics;
+  TopicSet topics;
   for (const StoredTopic& stored : or_throw(parts_.metadata.topics())) {
-    topics.push_back(or_throw(open(stored)));
+    topics.put(or_throw(open(stored)));
     remember_name(stored.name);
   }
   published_.set(std::make_shared<TopicSet>(std::move(topics)));
@@ -112,9 +112,7 @@ Stored<void> TopicRegistry::Change::commit() {
   if (created_.empty() && grown_.empty() && configured_.empty() && removed_.empty()) return {};
   for (const Topic* topic : removed_) {
     stored_.removed.push_back(topic->id);
-    const auto& all = before_->all();
-    const auto at = std::ranges::find(all, topic, &TopicPtr::get);
-    news_.push_back({*at, sdk::Change::deleted});
+    news_.push_back({before_->share(topic->name), sdk::Change::deleted});
   }
   if (auto opened = open_new(); !opened) return opened;
   if (auto opened = open_grown(); !opened) return opened;
@@ -185,20 +183,16 @@ void TopicRegistry::Change::log() const {
 }
 
 void TopicRegistry::Change::publish() {
-  std::map<protocol::Uuid, TopicPtr> changed;
-  for (const TopicPtr& topic : quiet_news_) changed.emplace(topic->id, topic);
+  TopicSet topics = *before_;
+  for (const TopicPtr& topic : quiet_news_) topics.put(topic);
   for (const TopicNews& news : news_) {
-    const bool gone = news.what == sdk::Change::deleted;
-    changed.emplace(news.topic->id, gone ? nullptr : news.topic);
-    if (gone) registry_.forget_name(news.topic->name);
+    if (news.what == sdk::Change::deleted) {
+      topics.erase(news.topic->name);
+      registry_.forget_name(news.topic->name);
+    } else {
+      topics.put(news.topic);
+    }
     if (news.what == sdk::Change::created) registry_.remember_name(news.topic->name);
-  }
-  std::vector<TopicPtr> topics;
-  for (const TopicPtr& topic : before_->all()) {
-    if (!changed.contains(topic->id)) topics.push_back(topic);
-  }
-  for (auto& [id, topic] : changed) {
-    if (topic != nullptr) topics.push_back(std::move(topic));
   }
   registry_.published_.set(std::make_shared<TopicSet>(std::move(topics)));
 }

@@ -10,6 +10,7 @@
 
 #include <muster/protocol/types.hpp>
 #include <muster/sdk/snapshot.hpp>
+#include <muster/sdk/topic_index.hpp>
 
 #include "partition/partition.hpp"
 #include "topics/topic_config.hpp"
@@ -32,22 +33,7 @@ struct Topic {
 
 using TopicPtr = std::shared_ptr<const Topic>;
 
-class TopicSet {
- public:
-  TopicSet() = default;
-  explicit TopicSet(std::vector<TopicPtr> topics);
-
-  // Ascending by name.
-  const std::vector<TopicPtr>& all() const { return by_name_; }
-  // Null: no such topic.
-  const Topic* by_name(std::string_view name) const;
-  const Topic* by_id(const protocol::Uuid& id) const;
-
- private:
-  std::vector<TopicPtr> by_name_;
-  std::unordered_map<protocol::Uuid, const Topic*> by_id_;
-};
-
+using TopicSet = sdk::TopicIndex<Topic, &Topic::name, &Topic::id>;
 using Topics = sdk::Snapshot<TopicSet>;
 
 }  // namespace muster::embedded
