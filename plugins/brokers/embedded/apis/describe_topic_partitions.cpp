@@ -31,9 +31,10 @@ class Page {
     collect_names();
     if (!valid_cursor()) return all_refused();
     left_ = std::clamp(body_.response_partition_limit, 1, core_.settings.max_described_partitions);
+    if (all_) describe_from_cursor();
     for (const std::string_view name : names_) {
       if (!core_.may(request_, sdk::Operation::describe, name)) {
-        if (!all_) hidden_.push_back(name);
+        hidden_.push_back(name);
       } else if (!done_) {
         describe(name);
       }
@@ -47,14 +48,22 @@ class Page {
   }
 
  private:
+  std::string_view first_name() const {
+    return body_.cursor ? body_.cursor->topic_name : std::string_view{};
+  }
+
   void collect_names() {
-    const std::string_view first = body_.cursor ? body_.cursor->topic_name : std::string_view{};
-    const auto add = [&](std::string_view name) {
-      if (name >= first) names_.insert(name);
-    };
-    for (const auto& topic : body_.topics) add(topic.name);
-    if (!all_) return;
-    for (const TopicPtr& topic : topics_->all()) add(topic->name);
+    for (const auto& topic : body_.topics) {
+      if (topic.name >= first_name()) names_.insert(topic.name);
+    }
+  }
+
+  void describe_from_cursor() {
+    const auto& all = topics_->all();
+    auto at = std::ranges::lower_bound(all, first_name(), {}, &Topic::name);
+    for (; at != all.end() && !done_; ++at) {
+      if (core_.may(request_, sdk::Operation::describe, (*at)->name)) describe((*at)->name);
+    }
   }
 
   bool valid_cursor() const {
