@@ -169,7 +169,14 @@ Stored<void> DiskStorage::apply(const StoredChange& change) {
     batch.Delete(topic_key(id)).PermitUncheckedError();
     batch.Put(removal_key(id), "").PermitUncheckedError();
     for (const char kind : {'s', 'v'}) {
-      batch.DeleteRange(kind + range.first, kind + range.last).PermitUncheckedError();
+      // Not DeleteRange: after each one, the next read sorts all range tombstones again.
+      const RocksWalk walk(*database_, kind + range.first, kind + range.last);
+      for (walk->SeekToFirst(); walk->Valid(); walk->Next()) {
+        batch.Delete(walk->key()).PermitUncheckedError();
+      }
+      if (!walk->status().ok()) {
+        return std::unexpected(database_->unreadable(walk->status().ToString()));
+      }
     }
   }
   for (const StoredTopic& topic : change.put) {
