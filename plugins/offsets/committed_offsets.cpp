@@ -23,6 +23,7 @@ void CommittedOffsets::put(const OffsetPlace& place, CommittedOffset offset) {
   auto topic = group->second.find(place.topic);
   if (topic == group->second.end()) {
     topic = group->second.emplace(place.topic, PartitionOffsets{}).first;
+    by_topic_[topic->first].insert(group->first);
   }
   offset.partition = place.partition;
   PartitionOffsets& partitions = topic->second;
@@ -45,8 +46,17 @@ void CommittedOffsets::erase(const OffsetPlace& place) {
   if (at == topic->second.end() || at->partition != place.partition) return;
   topic->second.erase(at);
   --size_;
-  if (topic->second.empty()) group->second.erase(topic);
+  if (!topic->second.empty()) return;
+  const auto indexed = by_topic_.find(place.topic);
+  indexed->second.erase(place.group);
+  if (indexed->second.empty()) by_topic_.erase(indexed);
+  group->second.erase(topic);
   if (group->second.empty()) groups_.erase(group);
+}
+
+const CommittedOffsets::GroupIds* CommittedOffsets::groups_of(std::string_view topic) const {
+  const auto found = by_topic_.find(topic);
+  return found == by_topic_.end() ? nullptr : &found->second;
 }
 
 const TopicOffsets* CommittedOffsets::find_group(std::string_view group) const {

@@ -35,6 +35,9 @@ struct CommittedOffset {
 using PartitionOffsets = std::vector<CommittedOffset>;
 // The order in which whole topics are emptied: what is erased last to first moves nothing.
 inline constexpr auto from_the_back = std::views::reverse;
+// A request with more partitions than this writes its records in the order that moves the fewest
+// offsets. A smaller one writes them in request order, as Kafka does.
+inline constexpr std::size_t max_unsorted_partitions = 256;
 using TopicOffsets = std::map<std::string, PartitionOffsets, std::less<>>;
 using GroupOffsets = std::map<std::string, TopicOffsets, std::less<>>;
 
@@ -55,6 +58,8 @@ const CommittedOffset* find_partition(const PartitionOffsets& partitions, std::i
 
 class CommittedOffsets {
  public:
+  using GroupIds = std::set<std::string_view>;
+
   void put(const OffsetPlace& place, CommittedOffset offset);
   void erase(const OffsetPlace& place);
 
@@ -63,6 +68,8 @@ class CommittedOffsets {
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] const TopicOffsets* find_group(std::string_view group) const;
   [[nodiscard]] const CommittedOffset* find(const OffsetPlace& place) const;
+  // The groups that have offsets for the topic, or null if none has.
+  [[nodiscard]] const GroupIds* groups_of(std::string_view topic) const;
 
   // Whether the id exists for this plugin where no protocol owns it: it has offsets, or had some
   // since the shard was loaded. Kafka keeps such a group, empty, until its next expiry too.
@@ -79,6 +86,7 @@ class CommittedOffsets {
 
  private:
   GroupOffsets groups_;
+  std::map<std::string, GroupIds, std::less<>> by_topic_;  // views of the keys of groups_
   std::size_t size_ = 0;
 };
 

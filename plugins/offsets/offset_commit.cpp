@@ -184,7 +184,15 @@ void OffsetCommit::write(sdk::Decision& out) const {
                                                    static_cast<std::uint64_t>(retention_ms));
   OffsetEmitter emitter(out);
   int written = 0;
-  for (const Wanted& wanted : wanted_) {
+  std::vector<Wanted> sorted;
+  if (wanted_.size() > max_unsorted_partitions) {
+    sorted = wanted_;
+    // Stable, because the last commit of a repeated partition wins.
+    std::ranges::stable_sort(sorted, {}, [](const Wanted& wanted) {
+      return std::pair(wanted.topic->name, wanted.partition->partition_index);
+    });
+  }
+  for (const Wanted& wanted : sorted.empty() ? wanted_ : sorted) {
     if (wanted.error != 0) continue;
     ++written;
     OffsetValue value;

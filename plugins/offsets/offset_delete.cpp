@@ -1,4 +1,5 @@
 // OffsetDelete: offsets of single partitions, unless the group subscribes to their topic. [shard]
+#include <algorithm>
 #include <set>
 #include <span>
 
@@ -116,7 +117,13 @@ void OffsetDelete::erase(const TopicToDelete& topic,
   result.name = topic.name;
   for (const PartitionToDelete* partition : partitions) {
     result.partitions.push_back({partition->partition_index, code(error)});
-    if (subscribed) continue;
+  }
+  if (subscribed) return;
+  std::vector<const PartitionToDelete*> ordered(partitions.begin(), partitions.end());
+  if (ordered.size() > max_unsorted_partitions) {
+    std::ranges::sort(ordered, std::greater{}, &PartitionToDelete::partition_index);
+  }
+  for (const PartitionToDelete* partition : ordered) {
     const OffsetPlace place{message_.group_id, topic.name, partition->partition_index};
     const CommittedOffset* offset = view_.offsets.find(place);
     if (offset != nullptr && erased_.insert(offset).second) emit_tombstone(place, out);

@@ -106,23 +106,28 @@ bool sweep_deleted_topics(const ShardView& view, const std::set<DeletedTopic>& t
   const auto gone = [](const CommittedOffset& offset, const std::vector<protocol::Uuid>& of) {
     return offset.topic_id.is_zero() || std::ranges::find(of, offset.topic_id) != of.end();
   };
+  std::map<std::string_view, std::vector<std::string_view>> topics_by_group;
+  for (const auto& [topic, deleted] : ids) {
+    const auto* groups = view.offsets.groups_of(topic);
+    if (groups == nullptr) continue;
+    for (const std::string_view group : *groups) topics_by_group[group].push_back(topic);
+  }
   std::size_t bytes = 0;
-  for (const auto& [group, offsets] : view.offsets.groups()) {
-    std::size_t left = 0;
-    bool touched = false;
-    for (const auto& [topic, partitions] : offsets) {
-      const auto deleted = ids.find(topic);
-      for (const CommittedOffset& offset : partitions | from_the_back) {
-        if (deleted == ids.end() || !gone(offset, deleted->second)) {
-          ++left;
+  for (const auto& [group, names] : topics_by_group) {
+    const TopicOffsets& offsets = *view.offsets.find_group(group);
+    bool any_left = names.size() < offsets.size();
+    for (const std::string_view topic : names) {
+      const std::vector<protocol::Uuid>& deleted = ids.at(topic);
+      for (const CommittedOffset& offset : offsets.find(topic)->second | from_the_back) {
+        if (!gone(offset, deleted)) {
+          any_left = true;
           continue;
         }
         if (bytes >= sweep_step_bytes) return false;
         bytes += emit_tombstone({group, topic, offset.partition}, out);
-        touched = true;
       }
     }
-    if (touched && left == 0 && !view.shard.find_group(group)) note_emptied(group, true, out);
+    if (!any_left && !view.shard.find_group(group)) note_emptied(group, true, out);
   }
   return true;
 }
