@@ -104,6 +104,7 @@ class Replay {
       corrupt("tombstone for a group that still has members or an assignment");
     }
     for (const auto& [token, waiting] : group->waiting) state_.waiting_.erase(token);
+    index_state_topics(key.group_id, *group, &GroupsByTopicId::remove);
     state_.groups_.erase(state_.groups_.find(key.group_id));
     directory_.disown(key.group_id);
   }
@@ -146,9 +147,9 @@ class Replay {
     const auto key = key_of<protocol::ShareGroupStatePartitionMetadataKey>(in_);
     if (in_.value) {
       const auto value = value_of<protocol::ShareGroupStatePartitionMetadataValue>(in_);
-      own(key.group_id).put_state_partitions(to_state_partitions(value));
+      put_state_partitions(key.group_id, own(key.group_id), to_state_partitions(value));
     } else if (Group* group = known(key.group_id)) {
-      group->put_state_partitions(std::nullopt);
+      put_state_partitions(key.group_id, *group, std::nullopt);
     }
   }
 
@@ -182,6 +183,27 @@ class Replay {
   }
 
  private:
+  using IndexChange = void (GroupsByTopicId::*)(const protocol::Uuid&, std::string_view);
+
+  void index_state_topics(std::string_view id, const Group& group, IndexChange change) {
+    if (!group.state_partitions()) return;
+    const auto index = [&](const auto& topics) {
+      for (const groups::TopicId& topic : std::views::keys(topics)) {
+        (state_.by_state_topic_.*change)(topic.as<protocol::Uuid>(), id);
+      }
+    };
+    index(group.state_partitions()->initializing);
+    index(group.state_partitions()->initialized);
+    index(group.state_partitions()->deleting);
+  }
+
+  void put_state_partitions(std::string_view id, Group& group,
+                            std::optional<StatePartitions> next) {
+    index_state_topics(id, group, &GroupsByTopicId::remove);
+    group.put_state_partitions(std::move(next));
+    index_state_topics(id, group, &GroupsByTopicId::add);
+  }
+
   Group* known(std::string_view id) {
     const auto found = state_.groups_.find(id);
     return found == state_.groups_.end() ? nullptr : found->second.get();

@@ -190,10 +190,10 @@ void Shard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
       stale.insert(groups->begin(), groups->end());
     }
   }
-  if (!deleted.empty()) {
-    for (const auto& [id, group] : state_.groups()) {
-      if (knows_any(*group, deleted)) stale.insert(id);
-    }
+  for (const groups::TopicId& topic : deleted) {
+    const auto id = topic.as<protocol::Uuid>();
+    const auto& groups = state_.groups_by_state_topic().of(id);
+    stale.insert(groups.begin(), groups.end());
   }
   drop_gone_topics(delivery(), changes, decision);
   const Context context = this->context();
@@ -203,7 +203,7 @@ void Shard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
     forget_topics(draft, deleted);
     draft.emit(decision);
   }
-  if (!deleted.empty()) delete_missing_topics(context.stored(), decision);
+  if (!deleted.empty()) delete_topics(context.stored(), deleted, decision);
 }
 
 }  // namespace muster::share

@@ -30,6 +30,8 @@ class State {
   // What a group is before its first record.
   [[nodiscard]] const Group& not_yet() const { return not_yet_; }
   [[nodiscard]] const groups::GroupsByTopic& groups_by_topic() const { return by_topic_; }
+  // The groups whose state_partitions() name each topic.
+  [[nodiscard]] const GroupsByTopicId& groups_by_state_topic() const { return by_state_topic_; }
   // The group whose heartbeat is parked under this token; NULL: none is.
   [[nodiscard]] const std::string* waiting_at(std::uint64_t token) const;
 
@@ -48,6 +50,7 @@ class State {
   Groups groups_;
   Group not_yet_{{}, &by_topic_};
   std::map<std::uint64_t, std::string> waiting_;
+  GroupsByTopicId by_state_topic_;
   StoredStates stored_;
   Deliveries delivery_;
   Outboxes outboxes_;

@@ -8,6 +8,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <limits>
+#include <ranges>
 
 namespace muster::share {
 
@@ -18,6 +20,14 @@ struct TopicPartition {
   friend bool operator==(const TopicPartition&, const TopicPartition&) = default;
   friend std::strong_ordering operator<=>(const TopicPartition&, const TopicPartition&) = default;
 };
+
+// The entries of one topic in an ordered map whose key is a TopicPartition.
+template <class Map>
+auto entries_of_topic(const Map& map, const protocol::Uuid& topic_id) {
+  using Limits = std::numeric_limits<std::int32_t>;
+  return std::ranges::subrange(map.lower_bound({topic_id, Limits::min()}),
+                               map.upper_bound({topic_id, Limits::max()}));
+}
 
 }  // namespace muster::share
 

@@ -12,12 +12,14 @@ void drop_gone_topics(const DeliveryContext& context, sdk::TopicChanges changes,
   for (const sdk::TopicChange& change : changes) {
     if (change.what == sdk::Change::deleted) gone.insert({change.id.bytes});
   }
-  if (gone.empty()) return;
-  for (const protocol::Uuid& topic_id : gone) context.topic_metrics.forget(topic_id);
-  for (const auto& [group_id, group] : context.delivery.groups()) {
-    DeliveryStep step(context, group_id, decision);
-    for (const auto& [id, leader] : group.leaders) {
-      if (gone.contains(id.topic_id)) step.note(LeaderDropped{id});
+  for (const protocol::Uuid& topic_id : gone) {
+    context.topic_metrics.forget(topic_id);
+    // A share partition has a leader only while it has stored state.
+    for (const std::string& group_id : context.stored.groups_by_topic().of(topic_id)) {
+      DeliveryStep step(context, group_id, decision);
+      for (const auto& [id, leader] : entries_of_topic(step.group.leaders, topic_id)) {
+        step.note(LeaderDropped{id});
+      }
     }
   }
 }

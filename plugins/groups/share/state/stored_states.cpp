@@ -74,11 +74,15 @@ void StoredStates::erase(Groups& groups, std::string_view group, const TopicPart
 void StoredStates::erase(protocol::Bytes bytes) {
   const SnapshotKey key = read_snapshot_key(bytes);
   erase(groups_, key.group, key.at);
+  if (entries_of_topic(of(key.group), key.at.topic_id).empty()) {
+    by_topic_.remove(key.at.topic_id, key.group);
+  }
 }
 
 void StoredStates::replay_snapshot(protocol::Bytes bytes, protocol::Bytes value) {
   const SnapshotKey key = read_snapshot_key(bytes);
   StoredState read = read_snapshot(value);
+  if (find(key.group, key.at) == nullptr) by_topic_.add(key.at.topic_id, key.group);
   StoredState& state = make(groups_, key.group, key.at);
   state = std::move(read);
   const StoredState* early = find(early_, key.group, key.at);

@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 
+#include "groups_by_topic_id.hpp"
 #include "state/stored_state.hpp"
 #include "topic_partition.hpp"
 
@@ -25,6 +26,7 @@ class StoredStates {
   [[nodiscard]] const StoredState* find(std::string_view group, const TopicPartition& at) const;
   // Of one group, initialized only.
   [[nodiscard]] const Partitions& of(std::string_view group) const;
+  [[nodiscard]] const GroupsByTopicId& groups_by_topic() const { return by_topic_; }
   // visit(std::string_view group, const TopicPartition&, const StoredState&), ascending.
   template <class Visit>
   void each(Visit&& visit) const {
@@ -51,6 +53,7 @@ class StoredStates {
   void replay_update(protocol::Bytes key, protocol::Bytes value);
 
   Groups groups_;
+  GroupsByTopicId by_topic_;
   // Updates that came before their snapshot; only while a shard is loaded.
   Groups early_;
 };

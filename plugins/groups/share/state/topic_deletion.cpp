@@ -2,19 +2,33 @@
 #include "state/topic_deletion.hpp"
 
 #include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
 namespace muster::share {
 
 void delete_missing_topics(const StateContext& context, sdk::Decision& decision) {
-  std::map<protocol::Uuid, bool> missing;
-  std::map<std::string_view, std::vector<TopicPartition>> gone;
-  context.states.each([&](std::string_view group, const TopicPartition& at, const StoredState&) {
-    const auto [known, is_new] = missing.try_emplace(at.topic_id, false);
-    if (is_new) known->second = !context.metadata.by_id(sdk::Uuid{at.topic_id.bytes});
-    if (known->second) gone[group].push_back(at);
+  std::set<protocol::Uuid> seen;
+  std::vector<groups::TopicId> missing;
+  context.states.each([&](std::string_view, const TopicPartition& at, const StoredState&) {
+    if (seen.insert(at.topic_id).second && !context.metadata.by_id(sdk::Uuid{at.topic_id.bytes})) {
+      missing.push_back(groups::TopicId::of(at.topic_id));
+    }
   });
+  delete_topics(context, missing, decision);
+}
+
+void delete_topics(const StateContext& context, std::span<const groups::TopicId> topics,
+                   sdk::Decision& decision) {
+  std::map<std::string_view, std::set<TopicPartition>> gone;
+  for (const groups::TopicId& topic : topics) {
+    const auto id = topic.as<protocol::Uuid>();
+    for (const std::string& group : context.states.groups_by_topic().of(id)) {
+      for (const auto& [at, state] : entries_of_topic(context.states.of(group), id))
+        gone[group].insert(at);
+    }
+  }
   for (const auto& [group, partitions] : gone) {
     StateWrites writes = context.writes(group);
     for (const TopicPartition& at : partitions) writes.remove(at);
