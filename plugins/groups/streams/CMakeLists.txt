@@ -10,5 +10,5 @@ muster_add_plugin(streams
     heartbeat.cpp internal_topics.cpp keys.cpp leave.cpp measure.cpp metadata_hash.cpp notes.cpp plugin.cpp
     reconcile.cpp record_batch.cpp replay.cpp settings.cpp shard.cpp shard_facet.cpp status.cpp
     subject.cpp target.cpp task_owners.cpp task_view.cpp topology.cpp topology_rules.cpp
-    validate.cpp warmups.cpp
+    topology_limits.cpp validate.cpp warmups.cpp
   LIBRARIES group_common muster::protocol)

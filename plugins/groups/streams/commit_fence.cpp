@@ -32,9 +32,9 @@ Error stale(const sdk::Commit& commit) {
 // Whether the member has run the task that reads the partition since the epoch.
 bool has_run_since(const Group& group, const CurrentAssignment& current, std::int32_t epoch,
                    const sdk::TopicPartition& at) {
-  const Subtopology* reader = reader_of(*group.topology, at.topic);
-  if (reader == nullptr) return false;
-  const TaskId task{reader->id, at.partition};
+  const auto reader = group.readers.find(at.topic);
+  if (reader == group.readers.end()) return false;
+  const TaskId task{reader->second->id, at.partition};
   const ActiveTask* held = find(current.assigned.active, task);
   if (held == nullptr) held = find(current.pending_revocation.active, task);
   return held != nullptr && epoch >= held->epoch;

@@ -9,6 +9,7 @@
 #include "copartitioning.hpp"
 #include "decided_counts.hpp"
 #include "java_order.hpp"
+#include "topology_limits.hpp"
 
 namespace muster::streams {
 namespace {
@@ -90,8 +91,9 @@ struct InternalTopics {
 InternalTopics internal_topics(const Topology& topology,
                                const std::vector<ConfiguredSubtopology>& subtopologies) {
   InternalTopics out;
+  const SubtopologyIndex by_id = index_by_id(topology);
   for (const ConfiguredSubtopology& of : subtopologies) {
-    const Subtopology& as_sent = *find(topology, of.id);
+    const Subtopology& as_sent = *by_id.at(of.id);
     out.add(as_sent.repartition_source_topics, of.repartition_source_topics);
     out.add(as_sent.state_changelog_topics, of.state_changelog_topics);
   }
@@ -161,6 +163,7 @@ std::expected<ConfiguredTopology, Refusal> configure(const Topology& topology,
     return out;
   }
   auto subtopologies = to_configured(topology, counts);
+  if (auto refusal = check_limits(subtopologies)) return std::unexpected(std::move(*refusal));
   const InternalTopics internal = internal_topics(topology, subtopologies);
   if (const auto topic = impossible_topic(internal)) {
     return std::unexpected(invalid_topology(

@@ -53,7 +53,7 @@ struct ConfiguredTopology {
 // How many partitions a topic has; nothing: there is no such topic.
 using PartitionCounts = std::function<std::optional<std::int32_t>(std::string_view topic)>;
 
-// A refusal: the topology cannot work with whatever topics.
+// A refusal: the topology cannot work with whatever topics, or exceeds a limit with these.
 std::expected<ConfiguredTopology, Refusal> configure(const Topology& topology,
                                                      const PartitionCounts& existing,
                                                      TopologyUpdates updates);

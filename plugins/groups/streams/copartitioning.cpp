@@ -57,6 +57,11 @@ Copartitioning::Copartitioning(const Topology& topology, DecidedCounts& counts)
       if (topic.partitions != 0) fixed_.insert(topic.name);
     }
   }
+  if (fixed_.empty()) return;
+  const auto first = counts_.count_of(*fixed_.begin());
+  const bool agree = std::ranges::all_of(
+      fixed_, [&](std::string_view topic) { return counts_.count_of(topic) == first; });
+  if (agree) fixed_count_ = first;
 }
 
 std::optional<Obstacle> Copartitioning::enforce() {
@@ -97,10 +102,7 @@ std::optional<std::int32_t> Copartitioning::agreed(const Counts& repartition) co
     return widest;
   }
   // As Kafka does, over all of the topology, not over this group alone.
-  const auto first = counts_.count_of(*fixed_.begin());
-  const bool agree = std::ranges::all_of(
-      fixed_, [&](std::string_view topic) { return counts_.count_of(topic) == first; });
-  return agree ? first : std::nullopt;
+  return fixed_count_;
 }
 
 std::optional<Obstacle> Copartitioning::enforce(const Members& members) {

@@ -38,6 +38,8 @@ class Copartitioning {
   DecidedCounts& counts_;
   std::set<std::string_view> repartition_;  // topics of the whole topology
   std::set<std::string_view> fixed_;        // those whose count the application says
+  // The count that all of fixed_ have, if they agree. enforce() never changes their counts.
+  std::optional<std::int32_t> fixed_count_;
 };
 
 }  // namespace muster::streams

@@ -4,6 +4,7 @@
 #include <muster/sdk/text.hpp>
 
 #include <algorithm>
+#include <set>
 
 #include "copartitioning.hpp"
 
@@ -58,18 +59,33 @@ std::optional<std::int32_t> DecidedCounts::repartition_count(const Subtopology& 
   return widest;
 }
 
-bool DecidedCounts::decide_sinks(const Subtopology& of, Counts& repartition, bool& progress) const {
-  bool all = true;
-  for (const std::string& sink : of.repartition_sink_topics) {
-    if (repartition.contains(sink)) continue;
-    if (const auto count = repartition_count(of, repartition)) {
-      repartition.emplace(sink, *count);
-      progress = true;
-    } else {
-      all = false;
+// Kafka sweeps over all subtopologies until nothing changes, and its result depends on that order.
+// This makes the same visits in the same order, but skips those that cannot decide anything.
+void DecidedCounts::decide_sinks(const std::vector<const Subtopology*>& subtopologies,
+                                 Counts& repartition) const {
+  std::set<std::pair<std::size_t, std::size_t>> visits;  // sweep, position
+  std::map<std::string_view, std::vector<std::size_t>> readers;
+  for (std::size_t at = 0; at < subtopologies.size(); ++at) {
+    visits.emplace(0, at);
+    for (const TopicInfo& topic : subtopologies[at]->repartition_source_topics) {
+      readers[topic.name].push_back(at);
     }
   }
-  return all;
+  std::vector<bool> done(subtopologies.size());
+  while (!visits.empty()) {
+    const auto [sweep, at] = *visits.begin();
+    visits.erase(visits.begin());
+    if (done[at]) continue;
+    const auto count = repartition_count(*subtopologies[at], repartition);
+    if (!count) continue;
+    done[at] = true;
+    for (const std::string& sink : subtopologies[at]->repartition_sink_topics) {
+      if (!repartition.emplace(sink, *count).second) continue;
+      for (const std::size_t reader : readers[sink]) {
+        visits.emplace(reader > at ? sweep : sweep + 1, reader);
+      }
+    }
+  }
 }
 
 std::optional<Obstacle> DecidedCounts::decide_repartition_topics(const Topology& topology) {
@@ -80,13 +96,10 @@ std::optional<Obstacle> DecidedCounts::decide_repartition_topics(const Topology&
       if (topic.partitions != 0) repartition.insert_or_assign(topic.name, topic.partitions);
     }
   }
-  for (bool all = false; !all;) {
-    all = true;
-    bool progress = false;
-    for (const Subtopology* of : subtopologies) {
-      if (!decide_sinks(*of, repartition, progress)) all = false;
-    }
-    if (!all && !progress) {
+  decide_sinks(subtopologies, repartition);
+  const auto is_decided = [&](std::string_view topic) { return repartition.contains(topic); };
+  for (const Subtopology* of : subtopologies) {
+    if (!std::ranges::all_of(of->repartition_sink_topics, is_decided)) {
       return cannot_be(
           "Failed to compute number of partitions for all repartition topics. There may be loops "
           "in the topology that cannot be resolved.");

@@ -35,8 +35,9 @@ class DecidedCounts {
   [[nodiscard]] std::optional<std::int32_t> repartition_count(const Subtopology& of,
                                                               const Counts& repartition) const;
   std::optional<Obstacle> decide_repartition_topics(const Topology& topology);
-  // False: a topic waits for others. `progress`: another one does not.
-  bool decide_sinks(const Subtopology& of, Counts& repartition, bool& progress) const;
+  // Adds to `repartition` the count of every sink topic that follows from the sources.
+  void decide_sinks(const std::vector<const Subtopology*>& subtopologies,
+                    Counts& repartition) const;
   std::optional<Obstacle> decide_changelog_topics(const Topology& topology);
 
   const PartitionCounts& existing_;

@@ -49,6 +49,7 @@ class Group {
   std::int32_t assignment_epoch = 1;
   std::int64_t assignment_timestamp_ms = 0;  // 0: the next assignment may be made at once
   std::shared_ptr<const Topology> topology;  // NULL: none yet
+  SubtopologyIndex readers;                  // index_by_source(*topology)
   // The value of its record (KIP-1331); NULL: none.
   std::shared_ptr<const protocol::Buffer> description;
 

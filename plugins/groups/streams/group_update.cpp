@@ -58,8 +58,6 @@ std::expected<SettledTopology, Refusal> settle_topology(Draft& draft,
   }
   draft.records.topology(sent);
   if (*step == TopologyStep::replace) remember_topology(draft, *group.topology);
-  draft.context.host.info("group ", draft.group_id, ": accepted topology epoch ", sent.epoch,
-                          " from member ", heartbeat.member_id);
   return SettledTopology{std::make_shared<const Topology>(std::move(sent)), true};
 }
 
@@ -162,6 +160,10 @@ std::expected<GroupUpdate, Refusal> update_group(Draft& draft, const MemberUpdat
   }
   const auto offsets = update_offsets(draft, update);
   if (!offsets) return std::unexpected(offsets.error());
+  if (settled->is_other) {
+    context.host.info("group ", draft.group_id, ": accepted topology epoch ",
+                      settled->topology->epoch, " from member ", update.heartbeat.member_id);
+  }
   recall_held_back(draft);
   if (subject.replaces != nullptr) inherit_held_back(draft, *subject.replaces, subject.id);
   const bool has_new_rules = take_new_warmup_rules(draft);

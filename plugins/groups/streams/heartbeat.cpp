@@ -131,6 +131,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const auto group = update_group(draft, update);
   if (!group) {
     if (!joins()) leave_configured(context_, message_.group_id, *basis->group, decision);
+    if (draft.makes_group()) context_.configured.forget(message_.group_id);
     return group.error();
   }
   const auto moved = move(draft, update, *group);

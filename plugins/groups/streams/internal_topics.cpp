@@ -110,11 +110,13 @@ void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
     if (!decoded) throw sdk::Failure(MUSTER_CORRUPT, std::string(decoded.error().what));
     response = std::move(*decoded);
   }
+  constexpr auto name = &CreateTopicsResponse::CreatableTopicResult::name;
+  std::ranges::sort(response.topics, {}, name);
   for (const auto& [topic, creation] : draft.group.creations) {
     if (creation.token != token) continue;
-    const auto result = std::ranges::find(response.topics, std::string_view(topic),
-                                          &CreateTopicsResponse::CreatableTopicResult::name);
-    const bool is_told = result != response.topics.end();
+    const auto result =
+        std::ranges::lower_bound(response.topics, std::string_view(topic), {}, name);
+    const bool is_told = result != response.topics.end() && result->name == topic;
     const Error error = is_told ? static_cast<Error>(result->error_code) : failed;
     // Somebody else was faster: the metadata will say so.
     if (error == Error::none || error == Error::topic_already_exists) {

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <string_view>
+#include <unordered_set>
 #include <vector>
 
 namespace muster::streams {
@@ -31,13 +32,10 @@ std::vector<Item> in_java_order(const std::vector<Item>& items, KeyOf of = {}) {
 
 // Keeps the first of each.
 inline std::vector<std::string_view> distinct(const std::vector<std::string_view>& names) {
-  std::vector<std::string_view> sorted;
+  std::unordered_set<std::string_view> seen;
   std::vector<std::string_view> out;
   for (const std::string_view name : names) {
-    const auto at = std::ranges::lower_bound(sorted, name);
-    if (at != sorted.end() && *at == name) continue;
-    sorted.insert(at, name);
-    out.push_back(name);
+    if (seen.insert(name).second) out.push_back(name);
   }
   return out;
 }

@@ -90,43 +90,40 @@ class Comparison {
   Step step_;
 };
 
+template <class Entries>
+void merge(Entries& into, Entries&& more) {
+  if (more.empty()) return;
+  into.insert(into.end(), more.begin(), more.end());
+  normalise(into);
+}
+
 // From running a task to standing by for it: at once, while the other is still being revoked.
 void demote(const HeldTasks& held, Step& step) {
-  for (const ActiveTask& task : held.active) {
-    if (erase(step.gain.standby, task)) insert(step.keep.standby, task);
-  }
+  merge(step.keep.standby, extract(step.gain.standby, held.active));
 }
 
 // Between standing by and warming up nothing changes for the client's state: no revocation.
 void convert(const Tasks& held, Tasks HeldTasks::* from, Tasks HeldTasks::* to, Step& step) {
-  for (const TaskId& task : held) {
-    if (!erase(step.gain.*to, task)) continue;
-    insert(step.keep.*to, task);
-    erase(step.revoke.*from, task);
-  }
+  Tasks converted = extract(step.gain.*to, held);
+  extract(step.revoke.*from, converted);
+  merge(step.keep.*to, std::move(converted));
 }
 
 // Towards running a task the other role is kept until the task is handed out, and goes with that.
 void promote(const ReconcileInput& input, Step& step) {
   const HeldTasks& held = input.current.assigned;
   for (const auto role : {&HeldTasks::standby, &HeldTasks::warmup}) {
-    for (const TaskId& task : held.*role) {
-      if (contains(input.target.active, task)) erase(step.revoke.*role, task);
-    }
+    extract(step.revoke.*role, input.target.active);
   }
   const bool is_held_up = !step.revoke.empty() && owns_any(input, step.revoke);
   for (const auto role : {&HeldTasks::standby, &HeldTasks::warmup}) {
+    Tasks kept;
     for (const TaskId& task : held.*role) {
       if (!contains(input.target.active, task)) continue;
-      if (is_held_up || !contains(step.gain.active, task)) insert(step.keep.*role, task);
+      if (is_held_up || !contains(step.gain.active, task)) kept.push_back(task);
     }
+    merge(step.keep.*role, std::move(kept));
   }
-}
-
-template <class Entries>
-void merge(Entries& into, Entries&& more) {
-  into.insert(into.end(), more.begin(), more.end());
-  normalise(into);
 }
 
 CurrentAssignment next_assignment(const ReconcileInput& input, std::int32_t base_epoch) {

@@ -252,7 +252,8 @@ class Replay {
     state_.waiting_.emplace(note.token, note.group);
   }
 
-  void index_topics(std::string_view id, const Group& group, const Topology* next) {
+  void index_topics(std::string_view id, Group& group, const Topology* next) {
+    group.readers = next == nullptr ? SubtopologyIndex{} : index_by_source(*next);
     auto& index = state_.by_topic_;
     if (group.topology) {
       for (const std::string_view topic : required_topics(*group.topology)) {

@@ -52,7 +52,7 @@ std::int16_t Shard::check_fetch(const sdk::Fetcher& who) const {
 
 bool Shard::subscribes(std::string_view id, std::string_view topic) const {
   const Group& group = existing(id);
-  return !group.members().empty() && group.topology && reader_of(*group.topology, topic) != nullptr;
+  return !group.members().empty() && group.readers.contains(topic);
 }
 
 std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {

@@ -149,9 +149,9 @@ bool is_of_former_group(const Group& group, std::int32_t epoch, const sdk::TaskA
 
 bool is_of_former_topology(const Group& group, const sdk::TaskAssignment& result) {
   const sdk::Strings ids = result.input().subtopology_ids();
-  return std::any_of(ids.begin(), ids.end(), [&](std::string_view id) {
-    return !group.topology || find(*group.topology, id) == nullptr;
-  });
+  const SubtopologyIndex known = group.topology ? index_by_id(*group.topology) : SubtopologyIndex{};
+  return std::any_of(ids.begin(), ids.end(),
+                     [&](std::string_view id) { return !known.contains(id); });
 }
 
 NewTargets apply_assignment(Draft& draft, std::int32_t epoch, const sdk::TaskAssignment& result) {

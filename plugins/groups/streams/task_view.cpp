@@ -101,7 +101,7 @@ std::vector<std::uint8_t> GroupTaskView::runs_of(const Member& member) const {
   if (runs_whole_topology(group, metadata, source_.settings)) return runs;
   const auto former = group.notes.former_topologies.find(metadata.topology_epoch);
   const auto has_tasks_of = [](const auto& tasks, std::string_view subtopology) {
-    return std::ranges::find(tasks, subtopology, &TaskId::subtopology) != tasks.end();
+    return std::ranges::binary_search(tasks, subtopology, {}, &TaskId::subtopology);
   };
   const HeldTasks& held = member.current.assigned;
   for (std::size_t i = 0; i < runs.size(); ++i) {

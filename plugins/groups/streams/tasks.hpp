@@ -94,17 +94,16 @@ void normalise(std::vector<Entry>& entries) {
   entries = std::move(out);
 }
 
-inline void insert(Tasks& into, const TaskId& id) {
-  const auto at = std::ranges::lower_bound(into, id);
-  if (at == into.end() || *at != id) into.insert(at, id);
-}
-
-// False: it was not there.
-inline bool erase(Tasks& from, const TaskId& id) {
-  const auto at = std::ranges::lower_bound(from, id);
-  if (at == from.end() || *at != id) return false;
-  from.erase(at);
-  return true;
+// Removes from `from` the tasks that are in `wanted`, and returns them.
+template <class Entry>
+Tasks extract(Tasks& from, const std::vector<Entry>& wanted) {
+  Tasks taken;
+  std::erase_if(from, [&](const TaskId& task) {
+    if (!contains(wanted, task)) return false;
+    taken.push_back(task);
+    return true;
+  });
+  return taken;
 }
 
 // From a message's list of {subtopology_id, partitions}.

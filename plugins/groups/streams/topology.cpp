@@ -109,9 +109,10 @@ TopologyValue to_value(const Topology& topology) {
   return value;
 }
 
-const Subtopology* find(const Topology& topology, std::string_view subtopology) {
-  const auto found = std::ranges::find(topology.subtopologies, subtopology, &Subtopology::id);
-  return found == topology.subtopologies.end() ? nullptr : &*found;
+SubtopologyIndex index_by_id(const Topology& topology) {
+  SubtopologyIndex index;
+  for (const Subtopology& of : topology.subtopologies) index.emplace(of.id, &of);
+  return index;
 }
 
 std::vector<const Subtopology*> in_java_order(const Topology& topology) {
@@ -138,27 +139,29 @@ std::vector<std::string_view> named_topics(const HeartbeatRequest::Topology& sen
   return distinct(out);
 }
 
-const Subtopology* reader_of(const Topology& topology, std::string_view topic) {
-  const Subtopology* reader = nullptr;
+SubtopologyIndex index_by_source(const Topology& topology) {
+  SubtopologyIndex index;
+  // As in Kafka, the last of several readers wins.
   for (const Subtopology* of : in_java_order(topology)) {
-    const bool reads = std::ranges::find(of->source_topics, topic) != of->source_topics.end() ||
-                       std::ranges::find(of->repartition_source_topics, topic, &TopicInfo::name) !=
-                           of->repartition_source_topics.end();
-    if (reads) reader = of;  // the last one, as in a map that is filled in this order
+    for (const std::string& topic : of->source_topics) index[topic] = of;
+    for (const TopicInfo& topic : of->repartition_source_topics) index[topic.name] = of;
   }
-  return reader;
+  return index;
 }
 
 std::optional<std::string> first_difference(const Topology& stored, const Topology& sent) {
+  if (stored.subtopologies == sent.subtopologies) return std::nullopt;
+  const SubtopologyIndex stored_by_id = index_by_id(stored);
+  const SubtopologyIndex sent_by_id = index_by_id(sent);
   for (const Subtopology& of : sent.subtopologies) {
-    const Subtopology* known = find(stored, of.id);
-    if (known == nullptr) return text("subtopology ", of.id, " is new");
+    if (!stored_by_id.contains(of.id)) return text("subtopology ", of.id, " is new");
+    const Subtopology* known = stored_by_id.at(of.id);
     if (*known != of) {
       return text("the ", different_part(*known, of), " of subtopology ", of.id, " differ");
     }
   }
   for (const Subtopology& of : stored.subtopologies) {
-    if (find(sent, of.id) == nullptr) return text("subtopology ", of.id, " is missing");
+    if (!sent_by_id.contains(of.id)) return text("subtopology ", of.id, " is missing");
   }
   return std::nullopt;
 }

@@ -6,6 +6,7 @@
 #include <muster/protocol/records/streams_group_topology_value.hpp>
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -59,15 +60,18 @@ Topology to_topology(const TopologyValue& stored);
 // Views into `topology`.
 TopologyValue to_value(const Topology& topology);
 
-[[nodiscard]] const Subtopology* find(const Topology& topology, std::string_view subtopology);
+// Points into the topology that it was made from.
+using SubtopologyIndex = std::map<std::string_view, const Subtopology*>;
+
+SubtopologyIndex index_by_id(const Topology& topology);
 // In the order Kafka goes through them.
 std::vector<const Subtopology*> in_java_order(const Topology& topology);
 // The topics whose metadata the group depends on, distinct, in the order Kafka goes through them.
 std::vector<std::string_view> required_topics(const Topology& topology);
 // All topics that are named anywhere, distinct, as they come.
 std::vector<std::string_view> named_topics(const HeartbeatRequest::Topology& sent);
-// The sub-topology whose tasks read this topic; NULL: none does.
-[[nodiscard]] const Subtopology* reader_of(const Topology& topology, std::string_view topic);
+// For each topic that is read, the subtopology whose tasks read it.
+SubtopologyIndex index_by_source(const Topology& topology);
 
 // Where two topologies differ, whatever their epochs; the order of sub-topologies is no
 // difference. Nothing: they are the same.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "member.hpp"
+#include "topology_limits.hpp"
 
 namespace muster::streams {
 namespace {
@@ -149,6 +150,10 @@ std::optional<Refusal> check_permission(const HeartbeatRequest& heartbeat,
   const sdk::Principal who{request.principal(), request.client_host()};
   if (!host.allowed(who, sdk::Operation::read, sdk::Resource::group, heartbeat.group_id)) {
     return Refusal{Error::group_authorization_failed, std::nullopt};
+  }
+  // Before any work per topic. A member may always leave.
+  if (heartbeat.member_epoch >= join_epoch || heartbeat.topology) {
+    if (auto refusal = check_limits(heartbeat)) return refusal;
   }
   if (!heartbeat.topology) return std::nullopt;
   const std::vector<std::string_view> topics = named_topics(*heartbeat.topology);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -40,15 +41,32 @@ bool is_recent(const Draft& draft, std::int64_t at_ms) {
   return at_ms != 0 && draft.context.now_ms() - at_ms <= patience_ms(draft);
 }
 
-void put(Numbers& into, std::uint32_t task) {
-  const auto at = std::ranges::lower_bound(into, task);
-  if (at == into.end() || *at != task) into.insert(at, task);
-}
+// Collects changes to sorted lists of tasks, so that each list is rewritten once.
+class ListEdits {
+ public:
+  void put(Numbers& into, std::uint32_t task) { edits_[&into].added.push_back(task); }
+  void take(Numbers& from, std::uint32_t task) {
+    if (std::ranges::binary_search(from, task)) edits_[&from].removed.push_back(task);
+  }
+  void apply() {
+    for (auto& [list, edit] : edits_) {
+      Numbers& removed = edit.removed;
+      std::ranges::sort(removed);
+      std::erase_if(*list,
+                    [&](std::uint32_t task) { return std::ranges::binary_search(removed, task); });
+      list->insert(list->end(), edit.added.begin(), edit.added.end());
+      std::ranges::sort(*list);
+      list->erase(std::unique(list->begin(), list->end()), list->end());
+    }
+  }
 
-void take(Numbers& from, std::uint32_t task) {
-  const auto at = std::ranges::lower_bound(from, task);
-  if (at != from.end() && *at == task) from.erase(at);
-}
+ private:
+  struct Edit {
+    Numbers added;
+    Numbers removed;
+  };
+  std::map<Numbers*, Edit> edits_;
+};
 
 Numbers to_numbers(sdk::TaskView::Indexes tasks) { return {tasks.begin(), tasks.end()}; }
 
@@ -83,6 +101,7 @@ class Refinement {
       // What warms up already goes on.
       std::ranges::stable_partition(moves_, [&](const Move& move) { return has_warm(move); });
       for (const Move& move : moves_) apply(move);
+      edits_.apply();
     }
     note_held_back();
     return std::move(out_);
@@ -175,18 +194,18 @@ class Refinement {
   // The owner goes on, in whatever role its process was to have the task.
   void apply(const Move& move) {
     for (const std::uint32_t index : members_of_[process_of(move.from)]) {
-      take(out_[index].standby, move.task);
+      edits_.take(out_[index].standby, move.task);
       if (std::ranges::binary_search(out_[index].warmup, move.task)) --warmups_;
-      take(out_[index].warmup, move.task);
+      edits_.take(out_[index].warmup, move.task);
     }
-    take(out_[move.to].active, move.task);
-    put(out_[move.from].active, move.task);
+    edits_.take(out_[move.to].active, move.task);
+    edits_.put(out_[move.from].active, move.task);
     if (warmups_ < most_warmups_) {
-      put(out_[move.to].warmup, move.task);
+      edits_.put(out_[move.to].warmup, move.task);
       ++warmups_;
       warming_.push_back(move);
     } else if (contains(member(move.to)->current.assigned.standby, id_of(move.task))) {
-      put(out_[move.to].standby, move.task);
+      edits_.put(out_[move.to].standby, move.task);
     }
   }
 
@@ -215,6 +234,7 @@ class Refinement {
   std::vector<Move> moves_;
   std::vector<Move> warming_;
   std::vector<TaskNumbers> out_;
+  ListEdits edits_;  // of `out_`
 };
 
 }  // namespace

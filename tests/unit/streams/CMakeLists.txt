@@ -7,7 +7,7 @@ target_link_libraries(streams_test_kit
 muster_tests_of(muster_host_config)
 find_package(ZLIB REQUIRED)
 add_executable(streams_test
-  beat.cpp streams_rig.cpp vectors.cpp
+  beat.cpp streams_rig.cpp vectors.cpp topology_limits_test.cpp
   assignment_test.cpp commit_fence_test.cpp configured_topology_test.cpp endpoints_test.cpp
   garbage_test.cpp handing_over_test.cpp kafka_steps_test.cpp kafka_topologies_test.cpp joining_test.cpp tools_test.cpp topology_updates_test.cpp
   member_test.cpp metadata_hash_test.cpp owners_test.cpp reconciliation_test.cpp random_walk_test.cpp records_test.cpp remembered_test.cpp

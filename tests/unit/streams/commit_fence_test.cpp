@@ -30,6 +30,7 @@ class StreamsCommitFence : public ::testing::Test {
   StreamsCommitFence() {
     group.topology = std::make_shared<Topology>(Topology{
         0, {Shape("0").reads({"a", "b"}), Shape("1").reads_repartition("r").keeps("changelog")}});
+    group.readers = index_by_source(*group.topology);
     group.put_metadata("m1", MemberMetadata{});
     group.put_current("m1", {5, 4, MemberState::unrevoked_tasks, held("A0:0@3 A0:1@5 S0:2 W0:3"),
                              held("A1:0@4 S1:1")});

@@ -50,9 +50,10 @@ TEST(StreamsTopology, NamesEveryTopicOnceInTheOrderOfTheRequest) {
 
 TEST(StreamsTopology, ATopicsReaderIsTheSubtopologyThatHasItAsASource) {
   const Topology topology = word_count();
-  EXPECT_EQ(reader_of(topology, "words"), &topology.subtopologies[0]);
-  EXPECT_EQ(reader_of(topology, "counts-repartition"), &topology.subtopologies[1]);
-  EXPECT_EQ(reader_of(topology, "counts-changelog"), nullptr);
+  const SubtopologyIndex readers = index_by_source(topology);
+  EXPECT_EQ(readers.at("words"), &topology.subtopologies[0]);
+  EXPECT_EQ(readers.at("counts-repartition"), &topology.subtopologies[1]);
+  EXPECT_FALSE(readers.contains("counts-changelog"));
 }
 
 TEST(StreamsTopology, TheOrderOfSubtopologiesIsNoDifference) {
