@@ -3,7 +3,7 @@
 add_executable(muster_protocol_generator
   generator/emit_header.cpp generator/emit_probes.cpp generator/emit_source.cpp
   generator/emit_tables.cpp generator/expressions.cpp generator/indented.cpp generator/main.cpp
-  generator/names.cpp generator/schema.cpp)
+  generator/emit_layouts.cpp generator/names.cpp generator/schema.cpp)
 target_link_libraries(muster_protocol_generator PRIVATE muster_warnings)
 # Nearly everything waits for the generator, and its runs are short.
 target_compile_options(muster_protocol_generator PRIVATE -O0)
@@ -49,6 +49,12 @@ add_custom_command(OUTPUT "${generated_include}/apis.hpp" "${generated_include}/
   DEPENDS muster_protocol_generator "${schemas}/apis.json" ${schema_files} COMMENT "" VERBATIM)
 list(APPEND generated_files "${generated_include}/errors.hpp" "${generated_include}/errors.cpp"
   "${generated_include}/apis.hpp" "${generated_include}/apis.cpp")
+add_custom_command(OUTPUT "${generated_include}/layout.cpp"
+  COMMAND muster_protocol_generator layouts "${generated_include}/layout.cpp" ${schema_files}
+  DEPENDS muster_protocol_generator ${schema_files} COMMENT "" VERBATIM)
+list(APPEND generated_files "${generated_include}/layout.cpp")
+# A separate object file keeps the tables out of the plugins, which do not use them.
+set_source_files_properties("${generated_include}/layout.cpp" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 set(written_files
   src/crc32c.cpp src/java_duration.cpp src/java_string.cpp src/reader.cpp src/record_batch.cpp

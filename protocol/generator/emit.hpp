@@ -18,6 +18,7 @@ struct HeaderAndSource {
 };
 HeaderAndSource emit_errors(const std::filesystem::path& errors);
 HeaderAndSource emit_apis(const std::filesystem::path& apis, const std::vector<Message>& messages);
+std::string emit_layouts(const std::vector<Message>& messages);
 
 // For tests: functions that print each message's fields, and a table of what can be tried on it.
 std::string emit_probes(const std::vector<Message>& messages);

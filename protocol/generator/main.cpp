@@ -35,6 +35,7 @@ constexpr auto usage = R"(usage:
   generator message SCHEMA OUT_BASE            OUT_BASE.hpp and OUT_BASE.cpp of one message
   generator errors ERRORS OUT_BASE
   generator apis APIS OUT_BASE SCHEMA...
+  generator layouts OUT_FILE SCHEMA...
   generator probes OUT_FILE SCHEMA...          for tests: field printers of these messages
 )";
 
@@ -47,6 +48,8 @@ int run(std::span<char*> arguments) {
     write_pair(arguments[2], emit_errors(arguments[1]));
   } else if (command == "apis" && arguments.size() > 3) {
     write_pair(arguments[2], emit_apis(arguments[1], load_all(arguments.subspan(3))));
+  } else if (command == "layouts" && arguments.size() > 2) {
+    write_if_different(arguments[1], emit_layouts(load_all(arguments.subspan(2))));
   } else if (command == "probes" && arguments.size() > 2) {
     write_if_different(arguments[1], emit_probes(load_all(arguments.subspan(2))));
   } else {
