@@ -1,6 +1,8 @@
 // TOML text to TomlNode. The only user of toml++.
 #include "config/toml_document.hpp"
 
+#include "config/toml_nesting.hpp"
+
 #include <toml++/toml.h>
 
 #include <algorithm>
@@ -115,6 +117,11 @@ std::string_view to_string(TomlNode::Kind kind) {
 }
 
 std::expected<TomlNode, ConfigErrors> parse_toml(std::string_view text, const std::string& source) {
+  if (const auto line = line_nested_too_deeply(text)) {
+    return std::unexpected(
+        one_error({source, *line}, "keys or values are nested deeper than the limit of " +
+                                       std::to_string(max_toml_nesting) + " levels"));
+  }
   try {
     const toml::table table = toml::parse(text, source);
     return Converter(source).convert(table);
@@ -134,7 +141,14 @@ std::expected<TomlNode, ConfigErrors> parse_toml_file(const std::filesystem::pat
     const std::string why = std::generic_category().message(errno);
     return std::unexpected(one_error({file.string(), 0}, "cannot be read: " + why));
   }
-  const std::string text(std::istreambuf_iterator<char>(in), {});
+  constexpr std::size_t max_file_bytes = 4 << 20;
+  std::string text;
+  for (std::istreambuf_iterator<char> at(in), end; at != end; ++at) {
+    if (text.size() == max_file_bytes) {
+      return std::unexpected(one_error({file.string(), 0}, "the file exceeds the limit of 4 MiB"));
+    }
+    text += *at;
+  }
   return parse_toml(text, file.string());
 }
 
