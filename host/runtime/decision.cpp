@@ -36,13 +36,14 @@ Decision::Piece Decision::keep(std::string_view text) {
 }
 
 void Decision::add_entry(std::uint32_t plugin, bool note, muster_bytes key, muster_bytes value) {
-  const Piece kept_key = keep(from_abi(key));
-  const Piece kept_value = keep(from_abi(value));
-  entries.push_back({plugin, note, value.data == nullptr, kept_key, kept_value});
   if (!note) {
     record_bytes += key.size + value.size;
     ++records;
   }
+  if (max_record_bytes != 0 && record_bytes > max_record_bytes) return;
+  const Piece kept_key = keep(from_abi(key));
+  const Piece kept_value = keep(from_abi(value));
+  entries.push_back({plugin, note, value.data == nullptr, kept_key, kept_value});
 }
 
 void Decision::respond(Bytes bytes) {

@@ -82,6 +82,9 @@ class Decision {
   std::vector<std::uint64_t> closes;
   std::size_t record_bytes = 0;
   std::uint32_t records = 0;
+  // Beyond this size the decision will be refused, so entries are counted but not kept. 0: no
+  // limit.
+  std::uint64_t max_record_bytes = 0;
 
  private:
   Buffer arena_;

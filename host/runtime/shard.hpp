@@ -13,6 +13,7 @@
 #include "runtime/group_reading.hpp"
 #include "runtime/kafka_error.hpp"
 #include "runtime/life.hpp"
+#include "runtime/log_throttle.hpp"
 #include "runtime/offload.hpp"
 #include "runtime/stored_request.hpp"
 
@@ -158,6 +159,8 @@ class Shard {
   void decide(ProtocolShard& by, PendingRequest pending, const ApiClaimants& api);
   // `owner`: who owns the id but does not serve this request, or GroupDirectory::nobody.
   void decide_as_creator(PendingRequest pending, const ApiClaimants& api, int owner);
+  // If the decision does not fit in one batch of the store, logs and returns a message.
+  std::optional<std::string> oversize_batch(const ProtocolShard& by, const char* slot);
   bool acceptable(const ProtocolShard& by, const char* slot);
   bool apply();
   bool replay_decision();
@@ -234,6 +237,7 @@ class Shard {
   // Of resources (group configs), which Kafka keeps apart from its coordinators: its admin clients
   // do not ask again when they are told that one loads.
   std::vector<Parked> awaiting_load_;
+  LogThrottle oversize_log_;
   std::map<std::pair<std::uint32_t, std::string>, OffloadState> offloads_;
   std::vector<std::shared_ptr<OffloadJob>> left_jobs_;  // of closed lives, with a worker
   std::uint64_t offload_id_ = 0;

@@ -57,19 +57,21 @@ muster_code Shard::call_slot(ProtocolShard& by, const char* name, const void* co
   Life& life = *life_;
   life.begin_event();
   life.decision.clear();
+  life.decision.max_record_bytes = space_.store->max_batch_bytes;
   life.owner_changes.clear();
   life.deciding = true;
   ErrorText error;
   const muster_code code = guarded(site(by.protocol.name, name), error.sink(),
                                    [&] { return call(context, by.port.table(), error.sink()); });
   life.deciding = false;
+  life.decision.max_record_bytes = 0;  // on_owner adds records after the size check
   if (code != MUSTER_OK) misbehaved(by, name, error.text());
   return code;
 }
 
 bool Shard::run_slot(ProtocolShard& by, const char* name, const void* context, SlotCall call) {
   if (call_slot(by, name, context, call) != MUSTER_OK) return false;
-  if (!acceptable(by, name) || !apply()) return false;
+  if (oversize_batch(by, name) || !acceptable(by, name) || !apply()) return false;
   start_effects(nullptr);
   return true;
 }
@@ -100,6 +102,10 @@ void Shard::decide(ProtocolShard& by, PendingRequest pending, const ApiClaimants
     misbehaved(by, "decide", "the plugin neither responded to the request nor parked it");
     code = MUSTER_INTERNAL;
   }
+  if (const auto why = code == MUSTER_OK ? oversize_batch(by, "decide") : std::nullopt) {
+    refuse(pending, api, Error::invalid_request, *why);
+    return;
+  }
   if (code != MUSTER_OK || !acceptable(by, "decide")) {
     refuse(pending, api, Error::unknown_server_error, "the group protocol failed");
     return;
@@ -128,15 +134,24 @@ void Shard::decide(ProtocolShard& by, PendingRequest pending, const ApiClaimants
   }
 }
 
+std::optional<std::string> Shard::oversize_batch(const ProtocolShard& by, const char* slot) {
+  const std::uint64_t size = life_->decision.record_bytes;
+  const std::uint64_t most = space_.store->max_batch_bytes;
+  if (most == 0 || size <= most) return std::nullopt;
+  std::string why = std::to_string(size) +
+                    " bytes of records exceed the store's batch size limit of " +
+                    std::to_string(most) + " bytes";
+  if (oversize_log_.allows(space_.clock->monotonic_ms())) {
+    space_.observer->log(MUSTER_LOG_WARN, "refused a change by " + by.protocol.name + " (" + slot +
+                                              ") in shard " + std::to_string(index_) + ": " + why);
+  }
+  return why;
+}
+
 // What would only fail once memory has changed is refused before.
 bool Shard::acceptable(const ProtocolShard& by, const char* slot) {
   const Decision& decision = life_->decision;
   if (decision.records == 0) return true;
-  const std::uint64_t most = space_.store->max_batch_bytes;
-  if (most != 0 && decision.record_bytes > most) {
-    misbehaved(by, slot, "the decision's records exceed the store's maximum batch size");
-    return false;
-  }
   for (const Decision::Entry& entry : decision.entries) {
     if (entry.note || life_->owner_of(to_abi(decision.bytes(entry.key))) >= 0) continue;
     misbehaved(by, slot, "a record has a type that no loaded protocol claims");

@@ -108,7 +108,9 @@ TEST(Shard, ADecisionLargerThanTheStoreTakesIsRefusedBeforeReplay) {
   rig.store.table()->max_batch_bytes = 30;
   rig.open();
 
-  EXPECT_EQ(rig.ask("record k " + std::string(40, 'x') + "\nrespond ok"), "refused -1");
+  EXPECT_EQ(rig.ask("record k " + std::string(40, 'x') + "\nrespond ok"), "refused 42");
+  EXPECT_TRUE(rig.observer.faults.empty());
+  EXPECT_THAT(rig.observer.lines, ::testing::Contains(HasSubstr("batch size limit of 30 bytes")));
   EXPECT_EQ(rig.ask("record k small\nrespond ok"), "ok");
   EXPECT_EQ(rig.ask("state"), "g/k=small;|");
 }
