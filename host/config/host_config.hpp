@@ -2,6 +2,8 @@
 // Owner: host/config. What each setting means: docs/options.md.
 #pragma once
 
+#include "config/request_limits.hpp"
+
 #include <cstdint>
 #include <expected>
 #include <filesystem>
@@ -49,7 +51,7 @@ struct ListenerConfig {
 enum class LogFormat { text, json };
 enum class LogLevel { debug, info, warn, error };
 
-struct LimitsConfig {
+struct LimitsConfig : RequestLimits {
   std::uint32_t connection_requests = 64;
   std::uint64_t connection_bytes = 8ULL << 20;
   std::uint64_t in_flight_bytes = 256ULL << 20;

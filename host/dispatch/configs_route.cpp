@@ -127,11 +127,16 @@ bool decode_all(const muster_bytes* parts, std::uint32_t count, std::int16_t ver
 // Answers of the parts, in the order in which the request names the resources.
 template <class RequestResource, class Answer>
 std::vector<Answer> in_request_order(const std::vector<RequestResource>& resources,
-                                     const std::map<ResourceKey, const Answer*>& answers) {
+                                     std::multimap<ResourceKey, Answer*>& answers) {
   std::vector<Answer> out;
   for (const RequestResource& resource : resources) {
-    const auto at = answers.find(key_of(resource));
-    if (at != answers.end()) out.push_back(*at->second);
+    const auto at = answers.lower_bound(key_of(resource));
+    if (at == answers.end() || at->first != key_of(resource)) continue;
+    // A repeated resource takes its own result, which may be a refusal. Only the result of an
+    // alteration can be shared by the repetitions, and that is unchanged by a move.
+    out.push_back(std::move(*at->second));
+    const auto next = std::next(at);
+    if (next != answers.end() && next->first == at->first) answers.erase(at);
   }
   return out;
 }
@@ -145,9 +150,9 @@ muster_code join_by_resource(const muster_request& request, const muster_bytes* 
     return MUSTER_INVALID_ARGUMENT;
   }
   using Answer = typename std::remove_reference_t<decltype(Response().*Answers)>::value_type;
-  std::map<ResourceKey, const Answer*> answers;
-  for (const Response& response : decoded) {
-    for (const Answer& answer : response.*Answers) answers.emplace(key_of(answer), &answer);
+  std::multimap<ResourceKey, Answer*> answers;
+  for (Response& response : decoded) {
+    for (Answer& answer : response.*Answers) answers.emplace(key_of(answer), &answer);
   }
   Response whole;
   whole.*Answers = in_request_order(message->resources, answers);

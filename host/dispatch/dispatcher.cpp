@@ -4,9 +4,13 @@
 #include "dispatch/broker_answer.hpp"
 #include "dispatch/fanout.hpp"
 #include "dispatch/find_coordinator.hpp"
+#include "dispatch/paced_parts.hpp"
+#include "dispatch/request_limits.hpp"
 #include "dispatch/sasl.hpp"
 #include "runtime/guarded.hpp"
 #include "runtime/shard_of.hpp"
+
+#include <muster/protocol/apis.hpp>
 
 namespace muster::host {
 namespace {
@@ -18,6 +22,12 @@ constexpr std::string_view topic_resource = "2/";
 // What internal calls carry. Kafka lets only this client id write to internal topics.
 constexpr std::string_view host_principal = "User:muster";
 constexpr std::string_view host_client_id = "__admin_client";
+
+muster_request part_request(muster_request whole, const RoutePart& part) {
+  whole.body = to_abi(Bytes(part.body));
+  if (part.kind == RoutePart::Kind::keyed) whole.key = to_abi(std::string_view(part.key));
+  return whole;
+}
 
 }  // namespace
 
@@ -68,6 +78,7 @@ void Dispatcher::dispatch(const muster_request& request, ReplyTo to, TouchedShar
     return;
   }
   for (MirrorHint& hint : mirror_hints_) hint.inspect(request);
+  if (!admit(request, to)) return;
   switch (api->built_in) {
     case BuiltIn::api_versions: parts_.api_versions->answer(request, apis_, to); return;
     case BuiltIn::find_coordinator: parts_.find_coordinator->answer(request, std::move(to)); return;
@@ -81,9 +92,34 @@ void Dispatcher::dispatch(const muster_request& request, ReplyTo to, TouchedShar
   route({*api, request, std::move(to), touched});
 }
 
+bool Dispatcher::admit(const muster_request& request, const ReplyTo& to, std::uint32_t copies) {
+  if (request.body.size <= unchecked_body_bytes || request.connection == 0) return true;
+  const std::string why = exceeded_limit(request, limits_, copies);
+  if (why.empty()) return true;
+  log_limit(request, why);
+  if (const auto response = invalid_request_response(request, why)) {
+    to.body(*response);
+  } else {
+    to.deliver({AnswerKind::close, {}, {}});
+  }
+  return false;
+}
+
+void Dispatcher::log_limit(const muster_request& request, const std::string& why) {
+  if (spaces_.empty()) return;
+  const SpaceContext& context = spaces_.front().space->context();
+  if (!limit_log_.allows(context.clock->monotonic_ms())) return;
+  const protocol::ApiInfo* const api = protocol::find_api(request.api_key);
+  const std::string name =
+      api != nullptr ? std::string(api->name) : "API " + std::to_string(request.api_key);
+  context.observer->log(
+      MUSTER_LOG_WARN,
+      "refused " + name + " from " + std::string(from_abi(request.client_host)) + ": " + why);
+}
+
 void Dispatcher::route(Passing whole) {
   const ApiEntry& api = whole.api;
-  RouteParts routed;
+  RouteParts routed(limits_);
   routed.frame(from_abi(whole.request.body));
   const muster_code code = guarded(site(creator_name(api), "route"), nullptr, [&]() -> muster_code {
     if (api.broker_creates()) {
@@ -106,55 +142,78 @@ void Dispatcher::route(Passing whole) {
                                              : to_group(std::move(passing));
     return;
   }
+  if (!routed.exceeded().empty()) {
+    log_limit(whole.request, routed.exceeded());
+    refuse(whole, Error::invalid_request, routed.exceeded());
+    return;
+  }
   const bool single =
       routed.parts().size() == 1 && routed.parts().front().kind != RoutePart::Kind::every_shard;
   if (single) {
     to_part(whole, routed.parts().front(), whole.to);
   } else {
-    fan_out(whole, routed);
+    fan_out(whole, routed.take_parts());
   }
 }
 
-void Dispatcher::fan_out(const Passing& whole, const RouteParts& routed) {
+void Dispatcher::fan_out(const Passing& whole, std::vector<RoutePart> routed) {
   const ApiEntry& api = whole.api;
-  std::vector<std::pair<const RoutePart*, std::uint32_t>> all;
-  for (const RoutePart& part : routed.parts()) {
-    const std::uint32_t copies = part.kind == RoutePart::Kind::every_shard ? api.space->size() : 1;
-    for (std::uint32_t i = 0; i < copies; ++i) all.emplace_back(&part, i);
+  std::vector<std::pair<std::size_t, std::uint32_t>> all;  // index in `routed`, shard
+  for (std::size_t at = 0; at < routed.size(); ++at) {
+    const std::uint32_t copies =
+        routed[at].kind == RoutePart::Kind::every_shard ? api.space->size() : 1;
+    if (copies > 1 && !admit(part_request(whole.request, routed[at]), whole.to, copies)) return;
+    for (std::uint32_t i = 0; i < copies; ++i) all.emplace_back(at, i);
   }
   const auto fold = [this, &api](const muster_request& request,
                                  const std::vector<muster_bytes>& parts,
                                  Buffer& out) { return join(api, request, parts, out); };
   const auto fanout = std::make_shared<Fanout>(whole.request, all.size(), fold, whole.to);
-  if (all.empty()) fanout->finish();
-  std::uint64_t slot = 0;
-  for (const auto& [part, shard] : all) {
-    const ReplyTo part_to{fanout, slot++};
-    if (part->kind != RoutePart::Kind::every_shard) {
-      to_part(whole, *part, part_to);
-      continue;
+  if (all.empty()) return fanout->finish();
+  // Only a client's list of keys is paced and limited. The number of shards is fixed, and a client
+  // could not ask for fewer of them.
+  const std::size_t count = all.size();
+  const bool by_key = routed.front().kind == RoutePart::Kind::keyed;
+  const bool paced = by_key && count > PacedParts::round_size && api.space != nullptr;
+  // Later rounds run on any thread, so they must not write to the connection's state.
+  if (paced && whole.touched != nullptr)
+    (*whole.touched)[api.space].assign(api.space->size(), true);
+  auto start = [this, &api, by_key, fanout, list = std::move(routed), order = std::move(all),
+                touched = paced ? nullptr : whole.touched,
+                why = std::string()](const ReplyTo& to, std::uint64_t response_bytes) mutable {
+    const auto [at, shard] = order[to.slot];
+    const Passing passing{api, fanout->request(), to, touched};
+    if (list[at].kind == RoutePart::Kind::every_shard)
+      return to_each_shard(passing, list[at], shard);
+    const RoutePart part = std::move(list[at]);  // freed as the responses grow
+    if (!by_key || response_bytes <= limits_.response_bytes) return to_part(passing, part, to);
+    if (why.empty()) {
+      why = "the response exceeds limits.response_bytes=" + std::to_string(limits_.response_bytes);
+      log_limit(passing.request, why);
     }
-    muster_request copy = whole.request;
-    copy.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
-    copy.body = to_abi(Bytes(part->body));
-    Passing passing{api, copy, part_to, whole.touched};
-    if (!ready(*api.space)) {
-      refuse(passing, Error::not_coordinator, "the coordinator's topic does not exist");
-    } else {
-      to_shard(std::move(passing), *api.space, shard);
-    }
+    refuse({api, part_request(passing.request, part), to, touched}, Error::invalid_request, why);
+  };
+  Executor* const executor = paced ? api.space->context().executor : nullptr;
+  std::make_shared<PacedParts>(count, std::move(start), fanout, executor)->start_round();
+}
+
+void Dispatcher::to_each_shard(const Passing& whole, const RoutePart& part, std::uint32_t shard) {
+  muster_request copy = part_request(whole.request, part);
+  copy.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
+  Passing passing{whole.api, copy, whole.to, whole.touched};
+  if (!ready(*whole.api.space)) {
+    refuse(passing, Error::not_coordinator, "the coordinator's topic does not exist");
+  } else {
+    to_shard(std::move(passing), *whole.api.space, shard);
   }
 }
 
 void Dispatcher::to_part(const Passing& whole, const RoutePart& part, const ReplyTo& to) {
-  muster_request own = whole.request;
+  muster_request own = part_request(whole.request, part);
   own.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
-  own.key = to_abi(std::string_view(part.key));
-  own.body = to_abi(Bytes(part.body));
   Passing passing{whole.api, own, to, whole.touched};
   if (part.kind == RoutePart::Kind::shard) {
     Space* const space = find_space(part.key);
-    own.key = {};
     if (space != nullptr && space == whole.api.space && part.shard < space->size()) {
       to_shard(std::move(passing), *space, part.shard);
     } else {

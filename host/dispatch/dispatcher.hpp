@@ -6,6 +6,7 @@
 #include "dispatch/api_table.hpp"
 #include "dispatch/mirror_hint.hpp"
 #include "dispatch/route_parts.hpp"
+#include "runtime/log_throttle.hpp"
 #include "runtime/shard.hpp"
 
 #include <bitset>
@@ -41,6 +42,7 @@ class Dispatcher : public Caller {
   void add_unmirrored(const std::string& topic, Observer& observer) {
     mirror_hints_.emplace_back(topic, observer);
   }
+  void set_limits(const RequestLimits& limits) { limits_ = limits; }
 
   const ApiTable& apis() const { return apis_; }
   // The version must be one that the table has (ApiVersions: any).
@@ -70,7 +72,11 @@ class Dispatcher : public Caller {
   const std::string& creator_name(const ApiEntry& api) const;
   void to_broker(const muster_request& request, ReplyTo to);
   void route(Passing whole);
-  void fan_out(const Passing& whole, const RouteParts& routed);
+  void fan_out(const Passing& whole, std::vector<RoutePart> routed);
+  void to_each_shard(const Passing& whole, const RoutePart& part, std::uint32_t shard);
+  // Returns false after refusing a request that exceeds a limit.
+  bool admit(const muster_request& request, const ReplyTo& to, std::uint32_t copies = 1);
+  void log_limit(const muster_request& request, const std::string& why);
   void to_part(const Passing& whole, const RoutePart& part, const ReplyTo& to);
   void to_group(Passing keyed);
   void to_resource(Passing keyed);
@@ -81,6 +87,8 @@ class Dispatcher : public Caller {
   bool ready(const Space& space) const;
 
   DispatcherParts parts_;
+  RequestLimits limits_;
+  LogThrottle limit_log_;
   ApiTable apis_;
   std::deque<MirrorHint> mirror_hints_;
   std::vector<SpaceEntry> spaces_;

@@ -28,6 +28,7 @@ void Fanout::finish() {
   }
   Buffer folded;
   if (join_(request_.request(), bodies, folded)) {
+    parts_.clear();
     to_.body(folded);
   } else {
     to_.deliver({AnswerKind::close, {}, {}});

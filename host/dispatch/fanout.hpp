@@ -22,6 +22,7 @@ class Fanout : public AnswerSink {
   void deliver(std::uint64_t slot, Answer answer) override;
   // Folds at once: a request without parts.
   void finish();
+  const muster_request& request() const { return request_.request(); }
 
  private:
   StoredRequest request_;

@@ -1,6 +1,7 @@
 // Collects what a plugin's route slot says: one key for the whole request, or parts.
 #pragma once
 
+#include "config/request_limits.hpp"
 #include "runtime/bytes.hpp"
 
 #include <muster/abi/request.h>
@@ -22,7 +23,7 @@ struct RoutePart {
 
 class RouteParts {
  public:
-  RouteParts();
+  explicit RouteParts(const RequestLimits& limits = {});
   RouteParts(const RouteParts&) = delete;
   RouteParts& operator=(const RouteParts&) = delete;
 
@@ -31,12 +32,19 @@ class RouteParts {
   // The key of a whole request. Lives in the request's frame where the plugin pointed there.
   std::string_view key() const { return key_; }
   const std::vector<RoutePart>& parts() const { return parts_; }
+  std::vector<RoutePart> take_parts() { return std::move(parts_); }
+  // Names the limit that the parts exceed, in which case none is kept. Otherwise empty.
+  const std::string& exceeded() const { return exceeded_; }
   // The body of the request being routed, to know whether a key points into it.
   void frame(Bytes body) { frame_ = body; }
 
  private:
   void take_key(muster_str key);
+  void add(RoutePart part);
 
+  RequestLimits limits_;
+  std::uint64_t bytes_ = 0;
+  std::string exceeded_;
   muster_route_sink sink_{};
   Bytes frame_;
   bool whole_ = false;

@@ -205,6 +205,7 @@ void Host::Impl::make_dispatcher() {
   dispatcher = std::make_unique<Dispatcher>(
       DispatcherParts{broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
                       [this](std::uint64_t connection) { server->close_connection(connection); }});
+  dispatcher->set_limits(config.limits);
   find_coordinator->set_caller(*dispatcher);
   if (composition.options->boolean("internal.topics.mirror")) {
     mirror = std::make_unique<MirrorTopics>(
