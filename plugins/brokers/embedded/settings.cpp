@@ -63,6 +63,8 @@ Settings::Settings(const sdk::Options& options)
     : auto_create_topics(sdk::BoolOption(options, "auto.create.topics.enable")()),
       delete_topics(sdk::BoolOption(options, "delete.topic.enable")()),
       num_partitions(integer<std::int32_t>(options, "num.partitions")),
+      max_partitions(integer<std::int32_t>(options, "max.partitions")),
+      max_topic_partitions(integer<std::int32_t>(options, "max.partitions.per.topic")),
       replication_factor(integer<std::int16_t>(options, "default.replication.factor")),
       fetch_max_bytes(integer<std::int64_t>(options, "fetch.max.bytes")),
       fetch_session_slots(

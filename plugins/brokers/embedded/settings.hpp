@@ -19,6 +19,15 @@ inline constexpr muster_option declared_options[] = {
         .by_default("1")
         .range("1", "2147483647")
         .doc("Default number of partitions for a new topic"),
+    sdk::int_option("max.partitions")
+        .by_default("500000")
+        .range("1", "2147483647")
+        .doc(
+            "Maximum number of partitions of all topics; applies when a topic is created or grown"),
+    sdk::int_option("max.partitions.per.topic")
+        .by_default("200000")
+        .range("1", "16777216")
+        .doc("Maximum number of partitions of one topic; applies when it is created or grown"),
     sdk::int_option("default.replication.factor")
         .by_default("1")
         .range("1", "32767")
@@ -112,6 +121,8 @@ struct Settings {
   bool auto_create_topics;
   bool delete_topics;
   std::int32_t num_partitions;
+  std::int32_t max_partitions;
+  std::int32_t max_topic_partitions;
   std::int16_t replication_factor;
   std::int64_t fetch_max_bytes;
   std::size_t fetch_session_slots;

@@ -64,6 +64,8 @@ class Growing {
       return {Error::invalid_replica_assignment, *std::move(wrong)};
     }
     added_ += asked.count - now;
+    if (auto fault = partition_limit_fault(core_, change_, now, asked.count))
+      return *std::move(fault);
     if (!body_.validate_only && added_ <= max_partitions_per_request) {
       change_.grow(*topic, asked.count);
     }

@@ -80,7 +80,8 @@ class Creation {
         total += asked.num_partitions;
       }
     }
-    return total > max_partitions_per_request;
+    return total > max_partitions_per_request ||
+           std::ssize(body_.topics) > max_partitions_per_request;
   }
 
   CreateTopicsResponse all_refused(std::string_view why) {

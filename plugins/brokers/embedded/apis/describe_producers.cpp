@@ -5,6 +5,7 @@
 
 #include <muster/protocol/messages/describe_producers_request.hpp>
 #include <muster/protocol/messages/describe_producers_response.hpp>
+#include <muster/protocol/response_budget.hpp>
 
 #include "topics/topic_name.hpp"
 
@@ -42,6 +43,7 @@ class ProducersDescription {
         Result& result = topic.partitions.emplace_back();
         result.partition_index = index;
         describe(name, result);
+        budget_.spend(result.size(request_.version()));
       }
     }
     return std::move(response_);
@@ -49,6 +51,11 @@ class ProducersDescription {
 
  private:
   void describe(const std::string& name, Result& result) {
+    if (budget_.exhausted()) {
+      result.error_code = protocol::code(Error::invalid_request);
+      result.error_message = protocol::ResponseBudget::message;
+      return;
+    }
     if (auto wrong = topic_name_fault(name)) {
       return refuse(result, Error::invalid_topic_exception, *std::move(wrong));
     }
@@ -77,6 +84,7 @@ class ProducersDescription {
   const sdk::Request& request_;
   const Topics topics_;
   DescribeProducersResponse response_;
+  protocol::ResponseBudget budget_;
   std::deque<std::string> texts_;  // the response only points to them
 };
 

@@ -7,8 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include <codecs/codec.hpp>
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/response_budget.hpp>
+#include <muster/sdk/text.hpp>
 
 #include "records/batch_check.hpp"
 
@@ -128,7 +131,14 @@ class Production {
     if (topic.internal && request_.client_id() != admin_client && request_.connection() != 0) {
       return refuse(out, Error::invalid_topic_exception);
     }
-    auto checked = check_batch(*batch, {*topic.config, topic.name, data.index, now_ms_});
+    const std::size_t most = codecs::max_unpacked_size(request_.body().size());
+    if (cost_.unpacked_bytes > most) {
+      if (over_limit_.empty())
+        over_limit_ = sdk::text("The request exceeds the limit of ", most, " decompressed bytes.");
+      out.error_message = over_limit_;
+      return refuse(out, Error::message_too_large);
+    }
+    auto checked = check_batch(*batch, {*topic.config, topic.name, data.index, now_ms_, &cost_});
     if (!checked) return refuse(out, std::move(checked.error()), **partition);
     append(**partition, *checked, topic.config->flush_messages, out);
   }
@@ -155,12 +165,14 @@ class Production {
         refusal.error != Error::record_list_too_large) {
       out.log_start_offset = partition.offsets().start;
     }
+    if (budget_.exhausted()) return;
     // The response only points to texts.
     Refusal& kept = refusals_.emplace_back(std::move(refusal));
     if (!kept.message.empty()) out.error_message = kept.message;
     for (const RecordError& error : kept.record_errors) {
       out.record_errors.push_back({error.batch_index, error.message});
     }
+    budget_.spend(out.size(request_.version()));
   }
 
   Core& core_;
@@ -169,6 +181,9 @@ class Production {
   const Topics topics_;
   const std::int64_t now_ms_;
   std::deque<Refusal> refusals_;
+  CheckCost cost_;
+  std::string over_limit_;
+  protocol::ResponseBudget budget_;  // for error messages
   bool failed_ = false;
 };
 

@@ -81,6 +81,22 @@ std::optional<TopicFault> count_fault(std::int32_t partition_count, std::int16_t
 
 }  // namespace
 
+std::optional<TopicFault> partition_limit_fault(const Core& core,
+                                                const TopicRegistry::Change& change,
+                                                std::int32_t from, std::int32_t to) {
+  if (to > core.settings.max_topic_partitions) {
+    return TopicFault{Error::policy_violation,
+                      sdk::text("The topic would exceed max.partitions.per.topic=",
+                                core.settings.max_topic_partitions, ".")};
+  }
+  if (change.partition_count() + to - from > core.settings.max_partitions) {
+    return TopicFault{
+        Error::policy_violation,
+        sdk::text("The broker would exceed max.partitions=", core.settings.max_partitions, ".")};
+  }
+  return std::nullopt;
+}
+
 std::optional<std::string> replicas_fault(const Core& core, std::span<const std::int32_t> brokers) {
   if (brokers.empty()) {
     return "The manual partition assignment includes an empty replica list.";
@@ -129,6 +145,11 @@ std::expected<TopicRegistry::NewTopic, TopicFault> judge_topic(const Core& core,
                     "have all their log directories cordoned.")});
     }
     if (count == -1) count = core.settings.num_partitions;
+  }
+  // Groups must work on a full broker too.
+  if (!is_internal_topic(wanted.name)) {
+    if (auto fault = partition_limit_fault(core, change, 0, count))
+      return std::unexpected(*std::move(fault));
   }
   return TopicRegistry::NewTopic{wanted.name, random_uuid(core.host), count, *std::move(config)};
 }

@@ -37,6 +37,11 @@ std::expected<TopicRegistry::NewTopic, TopicFault> judge_topic(const Core& core,
                                                                const TopicRegistry::Change& change,
                                                                const WantedTopic& wanted);
 
+// Returns the limit that forbids growing a topic from `from` to `to` partitions, if there is one.
+std::optional<TopicFault> partition_limit_fault(const Core& core,
+                                                const TopicRegistry::Change& change,
+                                                std::int32_t from, std::int32_t to);
+
 // A list of brokers that must be exactly this one.
 std::optional<std::string> replicas_fault(const Core& core, std::span<const std::int32_t> brokers);
 

@@ -142,7 +142,9 @@ class RecordJudge {
   void add(const Parts&... parts) {
     constexpr std::size_t most_told = 10'000;
     ++error_count_;
-    if (errors_.size() < most_told) errors_.push_back({index_, sdk::text(parts...)});
+    const std::size_t count =
+        context_.cost != nullptr ? ++context_.cost->record_errors : error_count_;
+    if (errors_.empty() || count <= most_told) errors_.push_back({index_, sdk::text(parts...)});
   }
 
   std::string summary() const {
@@ -229,12 +231,17 @@ std::expected<CheckedBatch, Refusal> check_batch(const RecordBatchView& batch,
   if (const auto fault = header_fault(batch, context.config)) return refuse(*fault);
   RecordJudge judge(batch, context);
   RecordScanner scanner(to_scan(batch, context.config));
-  for (;;) {
-    const auto record = scanner.next();
-    if (!record) return refuse(error_of(record.error()));
-    if (!*record) break;
-    if (!judge.see(**record)) return refuse(Error::invalid_record);
+  auto record = scanner.next();
+  while (record && *record && judge.see(**record)) record = scanner.next();
+  if (context.cost != nullptr) context.cost->unpacked_bytes += scanner.unpacked_bytes();
+  if (!record && record.error() == RecordFault::bomb) {
+    return std::unexpected(Refusal{
+        Error::invalid_record,
+        sdk::text("The batch exceeds the limit of ",
+                  codecs::max_unpacked_size(batch.records().size()), " decompressed bytes.")});
   }
+  if (!record) return refuse(error_of(record.error()));
+  if (*record) return refuse(Error::invalid_record);  // its offset is not the next one
   if (auto refusal = judge.refusal()) return std::unexpected(*std::move(refusal));
   return copy_of(batch, context, judge.max_timestamp());
 }

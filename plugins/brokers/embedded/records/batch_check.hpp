@@ -42,11 +42,18 @@ struct CheckedBatch {
   }
 };
 
+// What the batches of one request have cost so far.
+struct CheckCost {
+  std::uint64_t unpacked_bytes = 0;
+  std::size_t record_errors = 0;
+};
+
 struct CheckContext {
   const TopicConfig& config;
   std::string_view topic;
   std::int32_t partition = 0;
   std::int64_t now_ms = 0;
+  CheckCost* cost = nullptr;  // added to, if set
 };
 
 std::expected<CheckedBatch, Refusal> check_batch(const protocol::RecordBatchView& batch,

@@ -40,6 +40,7 @@ class RecordScanner {
 
   // The next record; nothing after the last, which is also where the batch must end.
   std::expected<std::optional<ScannedRecord>, RecordFault> next();
+  std::uint64_t unpacked_bytes() const { return unpacked_; }
 
  private:
   ScannedRecord read_record();

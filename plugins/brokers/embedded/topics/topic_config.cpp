@@ -7,6 +7,7 @@
 #include <iterator>
 #include <limits>
 #include <optional>
+#include <set>
 
 #include <muster/sdk/text.hpp>
 
@@ -339,8 +340,9 @@ std::string_view TopicConfig::standard_value(std::string_view name) {
 
 std::vector<std::string> TopicConfig::list_items(std::string_view value) {
   std::vector<std::string> items;
+  std::set<std::string_view> seen;
   for (const std::string_view item : split(value)) {
-    if (std::ranges::find(items, item) == items.end()) items.emplace_back(item);
+    if (seen.insert(item).second) items.emplace_back(item);
   }
   return items;
 }

@@ -28,6 +28,7 @@ TopicRegistry::TopicRegistry(RegistryParts parts)
   for (const StoredTopic& stored : or_throw(parts_.metadata.topics())) {
     topics.put(or_throw(open(stored)));
     remember_name(stored.name);
+    partition_count_ += stored.partition_count;
   }
   published_.set(std::make_shared<TopicSet>(std::move(topics)));
 }
@@ -89,11 +90,18 @@ std::optional<std::string> TopicRegistry::Change::collision(std::string_view nam
   return *at->second.begin();
 }
 
-void TopicRegistry::Change::create(NewTopic topic) { created_.push_back(std::move(topic)); }
+void TopicRegistry::Change::create(NewTopic topic) {
+  added_partitions_ += topic.partition_count;
+  created_.push_back(std::move(topic));
+}
 
-void TopicRegistry::Change::remove(const Topic& topic) { removed_.push_back(&topic); }
+void TopicRegistry::Change::remove(const Topic& topic) {
+  added_partitions_ -= std::ssize(topic.partitions);
+  removed_.push_back(&topic);
+}
 
 void TopicRegistry::Change::grow(const Topic& topic, std::int32_t partition_count) {
+  added_partitions_ += partition_count - std::ssize(topic.partitions);
   grown_.push_back({&topic, partition_count});
 }
 
@@ -123,6 +131,7 @@ Stored<void> TopicRegistry::Change::commit() {
     for_each_removed([](Partition& partition) { partition.reopen(); });
     return done;
   }
+  registry_.partition_count_ += std::exchange(added_partitions_, 0);
   publish();
   log();
   if (news_.empty()) return {};

@@ -53,6 +53,8 @@ class TopicRegistry {
     const TopicSet& before() const { return *before_; }
     // Whether the name differs from a topic's only in '.' and '_'; the topic's name if so.
     std::optional<std::string> collision(std::string_view name) const;
+    // Of all topics, including what is planned here.
+    std::int64_t partition_count() const { return registry_.partition_count_ + added_partitions_; }
 
     void create(NewTopic topic);
     void remove(const Topic& topic);
@@ -81,6 +83,7 @@ class TopicRegistry {
     TopicRegistry& registry_;
     std::unique_lock<std::mutex> lock_;
     Topics before_;
+    std::int64_t added_partitions_ = 0;
     std::vector<NewTopic> created_;
     struct Reconfiguration {
       const Topic* topic;
@@ -108,6 +111,7 @@ class TopicRegistry {
   Announcer announcer_;
   Published<TopicSet> published_;
   std::mutex mutex_;
+  std::int64_t partition_count_ = 0;  // guarded by mutex_
   // Guarded by mutex_: names that are alike but for '.' and '_', by what they have in common.
   std::map<std::string, std::set<std::string>> alike_;
 };
