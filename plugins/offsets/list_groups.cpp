@@ -37,7 +37,7 @@ std::string_view trim(std::string_view text) {
 
 // No filter lets all through; a name that nothing has lets nothing through.
 bool passes(const std::vector<std::string>& filter, std::string_view value) {
-  return filter.empty() || std::ranges::find(filter, lower(value)) != filter.end();
+  return filter.empty() || std::ranges::binary_search(filter, lower(value));
 }
 
 // What Kafka compares a filter with: a streams group that is NotReady is found as not_ready only.
@@ -77,6 +77,8 @@ void list_groups(const ShardView& view, const sdk::Request& request,
   }
   std::vector<std::string> types;
   for (const std::string_view type : message.types_filter) types.push_back(lower(type));
+  std::ranges::sort(states);
+  std::ranges::sort(types);
 
   const Caller caller{view, request};
   const bool sees_all =

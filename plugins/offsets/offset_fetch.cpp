@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <optional>
 
+#include <muster/protocol/response_budget.hpp>
+
 #include "answers.hpp"
 #include "shard_view.hpp"
 
@@ -49,13 +51,14 @@ class GroupFetch {
   }
   std::optional<Error> refusal(FetchTopic& topic) const;
   std::vector<FetchedTopic> all(const TopicOffsets& offsets) const;
-  std::vector<FetchedTopic> asked(const TopicOffsets* offsets) const;
-  FetchedTopic read(const FetchTopic& topic, const TopicOffsets* offsets) const;
+  std::vector<FetchedTopic> asked(const TopicOffsets* offsets);
+  FetchedTopic read(const FetchTopic& topic, const TopicOffsets* offsets);
 
   const ShardView& view_;
   std::int16_t version_;
   Caller caller_;
   FetchGroup& group_;
+  protocol::ResponseBudget budget_;
 };
 
 FetchedGroup GroupFetch::run() {
@@ -79,6 +82,10 @@ FetchedGroup GroupFetch::run() {
   out.group_id = group_.group_id;
   if (group_.topics) {
     out.topics = asked(offsets);
+    if (budget_.exhausted()) {
+      view_.protocol.host.warn("refused OffsetFetch: ", protocol::ResponseBudget::message);
+      return fetch_error(group_, code(Error::invalid_request), version_);
+    }
   } else if (offsets != nullptr) {
     out.topics = all(*offsets);
   }
@@ -103,7 +110,7 @@ std::vector<FetchedTopic> GroupFetch::all(const TopicOffsets& offsets) const {
 }
 
 // Refused topics come last, as in Kafka.
-std::vector<FetchedTopic> GroupFetch::asked(const TopicOffsets* offsets) const {
+std::vector<FetchedTopic> GroupFetch::asked(const TopicOffsets* offsets) {
   std::vector<FetchedTopic> out;
   std::vector<FetchedTopic> refused;
   for (FetchTopic& topic : *group_.topics) {
@@ -133,7 +140,7 @@ std::optional<Error> GroupFetch::refusal(FetchTopic& topic) const {
   return std::nullopt;
 }
 
-FetchedTopic GroupFetch::read(const FetchTopic& topic, const TopicOffsets* offsets) const {
+FetchedTopic GroupFetch::read(const FetchTopic& topic, const TopicOffsets* offsets) {
   FetchedTopic out;
   out.name = topic.name;
   out.topic_id = topic.topic_id;
@@ -148,6 +155,7 @@ FetchedTopic GroupFetch::read(const FetchTopic& topic, const TopicOffsets* offse
         partitions == nullptr ? nullptr : find_partition(*partitions, partition);
     const bool usable = offset != nullptr && !of_another_topic(*offset, topic.topic_id);
     out.partitions.push_back(usable ? found(*offset) : nothing(partition));
+    if (usable) budget_.spend(offset->metadata_text().size());
   }
   return out;
 }

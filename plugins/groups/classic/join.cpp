@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "rebalance.hpp"
@@ -14,9 +15,9 @@ constexpr std::int16_t first_version_with_member_id_required = 4;
 // Each name once, as Kafka keeps them.
 SharedProtocols to_protocols(const protocol::JoinGroupRequest& message) {
   Protocols out;
+  std::set<std::string_view> seen;
   for (const auto& offered : message.protocols) {
-    const auto is_same = [&](const Protocol& known) { return known.name == offered.name; };
-    if (std::ranges::any_of(out, is_same)) continue;
+    if (!seen.insert(offered.name).second) continue;
     Protocol& one = out.emplace_back();
     one.name = offered.name;
     one.metadata.assign(offered.metadata.begin(), offered.metadata.end());

@@ -8,6 +8,7 @@
 #include "acknowledging/acknowledge.hpp"
 #include "fetching/delivery_step.hpp"
 #include "fetching/fetch_end.hpp"
+#include "list_index.hpp"
 #include "sessions/close_session.hpp"
 
 namespace muster::share {
@@ -21,10 +22,10 @@ protocol::Buffer body_of(const std::vector<PartitionResult>& results, std::int32
                          std::int16_t version) {
   ShareAcknowledgeResponse response;
   response.acquisition_lock_timeout_ms = lock_duration_ms;
+  ListIndex topics(response.responses,
+                   &ShareAcknowledgeResponse::ShareAcknowledgeTopicResponse::topic_id);
   for (const PartitionResult& result : results) {
-    auto topic =
-        std::ranges::find(response.responses, result.id.topic_id,
-                          &ShareAcknowledgeResponse::ShareAcknowledgeTopicResponse::topic_id);
+    auto topic = topics.find(result.id.topic_id);
     if (topic == response.responses.end()) {
       response.responses.push_back({result.id.topic_id, {}});
       topic = std::prev(response.responses.end());

@@ -4,6 +4,8 @@
 #include <span>
 #include <utility>
 
+#include "list_index.hpp"
+
 namespace muster::share {
 namespace {
 
@@ -15,9 +17,9 @@ constexpr bool compact = true;
 // Partitions of one topic stand together, in the order in which each topic first occurs.
 std::vector<std::vector<const PartitionAnswer*>> by_topic(const FetchAnswer& answer) {
   std::vector<std::vector<const PartitionAnswer*>> topics;
+  ListIndex index(topics, [](const auto& topic) { return topic.front()->id.topic_id; });
   for (const PartitionAnswer& one : answer.partitions) {
-    const auto found = std::ranges::find_if(
-        topics, [&](const auto& topic) { return topic.front()->id.topic_id == one.id.topic_id; });
+    const auto found = index.find(one.id.topic_id);
     if (found == topics.end()) {
       topics.push_back({&one});
     } else {

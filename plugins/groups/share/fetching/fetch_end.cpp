@@ -3,23 +3,29 @@
 #include <algorithm>
 #include <utility>
 
+#include "list_index.hpp"
+
 namespace muster::share {
 namespace {
 
 using protocol::Error;
 
-bool is_new(const PartitionAnswer& result, const Session& session) {
-  if (!result.records.empty() || result.error != Error::none) return true;
-  const SessionPartition* known = session.find(result.id);
-  return known != nullptr && known->is_owed;
+void keep_new(std::vector<PartitionAnswer>& results, const Session& session) {
+  ListIndex partitions(session.partitions, &SessionPartition::id);
+  std::erase_if(results, [&](const PartitionAnswer& result) {
+    if (!result.records.empty() || result.error != Error::none) return false;
+    const auto known = partitions.find(result.id);
+    return known == session.partitions.end() || !known->is_owed;
+  });
 }
 
 void note_answered(DeliveryStep& step, const AnsweredFetch& of, const FetchAnswer& answer) {
   SessionAnswered answered;
+  ListIndex partitions(of.session->partitions, &SessionPartition::id);
   for (const PartitionAnswer& one : answer.partitions) {
     if (!one.records.empty()) answered.delivered.push_back(one.id);
-    const SessionPartition* known = of.session->find(one.id);
-    const bool is_owed = known != nullptr && known->is_owed;
+    const auto known = partitions.find(one.id);
+    const bool is_owed = known != of.session->partitions.end() && known->is_owed;
     const bool failed = one.error != Error::none;
     if (failed && !is_owed) answered.failed.push_back(one.id);
     if (!failed && is_owed) answered.named.push_back(one.id);
@@ -30,8 +36,9 @@ void note_answered(DeliveryStep& step, const AnsweredFetch& of, const FetchAnswe
 }
 
 void add_acknowledged(FetchAnswer& answer, std::span<const PartitionResult> acknowledged) {
+  ListIndex partitions(answer.partitions, &PartitionAnswer::id);
   for (const PartitionResult& result : acknowledged) {
-    const auto found = std::ranges::find(answer.partitions, result.id, &PartitionAnswer::id);
+    const auto found = partitions.find(result.id);
     if (found != answer.partitions.end()) {
       found->acknowledge_error = result.error;
       continue;
@@ -71,8 +78,7 @@ FetchAnswer to_answer(DeliveryStep& step, const AnsweredFetch& of,
       answer.error = Error::invalid_share_session_epoch;
       answer.partitions.clear();
     } else {
-      std::erase_if(answer.partitions,
-                    [&](const PartitionAnswer& one) { return !is_new(one, *of.session); });
+      keep_new(answer.partitions, *of.session);
       note_answered(step, of, answer);
     }
   }

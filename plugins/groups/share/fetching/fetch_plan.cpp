@@ -1,6 +1,7 @@
 #include "fetching/fetch_plan.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "fetching/read_call.hpp"
 #include "fetching/reset_policy.hpp"
 #include "fetching/start_offset.hpp"
+#include "list_index.hpp"
 
 namespace muster::share {
 namespace {
@@ -26,8 +28,9 @@ class Planner {
 
   // True: a call is under way for it.
   bool plan() {
+    ListIndex failed(fetch_.failed, &PartitionResult::id);
     for (const TopicPartition& id : fetch_.partitions) {
-      if (!has_failed(id) && !step_.is_taken(id)) look_at(id);
+      if (!failed.contains(id) && !step_.is_taken(id)) look_at(id);
     }
     if (!failed_.empty()) step_.note(FetchFailed{token_, std::move(failed_)});
     if (!unknown_starts_.empty()) ask_for_starts();
@@ -36,10 +39,6 @@ class Planner {
   }
 
  private:
-  [[nodiscard]] bool has_failed(const TopicPartition& id) const {
-    return std::ranges::find(fetch_.failed, id, &PartitionResult::id) != fetch_.failed.end();
-  }
-
   void look_at(const TopicPartition& id) {
     const Leader* leader = step_.group.find_leader(id);
     if (leader == nullptr) return make_leader(id);
@@ -80,14 +79,15 @@ class Planner {
   }
 
   // What a call of this very fetch reads there; NULL: another's does.
-  [[nodiscard]] const PartitionRead* own_read(const Leader& leader,
-                                              const TopicPartition& id) const {
+  [[nodiscard]] const PartitionRead* own_read(const Leader& leader, const TopicPartition& id) {
     const auto call = step_.group.calls.find(leader.read_by);
     if (call == step_.group.calls.end() || call->second.kind != CallKind::records ||
         call->second.fetch != token_) {
       return nullptr;
     }
-    const auto read = std::ranges::find(call->second.reads, id, &PartitionRead::id);
+    if (indexed_call_ != call->first) call_reads_.emplace(call->second.reads, &PartitionRead::id);
+    indexed_call_ = call->first;
+    const auto read = call_reads_->find(id);
     return read == call->second.reads.end() ? nullptr : &*read;
   }
 
@@ -119,6 +119,9 @@ class Planner {
   const std::uint64_t token_;
   const WaitingFetch& fetch_;
   bool has_call_ = false;
+  std::optional<std::uint64_t> indexed_call_;
+  std::optional<ListIndex<const std::vector<PartitionRead>, TopicPartition PartitionRead::*>>
+      call_reads_;
   std::vector<PartitionRead> reads_;
   std::int32_t record_bytes_ = 0;  // the most of those that are read
   std::vector<TopicPartition> unknown_starts_;

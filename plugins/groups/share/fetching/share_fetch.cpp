@@ -10,6 +10,7 @@
 #include "fetching/delivery_step.hpp"
 #include "fetching/fetch_end.hpp"
 #include "fetching/fetch_plan.hpp"
+#include "list_index.hpp"
 #include "sessions/close_session.hpp"
 #include "sessions/topic_checks.hpp"
 
@@ -20,6 +21,7 @@ using protocol::Error;
 
 constexpr std::int16_t first_fetch_with_renew = 2;
 constexpr std::int8_t exact_mode = 1;  // the other one takes whole batches
+constexpr std::size_t max_session_partitions = 200'000;
 
 class ShareFetch {
  public:
@@ -66,6 +68,11 @@ class ShareFetch {
       step_.see_own_changes();
       return {};
     }
+    if (known->partitions.size() > max_session_partitions) {
+      context_.host.warn("refused ShareFetch: the session exceeds the limit of ",
+                         max_session_partitions, " partitions");
+      return std::unexpected(Error::invalid_request);
+    }
     end_overtaken_fetches(step_, member_, request_.connection());
     move_session(*known);
     return {};
@@ -99,8 +106,9 @@ class ShareFetch {
 
   void move_session(const Session& known) {
     SessionMoved moved{std::string(member_), next_session_epoch(known.epoch), {}, {}};
+    ListIndex partitions(known.partitions, &SessionPartition::id);
     for (const TopicPartition& id : named()) {
-      if (known.find(id) == nullptr) moved.added.push_back(id);
+      if (!partitions.contains(id)) moved.added.push_back(id);
     }
     for (const auto& topic : message_.forgotten_topics_data) {
       for (const std::int32_t partition : topic.partitions) {

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "list_index.hpp"
+
 namespace muster::share {
 namespace {
 
@@ -18,11 +20,11 @@ protocol::Buffer list_offsets_body(std::span<const TopicPartition> ids, std::int
                                    const sdk::Metadata& metadata) {
   ListOffsetsRequest request;
   request.replica_id = -1;
+  ListIndex topics(request.topics, &ListOffsetsRequest::ListOffsetsTopic::name);
   for (const TopicPartition& id : ids) {
     const auto topic = metadata.by_id(sdk::Uuid{id.topic_id.bytes});
     if (!topic) continue;
-    auto found = std::ranges::find(request.topics, topic->name(),
-                                   &ListOffsetsRequest::ListOffsetsTopic::name);
+    auto found = topics.find(topic->name());
     if (found == request.topics.end()) {
       request.topics.push_back({topic->name(), {}});
       found = std::prev(request.topics.end());

@@ -14,6 +14,7 @@
 #include <muster/protocol/messages/read_share_group_state_summary_response.hpp>
 #include <muster/protocol/messages/write_share_group_state_request.hpp>
 #include <muster/protocol/messages/write_share_group_state_response.hpp>
+#include <muster/protocol/response_budget.hpp>
 #include <muster/sdk/host.hpp>
 
 #include <algorithm>
@@ -135,13 +136,20 @@ bool is_of_use(const Request& message) {
 template <class Response, class Request, class Decide>
 protocol::Buffer answer(const Request& message, std::int16_t version, Decide&& decide) {
   Response response;
+  protocol::ResponseBudget budget;
   for (const auto& topic : message.topics) {
     auto& result = response.results.emplace_back();
     result.topic_id = topic.topic_id;
     for (const auto& asked : topic.partitions) {
       typename Response::PartitionResult& out = result.partitions.emplace_back();
       out.partition = asked.partition;
+      if (budget.exhausted()) {
+        set_error(out, Error::invalid_request);
+        out.error_message = protocol::ResponseBudget::message;
+        continue;
+      }
       set_error(out, decide(TopicPartition{topic.topic_id, asked.partition}, asked, out));
+      budget.spend(out.size(version));
     }
   }
   protocol::Buffer body;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "list_index.hpp"
 #include "state/error_text.hpp"
 
 namespace muster::share {
@@ -37,6 +38,7 @@ Deletion delete_offsets(const StateContext& context, const sdk::Request& request
   const sdk::Principal who{request.principal(), request.client_host()};
   Deletion deletion{{}, context.writes(message.group_id), {}};
   DeleteOffsetsResponse response;
+  ListIndex deleted(deletion.topics);
   for (const auto& asked : message.topics) {
     auto& out = response.responses.emplace_back();
     out.topic_name = asked.topic_name;
@@ -45,7 +47,8 @@ Deletion delete_offsets(const StateContext& context, const sdk::Request& request
       set_error(out, Error::topic_authorization_failed);
     } else if (!topic) {
       set_error(out, Error::unknown_topic_or_partition);
-    } else if (!forget(group, *topic, deletion.writes)) {
+    } else if (!deleted.contains(protocol::Uuid{topic->id().bytes}) &&
+               !forget(group, *topic, deletion.writes)) {
       set_error(out, Error::unknown_topic_or_partition);
       out.error_message = "The group has no offsets for this topic.";
     } else {

@@ -13,7 +13,8 @@ constexpr std::optional<std::string_view> text_of(protocol::Error error) {
   using protocol::Error;
   switch (error) {
     case Error::invalid_request:
-      return "The share partition is not initialized, or a partition or epoch is negative.";
+      return "The share partition is not initialized, a partition or epoch is negative, or the "
+             "request exceeds a limit.";
     case Error::fenced_leader_epoch:
       return "The leader epoch is older than the share partition's leader epoch.";
     case Error::fenced_state_epoch:

@@ -1,7 +1,7 @@
 // What one decision makes of a group's stored share partitions. [shard]
 #include "state/state_writes.hpp"
 
-#include <algorithm>
+#include <muster/sdk/failure.hpp>
 
 #include "state/merge_batches.hpp"
 #include "state/state_records.hpp"
@@ -25,19 +25,17 @@ Error check_place(const TopicPartition& at, const sdk::Metadata& metadata) {
 }  // namespace
 
 const StateHeader* StateWrites::header(const TopicPartition& at) const {
-  const auto touched = std::ranges::lower_bound(touched_, at, {}, &Touched::at);
-  if (touched != touched_.end() && touched->at == at) {
-    return touched->header ? &*touched->header : nullptr;
+  if (const auto touched = touched_.find(at); touched != touched_.end()) {
+    return touched->second.header ? &*touched->second.header : nullptr;
   }
   return states_.find(group_, at);
 }
 
 StateWrites::Touched& StateWrites::touch(const TopicPartition& at) {
-  const auto place = std::ranges::lower_bound(touched_, at, {}, &Touched::at);
-  if (place != touched_.end() && place->at == at) return *place;
+  if (const auto place = touched_.find(at); place != touched_.end()) return place->second;
   Touched touched{at, std::nullopt, states_.find(group_, at), {}};
   if (touched.base != nullptr) touched.header = *touched.base;
-  return *touched_.insert(place, std::move(touched));
+  return touched_.emplace(at, std::move(touched)).first->second;
 }
 
 Error StateWrites::initialize(const TopicPartition& at, const Initialization& with,
@@ -136,7 +134,7 @@ void StateWrites::remove(const TopicPartition& at) { remove(touch(at)); }
 
 void StateWrites::remove_all() {
   for (const auto& [at, state] : states_.of(group_)) touch(at);
-  for (Touched& partition : touched_) remove(partition);
+  for (auto& [at, partition] : touched_) remove(partition);
 }
 
 void StateWrites::remove(Touched& partition) {
@@ -183,6 +181,12 @@ void StateWrites::delete_updates(const Touched& partition) {
 }
 
 void StateWrites::end_record(std::size_t start, std::optional<std::size_t> value_start) {
+  // Every key repeats the group id, so a small request could otherwise use up all memory before the
+  // host sees the size of the batch.
+  if (bytes_.size() > std::size_t{64} << 20) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                       "the change exceeds the limit of 64 MiB of share state");
+  }
   if (value_start) {
     records_.push_back({start, *value_start, bytes_.size()});
   } else {

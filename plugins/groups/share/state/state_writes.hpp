@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <map>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -96,8 +97,8 @@ class StateWrites {
   const StoredStates& states_;
   std::string_view group_;
   WriteRules rules_;
-  std::vector<Touched> touched_;  // ascending
-  protocol::Buffer bytes_;        // keys and values, one after the other
+  std::map<TopicPartition, Touched> touched_;
+  protocol::Buffer bytes_;                     // keys and values, one after the other
   std::vector<Record> records_;
 };
 
