@@ -1,0 +1,13 @@
+# The limits of docs/limits.md.
+add_library(costly_requests STATIC costly_requests.cpp)
+target_link_libraries(costly_requests PUBLIC muster::protocol PRIVATE muster_warnings)
+
+add_executable(limits_test limits_test.cpp)
+target_link_libraries(limits_test
+  PRIVATE costly_requests sockets_kit muster_host_dispatch muster_warnings GTest::gmock_main)
+gtest_discover_tests(limits_test TEST_PREFIX "limits." PROPERTIES LABELS sockets TIMEOUT 300)
+
+add_executable(memory_cap_test memory_cap_test.cpp)
+target_link_libraries(memory_cap_test PRIVATE costly_requests sockets_kit muster_warnings GTest::gmock_main)
+add_test(NAME limits.memory_cap COMMAND memory_cap_test)
+set_tests_properties(limits.memory_cap PROPERTIES LABELS "full;faults" TIMEOUT 1800)
