@@ -151,13 +151,16 @@ class Alterer {
     std::vector<std::string> items = split_list(
         own == altered.end() ? context_.options.text(*option).value_or("") : own->second);
     std::erase(items, "");
-    for (const std::string& item : split_list(*config.value)) {
-      const auto at = std::ranges::find(items, item);
-      if (operation(config) == Operation::append) {
-        if (at == items.end()) items.push_back(item);
-      } else if (at != items.end()) {
-        items.erase(at);
+    const std::vector<std::string> given = split_list(*config.value);
+    if (operation(config) == Operation::append) {
+      std::set<std::string> present(items.begin(), items.end());
+      for (const std::string& item : given) {
+        if (present.insert(item).second) items.push_back(item);
       }
+    } else {
+      // Each mention removes one occurrence.
+      std::multiset<std::string> removed(given.begin(), given.end());
+      std::erase_if(items, [&](const std::string& item) { return !removed.extract(item).empty(); });
     }
     const std::string text = join_list(items);
     if (text.size() > most_value_bytes) {

@@ -79,10 +79,15 @@ Verdict edit_list(const Config& config, ConfigOverrides& configs) {
   const auto own = configs.find(config.name);
   std::vector<std::string> items = TopicConfig::list_items(
       own == configs.end() ? TopicConfig::standard_value(config.name) : own->second);
-  for (std::string& item : TopicConfig::list_items(*config.value)) {
-    const auto at = std::ranges::find(items, item);
-    if (appends && at == items.end()) items.push_back(std::move(item));
-    if (!appends && at != items.end()) items.erase(at);
+  const std::vector<std::string> given = TopicConfig::list_items(*config.value);
+  if (appends) {
+    const std::set<std::string> present(items.begin(), items.end());
+    for (const std::string& item : given) {
+      if (!present.contains(item)) items.push_back(item);
+    }
+  } else {
+    const std::set<std::string> removed(given.begin(), given.end());
+    std::erase_if(items, [&](const std::string& item) { return removed.contains(item); });
   }
   std::string text = TopicConfig::list_text(items);
   if (text.size() > most_value_bytes) {
