@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
-#include <map>
 #include <type_traits>
+#include <unordered_map>
 #include <utility>
 
 namespace muster::share {
@@ -36,7 +36,7 @@ class ListIndex {
 
   Vector& items_;
   KeyOf key_of_;
-  std::map<Key, std::ptrdiff_t> positions_;
+  std::unordered_map<Key, std::ptrdiff_t> positions_;
   std::size_t indexed_ = 0;
   std::size_t lookups_ = 0;
 };

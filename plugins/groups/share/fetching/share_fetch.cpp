@@ -63,15 +63,18 @@ class ShareFetch {
     if (const Error wrong = check_session(message_, known); wrong != Error::none) {
       return std::unexpected(wrong);
     }
+    std::size_t named_count = 0;
+    for (const auto& topic : message_.topics) named_count += topic.partitions.size();
+    const std::size_t kept = epoch > opening_epoch ? known->partitions.size() : 0;
+    if (std::max(named_count, kept) > max_session_partitions) {
+      context_.host.warn("refused ShareFetch: the session exceeds the limit of ",
+                         max_session_partitions, " partitions");
+      return std::unexpected(Error::invalid_request);
+    }
     if (epoch == opening_epoch) return open_session(known);
     if (epoch == closing_epoch) {
       step_.see_own_changes();
       return {};
-    }
-    if (known->partitions.size() > max_session_partitions) {
-      context_.host.warn("refused ShareFetch: the session exceeds the limit of ",
-                         max_session_partitions, " partitions");
-      return std::unexpected(Error::invalid_request);
     }
     end_overtaken_fetches(step_, member_, request_.connection());
     move_session(*known);
