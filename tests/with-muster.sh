@@ -2,6 +2,7 @@
 # Runs a command against a Muster of its own: with-muster.sh [--build DIR] [--config FILE] [--set NAME=VALUE]... COMMAND ARG...
 # In ARG, {} stands for the server's HOST:PORT. The server gets any free port and an empty data folder, must outlive
 # the command and end by SIGTERM with 0; its log is shown where something failed. Ends with the command's status.
+# Classic groups have no initial rebalance delay unless --set gives one.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 build=$here/../build/release config=$here/../config/embedded.toml sets=()
@@ -14,6 +15,7 @@ while [ $# -gt 0 ]; do
   esac
 done
 [ $# -gt 0 ] || { sed -n 2p "$0" >&2; exit 2; }
+[[ ${sets[*]} == *group.initial.rebalance.delay.ms=* ]] || sets+=(--set group.initial.rebalance.delay.ms=0)
 work=$(mktemp -d)
 : >"$work/log"
 "$build/bin/muster" serve "$config" --set listener.bind=127.0.0.1:0 --set admin.bind=127.0.0.1:0 \

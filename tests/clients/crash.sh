@@ -25,7 +25,7 @@ end() {
   [ ! -f "$work/pid" ] || kill -9 "$(cat "$work/pid")" 2>/dev/null
 }
 trap end EXIT
-export CRASH_COMMAND=${CRASH_HOST:-$build/bin/muster$'\n'serve$'\n'$here/../../config/embedded.toml}
+export CRASH_COMMAND=${CRASH_HOST:-$build/bin/muster$'\n'serve$'\n'$here/../../config/embedded.toml$'\n'--set$'\n'group.initial.rebalance.delay.ms=0}
 export CRASH_WORK=$work CRASH_KILLS=$kills CRASH_SEED=$seed KIT_TIMEOUT=$((180 + kills * 20))
 "$here/kit.sh" "127.0.0.1:$port" "$scenario"
 status=$?

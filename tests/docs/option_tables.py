@@ -39,8 +39,7 @@ in `[features]`. A *group config* is
 [set per group at run time](configuration.md#group-configs).
 
 Where a default or limit names another option, that option's value applies. Internal
-options are hidden from DescribeConfigs and `muster plugin options`. The built-in
-configuration, [config/embedded.toml](../config/embedded.toml), overrides some defaults.
+options are hidden from DescribeConfigs and `muster plugin options`.
 """
 
 

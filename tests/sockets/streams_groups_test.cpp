@@ -119,8 +119,8 @@ class StreamsGroups : public ::testing::Test {
     return client.ask<protocol::SyncGroupResponse>(sync, 5).message.error_code;
   }
 
-  Served host{{"group.streams.initial.rebalance.delay.ms=0", "assignor.wait.ms=60000",
-               "group.streams.assignment.interval.ms=0"}};
+  Served host{{"group.initial.rebalance.delay.ms=0", "group.streams.initial.rebalance.delay.ms=0",
+               "assignor.wait.ms=60000", "group.streams.assignment.interval.ms=0"}};
   Client client{host.port()};
   StreamsMember member{client, "g"};
   std::string classic_id;
