@@ -33,6 +33,7 @@ protocol::Buffer body_of(const std::vector<PartitionResult>& results, std::int32
     auto& partition = topic->partitions.emplace_back();
     partition.partition_index = result.id.partition;
     partition.error_code = protocol::code(result.error);
+    if (result.error != Error::none) partition.current_leader = {-1, -1};  // unknown
   }
   protocol::Buffer body;
   protocol::encode(response, version, body);

@@ -65,8 +65,11 @@ class BodyWriter {
     out_.write_nullable_string(std::nullopt, compact);
     out_.write_int16(protocol::code(one.acknowledge_error));
     out_.write_nullable_string(std::nullopt, compact);
-    out_.write_int32(0);  // leader: said only by who is not the leader
-    out_.write_int32(0);
+    // Leader id and epoch. Clients read them only after an error, where 0 would name a broker.
+    const bool failed =
+        one.error != protocol::Error::none || one.acknowledge_error != protocol::Error::none;
+    out_.write_int32(failed ? -1 : 0);
+    out_.write_int32(failed ? -1 : 0);
     end_tags();
     out_.write_count(one.records.size(), compact);
     if (!one.records.empty()) cuts_.push_back({out_.position(), one.records});

@@ -57,6 +57,8 @@ TEST(ShareFetchAnswer, IsWhatTheCodecWouldHaveWritten) {
   expected.responses[1].partitions.resize(1);
   expected.responses[1].partitions[0].partition_index = 3;
   expected.responses[1].partitions[0].error_code = 100;
+  expected.responses[0].partitions[1].current_leader = {-1, -1};
+  expected.responses[1].partitions[0].current_leader = {-1, -1};
   Buffer body;
   protocol::encode(expected, 2, body);
   EXPECT_EQ(joined(*to_body(answer)), body);
