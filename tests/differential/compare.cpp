@@ -60,6 +60,12 @@ bool are_alike_but_for_ties(const Rest& first, const Rest& second) {
   return first.shapes() == second.shapes();
 }
 
+// A rejected request leaves the group as if it had not been sent.
+bool was_rejected(const Entry& entry) {
+  return !entry.answer.empty() && entry.answer[0].name == "error_code" &&
+         entry.answer[0].value != "0";
+}
+
 class Comparer {
  public:
   Comparer(const std::vector<Excuse>& excuses, Ties ties, Comparison& result)
@@ -84,6 +90,10 @@ class Comparer {
   bool are_alike(const Entry& first, const Entry& second) {
     if (first == second) return true;
     if (first.step != second.step || first.asked != second.asked) return false;
+    if (was_rejected(first) && second.answer.size() == 1 && second.answer[0].name == "not_sent") {
+      ++result_.excused[second.answer[0].value];
+      return true;
+    }
     if (first.answer.size() != second.answer.size()) return false;
     std::map<std::string, int> excused;
     for (std::size_t i = 0; i < first.answer.size(); ++i) {

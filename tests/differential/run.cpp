@@ -75,10 +75,12 @@ Run::Outcome Run::heartbeat(ModelClient& client, const HeartbeatRequest& request
   Outcome outcome{answer.error_code != 0, false};
   if (request.member_epoch == -1 || request.member_epoch == -2) {
     if (!outcome.is_error) client.left();
+    if (!outcome.is_error) instance_holders_.erase(client.spec().id);
     if (!outcome.is_error && request.member_epoch == -1) known_.erase(client.spec().id);
     return outcome;
   }
   if (!outcome.is_error) known_.insert(client.spec().id);
+  if (!outcome.is_error && request.instance_id) instance_holders_.insert(client.spec().id);
   if (!outcome.is_error && request.active_tasks) client.told_held();
   const auto epoch = client.epoch();
   if (!is_lie || !outcome.is_error) client.follow(answer);
@@ -121,6 +123,12 @@ void Run::take(const Join& step) {
   const bool is_sound = step.topology < script_.sound_topologies;
   const bool is_wrong = step.flaw != JoinFlaw::none || !is_sound;
   if (is_sound) newest_topology_ = step.topology;
+  // Kafka rejects this join and Muster accepts it, so the rest of the script would diverge.
+  if (step.flaw == JoinFlaw::none && instance_holders_.contains(client.spec().id)) {
+    return tell("v" + std::to_string(client.spec().version) + " " +
+                    words_of(join_request(script_, client, step), renaming_),
+                {{"not_sent", "repeated static join"}});
+  }
   // Which one the group would have is known before its topics are waited for.
   const auto stored_before = stored_topology_;
   if (!stored_topology_) stored_topology_ = step.topology;

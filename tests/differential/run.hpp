@@ -56,6 +56,8 @@ class Run {
   Renaming renaming_;
   std::vector<ModelClient> clients_;
   std::set<std::string> known_;  // members that have come in and not left for good
+  // Ids of static members that have joined and not left.
+  std::set<std::string> instance_holders_;
   std::optional<std::size_t> stored_topology_;
   std::size_t newest_topology_ = 0;  // that was sound and joined with
   Shape shape_;

@@ -93,6 +93,8 @@ std::expected<Subject, Refusal> join_static(const Group& group, const HeartbeatR
   if (holder == nullptr) return new_or_known(group, std::move(id));
   const Member& departed = *group.find_member(*holder);
   if (!departed.metadata.classic && departed.current.epoch != static_leave_epoch) {
+    // The holder itself joins again after a lost response or after it was fenced.
+    if (*holder == id) return new_or_known(group, std::move(id));
     return std::unexpected(unreleased_instance(heartbeat, *holder));
   }
   return replacing(group, holder, std::move(id));

@@ -76,6 +76,8 @@ std::expected<const Member*, Refusal> find_joining(const Group& group,
   if (!heartbeat.instance_id) return group.find_member(heartbeat.member_id);
   const std::string* holder = group.static_member(*heartbeat.instance_id);
   if (holder == nullptr) return group.find_member(heartbeat.member_id);
+  // The holder itself joins again after a lost response or after it was fenced.
+  if (*holder == heartbeat.member_id) return group.find_member(*holder);
   const Member* departed = group.find_member(*holder);
   if (departed->current.epoch == static_leave_epoch) return departed;
   return std::unexpected(Refusal{

@@ -18,6 +18,7 @@ const std::string* replaced(const Group& group, const HeartbeatRequest& heartbea
   if (sender == nullptr || heartbeat.member_epoch != join_epoch || !heartbeat.instance_id) {
     return nullptr;
   }
+  if (sender->current.epoch != static_leave_epoch) return nullptr;
   const std::string* holder = group.static_member(*heartbeat.instance_id);
   return holder != nullptr && group.find_member(*holder) == sender ? holder : nullptr;
 }

@@ -189,11 +189,6 @@ class Walk {
       client.owned.clear();
       return;
     }
-    // The answer to its join was lost, and an instance in use is not given away: it leaves first.
-    if (got->error == 111) {
-      rig.send(beats(client.id, -2).with_instance(*client.instance));
-      return;
-    }
     ASSERT_EQ(got->error, 0) << *got;
     client.epoch = got->epoch;
     if (got->assignment) client.owned = singly(*got->assignment);

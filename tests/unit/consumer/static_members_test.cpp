@@ -89,8 +89,14 @@ TEST_P(ConsumerGroupStaticMembers, AnInstanceInUseIsNotReleased) {
             "Static member m2 with instance id i1 cannot join the group because "
             "the instance id is owned by m1 member.");
   EXPECT_THAT(rig.last.writes, IsEmpty());
-  // Not even for the member that holds it.
-  EXPECT_EQ(rig.send(joins("m1", {"foo"}).with_instance("i1"))->error, 111);
+}
+
+TEST_P(ConsumerGroupStaticMembers, ARepeatedJoinGetsTheAssignmentAndChangesNothing) {
+  const Answer again = rig.beat(joins("m1", {"foo"}).with_instance("i1"));
+  EXPECT_EQ(again.error, 0);
+  EXPECT_EQ(again.epoch, 2);
+  EXPECT_TRUE(again.assignment && !again.assignment->empty());
+  EXPECT_THAT(rig.stored(), IsEmpty());
 }
 
 TEST_P(ConsumerGroupStaticMembers, TheReplacedMemberIsFenced) {

@@ -251,7 +251,13 @@ TEST_P(StreamsGroupAssignment, AStaticMemberComesBackToItsTasksWithoutABump) {
   EXPECT_EQ(beat(beats("m1", 2).with_instance("i1")), "error 82");
   EXPECT_EQ(beat(beats("m2", 2).with_instance("i2")), "error 25");
   EXPECT_EQ(beat(joins("m3", stateless).with_instance("i1")), "error 111");
-  EXPECT_EQ(beat(joins("m2", stateless).with_instance("i1")), "error 111");
+  EXPECT_EQ(beat(joins("m2", stateless).with_instance("i1").on("p")), "2 [A0:0 A0:1 A0:2]");
+}
+
+TEST_P(StreamsGroupAssignment, ARepeatedStaticJoinGetsTheSameResponse) {
+  EXPECT_EQ(beat(joins("m1", stateless).with_instance("i1")), "2 [A0:0 A0:1 A0:2]");
+  EXPECT_EQ(beat(joins("m1", stateless).with_instance("i1")), "2 [A0:0 A0:1 A0:2]");
+  EXPECT_EQ(rig.stored(), "");
 }
 
 TEST_P(StreamsGroupAssignment, AStaticMemberThatStaysAwayIsRemoved) {

@@ -101,7 +101,7 @@ TEST_F(StreamsGroupMembers, AnInstanceThatIsThereCannotBeTaken) {
   const std::string message =
       " with instance id i1 cannot join the group because the instance id is owned by m1 member.";
   expect_refused(from("m2", 0, "i1"), Error::unreleased_instance_id, "Static member m2" + message);
-  expect_refused(from("m1", 0, "i1"), Error::unreleased_instance_id, "Static member m1" + message);
+  expect_sender(from("m1", 0, "i1"), group.find_member("m1"));
 }
 
 TEST_F(StreamsGroupMembers, AnInstanceThatLeftForAWhileIsReplaced) {
