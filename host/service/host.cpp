@@ -8,6 +8,7 @@
 #include "net/connection_quota.hpp"
 #include "net/io_pool.hpp"
 #include "observe/admin_server.hpp"
+#include "runtime/tracked_clock.hpp"
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
@@ -43,7 +44,7 @@ struct Host::Impl {
                   [this](std::string_view space, std::uint32_t shard) {
                     return shard_owner(space, shard);
                   },
-                  &data_folder}),
+                  &data_folder, clock.service()}),
         composition(std::move(its_composition)) {}
 
   std::string start();
@@ -62,7 +63,8 @@ struct Host::Impl {
   HostConfig config;
   // Raised before any plugin is created, because plugins size their file caches by it.
   const std::uint64_t open_files = raise_open_file_limit();
-  SystemClock clock;
+  SystemClock system_clock;
+  TrackedClock clock{system_clock};
   Log log;
   Metrics metrics;
   HostObserver observer;

@@ -10,6 +10,7 @@
 #include "service/data_folder.hpp"
 
 #include <muster/abi/host.h>
+#include <muster/abi/timestamp_age.h>
 
 #include <functional>
 #include <map>
@@ -34,6 +35,7 @@ struct ServiceParts {
   std::function<std::pair<std::string, std::uint64_t>(std::string_view space, std::uint32_t shard)>
       shard_owner;
   DataFolder* data_folder = nullptr;
+  const muster_timestamp_age_v1* timestamp_age = nullptr;
 };
 
 class Services {

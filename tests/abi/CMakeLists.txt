@@ -1,7 +1,7 @@
 # The border: layout, headers, doors, the C++ layer, and the installed SDK. Label abi.
 
 # Compiling is the test.
-add_library(abi_layout OBJECT layout_0_1.c)
+add_library(abi_layout OBJECT layout_0_1.c layout_timestamp_age.c)
 target_link_libraries(abi_layout PRIVATE muster::sdk muster_warnings)
 
 # Every header alone: the C ones as C11 and C++20, the layer as C++20.

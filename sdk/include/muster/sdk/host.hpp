@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/host.h>
+#include <muster/abi/timestamp_age.h>
 
 #include <cstdint>
 #include <cstring>
@@ -56,6 +57,7 @@ class Host {
       : table_(table),
         log_(service<muster_log_v1>(MUSTER_SERVICE_LOG)),
         clock_(service<muster_clock_v1>(MUSTER_SERVICE_CLOCK)),
+        ages_(service<muster_timestamp_age_v1>(MUSTER_SERVICE_TIMESTAMP_AGE)),
         random_(service<muster_random_v1>(MUSTER_SERVICE_RANDOM)),
         metrics_(service<muster_metrics_v1>(MUSTER_SERVICE_METRICS)),
         authorize_(service<muster_authorize_v1>(MUSTER_SERVICE_AUTHORIZE)),
@@ -91,6 +93,18 @@ class Host {
   std::int64_t wall_ms() const { return offered(clock_, &muster_clock_v1::wall_ms)(clock_->self); }
   std::int64_t monotonic_us() const {
     return offered(clock_, &muster_clock_v1::monotonic_us)(clock_->self);
+  }
+  // The monotonic time since the wall clock last showed `timestamp_ms`, or nothing if it has not
+  // shown that time. On a host without muster.timestamp_age/1, this is the wall-clock difference.
+  std::optional<std::int64_t> age_ms(std::int64_t timestamp_ms) const {
+    if (ages_ != nullptr) {
+      const std::int64_t age =
+          offered(ages_, &muster_timestamp_age_v1::age_ms)(ages_->self, timestamp_ms);
+      return age < 0 ? std::nullopt : std::optional(age);
+    }
+    const std::int64_t now = wall_ms();
+    if (timestamp_ms > now) return std::nullopt;
+    return timestamp_ms < 0 && now > INT64_MAX + timestamp_ms ? INT64_MAX : now - timestamp_ms;
   }
 
   void fill_random(std::span<std::uint8_t> out) const {
@@ -151,6 +165,7 @@ class Host {
   const muster_host* table_;
   const muster_log_v1* log_;
   const muster_clock_v1* clock_;
+  const muster_timestamp_age_v1* ages_;
   const muster_random_v1* random_;
   const muster_metrics_v1* metrics_;
   const muster_authorize_v1* authorize_;
