@@ -155,7 +155,12 @@ std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {
 }
 
 sdk::Expiry Shard::expires(std::string_view group) const {
-  return classic::expires(existing(group));
+  sdk::Expiry expiry = classic::expires(existing(group));
+  // A stored time in the future counts from the load.
+  if (expiry.when == sdk::Expiry::When::from_time && !host_.age_ms(expiry.from_ms)) {
+    expiry.from_ms = loaded_ms_;
+  }
+  return expiry;
 }
 
 // Who waits is told at once to join again, even if the conversion is then refused.

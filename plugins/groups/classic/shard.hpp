@@ -48,6 +48,7 @@ class Shard {
   const sdk::Host& host_;
   const sdk::Metric& rebalances_;
   sdk::ShardHost shard_;
+  std::int64_t loaded_ms_ = host_.wall_ms();
   State state_;
 };
 

@@ -50,24 +50,27 @@ std::size_t count_after(const Group& group, std::string_view before, std::string
   return count;
 }
 
-std::optional<std::int64_t> last_match_ms(const Group& group) {
-  std::optional<std::int64_t> last;
+std::int64_t since_last_match_ms(const Context& context, const Group& group) {
+  std::int64_t least = INT64_MAX;
+  std::optional<std::int64_t> previous;  // expressions matched together share a timestamp
   for (const auto& [pattern, resolved] : group.resolved_regexes()) {
-    last = std::max(last.value_or(resolved.timestamp), resolved.timestamp);
+    if (previous == resolved.timestamp) continue;
+    previous = resolved.timestamp;
+    least = std::min(least, groups::since_last_run_ms(context.host, resolved.timestamp));
   }
-  return last;
+  return least;
 }
 
 // `wanted`: how many different expressions there will be; is_new: one of them was never matched.
 bool is_due(const Context& context, const Group& group, std::size_t wanted, bool is_new) {
-  const std::int64_t now = context.now_ms();
+  const std::int64_t now = context.monotonic_ms();
   if (group.notes.regex_run && !groups::run_is_lost(group.notes.regex_run->asked_at_ms, now))
     return false;
-  const auto last = last_match_ms(group);
-  if (last && now <= *last + least_interval_ms) return false;
+  const std::int64_t since_ms = since_last_match_ms(context, group);
+  if (since_ms <= least_interval_ms) return false;
   if (is_new || wanted != group.resolved_regexes().size()) return true;
   if (group.notes.resolved_version < context.state.new_topics_version()) return true;
-  return !last || now > *last + context.settings.regex_refresh_interval_ms();
+  return since_ms > context.settings.regex_refresh_interval_ms();
 }
 
 }  // namespace
@@ -96,7 +99,7 @@ std::expected<RegexUpdate, Refusal> update_regexes(Draft& draft, const MemberMet
   const bool is_new = !after.regex().empty() && draft.group.subscribers_of(after.regex()) == 0;
   if (wanted > 0 && is_due(draft.context, draft.group, wanted, is_new)) {
     draft.notes.regex_run = RegexRun{std::string(caller.principal), std::string(caller.client_host),
-                                     draft.context.now_ms()};
+                                     draft.context.monotonic_ms()};
     draft.offload(Offload::regex, std::string(regex_work));
   }
   return update;

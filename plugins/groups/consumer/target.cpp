@@ -31,14 +31,6 @@ void vote(const Settings& settings, const MemberMetadata& metadata, std::int32_t
   }
 }
 
-bool interval_has_passed(const Draft& draft) {
-  const std::int64_t last =
-      std::max(draft.group.assignment_timestamp_ms, draft.notes.assignor_failed_at_ms);
-  if (last == 0) return true;
-  const std::int64_t interval = draft.context.settings.assignment_interval_ms(draft.group_id);
-  return interval == 0 || draft.context.now_ms() >= last + interval;
-}
-
 // The partitions of each member, by the numbers of the view.
 struct ByMember {
   std::vector<std::uint32_t> first;
@@ -117,16 +109,19 @@ std::size_t preferred_assignor_after(const Settings& settings, const Group& grou
 }
 
 bool ask_for_assignment(Draft& draft, std::size_t assignor) {
-  if (draft.group.assignment_epoch >= draft.epoch() || !interval_has_passed(draft)) return false;
-  const bool is_running = draft.notes.asked_epoch != 0 &&
-                          !groups::run_is_lost(draft.notes.asked_at_ms, draft.context.now_ms());
+  if (draft.group.assignment_epoch >= draft.epoch() ||
+      !groups::assignment_interval_has_passed(draft))
+    return false;
+  const bool is_running =
+      draft.notes.asked_epoch != 0 &&
+      !groups::run_is_lost(draft.notes.asked_at_ms, draft.context.monotonic_ms());
   if (is_running) {
     // Its result starts the next interval. Only a group without one wants another right after it.
     const bool at_once = draft.context.settings.assignment_interval_ms(draft.group_id) == 0;
     if (!at_once || draft.notes.asked_epoch >= draft.epoch()) return false;
   }
   draft.notes.asked_epoch = draft.epoch();
-  draft.notes.asked_at_ms = draft.context.now_ms();
+  draft.notes.asked_at_ms = draft.context.monotonic_ms();
   draft.offload(Offload::assign, sdk::text(MUSTER_IFACE_PARTITION_ASSIGNOR, ' ',
                                            draft.context.settings.assignors()[assignor]));
   return true;

@@ -1,6 +1,7 @@
 // What every decision of a shard reads. Borrowed; good for one slot. [shard]
 #pragma once
 
+#include <common/timing.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include "settings.hpp"
@@ -15,8 +16,11 @@ struct Context {
   const sdk::Host& host;
   const sdk::ShardHost& shard;
   const sdk::Metric& rebalances;
+  groups::CallbackTime time{};
 
+  // Wall time, for timestamps only. Durations use monotonic_ms().
   [[nodiscard]] std::int64_t now_ms() const { return shard.now_ms(); }
+  [[nodiscard]] std::int64_t monotonic_ms() const { return time.monotonic_ms(host); }
   [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
   [[nodiscard]] StateContext stored() const {
     return {state.stored(), host, metadata(), {settings.updates_per_snapshot(), now_ms()}};

@@ -57,7 +57,7 @@ bool wants_description(const Context& context, const Group& group, std::int16_t 
   const std::int32_t epoch = group.topology->epoch;
   if (version < 1 || is_known(context.settings, group.metadata, epoch)) return false;
   const DescriptionAsked& asked = group.notes.description_asked;
-  return asked.topology_epoch != epoch || context.now_ms() >= asked.not_before_ms;
+  return asked.topology_epoch != epoch || context.monotonic_ms() >= asked.not_before_ms;
 }
 
 bool ask_for_description(Draft& draft, const DescriptionQuestion& question) {
@@ -66,7 +66,7 @@ bool ask_for_description(Draft& draft, const DescriptionQuestion& question) {
       is_known(draft.context.settings, draft.metadata, epoch)) {
     return false;
   }
-  const std::int64_t now_ms = draft.context.now_ms();
+  const std::int64_t now_ms = draft.context.monotonic_ms();
   DescriptionAsked& asked = draft.notes.description_asked;
   const bool is_again = asked.topology_epoch == epoch;
   if (is_again && now_ms < asked.not_before_ms) return false;

@@ -95,7 +95,7 @@ std::expected<TaskOffsets, Refusal> update_offsets(Draft& draft, const MemberUpd
   if (loses_offsets(draft, update.subject)) return offsets;
   const bool has_current = take_offsets(offsets.current, heartbeat.task_offsets);
   const bool has_end = take_offsets(offsets.end, heartbeat.task_end_offsets);
-  if (has_current || has_end) offsets.reported_at_ms = draft.context.now_ms();
+  if (has_current || has_end) offsets.reported_at_ms = draft.context.monotonic_ms();
   if (has_current || has_end) draft.put_offsets(update.subject.id, offsets);
   return offsets;
 }

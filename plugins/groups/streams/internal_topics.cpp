@@ -48,7 +48,8 @@ CreateTopicsRequest::CreatableTopic to_creatable(const InternalTopic& topic) {
 
 bool is_under_way(const Draft& draft, const InternalTopic& topic) {
   const Creation* known = draft.creation(topic.name);
-  return known != nullptr && (known->token != 0 || known->expires_ms > draft.context.now_ms());
+  return known != nullptr &&
+         (known->token != 0 || known->expires_ms > draft.context.monotonic_ms());
 }
 
 void ask(Draft& draft, const TopicCreation& creation) {
@@ -72,7 +73,7 @@ std::string text_of(Error error, const std::optional<std::string_view>& message)
 }
 
 std::int64_t error_expires_ms(const Draft& draft) {
-  return draft.context.now_ms() +
+  return draft.context.monotonic_ms() +
          2 * std::int64_t{draft.context.settings.heartbeat_interval_ms(draft.group_id)};
 }
 
@@ -86,7 +87,8 @@ void create_topics(Draft& draft, const TopicCreation& creation, std::vector<Stat
   std::vector<std::pair<std::string_view, std::string_view>> errors;
   for (const InternalTopic& topic : creation.topics) {
     const Creation* known = draft.creation(topic.name);
-    if (known == nullptr || known->token != 0 || known->expires_ms <= draft.context.now_ms()) {
+    if (known == nullptr || known->token != 0 ||
+        known->expires_ms <= draft.context.monotonic_ms()) {
       continue;
     }
     errors.emplace_back(topic.name, known->error);

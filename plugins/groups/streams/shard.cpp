@@ -187,7 +187,7 @@ void Shard::on_assignment(const sdk::Task& task, const sdk::TaskResult& result,
   NewTargets targets;
   std::optional<NewAssignment> assignment;
   if (!result.ok()) {
-    draft.notes.assignor_failed_at_ms = draft.context.now_ms();
+    draft.notes.assignor_failed_at_ms = draft.context.monotonic_ms();
     host_.error("group ", draft.group_id, ": no assignment was computed for epoch ", epoch, " by '",
                 task.kind, "'; keeping the previous assignment");
   } else if (!is_of_no_use && epoch > draft.group.assignment_epoch) {

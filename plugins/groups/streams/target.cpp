@@ -13,17 +13,9 @@
 namespace muster::streams {
 namespace {
 
-bool interval_has_passed(const Draft& draft) {
-  const std::int64_t last =
-      std::max(draft.group.assignment_timestamp_ms, draft.notes.assignor_failed_at_ms);
-  if (last == 0) return true;
-  const std::int64_t interval = draft.context.settings.assignment_interval_ms(draft.group_id);
-  return interval == 0 || draft.context.now_ms() >= last + interval;
-}
-
 bool is_running(const Draft& draft) {
   return draft.notes.asked_epoch != 0 &&
-         !groups::run_is_lost(draft.notes.asked_at_ms, draft.context.now_ms());
+         !groups::run_is_lost(draft.notes.asked_at_ms, draft.context.monotonic_ms());
 }
 
 std::size_t assignor_of(const Draft& draft) {
@@ -47,7 +39,7 @@ bool ask_for_assignment(Draft& draft) {
     if (!at_once || draft.notes.asked_epoch >= draft.epoch()) return false;
   }
   draft.notes.asked_epoch = draft.epoch();
-  draft.notes.asked_at_ms = draft.context.now_ms();
+  draft.notes.asked_at_ms = draft.context.monotonic_ms();
   const std::string& assignor = settings.assignors()[assignor_of(draft)];
   draft.offload(Offload::assign, sdk::text(MUSTER_IFACE_TASK_ASSIGNOR, ' ', assignor));
   const std::string_view shadow = settings.shadow_assignor(draft.group_id);
@@ -112,7 +104,7 @@ Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopolog
   }
   Target target{group.assignment_epoch, group.target_of(subject.target_holder()), {}, false};
   if (group.assignment_epoch >= draft.epoch()) return target;
-  if (!interval_has_passed(draft)) {
+  if (!groups::assignment_interval_has_passed(draft)) {
     target.delayed = delayed_by_assignment_interval();
   } else if (!configured.is_ready()) {
     assign_nothing(draft, &subject);
@@ -127,7 +119,8 @@ Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopolog
 
 void assign_after_delay(Draft& draft, const ConfiguredTopology& configured) {
   const Group& group = draft.group;
-  if (group.assignment_epoch >= draft.epoch() || !interval_has_passed(draft)) return;
+  if (group.assignment_epoch >= draft.epoch() || !groups::assignment_interval_has_passed(draft))
+    return;
   // As the last heartbeat found it: topics that have come since are the next one's to see.
   if (configured.is_ready() && group.metadata.validated_topology_epoch == configured.epoch) {
     ask_for_assignment(draft);

@@ -38,7 +38,7 @@ std::int64_t patience_ms(const Draft& draft) {
 }
 
 bool is_recent(const Draft& draft, std::int64_t at_ms) {
-  return at_ms != 0 && draft.context.now_ms() - at_ms <= patience_ms(draft);
+  return at_ms != 0 && draft.context.monotonic_ms() - at_ms <= patience_ms(draft);
 }
 
 // Collects changes to sorted lists of tasks, so that each list is rewritten once.
@@ -214,7 +214,7 @@ class Refinement {
     for (const Move& move : warming_) {
       const HeldBackTask* known = held_back(move);
       HeldBackTask one{id_of(move.task), std::string(ids_[move.to]),
-                       known != nullptr ? known->since_ms : draft_.context.now_ms()};
+                       known != nullptr ? known->since_ms : draft_.context.monotonic_ms()};
       noted.push_back(std::move(one));
     }
     std::ranges::sort(noted, comes_before);
@@ -252,7 +252,7 @@ void recall_held_back(Draft& draft) {
   notes.warmup_rules = configured_rules(draft);
   for (const auto& [id, target] : draft.group.targets()) {
     for (const TaskId& task : target.warmup) {
-      notes.held_back.push_back({task, id, draft.context.now_ms()});
+      notes.held_back.push_back({task, id, draft.context.monotonic_ms()});
     }
   }
   std::ranges::sort(notes.held_back, comes_before);

@@ -106,11 +106,11 @@ TEST_P(StreamsGroupAssignment, AnIntervalHoldsTheNextOneBack) {
   EXPECT_EQ(beat(beats("m2", 2)), "3");
 }
 
-TEST_P(StreamsGroupAssignment, AClockThatWentBackKeepsTheIntervalOpen) {
+TEST_P(StreamsGroupAssignment, AnAssignmentTimeInTheFutureDelaysNothing) {
   open_with("group.streams.assignment.interval.ms", "1000");
   rig.beat(joins("m1", stateless));
   rig.host.now_ms -= 3'600'000;
-  EXPECT_EQ(beat(joins("m2", stateless)), "2 [] 5");
+  EXPECT_EQ(beat(joins("m2", stateless)), "3 []");
 }
 
 TEST_P(StreamsGroupAssignment, TheLastMemberThatLeavesStartsNoInterval) {

@@ -60,7 +60,7 @@ class Delivered {
   // The call's time is up, the fetch's is not, and it has not got what it waits for.
   [[nodiscard]] bool has_ended_early(const FetchReply& read) const {
     if (fetch_.limits.deadline_ms - call_.since_ms <= longest_read_ms) return false;
-    if (step_.context.now_ms() - call_.since_ms < longest_read_ms) return false;
+    if (step_.context.monotonic_ms() - call_.since_ms < longest_read_ms) return false;
     std::int64_t bytes = 0;
     for (const PartitionRead& asked : call_.reads) {
       if (read.of(asked.id).error != Error::none) return false;
@@ -73,7 +73,7 @@ class Delivered {
     PartitionAnswer& result = results_.emplace_back();
     result.id = asked.id;
     const PartitionMetrics& metrics = *step_.group.find_leader(asked.id)->metrics;
-    metrics.fetch_lock_time_ms.add(step_.context.now_ms() - call_.since_ms);
+    metrics.fetch_lock_time_ms.add(step_.context.monotonic_ms() - call_.since_ms);
     if (read.error == Error::offset_out_of_range) {
       lost_start_.push_back(asked.id);
     } else if (read.error != Error::none) {
@@ -104,7 +104,7 @@ class Delivered {
 
   void wait_on() {
     step_.note(CallDone{token_});
-    const std::int64_t left = fetch_.limits.deadline_ms - step_.context.now_ms();
+    const std::int64_t left = fetch_.limits.deadline_ms - step_.context.monotonic_ms();
     const auto others = std::ranges::count_if(step_.group.calls, [&](const auto& entry) {
       return entry.first != token_ && entry.second.fetch == call_.fetch;
     });

@@ -1,6 +1,7 @@
 // What every decision about the delivery of records reads. Borrowed; good for one slot. [shard]
 #pragma once
 
+#include <common/timing.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include "dead_letters/outboxes.hpp"
@@ -22,8 +23,11 @@ struct DeliveryContext {
   TopicMetrics& topic_metrics;
   DeliveryScratch& scratch;
   const Outboxes& outboxes;
+  groups::CallbackTime time{};
 
+  // Wall time, for timestamps only. Durations use monotonic_ms().
   [[nodiscard]] std::int64_t now_ms() const { return shard.now_ms(); }
+  [[nodiscard]] std::int64_t monotonic_ms() const { return time.monotonic_ms(host); }
   [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
   [[nodiscard]] const DeliveryMetrics& metrics() const { return delivery.metrics(); }
   void count(TopicMetrics::Meter meter, const TopicPartition& id) const {

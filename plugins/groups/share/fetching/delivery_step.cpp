@@ -19,7 +19,7 @@ void DeliveryStep::finish() {
 std::uint64_t DeliveryStep::call(DeliveryCall call, const Request& request) {
   const std::uint64_t token = next_call_++;
   for (const PartitionRead& read : call.reads) take(read.id);
-  call.since_ms = context.now_ms();
+  call.since_ms = context.monotonic_ms();
   note(CallMade{token, std::move(call)});
   decision.call({token, true, request.api_key, request.version, protocol::Bytes(request.body)});
   return token;

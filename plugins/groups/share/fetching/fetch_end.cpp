@@ -87,7 +87,7 @@ FetchAnswer to_answer(DeliveryStep& step, const AnsweredFetch& of,
 }
 
 void count_ended(const DeliveryStep& step, const WaitingFetch& fetch, const DeliveryCall* call) {
-  const std::int64_t now_ms = step.context.now_ms();
+  const std::int64_t now_ms = step.context.monotonic_ms();
   const GroupMetrics& metrics = *step.group.metrics;
   const std::int64_t read = call == nullptr ? 0 : std::ssize(call->reads);
   metrics.fetch_ratio_percent.add(100 * read / std::ssize(fetch.partitions));

@@ -73,7 +73,7 @@ class Planner {
       failed_.push_back({id, Error::unknown_server_error});
       return;
     }
-    lead(step_, id, stored->start_offset, step_.context.now_ms());
+    lead(step_, id, stored->start_offset, step_.context.monotonic_ms());
     step_.take(id);
     if (has_room(step_, *partition)) reads_.push_back({id, partition->next_fetch_offset()});
   }
@@ -102,7 +102,7 @@ class Planner {
   }
 
   void read() {
-    const std::int64_t left = fetch_.limits.deadline_ms - step_.context.now_ms();
+    const std::int64_t left = fetch_.limits.deadline_ms - step_.context.monotonic_ms();
     ReadLimits limits;
     limits.max_wait_ms =
         static_cast<std::int32_t>(std::clamp<std::int64_t>(left, 0, longest_read_ms));
@@ -133,7 +133,7 @@ class Planner {
 void start_fetch(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch) {
   step.note(FetchWaits{token, fetch});
   const bool is_read = Planner(step, token, fetch).plan();
-  const std::int64_t left = fetch.limits.deadline_ms - step.context.now_ms();
+  const std::int64_t left = fetch.limits.deadline_ms - step.context.monotonic_ms();
   // A call brings an answer in any case, when the time is up at the latest.
   step.decision.park(token,
                      is_read ? 0 : static_cast<std::uint32_t>(std::max<std::int64_t>(left, 1)));

@@ -16,7 +16,7 @@ using protocol::Error;
 DeliveryRules rules_of(const DeliveryStep& step) {
   const Settings& settings = step.context.settings;
   DeliveryRules rules;
-  rules.locked_until_ms = step.context.now_ms() + settings.lock_duration_ms(step.group_id);
+  rules.locked_until_ms = step.context.monotonic_ms() + settings.lock_duration_ms(step.group_id);
   rules.delivery_count_limit = settings.delivery_count_limit(step.group_id);
   rules.renew_enabled = settings.renew_enabled(step.group_id);
   rules.has_dead_letter_queue =
@@ -33,7 +33,7 @@ void put(DeliveryStep& step, const TopicPartition& id, const Outcome& outcome) {
 }
 
 void set_lock_timer(DeliveryStep& step, const TopicPartition& id, std::int64_t at_ms) {
-  const std::int64_t left = std::max<std::int64_t>(at_ms - step.context.now_ms(), 0);
+  const std::int64_t left = std::max<std::int64_t>(at_ms - step.context.monotonic_ms(), 0);
   step.decision.timer(locks_key(step.group_id, id), static_cast<std::uint32_t>(left));
 }
 
@@ -79,7 +79,7 @@ void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offse
           std::int64_t since_ms) {
   const auto topic = step.context.metadata().by_id(sdk::Uuid{id.topic_id.bytes});
   step.note(LeaderMade{id, start_offset, std::string(topic ? topic->name() : "")});
-  step.context.metrics().load_time_ms.add(step.context.now_ms() - since_ms);
+  step.context.metrics().load_time_ms.add(step.context.monotonic_ms() - since_ms);
 }
 
 bool has_room(const DeliveryStep& step, const SharePartition& partition) {
@@ -151,9 +151,9 @@ void expire_locks(DeliveryStep& step, const TopicPartition& id) {
   if (partition == nullptr) return;
   const auto next_ms = partition->next_lock_expiry_ms();
   if (!next_ms) return;
-  if (*next_ms > step.context.now_ms()) return set_lock_timer(step, id, *next_ms);
+  if (*next_ms > step.context.monotonic_ms()) return set_lock_timer(step, id, *next_ms);
   Outcome& outcome = step.context.scratch.outcome;
-  partition->expire(step.context.now_ms(), rules_of(step), outcome);
+  partition->expire(step.context.monotonic_ms(), rules_of(step), outcome);
   if (outcome.frees) step.set_freed();
   const sdk::OwnedMetric& timeouts = step.group.find_leader(id)->metrics->lock_timeouts;
   for (const StateBatch& one : outcome.write.batches) {
@@ -161,7 +161,7 @@ void expire_locks(DeliveryStep& step, const TopicPartition& id) {
   }
   put(step, id, outcome);
   // Which lock is the next is known once this holds.
-  set_lock_timer(step, id, step.context.now_ms());
+  set_lock_timer(step, id, step.context.monotonic_ms());
 }
 
 void archive(DeliveryStep& step, const TopicPartition& id, std::span<const DeadLetters> letters) {

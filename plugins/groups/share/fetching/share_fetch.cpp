@@ -170,7 +170,7 @@ class ShareFetch {
     waiting.connection = request_.connection();
     waiting.version = request_.version();
     waiting.session_epoch = message_.share_session_epoch;
-    waiting.since_ms = context_.now_ms();
+    waiting.since_ms = context_.monotonic_ms();
     FetchLimits& limits = waiting.limits;
     limits.deadline_ms = waiting.since_ms + std::max(message_.max_wait_ms, 0);
     limits.max_bytes = message_.max_bytes;

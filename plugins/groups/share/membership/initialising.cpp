@@ -38,8 +38,10 @@ Topics missing_state(const Draft& draft, std::span<const std::string_view> names
   const auto& state = draft.group.state_partitions();
   Topics has;
   if (state) has = state->initialized;
-  const std::int64_t asked_ms_ago = draft.context.now_ms() - draft.notes.initialize_asked_at_ms;
-  if (state && asked_ms_ago < draft.context.settings.initialize_retry_ms()) {
+  const std::int64_t asked_ms_ago =
+      draft.context.monotonic_ms() - draft.notes.initialize_asked_at_ms;
+  if (state && draft.notes.initialize_asked_at_ms != 0 &&
+      asked_ms_ago < draft.context.settings.initialize_retry_ms()) {
     for (const auto& [id, topic] : state->initializing) add(has, id, topic);
   }
   return missing_of(draft.context.metadata(), names, has);
@@ -80,7 +82,7 @@ void ask_for_state(Draft& draft, std::span<const std::string_view> names) {
   StatePartitions state = draft.group.state_partitions().value_or(StatePartitions{});
   state.start(missing);
   draft.records.state_partitions(state);
-  draft.notes.initialize_asked_at_ms = draft.context.now_ms();
+  draft.notes.initialize_asked_at_ms = draft.context.monotonic_ms();
   draft.start_timer(Timer::initialize, {}, 0);
 }
 
