@@ -82,7 +82,7 @@ void OffsetsShard::on_timer(std::string_view key, sdk::Decision& out) const {
     }
     return;
   }
-  const bool done = sweep_expired(view, out);
+  const bool done = sweep_expired(view, loaded_ms_, out);
   out.timer(retention_timer, done ? retention_check_ms(protocol_) : next_step_ms);
 }
 

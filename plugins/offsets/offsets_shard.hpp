@@ -30,6 +30,7 @@ class OffsetsShard {
  private:
   const OffsetsProtocol& protocol_;
   sdk::ShardHost host_;
+  std::int64_t loaded_ms_ = protocol_.host.wall_ms();
   CommittedOffsets offsets_;
 };
 

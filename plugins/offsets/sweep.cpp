@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "records.hpp"
@@ -21,10 +22,10 @@ constexpr std::size_t removed_group_bytes = 64;
 
 class ExpirySweep {
  public:
-  ExpirySweep(const ShardView& view, sdk::Decision& out)
+  ExpirySweep(const ShardView& view, std::int64_t loaded_ms, sdk::Decision& out)
       : view_(view),
         out_(out),
-        now_ms_(view.shard.now_ms()),
+        since_load_ms_(view.protocol.host.age_ms(loaded_ms).value_or(0)),
         retention_ms_(view.protocol.retention_minutes() * 60'000) {}
 
   bool full() const { return bytes_ >= sweep_step_bytes; }
@@ -72,23 +73,38 @@ class ExpirySweep {
     return all;
   }
 
-  bool expired(const CommittedOffset& offset, const sdk::Expiry& expiry) const {
-    if (offset.expire_ms != -1) return now_ms_ >= offset.expire_ms;
-    const bool from_time = expiry.when == sdk::Expiry::When::from_time;
-    return elapsed_ms(now_ms_, from_time ? expiry.from_ms : offset.commit_ms) >= retention_ms_;
+  bool expired(const CommittedOffset& offset, const sdk::Expiry& expiry) {
+    if (offset.expire_ms == -1 && expiry.when == sdk::Expiry::When::from_time) {
+      return age_ms(expiry.from_ms).value_or(0) >= retention_ms_;
+    }
+    const std::int64_t age = age_ms(offset.commit_ms).value_or(since_load_ms_);
+    if (offset.expire_ms == -1) return age >= retention_ms_;
+    return offset.expire_ms <= offset.commit_ms ||
+           age >= elapsed_ms(offset.expire_ms, offset.commit_ms);
+  }
+
+  // Neighbouring offsets usually come from one commit, so the host is asked once for all of them.
+  std::optional<std::int64_t> age_ms(std::int64_t timestamp_ms) {
+    if (last_timestamp_ms_ != timestamp_ms) {
+      last_timestamp_ms_ = timestamp_ms;
+      last_age_ms_ = view_.protocol.host.age_ms(timestamp_ms);
+    }
+    return last_age_ms_;
   }
 
   const ShardView& view_;
   sdk::Decision& out_;
-  std::int64_t now_ms_;
+  std::int64_t since_load_ms_;
   std::int64_t retention_ms_;
   std::size_t bytes_ = 0;
+  std::optional<std::int64_t> last_timestamp_ms_;
+  std::optional<std::int64_t> last_age_ms_;
 };
 
 }  // namespace
 
-bool sweep_expired(const ShardView& view, sdk::Decision& out) {
-  ExpirySweep sweep{view, out};
+bool sweep_expired(const ShardView& view, std::int64_t loaded_ms, sdk::Decision& out) {
+  ExpirySweep sweep{view, loaded_ms, out};
   view.shard.each_group(
       [&](std::string_view group, const sdk::GroupOwner& owner) { sweep.owned(group, owner); });
   for (const auto& [group, topics] : view.offsets.groups()) {

@@ -20,6 +20,7 @@ bool sweep_deleted_topics(const ShardView& view, const std::set<DeletedTopic>& t
                           sdk::Decision& out);
 // Kafka's rules for each kind of group are the owner's to tell; a group without a protocol expires
 // from its commits. Groups left without an offset and a member go too.
-bool sweep_expired(const ShardView& view, sdk::Decision& out);
+// A commit time in the future counts from `loaded_ms`, the wall time of the shard's load.
+bool sweep_expired(const ShardView& view, std::int64_t loaded_ms, sdk::Decision& out);
 
 }  // namespace muster::offsets
