@@ -54,7 +54,7 @@ class Production {
         request_(request),
         body_(body),
         topics_(core.topics.current()),
-        now_ms_(core.host.wall_ms()) {}
+        now_(core.host) {}
 
   // The whole request is refused, whatever its partitions are.
   Refusal request_fault() const {
@@ -138,14 +138,15 @@ class Production {
       out.error_message = over_limit_;
       return refuse(out, Error::message_too_large);
     }
-    auto checked = check_batch(*batch, {*topic.config, topic.name, data.index, now_ms_, &cost_});
+    auto checked =
+        check_batch(*batch, {*topic.config, topic.name, data.index, now_.wall_ms(), &cost_});
     if (!checked) return refuse(out, std::move(checked.error()), **partition);
     append(**partition, *checked, topic.config->flush_messages, out);
   }
 
   void append(Partition& partition, const CheckedBatch& batch, std::int64_t flush_messages,
               PartitionResponse& out) {
-    const Appended appended = partition.append(batch, {now_ms_, flush_messages});
+    const Appended appended = partition.append(batch, {now_, flush_messages});
     if (!appended.fault.empty()) {
       core_.host.error("cannot write to the log: ", appended.fault);
     }
@@ -179,7 +180,7 @@ class Production {
   const sdk::Request& request_;
   const ProduceRequest& body_;
   const Topics topics_;
-  const std::int64_t now_ms_;
+  const Moment now_;
   std::deque<Refusal> refusals_;
   CheckCost cost_;
   std::string over_limit_;

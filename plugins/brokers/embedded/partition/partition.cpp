@@ -40,7 +40,7 @@ Appended Partition::append_locked(const CheckedBatch& batch, const AppendTerms& 
   std::optional<ProducerEntry> producer;
   outcome.log_start_offset = offsets.start;
   if (view.has_producer_id()) {
-    expire_producers(terms.now_ms);
+    expire_producers(terms.now);
     const auto verdict = producers_.judge(produced);
     if (!verdict) {
       outcome.error = verdict.error();
@@ -51,14 +51,14 @@ Appended Partition::append_locked(const CheckedBatch& batch, const AppendTerms& 
       outcome.append_time_ms = repeat->timestamp;
       return outcome;
     }
-    producer = producers_.after(produced, terms.now_ms);
+    producer = producers_.after(produced, terms.now.wall_ms());
   }
   protocol::stamp({batch.bytes.get(), batch.size}, offsets.end, leader_epoch);
   LogAppend append{
       .batch = {batch.bytes, protocol::Bytes{batch.bytes.get(), batch.size}},
       .range = {offsets.end, offsets.end + view.last_offset_delta(), view.max_timestamp()},
       .producer = producer ? &*producer : nullptr,
-      .written_ms = terms.now_ms,
+      .written_ms = terms.now.wall_ms(),
       .known = &producers_};
   const std::int64_t unflushed = unflushed_ + view.record_count();
   append.sync = unflushed >= terms.flush_messages;
@@ -72,9 +72,9 @@ Appended Partition::append_locked(const CheckedBatch& batch, const AppendTerms& 
   return outcome;
 }
 
-std::vector<ProducerStates::Summary> Partition::producers(std::int64_t now_ms) {
+std::vector<ProducerStates::Summary> Partition::producers(const Moment& now) {
   const std::lock_guard lock(append_mutex_);
-  expire_producers(now_ms);
+  expire_producers(now);
   return producers_.summaries();
 }
 
@@ -82,10 +82,10 @@ Appended Partition::failed(StorageError error) {
   return {.error = Error::kafka_storage_error, .fault = std::move(error.what)};
 }
 
-void Partition::expire_producers(std::int64_t now_ms) {
-  if (now_ms < next_expiry_ms_) return;
-  next_expiry_ms_ = now_ms + expiry_interval_ms;
-  producers_.expire(now_ms - producer_expiration_ms_);
+void Partition::expire_producers(const Moment& now) {
+  if (now.age_ms(expiry_checked_ms_).value_or(expiry_interval_ms) < expiry_interval_ms) return;
+  expiry_checked_ms_ = now.wall_ms();
+  producers_.expire(now, producer_expiration_ms_);
 }
 
 Trimmed Partition::trim(std::int64_t offset) {

@@ -61,9 +61,12 @@ ProducerEntry ProducerStates::after(const ProducedBatch& produced, std::int64_t 
   return entry;
 }
 
-void ProducerStates::expire(std::int64_t oldest_ms) {
-  std::erase_if(producers_,
-                [&](const auto& known) { return known.second.last_write_ms <= oldest_ms; });
+void ProducerStates::expire(const Moment& now, std::int64_t idle_ms) {
+  for (auto at = producers_.begin(); at != producers_.end();) {
+    const auto age_ms = now.age_ms(at->second.last_write_ms);
+    if (!age_ms) at->second.last_write_ms = now.wall_ms();
+    at = age_ms.value_or(0) >= idle_ms ? producers_.erase(at) : std::next(at);
+  }
 }
 
 std::vector<ProducerEntry> ProducerStates::entries() const {

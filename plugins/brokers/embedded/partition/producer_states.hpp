@@ -11,6 +11,7 @@
 #include <muster/protocol/errors.hpp>
 
 #include "log/producer_entry.hpp"
+#include "partition/moment.hpp"
 
 namespace muster::embedded {
 
@@ -36,8 +37,8 @@ class ProducerStates final : public KnownProducers {
   ProducerEntry after(const ProducedBatch& batch, std::int64_t now_ms) const;
   // Once that is in the log.
   void put(const ProducerEntry& entry) { producers_[entry.producer_id] = entry; }
-  // Forgets those that last wrote at `oldest_ms` or before.
-  void expire(std::int64_t oldest_ms);
+  // Forgets those that have not written for `idle_ms`. A write time in the future becomes `now`.
+  void expire(const Moment& now, std::int64_t idle_ms);
 
   std::size_t size() const { return producers_.size(); }
   // Ascending by id, as the summaries.

@@ -17,7 +17,7 @@ constexpr std::int64_t longest_sleep_ms = 86'400'000;
 }  // namespace
 
 Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& config,
-                                   std::int64_t now_ms) {
+                                   const Moment& now) {
   const LogOffsets offsets = log.offsets();
   std::int64_t start = offsets.start;
   if (!config.cut_by_retention) return start;
@@ -27,7 +27,8 @@ Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& c
     // A batch without timestamps ages from its append, where Kafka uses the file's mtime.
     const std::int64_t written_ms =
         batch.range.max_timestamp >= 0 ? batch.range.max_timestamp : batch.written_ms;
-    if (config.retention_ms >= 0 && written_ms >= 0 && now_ms - written_ms > config.retention_ms) {
+    if (config.retention_ms >= 0 && written_ms >= 0 &&
+        now.record_age_ms(written_ms) > config.retention_ms) {
       return true;
     }
     return by_size && too_many >= batch.size;
@@ -77,7 +78,7 @@ void Retention::check() {
 }
 
 void Retention::cut(const Topic& topic, Partition& partition) {
-  const auto start = retained_from(partition.log(), *topic.config, parts_.host.wall_ms());
+  const auto start = retained_from(partition.log(), *topic.config, Moment(parts_.host));
   if (!start) return parts_.host.error("cannot read the log: ", start.error().what);
   if (*start <= partition.offsets().start) return;
   const Trimmed trimmed = partition.trim(*start);
