@@ -22,6 +22,11 @@ std::int64_t TrackedClock::wall_ms() {
 
 std::optional<std::int64_t> TrackedClock::age_ms(std::int64_t timestamp_ms) {
   timestamp_ms = std::max(timestamp_ms, INT64_MIN / 2);  // so that no difference overflows
+  // The usual case takes no lock. track() publishes a span's start before its offset.
+  if (const Reading quick{source_.wall_ms(), source_.monotonic_ms()};
+      !has_stepped(quick) && timestamp_ms >= first_wall_ms_ && timestamp_ms <= quick.wall_ms) {
+    return quick.wall_ms - timestamp_ms;
+  }
   const std::lock_guard lock(mutex_);
   const Reading now = track();
   if (timestamp_ms >= first_wall_ms_ && timestamp_ms <= now.wall_ms + 2 * tolerance_ms) {

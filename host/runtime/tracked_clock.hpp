@@ -53,10 +53,10 @@ class TrackedClock : public Clock {
 
   Clock& source_;
   muster_timestamp_age_v1 service_{};
-  std::mutex mutex_;                     // guards what follows; `offset_ms_` may be read without it
+  std::mutex mutex_;                     // guards what follows; the atomics may be read without it
   std::atomic<std::int64_t> offset_ms_;  // wall minus monotonic time in the current span
-  std::int64_t first_wall_ms_ = INT64_MIN;  // of the current span
-  std::vector<Span> spans_;                 // oldest first
+  std::atomic<std::int64_t> first_wall_ms_ = INT64_MIN;  // of the current span
+  std::vector<Span> spans_;                              // oldest first
 };
 
 }  // namespace muster::host
