@@ -18,6 +18,8 @@ auto with_world(std::uint64_t seed, Populace populace, bool is_loud, Use use) {
 // Empty: fine. Otherwise what went wrong, the last events and how to see them again.
 inline std::string run_one(std::uint64_t seed, Populace populace, bool is_loud = false) {
   return with_world(seed, populace, is_loud, [&](auto world) -> std::string {
+    constexpr std::int64_t max_jumps_ms[] = {0, 2000, 600'000, 30 * 86'400'000LL};
+    world.sim_host().jump_clock(seed, max_jumps_ms[seed % std::size(max_jumps_ms)]);
     const std::string wrong = world.run();
     if (wrong.empty()) return {};
     constexpr const char* options[] = {"--seed ", "--streams-seed ", "--share-seed "};

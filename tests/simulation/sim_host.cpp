@@ -74,7 +74,7 @@ struct SimHost::Services {
     host.get_service = [](void* self, muster_str id) {
       return static_cast<Services*>(self)->find({id.data, id.size});
     };
-    clock = {sizeof clock, this, [](void* self) { return of(self).clock.wall_ms(); },
+    clock = {sizeof clock, this, [](void* self) { return of(self).tracked_clock_.wall_ms(); },
              [](void* self) { return of(self).clock.monotonic_ms() * 1000; }};
     random = {sizeof random, this, [](void* self, std::uint8_t* out, std::size_t size) {
                 for (std::size_t i = 0; i < size; ++i) {
@@ -118,6 +118,7 @@ struct SimHost::Services {
   const void* find(std::string_view id) const {
     if (id == MUSTER_SERVICE_LOG) return &log;
     if (id == MUSTER_SERVICE_CLOCK) return &clock;
+    if (id == MUSTER_SERVICE_TIMESTAMP_AGE) return owner.tracked_clock_.service();
     if (id == MUSTER_SERVICE_RANDOM) return &random;
     if (id == MUSTER_SERVICE_AUTHORIZE) return &authorize;
     if (id == MUSTER_SERVICE_NODE) return &node;
@@ -261,7 +262,7 @@ void SimHost::build_space(const SimSettings& settings) {
   context.protocols = &protocols_;
   context.store = store.table();
   context.store_self = &store;
-  context.clock = &clock;
+  context.clock = &tracked_clock_;
   context.executor = &executor;
   context.caller = dispatcher_.get();
   context.observer = observer_.get();
@@ -296,7 +297,13 @@ void SimHost::settle() {
   }
 }
 
+void SimHost::jump_clock(std::uint64_t seed, std::int64_t max_ms) {
+  jumps_ = Random(~seed);
+  max_jump_ms_ = max_ms;
+}
+
 void SimHost::pass(std::int64_t ms) {
+  if (jumps_.chance(30)) clock.wall_shift_ms = jumps_.between(-max_jump_ms_, max_jump_ms_);
   clock.now_ms += ms;
   executor.wake_due(clock.now_ms);
 }

@@ -7,6 +7,7 @@
 #include "dispatch/configs.hpp"
 #include "dispatch/find_coordinator.hpp"
 #include "dispatch/own_protocol.hpp"
+#include "runtime/tracked_clock.hpp"
 #include "support/manual_world.hpp"
 
 #include <memory>
@@ -61,6 +62,8 @@ class SimHost {
   // Everything that can go on without time passing and without faults.
   void settle();
   void pass(std::int64_t ms);
+  // Lets pass() set the wall clock wrong now and then, by up to `max_ms` in either direction.
+  void jump_clock(std::uint64_t seed, std::int64_t max_ms);
 
   testing::ManualClock clock;
   Trace trace{[this] { return clock.now_ms; }};
@@ -73,6 +76,10 @@ class SimHost {
  private:
   class Observer;
   struct Services;
+
+  host::TrackedClock tracked_clock_{clock};
+  Random jumps_{0};  // separate, so that jumps do not change a run's other events
+  std::int64_t max_jump_ms_ = 0;
 
   void build_options(const SimSettings& settings);
   template <class Table>

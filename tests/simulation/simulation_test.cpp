@@ -101,6 +101,27 @@ TEST(SimulationReach, EverythingThatMayHappenToRecordsDoes) {
                 Populace::share);
 }
 
+// The jumps are so long that the wall clock never shows the same time twice.
+TEST(SimulationClock, JumpsChangeNoEventOfARun) {
+  constexpr std::int64_t thirty_years_ms = 86'400'000LL * 365 * 30;
+  for (const Populace populace : {Populace::consumers, Populace::streams, Populace::share}) {
+    int jumped = 0;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+      const auto events_with = [&](std::int64_t max_jump_ms) {
+        return with_world(seed, populace, false, [&](auto world) {
+          world.sim_host().jump_clock(seed, max_jump_ms);
+          EXPECT_EQ(world.run(), "");
+          if (world.sim_host().clock.wall_shift_ms != 0) ++jumped;
+          return world.trace().hash();
+        });
+      };
+      EXPECT_EQ(events_with(thirty_years_ms), events_with(0))
+          << "populace " << int{std::to_underlying(populace)} << ", seed " << seed;
+    }
+    EXPECT_GE(jumped, 10);
+  }
+}
+
 TEST(SimulationOrder, TheSameSeedGivesTheSameRun) {
   World first(7);
   World second(7);

@@ -25,6 +25,7 @@ class World {
   std::string run();
   const Trace& trace() const { return host_.trace; }
   Trace& trace() { return host_.trace; }
+  SimHost& sim_host() { return host_; }
 
  private:
   // A static member that will be back under another id.

@@ -12,11 +12,12 @@ namespace muster::testing {
 
 class ManualClock : public host::Clock {
  public:
-  std::int64_t wall_ms() override { return wall_start_ms + now_ms; }
+  std::int64_t wall_ms() override { return wall_start_ms + wall_shift_ms + now_ms; }
   std::int64_t monotonic_ms() override { return now_ms; }
 
   static constexpr std::int64_t wall_start_ms = 1'700'000'000'000;
   std::int64_t now_ms = 0;
+  std::int64_t wall_shift_ms = 0;  // moves the wall clock alone
 };
 
 class ManualExecutor : public host::Executor {

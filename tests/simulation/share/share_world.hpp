@@ -17,6 +17,7 @@ class ShareWorld {
   // Empty: fine. Otherwise the first promise that was broken.
   std::string run();
   Trace& trace() { return host_.trace; }
+  SimHost& sim_host() { return host_; }
 
  private:
   [[nodiscard]] bool failed() const { return !host_.trace.violation().empty(); }
