@@ -34,7 +34,11 @@ std::optional<std::int64_t> TrackedClock::age_ms(std::int64_t timestamp_ms) {
   }
   for (const Span& span : spans_ | std::views::reverse) {
     if (timestamp_ms < span.first_wall_ms || timestamp_ms > span.last_wall_ms) continue;
-    return now.monotonic_ms - std::min(timestamp_ms - span.offset_ms, span.end_monotonic_ms);
+    const std::int64_t shown_ms = std::min(timestamp_ms - span.offset_ms, span.end_monotonic_ms);
+    // The clock may have been ahead at the start, so an age beyond the uptime must also hold by
+    // the present wall time.
+    const std::int64_t uptime_ms = now.monotonic_ms - start_monotonic_ms_;
+    return std::min(now.monotonic_ms - shown_ms, std::max(uptime_ms, now.wall_ms - timestamp_ms));
   }
   return std::nullopt;
 }

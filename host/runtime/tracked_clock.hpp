@@ -52,6 +52,7 @@ class TrackedClock : public Clock {
   Reading track();
 
   Clock& source_;
+  const std::int64_t start_monotonic_ms_ = source_.monotonic_ms();
   muster_timestamp_age_v1 service_{};
   std::mutex mutex_;                     // guards what follows; the atomics may be read without it
   std::atomic<std::int64_t> offset_ms_;  // wall minus monotonic time in the current span
