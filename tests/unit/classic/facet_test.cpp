@@ -140,6 +140,16 @@ TEST_P(ClassicFacet, OffsetsOfAnEmptyGroupExpireFromWhenItBecameEmpty) {
   EXPECT_EQ(expires().from_ms, when);
 }
 
+TEST_P(ClassicFacet, AStoredTimeInTheFutureCountsFromTheLoad) {
+  rig.stable({consumer("a", {"foo"})});
+  rig.leave({{"a1"}});
+  rig.host.now_ms -= 3'600'000;
+  const std::int64_t loaded_ms = rig.host.now_ms;
+  rig.load_again();
+  rig.pass(5000);
+  EXPECT_EQ(expires().from_ms, loaded_ms);
+}
+
 TEST_P(ClassicFacet, OffsetsOfAGroupWithoutATypeExpireFromTheirCommit) {
   rig.join(by("a"));
   EXPECT_EQ(expires().how, MUSTER_EXPIRES_FROM_COMMIT);

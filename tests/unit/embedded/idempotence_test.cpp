@@ -91,6 +91,15 @@ TEST_F(Idempotence, StateExpiresAfterADayWithoutAWrite) {
   EXPECT_EQ(send({7, 0, 9}).error_code, 0);
 }
 
+TEST_F(Idempotence, AWriteTimeInTheFutureCountsFromTheNextCheck) {
+  rig.host.now_ms += 864'000'000;
+  send({7, 0, 0});
+  rig.host.now_ms -= 864'000'000;
+  EXPECT_EQ(send({7, 0, 9}).error_code, code(Error::out_of_order_sequence_number));
+  rig.host.now_ms += 86'400'000;
+  EXPECT_EQ(send({7, 0, 9}).error_code, 0);
+}
+
 TEST_F(Idempotence, StateDoesNotExpireBefore) {
   send({7, 0, 0});
   rig.host.now_ms += 86'399'999;
