@@ -19,7 +19,7 @@ using Result = DescribeProducersResponse::PartitionResponse;
 constexpr std::int32_t no_coordinator = -1;  // of transactions
 
 void show_producers(const Core& core, Partition& partition, Result& result) {
-  for (const auto& producer : partition.producers(Moment(core.host))) {
+  for (const auto& producer : partition.producers(BrokerTime(core.host))) {
     auto& shown = result.active_producers.emplace_back();
     shown.producer_id = producer.producer_id;
     shown.producer_epoch = producer.epoch;

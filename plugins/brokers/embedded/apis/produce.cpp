@@ -180,7 +180,7 @@ class Production {
   const sdk::Request& request_;
   const ProduceRequest& body_;
   const Topics topics_;
-  const Moment now_;
+  const BrokerTime now_;
   std::deque<Refusal> refusals_;
   CheckCost cost_;
   std::string over_limit_;

@@ -72,7 +72,7 @@ Appended Partition::append_locked(const CheckedBatch& batch, const AppendTerms& 
   return outcome;
 }
 
-std::vector<ProducerStates::Summary> Partition::producers(const Moment& now) {
+std::vector<ProducerStates::Summary> Partition::producers(const BrokerTime& now) {
   const std::lock_guard lock(append_mutex_);
   expire_producers(now);
   return producers_.summaries();
@@ -82,7 +82,7 @@ Appended Partition::failed(StorageError error) {
   return {.error = Error::kafka_storage_error, .fault = std::move(error.what)};
 }
 
-void Partition::expire_producers(const Moment& now) {
+void Partition::expire_producers(const BrokerTime& now) {
   if (now.age_ms(expiry_checked_ms_).value_or(expiry_interval_ms) < expiry_interval_ms) return;
   expiry_checked_ms_ = now.wall_ms();
   producers_.expire(now, producer_expiration_ms_);

@@ -28,7 +28,7 @@ struct Appended {
 };
 
 struct AppendTerms {
-  Moment now = 0;
+  BrokerTime now = 0;
   // Records after which what was appended is forced to the disk.
   std::int64_t flush_messages = std::numeric_limits<std::int64_t>::max();
 };
@@ -55,7 +55,7 @@ class Partition {
   // Records below `offset` are gone from here on.
   Trimmed trim(std::int64_t offset);
 
-  std::vector<ProducerStates::Summary> producers(const Moment& now);
+  std::vector<ProducerStates::Summary> producers(const BrokerTime& now);
 
   LogOffsets offsets() const { return log_->offsets(); }
   const PartitionLog& log() const { return *log_; }
@@ -71,7 +71,7 @@ class Partition {
  private:
   Appended append_locked(const CheckedBatch& batch, const AppendTerms& terms);
   static Appended failed(StorageError error);
-  void expire_producers(const Moment& now);
+  void expire_producers(const BrokerTime& now);
 
   const std::shared_ptr<PartitionLog> log_;
   const std::int64_t producer_expiration_ms_;

@@ -61,7 +61,7 @@ ProducerEntry ProducerStates::after(const ProducedBatch& produced, std::int64_t 
   return entry;
 }
 
-void ProducerStates::expire(const Moment& now, std::int64_t idle_ms) {
+void ProducerStates::expire(const BrokerTime& now, std::int64_t idle_ms) {
   for (auto at = producers_.begin(); at != producers_.end();) {
     const auto age_ms = now.age_ms(at->second.last_write_ms);
     if (!age_ms) at->second.last_write_ms = now.wall_ms();

@@ -11,7 +11,7 @@
 #include <muster/protocol/errors.hpp>
 
 #include "log/producer_entry.hpp"
-#include "partition/moment.hpp"
+#include "partition/broker_time.hpp"
 
 namespace muster::embedded {
 
@@ -38,7 +38,7 @@ class ProducerStates final : public KnownProducers {
   // Once that is in the log.
   void put(const ProducerEntry& entry) { producers_[entry.producer_id] = entry; }
   // Forgets those that have not written for `idle_ms`. A write time in the future becomes `now`.
-  void expire(const Moment& now, std::int64_t idle_ms);
+  void expire(const BrokerTime& now, std::int64_t idle_ms);
 
   std::size_t size() const { return producers_.size(); }
   // Ascending by id, as the summaries.

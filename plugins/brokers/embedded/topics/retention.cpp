@@ -17,7 +17,7 @@ constexpr std::int64_t longest_sleep_ms = 86'400'000;
 }  // namespace
 
 Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& config,
-                                   const Moment& now) {
+                                   const BrokerTime& now) {
   const LogOffsets offsets = log.offsets();
   std::int64_t start = offsets.start;
   if (!config.cut_by_retention) return start;
@@ -78,7 +78,7 @@ void Retention::check() {
 }
 
 void Retention::cut(const Topic& topic, Partition& partition) {
-  const auto start = retained_from(partition.log(), *topic.config, Moment(parts_.host));
+  const auto start = retained_from(partition.log(), *topic.config, BrokerTime(parts_.host));
   if (!start) return parts_.host.error("cannot read the log: ", start.error().what);
   if (*start <= partition.offsets().start) return;
   const Trimmed trimmed = partition.trim(*start);

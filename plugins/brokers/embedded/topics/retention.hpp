@@ -16,7 +16,7 @@ namespace muster::embedded {
 
 // Where the log should start by now, which may be where it does.
 Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& config,
-                                   const Moment& now);
+                                   const BrokerTime& now);
 
 struct RetentionParts {
   sdk::Host host;

@@ -8,12 +8,12 @@
 
 namespace muster::embedded {
 
-class Moment {
+class BrokerTime {
  public:
   // The present. `host` must outlive this object.
-  explicit Moment(const sdk::Host& host) : host_(&host), wall_ms_(host.wall_ms()) {}
+  explicit BrokerTime(const sdk::Host& host) : host_(&host), wall_ms_(host.wall_ms()) {}
   // A given time on a clock without steps.
-  Moment(std::int64_t wall_ms) : wall_ms_(wall_ms) {}
+  BrokerTime(std::int64_t wall_ms) : wall_ms_(wall_ms) {}
 
   std::int64_t wall_ms() const { return wall_ms_; }
 
