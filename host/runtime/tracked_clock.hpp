@@ -38,7 +38,7 @@ class TrackedClock : public Clock {
 
     std::int64_t offset_ms() const { return wall_ms - monotonic_ms; }
   };
-  // A period without steps that has ended.
+  // A past period in which the wall clock did not step.
   struct Span {
     std::int64_t first_wall_ms;
     std::int64_t last_wall_ms;
