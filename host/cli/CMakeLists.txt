@@ -8,5 +8,5 @@ add_library(muster_host_cli STATIC
   client/client.cpp client/failure.cpp client/wire.cpp)
 target_link_libraries(muster_host_cli
   PUBLIC muster_host_config muster_host_observe muster_host_plugins muster::protocol
-  PRIVATE muster_warnings CLI11::CLI11 nlohmann_json::nlohmann_json)
+  PRIVATE muster_host_service muster_warnings CLI11::CLI11 nlohmann_json::nlohmann_json)
 target_compile_definitions(muster_host_cli PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")

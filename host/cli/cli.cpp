@@ -17,6 +17,7 @@ namespace {
 struct Arguments {
   std::string config;
   std::vector<std::string> sets;
+  std::string data_dir;
   std::string plugin_config;
   std::vector<std::string> folders;
   std::string id;
@@ -31,6 +32,7 @@ struct Arguments {
     ConfigSource out;
     if (!config.empty()) out.file = config;
     out.sets = sets;
+    if (!data_dir.empty()) out.sets.push_back("host.data_dir=" + data_dir);
     return out;
   }
   [[nodiscard]] PluginScope scope() const {
@@ -51,6 +53,7 @@ class CommandLine {
     app_.require_subcommand(1);
     add_serve();
     add_check();
+    add_data();
     add_topic();
     add_group();
     add_plugin();
@@ -81,6 +84,21 @@ class CommandLine {
         app_.add_subcommand("check", "Validate a configuration without starting the host");
     add_source(*check);
     check->callback([this] { result_ = check_command(arguments_.source(), streams_); });
+  }
+
+  void add_data() {
+    CLI::App* data = app_.add_subcommand("data", "Verify or repair the data of a stopped host");
+    data->require_subcommand(1);
+    const auto add = [&](const char* name, const char* what, bool repair) {
+      CLI::App* command = data->add_subcommand(name, what);
+      add_source(*command);
+      command->add_option("--data-dir", arguments_.data_dir, "Short for --set host.data_dir=FOLDER")
+          ->option_text("FOLDER");
+      command->callback(
+          [this, repair] { result_ = data_command(arguments_.source(), repair, streams_); });
+    };
+    add("verify", "Read all stored data and report damage; changes nothing", false);
+    add("repair", "Give up damaged data so that the host starts; keeps the originals", true);
   }
 
   void add_source(CLI::App& command) {

@@ -26,6 +26,8 @@ struct PluginScope {
 [[nodiscard]] ExitCode serve_command(const ConfigSource& source, const CliHooks& hooks,
                                      const Streams& streams);
 [[nodiscard]] ExitCode check_command(const ConfigSource& source, const Streams& streams);
+[[nodiscard]] ExitCode data_command(const ConfigSource& source, bool repair,
+                                    const Streams& streams);
 [[nodiscard]] ExitCode list_command(const PluginScope& scope, const Streams& streams);
 [[nodiscard]] ExitCode describe_command(const PluginScope& scope, const std::string& id,
                                         const Streams& streams);

@@ -1,7 +1,8 @@
-// serve and check.
+// serve, check and data.
 #include "cli/commands.hpp"
 
 #include "plugins/registry.hpp"
+#include "service/storage.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -39,6 +40,15 @@ ExitCode check_command(const ConfigSource& source, const Streams& streams) {
   }
   streams.out << config->source << ": good\n";
   return ExitCode::ok;
+}
+
+ExitCode data_command(const ConfigSource& source, bool repair, const Streams& streams) {
+  const auto config = load_config(source);
+  if (!config) return complain(config.error(), streams);
+  const auto composition = compose(*config, registry_environment(*config));
+  if (!composition) return complain(composition.error(), streams);
+  const bool usable = check_data(*config, *composition, repair, streams.out, streams.err);
+  return usable ? ExitCode::ok : ExitCode::failed;
 }
 
 }  // namespace muster::host

@@ -13,6 +13,7 @@
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
 #include "service/node_description.hpp"
+#include "service/storage.hpp"
 #include "service/watchdog.hpp"
 
 #include <chrono>
@@ -284,6 +285,12 @@ void Host::Impl::listen_locally() {
 std::string Host::Impl::not_ready() const {
   if (draining) return "shutting down";
   if (auto hung = watchdog->problem(); !hung.empty()) return hung;
+  const Registry& registry = *composition.registry;
+  for (const auto& [bound, self] :
+       {std::pair{&registry.bound_store(), instances->store().self},
+        std::pair{&registry.bound_broker(), instances->broker().self}}) {
+    if (auto why = storage_not_ready(registry, *bound, self); !why.empty()) return why;
+  }
   for (const auto& space : spaces) {
     const std::uint32_t active = space->active();
     if (active == space->size()) continue;
