@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include <database/ledger.hpp>
+#include <database/wal_scan.hpp>
 #include <muster/protocol/crc32c.hpp>
 #include <muster/protocol/types.hpp>
 
@@ -12,19 +14,19 @@
 #include "log/index_entry.hpp"
 #include "log/producer_snapshot.hpp"
 #include "log/rocks_keys.hpp"
-#include "wal_scan.hpp"
 
 namespace {
 
+using muster::database::WalState;
 using muster::protocol::Bytes;
-using muster::rocks_store::WalState;
 
 // Bytes behind whatever a log ends in are damage at most where there was none.
 void scan(Bytes log) {
-  const auto whole = muster::rocks_store::scan_wal(log);
+  const auto whole = muster::database::scan_wal(log);
+  if (whole.intact_bytes > std::ssize(log)) std::abort();
   if (!whole.has_writes && whole.state == WalState::lost) std::abort();
   if (whole.state != WalState::lost) return;
-  const auto half = muster::rocks_store::scan_wal(log.first(log.size() / 2));
+  const auto half = muster::database::scan_wal(log.first(log.size() / 2));
   if (half.has_writes && !whole.has_writes) std::abort();
 }
 
@@ -59,7 +61,17 @@ void producers(Bytes text) {
   if (known && muster::embedded::to_bytes(*known) != bytes) std::abort();
 }
 
+void ledger(Bytes text) {
+  muster::protocol::Buffer bytes{'L', '1'};
+  bytes.resize(muster::database::Ledger::file_size);
+  std::copy_n(text.begin(), std::min(text.size(), bytes.size() - 2), bytes.begin() + 2);
+  put_checksum_right(bytes);
+  const auto read = muster::database::decode_ledger(bytes);
+  if (read && muster::database::decode_ledger(encode_ledger(*read)) != read) std::abort();
+}
+
 void stored(std::string_view text) {
+  ledger(muster::protocol::as_bytes(text));
   index(muster::protocol::as_bytes(text));
   producers(muster::protocol::as_bytes(text));
   same(muster::embedded::bounds_value(text), text);

@@ -4,7 +4,8 @@
 #include <new>
 #include <utility>
 
-#include "faults.hpp"
+#include <database/faults.hpp>
+
 #include "keys.hpp"
 
 namespace muster::rocks_store {
@@ -39,10 +40,8 @@ rocksdb::Status put(rocksdb::WriteBatch& into, const CommitState& state, const s
 
 }  // namespace
 
-CommitQueue::CommitQueue(rocksdb::DB& database, const CommitSettings& settings,
-                         std::function<void(const rocksdb::Status&)> report)
-    : database_(database), max_batch_bytes_(settings.max_batch_bytes), report_(std::move(report)) {
-  options_.sync = settings.sync;
+CommitQueue::CommitQueue(database::Database& database, const CommitSettings& settings)
+    : database_(database), sync_(settings.sync), max_batch_bytes_(settings.max_batch_bytes) {
   thread_ = std::thread([this] { run(); });
 }
 
@@ -98,7 +97,7 @@ muster_code CommitQueue::append(CommitState& state, const sdk::Batch& batch,
   if (!status.ok()) {
     (void)filling_.batch.RollbackToSavePoint();
     filling_.waiters.pop_back();
-    return code_of(status);
+    return database::code_of(status);
   }
   (void)filling_.batch.PopSavePoint();
   filling_.waiters.back().done = std::move(done);
@@ -147,19 +146,13 @@ void CommitQueue::run() {
 }
 
 void CommitQueue::write(Group& group) {
-  rocksdb::Status status;
-  try {
-    status = database_.Write(options_, &group.batch);
-  } catch (const std::bad_alloc&) {
-    status = rocksdb::Status::MemoryLimit();
-  }
+  const rocksdb::Status status =
+      database_.write(group.batch, sync_, [&] { answer(group, MUSTER_OK); });
   if (!status.ok()) {
     fail(group, status);
     return;
   }
-  const std::size_t bytes = group.batch.GetDataSize();
-  answer(group, MUSTER_OK);
-  flush_if_due(bytes);
+  flush_if_due(group.batch.GetDataSize());
 }
 
 // A failure stops the database, so the next write tells of it.
@@ -167,10 +160,7 @@ void CommitQueue::flush_if_due(std::size_t written_bytes) {
   logged_bytes_ += written_bytes;
   if (logged_bytes_ < most_logged_bytes) return;
   logged_bytes_ = 0;
-  rocksdb::FlushOptions in_background;
-  in_background.wait = false;
-  in_background.allow_write_stall = true;
-  (void)database_.Flush(in_background);
+  database_.start_flush();
 }
 
 // What was added meanwhile must not land behind what failed, so it fails as well.
@@ -183,9 +173,8 @@ void CommitQueue::fail(Group& group, const rocksdb::Status& status) {
       for (const Waiter& waiter : one->waiters) waiter.state->failed = true;
     }
   }
-  report_(status);
-  answer(group, code_of(status));
-  answer(later, code_of(status));
+  answer(group, database::code_of(status));
+  answer(later, database::code_of(status));
 }
 
 // Answered before they count as idle: a load begins when nobody is owed anything.

@@ -7,12 +7,12 @@
 
 #include <condition_variable>
 #include <cstdint>
-#include <functional>
 #include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include <database/database.hpp>
 #include <muster/sdk/store.hpp>
 
 namespace muster::rocks_store {
@@ -33,9 +33,7 @@ struct CommitSettings {
 
 class CommitQueue {
  public:
-  // `report`: told what went wrong with a write, once a write.
-  CommitQueue(rocksdb::DB& database, const CommitSettings& settings,
-              std::function<void(const rocksdb::Status&)> report);
+  CommitQueue(database::Database& database, const CommitSettings& settings);
   // Writes what was added, answers it, and ends.
   ~CommitQueue();
   CommitQueue(const CommitQueue&) = delete;
@@ -69,10 +67,9 @@ class CommitQueue {
   void fail(Group& group, const rocksdb::Status& status);
   void answer(Group& group, muster_code code);
 
-  rocksdb::DB& database_;
-  rocksdb::WriteOptions options_;
+  database::Database& database_;
+  const bool sync_;
   const std::uint64_t max_batch_bytes_;
-  const std::function<void(const rocksdb::Status&)> report_;
   std::mutex mutex_;
   std::condition_variable more_, idle_;
   std::size_t logged_bytes_ = 0;  // since the last flush; the thread's own

@@ -1,17 +1,10 @@
-// How the store's RocksDB is set up and opened.
+// How the store's RocksDB is set up.
 #pragma once
 
-#include <rocksdb/db.h>
-
-#include <memory>
-#include <string>
-
-#include <muster/sdk/host.hpp>
+#include <rocksdb/options.h>
 
 namespace muster::rocks_store {
 
-// Throws a Failure that says what is in the way. A last write that was torn is left out and told.
-[[nodiscard]] std::unique_ptr<rocksdb::DB> open_database(const std::string& folder,
-                                                         const sdk::Host& host);
+[[nodiscard]] rocksdb::Options database_options();
 
 }  // namespace muster::rocks_store

@@ -3,4 +3,5 @@
 
 #include <muster/sdk/plugin.hpp>
 
-MUSTER_PLUGIN(MUSTER_STORE(muster::rocks_store::RocksStore, "rocksdb"));
+MUSTER_PLUGIN(MUSTER_STORE(muster::rocks_store::RocksStore, "rocksdb"),
+              MUSTER_STORAGE(muster::rocks_store::RocksStore, MUSTER_IFACE_STORE, "rocksdb"));

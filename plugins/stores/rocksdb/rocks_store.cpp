@@ -1,25 +1,19 @@
 // Opening, loading and spaces; see rocks_store.hpp.
 #include "rocks_store.hpp"
 
-#include <rocksdb/iterator.h>
-
 #include <algorithm>
 #include <mutex>
 #include <string_view>
 
+#include <database/faults.hpp>
 #include <muster/sdk/text.hpp>
 
 #include "database.hpp"
-#include "faults.hpp"
 
 namespace muster::rocks_store {
 namespace {
 
-rocksdb::WriteOptions durable() {
-  rocksdb::WriteOptions options;
-  options.sync = true;
-  return options;
-}
+using database::require;
 
 // One record of a load: where its key and value lie in the text of all of them.
 struct Loaded {
@@ -27,39 +21,57 @@ struct Loaded {
   std::size_t key, value, end;
 };
 
+// Returns false if no version is stored yet.
+bool check_format(const database::Database& stored, const std::string& folder) {
+  if (!stored.exists()) return false;
+  std::string found;
+  const rocksdb::Status status = stored.get(format_key, found);
+  if (status.IsNotFound()) return false;
+  require(status, folder);
+  const auto version = read_format(found);
+  if (version == format_version) return true;
+  if (!version) {
+    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("the format version in ", folder, " is damaged"));
+  }
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                     sdk::text(folder, " has format version ", *version,
+                               "; this store supports version ", format_version, " only"));
+}
+
 }  // namespace
 
 RocksStore::RocksStore(const sdk::Host& host, const sdk::Options& values)
-    : host_(host), folder_(host.data_folder()), database_(open_database(folder_, host)) {
-  check_format();
+    : folder_(host.data_folder()), database_(folder_, database_options(), database::log_to(host)) {
+  database_.inspect();
+  check_format(database_, folder_);
+  // Existing files change only in open(), after the broker has accepted its data too.
+  if (!database_.exists()) activate();
   const bool sync = sdk::StringOption(values, "store.sync")() == "always";
-  commits_ =
-      std::make_unique<CommitQueue>(*database_, CommitSettings{sync, max_batch_bytes},
-                                    [this](const rocksdb::Status& status) { report(status); });
+  commits_ = std::make_unique<CommitQueue>(database_, CommitSettings{sync, max_batch_bytes});
 }
 
-void RocksStore::check_format() {
-  const rocksdb::Slice key(format_key.data(), format_key.size());
-  std::string found;
-  const rocksdb::Status status = database_->Get({}, key, &found);
-  if (status.IsNotFound()) {
-    require(database_->Put(durable(), key, format_value()), folder_);
-    return;
-  }
-  require(status, folder_);
-  const auto version = read_format(found);
-  if (version == format_version) return;
-  if (!version) {
-    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("the format version in ", folder_, " is damaged"));
-  }
-  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
-                     sdk::text(folder_, " has format version ", *version,
-                               "; this store supports version ", format_version, " only"));
+void RocksStore::activate() {
+  if (active_) return;
+  database_.activate();
+  active_ = true;
+  if (check_format(database_, folder_)) return;
+  require(database_.put(format_key, format_value(), true), folder_);
+}
+
+void RocksStore::verify(const sdk::Host& host, const sdk::Options&, const sdk::Findings& out) {
+  database::Database stored(host.data_folder(), database_options(), {});
+  if (stored.verify(out)) check_format(stored, host.data_folder());
+}
+
+void RocksStore::repair(const sdk::Host& host, const sdk::Options&, const sdk::Findings& out) {
+  database::Database stored(host.data_folder(), database_options(), {});
+  if (!stored.verify(out)) stored.repair(out);
+  check_format(stored, host.data_folder());
 }
 
 std::optional<SpaceInfo> RocksStore::read_info(std::string_view space) const {
   std::string found;
-  const rocksdb::Status status = database_->Get({}, space_key(space), &found);
+  const rocksdb::Status status = database_.get(space_key(space), found);
   if (status.IsNotFound()) return std::nullopt;
   require(status, folder_);
   const auto info = read_space(found);
@@ -79,8 +91,9 @@ void RocksStore::open(const sdk::OpenSpace& request) {
                        sdk::text("shard space ", request.space, " was created with ", known.shards,
                                  " shards and cannot be opened with ", request.shards));
   }
+  activate();
   const std::uint64_t epoch = known.epoch + 1;
-  require(database_->Put(durable(), space_key(request.space), space_value({known.shards, epoch})),
+  require(database_.put(space_key(request.space), space_value({known.shards, epoch}), true),
           folder_);
   Space& opened = space(request.space, request.shards);
   for (std::uint32_t i = 0; i < request.shards; ++i) {
@@ -105,23 +118,10 @@ void RocksStore::load(const sdk::ShardLife& life, sdk::RecordSink& out) {
     throw sdk::Failure(code, code == MUSTER_FENCED ? "the shard has a newer owner"
                                                    : "the store never granted this epoch");
   }
-  // After a failed write the database refuses everything until it has found room by itself; told to
-  // go on before that, it may end the process.
-  rocksdb::WriteBatch nothing;
-  require(database_->Write({}, &nothing), folder_);
-
-  const std::string end = shard_end(life.id.space, life.id.shard);
-  const rocksdb::Slice upper(end);
-  rocksdb::ReadOptions reading;
-  reading.iterate_upper_bound = &upper;
-  reading.fill_cache = false;
-  reading.total_order_seek = true;  // the memtable has no order of its own
   std::string text;
   std::vector<Loaded> records;
-  const std::unique_ptr<rocksdb::Iterator> at(database_->NewIterator(reading));
-  for (at->Seek(shard.prefix); at->Valid(); at->Next()) {
-    const std::string_view key = at->key().ToStringView().substr(shard.prefix.size());
-    const std::string_view value = at->value().ToStringView();
+  const auto add = [&](std::string_view key, std::string_view value) {
+    key.remove_prefix(shard.prefix.size());
     const auto sequence = read_sequence(value);
     if (!sequence) {
       throw sdk::Failure(MUSTER_CORRUPT, sdk::text("a record in ", folder_, " is damaged"));
@@ -129,8 +129,8 @@ void RocksStore::load(const sdk::ShardLife& life, sdk::RecordSink& out) {
     const std::size_t begin = text.size();
     text.append(key).append(value.substr(sequence_size));
     records.push_back({*sequence, begin, begin + key.size(), text.size()});
-  }
-  require(at->status(), folder_);
+  };
+  require(database_.scan(shard.prefix, shard_end(life.id.space, life.id.shard), add), folder_);
 
   std::ranges::sort(records, {}, &Loaded::sequence);
   const std::string_view all = text;
@@ -156,10 +156,6 @@ CommitState& RocksStore::shard(const sdk::ShardId& id) const {
                        sdk::text("there is no shard ", id.shard, " in space ", id.space));
   }
   return (*space->second)[id.shard];
-}
-
-void RocksStore::report(const rocksdb::Status& status) const {
-  host_.error("cannot commit: ", describe(status, folder_));
 }
 
 }  // namespace muster::rocks_store

@@ -42,18 +42,21 @@ class RocksStore {
   // Nothing written: this host owns all.
   void owner(const sdk::ShardId& id, sdk::BytesSink& out) const;
 
+  std::string not_ready() const { return database_.not_ready(); }
+  static void verify(const sdk::Host& host, const sdk::Options&, const sdk::Findings& out);
+  static void repair(const sdk::Host& host, const sdk::Options&, const sdk::Findings& out);
+
  private:
   using Space = std::vector<CommitState>;
 
-  void check_format();
+  void activate();
   std::optional<SpaceInfo> read_info(std::string_view space) const;
   Space& space(std::string_view name, std::uint32_t shards);
   CommitState& shard(const sdk::ShardId& id) const;
-  void report(const rocksdb::Status& status) const;
 
-  const sdk::Host host_;
   const std::string folder_;
-  std::unique_ptr<rocksdb::DB> database_;
+  database::Database database_;
+  bool active_ = false;
   mutable std::shared_mutex mutex_;
   std::map<std::string, std::unique_ptr<Space>, std::less<>> spaces_;
   // Last, so that what is under way is written before anything else is gone.

@@ -48,18 +48,26 @@ class DamagedStore : public ::testing::Test {
     if (found.empty()) throw std::runtime_error("there is no " + extension);
     return *std::ranges::max_element(found);
   }
-  // Batches "0" to "count - 1", the last of them of this size.
+  // Batches "0" to "count - 1", the last of them of this size. The files are left as by a power
+  // failure during the last write.
   void fill(std::uint64_t count, std::size_t last_bytes = 100) {
-    const auto store = made();
+    auto store = made();
     ASSERT_EQ(store->open("groups", 1), MUSTER_OK) << store->complaint;
     (void)store->loaded(store->epoch());
     for (std::uint64_t i = 0; i + 1 < count; ++i) {
       ASSERT_EQ(store->commit(store->epoch(), i, {{std::to_string(i), "value"}}), MUSTER_OK);
     }
+    const std::string ledger = contents(folder_.path() / "LEDGER");
     before_last_ = fs::file_size(file(".log"));
     ASSERT_EQ(store->commit(store->epoch(), count - 1,
                             {{std::to_string(count - 1), std::string(last_bytes, 'x')}}),
               MUSTER_OK);
+    const ScratchFolder left;
+    fs::copy(folder_.path(), left.path());
+    put(left.path() / "LEDGER", ledger);
+    store.reset();
+    fs::remove_all(folder_.path());
+    fs::rename(left.path(), folder_.path());
   }
   // Opens it; as many batches as these are there, and it goes on.
   void expect_batches(std::uint64_t count) {
@@ -133,13 +141,13 @@ TEST_F(DamagedStore, WithATornWriteIsOpenedAfterAStartThatWasKilledMeanwhile) {
   put(torn, contents(torn) + garbage(40));
   const fs::path saved = folder_.path().string() + "-saved";
   fs::copy(folder_.path(), saved);
-  {
-    ASSERT_TRUE(made()->created());
-  }
+  auto started = made();
+  ASSERT_EQ(started->open("groups", 1), MUSTER_OK);
   const fs::path begun = file(".log");
   ASSERT_NE(begun, torn);
   constexpr std::size_t empty_write = 19;
   const std::string bytes = contents(begun).substr(0, empty_write);
+  started.reset();
   fs::remove_all(folder_.path());
   fs::copy(saved, folder_.path());
   put(begun, bytes);
@@ -154,8 +162,9 @@ TEST_F(DamagedStore, TellsThatALastWriteIsLeftOut) {
   whole.back() = '?';
   put(file(".log"), whole);
   const auto store = made();
-  ASSERT_EQ(store->log().size(), 1U);
-  EXPECT_THAT(store->log()[0].second, HasSubstr("torn"));
+  ASSERT_EQ(store->open("groups", 1), MUSTER_OK);
+  ASSERT_FALSE(store->log().empty());
+  EXPECT_THAT(store->log().back().second, HasSubstr("torn"));
 }
 
 TEST_F(DamagedStore, IsRefusedWhereItsLogIsDamagedBeforeOtherWrites) {

@@ -93,7 +93,7 @@ int full(const Store::Settings& settings) {
   if (store.load(store.epoch(), records) == MUSTER_OK) store.commit(store.epoch(), 1, {});
   ::unlink(ballast.c_str());
   muster_code code = MUSTER_UNAVAILABLE;
-  // RocksDB looks for room every five seconds.
+  // The store reopens its database in the background.
   for (int i = 0; i < 300 && code != MUSTER_OK; ++i) {
     records.clear();
     code = store.load(store.epoch(), records);
@@ -110,8 +110,8 @@ int as_nobody(const Store::Settings& settings) {
   const bool root = ::geteuid() == 0;
   if (root && ::seteuid(65534) != 0) return skipped;
   {
-    const Store store(kind, settings);
-    say(store.created() ? "open" : store.complaint);
+    Store store(kind, settings);
+    say(store.created() && store.open("groups", 1) == MUSTER_OK ? "open" : store.complaint);
   }
   // What sanitizers do at the end needs the rights of the beginning.
   return root && ::seteuid(0) != 0 ? 1 : 0;

@@ -1,6 +1,6 @@
 // The format, unchanged since LevelDB: blocks of 32 KiB of pieces, each with a masked CRC-32C, a
 // length and a type. A write is one piece, or a first, middle ones and a last.
-#include "wal_scan.hpp"
+#include <database/wal_scan.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -8,7 +8,7 @@
 
 #include <muster/protocol/crc32c.hpp>
 
-namespace muster::rocks_store {
+namespace muster::database {
 namespace {
 
 using Block = std::span<const std::uint8_t>;
@@ -20,6 +20,7 @@ constexpr std::size_t empty_batch_size = 12;
 struct Piece {
   std::size_t size;  // with its header
   bool begins_a_write;
+  bool ends_a_write;
   bool is_empty;  // a batch of nothing: RocksDB begins a log with one after it recovered
 };
 
@@ -34,20 +35,22 @@ std::optional<Piece> read_piece(Block at) {
   const std::uint8_t type = at[6];
   if (type < whole || type > last || at.size() < header_size + length) return std::nullopt;
   if (masked(protocol::crc32c(at.subspan(header_size - 1, length + 1))) != crc) return std::nullopt;
-  return Piece{header_size + length, type == whole || type == first,
+  return Piece{header_size + length, type == whole || type == first, type == whole || type == last,
                type == whole && length == empty_batch_size};
 }
 
 class Scan {
  public:
-  explicit Scan(Block log) {
+  explicit Scan(Block log) : begin_(log.data()) {
     for (; !log.empty(); log = log.subspan(std::min(log.size(), block_size))) {
       take_block(log.first(std::min(log.size(), block_size)));
     }
   }
   WalScan result() const {
-    const WalState state = lost_ ? WalState::lost : damaged_ ? WalState::torn : WalState::clean;
-    return {state, has_writes_};
+    const WalState state = lost_                     ? WalState::lost
+                           : damaged_ || unfinished_ ? WalState::torn
+                                                     : WalState::clean;
+    return {state, has_writes_, intact_bytes_};
   }
 
  private:
@@ -58,6 +61,8 @@ class Scan {
         has_writes_ = has_writes_ || (piece->begins_a_write && !piece->is_empty);
         lost_ = damaged_ && piece->begins_a_write;
         rest = rest.subspan(piece->size);
+        if (!damaged_) unfinished_ = !piece->ends_a_write;
+        if (!damaged_ && !unfinished_) intact_bytes_ = rest.data() - begin_;
       } else {
         // Its length may be what is damaged, so the next one may begin anywhere.
         damaged_ = true;
@@ -68,6 +73,9 @@ class Scan {
     damaged_ = damaged_ || (block.size() < block_size && !rest.empty());
   }
 
+  const std::uint8_t* begin_;
+  std::int64_t intact_bytes_ = 0;
+  bool unfinished_ = false;  // a write lacks its last piece
   bool has_writes_ = false, damaged_ = false, lost_ = false;
 };
 
@@ -75,4 +83,4 @@ class Scan {
 
 WalScan scan_wal(std::span<const std::uint8_t> log) { return Scan(log).result(); }
 
-}  // namespace muster::rocks_store
+}  // namespace muster::database

@@ -1,11 +1,11 @@
-#include "faults.hpp"
+#include <database/faults.hpp>
 
 #include <string_view>
 
 #include <muster/sdk/barrier.hpp>
 #include <muster/sdk/text.hpp>
 
-namespace muster::rocks_store {
+namespace muster::database {
 namespace {
 
 bool says(const rocksdb::Status& status, std::string_view what) {
@@ -25,11 +25,13 @@ std::string describe(const rocksdb::Status& status, const std::string& folder) {
   if (says(status, "Read-only file system") || says(status, "Permission denied")) {
     return sdk::text(folder, " cannot be written: ", status.ToString());
   }
-  if (status.IsCorruption()) {
-    return sdk::text("the data in ", folder, " is damaged (", status.ToString(),
-                     "); restore the directory from a backup, or remove it to start empty");
-  }
+  if (status.IsCorruption()) return describe_damage(status.ToString(), folder);
   return sdk::text(folder, ": ", status.ToString());
+}
+
+std::string describe_damage(const std::string& what, const std::string& folder) {
+  return sdk::text("the data in ", folder, " is damaged (", what,
+                   "); restore the directory from a backup, or run `muster data repair`");
 }
 
 muster_code code_of(const rocksdb::Status& status) {
@@ -41,4 +43,4 @@ void require(const rocksdb::Status& status, const std::string& folder) {
   if (!status.ok()) throw sdk::Failure(code_of(status), describe(status, folder));
 }
 
-}  // namespace muster::rocks_store
+}  // namespace muster::database

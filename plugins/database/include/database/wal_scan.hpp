@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <span>
 
-namespace muster::rocks_store {
+namespace muster::database {
 
 enum class WalState : std::uint8_t {
   clean,
@@ -14,9 +14,10 @@ enum class WalState : std::uint8_t {
 
 struct WalScan {
   WalState state = WalState::clean;
-  bool has_writes = false;  // that write something
+  bool has_writes = false;        // that write something
+  std::int64_t intact_bytes = 0;  // up to the end of the last whole write before any damage
 };
 
 [[nodiscard]] WalScan scan_wal(std::span<const std::uint8_t> log);
 
-}  // namespace muster::rocks_store
+}  // namespace muster::database

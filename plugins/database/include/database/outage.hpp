@@ -1,0 +1,84 @@
+// Tracks a write failure and retries in the background until it has passed. Any thread.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <string>
+#include <thread>
+
+namespace muster::database {
+
+class Outage {
+ public:
+  // `recover` runs on a thread of this object, and throws while the failure lasts.
+  explicit Outage(std::function<void()> recover)
+      : recover_(std::move(recover)), thread_([this] { run(); }) {}
+  ~Outage() { stop(); }
+  Outage(const Outage&) = delete;
+  Outage& operator=(const Outage&) = delete;
+
+  // Returns true if this failure starts an outage.
+  bool begin(const std::string& reason) {
+    const std::lock_guard lock(mutex_);
+    ++failures_;
+    if (!reason_.empty()) return false;
+    reason_ = reason;
+    changed_.notify_one();
+    return true;
+  }
+
+  // Empty if there is no outage.
+  [[nodiscard]] std::string reason() const {
+    const std::lock_guard lock(mutex_);
+    return reason_;
+  }
+
+  // Waits for a running attempt and starts no other.
+  void stop() {
+    {
+      const std::lock_guard lock(mutex_);
+      stopping_ = true;
+    }
+    changed_.notify_one();
+    if (thread_.joinable()) thread_.join();
+  }
+
+ private:
+  static constexpr std::chrono::milliseconds retry_interval{500};
+
+  void run() {
+    std::unique_lock lock(mutex_);
+    for (;;) {
+      changed_.wait(lock, [this] { return stopping_ || !reason_.empty(); });
+      if (changed_.wait_for(lock, retry_interval, [this] { return stopping_; })) return;
+      const std::uint64_t failures = failures_;
+      lock.unlock();
+      std::string obstacle = attempt();
+      lock.lock();
+      // A failure that was reported during a successful attempt needs another one.
+      if (!obstacle.empty() || failures == failures_) reason_ = std::move(obstacle);
+    }
+  }
+
+  std::string attempt() const {
+    try {
+      recover_();
+      return {};
+    } catch (const std::exception& error) {
+      return error.what();
+    }
+  }
+
+  const std::function<void()> recover_;
+  mutable std::mutex mutex_;  // guards reason_, failures_ and stopping_
+  std::condition_variable changed_;
+  std::string reason_;
+  std::uint64_t failures_ = 0;
+  bool stopping_ = false;
+  std::thread thread_;
+};
+
+}  // namespace muster::database
