@@ -1,6 +1,4 @@
 find_package(Threads REQUIRED)
-find_path(ROCKSDB_INCLUDE rocksdb/db.h REQUIRED)
-find_library(ROCKSDB_LIBRARY rocksdb REQUIRED)
 
 muster_add_plugin(embedded
   ID org.muster.broker.embedded
@@ -21,9 +19,10 @@ muster_add_plugin(embedded
     log/disk_log.cpp log/disk_storage.cpp log/file_budget.cpp log/index_entry.cpp log/memory_log.cpp
     log/producer_snapshot.cpp
     log/rocks_database.cpp log/rocks_keys.cpp log/segment_file.cpp log/segment_index.cpp
-    log/segments.cpp log/segments_restore.cpp
+    log/segments.cpp log/segments_restore.cpp log/segment_reader.cpp
+    log/disk_storage_check.cpp log/log_salvage.cpp log/log_survey.cpp log/log_volume.cpp
     partition/arrivals.cpp partition/partition.cpp partition/producer_states.cpp
     records/batch_check.cpp records/record_scanner.cpp
     topics/announcer.cpp topics/retention.cpp topics/topic_config.cpp
     topics/topic_config_words.cpp topics/topic_name.cpp topics/topic_registry.cpp
-  LIBRARIES record_codecs muster::protocol "${ROCKSDB_LIBRARY}" name_patterns Threads::Threads)
+  LIBRARIES record_codecs muster::protocol plugin_database name_patterns Threads::Threads)

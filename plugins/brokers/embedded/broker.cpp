@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "log/disk_storage.hpp"
+
 namespace muster::embedded {
 namespace {
 
@@ -25,6 +27,16 @@ void Broker::handle(const sdk::Request& request, sdk::Answer answer) {
   const auto key = static_cast<std::size_t>(request.api_key());
   if (key >= handlers.size() || handlers[key] == nullptr) return answer.close();
   handlers[key](core_, request, answer);
+}
+
+void Broker::verify(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out) {
+  const Settings settings(values);
+  if (settings.durable) DiskStorage::verify(log_folder(host, settings), out);
+}
+
+void Broker::repair(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out) {
+  const Settings settings(values);
+  if (settings.durable) DiskStorage::repair(log_folder(host, settings), random_uuid(host), out);
 }
 
 }  // namespace muster::embedded

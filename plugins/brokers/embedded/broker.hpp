@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include <muster/sdk/broker.hpp>
+#include <muster/sdk/storage.hpp>
 
 #include "apis/api_table.hpp"
 #include "core.hpp"
@@ -22,6 +23,10 @@ class Broker {
   void gone(std::uint64_t connection) { core_.waits.gone(connection); }
   void watch(const sdk::MetadataEvents& events) { core_.topics.watch(events); }
   void cluster_id(sdk::BytesSink& out) const { out.write(core_.metadata->cluster_id()); }
+
+  std::string not_ready() const { return core_.logs->not_ready(); }
+  static void verify(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out);
+  static void repair(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out);
 
  private:
   Core core_;

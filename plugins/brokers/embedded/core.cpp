@@ -12,14 +12,10 @@ namespace muster::embedded {
 
 using sdk::Operation;
 
-namespace {
-
 std::filesystem::path log_folder(const sdk::Host& host, const Settings& settings) {
   if (!settings.log_folder.empty()) return settings.log_folder;
   return std::filesystem::path(host.data_folder()) / "log";
 }
-
-}  // namespace
 
 protocol::Uuid random_uuid(const sdk::Host& host) {
   // Tools take these as arguments, so none may look like an option.
@@ -63,7 +59,8 @@ Core::Storage Core::open_storage(const sdk::Host& host, const Settings& settings
   if (!settings.durable) {
     return {std::make_shared<MemoryMetadata>(cluster_id), std::make_shared<MemoryLogs>()};
   }
-  auto opened = DiskStorage::open(log_folder(host, settings), cluster_id);
+  auto opened = DiskStorage::open(log_folder(host, settings), cluster_id, DiskStorage::this_boot(),
+                                  database::log_to(host));
   if (!opened) throw sdk::Failure(MUSTER_UNAVAILABLE, std::move(opened.error().what));
   return {*opened, *opened};
 }

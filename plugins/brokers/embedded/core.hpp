@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <memory>
 #include <mutex>
 #include <string_view>
@@ -89,6 +90,7 @@ struct Core {
 
 // As Kafka makes topic and cluster ids.
 protocol::Uuid random_uuid(const sdk::Host& host);
+std::filesystem::path log_folder(const sdk::Host& host, const Settings& settings);
 
 inline constexpr std::string_view cluster_denied = "Cluster authorization failed.";
 

@@ -3,4 +3,5 @@
 
 #include <muster/sdk/plugin.hpp>
 
-MUSTER_PLUGIN(MUSTER_BROKER(muster::embedded::Broker, "embedded"));
+MUSTER_PLUGIN(MUSTER_BROKER(muster::embedded::Broker, "embedded"),
+              MUSTER_STORAGE(muster::embedded::Broker, MUSTER_IFACE_BROKER, "embedded"));

@@ -13,6 +13,7 @@ add_executable(embedded_test
   topic_configs_test.cpp)
 target_link_libraries(embedded_test
   PRIVATE embedded_test_kit GTest::gmock_main ${CMAKE_DL_LIBS} muster_warnings)
+target_sources(embedded_test PRIVATE older_segments_test.cpp)
 
 # What crash_test kills.
 add_executable(embedded_appender appender.cpp)

@@ -13,6 +13,7 @@
 #include <string>
 #include <thread>
 
+#include "filled_batch.hpp"
 #include "kit.hpp"
 #include "log/disk_storage.hpp"
 
@@ -34,8 +35,7 @@ void append_for_ever(const std::string& folder) {
 
 Stored<void> append(PartitionLog& log) {
   const std::int64_t at = log.offsets().end;
-  const auto bytes = std::make_shared<Buffer>(100'000, static_cast<std::uint8_t>(at));
-  return log.append({{bytes, Bytes(*bytes)}, {at, at, at}, nullptr});
+  return log.append({filled_batch(100'000, at), {at, at, at}, nullptr});
 }
 
 int fill_a_disk(const std::string& folder) {
@@ -56,7 +56,6 @@ int fill_a_disk(const std::string& folder) {
   std::printf("%s, %s\n", again ? "taken" : "refused",
               log->offsets().end == end ? "as before" : "changed");
   unlink(ballast.c_str());
-  // RocksDB looks for room every five seconds.
   for (int i = 0; i < 600 && !(done = append(*log)); ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }

@@ -96,7 +96,7 @@ BrokerRig::BrokerRig(std::initializer_list<Options::value_type> options) {
 }
 
 BrokerRig::BrokerRig(const muster_plugin& plugin, const Options& options) {
-  if (plugin.export_count != 1) throw std::runtime_error("one export was expected");
+  if (plugin.export_count == 0) throw std::runtime_error("an export was expected");
   create(plugin.exports[0], options);
 }
 

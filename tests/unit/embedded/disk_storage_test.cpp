@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <fstream>
+#include <thread>
 
+#include "filled_batch.hpp"
 #include "kit.hpp"
 #include "log/disk_storage.hpp"
 #include "log/rocks_database.hpp"
@@ -53,6 +55,14 @@ class DurableStorage : public ::testing::Test {
       if (file.path().extension() == ".log" && file.path() > newest) newest = file.path();
     }
     return newest;
+  }
+  // Leaves the files as they are before `log` is closed.
+  void kill(std::shared_ptr<PartitionLog> log) const {
+    const ScratchFolder left;
+    std::filesystem::copy(folder_.path(), left.path(), std::filesystem::copy_options::recursive);
+    log.reset();
+    std::filesystem::remove_all(folder_.path());
+    std::filesystem::rename(left.path(), folder_.path());
   }
 
   ScratchFolder folder_;
@@ -171,8 +181,8 @@ TEST_F(DurableStorage, KnowsOfAProducerOnlyBatchesOfItsNewestEpoch) {
   EXPECT_THAT(open()->open(id_of(1), 0, 0)->producers, ElementsAre(producer));
 }
 
-TEST_F(DurableStorage, LosesOnlyTheLastBatchesWhenItsIndexIsTorn) {
-  for (const auto& [cut, lost] : {std::pair{1, 1}, {72, 1}, {73, 2}}) {
+TEST_F(DurableStorage, LosesNothingWhenItsIndexIsTorn) {
+  for (const int cut : {1, 72, 73}) {
     std::int64_t end = 0;
     {
       const auto log = open()->open(id_of(1), 0, 0)->log;
@@ -182,8 +192,8 @@ TEST_F(DurableStorage, LosesOnlyTheLastBatchesWhenItsIndexIsTorn) {
     std::filesystem::resize_file(
         index(), std::filesystem::file_size(index()) - static_cast<std::uintmax_t>(cut));
     const auto log = open()->open(id_of(1), 0, 0)->log;
-    EXPECT_EQ(log->offsets().end, end - lost) << cut;
-    EXPECT_EQ(offsets_in(*log).size(), static_cast<std::size_t>(end - lost));
+    EXPECT_EQ(log->offsets().end, end) << cut;
+    EXPECT_EQ(offsets_in(*log).size(), static_cast<std::size_t>(end));
   }
 }
 
@@ -239,52 +249,52 @@ TEST_F(DurableStorage, GoesOnOnceThereIsRoomForBatches) {
   EXPECT_THAT(offsets_in(*log), ElementsAre(0, 1));
 }
 
-TEST_F(DurableStorage, TakesNoMoreTopicsOnceTheDatabaseCouldNotBeWritten) {
+TEST_F(DurableStorage, TakesTopicsAgainAfterTheDatabaseCouldNotBeWritten) {
   const std::string long_name(5'000, 'x');
   const auto create = [&](DiskStorage& storage, std::uint8_t number) {
     return storage.apply({{{long_name, id_of(number), 1, {}}}, {}});
   };
+  auto storage = open();
+  std::uint8_t created = 0;
   {
-    const auto storage = open();
-    {
-      const FileSizeLimit limit(20'000);
-      Stored<void> done;
-      for (std::uint8_t number = 1; done; ++number) done = create(*storage, number);
-      EXPECT_THAT(done.error().what, HasSubstr("writes are rejected until the broker restarts"));
-    }
-    // There is room again, and it was said before.
-    const auto refused = create(*storage, 99);
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().what, "");
+    const FileSizeLimit limit(20'000);
+    while (create(*storage, created + 1)) ++created;
+    EXPECT_THAT(storage->not_ready(), HasSubstr("File too large"));
   }
-  // The next process finds the files as they were left.
-  const ScratchFolder left;
-  std::filesystem::copy(folder_.path(), left.path(), std::filesystem::copy_options::recursive);
-  const auto storage = *DiskStorage::open(left.path(), id_of(1));
-  EXPECT_GE(storage->topics()->size(), 2U);
-  EXPECT_TRUE(create(*storage, 100));
+  for (int i = 0; i < 3000 && !storage->not_ready().empty(); ++i) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  EXPECT_TRUE(create(*storage, 99));
+  storage.reset();
+  EXPECT_EQ(open()->topics()->size(), created + 1U);
 }
 
-TEST_F(DurableStorage, BelievesItsFilesAsLongAsTheMachineRan) {
-  {
-    const auto log = open_after_boot("1")->open(id_of(1), 0, 0)->log;
-    for (int i = 0; i < 3; ++i) ASSERT_TRUE(append(*log));
-  }
-  // Nobody looks.
-  std::fstream(segment(), std::ios::in | std::ios::out | std::ios::binary).seekp(80) << "damage";
-  EXPECT_EQ(open_after_boot("1")->open(id_of(1), 0, 0)->log->offsets().end, 3);
+TEST_F(DurableStorage, UndoesAnAppendWhoseSyncCannotOpenADirectory) {
+  const auto log = open()->open(id_of(1), 0, 0)->log;
+  ASSERT_TRUE(append(*log));
+  const LogAppend synced{filled_batch(100, 1), {1, 1, 1}, nullptr, true};
+  const auto size = std::filesystem::file_size(segment());
+  // Opening the directory fails here as it does with EMFILE, which sanitizers do not survive.
+  const auto partition = segment().parent_path();
+  std::filesystem::rename(partition, folder_.path() / "away");
+  EXPECT_FALSE(log->append(synced));
+  std::filesystem::rename(folder_.path() / "away", partition);
+  EXPECT_EQ(std::filesystem::file_size(segment()), size);
+  EXPECT_TRUE(log->append(synced));
+  EXPECT_THAT(offsets_in(*log), ElementsAre(0, 1));
 }
 
 TEST_F(DurableStorage, AfterALossOfPowerEndsWhereItsFilesAreWhole) {
   ProducerEntry producer = producer_of(4, 1);
   std::vector<std::uintmax_t> ends;
   {
-    const auto log = open_after_boot("1")->open(id_of(1), 0, 0)->log;
+    auto log = open_after_boot("1")->open(id_of(1), 0, 0)->log;
     for (int i = 0; i < 4; ++i) {
       add_batch(producer, i, i);
       ASSERT_TRUE(append(*log, &producer));
       ends.push_back(std::filesystem::file_size(segment()));
     }
+    kill(std::move(log));
   }
   // The third batch did not reach the disk, the fourth did.
   std::fstream(segment(), std::ios::in | std::ios::out | std::ios::binary)
@@ -303,26 +313,6 @@ TEST_F(DurableStorage, AfterALossOfPowerEndsWhereItsFilesAreWhole) {
   EXPECT_EQ(open_after_boot("2")->open(id_of(1), 0, 0)->log->offsets().end, 3);
 }
 
-TEST_F(DurableStorage, EndsWhereItsFilesEnd) {
-  {
-    const auto log = open()->open(id_of(1), 0, 0)->log;
-    for (int i = 0; i < 3; ++i) ASSERT_TRUE(append(*log));
-  }
-  std::filesystem::resize_file(segment(), std::filesystem::file_size(segment()) - 1);
-  EXPECT_EQ(open()->open(id_of(1), 0, 0)->log->offsets(), (LogOffsets{0, 2}));
-}
-
-TEST_F(DurableStorage, WithoutItsFilesIsEmpty) {
-  {
-    const auto log = open()->open(id_of(1), 0, 0)->log;
-    for (int i = 0; i < 3; ++i) ASSERT_TRUE(append(*log));
-  }
-  std::filesystem::remove(segment());
-  const auto log = open()->open(id_of(1), 0, 0)->log;
-  EXPECT_EQ(log->offsets(), (LogOffsets{0, 0}));
-  EXPECT_TRUE(append(*log));
-}
-
 TEST_F(DurableStorage, FinishesARemovalThatWasCutShort) {
   {
     const auto storage = open();
@@ -332,7 +322,12 @@ TEST_F(DurableStorage, FinishesARemovalThatWasCutShort) {
   }
   // The database was told, then the process ended.
   const auto id = id_of(2).bytes;
-  (*RocksDatabase::open(folder_.path()))->put("x" + std::string(id.begin(), id.end()), "", true);
+  {
+    RocksDatabase database(folder_.path(), DiskStorage::this_boot());
+    database.files().inspect();
+    database.files().activate();
+    ASSERT_TRUE(database.put("x" + std::string(id.begin(), id.end()), "", true));
+  }
   open().reset();
   EXPECT_FALSE(std::filesystem::exists(segment(2)));
   EXPECT_TRUE(std::filesystem::exists(segment(1)));
@@ -343,24 +338,10 @@ TEST_F(DurableStorage, RemovesHalfOfASegment) {
     const auto log = open()->open(id_of(1), 0, 0)->log;
     ASSERT_TRUE(append(*log));
   }
-  const auto half = segment().replace_filename("00000000000000000999.log");
-  std::ofstream(half) << "begun";
+  const auto half = segment_path(segment().parent_path(), std::ssize(batch()), ".log");
+  std::ofstream(half).flush();
   EXPECT_EQ(open()->open(id_of(1), 0, 0)->log->offsets().end, 1);
   EXPECT_FALSE(std::filesystem::exists(half));
-}
-
-TEST_F(DurableStorage, IsRefusedWhereAnOlderSegmentIsDamaged) {
-  {
-    const auto log = open_after_boot("1")->open(id_of(1), 0, 0)->log;
-    const auto big = std::make_shared<Buffer>(std::size_t{33} << 20, std::uint8_t{7});
-    for (std::int64_t at = 0; at < 4; ++at) {
-      ASSERT_TRUE(log->append({{big, Bytes(*big)}, {at, at, at}}));
-    }
-  }
-  std::filesystem::resize_file(index(), 72);
-  const auto opened = open_after_boot("1")->open(id_of(1), 0, 0);
-  ASSERT_FALSE(opened);
-  EXPECT_THAT(opened.error().what, HasSubstr("00000000000000000000.index is damaged"));
 }
 
 TEST_F(DurableStorage, WritesOverWhatAKilledProcessLeftBehindItsLastBatch) {

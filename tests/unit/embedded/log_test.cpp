@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "filled_batch.hpp"
 #include "kit.hpp"
 #include "log/disk_storage.hpp"
 #include "log/memory_log.hpp"
@@ -37,28 +38,28 @@ class PartitionLogs : public ::testing::TestWithParam<bool> {
   // A batch of two offsets.
   void append(std::int64_t timestamp) {
     const std::int64_t at = log_->offsets().end;
-    auto bytes = std::make_shared<Buffer>(size, static_cast<std::uint8_t>(at));
-    ASSERT_TRUE(log_->append({.batch = {bytes, Bytes(*bytes)}, .range = {at, at + 1, timestamp}}));
+    ASSERT_TRUE(
+        log_->append({.batch = filled_batch(size, at, 2), .range = {at, at + 1, timestamp}}));
   }
   void append_all(std::initializer_list<std::int64_t> timestamps) {
     for (const std::int64_t timestamp : timestamps) append(timestamp);
   }
 
-  // By the base offsets that batches were filled with; the last one may be cut off.
+  // By the low bytes of their base offsets; the last one may be cut off.
   std::vector<int> read(ReadLimits limits) const {
     std::vector<int> found;
     const Buffer bytes = read_bytes(limits);
-    for (std::size_t at = 0; at < bytes.size(); at += size) found.push_back(bytes[at]);
+    for (std::size_t at = 7; at < bytes.size(); at += size) found.push_back(bytes[at]);
     return found;
   }
   Buffer read_bytes(ReadLimits limits) const { return bytes_of(log_->read(limits)); }
   int reaching(std::int64_t timestamp, std::int64_t from = 0) const {
     const auto found = *log_->first_reaching(timestamp, from);
-    return found ? found->bytes[0] : -1;
+    return found ? found->bytes[7] : -1;
   }
   int newest(std::int64_t from = 0) const {
     const auto found = *log_->newest_by_timestamp(from);
-    return found ? found->bytes[0] : -1;
+    return found ? found->bytes[7] : -1;
   }
 
   std::filesystem::path segments() const {
@@ -182,7 +183,7 @@ TEST_P(PartitionLogs, KeepsBytesForWhoeverHoldsThem) {
   ASSERT_TRUE(log_->trim(200));
   log_.reset();
   storage_.reset();
-  EXPECT_EQ(bytes_of(one), Buffer(size, 0));
+  EXPECT_TRUE(std::ranges::equal(bytes_of(one), filled_batch(size, 0, 2).bytes));
   const Buffer kept = bytes_of(all);
   ASSERT_EQ(kept.size(), 100 * size);
   EXPECT_EQ(kept[99 * size], 198);
@@ -238,7 +239,7 @@ TEST_P(DurableLog, GivesItsRoomBack) {
 TEST_P(DurableLog, IsCutIntoSegmentsThatGoAsTheirBatchesDo) {
   const auto big = std::make_shared<Buffer>(std::size_t{20} << 20, std::uint8_t{7});
   for (std::int64_t at = 0; at < 8; ++at) {
-    ASSERT_TRUE(log_->append({.batch = {big, Bytes(*big)}, .range = {at, at, at}}));
+    ASSERT_TRUE(log_->append({.batch = filled_batch(big->size(), at), .range = {at, at, at}}));
   }
   EXPECT_THAT(segment_files(), ElementsAre("00000000000000000000.log", "00000000000083886080.log"));
   // A read continues in the next segment.

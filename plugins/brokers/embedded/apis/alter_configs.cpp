@@ -232,7 +232,7 @@ void alter(Core& core, const sdk::Request& request, sdk::Answer& answer) {
     result.resource_name = resources[i].resource_name;
     result.error_message.reset();
     if (verdicts[i]) {
-      if (!stored) result.error_code = protocol::code(Error::unknown_server_error);
+      if (!stored) result.error_code = protocol::code(Error::kafka_storage_error);
       continue;
     }
     const TopicFault& why = verdicts[i].error();

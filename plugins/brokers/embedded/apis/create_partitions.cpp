@@ -41,7 +41,7 @@ class Growing {
     if (auto done = change_.commit(); !done) {
       core_.report("partitions could not be created: ", done.error());
       for (auto& out : response_.results) {
-        if (out.error_code == 0) out.error_code = protocol::code(Error::unknown_server_error);
+        if (out.error_code == 0) out.error_code = protocol::code(Error::kafka_storage_error);
       }
     }
     return std::move(response_);

@@ -134,7 +134,7 @@ class Creation {
       core_.report("topics could not be created: ", done.error());
       for (Result& result : response_.topics) {
         if (result.error_code == 0) {
-          result.error_code = protocol::code(Error::unknown_server_error);
+          result.error_code = protocol::code(Error::kafka_storage_error);
         }
       }
     }

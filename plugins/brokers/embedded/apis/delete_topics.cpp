@@ -36,7 +36,7 @@ class Deletion {
     if (auto done = change_.commit(); !done) {
       core_.report("topics could not be deleted: ", done.error());
       for (auto& out : response_.responses) {
-        if (out.error_code == 0) out.error_code = protocol::code(Error::unknown_server_error);
+        if (out.error_code == 0) out.error_code = protocol::code(Error::kafka_storage_error);
       }
     }
     return std::move(response_);

@@ -52,7 +52,7 @@ InitProducerIdResponse decide(Core& core, const sdk::Request& request,
   const auto id = core.producer_ids.next();
   if (!id) {
     core.report("cannot reserve a producer ID: ", id.error());
-    return refused(Error::unknown_server_error);
+    return refused(Error::coordinator_load_in_progress);  // producers retry this error
   }
   InitProducerIdResponse response;
   response.producer_id = *id;

@@ -6,6 +6,8 @@
 #include <mutex>
 #include <utility>
 
+#include <database/faults.hpp>
+
 namespace muster::embedded {
 namespace {
 
@@ -60,33 +62,34 @@ IndexEntry to_entry(const LogAppend& append, std::int64_t position, std::int64_t
 
 }  // namespace
 
-Stored<OpenedLog> DiskLog::open(Parts parts, std::int64_t producers_since_ms) {
+Stored<OpenedLog> DiskLog::open(Parts parts, const LogSurvey& survey,
+                                std::int64_t producers_since_ms) {
   const std::shared_ptr<DiskLog> log(new DiskLog(std::move(parts)));
-  if (auto done = log->restore(); !done) return std::unexpected(std::move(done.error()));
+  if (auto done = log->restore(survey); !done) return std::unexpected(std::move(done.error()));
   auto producers = log->restore_producers(producers_since_ms);
   if (!producers) return std::unexpected(std::move(producers.error()));
   return OpenedLog{log, *std::move(producers)};
 }
 
-// A process that ends, however it ends, leaves what it wrote to the system. A machine that ends may
-// have lost any of it.
-Stored<void> DiskLog::restore() {
-  const auto boot = parts_.database->get(parts_.keys.boot());
-  if (!boot) return std::unexpected(boot.error());
-  const auto bounds = parts_.database->get(parts_.keys.bounds());
-  if (!bounds) return std::unexpected(bounds.error());
-  boot_is_known_ = *boot == parts_.boot_id;
-  if (auto done = segments_.restore(boot_is_known_); !done) return done;
-  if (*bounds) {
-    const auto stored = bounds_value(**bounds);
-    if (!stored)
-      return std::unexpected(parts_.database->unreadable("invalid log start and end offsets"));
-    state_.offsets = *stored;
-  }
+DiskLog::~DiskLog() {
+  const auto done = catch_storage_error([&] {
+    record_.end = state_.offsets.end;
+    if (record_.end <= record_.synced_end || !std::filesystem::exists(parts_.folder)) return;
+    parts_.volume->closed({parts_.keys, record_, segments_.unsynced_paths()});
+  });
+  if (!done) parts_.database->log(MUSTER_LOG_WARN, done.error().what);
+}
+
+Stored<void> DiskLog::restore(const LogSurvey& survey) {
+  if (!survey.damage.empty())
+    return std::unexpected(StorageError{database::describe_damage(survey.damage, parts_.folder)});
+  for (const std::string& note : survey.notes) parts_.database->log(MUSTER_LOG_WARN, note);
+  if (auto done = catch_storage_error([&] { segments_.restore(survey); }); !done) return done;
+  record_ = survey.record;
+  state_.offsets = {record_.start, record_.start};
   const auto last = segments_.last();
   if (!last) return {};
   state_.offsets.end = last->range.last_offset + 1;
-  state_.offsets.start = std::min(state_.offsets.start, state_.offsets.end);
   state_.end_position = last->end();
   state_.greatest_timestamp = last->greatest_timestamp;
   const auto first = first_of(state_.offsets.start);
@@ -215,31 +218,30 @@ Stored<std::optional<StoredBatch>> DiskLog::newest_by_timestamp(std::int64_t fro
   return load(newest);
 }
 
-// So that the next process in this run believes what it finds.
-Stored<void> DiskLog::note_boot() {
-  if (boot_is_known_) return {};
-  if (auto done = parts_.database->put(parts_.keys.boot(), parts_.boot_id, false); !done) {
-    return done;
-  }
-  boot_is_known_ = true;
+Stored<void> DiskLog::record_end(std::int64_t end, bool synced) {
+  const LogRecord record{record_.start, synced ? end : record_.synced_end, end, true};
+  rocksdb::WriteBatch batch;
+  put_log_ends(batch, parts_.keys, record, parts_.boot_id);
+  // The database has logged its failure.
+  if (!parts_.database->write(batch, false)) return std::unexpected(StorageError{});
+  record_ = record;
   return {};
 }
 
 Stored<void> DiskLog::append(LogAppend append) {
-  if (parts_.files->writing_is_over()) return std::unexpected(StorageError{});
-  if (auto done = note_boot(); !done) return done;
   // Nobody else changes the state.
   const State before = state();
+  if (!record_.same_boot) {
+    if (auto done = record_end(before.offsets.end, false); !done) return done;
+  }
   const IndexEntry entry = to_entry(append, before.end_position, before.greatest_timestamp);
-  if (auto done = segments_.append(entry, append.batch.bytes, append.known); !done) {
-    return std::unexpected(parts_.files->failed(std::move(done.error())));
+  if (auto done = segments_.append(entry, append.batch.bytes, append.known, append.sync); !done) {
+    return std::unexpected(
+        parts_.volume->failed(std::move(done.error()), parts_.folder, entry.size));
   }
-  parts_.files->went_well();
-  if (append.sync) {
-    if (auto done = segments_.sync(); !done) {
-      return std::unexpected(parts_.files->end_writing(std::move(done.error())));
-    }
-  }
+  // Once per segment, so that its loss is noticed after a kill. The next append retries a failure.
+  if (record_.end <= segments_.newest_first_offset())
+    (void)record_end(entry.range.last_offset + 1, append.sync);
   const std::unique_lock lock(mutex_);
   state_.offsets.end = entry.range.last_offset + 1;
   state_.end_position = entry.end();
@@ -255,7 +257,9 @@ Stored<void> DiskLog::trim(std::int64_t offset) {
   if (!first) return std::unexpected(first.error());
   after.first_position = *first ? (*first)->position : after.end_position;
   if (!*first) after.greatest_timestamp = no_timestamp;
-  auto done = parts_.database->put(parts_.keys.bounds(), to_value(after.offsets), false);
+  // Without a durable start offset, a deleted segment would look lost after a power failure.
+  const bool sync = segments_.has_segment_below(after.first_position);
+  auto done = parts_.database->put(parts_.keys.bounds(), to_value(after.offsets), sync);
   if (!done) return done;
   {
     const std::unique_lock lock(mutex_);

@@ -6,6 +6,7 @@
 #include <shared_mutex>
 
 #include "log/log.hpp"
+#include "log/log_volume.hpp"
 #include "log/rocks_database.hpp"
 #include "log/rocks_keys.hpp"
 #include "log/segments.hpp"
@@ -20,9 +21,12 @@ class DiskLog final : public PartitionLog {
     std::filesystem::path folder;  // of its segments
     PartitionKeys keys;
     std::string boot_id;  // of this run of the machine
+    std::shared_ptr<LogVolume> volume;
   };
 
-  static Stored<OpenedLog> open(Parts parts, std::int64_t producers_since_ms);
+  static Stored<OpenedLog> open(Parts parts, const LogSurvey& survey,
+                                std::int64_t producers_since_ms);
+  ~DiskLog() override;
 
   LogOffsets offsets() const override;
   std::int64_t bytes() const override;
@@ -47,16 +51,16 @@ class DiskLog final : public PartitionLog {
 
   explicit DiskLog(Parts parts)
       : parts_(std::move(parts)), segments_(parts_.files, parts_.folder) {}
-  Stored<void> restore();
+  Stored<void> restore(const LogSurvey& survey);
   Stored<std::vector<ProducerEntry>> restore_producers(std::int64_t since_ms) const;
-  Stored<void> note_boot();
+  Stored<void> record_end(std::int64_t end, bool synced);
   State state() const;
   Stored<std::optional<IndexEntry>> first_of(std::int64_t offset) const;
   Stored<std::optional<StoredBatch>> load(const std::optional<IndexEntry>& entry) const;
 
   const Parts parts_;
   Segments segments_;
-  bool boot_is_known_ = false;  // the database knows that it was written in this run; of append
+  LogRecord record_;  // the end offsets and boot in the database; of append
   mutable std::shared_mutex mutex_;
   State state_;
 };

@@ -2,7 +2,6 @@
 #include "log/disk_storage.hpp"
 
 #include <array>
-#include <fstream>
 #include <system_error>
 #include <utility>
 
@@ -19,7 +18,7 @@ using protocol::Reader;
 using protocol::Writer;
 
 // Topics are 't' and their id, 'x' where their segments are not removed yet; what logs have begins
-// with 's' and 'v'.
+// with 'e', 's' and 'v'.
 constexpr std::string_view format_key = "format";
 constexpr std::string_view cluster_id_key = "cluster.id";
 constexpr std::string_view producer_ids_key = "producer.ids";
@@ -66,51 +65,60 @@ std::optional<StoredTopic> topic_of(std::string_view key, std::string_view value
 
 Stored<std::shared_ptr<DiskStorage>> DiskStorage::open(const std::filesystem::path& folder,
                                                        const protocol::Uuid& new_cluster_id,
-                                                       std::string boot_id) {
-  auto database = RocksDatabase::open(folder);
-  if (!database) return std::unexpected(std::move(database.error()));
-  std::shared_ptr<DiskStorage> storage(new DiskStorage(*std::move(database), std::move(boot_id)));
-  if (auto begun = storage->begin(new_cluster_id); !begun) {
-    return std::unexpected(std::move(begun.error()));
-  }
-  if (auto done = storage->finish_removals(); !done)
-    return std::unexpected(std::move(done.error()));
-  return storage;
+                                                       std::string boot_id,
+                                                       const database::Logger& log) {
+  return catch_storage_error([&] {
+    auto database = std::make_shared<RocksDatabase>(folder, boot_id, log);
+    std::shared_ptr<DiskStorage> storage(new DiskStorage(database, std::move(boot_id)));
+    storage->inspect();
+    database->files().activate();
+    value_or_throw(storage->begin(new_cluster_id));
+    value_or_throw(storage->remove_segments(value_or_throw(storage->removals())));
+    return storage;
+  });
+}
+
+std::string DiskStorage::not_ready() const {
+  const std::string reason = database_->files().not_ready();
+  return reason.empty() ? volume_->not_ready() : reason;
 }
 
 // Empty where the system does not tell: then every start may be one after a loss of power.
-std::string DiskStorage::this_boot() {
-  std::string id;
-  std::getline(std::ifstream("/proc/sys/kernel/random/boot_id"), id);
-  return id;
+std::string DiskStorage::this_boot() { return database::boot_id(); }
+
+std::filesystem::path DiskStorage::segments_root() const {
+  return database_->folder() / segments_folder;
 }
 
 std::filesystem::path DiskStorage::segments_of(const protocol::Uuid& topic) const {
-  return database_->folder() / segments_folder / topic.to_string();
+  return segments_root() / topic.to_string();
 }
 
-Stored<void> DiskStorage::finish_removals() {
+Stored<std::vector<protocol::Uuid>> DiskStorage::removals() const {
   std::vector<protocol::Uuid> removed;
-  const RocksWalk walk(*database_, "x", "y");
-  for (walk->SeekToFirst(); walk->Valid(); walk->Next()) {
-    removed.push_back(protocol::Reader(protocol::as_bytes(walk.key().substr(1))).read_uuid());
-  }
-  if (!walk->status().ok()) {
-    return std::unexpected(database_->unreadable(walk->status().ToString()));
-  }
-  return remove_segments(removed);
+  const auto done = database_->scan("x", "y", [&](std::string_view key, std::string_view) {
+    removed.push_back(protocol::Reader(protocol::as_bytes(key.substr(1))).read_uuid());
+  });
+  if (!done) return std::unexpected(done.error());
+  return removed;
 }
 
 Stored<void> DiskStorage::remove_segments(const std::vector<protocol::Uuid>& topics) {
   rocksdb::WriteBatch batch;
   for (const protocol::Uuid& id : topics) {
     files_->remove_folder(segments_of(id));
+    // The next start retries what could not be deleted.
+    if (std::error_code error; std::filesystem::exists(segments_of(id), error) || error) continue;
     batch.Delete(removal_key(id)).PermitUncheckedError();
   }
-  return topics.empty() ? Stored<void>{} : database_->write(batch, false);
+  if (batch.Count() == 0) return {};
+  return catch_storage_error([&] {
+    if (std::filesystem::exists(segments_root())) database::File(segments_root()).sync();
+    value_or_throw(database_->write(batch, false));
+  });
 }
 
-Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
+Stored<bool> DiskStorage::check_format() const {
   const auto stored_format = database_->get(std::string(format_key));
   if (!stored_format) return std::unexpected(stored_format.error());
   if (*stored_format && number_value(**stored_format) != format) {
@@ -118,6 +126,12 @@ Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
         StorageError{sdk::text("the log in ", database_->folder().string(),
                                " has a format version that this release does not support")});
   }
+  return stored_format->has_value();
+}
+
+Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
+  const auto stored_format = check_format();
+  if (!stored_format) return std::unexpected(stored_format.error());
   auto stored_id = database_->get(std::string(cluster_id_key));
   if (!stored_id) return std::unexpected(std::move(stored_id.error()));
   if (*stored_format && *stored_id) {
@@ -133,9 +147,11 @@ Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
 
 Stored<OpenedLog> DiskStorage::open(const protocol::Uuid& topic, std::int32_t partition,
                                     std::int64_t producers_since_ms) {
-  return DiskLog::open({database_, files_, segments_of(topic) / std::to_string(partition),
-                        PartitionKeys(topic, partition), boot_id_},
-                       producers_since_ms);
+  const auto found = catch_storage_error([&] { return take_survey(topic, partition); });
+  if (!found) return std::unexpected(found.error());
+  return DiskLog::open({database_, files_, folder_of(topic, partition),
+                        PartitionKeys(topic, partition), boot_id_, volume_},
+                       *found, producers_since_ms);
 }
 
 StoragePlace DiskStorage::place() const {
@@ -150,15 +166,14 @@ StoragePlace DiskStorage::place() const {
 
 Stored<std::vector<StoredTopic>> DiskStorage::topics() const {
   std::vector<StoredTopic> topics;
-  const RocksWalk walk(*database_, "t", "u");
-  for (walk->SeekToFirst(); walk->Valid(); walk->Next()) {
-    auto topic = topic_of(walk.key(), walk.value());
-    if (!topic) return std::unexpected(database_->unreadable("invalid topic metadata"));
-    topics.push_back(*std::move(topic));
-  }
-  if (!walk->status().ok()) {
-    return std::unexpected(database_->unreadable(walk->status().ToString()));
-  }
+  bool valid = true;
+  const auto done = database_->scan("t", "u", [&](std::string_view key, std::string_view value) {
+    auto topic = topic_of(key, value);
+    valid = valid && topic;
+    if (topic) topics.push_back(*std::move(topic));
+  });
+  if (!done) return std::unexpected(done.error());
+  if (!valid) return std::unexpected(database_->unreadable("invalid topic metadata"));
   return topics;
 }
 
@@ -168,7 +183,7 @@ Stored<void> DiskStorage::apply(const StoredChange& change) {
     const KeyRange range = keys_of(id);
     batch.Delete(topic_key(id)).PermitUncheckedError();
     batch.Put(removal_key(id), "").PermitUncheckedError();
-    for (const char kind : {'s', 'v'}) {
+    for (const char kind : {'e', 's', 'v'}) {
       // Not DeleteRange: after each one, the next read sorts all range tombstones again.
       const RocksWalk walk(*database_, kind + range.first, kind + range.last);
       for (walk->SeekToFirst(); walk->Valid(); walk->Next()) {
@@ -183,7 +198,10 @@ Stored<void> DiskStorage::apply(const StoredChange& change) {
     batch.Put(topic_key(topic.id), to_value(topic)).PermitUncheckedError();
   }
   if (auto done = database_->write(batch, true); !done) return done;
-  return remove_segments(change.removed);
+  // The change is committed, whatever happens to the files.
+  if (auto done = remove_segments(change.removed); !done)
+    database_->log(MUSTER_LOG_WARN, done.error().what);
+  return {};
 }
 
 Stored<std::int64_t> DiskStorage::reserve_producer_ids(std::int64_t count) {

@@ -90,9 +90,8 @@ class PartitionLog {
   // Of the batches in it.
   virtual std::int64_t bytes() const = 0;
 
-  // All of it or nothing: a failed append changed nothing that anybody can see. A full disk takes
-  // more once there is room; where a disk failed nothing more is taken until the storage is opened
-  // anew, and only then it is known whether the last batch got there.
+  // All of it or nothing: a failed append changed nothing that anybody can see. Appends succeed
+  // again once the cause has passed.
   virtual Stored<void> append(LogAppend append) = 0;
   // The log starts at `offset` from now on, which is not beyond its end; batches that lie below as
   // a whole are gone. Nothing happens where it starts there or later already.
@@ -131,6 +130,8 @@ class LogStorage {
   virtual Stored<OpenedLog> open(const protocol::Uuid& topic, std::int32_t partition,
                                  std::int64_t producers_since_ms) = 0;
   virtual StoragePlace place() const = 0;
+  // Why writes currently fail, or empty.
+  virtual std::string not_ready() const { return {}; }
 };
 
 }  // namespace muster::embedded

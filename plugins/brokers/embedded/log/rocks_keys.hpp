@@ -20,6 +20,8 @@ class PartitionKeys {
 
   // Where the log starts and ends.
   std::string bounds() const { return 's' + prefix_; }
+  // The end offsets that are known to be synced and to be written, encoded like bounds.
+  std::string ends() const { return 'e' + prefix_; }
   // In which run of the machine it was last written.
   std::string boot() const { return 'v' + prefix_; }
 

@@ -124,17 +124,6 @@ Stored<SegmentFilePtr> SegmentFiles::open(const std::string& path, int flags) {
   return open_[path] = std::make_shared<const SegmentFile>(descriptor, path);
 }
 
-StorageError SegmentFiles::failed(StorageError why) {
-  if (failing_.exchange(true)) return {};
-  return why;
-}
-
-StorageError SegmentFiles::end_writing(StorageError why) {
-  if (over_.exchange(true)) return {};
-  why.what += "; writes are rejected until the broker restarts";
-  return why;
-}
-
 void SegmentFiles::remove(const std::string& path) {
   const std::lock_guard lock(mutex_);
   open_.erase(path);

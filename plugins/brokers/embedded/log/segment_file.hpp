@@ -2,7 +2,6 @@
 // partitions there are. Any thread.
 #pragma once
 
-#include <atomic>
 #include <deque>
 #include <map>
 #include <memory>
@@ -52,21 +51,11 @@ class SegmentFiles {
   // Whoever reads it goes on.
   void remove(const std::string& path);
   void remove_folder(const std::string& folder);
-  // That writing failed is told once, until it goes well again.
-  StorageError failed(StorageError why);
-  // Nothing more is written: what a failed sync left behind nobody knows.
-  StorageError end_writing(StorageError why);
-  bool writing_is_over() const { return over_.load(std::memory_order_relaxed); }
-  void went_well() {
-    if (failing_.load(std::memory_order_relaxed)) failing_ = false;
-  }
 
  private:
   Stored<SegmentFilePtr> open(const std::string& path, int flags);
 
   const std::size_t most_open_;
-  std::atomic<bool> failing_{false};
-  std::atomic<bool> over_{false};
   std::mutex mutex_;
   std::map<std::string, SegmentFilePtr> open_;
   std::deque<std::string> order_;  // in which they were opened

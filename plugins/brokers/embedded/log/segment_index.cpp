@@ -24,12 +24,20 @@ std::span<const std::uint8_t, index_entry_size> entry_of(const IndexPage& entrie
 
 std::unexpected<StorageError> SegmentIndex::damaged() const { return file_.damaged(); }
 
+std::optional<IndexEntry> SegmentIndex::decode(
+    std::span<const std::uint8_t, index_entry_size> bytes, std::int64_t number) const {
+  if (const auto entry = index_entry(bytes)) return entry;
+  rebuild_();
+  IndexBytes again;
+  return file_.copy(number * entry_size, again) ? index_entry(again) : std::nullopt;
+}
+
 Stored<IndexEntry> SegmentIndex::at(std::int64_t number) const {
   IndexBytes bytes;
   if (auto done = file_.copy(number * entry_size, bytes); !done) {
     return std::unexpected(std::move(done.error()));
   }
-  const auto entry = index_entry(bytes);
+  const auto entry = decode(bytes, number);
   if (!entry) return damaged();
   return *entry;
 }
@@ -61,7 +69,7 @@ Stored<bool> SegmentIndex::walk(std::int64_t from,
       return std::unexpected(std::move(done.error()));
     }
     for (std::int64_t i = 0; i < count; ++i) {
-      const auto entry = index_entry(entry_of(entries, i));
+      const auto entry = decode(entry_of(entries, i), from + i);
       if (!entry) return damaged();
       if (!see(*entry)) return false;
     }
@@ -79,7 +87,7 @@ Stored<bool> SegmentIndex::walk_back(const std::function<bool(const IndexEntry&)
       return std::unexpected(std::move(done.error()));
     }
     for (std::int64_t i = count; i-- > 0;) {
-      const auto entry = index_entry(entry_of(entries, i));
+      const auto entry = decode(entry_of(entries, i), to + i);
       if (!entry) return damaged();
       if (!see(*entry)) return false;
     }

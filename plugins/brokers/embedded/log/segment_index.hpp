@@ -10,7 +10,9 @@ namespace muster::embedded {
 
 class SegmentIndex {
  public:
-  SegmentIndex(const SegmentFile& file, std::int64_t entries) : file_(file), entries_(entries) {}
+  // A damaged entry is read again after a call of `rebuild`.
+  SegmentIndex(const SegmentFile& file, std::int64_t entries, std::function<void()> rebuild)
+      : file_(file), entries_(entries), rebuild_(std::move(rebuild)) {}
 
   Stored<IndexEntry> at(std::int64_t number) const;
   // Entries that are before come first; the number of entries where all are.
@@ -21,9 +23,12 @@ class SegmentIndex {
 
  private:
   std::unexpected<StorageError> damaged() const;
+  std::optional<IndexEntry> decode(std::span<const std::uint8_t, index_entry_size> bytes,
+                                   std::int64_t number) const;
 
   const SegmentFile& file_;
   const std::int64_t entries_;
+  const std::function<void()> rebuild_;
 };
 
 }  // namespace muster::embedded

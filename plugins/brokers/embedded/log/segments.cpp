@@ -1,9 +1,6 @@
 // See segments.hpp. Reading and appending.
 #include "log/segments.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <limits>
@@ -15,6 +12,7 @@
 
 #include "log/producer_snapshot.hpp"
 #include "log/segment_index.hpp"
+#include "log/segment_reader.hpp"
 
 namespace muster::embedded {
 namespace {
@@ -23,35 +21,19 @@ namespace fs = std::filesystem;
 
 // So that retention gives room back soon, and a start after a loss of power has little to check.
 constexpr std::int64_t segment_bytes = std::int64_t{64} << 20;
-constexpr std::size_t name_digits = 20;
-
-// A file that was made is there after a loss of power once its folder is synced.
-Stored<void> sync_folder(const std::string& folder) {
-  const int opened = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const bool good = opened >= 0 && ::fsync(opened) == 0;
-  if (opened >= 0) ::close(opened);
-  if (good) return {};
-  return std::unexpected(
-      StorageError{sdk::text("the directory ", folder, " could not be synced to disk")});
-}
-
-std::string digits(std::int64_t number) {
-  std::string text = std::to_string(number);
-  return text.insert(0, name_digits - std::min(name_digits, text.size()), '0');
-}
 
 }  // namespace
 
 std::string Segments::log_path(std::int64_t base) const {
-  return folder_ + '/' + digits(base) + ".log";
+  return segment_path(folder_, base, ".log");
 }
 
 std::string Segments::index_path(std::int64_t base) const {
-  return folder_ + '/' + digits(base) + ".index";
+  return segment_path(folder_, base, ".index");
 }
 
 std::string Segments::producers_path(std::int64_t base) const {
-  return folder_ + '/' + digits(base) + ".producers";
+  return segment_path(folder_, base, ".producers");
 }
 
 std::vector<Segments::Segment> Segments::segments() const {
@@ -90,17 +72,17 @@ Stored<SegmentFilePtr> Segments::open(const Segment& segment, const std::string&
   return std::unexpected(StorageError{sdk::text(path, " is missing")});
 }
 
-std::unexpected<StorageError> Segments::damaged(std::int64_t base) const {
-  return std::unexpected(StorageError{sdk::text(index_path(base), " is damaged")});
-}
-
 Stored<void> Segments::begin_segment(const IndexEntry& entry, const KnownProducers* known) {
   while (unsynced_.size() > 1) {
     if (auto done = sync_segment(unsynced_.front()); !done) return done;
+    if (auto done = sync_folders(); !done) return done;
     unsynced_.erase(unsynced_.begin());
   }
   std::error_code error;
   fs::create_directories(folder_, error);
+  if (error)
+    return std::unexpected(
+        StorageError{sdk::text("cannot create ", folder_, ": ", error.message())});
   const auto log = files_->create(log_path(entry.position));
   if (!log) return std::unexpected(log.error());
   const auto index = files_->create(index_path(entry.position));
@@ -142,21 +124,26 @@ Stored<SegmentFilePtr> Segments::reopen(std::weak_ptr<const SegmentFile>& kept, 
 }
 
 Stored<void> Segments::append(const IndexEntry& entry, protocol::Bytes batch,
-                              const KnownProducers* known) {
+                              const KnownProducers* known, bool synced) {
   // Nobody else changes the segments.
   if (segments_.empty() || entry.position - segments_.back().base >= segment_bytes) {
     if (auto done = begin_segment(entry, known); !done) return done;
   }
-  const Segment segment = segments_.back();
+  const Segment& segment = segments_.back();
   const auto log = reopen(last_log_, &Segments::log_path, segment.base);
   if (!log) return std::unexpected(log.error());
   const auto index = reopen(last_index_, &Segments::index_path, segment.base);
   if (!index) return std::unexpected(index.error());
   if (unsynced_.empty() || unsynced_.back() != segment.base) unsynced_.push_back(segment.base);
-  if (auto done = (*log)->write(entry.position - segment.base, batch); !done) return done;
-  const IndexBytes bytes = to_bytes(entry);
   const auto at = segment.entries * static_cast<std::int64_t>(index_entry_size);
-  if (auto done = (*index)->write(at, bytes); !done) return done;
+  auto done = (*log)->write(entry.position - segment.base, batch);
+  if (done) done = (*index)->write(at, to_bytes(entry));
+  if (done && synced) done = sync();
+  if (!done) {
+    // If cutting fails too, the next append overwrites these bytes.
+    if ((*index)->cut(at)) (void)(*log)->cut(entry.position - segment.base);
+    return done;
+  }
   const std::unique_lock lock(mutex_);
   ++segments_.back().entries;
   last_ = entry;
@@ -164,12 +151,19 @@ Stored<void> Segments::append(const IndexEntry& entry, protocol::Bytes batch,
 }
 
 Stored<void> Segments::sync_segment(std::int64_t base) {
+  if (sync_failed_ == base) {
+    if (auto done = catch_storage_error([&] { rewrite(base); }); !done) return done;
+    sync_failed_.reset();
+  }
   // The index last: what it knows is there.
   for (const std::string& path : {log_path(base), producers_path(base), index_path(base)}) {
     const auto file = files_->open(path);
     if (!file) return std::unexpected(file.error());
     if (*file == nullptr) continue;
-    if (auto done = (*file)->sync(); !done) return done;
+    if (auto done = (*file)->sync(); !done) {
+      sync_failed_ = base;
+      return done;
+    }
   }
   return {};
 }
@@ -179,10 +173,35 @@ Stored<void> Segments::sync() {
     if (auto done = sync_segment(base); !done) return done;
   }
   unsynced_.clear();
+  return sync_folders();
+}
+
+// The first append may have created the directories of the partition, its topic and all segments.
+std::vector<std::string> Segments::unsynced_folders() const {
   if (!folder_unsynced_) return {};
-  auto done = sync_folder(folder_);
-  folder_unsynced_ = !done;
-  return done;
+  const fs::path topic = fs::path(folder_).parent_path();
+  return {folder_, topic, topic.parent_path(), topic.parent_path().parent_path()};
+}
+
+Stored<void> Segments::sync_folders() {
+  return catch_storage_error([&] {
+    for (const std::string& folder : unsynced_folders()) database::File(folder).sync();
+    folder_unsynced_ = false;
+  });
+}
+
+std::vector<std::string> Segments::unsynced_paths() const {
+  std::vector<std::string> paths = unsynced_folders();
+  for (const std::int64_t base : unsynced_) {
+    if (sync_failed_ == base) rewrite(base);
+    paths.insert(paths.end(), {log_path(base), producers_path(base), index_path(base)});
+  }
+  return paths;
+}
+
+bool Segments::has_segment_below(std::int64_t position) const {
+  if (segments_.empty() || !last_) return false;
+  return (segments_.size() > 1 ? segments_[1].base : last_->end()) <= position;
 }
 
 Stored<void> Segments::for_each(std::int64_t offset, const See& see) const {
@@ -190,7 +209,7 @@ Stored<void> Segments::for_each(std::int64_t offset, const See& see) const {
     const auto file = open(*segment, index_path(segment->base));
     if (!file) return std::unexpected(file.error());
     if (*file == nullptr) continue;
-    const SegmentIndex index(**file, segment->entries);
+    const SegmentIndex index(**file, segment->entries, [&] { (void)verify(*segment); });
     auto at =
         index.first_not([&](const IndexEntry& entry) { return entry.range.last_offset < offset; });
     if (!at) return std::unexpected(std::move(at.error()));
@@ -207,7 +226,8 @@ Stored<std::vector<ProducerEntry>> Segments::for_each_backwards(const See& see) 
     const auto file = open(*segment, index_path(segment->base));
     if (!file) return std::unexpected(file.error());
     if (*file == nullptr) continue;
-    auto went_on = SegmentIndex(**file, segment->entries).walk_back(see);
+    auto went_on =
+        SegmentIndex(**file, segment->entries, [&] { (void)verify(*segment); }).walk_back(see);
     if (!went_on) return std::unexpected(std::move(went_on.error()));
     if (!*went_on) return {};
     auto known = producers_before(segment->base);
@@ -220,10 +240,11 @@ Stored<std::vector<ProducerEntry>> Segments::for_each_backwards(const See& see) 
 Stored<std::int64_t> Segments::none_reaching_before(std::int64_t timestamp) const {
   std::int64_t offset = 0;
   for (const Segment& segment : segments()) {
+    if (segment.entries == 0) continue;  // its first append failed
     const auto file = open(segment, index_path(segment.base));
     if (!file) return std::unexpected(file.error());
     if (*file == nullptr) continue;
-    const SegmentIndex index(**file, segment.entries);
+    const SegmentIndex index(**file, segment.entries, [&] { (void)verify(segment); });
     const auto last = index.at(segment.entries - 1);
     if (!last) return std::unexpected(last.error());
     offset = last->range.last_offset + 1;
@@ -253,6 +274,7 @@ Stored<StoredPiece> Segments::read(std::int64_t position, std::int64_t size) con
   const auto file = open(place.segment, log_path(place.segment.base));
   if (!file) return std::unexpected(file.error());
   if (*file == nullptr) return StoredPiece{};
+  if (auto intact = verify(place.segment); !intact) return std::unexpected(intact.error());
   return (*file)->read(place.offset, std::min(size, place.room));
 }
 
@@ -262,6 +284,7 @@ Stored<StoredBatch> Segments::copy(const IndexEntry& entry) const {
   const auto file = open(place.segment, log_path(place.segment.base));
   if (!file) return std::unexpected(file.error());
   if (*file == nullptr) return StoredBatch{};
+  if (auto intact = verify(place.segment); !intact) return std::unexpected(intact.error());
   return (*file)->copy(place.offset, entry.size);
 }
 

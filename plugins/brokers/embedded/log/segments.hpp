@@ -1,13 +1,13 @@
 // The batches of one log, back to back in files of some 64 MiB, and beside each file an index: an
-// entry for each batch. A file is named by the position of its first byte. The indexes say what
-// counts: a batch is written before its entry, and what lies behind the last entry's was never
-// acknowledged and is written over. A third file has the producers that were known when the segment
-// was begun.
+// entry for each batch. A file is named by the position of its first byte. A batch is written
+// before its entry, and an index can be rebuilt from its batches. A third file has the producers
+// that were known when the segment was begun.
 // Threads: append, sync and removing are serial, everything else runs beside them.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <shared_mutex>
 #include <string>
@@ -18,6 +18,8 @@
 
 namespace muster::embedded {
 
+struct LogSurvey;
+
 class Segments {
  public:
   // True: go on.
@@ -26,14 +28,20 @@ class Segments {
   Segments(std::shared_ptr<SegmentFiles> files, std::string folder)
       : files_(std::move(files)), folder_(std::move(folder)) {}
 
-  // What is there, before anything else. Ends before the first entry or batch that is not whole;
-  // where the machine ran on since they were written, only the end is looked at.
-  Stored<void> restore(bool machine_ran_on);
+  // Applies a survey that found no damage. Call it before anything else. Throws on I/O errors.
+  void restore(const LogSurvey& survey);
 
   // `known`: the producers before this batch; null: none.
-  Stored<void> append(const IndexEntry& entry, protocol::Bytes batch, const KnownProducers* known);
+  Stored<void> append(const IndexEntry& entry, protocol::Bytes batch, const KnownProducers* known,
+                      bool synced);
   // Everything that was appended.
   Stored<void> sync();
+  // What sync() would sync, for a caller that does so later. Throws on I/O errors.
+  std::vector<std::string> unsynced_paths() const;
+  // The first offset of the newest segment, which must exist.
+  std::int64_t newest_first_offset() const { return segments_.back().first_offset; }
+  // Whether remove_below would delete files.
+  bool has_segment_below(std::int64_t position) const;
 
   // The newest one.
   std::optional<IndexEntry> last() const;
@@ -53,25 +61,35 @@ class Segments {
   void remove_below(std::int64_t position);
 
  private:
+  // For a segment whose batches were not verified at startup.
+  struct DeferredCheck {
+    explicit DeferredCheck(std::int64_t size) : bytes(size) {}
+    const std::int64_t bytes;
+    std::mutex mutex;  // guards intact_bytes
+    std::optional<std::int64_t> intact_bytes;
+  };
   struct Segment {
     std::int64_t base = 0;  // position of its first byte
     std::int64_t first_offset = 0;
     std::int64_t entries = 0;
+    std::shared_ptr<DeferredCheck> check{};
   };
   struct Place {
     Segment segment;
     std::int64_t offset = 0;  // in its log
     std::int64_t room = 0;    // to the next segment
   };
-  // What of a segment is looked at: all batches, whether its end is whole, or its edges only.
-  enum class Look { all, end, edges };
 
   std::string log_path(std::int64_t base) const;
   std::string index_path(std::int64_t base) const;
   std::string producers_path(std::int64_t base) const;
-  std::vector<std::int64_t> bases_on_disk() const;
-  Stored<std::optional<Segment>> look_at(std::int64_t base, Look look);
-  std::unexpected<StorageError> damaged(std::int64_t base) const;
+  void rebuild_index(std::int64_t base, std::int64_t bytes,
+                     const std::optional<IndexEntry>& previous) const;
+  // Runs the deferred check once. It also rebuilds a damaged index.
+  Stored<void> verify(const Segment& segment) const;
+  void rewrite(std::int64_t base) const;
+  std::vector<std::string> unsynced_folders() const;
+  Stored<void> sync_folders();
   Stored<void> begin_segment(const IndexEntry& entry, const KnownProducers* known);
   Stored<void> write_producers(std::int64_t base, const KnownProducers* known);
   // Nothing where they are not known.
@@ -98,6 +116,7 @@ class Segments {
   // Of append and sync alone.
   std::vector<std::int64_t> unsynced_;  // segments that hold what is not synced
   bool folder_unsynced_ = false;
+  std::optional<std::int64_t> sync_failed_;  // the segment to rewrite before its next sync
   std::weak_ptr<const SegmentFile> last_log_, last_index_;
 };
 
