@@ -98,11 +98,10 @@ rocksdb::Status FailStopFileSystem::status() const {
 
 void FailStopFileSystem::stop_on(const rocksdb::Status& status) {
   if (status.ok()) return;
-  {
-    const std::lock_guard lock(mutex_);
-    if (stopped_.exchange(true)) return;
-    failure_ = status;
-  }
+  const std::lock_guard lock(mutex_);
+  if (stopped_.exchange(true)) return;
+  failure_ = status;
+  // Under the lock, so that no write fails before readiness and the log say why.
   on_failure_(status);
 }
 
