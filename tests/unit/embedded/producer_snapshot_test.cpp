@@ -24,7 +24,8 @@ TEST(ProducerSnapshot, IsReadAsItWasWritten) {
   for (std::int32_t i = 0; i < 5; ++i) five.batches[static_cast<std::size_t>(i)] = {i, i, i, -1};
   const std::vector<ProducerEntry> all{one, five};
   EXPECT_EQ(producer_snapshot(to_bytes(all)), all);
-  EXPECT_EQ(producer_snapshot(to_bytes({})), std::vector<ProducerEntry>());
+  EXPECT_EQ(producer_snapshot(to_bytes(std::span<const ProducerEntry>())),
+            std::vector<ProducerEntry>());
 }
 
 TEST(ProducerSnapshot, IsNotReadWhereAnyByteIsWrongOrMissing) {
