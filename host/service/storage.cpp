@@ -67,6 +67,7 @@ bool check_data(const HostConfig& config, const Composition& composition, bool r
   };
   Services services({&clock, &log, &metrics, &metadata, config.node_id, no_owner, &folder});
   const Registry& registry = *composition.registry;
+  folder.protect({registry.bound_store().definition, registry.bound_broker().definition});
   const auto command = repair ? &muster_storage_v1::repair : &muster_storage_v1::verify;
   bool usable = true;
   for (const Export* bound : {&registry.bound_store(), &registry.bound_broker()}) {

@@ -13,5 +13,5 @@ add_executable(sockets_test
   pipelining_test.cpp racks_test.cpp refusals_test.cpp restart_test.cpp share_state_test.cpp silent_clients_test.cpp starting_test.cpp
   streams_groups_test.cpp valid_frames.cpp)
 target_link_libraries(sockets_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)
-add_dependencies(sockets_test bad_plugin_assign_hangs bad_plugin_assign_sleeps bad_plugin_create_throws)
+add_dependencies(sockets_test bad_plugins)
 gtest_discover_tests(sockets_test TEST_PREFIX "sockets." PROPERTIES LABELS sockets TIMEOUT 120)

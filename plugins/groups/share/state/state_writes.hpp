@@ -98,7 +98,7 @@ class StateWrites {
   std::string_view group_;
   WriteRules rules_;
   std::map<TopicPartition, Touched> touched_;
-  protocol::Buffer bytes_;                     // keys and values, one after the other
+  protocol::Buffer bytes_;  // keys and values, one after the other
   std::vector<Record> records_;
 };
 
