@@ -21,9 +21,11 @@ bool is_filled(const fs::path& folder) {
 }
 
 // The first release wrote no markers. Its store and broker are recognized by RocksDB's CURRENT.
+// A directory with segments of its own is a log.dir, not a plugin's.
 bool holds_state(const fs::path& folder) {
-  return is_filled(folder) && (is_present(marker_of(folder)) || is_present(folder / "CURRENT") ||
-                               is_present(folder / "log" / "CURRENT"));
+  const bool of_store = is_present(folder / "CURRENT") && !is_present(folder / "segments");
+  const bool of_broker = is_present(folder / "log" / "CURRENT");
+  return of_store || of_broker || (is_filled(folder) && is_present(marker_of(folder)));
 }
 
 }  // namespace

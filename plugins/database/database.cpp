@@ -178,9 +178,10 @@ void Database::close_failed() {
     const std::unique_lock lock(mutex_);
     failed = std::move(db_);
   }
-  if (!failed) return;
+  undo_pending_ |= failed != nullptr;
   failed.reset();
-  files_->drop_unacknowledged();
+  if (undo_pending_) files_->drop_unacknowledged();
+  undo_pending_ = false;
 }
 
 void Database::reopen() {

@@ -3,8 +3,8 @@ add_executable(storage_faults_test damage_test.cpp outage_test.cpp workload.cpp)
 target_link_libraries(storage_faults_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)
 gtest_discover_tests(storage_faults_test TEST_PREFIX "faults.storage." TEST_FILTER "-StorageOutage.*:*Killed"
   NO_PRETTY_VALUES PROPERTIES LABELS sockets TIMEOUT 300)
-gtest_discover_tests(storage_faults_test TEST_PREFIX "faults.storage." TEST_FILTER "*Killed"
-  TEST_LIST storage_killed_tests NO_PRETTY_VALUES PROPERTIES LABELS full TIMEOUT 300)
+add_test(NAME faults.storage.killed COMMAND storage_faults_test --gtest_filter=*Killed)
+set_tests_properties(faults.storage.killed PROPERTIES LABELS "full;faults" TIMEOUT 900)
 # Sanitizers need file descriptors of their own.
 gtest_discover_tests(storage_faults_test TEST_PREFIX "faults.storage." TEST_FILTER "StorageOutage.*"
   TEST_LIST storage_outage_tests PROPERTIES LABELS faults TIMEOUT 300)

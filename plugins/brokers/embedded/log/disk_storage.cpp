@@ -185,13 +185,11 @@ Stored<void> DiskStorage::apply(const StoredChange& change) {
     batch.Put(removal_key(id), "").PermitUncheckedError();
     for (const char kind : {'e', 's', 'v'}) {
       // Not DeleteRange: after each one, the next read sorts all range tombstones again.
-      const RocksWalk walk(*database_, kind + range.first, kind + range.last);
-      for (walk->SeekToFirst(); walk->Valid(); walk->Next()) {
-        batch.Delete(walk->key()).PermitUncheckedError();
-      }
-      if (!walk->status().ok()) {
-        return std::unexpected(database_->unreadable(walk->status().ToString()));
-      }
+      auto listed = database_->scan(kind + range.first, kind + range.last,
+                                    [&](std::string_view key, std::string_view) {
+                                      batch.Delete(key).PermitUncheckedError();
+                                    });
+      if (!listed) return listed;
     }
   }
   for (const StoredTopic& topic : change.put) {

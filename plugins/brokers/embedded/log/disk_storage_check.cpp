@@ -1,5 +1,8 @@
 // See disk_storage.hpp. Checks of the whole directory: at startup, and for `muster data`.
+#include <fcntl.h>
+
 #include <algorithm>
+#include <cstdio>
 #include <limits>
 #include <set>
 
@@ -156,13 +159,17 @@ void DiskStorage::check_logs(const sdk::Findings& out, bool repair) {
       fs::remove_all(copy);
       database::create_durably(copy);
       salvage_log({name, folder, copy, found.record}, out);
+      bool exchanged = false;
       if (fs::exists(folder)) {
         if (backup.empty()) backup = database::create_backup_folder(database_->folder());
-        fs::rename(folder, backup / name);
+        // Where the file system can exchange them, an interrupted repair leaves no gap.
+        exchanged =
+            ::renameat2(AT_FDCWD, copy.c_str(), AT_FDCWD, folder.c_str(), RENAME_EXCHANGE) == 0;
+        fs::rename(exchanged ? copy : folder, backup / name);
         database::File(backup).sync();
         out.note("the original segments are in " + (backup / name).string());
       }
-      fs::rename(copy, folder);
+      if (!exchanged) fs::rename(copy, folder);
       database::File(segments_of(topic.id)).sync();
     }
   }

@@ -151,9 +151,9 @@ Stored<void> Segments::append(const IndexEntry& entry, protocol::Bytes batch,
 }
 
 Stored<void> Segments::sync_segment(std::int64_t base) {
-  if (sync_failed_ == base) {
+  if (sync_failed_.contains(base)) {
     if (auto done = catch_storage_error([&] { rewrite(base); }); !done) return done;
-    sync_failed_.reset();
+    sync_failed_.erase(base);
   }
   // The index last: what it knows is there.
   for (const std::string& path : {log_path(base), producers_path(base), index_path(base)}) {
@@ -161,7 +161,7 @@ Stored<void> Segments::sync_segment(std::int64_t base) {
     if (!file) return std::unexpected(file.error());
     if (*file == nullptr) continue;
     if (auto done = (*file)->sync(); !done) {
-      sync_failed_ = base;
+      sync_failed_.insert(base);
       return done;
     }
   }
@@ -193,7 +193,7 @@ Stored<void> Segments::sync_folders() {
 std::vector<std::string> Segments::unsynced_paths() const {
   std::vector<std::string> paths = unsynced_folders();
   for (const std::int64_t base : unsynced_) {
-    if (sync_failed_ == base) rewrite(base);
+    if (sync_failed_.contains(base)) rewrite(base);
     paths.insert(paths.end(), {log_path(base), producers_path(base), index_path(base)});
   }
   return paths;

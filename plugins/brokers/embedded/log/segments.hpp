@@ -9,6 +9,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <shared_mutex>
 #include <string>
 #include <vector>
@@ -116,7 +117,7 @@ class Segments {
   // Of append and sync alone.
   std::vector<std::int64_t> unsynced_;  // segments that hold what is not synced
   bool folder_unsynced_ = false;
-  std::optional<std::int64_t> sync_failed_;  // the segment to rewrite before its next sync
+  std::set<std::int64_t> sync_failed_;  // segments to rewrite before their next sync
   std::weak_ptr<const SegmentFile> last_log_, last_index_;
 };
 

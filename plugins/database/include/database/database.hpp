@@ -77,8 +77,9 @@ class Database {
   const std::string boot_;
   std::optional<File> lock_;
   std::unique_ptr<Inspection> found_;
-  std::mutex write_mutex_;                     // keeps writes and their acknowledgements in order
-  mutable std::shared_mutex mutex_;            // guards the next three pointers against reopen()
+  bool undo_pending_ = false;        // the failed write may still be in the write-ahead log
+  std::mutex write_mutex_;           // keeps writes and their acknowledgements in order
+  mutable std::shared_mutex mutex_;  // guards the next three pointers against reopen()
   std::shared_ptr<FailStopFileSystem> files_;  // null unless opened for writing
   std::unique_ptr<rocksdb::Env> env_;
   std::unique_ptr<rocksdb::DB> db_;
