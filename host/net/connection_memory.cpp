@@ -7,6 +7,7 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <new>
 
@@ -19,7 +20,7 @@ constexpr std::size_t uncounted_response_bytes = 64U << 10;
 constexpr std::uint64_t unsent_headroom_bytes = 128U << 20;
 constexpr std::chrono::seconds stall_interval{5};
 constexpr std::size_t least_progress_bytes = 256U << 10;
-constexpr std::int16_t fetch_api_key = 1;
+constexpr std::int16_t apis_with_records[] = {1, 78};  // Fetch and its variant for queues
 constexpr std::chrono::milliseconds fetch_delay_step{20};
 constexpr int fetch_delay_steps = 50;
 
@@ -79,7 +80,7 @@ bool Connection::defers(Bytes frame) {
   const bool served = std::exchange(fetch_delay_, FetchDelay::none) == FetchDelay::served;
   if (served || !shared_->unsent_full()) return false;
   const auto prefix = protocol::peek_request(frame);
-  if (!prefix || prefix->api_key != fetch_api_key) return false;
+  if (!prefix || !std::ranges::count(apis_with_records, prefix->api_key)) return false;
   fetch_delay_ = FetchDelay::due;
   return true;
 }
@@ -104,12 +105,15 @@ void Connection::watch_for_stall() {
   stall_check_.expires_after(stall_interval);
   stall_check_.async_wait([this, self = shared_from_this()](const boost::system::error_code&) {
     watches_stall_ = false;
+    // Linux reports a socket as writable only once a third of its buffer is free.
+    if (!shut_ && writing_ && shared_->unsent_full()) send_now();
     if (shut_) return;
     const bool receiving = reservation_ == Reservation::granted;
     const bool stalled = moved_bytes_ < least_progress_bytes;
-    if (stalled && receiving && shared_->frame_budget.has_waiters()) {
+    const bool held_by_host = waits_for_room_ && !writing_;
+    if (stalled && receiving && !held_by_host && shared_->frame_budget.has_waiters()) {
       evict("the client stalled in a request while others wait for limits.in_flight_bytes");
-    } else if (stalled && unsent_bytes_ != 0 && shared_->unsent_full()) {
+    } else if (stalled && writing_ && unsent_bytes_ != 0 && shared_->unsent_full()) {
       evict("the client's responses stalled while others wait for limits.in_flight_bytes");
     } else if (receiving || unsent_bytes_ != 0) {
       watch_for_stall();

@@ -61,6 +61,7 @@ void Connection::flush() {
     sending_.swap(out_);
     sent_ = 0;
     if (!send_now()) {
+      excuse_stall();
       if (!shut_) send_rest();
       return count_unsent();
     }

@@ -11,12 +11,21 @@ namespace muster::host {
 
 struct IoContexts {
   using Guard = boost::asio::executor_work_guard<boost::asio::io_context::executor_type>;
+  struct Context : boost::asio::io_context {
+    using io_context::io_context;
+    using io_context::shutdown;
+  };
 
   explicit IoContexts(std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) {
       all.emplace_back(1);  // run by one thread only
       guards.emplace_back(all.back().get_executor());
     }
+  }
+  // A handler queued on one context can own a connection of another, so all handlers go first.
+  ~IoContexts() {
+    guards.clear();
+    for (Context& context : all) context.shutdown();
   }
 
   boost::asio::io_context& next() {
@@ -28,7 +37,7 @@ struct IoContexts {
     return mine;
   }
 
-  std::deque<boost::asio::io_context> all;
+  std::deque<Context> all;
   std::deque<Guard> guards;
   std::atomic<std::size_t> turn{0};
 };

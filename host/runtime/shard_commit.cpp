@@ -48,7 +48,7 @@ void Shard::commit() {
   }
   if (raw->phase.exchange(CommitToken::Phase::returned) == CommitToken::Phase::done) {
     committed(std::unique_ptr<CommitToken>(raw));
-    return;
+    if (uncommitted_.empty()) return;  // Otherwise the batch waits for the mirror.
   }
   // raw may be gone from here on: its completion can run at any time.
   stalled_ =
