@@ -231,5 +231,16 @@ TEST(Fetch, NobodyFollowsThisBroker) {
   EXPECT_EQ(response->responses[0].partitions[0].error_code, code(Error::unknown_leader_epoch));
 }
 
+TEST(RepeatedPartition, IsFetchedOnceOnItsLastTerms) {
+  BrokerRig rig;
+  create(rig, "t", 1);
+  produce(rig, "t", batch_at({start_ms}));
+  auto request = fetch_request("t", 99);
+  request.topics[0].partitions.push_back(fetch_request("t", 0).topics[0].partitions[0]);
+  const auto fetched = rig.ask<protocol::FetchResponse>(request, 12);
+  ASSERT_EQ(fetched->responses.at(0).partitions.size(), 1U);
+  EXPECT_EQ(fetched->responses[0].partitions[0].error_code, 0);
+}
+
 }  // namespace
 }  // namespace muster::embedded::test

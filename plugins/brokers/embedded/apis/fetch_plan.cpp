@@ -2,6 +2,7 @@
 #include "apis/fetch_plan.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 namespace muster::embedded {
@@ -48,7 +49,8 @@ class Planner {
 
  private:
   void add(const protocol::FetchRequest::FetchTopic& asked) {
-    PlannedTopic planned{std::string(asked.topic), asked.topic_id, {}};
+    plan_.topics.push_back({std::string(asked.topic), asked.topic_id, {}});
+    PlannedTopic& planned = plan_.topics.back();
     const Topic* topic = find(*topics_, asked, request_.version());
     const Error refusal = follower_refused_ ? Error::topic_authorization_failed
                                             : refusal_of_topic(core_, request_, topic, planned);
@@ -62,9 +64,23 @@ class Planner {
       partition.last_fetched_epoch = std::max(asked_partition.last_fetched_epoch, -1);
       partition.refusal = refusal;
       if (refusal == Error::none) resolve(*topic, partition);
-      planned.partitions.push_back(std::move(partition));
+      place(std::move(partition));
     }
-    plan_.topics.push_back(std::move(planned));
+  }
+
+  // As in Kafka, a repeated partition is read once: in its first place, on its last terms.
+  void place(PlannedPartition partition) {
+    auto& partitions = plan_.topics.back().partitions;
+    if (partition.partition != nullptr) {
+      const auto [first, is_new] = places_.try_emplace(partition.partition.get(),
+                                                       plan_.topics.size() - 1, partitions.size());
+      if (!is_new) {
+        plan_.topics[first->second.first].partitions[first->second.second] = std::move(partition);
+        return;
+      }
+      ++plan_.tried;
+    }
+    partitions.push_back(std::move(partition));
   }
 
   void resolve(const Topic& topic, PlannedPartition& partition) {
@@ -74,7 +90,6 @@ class Planner {
       return;
     }
     partition.partition = *found;
-    ++plan_.tried;
   }
 
   const Core& core_;
@@ -83,6 +98,7 @@ class Planner {
   const Topics topics_;
   bool follower_refused_ = false;
   FetchPlan plan_;
+  std::unordered_map<const Partition*, std::pair<std::size_t, std::size_t>> places_;
 };
 
 // What is wrong with this partition before its log is read.
