@@ -55,7 +55,7 @@ endfunction()
 
 muster_fuzz(protocol_fuzz 300000 protocol_probes ZLIB::ZLIB)
 muster_fuzz(batch_fuzz 1000000 embedded_test_kit)
-muster_fuzz(stored_fuzz 1000000 embedded_static rocksdb_static)
+muster_fuzz(stored_fuzz 1000000 embedded_static rocksdb_static muster_several_plugins)
 muster_fuzz(pattern_fuzz 20000 name_patterns muster_test_support)
 muster_fuzz(segment_fuzz 50000 embedded_static muster_test_support)
 muster_fuzz(streams_fuzz 1500 streams_story)

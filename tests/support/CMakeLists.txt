@@ -4,6 +4,10 @@ target_include_directories(muster_test_support PUBLIC "${PROJECT_SOURCE_DIR}/tes
 target_compile_definitions(muster_test_support PRIVATE
   MUSTER_SOURCE_DIR="${PROJECT_SOURCE_DIR}" MUSTER_BUILD_DIR="${CMAKE_BINARY_DIR}")
 
+# For tests that link the classes of several plugins. They call none of the plugins' entry points.
+add_library(muster_several_plugins INTERFACE)
+target_link_options(muster_several_plugins INTERFACE LINKER:--allow-multiple-definition)
+
 # Replaces operator new, to count allocations.
 add_library(muster_test_allocations OBJECT allocations.cpp)
 target_link_libraries(muster_test_allocations PRIVATE muster_test_support muster_warnings)

@@ -4,7 +4,7 @@ find_package(ZLIB REQUIRED)
 add_library(assignor_test_kit STATIC group.cpp assignor.cpp plugin_files.cpp plugin_library.cpp vector_file.cpp)
 target_include_directories(assignor_test_kit PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(assignor_test_kit
-  PUBLIC muster::sdk_testing range_static uniform_static ${CMAKE_DL_LIBS} PRIVATE muster_test_support ZLIB::ZLIB muster_warnings)
+  PUBLIC muster::sdk_testing range_static uniform_static muster_several_plugins ${CMAKE_DL_LIBS} PRIVATE muster_test_support ZLIB::ZLIB muster_warnings)
 add_dependencies(assignor_test_kit range uniform)
 
 add_executable(assignors_test

@@ -7,7 +7,10 @@ namespace muster::host {
 namespace {
 
 TEST(ConnectionQuota, CountsEachAddressAndLetsTheLocalSocketIntoAFullHost) {
-  ConnectionQuota quota({.max_connections = 2, .max_connections_per_ip = 1}, 100);
+  LimitsConfig limits;
+  limits.max_connections = 2;
+  limits.max_connections_per_ip = 1;
+  ConnectionQuota quota(limits, 100);
   EXPECT_EQ(quota.add("/a"), "");
   EXPECT_EQ(quota.add("/a"), "max.connections.per.ip (1) is reached");
   EXPECT_EQ(quota.add("/b"), "");

@@ -2,7 +2,7 @@
 muster_tests_of(memory_static rocksdb_static)
 add_library(store_rig STATIC store_rig.cpp)
 target_link_libraries(store_rig
-  PUBLIC memory_static rocksdb_static muster::sdk_testing muster_test_support GTest::gmock ${CMAKE_DL_LIBS}
+  PUBLIC muster_several_plugins memory_static rocksdb_static muster::sdk_testing muster_test_support GTest::gmock ${CMAKE_DL_LIBS}
   PRIVATE muster_warnings)
 target_include_directories(store_rig INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
 add_dependencies(store_rig memory rocksdb)
