@@ -61,7 +61,8 @@ class CostMeter {
   // Returns the size of the field if it is a single string, otherwise 0.
   std::size_t walk_field(const FieldLayout& field) {
     if (!field.array) {
-      const bool optional = field.structure != nullptr && field.nullable.contains(version_);
+      const bool optional =
+          field.kind == FieldLayout::Kind::structure && field.nullable.contains(version_);
       return optional && !in_.read_presence(field.tag >= 0) ? 0 : walk_value(field);
     }
     const auto size = static_cast<std::size_t>(

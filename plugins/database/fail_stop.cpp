@@ -12,7 +12,8 @@ using rocksdb::IOStatus;
 template <class Change>
 IOStatus FailStopFileSystem::unless_stopped(const Change& change) {
   if (!stopped_) stop_on(change());
-  return stopped_ ? IOStatus::IOError("writing has stopped") : IOStatus::OK();
+  if (stopped_) return IOStatus::IOError("writing has stopped");
+  return IOStatus::OK();
 }
 
 template <class Edit>

@@ -1,8 +1,8 @@
 // Gives a host the topic "t" and the offsets of group "g", which generated requests name.
 #pragma once
 
-#include "served.hpp"
-#include "topics.hpp"
+#include "sockets/served.hpp"
+#include "sockets/topics.hpp"
 
 #include <muster/protocol/messages/offset_commit_request.hpp>
 #include <muster/protocol/messages/offset_commit_response.hpp>
