@@ -1,6 +1,6 @@
 #!/bin/bash
 # lint.sh [--no-cache] [FILE]...: lints the files, or all that were added after the first release.
-# Run by `./dev lint`. A file that passed is linted again when it or the lint settings change.
+# Run by `./dev lint`. Without --no-cache, only files that changed since they passed are linted.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 first_release=7fe69bc
@@ -14,6 +14,17 @@ settings=$(cat .clang-tidy .clang-format tests/tidy/{lint.sh,checkstyle.xml} | s
 new_files() {
   git diff --name-only --find-renames -l0 --diff-filter=A $first_release -- &&
     git ls-files --others --exclude-standard
+}
+
+# Spares a machine with an empty cache the files that passed at the commit named in lint-passed.txt.
+changed_files() {
+  local passed
+  passed=$(cat tests/tidy/lint-passed.txt)
+  if [ $use_cache = yes ] && git diff --quiet "$passed" -- .clang-tidy .clang-format tests/tidy/checkstyle.xml; then
+    sort | comm -12 - <({ git diff --name-only "$passed" --; git ls-files --others --exclude-standard; } | sort)
+  else
+    cat
+  fi
 }
 
 lint_c() {
@@ -51,7 +62,7 @@ lint_if_changed() {
   touch "$stamp"
 }
 
-if [ $# -gt 0 ]; then files=$(ls -d -- "$@"); else files=$(new_files); fi
+if [ $# -gt 0 ]; then files=$(ls -d -- "$@"); else files=$(new_files | changed_files); fi
 mkdir -p "$cache/passed"
 [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
 "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
