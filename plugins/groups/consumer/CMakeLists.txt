@@ -3,10 +3,13 @@ muster_add_plugin(consumer
   ID org.muster.consumer-group
   VERSION 0.1.0
   SOURCES
-    advance.cpp answer.cpp assignor_view.cpp bodies.cpp claims.cpp classic_answers.cpp classic_join.cpp
-    classic_member.cpp describe.cpp downgrade.cpp draft.cpp embedded_protocol.cpp facet.cpp
-    group.cpp heartbeat.cpp keys.cpp leave.cpp member_update.cpp notes.cpp
-    ownership.cpp plugin.cpp reconcile.cpp record_batch.cpp regex.cpp regex_work.cpp replay.cpp
-    settings.cpp shard.cpp shard_facet.cpp subject.cpp target.cpp upgrade.cpp
-    validate.cpp
+    bodies.cpp draft.cpp facet.cpp keys.cpp notes.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp
+    shard.cpp shard_facet.cpp
+    assignment/advance.cpp assignment/assignor_view.cpp assignment/claims.cpp assignment/ownership.cpp
+    assignment/reconcile.cpp assignment/target.cpp
+    classic/classic_answers.cpp classic/classic_join.cpp classic/classic_member.cpp classic/downgrade.cpp
+    classic/embedded_protocol.cpp classic/upgrade.cpp
+    membership/answer.cpp membership/describe.cpp membership/group.cpp membership/heartbeat.cpp
+    membership/leave.cpp membership/member_update.cpp membership/subject.cpp membership/validate.cpp
+    expressions/regex.cpp expressions/regex_work.cpp
   LIBRARIES group_common muster::protocol name_patterns)

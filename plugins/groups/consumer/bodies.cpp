@@ -7,12 +7,12 @@
 #include <muster/protocol/coordinator_errors.hpp>
 #include <muster/sdk/failure.hpp>
 
-#include "answer.hpp"
-#include "classic_answers.hpp"
-#include "classic_join.hpp"
-#include "classic_member.hpp"
-#include "describe.hpp"
-#include "validate.hpp"
+#include "classic/classic_answers.hpp"
+#include "classic/classic_join.hpp"
+#include "classic/classic_member.hpp"
+#include "membership/answer.hpp"
+#include "membership/describe.hpp"
+#include "membership/validate.hpp"
 
 namespace muster::consumer {
 namespace {

@@ -7,11 +7,11 @@
 #include <muster/sdk/group_protocol.hpp>
 
 #include "bodies.hpp"
-#include "classic_join.hpp"
-#include "classic_member.hpp"
+#include "classic/classic_join.hpp"
+#include "classic/classic_member.hpp"
 #include "declared_options.hpp"
-#include "describe.hpp"
-#include "regex.hpp"
+#include "expressions/regex.hpp"
+#include "membership/describe.hpp"
 #include "settings.hpp"
 #include "shard.hpp"
 

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "group.hpp"
+#include "membership/group.hpp"
 
 namespace muster::consumer {
 

@@ -5,15 +5,15 @@
 #include <common/parse.hpp>
 #include <set>
 
-#include "advance.hpp"
-#include "assignor_view.hpp"
-#include "classic_join.hpp"
-#include "classic_member.hpp"
+#include "assignment/advance.hpp"
+#include "assignment/assignor_view.hpp"
+#include "classic/classic_join.hpp"
+#include "classic/classic_member.hpp"
 #include "consumer_groups.hpp"
-#include "describe.hpp"
 #include "draft.hpp"
-#include "leave.hpp"
-#include "regex.hpp"
+#include "expressions/regex.hpp"
+#include "membership/describe.hpp"
+#include "membership/leave.hpp"
 
 namespace muster::consumer {
 

@@ -10,7 +10,7 @@
 
 #include "context.hpp"
 #include "draft.hpp"
-#include "heartbeat.hpp"
+#include "membership/heartbeat.hpp"
 #include "state.hpp"
 
 namespace muster::consumer {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "group.hpp"
+#include "membership/group.hpp"
 
 namespace muster::consumer {
 

@@ -4,11 +4,16 @@ muster_add_plugin(streams
   ID org.muster.streams-group
   VERSION 0.1.0
   SOURCES
-    advance.cpp answer.cpp bodies.cpp check_member.cpp commit_fence.cpp configured_topologies.cpp
-    configured_topology.cpp copartitioning.cpp decided_counts.cpp describe.cpp described.cpp
-    description.cpp description_record.cpp draft.cpp endpoints.cpp group.cpp group_update.cpp
-    heartbeat.cpp internal_topics.cpp keys.cpp leave.cpp measure.cpp metadata_hash.cpp notes.cpp plugin.cpp
-    reconcile.cpp record_batch.cpp replay.cpp settings.cpp shard.cpp shard_facet.cpp status.cpp
-    subject.cpp target.cpp task_owners.cpp task_view.cpp topology.cpp topology_rules.cpp
-    topology_limits.cpp validate.cpp warmups.cpp
+    bodies.cpp draft.cpp keys.cpp notes.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp shard.cpp
+    shard_facet.cpp
+    assignment/advance.cpp assignment/measure.cpp assignment/reconcile.cpp assignment/target.cpp
+    assignment/task_owners.cpp assignment/task_view.cpp assignment/warmups.cpp
+    membership/answer.cpp membership/check_member.cpp membership/commit_fence.cpp membership/describe.cpp
+    membership/described.cpp membership/endpoints.cpp membership/group.cpp membership/group_update.cpp
+    membership/heartbeat.cpp membership/leave.cpp membership/status.cpp membership/subject.cpp
+    membership/validate.cpp
+    topology/configured_topologies.cpp topology/configured_topology.cpp topology/copartitioning.cpp
+    topology/decided_counts.cpp topology/description.cpp topology/description_record.cpp
+    topology/internal_topics.cpp topology/metadata_hash.cpp topology/topology.cpp topology/topology_limits.cpp
+    topology/topology_rules.cpp
   LIBRARIES group_common muster::protocol)

@@ -7,10 +7,10 @@
 #include <muster/protocol/coordinator_errors.hpp>
 #include <muster/sdk/failure.hpp>
 
-#include "answer.hpp"
-#include "describe.hpp"
-#include "description.hpp"
-#include "validate.hpp"
+#include "membership/answer.hpp"
+#include "membership/describe.hpp"
+#include "membership/validate.hpp"
+#include "topology/description.hpp"
 
 namespace muster::streams {
 namespace {

@@ -4,9 +4,9 @@
 #include <common/timing.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
-#include "configured_topologies.hpp"
 #include "settings.hpp"
 #include "state.hpp"
+#include "topology/configured_topologies.hpp"
 
 namespace muster::streams {
 

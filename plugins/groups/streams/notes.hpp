@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "tasks.hpp"
+#include "assignment/tasks.hpp"
 
 namespace muster::streams {
 

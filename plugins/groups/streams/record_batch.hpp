@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "description_record.hpp"
-#include "group.hpp"
+#include "membership/group.hpp"
+#include "topology/description_record.hpp"
 
 namespace muster::streams {
 

@@ -16,8 +16,8 @@
 #include <bit>
 #include <utility>
 
-#include "description_record.hpp"
 #include "state.hpp"
+#include "topology/description_record.hpp"
 
 namespace muster::streams {
 namespace {

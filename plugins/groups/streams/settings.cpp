@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "java_order.hpp"
+#include "topology/java_order.hpp"
 
 namespace muster::streams {
 namespace {

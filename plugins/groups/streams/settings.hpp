@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "group.hpp"
-#include "topology_rules.hpp"
+#include "membership/group.hpp"
+#include "topology/topology_rules.hpp"
 
 namespace muster::streams {
 

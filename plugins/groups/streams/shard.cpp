@@ -5,14 +5,14 @@
 #include <common/parse.hpp>
 #include <set>
 
-#include "advance.hpp"
-#include "describe.hpp"
-#include "description.hpp"
-#include "heartbeat.hpp"
-#include "internal_topics.hpp"
-#include "leave.hpp"
+#include "assignment/advance.hpp"
+#include "assignment/task_view.hpp"
+#include "membership/describe.hpp"
+#include "membership/heartbeat.hpp"
+#include "membership/leave.hpp"
 #include "streams_groups.hpp"
-#include "task_view.hpp"
+#include "topology/description.hpp"
+#include "topology/internal_topics.hpp"
 
 namespace muster::streams {
 

@@ -8,9 +8,9 @@
 #include <span>
 #include <string_view>
 
+#include "assignment/measure.hpp"
 #include "context.hpp"
 #include "draft.hpp"
-#include "measure.hpp"
 
 namespace muster::streams {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "commit_fence.hpp"
 #include "draft.hpp"
+#include "membership/commit_fence.hpp"
 #include "shard.hpp"
 
 namespace muster::streams {

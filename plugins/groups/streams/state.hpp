@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "group.hpp"
+#include "membership/group.hpp"
 
 namespace muster::streams {
 

@@ -8,10 +8,10 @@
 
 #include "bodies.hpp"
 #include "declared_options.hpp"
-#include "describe.hpp"
-#include "description_record.hpp"
+#include "membership/describe.hpp"
 #include "settings.hpp"
 #include "shard.hpp"
+#include "topology/description_record.hpp"
 
 namespace muster::streams {
 

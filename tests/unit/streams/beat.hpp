@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "topology.hpp"
+#include "topology/topology.hpp"
 
 namespace muster::streams {
 

@@ -1,5 +1,5 @@
 // Who may commit: the member's epoch, and older ones task by task.
-#include "commit_fence.hpp"
+#include "membership/commit_fence.hpp"
 
 #include <gmock/gmock.h>
 #include <muster/protocol/messages/offset_commit_request.hpp>

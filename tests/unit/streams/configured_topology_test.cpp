@@ -1,5 +1,5 @@
 // A topology against the topics that there are.
-#include "configured_topology.hpp"
+#include "topology/configured_topology.hpp"
 
 #include <gmock/gmock.h>
 

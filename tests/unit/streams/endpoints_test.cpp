@@ -1,5 +1,5 @@
 // Which partitions an endpoint is told to have.
-#include "endpoints.hpp"
+#include "membership/endpoints.hpp"
 
 #include <gmock/gmock.h>
 

@@ -3,9 +3,9 @@
 
 #include <map>
 
-#include "group.hpp"
+#include "assignment/reconcile.hpp"
+#include "membership/group.hpp"
 #include "notation.hpp"
-#include "reconcile.hpp"
 #include "vectors.hpp"
 
 namespace muster::streams {

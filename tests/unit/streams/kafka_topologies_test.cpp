@@ -3,8 +3,8 @@
 
 #include <map>
 
-#include "configured_topology.hpp"
 #include "shapes.hpp"
+#include "topology/configured_topology.hpp"
 #include "vectors.hpp"
 
 namespace muster::streams {

@@ -2,7 +2,7 @@
 // there.
 #include <gmock/gmock.h>
 
-#include "check_member.hpp"
+#include "membership/check_member.hpp"
 #include "notation.hpp"
 
 namespace muster::streams {

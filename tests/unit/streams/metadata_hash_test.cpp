@@ -1,5 +1,5 @@
 // Kafka's metadata hash over the topics that a topology requires.
-#include "metadata_hash.hpp"
+#include "topology/metadata_hash.hpp"
 
 #include <gmock/gmock.h>
 #include <muster/testing/fake_metadata.hpp>

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "member.hpp"
-#include "tasks.hpp"
+#include "assignment/tasks.hpp"
+#include "membership/member.hpp"
 
 namespace muster::streams {
 

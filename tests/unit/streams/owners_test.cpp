@@ -1,9 +1,9 @@
 // Which processes have which tasks, as members come, change and go.
 #include <gmock/gmock.h>
 
-#include "group.hpp"
+#include "assignment/task_owners.hpp"
+#include "membership/group.hpp"
 #include "notation.hpp"
-#include "task_owners.hpp"
 
 namespace muster::streams {
 namespace {

@@ -2,9 +2,9 @@
 // role in place.
 #include <gmock/gmock.h>
 
-#include "group.hpp"
+#include "assignment/reconcile.hpp"
+#include "membership/group.hpp"
 #include "notation.hpp"
-#include "reconcile.hpp"
 
 namespace muster::streams {
 namespace {

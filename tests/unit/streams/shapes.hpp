@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "topology.hpp"
+#include "topology/topology.hpp"
 
 namespace muster::streams {
 

@@ -1,5 +1,5 @@
 // The words of statuses, and what is added to them once topics were to be created.
-#include "status.hpp"
+#include "membership/status.hpp"
 
 #include <gmock/gmock.h>
 

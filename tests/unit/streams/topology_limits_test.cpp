@@ -1,5 +1,5 @@
 // Topologies at and just beyond each size limit.
-#include "topology_limits.hpp"
+#include "topology/topology_limits.hpp"
 
 #include <gtest/gtest.h>
 

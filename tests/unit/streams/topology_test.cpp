@@ -1,12 +1,12 @@
 // Topologies: to the record and back, what makes two the same, which of them a member may join
 // with.
-#include "topology.hpp"
+#include "topology/topology.hpp"
 
 #include <gmock/gmock.h>
 
-#include "java_order.hpp"
 #include "shapes.hpp"
-#include "topology_rules.hpp"
+#include "topology/java_order.hpp"
+#include "topology/topology_rules.hpp"
 
 namespace muster::streams {
 namespace {

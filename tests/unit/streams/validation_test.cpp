@@ -1,6 +1,6 @@
 // Heartbeats that are refused before any group is looked at: which check comes first, and in what
 // words.
-#include "validate.hpp"
+#include "membership/validate.hpp"
 
 #include <gmock/gmock.h>
 #include <muster/testing/rig_host.hpp>

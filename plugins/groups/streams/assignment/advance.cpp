@@ -1,0 +1,173 @@
+// The last steps of a heartbeat. [shard]
+#include "assignment/advance.hpp"
+
+#include <algorithm>
+#include <common/member_order.hpp>
+
+#include "assignment/reconcile.hpp"
+#include "membership/check_member.hpp"
+#include "topology/description.hpp"
+
+namespace muster::streams {
+namespace {
+
+using protocol::Error;
+
+// Everybody's, in Kafka's order: the others', then the member's own as it is from now on.
+std::vector<EndpointPartitions> endpoints_of(const Draft& draft, const Answering& of) {
+  const sdk::Metadata metadata = draft.context.metadata();
+  const PartitionCounts counts = counts_of(metadata);
+  std::vector<EndpointPartitions> out;
+  const auto add = [&](const Member& member) {
+    auto endpoint = partitions_at_endpoint(member, of.configured, counts);
+    if (endpoint) out.push_back(std::move(*endpoint));
+  };
+  for (const auto* entry : groups::in_kafka_order(draft.group.members())) {
+    if (entry->first == of.member_id) continue;
+    if (of.replaces != nullptr && entry->first == *of.replaces) continue;
+    add(entry->second);
+  }
+  Member self;
+  self.metadata = of.metadata;
+  self.current = of.next;
+  add(self);
+  return out;
+}
+
+void tell_endpoints(Draft& draft, const Answering& of, HeartbeatAnswer& answer) {
+  std::int32_t& epoch = draft.notes.endpoint_epoch;
+  const std::int32_t before = epoch;
+  if (of.endpoints_changed) ++epoch;
+  if (epoch != of.endpoint_epoch) answer.endpoints = endpoints_of(draft, of);
+  // As in Kafka what the very first heartbeat of a group counts is lost.
+  if (of.makes_group) epoch = before;
+  answer.endpoint_epoch = epoch;
+}
+
+// Whether the member owns other tasks than it has been given, since the answer that told it was
+// lost with its connection or its coordinator. In Kafka it is not told again: tasks it does not
+// know of are run by nobody, and those it should give up cost it its membership.
+bool has_missed_tasks(const Draft& draft, const Answering& of) {
+  return draft.context.settings.topology_updates() == TopologyUpdates::kip && of.owned != nullptr &&
+         !are_same(*of.owned, of.next.assigned);
+}
+
+protocol::Buffer to_body(const Refusal& refusal, std::int16_t version) {
+  protocol::Buffer body;
+  encode(refusal, version, body);
+  return body;
+}
+
+// Of a member whose heartbeat waited: the target it moves towards.
+const TasksByRole& target_after(const Group& group, std::string_view member_id,
+                                const NewAssignment* assignment) {
+  if (assignment != nullptr) {
+    const auto changed = assignment->targets.find(member_id);
+    if (changed != assignment->targets.end()) return changed->second;
+  }
+  return group.target_of(member_id);
+}
+
+std::vector<Status> first_statuses(const Group& group, const MemberMetadata& member,
+                                   const ConfiguredTopology& configured, bool is_late) {
+  std::vector<Status> out;
+  if (runs_older_topology(group, member)) {
+    out.push_back(stale_topology(member.topology_epoch, group.topology->epoch));
+  }
+  if (is_late) out.push_back(delayed_by_assignment_interval());
+  if (configured.problem) out.push_back(*configured.problem);
+  return out;
+}
+
+}  // namespace
+
+std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
+  if (step.current.is_reconciled_to(step.target_epoch)) return step.current;
+  auto next = reconcile({step.current, step.metadata.process_id, step.target_epoch, step.target,
+                         step.owned, draft.group.owners()});
+  if (!next || *next == step.current) return next;
+  draft.records.current(step.member_id, *next);
+  if (next->state == MemberState::unrevoked_tasks) {
+    draft.start_timer(Timer::rebalance, step.member_id,
+                      static_cast<std::uint32_t>(std::max(step.metadata.rebalance_timeout_ms, 0)));
+  } else {
+    draft.cancel_timer(Timer::rebalance, step.member_id);
+  }
+  return next;
+}
+
+HeartbeatAnswer make_answer(Draft& draft, const Answering& of) {
+  const Settings& settings = draft.context.settings;
+  HeartbeatAnswer answer;
+  answer.member_id = of.member_id;
+  answer.member_epoch = of.next.epoch;
+  answer.heartbeat_interval_ms = settings.heartbeat_interval_ms(draft.group_id);
+  answer.task_offset_interval_ms = settings.task_offset_interval_ms(draft.group_id);
+  answer.acceptable_recovery_lag = settings.acceptable_recovery_lag(draft.group_id);
+  if (of.tells_tasks || has_missed_tasks(draft, of)) answer.tasks = &of.next.assigned;
+  tell_endpoints(draft, of, answer);
+  answer.wants_description =
+      ask_for_description(draft, {of.metadata.topology_epoch, of.configured.epoch, of.version});
+  return answer;
+}
+
+void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Status>& statuses) {
+  const std::string& requested_by = draft.notes.shutdown_requested_by;
+  if (!requested_by.empty()) statuses.push_back(shutdown_application(requested_by));
+  if (of.version < 1) return;
+  const auto wanted = draft.context.settings.rack_aware_tags(draft.group_id);
+  if (auto status = missing_client_tags(wanted, of.metadata.client_tags)) {
+    statuses.push_back(std::move(*status));
+  }
+}
+
+void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment) {
+  const Group& group = draft.group;
+  const WaitingHeartbeat& waiting = group.waiting.at(token);
+  const Member* member = group.find_member(waiting.member_id);
+  // Gone meanwhile, or for a while. One that was gone for a while may come back in another name.
+  const bool has_left = member != nullptr && member->current.epoch == static_leave_epoch &&
+                        waiting.member_epoch != static_leave_epoch;
+  if (member == nullptr || !member->metadata || has_left) {
+    return draft.complete(
+        token, to_body({Error::unknown_member_id,
+                        sdk::text("Member ", waiting.member_id, " is not a member of group ",
+                                  draft.group_id, ".")},
+                       waiting.version));
+  }
+  const auto& configured =
+      draft.context.configured.of(draft.group_id, group.topology, draft.context.metadata());
+  if (!configured) return draft.complete(token, to_body(configured.error(), waiting.version));
+  std::optional<CurrentAssignment> next = member->current;
+  // A later heartbeat came, or one has moved it on: what this one said it owns is out of date.
+  const bool is_outdated = member->current.epoch != waiting.member_epoch;
+  if (!is_outdated) {
+    next = advance(draft, {waiting.member_id, *member->metadata, member->current,
+                           assignment != nullptr ? assignment->epoch : group.assignment_epoch,
+                           target_after(group, waiting.member_id, assignment),
+                           waiting.owned ? &*waiting.owned : nullptr});
+  }
+  if (!next) return draft.complete(token, to_body(unknown_state(), waiting.version));
+  const bool tasks_changed = next->assigned != member->current.assigned;
+  const Answering of{waiting.member_id,
+                     *member->metadata,
+                     *next,
+                     *configured,
+                     waiting.version,
+                     waiting.joins || is_outdated || tasks_changed,
+                     waiting.makes_group,
+                     !is_outdated && (waiting.endpoint_changed ||
+                                      (tasks_changed && member->metadata->user_endpoint)),
+                     waiting.endpoint_epoch,
+                     waiting.owned ? &*waiting.owned : nullptr,
+                     nullptr};
+  HeartbeatAnswer answer = make_answer(draft, of);
+  answer.statuses = first_statuses(group, *member->metadata, *configured, assignment == nullptr);
+  add_last_statuses(draft, of, answer.statuses);
+  if (waiting.ends_shutdown) draft.notes.shutdown_requested_by.clear();
+  protocol::Buffer body;
+  encode(answer, waiting.version, body);
+  draft.complete(token, std::move(body));
+}
+
+}  // namespace muster::streams

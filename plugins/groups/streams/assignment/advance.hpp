@@ -1,0 +1,60 @@
+// The last steps of a heartbeat: the member moves towards its target and is answered. Taken at
+// once, or later if the heartbeat waited for an assignor. Reads only; what changes goes into the
+// draft. [shard]
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "assignment/target.hpp"
+#include "draft.hpp"
+#include "membership/answer.hpp"
+
+namespace muster::streams {
+
+struct Advance {
+  std::string_view member_id;
+  const MemberMetadata& metadata;
+  const CurrentAssignment& current;
+  std::int32_t target_epoch;
+  const TasksByRole& target;
+  const TasksByRole* owned;  // NULL: not given
+};
+
+// What the member holds from now on; nothing: it must be fenced.
+std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step);
+
+// What an answer tells, besides what the group says.
+struct Answering {
+  std::string_view member_id;
+  const MemberMetadata& metadata;
+  const CurrentAssignment& next;
+  const ConfiguredTopology& configured;
+  std::int16_t version = 0;
+  bool tells_tasks = false;
+  bool makes_group = false;
+  bool endpoints_changed = false;         // what members tell each other, by this heartbeat
+  std::int32_t endpoint_epoch = 0;        // that the member knows
+  const TasksByRole* owned = nullptr;     // what it said it owns; NULL: nothing
+  const std::string* replaces = nullptr;  // the departed member that is still there
+};
+
+// Without statuses. Counts endpoint information on, and asks for the topology's description.
+HeartbeatAnswer make_answer(Draft& draft, const Answering& of);
+
+// What Kafka says last: to all, that the application is to shut down; to the member, which tags it
+// should have.
+void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Status>& statuses);
+
+// Answers a heartbeat that waited. With the new targets of the assignment it waited for, or NULL:
+// with the old one.
+struct NewAssignment {
+  std::int32_t epoch;
+  const NewTargets& targets;
+};
+void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment);
+
+}  // namespace muster::streams

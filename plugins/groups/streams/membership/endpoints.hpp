@@ -1,0 +1,36 @@
+// What members tell each other for interactive queries: which partitions the instance behind an
+// endpoint has. Pure, any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "membership/member.hpp"
+#include "topology/configured_topology.hpp"
+
+namespace muster::streams {
+
+struct PartitionsOfTopic {
+  std::string topic;
+  std::vector<std::int32_t> partitions;  // ascending, at least one
+
+  friend bool operator==(const PartitionsOfTopic&, const PartitionsOfTopic&) = default;
+};
+
+// Of one member; another one with the same endpoint has an entry of its own.
+struct EndpointPartitions {
+  UserEndpoint endpoint;
+  std::vector<PartitionsOfTopic> active;
+  std::vector<PartitionsOfTopic> standby;  // and warm-up
+
+  friend bool operator==(const EndpointPartitions&, const EndpointPartitions&) = default;
+};
+
+// Nothing: the member has no endpoint. A task reads partition p of each source topic that has one.
+std::optional<EndpointPartitions> partitions_at_endpoint(const Member& member,
+                                                         const ConfiguredTopology& topology,
+                                                         const PartitionCounts& existing);
+
+}  // namespace muster::streams

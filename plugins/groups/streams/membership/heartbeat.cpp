@@ -1,0 +1,229 @@
+// StreamsGroupHeartbeat. Kafka's steps in Kafka's order: member, topology, group epoch, target,
+// reconciliation. [shard]
+#include "membership/heartbeat.hpp"
+
+#include "membership/check_member.hpp"
+#include "membership/leave.hpp"
+#include "membership/validate.hpp"
+#include "topology/description.hpp"
+#include "topology/internal_topics.hpp"
+
+namespace muster::streams {
+namespace {
+
+using protocol::Error;
+
+bool same(const std::optional<std::string_view>& sent, const std::optional<std::string>& known) {
+  return !sent || (known && *sent == *known);
+}
+
+// As in Kafka a heartbeat that is refused for its tasks or offsets has configured the topology.
+void leave_configured(const Context& context, std::string_view id, const Group& group,
+                      sdk::Decision& decision) {
+  if (!group.topology) return;
+  TopicCounts counts = counts_for(*group.topology, context.metadata());
+  if (group.configured_with == counts) return;
+  Draft trace(context, id, group);
+  trace.put_configured(std::move(counts));
+  trace.emit(decision);
+}
+
+Refusal not_a_streams_group(std::string_view group) {
+  return {Error::group_id_not_found, sdk::text("Group ", group, " is not a streams group.")};
+}
+
+}  // namespace
+
+void Heartbeat::decide(sdk::Decision& decision) const {
+  body_.clear();
+  if (const auto refusal = refuse_or_decide(decision)) {
+    body_.clear();
+    encode(*refusal, request_.version(), body_);
+  }
+  if (!body_.empty()) decision.respond(body_);
+}
+
+std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) const {
+  if (auto refusal = check_permission(message_, request_, context_.host, context_.settings)) {
+    return refusal;
+  }
+  if (auto refusal = check_request(message_)) return refusal;
+  return message_.member_epoch < join_epoch ? leave(decision) : beat(decision);
+}
+
+std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
+  if (const Group* known = context_.state.find(message_.group_id)) return Basis{known, {}};
+  if (request_.owner().empty()) {
+    if (joins()) return Basis{&context_.state.not_yet(), {}};
+    const std::string_view what = message_.member_epoch < join_epoch ? "Group " : "Streams group ";
+    return std::unexpected(
+        Refusal{Error::group_id_not_found, sdk::text(what, message_.group_id, " not found.")});
+  }
+  if (!joins()) return std::unexpected(not_a_streams_group(message_.group_id));
+  const auto owner = context_.shard.find_group(message_.group_id);
+  const auto listed =
+      owner && owner->has_facet() ? owner->describe_listed(message_.group_id) : std::nullopt;
+  if (!listed || listed->type != "classic" || listed->state != "Empty") {
+    return std::unexpected(not_a_streams_group(message_.group_id));
+  }
+  return Basis{&context_.state.not_yet(), owner};
+}
+
+// Whether the group wants nothing of anybody, and nobody of it.
+bool Heartbeat::is_steady(const Group& group) const {
+  const GroupNotes& notes = group.notes;
+  return group.topology && group.configured_with &&
+         group.metadata.epoch == group.assignment_epoch &&
+         group.metadata.validated_topology_epoch == group.topology->epoch &&
+         !notes.refresh_wanted && notes.knows_held_back && notes.held_back.empty() &&
+         !notes.is_delayed && notes.shutdown_requested_by.empty() &&
+         notes.endpoint_epoch == message_.endpoint_information_epoch &&
+         !wants_description(context_, group, request_.version()) &&
+         context_.settings.has_assignment_configs(message_.group_id,
+                                                  group.metadata.last_assignment_configs) &&
+         context_.settings.rack_aware_tags(message_.group_id).empty();
+}
+
+bool Heartbeat::says_nothing_new(const Member& member) const {
+  const MemberMetadata& known = *member.metadata;
+  return same(message_.instance_id, known.instance_id) && same(message_.rack_id, known.rack_id) &&
+         (message_.rebalance_timeout_ms == -1 ||
+          message_.rebalance_timeout_ms == known.rebalance_timeout_ms) &&
+         (!message_.process_id || *message_.process_id == known.process_id) &&
+         !message_.active_tasks && !message_.user_endpoint && !message_.client_tags &&
+         !message_.task_offsets && !message_.task_end_offsets && !message_.shutdown_application &&
+         request_.client_id() == known.client_id && request_.client_host() == known.client_host;
+}
+
+// The heartbeat that nearly all are: everything is as it was, so only the session starts anew. What
+// it finds is what `beat` would find, sooner.
+bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const {
+  if (joins() || !is_steady(group)) return false;
+  const Member* member = group.find_member(message_.member_id);
+  if (member == nullptr || !member->metadata || message_.member_epoch != member->current.epoch ||
+      !member->current.is_reconciled_to(group.assignment_epoch) ||
+      member->metadata->topology_epoch < group.topology->epoch || !says_nothing_new(*member)) {
+    return false;
+  }
+  const Settings& settings = context_.settings;
+  decision.timer(member->session_key, settings.session_timeout_ms(message_.group_id));
+  HeartbeatAnswer answer;
+  answer.member_id = message_.member_id;
+  answer.member_epoch = member->current.epoch;
+  answer.heartbeat_interval_ms = settings.heartbeat_interval_ms(message_.group_id);
+  answer.task_offset_interval_ms = settings.task_offset_interval_ms(message_.group_id);
+  answer.acceptable_recovery_lag = settings.acceptable_recovery_lag(message_.group_id);
+  answer.endpoint_epoch = group.notes.endpoint_epoch;
+  encode(answer, request_.version(), body_);
+  return true;
+}
+
+std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
+  const auto basis = find_basis();
+  if (!basis) return basis.error();
+  if (renew_steady(*basis->group, decision)) return std::nullopt;
+  const auto subject = find_subject(context_, *basis->group, message_);
+  if (!subject) return subject.error();
+  Draft draft(context_, message_.group_id, *basis->group);
+  if (basis->emptied) draft.take_over(*basis->emptied);
+  const MemberMetadata after = updated(subject->metadata, message_, request_);
+  const MemberUpdate update{*subject, after, message_};
+  const auto group = update_group(draft, update);
+  if (!group) {
+    if (!joins()) leave_configured(context_, message_.group_id, *basis->group, decision);
+    if (draft.makes_group()) context_.configured.forget(message_.group_id);
+    return group.error();
+  }
+  const auto moved = move(draft, update, *group);
+  if (!moved) return moved.error();
+  draft.emit(decision);
+  return std::nullopt;
+}
+
+WaitingHeartbeat Heartbeat::to_waiting(const Draft& draft, const MemberUpdate& update) const {
+  WaitingHeartbeat waiting;
+  waiting.member_id = update.subject.id;
+  waiting.wanted_epoch = draft.epoch();
+  waiting.member_epoch = update.subject.current.epoch;
+  waiting.joins = joins();
+  waiting.makes_group = draft.makes_group();
+  // Kafka takes the departed member out before it puts its heir in: a group of one is empty then.
+  waiting.ends_shutdown = update.subject.replaces != nullptr && draft.group.members().size() == 1;
+  waiting.endpoint_changed = update.after.user_endpoint != update.subject.metadata.user_endpoint;
+  waiting.endpoint_epoch = message_.endpoint_information_epoch;
+  waiting.owned = owned_tasks(message_);
+  waiting.version = request_.version();
+  return waiting;
+}
+
+std::expected<bool, Refusal> Heartbeat::move(Draft& draft, const MemberUpdate& update,
+                                             const GroupUpdate& group) const {
+  const Subject& subject = update.subject;
+  const Target target = next_target(draft, subject, *group.configured);
+  draft.start_session(subject.id);
+  draft.overtake_waiting(subject.id);
+  if (message_.shutdown_application && draft.notes.shutdown_requested_by.empty()) {
+    draft.notes.shutdown_requested_by = subject.id;
+  }
+  WaitingHeartbeat waiting = to_waiting(draft, update);
+  const std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
+  if (target.is_asked_for && wait_ms > 0) {
+    draft.park(request_.id(), wait_ms, std::move(waiting));
+    return false;
+  }
+  const auto next = advance(draft, {subject.id, update.after, subject.current, target.epoch,
+                                    target.tasks, waiting.owned ? &*waiting.owned : nullptr});
+  if (!next) return std::unexpected(unknown_state());
+  const bool tasks_changed = next->assigned != subject.current.assigned;
+  respond(draft,
+          {subject.id, update.after, *next, *group.configured, request_.version(),
+           joins() || tasks_changed, waiting.makes_group,
+           waiting.endpoint_changed || (tasks_changed && update.after.user_endpoint),
+           waiting.endpoint_epoch, waiting.owned ? &*waiting.owned : nullptr, subject.replaces},
+          group, target.delayed);
+  if (waiting.ends_shutdown) draft.notes.shutdown_requested_by.clear();
+  return true;
+}
+
+void Heartbeat::respond(Draft& draft, const Answering& of, const GroupUpdate& group,
+                        const std::optional<Status>& delayed) const {
+  HeartbeatAnswer answer = make_answer(draft, of);
+  std::vector<Status>& statuses = answer.statuses;
+  if (group.is_stale) {
+    statuses.push_back(stale_topology(of.metadata.topology_epoch, draft.group.topology->epoch));
+  }
+  if (delayed) statuses.push_back(*delayed);
+  if (of.configured.problem) statuses.push_back(*of.configured.problem);
+  create_topics(draft,
+                {of.configured.topics_to_create,
+                 {request_.principal(), request_.client_host()},
+                 request_.id()},
+                statuses);
+  add_last_statuses(draft, of, statuses);
+  encode(answer, request_.version(), body_);
+}
+
+std::optional<Refusal> Heartbeat::leave(sdk::Decision& decision) const {
+  const auto basis = find_basis();
+  if (!basis) return basis.error();
+  const Group& group = *basis->group;
+  const auto member = find_leaving(group, message_);
+  if (!member) return member.error();
+  Draft draft(context_, message_.group_id, group);
+  if (message_.shutdown_application && draft.notes.shutdown_requested_by.empty()) {
+    draft.notes.shutdown_requested_by = message_.member_id;
+  }
+  if (message_.instance_id && message_.member_epoch == static_leave_epoch) {
+    leave_for_a_while(draft, message_.member_id);
+  } else {
+    remove_member(draft, message_.member_id);
+  }
+  draft.emit(decision);
+  HeartbeatAnswer answer;
+  answer.member_id = message_.member_id;
+  answer.member_epoch = message_.member_epoch;
+  encode(answer, request_.version(), body_);
+  return std::nullopt;
+}
+
+}  // namespace muster::streams

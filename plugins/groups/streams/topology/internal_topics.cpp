@@ -1,0 +1,136 @@
+// Creating internal topics. [shard]
+#include "topology/internal_topics.hpp"
+
+#include <muster/protocol/codec.hpp>
+#include <muster/protocol/messages/create_topics_request.hpp>
+#include <muster/protocol/messages/create_topics_response.hpp>
+
+#include <algorithm>
+
+namespace muster::streams {
+namespace {
+
+using protocol::CreateTopicsRequest;
+using protocol::CreateTopicsResponse;
+using protocol::Error;
+using TopicNames = std::vector<std::string_view>;
+
+constexpr std::int16_t request_version = CreateTopicsRequest::max_version;
+constexpr std::int32_t creation_timeout_ms = 30'000;
+constexpr std::string_view cluster_name = "kafka-cluster";
+
+TopicNames forbidden(const Draft& draft, const TopicCreation& creation) {
+  const sdk::Host& host = draft.context.host;
+  TopicNames out;
+  if (host.allowed(creation.asked_by, sdk::Operation::create, sdk::Resource::cluster,
+                   cluster_name)) {
+    return out;
+  }
+  for (const InternalTopic& topic : creation.topics) {
+    if (!host.allowed(creation.asked_by, sdk::Operation::create, sdk::Resource::topic,
+                      topic.name)) {
+      out.push_back(topic.name);
+    }
+  }
+  return out;
+}
+
+// Views into the topic.
+CreateTopicsRequest::CreatableTopic to_creatable(const InternalTopic& topic) {
+  CreateTopicsRequest::CreatableTopic out;
+  out.name = topic.name;
+  out.num_partitions = topic.partitions;
+  out.replication_factor =
+      topic.replication_factor == 0 ? std::int16_t{-1} : topic.replication_factor;
+  for (const auto& [name, value] : topic.configs) out.configs.push_back({name, value});
+  return out;
+}
+
+bool is_under_way(const Draft& draft, const InternalTopic& topic) {
+  const Creation* known = draft.creation(topic.name);
+  return known != nullptr &&
+         (known->token != 0 || known->expires_ms > draft.context.monotonic_ms());
+}
+
+void ask(Draft& draft, const TopicCreation& creation) {
+  CreateTopicsRequest request;
+  request.timeout_ms = creation_timeout_ms;
+  for (const InternalTopic& topic : creation.topics) {
+    if (is_under_way(draft, topic)) continue;
+    request.topics.push_back(to_creatable(topic));
+    draft.put_creation(topic.name, Creation{creation.token, {}, 0});
+  }
+  if (request.topics.empty()) return;
+  protocol::Buffer body;
+  protocol::encode(request, request_version, body);
+  draft.call(creation.token, CreateTopicsRequest::api_key, request_version, std::move(body));
+}
+
+std::string text_of(Error error, const std::optional<std::string_view>& message) {
+  if (message && !message->empty()) return std::string(*message);
+  const std::string_view known = protocol::name(error);
+  return known.empty() ? sdk::text("error ", static_cast<std::int16_t>(error)) : std::string(known);
+}
+
+std::int64_t error_expires_ms(const Draft& draft) {
+  return draft.context.monotonic_ms() +
+         2 * std::int64_t{draft.context.settings.heartbeat_interval_ms(draft.group_id)};
+}
+
+}  // namespace
+
+void create_topics(Draft& draft, const TopicCreation& creation, std::vector<Status>& statuses) {
+  if (creation.topics.empty()) return;
+  if (const TopicNames names = forbidden(draft, creation); !names.empty()) {
+    return add_unauthorized(statuses, names);
+  }
+  std::vector<std::pair<std::string_view, std::string_view>> errors;
+  for (const InternalTopic& topic : creation.topics) {
+    const Creation* known = draft.creation(topic.name);
+    if (known == nullptr || known->token != 0 ||
+        known->expires_ms <= draft.context.monotonic_ms()) {
+      continue;
+    }
+    errors.emplace_back(topic.name, known->error);
+  }
+  add_creation_errors(statuses, errors);
+  ask(draft, creation);
+}
+
+bool waits_for(const Group& group, std::uint64_t token) {
+  return std::ranges::any_of(group.creations,
+                             [&](const auto& entry) { return entry.second.token == token; });
+}
+
+void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
+  const Error failed = static_cast<Error>(reply.kafka_error());
+  protocol::Buffer body;
+  for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
+  CreateTopicsResponse response;
+  if (failed == Error::none) {
+    auto decoded = protocol::decode<CreateTopicsResponse>(body, request_version);
+    if (!decoded) throw sdk::Failure(MUSTER_CORRUPT, std::string(decoded.error().what));
+    response = std::move(*decoded);
+  }
+  constexpr auto name = &CreateTopicsResponse::CreatableTopicResult::name;
+  std::ranges::sort(response.topics, {}, name);
+  for (const auto& [topic, creation] : draft.group.creations) {
+    if (creation.token != token) continue;
+    const auto result =
+        std::ranges::lower_bound(response.topics, std::string_view(topic), {}, name);
+    const bool is_told = result != response.topics.end() && result->name == topic;
+    const Error error = is_told ? static_cast<Error>(result->error_code) : failed;
+    // Somebody else was faster: the metadata will say so.
+    if (error == Error::none || error == Error::topic_already_exists) {
+      draft.put_creation(topic, std::nullopt);
+      continue;
+    }
+    std::string text =
+        text_of(error, is_told ? result->error_message : std::optional<std::string_view>());
+    draft.context.host.warn("group ", draft.group_id, ": topic ", topic,
+                            " could not be created: ", text);
+    draft.put_creation(topic, Creation{0, std::move(text), error_expires_ms(draft)});
+  }
+}
+
+}  // namespace muster::streams
