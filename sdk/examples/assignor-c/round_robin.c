@@ -50,7 +50,8 @@ static muster_code assign(void* self, const muster_partition_assignor_view* view
   return MUSTER_OK;
 }
 
-static const muster_partition_assignor_v1 table = {sizeof table, create, destroy, assign};
+static const muster_partition_assignor_v1 table = {
+    .struct_size = sizeof table, .create = create, .destroy = destroy, .assign = assign};
 
 static const muster_export exports[] = {
     {MUSTER_IFACE_PARTITION_ASSIGNOR, "round-robin-c", &table, NULL, 0, NULL, 0}};

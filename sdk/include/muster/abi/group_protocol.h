@@ -58,6 +58,16 @@ typedef struct muster_shard {
   /* Every owned id of this shard in ascending order. */
   void (*each_group)(void* self, void* arg,
                      void (*visit)(void* arg, muster_str group, const muster_group_owner* owner));
+
+  /* Since ABI 0.3. */
+  /* Describes the assignor that an offload of this `kind` would now run for `group`. Returns NULL
+   * if there is none. */
+  const muster_assignor_info* (*find_assignor)(void* self, muster_str kind, muster_str group);
+  /* In `on_task` for an assignor, returns how the run went. Otherwise returns NULL. */
+  const muster_assignor_outcome* (*assignor_outcome)(void* self);
+  /* Reserves one reassignment within the host-wide rate, and returns the milliseconds until it may
+   * start. Use it when a group's assignor has changed, not when its members or topics have. */
+  uint32_t (*reserve_reassignment)(void* self);
 } muster_shard;
 
 /* Frozen layout. */
@@ -258,6 +268,12 @@ typedef struct muster_group_protocol_v1 {
   const muster_group_facet_v1* facet; /* NULL: owns no groups */
   /* [shard] (optional) reads */
   muster_code (*digest)(void* shard, int32_t part, const muster_bytes_sink* out);
+
+  /* [shard] (optional) Since ABI 0.3. Called after the configs of `group` changed, whoever owns it.
+   * After a reload, `group` is empty, and any assignor or list of assignors may have changed. It
+   * must not modify the plugin's state. */
+  muster_code (*on_reconfigured)(void* shard, muster_str group, const muster_decision* decision,
+                                 const muster_error_sink* error);
 } muster_group_protocol_v1;
 
 #ifdef __cplusplus

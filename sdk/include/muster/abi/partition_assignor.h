@@ -9,6 +9,8 @@
 
 #include "host.h"
 
+#include <muster/abi/assignor.h>
+
 #ifdef __cplusplus
 extern "C" {
 #endif
@@ -52,6 +54,12 @@ typedef struct muster_partition_assignor_view {
 
   /* Whose view it is, to ask group-scope options by; empty where that is not said. */
   muster_str group_id;
+
+  /* Since ABI 0.3. By member, or NULL if the group protocol does not provide them. */
+  const muster_str* client_ids;
+  const muster_str* client_hosts; /* as Kafka writes them: "/127.0.0.1" */
+  /* By partition. The host fills it for MUSTER_ASSIGNOR_WANTS_LOADS; otherwise it is NULL. */
+  const muster_load* loads;
 } muster_partition_assignor_view;
 
 /* Takes the result: members of `count` partitions from `first` on. What is never named has no
@@ -80,6 +88,10 @@ typedef struct muster_partition_assignor_v1 {
   /* [worker] pure: same view, same result; may run for several groups at once. */
   muster_code (*assign)(void* self, const muster_partition_assignor_view* view,
                         const muster_partition_sink* out, const muster_error_sink* error);
+
+  /* Since ABI 0.3. */
+  uint32_t flags; /* MUSTER_ASSIGNOR_... */
+  muster_validate_options validate_options;
 } muster_partition_assignor_v1;
 
 #ifdef __cplusplus

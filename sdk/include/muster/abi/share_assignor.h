@@ -8,6 +8,8 @@
 
 #include "partition_assignor.h"
 
+#include <muster/abi/assignor.h>
+
 #ifdef __cplusplus
 extern "C" {
 #endif
@@ -59,6 +61,10 @@ typedef struct muster_share_assignor_v1 {
   /* [worker] pure: same view, same result; may run for several groups at once. */
   muster_code (*assign)(void* self, const muster_share_assignor_view* view,
                         const muster_partition_sink* out, const muster_error_sink* error);
+
+  /* Since ABI 0.3. */
+  uint32_t flags; /* MUSTER_ASSIGNOR_... */
+  muster_validate_options validate_options;
 } muster_share_assignor_v1;
 
 #ifdef __cplusplus

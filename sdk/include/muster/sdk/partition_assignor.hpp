@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include <muster/sdk/assignor.hpp>
 #include <muster/sdk/instance.hpp>
 #include <muster/sdk/types.hpp>
 
@@ -71,6 +72,20 @@ class PartitionView {
     return to_view(member_or(*table_, &muster_partition_assignor_view::group_id));
   }
 
+  // The client id and host ("/127.0.0.1") of a member; empty if the host does not provide them.
+  std::string_view client_id(std::uint32_t member) const {
+    return detail::text_at(member_or(*table_, &muster_partition_assignor_view::client_ids), member);
+  }
+  std::string_view client_host(std::uint32_t member) const {
+    return detail::text_at(member_or(*table_, &muster_partition_assignor_view::client_hosts),
+                           member);
+  }
+  // By partition. Empty unless the assignor declares MUSTER_ASSIGNOR_WANTS_LOADS.
+  std::span<const muster_load> loads() const {
+    const muster_load* all = member_or(*table_, &muster_partition_assignor_view::loads);
+    return {all, all == nullptr ? 0 : partition_count()};
+  }
+
   const muster_partition_assignor_view* table() const { return table_; }
 
  private:
@@ -114,6 +129,8 @@ inline constexpr muster_partition_assignor_v1 partition_assignor_table = {
     .create = &create_instance<Assignor>,
     .destroy = &destroy_instance<Assignor>,
     .assign = &PartitionAssignorSlots<Assignor>::assign,
+    .flags = detail::flags_of<Assignor>(),
+    .validate_options = detail::validator_of<Assignor>(),
 };
 
 }  // namespace muster::sdk

@@ -52,6 +52,8 @@ concept HasOnDisconnect = requires { &T::on_disconnect; };
 template <class T>
 concept HasOnOwner = requires { &T::on_owner; };
 template <class T>
+concept HasOnReconfigured = requires { &T::on_reconfigured; };
+template <class T>
 concept HasDigest = requires { &T::digest; };
 
 // What `shard` points to.
@@ -199,6 +201,13 @@ struct ShardSlots {
                               const muster_error_sink* error) noexcept {
     return deciding(shard, decision, error, [&](const auto& object, Decision& out) {
       return object.on_owner(to_view(group), mine != 0, out);
+    });
+  }
+
+  static muster_code on_reconfigured(void* shard, muster_str group, const muster_decision* decision,
+                                     const muster_error_sink* error) noexcept {
+    return deciding(shard, decision, error, [&](const auto& object, Decision& out) {
+      return object.on_reconfigured(to_view(group), out);
     });
   }
 

@@ -61,6 +61,23 @@ class ShardHost {
     bounced.rethrow();
   }
 
+  // A host before ABI 0.3 does not describe assignors: the next three then return null or 0.
+  bool describes_assignors() const {
+    return member_or(*table_, &muster_shard::find_assignor) != nullptr;
+  }
+  const muster_assignor_info* find_assignor(std::string_view kind, std::string_view group) const {
+    const auto find = member_or(*table_, &muster_shard::find_assignor);
+    return find == nullptr ? nullptr : find(table_->self, to_str(kind), to_str(group));
+  }
+  const muster_assignor_outcome* assignor_outcome() const {
+    const auto outcome = member_or(*table_, &muster_shard::assignor_outcome);
+    return outcome == nullptr ? nullptr : outcome(table_->self);
+  }
+  std::uint32_t reserve_reassignment() const {
+    const auto reserve = member_or(*table_, &muster_shard::reserve_reassignment);
+    return reserve == nullptr ? 0 : reserve(table_->self);
+  }
+
  private:
   const muster_shard* table_;
 };

@@ -9,6 +9,7 @@
 #include <span>
 #include <utility>
 
+#include <muster/sdk/assignor.hpp>
 #include <muster/sdk/instance.hpp>
 #include <muster/sdk/partition_assignor.hpp>
 #include <muster/sdk/types.hpp>
@@ -23,8 +24,11 @@ inline std::span<const std::uint32_t> partitions_of(const muster_member_partitio
 // The group as a PartitionView tells it, but for who has what. Good until the slot returns.
 class ShareView : private PartitionView {
  public:
+  using PartitionView::client_host;
+  using PartitionView::client_id;
   using PartitionView::group_id;
   using PartitionView::Indexes;
+  using PartitionView::loads;
   using PartitionView::member_count;
   using PartitionView::member_ids;
   using PartitionView::member_racks;
@@ -73,6 +77,8 @@ inline constexpr muster_share_assignor_v1 share_assignor_table = {
     .create = &create_instance<Assignor>,
     .destroy = &destroy_instance<Assignor>,
     .assign = &ShareAssignorSlots<Assignor>::assign,
+    .flags = detail::flags_of<Assignor>(),
+    .validate_options = detail::validator_of<Assignor>(),
 };
 
 }  // namespace muster::sdk

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include <muster/sdk/assignor.hpp>
 #include <muster/sdk/instance.hpp>
 #include <muster/sdk/types.hpp>
 
@@ -119,6 +120,19 @@ class TaskView {
   // What group-scope options are asked by; empty where the host does not say it.
   std::string_view group_id() const { return to_view(table_->group_id); }
 
+  // The client id and host ("/127.0.0.1") of a member; empty if the host does not provide them.
+  std::string_view client_id(std::uint32_t member) const {
+    return detail::text_at(member_or(*table_, &muster_task_assignor_view::client_ids), member);
+  }
+  std::string_view client_host(std::uint32_t member) const {
+    return detail::text_at(member_or(*table_, &muster_task_assignor_view::client_hosts), member);
+  }
+  // By task. Empty unless the assignor declares MUSTER_ASSIGNOR_WANTS_LOADS.
+  std::span<const muster_load> loads() const {
+    const muster_load* all = member_or(*table_, &muster_task_assignor_view::loads);
+    return {all, all == nullptr ? 0 : task_count()};
+  }
+
   const muster_task_assignor_view* table() const { return table_; }
 
  private:
@@ -193,6 +207,8 @@ inline constexpr muster_task_assignor_v1 task_assignor_table = {
     .create = &create_instance<Assignor>,
     .destroy = &destroy_instance<Assignor>,
     .assign = &TaskAssignorSlots<Assignor>::assign,
+    .flags = detail::flags_of<Assignor>(),
+    .validate_options = detail::validator_of<Assignor>(),
 };
 
 }  // namespace muster::sdk

@@ -119,7 +119,8 @@ class RigShard {
   FakeMetadata* metadata_;
   Outcome* outcome_ = nullptr;
   std::map<std::string, std::unique_ptr<FakeDecision>> decisions_;
-  muster_shard shard_{sizeof shard_, this, 0, 1, &now_ms, &metadata, &find_group, &each_group};
+  muster_shard shard_{sizeof shard_, this,        0,       1,       &now_ms, &metadata,
+                      &find_group,   &each_group, nullptr, nullptr, nullptr};
   muster_directory directory_{sizeof directory_, this, &own, &disown};
 };
 

@@ -1,0 +1,59 @@
+/* What the three assignor interfaces have in common. Everything here was added in ABI 0.3. */
+#ifndef MUSTER_ABI_ASSIGNOR_H
+#define MUSTER_ABI_ASSIGNOR_H
+
+#include <muster/abi/types.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Bits of `flags` in an assignor's table. */
+
+/* The view carries `loads`, and the assignor also runs periodically. */
+#define MUSTER_ASSIGNOR_WANTS_LOADS 1U
+/* The result may leave subscribed partitions without a member. Ignored for task assignors. */
+#define MUSTER_ASSIGNOR_LEAVES_UNASSIGNED 2U
+
+/* The load of a partition, or the sum over a task's source partitions. An unknown value is -1.
+ * Frozen layout. */
+typedef struct muster_load {
+  int64_t committed_offset; /* in a share group, the share-partition start offset */
+  int64_t end_offset;
+  double produce_rate; /* offsets per second */
+} muster_load;
+
+/* [worker] (optional) Checks the assignor's options for `group`, or the host-wide values if `group`
+ * is empty. During the call, and on its thread, the table that `create` received returns the
+ * proposed values. Any result but MUSTER_OK refuses them, with the message written to `error`. It
+ * may run concurrently with itself and with `assign`. */
+typedef muster_code (*muster_validate_options)(void* self, muster_str group,
+                                               const muster_error_sink* error);
+
+/* An assignor as it is configured for one group. If `name`, `build` and `options` are equal, it
+ * counts as the same assignor. */
+typedef struct muster_assignor_info {
+  uint32_t struct_size;
+  uint32_t flags;     /* MUSTER_ASSIGNOR_... */
+  muster_str name;    /* the export's name, without a plugin name */
+  muster_str version; /* the plugin's version */
+  /* A hash of the library. It is 0 for built-in assignors, so that an upgrade changes nothing. */
+  uint64_t build;
+  /* The declared options that differ from their declared defaults: "a=1; b=x", sorted by name. */
+  muster_str options;
+} muster_assignor_info;
+
+/* How the run of an assignor went. */
+typedef struct muster_assignor_outcome {
+  uint32_t struct_size;
+  /* The assignor as of the start of the run, or NULL if none of that name was loaded. */
+  const muster_assignor_info* assignor;
+  int64_t elapsed_us;
+  /* Why the assignor failed. Empty after success, and if `task_input` withdrew the task. */
+  muster_str fault;
+} muster_assignor_outcome;
+
+#ifdef __cplusplus
+}
+#endif
+#endif
