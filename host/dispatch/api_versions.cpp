@@ -1,5 +1,7 @@
 #include "dispatch/api_versions.hpp"
 
+#include "config/muster_apis.hpp"
+
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
 
@@ -65,7 +67,9 @@ void ApiVersions::answer(const muster_request& request, const ApiTable& apis,
   // The names in the answer point into it.
   const std::vector<FeatureLevel> features = features_.all();
   if (error == Error::none) {
-    for (const auto& [key, entry] : apis.entries()) response.api_keys.push_back(range(entry.claim));
+    for (const auto& [key, entry] : apis.entries()) {
+      if (!is_muster_api(key)) response.api_keys.push_back(range(entry.claim));
+    }
     response.finalized_features_epoch = features_.epoch();
     for (const FeatureLevel& feature : features) {
       // Clients before v4 took a minimum of 0 for a broken range.

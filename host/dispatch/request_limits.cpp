@@ -1,5 +1,7 @@
 #include "dispatch/request_limits.hpp"
 
+#include "config/muster_apis.hpp"
+
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/layout.hpp>
 #include <muster/protocol/reader.hpp>
@@ -128,6 +130,9 @@ void write_invalid_request(const StructLayout& layout, std::int16_t version,
 
 std::string exceeded_limit(const muster_request& request, const RequestLimits& limits,
                            std::uint32_t copies) {
+  if (is_muster_api(request.api_key) && request.body.size > muster_request_bytes) {
+    return "the request exceeds " + std::to_string(muster_request_bytes) + " bytes";
+  }
   const StructLayout* const layout = protocol::request_layout(request.api_key);
   if (layout == nullptr || !layout->versions.contains(request.version)) return {};
   const RequestCost cost = CostMeter(request, limits.request_elements).measure(*layout);

@@ -1,5 +1,7 @@
 #include "cli/client/client.hpp"
 
+#include "config/muster_apis.hpp"
+
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
@@ -54,6 +56,8 @@ Outcome<void> Client::learn_versions() {
 }
 
 std::optional<std::int16_t> Client::common_version(std::int16_t api_key, Versions ours) const {
+  // These are not advertised. A server that lacks one closes the connection.
+  if (is_muster_api(api_key)) return ours.first;
   const auto at = theirs_.find(api_key);
   if (at == theirs_.end()) return std::nullopt;
   const std::int16_t newest = std::min(at->second.second, ours.second);

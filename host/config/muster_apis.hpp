@@ -1,0 +1,15 @@
+// The API keys from 32700 up belong to Muster's own requests (protocol/schemas/extensions).
+// ApiVersions does not list them, because Kafka's clients and tools do not know them.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace muster::host {
+
+[[nodiscard]] constexpr bool is_muster_api(std::int16_t key) { return key >= 32700; }
+
+// The size limit of such a request's body, which holds a few strings and no arrays.
+inline constexpr std::size_t muster_request_bytes = std::size_t{128} * 1024;
+
+}  // namespace muster::host
