@@ -71,6 +71,7 @@ class OwnerCollector {
   OwnerCollector& operator=(const OwnerCollector&) = delete;
 
   const muster_partition_sink* table() const { return &table_; }
+  void allow_unassigned() { allows_unassigned_ = true; }
 
   void check() {
     for (std::uint32_t topic = 0; topic < view_.topic_count; ++topic) {
@@ -88,6 +89,7 @@ class OwnerCollector {
   }
   void take(std::uint64_t partition, std::uint32_t member) {
     if (partition >= out_->owner.size()) return complain(partition, "does not exist");
+    if (member == MUSTER_NONE) return;
     if (member >= view_.member_count)
       return complain(partition, "is assigned to an unknown member");
     if (out_->owner[partition] != MUSTER_NONE) complain(partition, "is assigned twice");
@@ -95,6 +97,7 @@ class OwnerCollector {
   }
   void check(std::uint32_t partition, std::uint32_t topic) {
     const std::uint32_t member = out_->owner[partition];
+    if (member == MUSTER_NONE && allows_unassigned_) return;
     if (member == MUSTER_NONE) return complain(partition, "has no owner");
     if (!subscribes(view_, member, topic)) complain(partition, "is assigned to a non-subscriber");
   }
@@ -105,6 +108,7 @@ class OwnerCollector {
 
   const muster_partition_assignor_view& view_;
   Assigned* out_;
+  bool allows_unassigned_ = false;
   muster_partition_sink table_{sizeof table_, this, &assign};
 };
 

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <muster/abi/plugin.h>
+#include <muster/abi/share_assignor.h>
+#include <muster/abi/task_assignor.h>
 
 #include <cstdint>
 #include <random>
@@ -11,10 +13,45 @@
 #include <string_view>
 #include <vector>
 
+#include <muster/sdk/types.hpp>
 #include <muster/testing/rig_host.hpp>
 #include <muster/testing/rig_sinks.hpp>
 
 namespace muster::testing {
+
+// Copies a view and gives it loads as the host does: only if the assignor asks, and then always.
+// The copy is valid as long as this object and the original.
+class LoadFilter {
+ public:
+  explicit LoadFilter(std::uint32_t flags) : wanted_((flags & MUSTER_ASSIGNOR_WANTS_LOADS) != 0) {}
+
+  muster_partition_assignor_view apply(muster_partition_assignor_view view) {
+    view.loads = loads(view.loads, view.topic_first, view.topic_count);
+    return view;
+  }
+  muster_share_assignor_view apply(muster_share_assignor_view view) {
+    group_ = apply(*view.group);
+    view.group = &group_;
+    return view;
+  }
+  muster_task_assignor_view apply(muster_task_assignor_view view) {
+    view.loads = loads(view.loads, view.task_first, view.subtopology_count);
+    return view;
+  }
+
+ private:
+  const muster_load* loads(const muster_load* given, const std::uint32_t* first,
+                           std::uint32_t count) {
+    if (!wanted_) return nullptr;
+    if (given != nullptr) return given;
+    unknown_.assign(count == 0 ? 0 : first[count], {-1, -1, -1});
+    return unknown_.data();
+  }
+
+  bool wanted_;
+  std::vector<muster_load> unknown_;
+  muster_partition_assignor_view group_{};
+};
 
 // Kind: `Table` and `View` of the interface, its `interface_id`, what it is called in complaints
 // (`name`), the `Result` of a run, and the `Collector` of what the assignor says: (view, &result),
@@ -38,6 +75,21 @@ class AssignorRigOf {
     // At the first assign, so that a test can set options before.
     if (instance_ == nullptr) instance_ = create();
     return run(instance_, view);
+  }
+
+  // The MUSTER_ASSIGNOR_... flags that the assignor declares.
+  std::uint32_t flags() const { return sdk::member_or(table(), &Kind::Table::flags); }
+
+  // Returns why the assignor refuses the options of `group` (empty: the host-wide values), or an
+  // empty string if it accepts them.
+  std::string validate_options(std::string_view group = {}) {
+    const auto validate = sdk::member_or(table(), &Kind::Table::validate_options);
+    if (validate == nullptr) return {};
+    if (instance_ == nullptr) instance_ = create();
+    ErrorText error;
+    const muster_code code = validate(instance_, sdk::to_str(group), error.table());
+    if (code == MUSTER_OK) return {};
+    return error.text.empty() ? "refused with code " + std::to_string(code) : error.text;
   }
 
   // What is wrong with "the same view, the same result": nothing, or one sentence. Each view runs
@@ -85,9 +137,14 @@ class AssignorRigOf {
     if (self == nullptr) throw std::logic_error("create failed: " + error.text);
     return self;
   }
-  Result run(void* self, const View& view) const {
+  Result run(void* self, const View& given) const {
+    LoadFilter filter(flags());
+    const View view = filter.apply(given);
     Result out;
     typename Kind::Collector sink(view, &out);
+    if constexpr (requires { sink.allow_unassigned(); }) {
+      if ((flags() & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0) sink.allow_unassigned();
+    }
     ErrorText error;
     out.code = table().assign(self, &view, sink.table(), error.table());
     out.error = error.text;

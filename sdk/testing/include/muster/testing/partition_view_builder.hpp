@@ -24,6 +24,8 @@ struct ViewMember {
   std::string instance = {};                                    // empty: dynamic
   std::string rack = {};                                        // empty: none
   std::map<std::string, std::vector<std::uint32_t>> owns = {};  // topic -> partitions, from before
+  std::string client_id = {};
+  std::string client_host = {};  // "/127.0.0.1"
 };
 
 class PartitionViewBuilder {
@@ -36,6 +38,11 @@ class PartitionViewBuilder {
   PartitionViewBuilder& topic(std::string name, std::uint32_t partitions,
                               std::vector<std::vector<std::string>> racks = {}) {
     topics_.push_back({std::move(name), partitions, std::move(racks)});
+    return *this;
+  }
+  // Sets the loads of a topic's partitions, from partition 0. Other loads are unknown.
+  PartitionViewBuilder& loads(const std::string& topic, std::vector<muster_load> loads) {
+    loads_[topic] = std::move(loads);
     return *this;
   }
   PartitionViewBuilder& id(std::string group_id) {
@@ -77,7 +84,8 @@ class PartitionViewBuilder {
   };
   struct Arrays {
     std::vector<const Topic*> topics;
-    std::vector<muster_str> topic_names, member_ids, instance_ids, racks;
+    std::vector<muster_str> topic_names, member_ids, instance_ids, racks, client_ids, client_hosts;
+    std::vector<muster_load> loads;
     std::vector<muster_uuid> topic_ids;
     std::vector<std::uint32_t> topic_first, instance_rank, member_racks, member_subscription,
         subscription_first, subscription_topics, current_owner, partition_rack_first,
@@ -111,6 +119,10 @@ class PartitionViewBuilder {
       arrays_.topic_names.push_back(text(topics_[i].name));
       arrays_.topic_ids.push_back(FakeMetadata::id_of(i + 1));
       arrays_.topic_first.push_back(arrays_.topic_first.back() + topics_[i].partitions);
+      if (const auto found = loads_.find(topics_[i].name); found != loads_.end()) {
+        arrays_.loads.insert(arrays_.loads.end(), found->second.begin(), found->second.end());
+      }
+      arrays_.loads.resize(arrays_.topic_first.back(), {-1, -1, -1});
     }
   }
 
@@ -141,6 +153,8 @@ class PartitionViewBuilder {
       const bool dynamic = member.instance.empty();
       ranked.emplace_back(dynamic, dynamic ? id : member.instance, count(arrays_.member_ids));
       arrays_.member_ids.push_back(text(id));
+      arrays_.client_ids.push_back(text(member.client_id));
+      arrays_.client_hosts.push_back(text(member.client_host));
       arrays_.instance_ids.push_back(dynamic ? muster_str{nullptr, 0} : text(member.instance));
     }
     std::sort(ranked.begin(), ranked.end());
@@ -201,6 +215,8 @@ class PartitionViewBuilder {
     view_.topic_first = arrays_.topic_first.data();
     view_.member_count = count(arrays_.member_ids);
     view_.member_ids = arrays_.member_ids.data();
+    view_.client_ids = arrays_.client_ids.data();
+    view_.client_hosts = arrays_.client_hosts.data();
     view_.instance_ids = arrays_.instance_ids.data();
     view_.instance_rank = arrays_.instance_rank.data();
     view_.member_racks = arrays_.member_racks.data();
@@ -214,9 +230,11 @@ class PartitionViewBuilder {
     view_.partition_rack_first = arrays_.partition_rack_first.data();
     view_.partition_racks = arrays_.partition_racks.data();
     view_.group_id = {id_.data(), id_.size()};
+    view_.loads = loads_.empty() ? nullptr : arrays_.loads.data();
   }
 
   std::string id_;
+  std::map<std::string, std::vector<muster_load>> loads_;
   std::vector<Topic> topics_;
   std::map<std::string, ViewMember> members_;
   Arrays arrays_;

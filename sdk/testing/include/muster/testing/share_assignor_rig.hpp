@@ -68,6 +68,7 @@ class ShareCollector {
   ShareCollector& operator=(const ShareCollector&) = delete;
 
   const muster_partition_sink* table() const { return &table_; }
+  void allow_unassigned() { allows_unassigned_ = true; }
 
   void check() {
     for (std::uint32_t topic = 0; topic < group_.topic_count; ++topic) {
@@ -98,7 +99,7 @@ class ShareCollector {
       if (!members.empty()) complain(partition, "is not assignable");
       return;
     }
-    if (members.empty()) return complain(partition, "has no member");
+    if (members.empty() && !allows_unassigned_) return complain(partition, "has no member");
     for (const std::uint32_t member : members) {
       if (!subscribes(group_, member, topic))
         complain(partition, "is assigned to a non-subscriber");
@@ -112,6 +113,7 @@ class ShareCollector {
   const muster_share_assignor_view& view_;
   const muster_partition_assignor_view& group_;
   SharesAssigned* out_;
+  bool allows_unassigned_ = false;
   muster_partition_sink table_{sizeof table_, this, &assign};
 };
 

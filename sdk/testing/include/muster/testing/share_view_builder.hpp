@@ -23,6 +23,8 @@ struct ShareMember {
   std::vector<std::string> topics;
   std::string rack = {};                                        // empty: none
   std::map<std::string, std::vector<std::uint32_t>> owns = {};  // topic -> partitions, from before
+  std::string client_id = {};
+  std::string client_host = {};  // "/127.0.0.1"
 };
 
 class ShareViewBuilder {
@@ -35,12 +37,21 @@ class ShareViewBuilder {
     group_.topic(std::move(name), partitions);
     return *this;
   }
+  // Sets the loads of a topic's partitions, from partition 0. Other loads are unknown.
+  ShareViewBuilder& loads(const std::string& topic, std::vector<muster_load> loads) {
+    group_.loads(topic, std::move(loads));
+    return *this;
+  }
   ShareViewBuilder& id(std::string group_id) {
     group_.id(std::move(group_id));
     return *this;
   }
   ShareViewBuilder& member(const ShareMember& member) {
-    group_.member({.id = member.id, .topics = member.topics, .rack = member.rack});
+    group_.member({.id = member.id,
+                   .topics = member.topics,
+                   .rack = member.rack,
+                   .client_id = member.client_id,
+                   .client_host = member.client_host});
     owns_[member.id] = member.owns;
     return *this;
   }

@@ -25,6 +25,8 @@ struct TaskMember {
   NamedTasks active = {}, standby = {}, warmup = {};  // what it has now
   NamedOffsets task_offsets = {}, task_end_offsets = {};
   std::vector<std::string> cannot_run = {};  // sub-topologies that it does not know
+  std::string client_id = {};
+  std::string client_host = {};  // "/127.0.0.1"
 };
 
 struct TaskConfigs {
@@ -46,6 +48,9 @@ struct TaskViewArrays {
   std::vector<std::uint32_t> task_first, member_racks, member_processes, member_topology,
       member_tag_first, member_tag_keys, member_tag_values, rack_aware_tags;
   TaskLists active, standby, warmup, offsets, end_offsets;
+  std::vector<muster_str> client_ids, client_hosts, source_topics;
+  std::vector<std::uint32_t> source_first;
+  std::vector<muster_load> loads;
 };
 
 }  // namespace muster::testing

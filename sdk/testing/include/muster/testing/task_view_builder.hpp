@@ -33,6 +33,15 @@ class TaskViewBuilder {
     configs_ = std::move(configs);
     return *this;
   }
+  // Sets the loads of a subtopology's tasks, from task 0. Other loads are unknown.
+  TaskViewBuilder& loads(const std::string& subtopology, std::vector<muster_load> loads) {
+    loads_[subtopology] = std::move(loads);
+    return *this;
+  }
+  TaskViewBuilder& source_topics(const std::string& subtopology, std::vector<std::string> topics) {
+    sources_[subtopology] = std::move(topics);
+    return *this;
+  }
   TaskViewBuilder& id(std::string group_id) {
     id_ = std::move(group_id);
     return *this;
@@ -117,11 +126,21 @@ class TaskViewBuilder {
 
   void add_subtopologies() {
     arrays_.task_first.push_back(0);
+    arrays_.source_first.push_back(0);
     for (const auto& [id, what] : subtopologies_) {
       arrays_.subtopology_ids.push_back(text(id));
       arrays_.stateful.push_back(what.stateful);
       arrays_.task_first.push_back(arrays_.task_first.back() + what.tasks);
+      if (const auto found = loads_.find(id); found != loads_.end()) {
+        arrays_.loads.insert(arrays_.loads.end(), found->second.begin(), found->second.end());
+      }
+      arrays_.loads.resize(arrays_.task_first.back(), {-1, -1, -1});
+      for (const std::string& topic : sources_[id]) arrays_.source_topics.push_back(text(topic));
+      arrays_.source_first.push_back(count(arrays_.source_topics));
     }
+    view_.loads = loads_.empty() ? nullptr : arrays_.loads.data();
+    view_.source_first = arrays_.source_first.data();
+    view_.source_topics = arrays_.source_topics.data();
     view_.subtopology_count = count(subtopologies_);
     view_.subtopology_ids = arrays_.subtopology_ids.data();
     view_.task_first = arrays_.task_first.data();
@@ -138,6 +157,8 @@ class TaskViewBuilder {
     for (const auto& [id, member] : members_) {
       const bool dynamic = member.instance.empty();
       arrays_.member_ids.push_back(text(id));
+      arrays_.client_ids.push_back(text(member.client_id));
+      arrays_.client_hosts.push_back(text(member.client_host));
       arrays_.instance_ids.push_back(dynamic ? muster_str{nullptr, 0} : text(member.instance));
       arrays_.member_racks.push_back(member.rack.empty() ? MUSTER_NONE
                                                          : arrays_.racks.at(member.rack));
@@ -145,6 +166,8 @@ class TaskViewBuilder {
     }
     view_.member_count = count(members_);
     view_.member_ids = arrays_.member_ids.data();
+    view_.client_ids = arrays_.client_ids.data();
+    view_.client_hosts = arrays_.client_hosts.data();
     view_.instance_ids = arrays_.instance_ids.data();
     view_.member_racks = arrays_.member_racks.data();
     view_.member_processes = arrays_.member_processes.data();
@@ -231,8 +254,10 @@ class TaskViewBuilder {
   }
 
   std::string id_;
+  std::map<std::string, std::vector<muster_load>> loads_;
   std::map<std::string, Subtopology> subtopologies_;
   std::map<std::string, TaskMember> members_;
+  std::map<std::string, std::vector<std::string>> sources_;
   TaskConfigs configs_;
   TaskViewArrays arrays_;
   muster_task_assignor_view view_{};
