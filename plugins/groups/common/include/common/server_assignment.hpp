@@ -1,0 +1,38 @@
+// The options that turn on server-side assignment for classic members. The classic and consumer
+// plugins both declare them. Any thread.
+#pragma once
+
+#include <muster/abi/partition_assignor.h>
+#include <muster/sdk/options.hpp>
+
+#include <string_view>
+
+namespace muster::groups {
+
+inline constexpr muster_option consumer_assignor_name =
+    sdk::string_option("consumer.assignor.name")
+        .per_group()
+        .names(MUSTER_IFACE_PARTITION_ASSIGNOR)
+        .doc("Assignor of the group, whatever its members prefer; applies to classic members too.");
+
+inline constexpr muster_option assignor_classic_enable =
+    sdk::bool_option("group.consumer.assignor.classic.enable")
+        .by_default("false")
+        .doc("Use server-side assignors for all classic consumer groups that can follow one.");
+
+class ServerAssignmentOption {
+ public:
+  explicit ServerAssignmentOption(const sdk::Options& options)
+      : for_all_(sdk::BoolOption(options, assignor_classic_enable.name)()),
+        assignor_(options, consumer_assignor_name.name) {}
+
+  [[nodiscard]] bool operator()(std::string_view group) const {
+    return for_all_ || !assignor_(group).empty();
+  }
+
+ private:
+  bool for_all_;
+  sdk::StringOption assignor_;
+};
+
+}  // namespace muster::groups
