@@ -27,6 +27,8 @@ struct Arguments {
   NewTopic new_topic;
   TopicAsked topic;
   GroupFilter filter;
+  GroupConfigOptions group_config;
+  RebalanceOptions rebalance;
 
   [[nodiscard]] ConfigSource source() const {
     ConfigSource out;
@@ -186,6 +188,42 @@ class CommandLine {
     add("describe", "Show a group's members, assignment, offsets and lag", group_describe_command);
     add("offsets", "Show a group's offsets and lag", group_offsets_command);
     add("delete", "Delete an empty group and its offsets", group_delete_command);
+    add_group_config(*group);
+    add_group_rebalance(*group);
+  }
+
+  void add_group_config(CLI::App& group) {
+    GroupConfigOptions& options = arguments_.group_config;
+    CLI::App* config = group.add_subcommand("config", "Show or change a group's configs");
+    config->add_option("ID", arguments_.id)->required()->option_text(" ");
+    config->add_option("--set", options.changes.set, "Set a config; can be repeated")
+        ->allow_extra_args(false)
+        ->option_text("NAME=VALUE");
+    config->add_option("--delete", options.changes.remove, "Reset a config; can be repeated")
+        ->allow_extra_args(false)
+        ->option_text("NAME");
+    config->add_flag("--all-configs", options.all_configs,
+                     "Include configs that are not set on the group");
+    add_remote(*config);
+    config->callback([this, &options] {
+      result_ = group_config_command(arguments_.remote, arguments_.id, options, streams_);
+    });
+  }
+
+  void add_group_rebalance(CLI::App& group) {
+    RebalanceOptions& options = arguments_.rebalance;
+    CLI::App* rebalance =
+        group.add_subcommand("rebalance", "Reassign a group now and show the moves and balance");
+    rebalance->add_option("ID", arguments_.id)->required()->option_text(" ");
+    rebalance
+        ->add_option("--assignor", options.assignor,
+                     "Switch to this assignor by setting the group config TYPE.assignor.name")
+        ->option_text("NAME");
+    rebalance->add_flag("--dry-run", options.dry_run, "Show the result, but change nothing");
+    add_remote(*rebalance);
+    rebalance->callback([this, &options] {
+      result_ = group_rebalance_command(arguments_.remote, arguments_.id, options, streams_);
+    });
   }
 
   void add_remote(CLI::App& command) {

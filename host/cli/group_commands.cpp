@@ -1,7 +1,10 @@
 #include "cli/group_commands.hpp"
 
+#include "cli/group_assignor.hpp"
+#include "cli/group_config.hpp"
 #include "cli/group_reading.hpp"
 #include "cli/text_table.hpp"
+#include "config/nearest_name.hpp"
 
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
@@ -26,6 +29,7 @@ Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& 
   description.group = std::move(*group);
   read_members(*client, description);
   read_offsets(*client, description);
+  read_assignor(*client, description);
   return description;
 }
 
@@ -46,6 +50,23 @@ Outcome<void> remove(Client& client, const std::string& id) {
   const auto& result = reply->message.results.front();
   if (result.error_code == 0) return {};
   return std::unexpected(kafka_failure(what, result.error_code, result.error_message));
+}
+
+// These may be typos, but are no errors: configs can be set before the group exists, and a stored
+// config can outlive the plugin that declared it.
+void note_unknown_names(Client& client, const GroupConfigs& group, const ConfigChanges& changes,
+                        std::ostream& err) {
+  if (const auto found = find_group(client, group.id); !found) {
+    err << "note: " << printable(found.error().what) << "\n";
+  }
+  std::vector<std::string> known;
+  known.reserve(group.configs.size());
+  for (const ConfigRow& row : group.configs) known.push_back(row.name);
+  for (const std::string& name : changes.remove) {
+    if (std::ranges::binary_search(known, name)) continue;
+    err << "note: there is no group config '" << printable(name) << "'" << did_you_mean(name, known)
+        << "\n";
+  }
 }
 
 }  // namespace
@@ -88,6 +109,41 @@ ExitCode group_delete_command(const RemoteScope& scope, const std::string& id,
   } else {
     streams.out << "deleted group '" << printable(id) << "'\n";
   }
+  return ExitCode::ok;
+}
+
+ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
+                              const GroupConfigOptions& options, const Streams& streams) {
+  const ConfigChanges& changes = options.changes;
+  if (const auto valid = check_changes(id, changes); !valid) {
+    return complain(valid.error(), streams);
+  }
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  if (!changes.set.empty() || !changes.remove.empty()) {
+    const auto altered = alter_group_configs(*client, id, changes);
+    if (!altered) return complain(altered.error(), streams);
+  }
+  auto configs = describe_configs(*client, ConfigResource::group, id);
+  if (!configs) return complain(configs.error(), streams);
+  GroupConfigs group{id, std::move(*configs)};
+  note_unknown_names(*client, group, changes, streams.err);
+  if (!options.all_configs) {
+    std::erase_if(group.configs, [](const ConfigRow& row) { return !row.overridden; });
+  }
+  print(group, form_of(scope), streams.out);
+  return ExitCode::ok;
+}
+
+ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id,
+                                 const RebalanceOptions& options, const Streams& streams) {
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  const auto group = find_group(*client, id);
+  if (!group) return complain(group.error(), streams);
+  const auto report = rebalance_group(*client, *group, options);
+  if (!report) return complain(report.error(), streams);
+  print(*report, form_of(scope), streams.out);
   return ExitCode::ok;
 }
 

@@ -161,7 +161,121 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
   table.print(out);
 }
 
+Json or_null(const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); }
+
+void print_assignor(const GroupDescription& description, std::ostream& out) {
+  const auto line = [&](const char* label, const std::string& text) {
+    if (!text.empty()) out << label << printable(text) << "\n";
+  };
+  line("assignor  ", description.assignor);
+  if (!description.assignor_status) return;
+  const AssignorStatus& status = *description.assignor_status;
+  line("version   ", status.version);
+  line("options   ", status.options);
+  const bool in_use = status.name.empty() || status.wanted == status.name ||
+                      status.wanted.ends_with("/" + status.name);
+  if (!status.fault.empty()) {
+    line(in_use ? "fault     " : "fallback  for ", status.wanted + ": " + status.fault);
+  } else if (!in_use) {
+    line("next      ", status.wanted);
+  }
+}
+
+Json json_of(const RebalanceReport& report) {
+  Json members = Json::array();
+  for (const auto& member : report.members) {
+    members.push_back({{"id", member.id},
+                       {"client_id", member.client_id},
+                       {"before", member.before},
+                       {"after", member.after}});
+  }
+  Json moves = Json::array();
+  for (const auto& move : report.moves) {
+    moves.push_back({{report.group.type == "streams" ? "subtopology" : "topic", move.topic},
+                     {"partition", move.partition},
+                     {"from", or_null(move.from)},
+                     {"to", or_null(move.to)}});
+  }
+  return {{"id", report.group.id},
+          {"type", report.group.type},
+          {"assignor", report.assignor},
+          {"dry_run", report.dry_run},
+          {"predicted", report.dry_run || report.predicted},
+          {"config_set", or_null(report.config_set)},
+          {"epoch", report.epoch},
+          {"elapsed_us", report.elapsed_us},
+          {"unassigned", report.unassigned},
+          {"move_count", report.move_count},
+          {"members", members},
+          {"moves", moves}};
+}
+
+void print_balance(const RebalanceReport& report, std::ostream& out) {
+  using Member = RebalanceReport::Member;
+  if (report.members.empty()) return;
+  const auto range = [&](std::int32_t Member::* count) {
+    const auto [least, most] = std::ranges::minmax(report.members, {}, count);
+    return std::to_string(least.*count) +
+           (least.*count == most.*count ? "" : " to " + std::to_string(most.*count));
+  };
+  out << "balance   " << range(&Member::after) << " per member (before: " << range(&Member::before)
+      << ")";
+  if (report.unassigned > 0) out << ", " << report.unassigned << " unassigned";
+  out << "\n\n";
+  TextTable table({{"MEMBER"}, {"CLIENT"}, {"BEFORE", Align::right}, {"AFTER", Align::right}});
+  for (const Member& member : report.members) {
+    table.add({member.id, or_dash(member.client_id), std::to_string(member.before),
+               std::to_string(member.after)});
+  }
+  table.print(out);
+}
+
+// Prints one row for each pair of members.
+void print_moves(const RebalanceReport& report, std::ostream& out) {
+  if (report.moves.empty()) return;
+  std::map<std::pair<std::string, std::string>, PartitionsByTopic> pairs;
+  for (const auto& move : report.moves) {
+    pairs[{move.from, move.to}][move.topic].push_back(move.partition);
+  }
+  TextTable table({{"FROM"}, {"TO"}, {report.group.type == "streams" ? "TASKS" : "PARTITIONS"}});
+  for (auto& [members, partitions] : pairs) {
+    for (auto& [topic, numbers] : partitions) std::ranges::sort(numbers);
+    table.add({or_dash(members.first), or_dash(members.second), text_of(partitions)});
+  }
+  out << "\n";
+  table.print(out);
+  const auto omitted = report.move_count - std::ssize(report.moves);
+  if (omitted > 0) out << "and " << omitted << " more moves\n";
+}
+
 }  // namespace
+
+void RebalanceReport::compare(const GroupDescription& before, const GroupDescription& after) {
+  std::map<std::string, Member> by_id;
+  std::map<std::pair<std::string, std::int32_t>, Move> by_partition;
+  const auto add = [&](const MemberRow& row, std::int32_t Member::* count,
+                       std::string Move::* owner) {
+    Member& member = by_id.try_emplace(row.id, Member{row.id, row.client_id}).first->second;
+    if (!row.target && !row.target_tasks) return;
+    for (const auto& [topic, numbers] : row.target ? *row.target : row.target_tasks->active) {
+      for (const std::int32_t number : numbers) {
+        const auto at =
+            by_partition.try_emplace({topic, number}, Move{topic, number, {}, {}}).first;
+        at->second.*owner = row.id;
+        ++(member.*count);
+      }
+    }
+  };
+  for (const MemberRow& row : before.members) add(row, &Member::before, &Move::from);
+  for (const MemberRow& row : after.members) add(row, &Member::after, &Move::to);
+  members.clear();
+  for (auto& [id, member] : by_id) members.push_back(std::move(member));
+  moves.clear();
+  for (auto& [partition, move] : by_partition) {
+    if (move.from != move.to) moves.push_back(std::move(move));
+  }
+  move_count = static_cast<std::int32_t>(moves.size());
+}
 
 std::optional<std::int64_t> OffsetRow::lag() const {
   if (told_lag) return told_lag;
@@ -215,6 +329,11 @@ void print(const GroupDescription& description, Form form, std::ostream& out) {
     json["epoch"] = json_of(description.epoch);
     json["assignment_epoch"] = json_of(description.assignment_epoch);
     json["assignor"] = description.assignor.empty() ? Json(nullptr) : Json(description.assignor);
+    const AssignorStatus status = description.assignor_status.value_or(AssignorStatus{});
+    json["assignor_version"] = or_null(status.version);
+    json["assignor_options"] = or_null(status.options);
+    json["assignor_wanted"] = or_null(status.wanted);
+    json["assignor_fault"] = or_null(status.fault);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
     print_json(json, out);
@@ -226,12 +345,48 @@ void print(const GroupDescription& description, Form form, std::ostream& out) {
   if (description.assignment_epoch && description.assignment_epoch != description.epoch) {
     out << "assigned  up to epoch " << *description.assignment_epoch << "\n";
   }
-  if (!description.assignor.empty()) {
-    out << "assignor  " << printable(description.assignor) << "\n";
-  }
+  print_assignor(description, out);
   print_members(description, out);
   out << "\n";
   print_offset_table(description, out);
+}
+
+void print(const GroupConfigs& group, Form form, std::ostream& out) {
+  if (form == Form::json) {
+    Json configs = Json::array();
+    for (const ConfigRow& row : group.configs) {
+      configs.push_back(
+          {{"name", row.name}, {"value", json_of(row.value)}, {"set_on_group", row.overridden}});
+    }
+    print_json({{"id", group.id}, {"configs", configs}}, out);
+    return;
+  }
+  if (group.configs.empty()) {
+    out << "no configs are set on group '" << printable(group.id)
+        << "'; --all-configs shows the defaults\n";
+    return;
+  }
+  TextTable table({{"CONFIG"}, {"SOURCE"}, {"VALUE"}});
+  for (const ConfigRow& row : group.configs) {
+    table.add({row.name, row.overridden ? "group" : "default", row.value.value_or("-")});
+  }
+  table.print(out);
+}
+
+void print(const RebalanceReport& report, Form form, std::ostream& out) {
+  if (form == Form::json) {
+    print_json(json_of(report), out);
+    return;
+  }
+  if (report.dry_run) out << "dry run: nothing was changed\n";
+  if (!report.config_set.empty()) {
+    out << "set the group config " << printable(report.config_set) << "\n";
+  }
+  out << "group     " << printable(report.group.id) << "\nepoch     " << report.epoch
+      << "\nassignor  " << printable(report.assignor) << "\nmoves     " << report.move_count
+      << (report.predicted ? " (from the dry run before the change)\n" : "\n");
+  print_balance(report, out);
+  print_moves(report, out);
 }
 
 void print_offsets(const GroupDescription& description, Form form, std::ostream& out) {

@@ -53,15 +53,61 @@ struct OffsetRow {
   [[nodiscard]] std::optional<std::int64_t> lag() const;
 };
 
+// A DescribeAssignor response. A field that is unknown or does not apply is empty.
+struct AssignorStatus {
+  std::string name;  // of the assignor that made the target
+  std::string version;
+  std::string options;
+  std::string wanted;  // the assignor that the group is to use
+  std::string fault;   // why `wanted` last failed
+};
+
 struct GroupDescription {
   GroupRow group;
   std::optional<std::int32_t> epoch;
   std::optional<std::int32_t> assignment_epoch;
   std::string assignor;
+  std::optional<AssignorStatus> assignor_status;
   std::vector<MemberRow> members;
   std::string members_unknown;  // why, if they cannot be told
   std::vector<OffsetRow> offsets;
   std::string offsets_unknown;  // the same
+};
+
+struct GroupConfigs {
+  std::string id;
+  std::vector<ConfigRow> configs;
+};
+
+// The effect of a rebalance on the target. In a streams group, it counts active tasks.
+struct RebalanceReport {
+  struct Member {
+    std::string id;
+    std::string client_id;
+    std::int32_t before = 0;
+    std::int32_t after = 0;
+  };
+  struct Move {
+    std::string topic;  // or sub-topology
+    std::int32_t partition = 0;
+    std::string from;  // a member id, or empty
+    std::string to;
+  };
+
+  GroupRow group;
+  std::string assignor;
+  bool dry_run = false;
+  bool predicted = false;  // the rebalance took place, but the moves are those of its dry run
+  std::string config_set;  // NAME=VALUE, if the command changed a group config
+  std::int32_t epoch = 0;
+  std::int64_t elapsed_us = 0;
+  std::int32_t unassigned = 0;
+  std::int32_t move_count = 0;  // can exceed the size of `moves`
+  std::vector<Member> members;
+  std::vector<Move> moves;
+
+  // Replaces the members and moves with the difference between two descriptions' targets.
+  void compare(const GroupDescription& before, const GroupDescription& after);
 };
 
 // "orders 0-3,5; clicks 1"
@@ -71,6 +117,8 @@ struct GroupDescription {
 
 void print(const std::vector<GroupRow>& groups, Form form, std::ostream& out);
 void print(const GroupDescription& description, Form form, std::ostream& out);
+void print(const GroupConfigs& group, Form form, std::ostream& out);
+void print(const RebalanceReport& report, Form form, std::ostream& out);
 void print_offsets(const GroupDescription& description, Form form, std::ostream& out);
 
 }  // namespace muster::host

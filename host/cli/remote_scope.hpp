@@ -4,6 +4,7 @@
 
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
+#include "cli/topic_report.hpp"
 
 #include <map>
 
@@ -34,5 +35,12 @@ inline constexpr std::int64_t latest_timestamp = -1;
 [[nodiscard]] Outcome<PartitionOffsets> list_offsets(Client& client,
                                                      const TopicPartitions& partitions,
                                                      std::int64_t timestamp);
+
+// The values are Kafka's resource types.
+enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
+
+// Returns all configs of a resource, including defaults, sorted by name.
+[[nodiscard]] Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
+                                                               const std::string& name);
 
 }  // namespace muster::host

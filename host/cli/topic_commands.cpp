@@ -8,8 +8,6 @@
 #include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/delete_topics_request.hpp>
 #include <muster/protocol/messages/delete_topics_response.hpp>
-#include <muster/protocol/messages/describe_configs_request.hpp>
-#include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 
@@ -23,8 +21,6 @@ namespace {
 using protocol::Error;
 using protocol::MetadataResponse;
 
-constexpr std::int8_t topic_resource = 2;
-constexpr std::int8_t dynamic_topic_config = 1;  // the source of what is set on a topic itself
 constexpr std::int32_t request_timeout_ms = 10000;
 
 Form topic_form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
@@ -93,30 +89,11 @@ Outcome<void> read_offsets(Client& client, TopicDescription& description) {
 
 // A host that does not tell configs is no reason to say nothing of the topic.
 void read_configs(Client& client, TopicDescription& description) {
-  protocol::DescribeConfigsRequest request;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = topic_resource;
-  resource.resource_name = description.topic.name;
-  resource.configuration_keys = std::nullopt;
-  const auto reply = client.ask<protocol::DescribeConfigsResponse>(request);
-  if (!reply) {
-    description.configs_unknown = reply.error().what;
-    return;
+  if (auto configs = describe_configs(client, ConfigResource::topic, description.topic.name)) {
+    description.configs = std::move(*configs);
+  } else {
+    description.configs_unknown = configs.error().what;
   }
-  for (const auto& result : reply->message.results) {
-    if (result.error_code != 0) {
-      description.configs_unknown =
-          kafka_failure("DescribeConfigs", result.error_code, result.error_message).what;
-      return;
-    }
-    for (const auto& config : result.configs) {
-      ConfigRow& row = description.configs.emplace_back();
-      row.name = config.name;
-      if (config.value) row.value = std::string(*config.value);
-      row.set_on_topic = config.config_source == dynamic_topic_config;
-    }
-  }
-  std::ranges::sort(description.configs, {}, &ConfigRow::name);
 }
 
 Outcome<TopicDescription> describe(Client& client, const std::string& name) {

@@ -45,7 +45,7 @@ Json json_of(const TopicDescription& description) {
   for (const ConfigRow& row : description.configs) {
     json["configs"].push_back({{"name", row.name},
                                {"value", row.value ? Json(*row.value) : Json(nullptr)},
-                               {"set_on_topic", row.set_on_topic}});
+                               {"set_on_topic", row.overridden}});
   }
   return json;
 }
@@ -69,8 +69,8 @@ void print_configs(const TopicDescription& description, bool all, std::ostream& 
   TextTable table({{"CONFIG"}, {"VALUE"}, {"SET"}});
   std::size_t count = 0;
   for (const ConfigRow& row : description.configs) {
-    if (!all && !row.set_on_topic) continue;
-    table.add({row.name, row.value.value_or("-"), row.set_on_topic ? "on the topic" : "-"});
+    if (!all && !row.overridden) continue;
+    table.add({row.name, row.value.value_or("-"), row.overridden ? "on the topic" : "-"});
     ++count;
   }
   if (count == 0) {

@@ -32,7 +32,7 @@ struct PartitionRow {
 struct ConfigRow {
   std::string name;
   std::optional<std::string> value;  // none: a secret, or null
-  bool set_on_topic = false;
+  bool overridden = false;           // set on the topic or group itself
 };
 
 struct TopicDescription {

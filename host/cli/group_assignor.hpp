@@ -1,0 +1,17 @@
+// Describes, runs and swaps a group's assignor through Muster's own requests.
+#pragma once
+
+#include "cli/group_commands.hpp"
+#include "cli/group_report.hpp"
+
+namespace muster::host {
+
+// Adds the status of the assignor, unless the server or the group's type does not report one.
+void read_assignor(Client& client, GroupDescription& description);
+
+// Returns once the group has its new target; members follow at their next heartbeats. A named
+// assignor is stored in the group's config, but only after a dry run with it has succeeded.
+[[nodiscard]] Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
+                                                       const RebalanceOptions& options);
+
+}  // namespace muster::host
