@@ -2,10 +2,8 @@
 find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
 find_library(XXHASH_LIBRARY xxhash REQUIRED)
 add_library(muster_host_runtime STATIC
-  assignor_set.cpp decision.cpp group_directory.cpp life.cpp metadata.cpp offload.cpp
-  partition_assignor_run.cpp partition_view.cpp protocol_set.cpp shard_commit.cpp shard_context.cpp shard_decide.cpp shard_effects.cpp shard_load.cpp shard_mirror.cpp
-  shard_offload.cpp shard_queue.cpp shard_reading.cpp share_assignor_run.cpp space.cpp stored_request.cpp task_assignor_run.cpp
-  task_placement.cpp topic_hash.cpp
-  plugin_call.cpp tracked_clock.cpp)
+  decision.cpp group_directory.cpp life.cpp metadata.cpp offload.cpp plugin_call.cpp protocol_set.cpp
+  shard_commit.cpp shard_context.cpp shard_decide.cpp shard_effects.cpp shard_load.cpp shard_mirror.cpp
+  shard_offload.cpp shard_queue.cpp shard_reading.cpp space.cpp stored_request.cpp topic_hash.cpp tracked_clock.cpp)
 target_include_directories(muster_host_runtime PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(muster_host_runtime PUBLIC muster_sdk muster_protocol PRIVATE "${XXHASH_LIBRARY}" muster_warnings)

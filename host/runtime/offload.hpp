@@ -9,8 +9,8 @@
 #include <memory>
 
 #include <muster/abi/group_protocol.h>
-#include "runtime/assignor_run.hpp"
-#include "runtime/assignor_set.hpp"
+#include "assignors/assignor_run.hpp"
+#include "assignors/assignor_set.hpp"
 #include "runtime/ports.hpp"
 #include "runtime/protocol_set.hpp"
 

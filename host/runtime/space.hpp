@@ -10,7 +10,7 @@
 #include <vector>
 
 #include <muster/abi/store.h>
-#include "runtime/assignor_set.hpp"
+#include "assignors/assignor_set.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/mirror.hpp"
 #include "runtime/ports.hpp"

@@ -1,11 +1,11 @@
 // The live objects of the loaded plugins: created from their exports, destroyed in reverse.
 #pragma once
 
+#include "assignors/assignor_set.hpp"
 #include "config/options.hpp"
 #include "dispatch/api_table.hpp"
 #include "dispatch/node_configs.hpp"
 #include "plugins/registry.hpp"
-#include "runtime/assignor_set.hpp"
 #include "runtime/protocol_set.hpp"
 #include "service/border_check.hpp"
 #include "service/services.hpp"

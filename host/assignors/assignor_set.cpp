@@ -1,4 +1,4 @@
-#include "runtime/assignor_set.hpp"
+#include "assignors/assignor_set.hpp"
 
 namespace muster::host {
 namespace {

@@ -3,10 +3,10 @@
 #include <compare>
 #include <vector>
 
-#include "runtime/assignor_run.hpp"
-#include "runtime/member_lists.hpp"
-#include "runtime/partition_view.hpp"
-#include "runtime/view_copy.hpp"
+#include "assignors/assignor_run.hpp"
+#include "assignors/member_lists.hpp"
+#include "assignors/partition_view.hpp"
+#include "assignors/view_copy.hpp"
 
 namespace muster::host {
 namespace {
@@ -22,16 +22,9 @@ struct Share {
 class ShareAssignorRun final : public AssignorRun {
  public:
   explicit ShareAssignorRun(const muster_share_assignor_view& given)
-      : view_(known_part(given)), group_(known_part(*given.group)), copy_([this](auto& visit) {
-          each_group_array(group_, visit);
-          visit(view_.assignable, total_of(group_.topic_first, group_.topic_count));
-          muster_member_partitions& current = view_.current;
-          visit(current.partitions, total_of(current.first, group_.member_count));
-          visit(current.first, std::size_t{group_.member_count} + 1);
-        }) {
-    group_.current_owner = nullptr;
-    view_.group = &group_;
-  }
+      : view_(known_part(given)),
+        group_(known_part(*given.group)),
+        copy_([this](auto& visit) { each_array(view_, group_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_SHARE_ASSIGNOR; }
 

@@ -12,7 +12,7 @@
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/task_assignor.h>
-#include "runtime/assignor_set.hpp"
+#include "assignors/assignor_set.hpp"
 #include "runtime/bytes.hpp"
 
 namespace muster::host {

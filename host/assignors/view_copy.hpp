@@ -5,6 +5,7 @@
 #include <cstring>
 #include <memory>
 
+#include "assignors/view_arrays.hpp"
 #include "runtime/bytes.hpp"
 
 namespace muster::host {
@@ -78,19 +79,5 @@ class ViewCopy {
 
   std::unique_ptr<std::uint8_t[]> memory_;
 };
-
-// The last of `first`, an array of count + 1: how many there are in all.
-inline std::size_t total_of(const std::uint32_t* first, std::size_t count) {
-  return first == nullptr ? 0 : first[count];
-}
-
-// Of an older plugin's view the tail is not there.
-template <class View>
-View known_part(const View& given) {
-  View view{};
-  std::memcpy(&view, &given, given.struct_size < sizeof view ? given.struct_size : sizeof view);
-  view.struct_size = sizeof view;
-  return view;
-}
 
 }  // namespace muster::host

@@ -2,47 +2,13 @@
 #include <algorithm>
 #include <vector>
 
-#include "runtime/assignor_run.hpp"
-#include "runtime/member_lists.hpp"
-#include "runtime/task_placement.hpp"
-#include "runtime/view_copy.hpp"
+#include "assignors/assignor_run.hpp"
+#include "assignors/member_lists.hpp"
+#include "assignors/task_placement.hpp"
+#include "assignors/view_copy.hpp"
 
 namespace muster::host {
 namespace {
-
-template <class Visit>
-void each_array(muster_task_assignor_view& view, Visit& visit) {
-  const std::size_t subtopologies = view.subtopology_count;
-  const std::size_t members = view.member_count;
-  visit(view.subtopology_ids, subtopologies);
-  visit(view.task_first, subtopologies + 1);
-  visit(view.stateful, subtopologies);
-  visit(view.member_ids, members);
-  visit(view.instance_ids, members);
-  visit(view.member_racks, members);
-  visit(view.member_processes, members);
-  visit(view.racks, view.rack_count);
-  visit(view.process_ids, view.process_count);
-  visit(view.tag_keys, view.tag_key_count);
-  visit(view.tag_values, view.tag_value_count);
-  const std::size_t tags = total_of(view.member_tag_first, members);
-  visit(view.member_tag_keys, tags);
-  visit(view.member_tag_values, tags);
-  visit(view.member_tag_first, members + 1);
-  visit(view.member_topology, members);
-  visit(view.topology_runs, view.topology_count * subtopologies);
-  for (muster_member_tasks* const of : {&view.active, &view.standby, &view.warmup}) {
-    visit(of->tasks, total_of(of->first, members));
-    visit(of->first, members + 1);
-  }
-  for (muster_member_offsets* const of : {&view.task_offsets, &view.task_end_offsets}) {
-    visit(of->tasks, total_of(of->first, members));
-    visit(of->offsets, total_of(of->first, members));
-    visit(of->first, members + 1);
-  }
-  visit(view.rack_aware_tags, view.rack_aware_tag_count);
-  visit(view.group_id);
-}
 
 class TaskAssignorRun final : public AssignorRun {
  public:

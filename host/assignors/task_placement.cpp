@@ -1,4 +1,4 @@
-#include "runtime/task_placement.hpp"
+#include "assignors/task_placement.hpp"
 
 #include <algorithm>
 

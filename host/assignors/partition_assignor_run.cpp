@@ -1,8 +1,8 @@
-#include "runtime/partition_assignor_run.hpp"
+#include "assignors/partition_assignor_run.hpp"
 
-#include "runtime/assignor_run.hpp"
-#include "runtime/partition_view.hpp"
-#include "runtime/view_copy.hpp"
+#include "assignors/assignor_run.hpp"
+#include "assignors/partition_view.hpp"
+#include "assignors/view_copy.hpp"
 
 namespace muster::host {
 namespace {
@@ -10,10 +10,7 @@ namespace {
 class PartitionAssignorRun final : public AssignorRun {
  public:
   explicit PartitionAssignorRun(const muster_partition_assignor_view& given)
-      : view_(known_part(given)), copy_([this](auto& visit) {
-          each_group_array(view_, visit);
-          visit(view_.current_owner, total_of(view_.topic_first, view_.topic_count));
-        }) {}
+      : view_(known_part(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_PARTITION_ASSIGNOR; }
 

@@ -1,4 +1,4 @@
-#include "runtime/partition_view.hpp"
+#include "assignors/partition_view.hpp"
 
 namespace muster::host {
 
