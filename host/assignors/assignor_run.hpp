@@ -23,6 +23,7 @@ class AssignorRun {
 
   // Whose view it is: no other assignor may see it.
   virtual std::string_view interface_id() const = 0;
+  virtual std::string_view group_id() const = 0;
   // [worker] Throws what the assignor throws.
   virtual muster_code assign(const Assignor& assignor, const muster_error_sink* error) = 0;
   // [worker] After MUSTER_OK: nothing, or why the result is refused, in one sentence.

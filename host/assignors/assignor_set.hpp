@@ -1,43 +1,65 @@
-// The loaded assignors by interface and name, their faults, and what stands in for a quarantined
-// one.
-//
-// Threads: filled at start; `find` and `report` from any thread. The host knows assignor
-// interfaces, not protocols.
+// The assignors in force, and the state that all shards share in running them. Any thread.
 #pragma once
 
-#include <atomic>
-#include <deque>
+#include <cstdint>
 #include <memory>
-#include <optional>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "assignors/assignor.hpp"
+
 namespace muster::host {
 
-struct Assignor {
-  std::string interface_id;
-  std::string name;  // DEFINITION/EXPORT, or EXPORT alone
-  const void* table = nullptr;
-  void* self = nullptr;
-  std::atomic<std::uint32_t> faults{0};  // in a row
-  std::atomic<bool> quarantined{false};
+// The MUSTER_ASSIGNOR_... flags of the assignor's table.
+std::uint32_t assignor_flags(const Assignor& assignor);
+// Returns null if the assignor has no options.
+std::shared_ptr<const PinnedOptions> options_for(const Assignor& assignor, std::string_view group);
+
+// A muster_assignor_info that owns its strings, so that it keeps no retired assignor alive.
+class AssignorInfo {
+ public:
+  AssignorInfo(const Assignor& assignor, const PinnedOptions* options);
+  AssignorInfo(const AssignorInfo&) = delete;
+  AssignorInfo& operator=(const AssignorInfo&) = delete;
+
+  const muster_assignor_info* table() const { return &table_; }
+
+ private:
+  std::string name_;
+  std::string version_;
+  std::string options_;
+  muster_assignor_info table_;
+};
+
+// The two parts of an offload's kind, "INTERFACE NAME".
+struct AssignorKind {
+  explicit AssignorKind(std::string_view kind);
+
+  std::string_view interface_id;
+  std::string_view name;
 };
 
 class AssignorSet {
  public:
-  // After so many faults in a row the next of its interface stands in.
-  static constexpr std::uint32_t faults_max = 8;
-
+  // Runs in flight finish with the assignor that they started with.
+  void replace(std::vector<std::shared_ptr<const Assignor>> assignors);
+  // Adds an assignor without options. The caller keeps `self` alive.
   void add(std::string interface_id, std::string name, const void* table, void* self);
-  // The assignor to run for a name: itself, or, quarantined, the first healthy one of its
-  // interface; NULL: none.
-  Assignor* find(std::string_view interface_id, std::string_view name);
-  // How a run went. True: this fault put it into quarantine.
-  static bool report(Assignor& assignor, bool good);
+  // `name` is PLUGIN/EXPORT or EXPORT. Returns null if there is no such assignor.
+  std::shared_ptr<const Assignor> find(std::string_view interface_id, std::string_view name) const;
+
+  // A rate of 0, the initial value, means no limit.
+  void set_reassignments_per_second(double rate);
+  // As muster_shard::reserve_reassignment.
+  std::uint32_t reserve_reassignment(std::int64_t monotonic_ms);
 
  private:
-  std::deque<Assignor> assignors_;
+  mutable std::mutex mutex_;  // Guards the members below.
+  std::vector<std::shared_ptr<const Assignor>> assignors_;
+  double reassignment_gap_ms_ = 0;
+  double next_reassignment_ms_ = 0;
 };
 
 }  // namespace muster::host

@@ -13,18 +13,20 @@ class PartitionAssignorRun final : public AssignorRun {
       : view_(known_part(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_PARTITION_ASSIGNOR; }
+  std::string_view group_id() const override { return from_abi(view_.group_id); }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     owner_.assign(view_.topic_first[view_.topic_count], MUSTER_NONE);
+    leaves_unassigned_ = (assignor_flags(assignor) & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;
     const muster_partition_sink sink{sizeof sink, this, &PartitionAssignorRun::take};
     const auto* table = static_cast<const muster_partition_assignor_v1*>(assignor.table);
-    return table->assign(assignor.self, &view_, &sink, error);
+    return table->assign(assignor.self.get(), &view_, &sink, error);
   }
 
   std::optional<std::string> check() override {
     if (!in_range_) return "the assignment contains a partition that does not exist";
     if (twice_) return "a partition was assigned to two members";
-    return check_assignment(view_, owner_);
+    return check_assignment(view_, owner_, leaves_unassigned_);
   }
 
   void finish(std::int64_t) override { assignment_ = {sizeof assignment_, &view_, owner_.data()}; }
@@ -51,6 +53,7 @@ class PartitionAssignorRun final : public AssignorRun {
   muster_partition_assignor_view view_;
   ViewCopy copy_;
   std::vector<std::uint32_t> owner_;
+  bool leaves_unassigned_ = false;
   bool in_range_ = true;
   bool twice_ = false;
   muster_partition_assignment assignment_{};
@@ -63,12 +66,13 @@ std::unique_ptr<AssignorRun> partition_assignor_run(const muster_partition_assig
 }
 
 std::optional<std::string> check_assignment(const muster_partition_assignor_view& view,
-                                            const std::vector<std::uint32_t>& owner) {
+                                            const std::vector<std::uint32_t>& owner,
+                                            bool leaves_unassigned) {
   const Subscribers subscribers(view);
   for (std::uint32_t t = 0; t < view.topic_count; ++t) {
     for (std::uint32_t p = view.topic_first[t]; p < view.topic_first[t + 1]; ++p) {
       if (owner[p] == MUSTER_NONE) {
-        if (!subscribers.has_some(t)) continue;
+        if (leaves_unassigned || !subscribers.has_some(t)) continue;
         return partition_name(view, t, p) + " has subscribers but no owner";
       }
       const std::string wrong = subscribers.wrong_with(t, p, owner[p]);

@@ -27,11 +27,13 @@ class ShareAssignorRun final : public AssignorRun {
         copy_([this](auto& visit) { each_array(view_, group_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_SHARE_ASSIGNOR; }
+  std::string_view group_id() const override { return from_abi(group_.group_id); }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
+    leaves_unassigned_ = (assignor_flags(assignor) & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;
     const muster_partition_sink sink{sizeof sink, this, &ShareAssignorRun::take};
     const auto* table = static_cast<const muster_share_assignor_v1*>(assignor.table);
-    return table->assign(assignor.self, &view_, &sink, error);
+    return table->assign(assignor.self.get(), &view_, &sink, error);
   }
 
   std::optional<std::string> check() override {
@@ -81,7 +83,7 @@ class ShareAssignorRun final : public AssignorRun {
     if (view_.assignable[partition] == 0) {
       return shares.empty() ? std::string{} : name() + " was assigned but is not assignable";
     }
-    if (shares.empty() && subscribers.has_some(topic)) {
+    if (shares.empty() && !leaves_unassigned_ && subscribers.has_some(topic)) {
       return name() + " has subscribers but no member";
     }
     for (std::size_t i = 0; i < shares.size(); ++i) {
@@ -100,6 +102,7 @@ class ShareAssignorRun final : public AssignorRun {
   muster_partition_assignor_view group_;
   ViewCopy copy_;
   std::vector<Share> shares_;
+  bool leaves_unassigned_ = false;
   bool in_range_ = true;
   MemberLists members_;
   muster_share_assignment assignment_{};

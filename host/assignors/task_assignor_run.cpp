@@ -16,11 +16,12 @@ class TaskAssignorRun final : public AssignorRun {
       : view_(known_part(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
 
   std::string_view interface_id() const override { return MUSTER_IFACE_TASK_ASSIGNOR; }
+  std::string_view group_id() const override { return from_abi(view_.group_id); }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     placement_.emplace(view_);
     const auto* table = static_cast<const muster_task_assignor_v1*>(assignor.table);
-    return table->assign(assignor.self, &view_, placement_->sink(), error);
+    return table->assign(assignor.self.get(), &view_, placement_->sink(), error);
   }
 
   std::optional<std::string> check() override { return placement_->check(); }

@@ -28,6 +28,7 @@ struct ConfigShard {
   const OwnProtocol* protocol = nullptr;
   const muster_shard* shard = nullptr;
   GroupConfigs groups;
+  bool serving = false;  // false while the shard loads or closes
 
   void replace(const std::string& group, Overrides overrides) {
     Options& options = *protocol->service->options;
@@ -43,6 +44,7 @@ struct ConfigShard {
     } else {
       groups[group] = std::move(overrides);
     }
+    if (serving && protocol->service->group_changed) protocol->service->group_changed(group);
   }
 
   void warn(std::string_view message) const {
@@ -84,9 +86,15 @@ void* shard_open(void* self, const muster_shard* shard, const muster_error_sink*
   return new ConfigShard{static_cast<OwnProtocol*>(self), shard, {}};
 }
 
+muster_code on_loaded(void* shard, const muster_decision*, const muster_error_sink*) {
+  shard_of(shard).serving = true;
+  return MUSTER_OK;
+}
+
 // What this shard published must not outlive it: the next owner may know otherwise.
 void shard_close(void* shard) {
   ConfigShard& closing = shard_of(shard);
+  closing.serving = false;
   while (!closing.groups.empty()) {
     const std::string group = closing.groups.begin()->first;
     closing.replace(group, {});
@@ -188,6 +196,7 @@ muster_group_protocol_v1 make_table() {
   table.refuse = refuse;
   table.shard_open = shard_open;
   table.shard_close = shard_close;
+  table.on_loaded = on_loaded;
   table.replay = replay;
   table.decide = decide;
   table.digest = digest;

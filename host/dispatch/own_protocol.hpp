@@ -9,7 +9,9 @@
 #include <muster/abi/host.h>
 
 #include <cstdint>
+#include <functional>
 #include <span>
+#include <string_view>
 
 namespace muster::host {
 
@@ -21,6 +23,8 @@ struct HostOptionsService {
   Options* options;
   std::int32_t node_id;
   const NodeConfigs* node_configs = nullptr;
+  // Called in the turn of a loaded shard after the configs of one of its groups changed.
+  std::function<void(std::string_view group)> group_changed{};
 };
 
 // The `self` of such a protocol.

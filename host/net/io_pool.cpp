@@ -25,8 +25,8 @@ std::int64_t SystemClock::wall_ms() {
       .count();
 }
 
-std::int64_t SystemClock::monotonic_ms() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
+std::int64_t SystemClock::monotonic_us() {
+  return std::chrono::duration_cast<std::chrono::microseconds>(
              std::chrono::steady_clock::now().time_since_epoch())
       .count();
 }

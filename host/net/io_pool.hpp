@@ -43,7 +43,8 @@ class IoPool : public Executor {
 class SystemClock : public Clock {
  public:
   std::int64_t wall_ms() override;
-  std::int64_t monotonic_ms() override;
+  std::int64_t monotonic_ms() override { return monotonic_us() / 1000; }
+  std::int64_t monotonic_us() override;
 };
 
 }  // namespace muster::host

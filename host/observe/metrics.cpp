@@ -122,7 +122,7 @@ prometheus::ClientMetric histogram_metric(const Histogram& histogram) {
 prometheus::ClientMetric metric_of(const Series& series) {
   prometheus::ClientMetric metric;
   if (series.counter) metric.counter.value = static_cast<double>(series.counter->value());
-  if (series.gauge) metric.gauge.value = series.gauge->value();
+  if (series.gauge) metric.gauge.value = metric.counter.value = series.gauge->value();
   if (series.histogram) metric = histogram_metric(*series.histogram);
   metric.label = series.labels;
   return metric;
@@ -310,6 +310,13 @@ Counter& Metrics::counter(const MetricName& name) {
   Series& series = impl_->find(name, MetricType::Counter);
   if (!series.counter) series.counter = std::make_unique<Counter>();
   return *series.counter;
+}
+
+Gauge& Metrics::fractional_counter(const MetricName& name) {
+  const std::lock_guard lock(impl_->mutex);
+  Series& series = impl_->find(name, MetricType::Counter);
+  if (!series.gauge) series.gauge = std::make_unique<Gauge>();
+  return *series.gauge;
 }
 
 Gauge& Metrics::gauge(const MetricName& name) {

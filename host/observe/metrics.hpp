@@ -86,6 +86,8 @@ class Metrics {
   // Asking twice gives the same object. A name keeps the kind it had first; asking for another kind
   // gives an object that is not exported.
   Counter& counter(const MetricName& name);
+  // A counter of fractions, such as seconds. Only add to it.
+  Gauge& fractional_counter(const MetricName& name);
   Gauge& gauge(const MetricName& name);
   Histogram& histogram(const MetricName& name, std::span<const double> upper_bounds);
 

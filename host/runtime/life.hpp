@@ -4,8 +4,10 @@
 // Threads: built by a worker during the load, then only touched in the shard's turn.
 #pragma once
 
+#include <forward_list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -37,6 +39,7 @@ struct ProtocolShard {
   DecisionPort port;
   muster_shard context{};
   void* object = nullptr;
+  std::optional<muster_assignor_outcome> assignor_outcome;  // during on_task
 };
 
 // A group id whose owner a batch changed.
@@ -61,7 +64,10 @@ class Life {
   // The protocol that a record key belongs to; GroupDirectory::nobody if no loaded one claims it.
   int owner_of(muster_bytes key) const;
 
-  void begin_event() { now_known_ = false; }
+  void begin_event() {
+    now_known_ = false;
+    found_assignors.clear();
+  }
   std::int64_t now_ms();
 
   const SpaceContext& space;
@@ -74,6 +80,7 @@ class Life {
   SnapshotPtr snapshot;
   Decision decision;
   bool deciding = false;  // find_group hands out the owner's decision only then
+  std::forward_list<AssignorInfo> found_assignors;  // what find_assignor returned in this event
   GroupDirectory directory;
   std::vector<OwnerChange> owner_changes;
   std::vector<std::unique_ptr<ProtocolShard>> protocols;

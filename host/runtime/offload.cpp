@@ -3,78 +3,105 @@
 #include "runtime/guarded.hpp"
 
 namespace muster::host {
+namespace {
 
-TaskInput::TaskInput() {
-  sink_.struct_size = sizeof sink_;
-  sink_.self = this;
-  sink_.bytes = [](void* self, muster_bytes input) {
-    auto& bytes = static_cast<TaskInput*>(self)->bytes_;
-    bytes.insert(bytes.end(), input.data, input.data + input.size);
+class WorkJob final : public OffloadJob {
+ public:
+  using OffloadJob::OffloadJob;
+
+  Prepared prepare(void* shard) override {
+    if (offers(protocol.table, &muster_group_protocol_v1::work)) return read_input(shard);
+    return refused(OffloadStatus::error, "the plugin has no work callback");
+  }
+  muster_bytes result() const override { return to_abi(Bytes(result_)); }
+
+ private:
+  OffloadOutcome execute() override {
+    BytesCollector collector;
+    ErrorText error;
+    const muster_code code = guarded(blocking_site(protocol.name, "work"), error.sink(), [&] {
+      return protocol.table->work(protocol.self, to_abi(request.kind), to_abi(Bytes(input)),
+                                  collector.sink(), error.sink());
+    });
+    result_ = std::move(collector.buffer());
+    return {code == MUSTER_OK ? OffloadStatus::done : OffloadStatus::error, code, error.text()};
+  }
+
+  Buffer result_;
+};
+
+}  // namespace
+
+std::shared_ptr<OffloadJob> work_job(const SpaceContext& space, OffloadRequest request) {
+  return std::make_shared<WorkJob>(space, std::move(request));
+}
+
+OffloadJob::OffloadJob(const SpaceContext& its_space, OffloadRequest its_request)
+    : request(std::move(its_request)),
+      space(its_space),
+      protocol(space.protocols->at(request.plugin)),
+      time_limit_ms(space.limits.assignor_deadline_ms),
+      since_ms_(space.clock->monotonic_ms()) {}
+
+OffloadJob::Prepared OffloadJob::refused(OffloadStatus status, std::string why) {
+  return std::unexpected(OffloadOutcome{status, MUSTER_INTERNAL, std::move(why)});
+}
+
+OffloadJob::Prepared OffloadJob::read_input(void* shard) {
+  muster_input_sink sink{};
+  sink.struct_size = sizeof sink;
+  sink.self = this;
+  sink.bytes = [](void* self, muster_bytes given) {
+    Buffer& bytes = static_cast<OffloadJob*>(self)->input;
+    bytes.insert(bytes.end(), given.data, given.data + given.size);
   };
-  sink_.partitions = [](void* self, const muster_partition_assignor_view* view) {
-    static_cast<TaskInput*>(self)->assignor_run_ = partition_assignor_run(*view);
+  sink.partitions = [](void* self, const muster_partition_assignor_view* given) {
+    static_cast<OffloadJob*>(self)->view = partition_assignor_run(*given);
   };
-  sink_.tasks = [](void* self, const muster_task_assignor_view* view) {
-    static_cast<TaskInput*>(self)->assignor_run_ = task_assignor_run(*view);
+  sink.tasks = [](void* self, const muster_task_assignor_view* given) {
+    static_cast<OffloadJob*>(self)->view = task_assignor_run(*given);
   };
-  sink_.shares = [](void* self, const muster_share_assignor_view* view) {
-    static_cast<TaskInput*>(self)->assignor_run_ = share_assignor_run(*view);
+  sink.shares = [](void* self, const muster_share_assignor_view* given) {
+    static_cast<OffloadJob*>(self)->view = share_assignor_run(*given);
   };
+  if (!offers(protocol.table, &muster_group_protocol_v1::task_input)) {
+    return refused(OffloadStatus::no_input, "the plugin has no task_input callback");
+  }
+  const muster_code code = guarded(site(protocol.name, "task_input"), nullptr, [&] {
+    return protocol.table->task_input(shard, to_abi(request.key), request.epoch,
+                                      to_abi(request.kind), &sink);
+  });
+  if (code == MUSTER_OK) return {};
+  if (code == MUSTER_UNAVAILABLE)
+    return std::unexpected(OffloadOutcome{OffloadStatus::withdrawn, code});
+  return std::unexpected(
+      OffloadOutcome{OffloadStatus::no_input, code, "task_input returned no input"});
+}
+
+void OffloadJob::take() {
+  since_ms_ = space.clock->monotonic_ms();
+  started_ = true;
 }
 
 void OffloadJob::run() {
   take();
-  assignor != nullptr ? run_assignor() : run_work();
-  done(shared_from_this());
+  done(execute());
 }
 
-std::shared_ptr<OffloadJob> OffloadJob::stand_in() const {
-  auto failed = std::make_shared<OffloadJob>();
-  failed->life = life;
-  failed->id = id;
-  failed->plugin = plugin;
-  failed->key = key;
-  failed->epoch = epoch;
-  failed->kind = kind;
-  failed->protocol = protocol;
-  failed->assignor = assignor;
-  if (started()) failed->take();
-  failed->outcome = MUSTER_UNAVAILABLE;
-  failed->why = failed->started() ? "the task timed out" : "timed out waiting for a free worker";
-  return failed;
+std::optional<OffloadOutcome> OffloadJob::on_due() {
+  const bool started = started_;
+  const std::int64_t elapsed_ms = space.clock->monotonic_ms() - since_ms_;
+  if (elapsed_ms < time_limit_ms) return std::nullopt;
+  space.executor->abandon(shared_from_this());
+  if (!started)
+    return {{OffloadStatus::no_worker, MUSTER_UNAVAILABLE, "timed out waiting for a free worker"}};
+  return {{OffloadStatus::timeout, MUSTER_UNAVAILABLE,
+           "the task timed out after " + std::to_string(time_limit_ms) + " ms", elapsed_ms * 1000}};
 }
 
-void OffloadJob::run_work() {
-  BytesCollector collector;
-  ErrorText error;
-  outcome = guarded(blocking_site(protocol->name, "work"), error.sink(), [&] {
-    return protocol->table->work(protocol->self, to_abi(std::string_view(kind)),
-                                 to_abi(Bytes(input.bytes())), collector.sink(), error.sink());
-  });
-  bytes_ = std::move(collector.buffer());
-  why = error.text();
-}
-
-void OffloadJob::run_assignor() {
-  AssignorRun& run = *input.assignor_run();
-  ErrorText error;
-  const std::int64_t start = clock->monotonic_ms();
-  outcome = guarded(blocking_site(assignor->name, "assign"), error.sink(),
-                    [&] { return run.assign(*assignor, error.sink()); });
-  const std::int64_t elapsed_ms = clock->monotonic_ms() - start;
-  why = error.text();
-  if (outcome != MUSTER_OK) return;
-  if (auto wrong = run.check()) {
-    why = *wrong;
-    outcome = MUSTER_INTERNAL;
-  } else {
-    run.finish(elapsed_ms);
-  }
-}
-
-muster_bytes OffloadJob::result() const {
-  if (outcome != MUSTER_OK) return {nullptr, 0};
-  return assignor == nullptr ? to_abi(Bytes(bytes_)) : input.assignor_run()->result();
+void OffloadJob::report(const OffloadOutcome& outcome) const {
+  if (outcome.status == OffloadStatus::done || outcome.status == OffloadStatus::withdrawn) return;
+  space.observer->misbehaved(protocol.name, request.kind, outcome.why);
 }
 
 }  // namespace muster::host

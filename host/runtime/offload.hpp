@@ -1,75 +1,100 @@
-// Slow, pure work of a protocol on the pool: an assignor's run or the protocol's own `work` slot.
+// Slow, pure work that a group protocol runs outside its shard: its own `work` callback, or an
+// assignor (assignors/assignor_job.hpp).
 //
-// The shard builds the input and starts the job; the worker fills outcome and result and hands the
-// job back; the shard reads them in its own turn. Nothing is shared in between.
+// The shard calls prepare() and start(). A worker then runs the job and passes the outcome to
+// `done`. If due_ms() comes first, on_due() supplies the outcome, and the worker's is ignored.
 #pragma once
 
 #include <atomic>
+#include <expected>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 
 #include <muster/abi/group_protocol.h>
 #include "assignors/assignor_run.hpp"
-#include "assignors/assignor_set.hpp"
-#include "runtime/ports.hpp"
-#include "runtime/protocol_set.hpp"
+#include "runtime/space.hpp"
 
 namespace muster::host {
 
-// What task_input gave: bytes or an assignor's view.
-class TaskInput {
- public:
-  TaskInput();
-  TaskInput(const TaskInput&) = delete;
-  TaskInput& operator=(const TaskInput&) = delete;
-
-  const muster_input_sink* sink() const { return &sink_; }
-  Buffer& bytes() { return bytes_; }
-  AssignorRun* assignor_run() const { return assignor_run_.get(); }
-
- private:
-  muster_input_sink sink_{};
-  Buffer bytes_;
-  std::unique_ptr<AssignorRun> assignor_run_;
-};
-
-class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
- public:
-  using Done = std::function<void(std::shared_ptr<OffloadJob>)>;
-
-  // Set by the shard before the start.
-  std::uint64_t life = 0;
-  std::uint64_t id = 0;
+// What a protocol asked for.
+struct OffloadRequest {
   std::uint32_t plugin = 0;
   std::string key;
   std::uint64_t epoch = 0;
   std::string kind;
-  std::int64_t deadline_ms = 0;
-  Clock* clock = nullptr;
-  const Protocol* protocol = nullptr;
-  Assignor* assignor = nullptr;  // NULL: the protocol's own work
-  TaskInput input;
-  Done done;
+};
 
-  void run() override;
-  // What takes its place when it is written off: the same work, failed for being late.
-  std::shared_ptr<OffloadJob> stand_in() const;
-  // [worker] Before it runs.
-  void take() { started_.store(true, std::memory_order_relaxed); }
-  // [any] A worker has taken it: what becomes of it is the work's own doing.
-  bool started() const { return started_.load(std::memory_order_relaxed); }
+enum class OffloadStatus : std::uint8_t {
+  done,
+  withdrawn,  // task_input no longer wanted it, which is nobody's fault
+  no_input,   // the protocol's fault, even if the job is an assignor's
+  not_loaded,
+  no_worker,
+  timeout,
+  error,
+  invalid_result,
+  crash,
+  out_of_memory,
+  unavailable,
+};
 
-  // The worker's.
-  muster_code outcome = MUSTER_INTERNAL;
-  std::string why;
-  muster_bytes result() const;
+struct OffloadOutcome {
+  OffloadStatus status = OffloadStatus::done;
+  muster_code code = MUSTER_OK;  // for on_task
+  std::string why{};
+  std::int64_t elapsed_us = 0;
+};
+
+// Methods run in the shard's turn unless they are marked otherwise.
+class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
+ public:
+  using Prepared = std::expected<void, OffloadOutcome>;
+
+  OffloadJob(const SpaceContext& its_space, OffloadRequest its_request);
+
+  // Copies the input out of `shard`, the protocol's object.
+  virtual Prepared prepare(void* shard) = 0;
+  virtual void start() { space.executor->run(shared_from_this()); }
+  // The time limit applies to the wait for a worker, and again to the run.
+  virtual std::int64_t due_ms() const { return since_ms_ + time_limit_ms; }
+  // Abandons the job if it is late. Otherwise returns nothing, and due_ms() has moved on.
+  virtual std::optional<OffloadOutcome> on_due();
+  // Logs and counts the outcome.
+  virtual void report(const OffloadOutcome& outcome) const;
+  // The result points into this job and `outcome`.
+  virtual std::optional<muster_assignor_outcome> describe(const OffloadOutcome&) const {
+    return std::nullopt;
+  }
+  // Requires the status `done`.
+  virtual muster_bytes result() const = 0;
+
+  void run() final;  // [worker]
+  // [worker] Marks the start of the run.
+  void take();
+
+  const OffloadRequest request;
+  std::function<void(OffloadOutcome)> done;  // [worker]
+
+ protected:
+  virtual OffloadOutcome execute() = 0;  // [worker]
+  // Calls task_input, which fills `input` or `view`.
+  Prepared read_input(void* shard);
+  static Prepared refused(OffloadStatus status, std::string why);
+
+  const SpaceContext& space;
+  const Protocol& protocol;
+  std::int64_t time_limit_ms;
+  Buffer input;
+  std::unique_ptr<AssignorRun> view;
 
  private:
-  void run_work();
-  void run_assignor();
-
+  std::atomic<std::int64_t> since_ms_;
   std::atomic<bool> started_{false};
-  Buffer bytes_;
 };
+
+// A job for the protocol's own `work` callback.
+std::shared_ptr<OffloadJob> work_job(const SpaceContext& space, OffloadRequest request);
 
 }  // namespace muster::host

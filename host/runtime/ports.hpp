@@ -19,6 +19,16 @@ class Clock {
   virtual ~Clock() = default;
   virtual std::int64_t wall_ms() = 0;
   virtual std::int64_t monotonic_ms() = 0;
+  virtual std::int64_t monotonic_us() { return monotonic_ms() * 1000; }
+};
+
+// Whose share of the workers a job uses. All of it stays valid and equal for the life of the job.
+struct JobLane {
+  const void* assignor = nullptr;  // null for other work
+  std::string_view group{};
+  std::string_view options{};
+
+  bool operator==(const JobLane&) const = default;
 };
 
 // One piece of slow work. A job past its deadline is abandoned: its worker is written off and its
@@ -27,6 +37,7 @@ class Job {
  public:
   virtual ~Job() = default;
   virtual void run() = 0;
+  virtual JobLane lane() const { return {}; }
 };
 
 class Shard;
@@ -59,11 +70,23 @@ class Caller {
   virtual void close_connection(std::uint64_t connection) = 0;
 };
 
+// One run of an assignor, successful or not.
+struct AssignorReport {
+  std::string_view type;    // of the group
+  std::string_view plugin;  // empty if the assignor is not loaded
+  std::string_view assignor;
+  std::string_view group;
+  std::string_view fault;  // its kind, or empty after success
+  std::string_view why;
+  std::int64_t elapsed_us = 0;
+};
+
 // [any] Events worth telling. Implementations count and log; none may throw.
 class Observer {
  public:
   virtual ~Observer() = default;
   virtual void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) = 0;
+  virtual void assignor_ran(const AssignorReport&) {}
   virtual void log(int level, std::string_view message) = 0;  // MUSTER_LOG_...
 };
 

@@ -31,6 +31,7 @@ class Shard {
   void lost();
   void metadata_changed(std::shared_ptr<const MetadataChange> change);
   void disconnected(std::uint64_t connection);
+  void reconfigured(std::string_view group);
   void wake();                      // the time asked for by Executor::wake_at has come
   void paused(std::int64_t by_ms);  // the process was stopped that long: sessions did not run
   void drain();                     // refuses everything that waits; new requests are refused too
@@ -119,10 +120,8 @@ class Shard {
     std::uint64_t close_connection = 0;
   };
   struct OffloadState {
-    std::shared_ptr<OffloadJob> job;
-    bool again = false;
-    std::uint64_t again_epoch = 0;
-    std::string again_kind;
+    std::uint64_t id = 0;
+    std::optional<OffloadRequest> again;
   };
   // A batch that is not durable yet, or is and waits for those before it.
   struct Uncommitted {
@@ -141,6 +140,10 @@ class Shard {
   void enqueue(Lane lane, Task task);
   void run_queue();
   bool take(Task& task);
+  // Runs an optional callback of every protocol, as long as the shard stays loaded.
+  template <class Callback, class... Arguments>
+  void notify_protocols(Callback muster_group_protocol_v1::* callback, const char* name,
+                        Arguments... arguments);
 
   // One event (shard_decide.cpp).
   void handle(PendingRequest pending, const ApiClaimants& api);
@@ -186,10 +189,10 @@ class Shard {
 
   // Offloads (shard_offload.cpp).
   void start_offloads();
-  void start_offload(std::uint32_t plugin, std::string key, std::uint64_t epoch, std::string kind);
-  void task_done(const std::shared_ptr<OffloadJob>& job);
-  void finish_offload(const std::shared_ptr<OffloadJob>& job);
-  void offload_late(std::uint64_t id);
+  void start_offload(OffloadRequest request);
+  void finish_offload(std::uint64_t id, const OffloadOutcome& outcome);
+  void offload_due(std::uint64_t id);
+  static TokenKey offload_token(std::uint64_t id) { return {TokenKind::offload, 0, id}; }
   void leave_offloads();
 
   // Durability (shard_commit.cpp).
@@ -239,7 +242,7 @@ class Shard {
   std::vector<Parked> awaiting_load_;
   LogThrottle oversize_log_;
   std::map<std::pair<std::uint32_t, std::string>, OffloadState> offloads_;
-  std::vector<std::shared_ptr<OffloadJob>> left_jobs_;  // of closed lives, with a worker
+  std::map<std::uint64_t, std::shared_ptr<OffloadJob>> jobs_;  // by id, also of closed lives
   std::uint64_t offload_id_ = 0;
   std::atomic<std::uint32_t> offloads_waiting_{0};
 

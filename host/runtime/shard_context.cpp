@@ -25,6 +25,15 @@ muster_group_owner owner_of(Life& life, int index) {
   return owner;
 }
 
+const muster_assignor_info* find_assignor(void* self, muster_str kind, muster_str group) {
+  Life& life = from(self).life;
+  const AssignorKind wanted(from_abi(kind));
+  const auto assignor = life.space.assignors->find(wanted.interface_id, wanted.name);
+  if (!assignor) return nullptr;
+  const auto options = options_for(*assignor, from_abi(group));
+  return life.found_assignors.emplace_front(*assignor, options.get()).table();
+}
+
 }  // namespace
 
 void bind_shard_context(ProtocolShard& protocol, std::uint32_t shard) {
@@ -52,6 +61,15 @@ void bind_shard_context(ProtocolShard& protocol, std::uint32_t shard) {
       const muster_group_owner owner = owner_of(life, index);
       visit(arg, to_abi(group), &owner);
     }
+  };
+  context.find_assignor = find_assignor;
+  context.assignor_outcome = [](void* self) {
+    const auto& outcome = from(self).assignor_outcome;
+    return outcome ? &*outcome : nullptr;
+  };
+  context.reserve_reassignment = [](void* self) {
+    const SpaceContext& space = from(self).life.space;
+    return space.assignors->reserve_reassignment(space.clock->monotonic_ms());
   };
 }
 

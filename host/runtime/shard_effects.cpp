@@ -195,7 +195,7 @@ void Shard::fire_due() {
 
 void Shard::fire_token(const TokenKey& key) {
   if (key.kind == TokenKind::offload) {
-    offload_late(key.token);
+    offload_due(key.token);
     return;
   }
   if (state_ != State::active) return;

@@ -93,24 +93,35 @@ void Shard::lost() {
   });
 }
 
+template <class Callback, class... Arguments>
+void Shard::notify_protocols(Callback muster_group_protocol_v1::* callback, const char* name,
+                             Arguments... arguments) {
+  if (state_ != State::active) return;
+  const std::uint64_t number = life_->number;
+  for (std::size_t i = 0; life_ && life_->number == number && i < life_->protocols.size(); ++i) {
+    ProtocolShard& by = *life_->protocols[i];
+    if (!offers(by.protocol.table, callback)) continue;
+    run_slot(by, name, [&](const muster_decision* decision, const muster_error_sink* error) {
+      return (by.protocol.table->*callback)(by.object, arguments..., decision, error);
+    });
+  }
+}
+
 void Shard::metadata_changed(std::shared_ptr<const MetadataChange> change) {
   enqueue(Lane::ordinary, [this, kept = std::move(change)] {
     if (state_ != State::active ||
         kept->snapshot->view()->version <= life_->snapshot->view()->version) {
       return;
     }
-    const std::uint64_t number = life_->number;
     life_->snapshot = kept->snapshot;
-    for (std::size_t i = 0; life_ && life_->number == number && i < life_->protocols.size(); ++i) {
-      ProtocolShard& by = *life_->protocols[i];
-      if (!offers(by.protocol.table, &muster_group_protocol_v1::on_metadata)) continue;
-      run_slot(by, "on_metadata",
-               [&](const muster_decision* decision, const muster_error_sink* error) {
-                 return by.protocol.table->on_metadata(
-                     by.object, kept->snapshot->view(), kept->changes.data(),
-                     static_cast<std::uint32_t>(kept->changes.size()), decision, error);
-               });
-    }
+    notify_protocols(&muster_group_protocol_v1::on_metadata, "on_metadata", kept->snapshot->view(),
+                     kept->changes.data(), static_cast<std::uint32_t>(kept->changes.size()));
+  });
+}
+
+void Shard::reconfigured(std::string_view group) {
+  enqueue(Lane::ordinary, [this, kept = std::string(group)] {
+    notify_protocols(&muster_group_protocol_v1::on_reconfigured, "on_reconfigured", to_abi(kept));
   });
 }
 
@@ -123,16 +134,7 @@ void Shard::disconnected(std::uint64_t connection) {
     const auto [refusal, why] = state_refusal();
     for (const Parked& one : gone) refuse(one.request, *one.api, refusal, why);
     awaiting_load_.erase(gone.begin(), gone.end());
-    if (state_ != State::active) return;
-    const std::uint64_t number = life_->number;
-    for (std::size_t i = 0; life_ && life_->number == number && i < life_->protocols.size(); ++i) {
-      ProtocolShard& by = *life_->protocols[i];
-      if (!offers(by.protocol.table, &muster_group_protocol_v1::on_disconnect)) continue;
-      run_slot(by, "on_disconnect",
-               [&](const muster_decision* decision, const muster_error_sink* error) {
-                 return by.protocol.table->on_disconnect(by.object, connection, decision, error);
-               });
-    }
+    notify_protocols(&muster_group_protocol_v1::on_disconnect, "on_disconnect", connection);
   });
 }
 

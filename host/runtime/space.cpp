@@ -1,6 +1,7 @@
 #include "runtime/space.hpp"
 
 #include "runtime/shard.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace muster::host {
 
@@ -37,6 +38,11 @@ std::string Space::open() {
 
 void Space::metadata_changed(const std::shared_ptr<const MetadataChange>& change) {
   for (auto& shard : shards_) shard->metadata_changed(change);
+}
+
+void Space::reconfigured(std::string_view group) {
+  if (!group.empty()) return shard(shard_of(group, size())).reconfigured(group);
+  for (auto& shard : shards_) shard->reconfigured(group);
 }
 
 template <class Of>

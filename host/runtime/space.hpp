@@ -63,6 +63,9 @@ class Space {
   // why not.
   [[nodiscard]] std::string open();
   void metadata_changed(const std::shared_ptr<const MetadataChange>& change);
+  // [any] Queues on_reconfigured in the group's shard, or in all shards if `group` is empty. A
+  // shard that is not loaded skips it, because on_loaded sees the new configuration.
+  void reconfigured(std::string_view group);
   // How many shards serve right now, or are held back by their limit of uncommitted batches.
   std::uint32_t active() const;
   std::uint32_t stalled() const;

@@ -26,6 +26,7 @@ class TrackedClock : public Clock {
 
   std::int64_t wall_ms() override;
   std::int64_t monotonic_ms() override { return source_.monotonic_ms(); }
+  std::int64_t monotonic_us() override { return source_.monotonic_us(); }
 
   // As muster_timestamp_age_v1::age_ms.
   std::optional<std::int64_t> age_ms(std::int64_t timestamp_ms);

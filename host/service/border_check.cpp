@@ -204,6 +204,9 @@ CheckedShard::CheckedShard(CheckedProtocol& its_protocol, const muster_shard* it
   MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, metadata)
   MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, find_group)
   MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, each_group)
+  MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, find_assignor)
+  MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, assignor_outcome)
+  MUSTER_WRAP(PlaceSlot, place, its_place, muster_shard, reserve_reassignment)
 
   decision.struct_size = sizeof decision;
   decision.self = this;
@@ -252,6 +255,7 @@ void wrap_shard(CheckedProtocol& checked, const muster_group_protocol_v1* from) 
   MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, on_disconnect)
   MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, on_owner)
   MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, digest)
+  MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, on_reconfigured)
 }
 
 void wrap_facet(CheckedProtocol& checked, const muster_group_facet_v1* from) {

@@ -173,6 +173,8 @@ std::string Host::Impl::create_plugins() {
   instances = std::make_unique<Instances>(*composition.registry, *composition.options, services,
                                           config.node_id);
   if (config.check_border) instances->check_border(observer, clock);
+  // The space of groups comes first.
+  instances->on_group_changed([this](std::string_view group) { spaces[0]->reconfigured(group); });
   data_folder.protect({composition.registry->bound_store().definition,
                        composition.registry->bound_broker().definition});
   std::string why = instances->create();

@@ -1,5 +1,7 @@
 #include "service/host_observer.hpp"
 
+#include "net/io_pool.hpp"
+
 namespace muster::host {
 
 HostObserver::HostObserver(Log& log, Metrics& metrics)
@@ -19,14 +21,37 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
       refused_frames_(metrics.counter({"muster_refused_frames_total",
                                        "Rejected frames that caused a connection to be closed"})) {}
 
-void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
-                              std::string_view why) {
-  const std::string name(plugin);
+void HostObserver::count_fault(std::string_view plugin) {
   metrics_
       .counter({"muster_plugin_faults_total",
                 "Plugin callbacks that failed or violated the plugin ABI",
-                metric_label("plugin", name)})
+                metric_label("plugin", plugin)})
       .add();
+}
+
+void HostObserver::assignor_ran(const AssignorReport& run) {
+  if (!run.fault.empty() && assignor_log_.allows(SystemClock().monotonic_ms())) {
+    log_.warn(
+        "runtime", "an assignor failed",
+        {{"assignor", run.assignor}, {"group", run.group}, {"kind", run.fault}, {"why", run.why}});
+  }
+  if (run.plugin.empty()) return;  // A client may have chosen the name, so it gets no series.
+  std::string labels =
+      metric_label("type", run.type) + "," + metric_label("assignor", run.assignor);
+  metrics_.counter({"muster_assignor_runs_total", "Assignor runs, including failed ones", labels})
+      .add();
+  metrics_.fractional_counter({"muster_assignor_seconds_total", "Time in assignor runs", labels})
+      .add(static_cast<double>(run.elapsed_us) / 1e6);
+  if (run.fault.empty()) return;
+  labels += "," + metric_label("kind", run.fault);
+  metrics_.counter({"muster_assignor_faults_total", "Assignor runs that failed", labels}).add();
+  count_fault(run.plugin);
+}
+
+void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
+                              std::string_view why) {
+  const std::string name(plugin);
+  count_fault(plugin);
   std::uint64_t count = 0;
   {
     const std::lock_guard lock(mutex_);

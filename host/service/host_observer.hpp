@@ -4,6 +4,7 @@
 #include "net/server.hpp"
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
+#include "runtime/log_throttle.hpp"
 
 #include <map>
 #include <mutex>
@@ -15,6 +16,7 @@ class HostObserver : public Observer, public NetObserver {
   HostObserver(Log& log, Metrics& metrics);
 
   void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) override;
+  void assignor_ran(const AssignorReport& run) override;
   void log(int level, std::string_view message) override;
   void opened() override { connections_.add(1); }
   void closed() override { connections_.add(-1); }
@@ -26,6 +28,8 @@ class HostObserver : public Observer, public NetObserver {
   void refused_frame(std::string_view why) override;
 
  private:
+  void count_fault(std::string_view plugin);
+
   Log& log_;
   Metrics& metrics_;
   Gauge& connections_;
@@ -35,6 +39,7 @@ class HostObserver : public Observer, public NetObserver {
   Counter& limited_;
   Counter& accept_failures_;
   Counter& refused_frames_;
+  LogThrottle assignor_log_;
   std::mutex mutex_;
   std::map<std::string, std::uint64_t, std::less<>> faults_;  // by plugin and slot
 

@@ -62,6 +62,7 @@ std::string Instances::create_protocols() {
   service->options = &options_;
   service->node_id = node_id_;
   service->node_configs = &node_configs_;
+  service->group_changed = group_changed_;
   for (Protocol own : {Protocol{"host", config_protocol(), nullptr},
                        Protocol{"host.features", feature_protocol(), nullptr}}) {
     ErrorText error;

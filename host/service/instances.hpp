@@ -30,6 +30,10 @@ class Instances {
 
   // Before create: puts the check around every bound group protocol.
   void check_border(Observer& observer, Clock& clock) { border_check_.emplace(observer, clock); }
+  // Before create: sets HostOptionsService::group_changed.
+  void on_group_changed(std::function<void(std::string_view)> call) {
+    group_changed_ = std::move(call);
+  }
   // Empty: all made. Otherwise one sentence about the first that refused.
   [[nodiscard]] std::string create();
 
@@ -55,6 +59,7 @@ class Instances {
   Broker broker_;
   AssignorSet assignors_;
   std::optional<BorderCheck> border_check_;
+  std::function<void(std::string_view)> group_changed_;
   ProtocolSet groups_;
   ProtocolSet transactions_;
   std::vector<std::function<void()>> destroy_;

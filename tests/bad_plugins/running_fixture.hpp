@@ -7,7 +7,6 @@
 
 #include <dlfcn.h>
 
-#include <algorithm>
 #include <cstring>
 #include <stdexcept>
 #include <string>
@@ -37,9 +36,8 @@ std::string fault_of(const std::string& fixture, Rig& rig) {
   EXPECT_NE(rig.outcomes.at(0), MUSTER_OK);
   EXPECT_EQ(rig.results.at(0), "");
   std::string fault = rig.observer.faults.at(0);
-  const std::string start = std::string("a ") + Rig::interface_id + " " + fixture + ": ";
-  EXPECT_EQ(fault.find(start), 0U) << fault;
-  return fault.substr(std::min(fault.size(), start.size()));
+  EXPECT_THAT(fault, ::testing::StartsWith(fixture + " "));
+  return fault.substr(fault.find(": ") + 2);
 }
 
 }  // namespace muster::testing

@@ -48,14 +48,13 @@ class SimHost::Observer : public host::Observer {
 
   // Assignors misbehave on purpose here; nothing else may.
   void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) override {
-    const std::string what =
-        std::string(plugin) + " " + std::string(slot) + ": " + std::string(why);
-    if (slot.starts_with(MUSTER_IFACE_PARTITION_ASSIGNOR) ||
-        slot.starts_with(MUSTER_IFACE_TASK_ASSIGNOR)) {
-      trace_.add("misbehaved: " + what);
-    } else {
-      trace_.violated("a plugin misbehaved: " + what);
-    }
+    trace_.violated("a plugin misbehaved: " + std::string(plugin) + " " + std::string(slot) + ": " +
+                    std::string(why));
+  }
+  void assignor_ran(const host::AssignorReport& run) override {
+    if (run.fault.empty()) return;
+    const std::string what = std::string(run.assignor) + " misbehaved: " + std::string(run.why);
+    run.type == "share" ? trace_.violated(what) : trace_.add(what);
   }
   void log(int, std::string_view message) override { trace_.add("log: " + std::string(message)); }
 
@@ -192,6 +191,7 @@ void SimHost::build_options(const SimSettings& settings) {
   if (!built) throw std::logic_error(built.error().to_string());
   options_ = std::move(*built);
   options_service_ = {sizeof options_service_, options_.get(), 0};
+  options_service_.group_changed = [this](std::string_view group) { space_->reconfigured(group); };
 }
 
 template <class Table>

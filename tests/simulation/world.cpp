@@ -16,7 +16,7 @@ constexpr int assignor_faults_a_run = 7;
 
 host::OffloadJob* assignor_job(const std::shared_ptr<host::Job>& job) {
   auto* const offload = dynamic_cast<host::OffloadJob*>(job.get());
-  return offload != nullptr && offload->assignor != nullptr ? offload : nullptr;
+  return offload != nullptr && offload->lane().assignor != nullptr ? offload : nullptr;
 }
 
 }  // namespace

@@ -147,7 +147,7 @@ class World {
   Populace populace_;
   bool is_chaos_ = false;
   bool has_slow_assignors_ = false;
-  int faults_left_ = 0;  // of assignors: a run must not put all of them into quarantine
+  int faults_left_ = 0;  // of assignors
 };
 
 }  // namespace muster::simulation

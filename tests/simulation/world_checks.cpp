@@ -245,8 +245,7 @@ void World::check_balance(const std::vector<const Member*>& members, const std::
     return spec.topics == first.topics && spec.assignor != "range" &&
            spec.speaks == Speaks::consumer;
   });
-  const auto* uniform = host_.assignor_set().find(MUSTER_IFACE_PARTITION_ASSIGNOR, "uniform");
-  if (!is_plain || uniform == nullptr || uniform->name != "uniform") return;
+  if (!is_plain) return;
   const auto sizes =
       std::ranges::minmax(members, {}, [](auto* one) { return one->owned().size(); });
   if (sizes.max->owned().size() > sizes.min->owned().size() + 1) {

@@ -100,6 +100,9 @@ class RecordingObserver : public host::Observer {
   void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) override {
     faults.push_back(std::string(plugin) + " " + std::string(slot) + ": " + std::string(why));
   }
+  void assignor_ran(const host::AssignorReport& run) override {
+    if (!run.fault.empty()) misbehaved(run.assignor, run.fault, run.why);
+  }
   void log(int, std::string_view message) override { lines.emplace_back(message); }
 
   std::vector<std::string> faults;

@@ -7,6 +7,9 @@
 namespace muster::testing {
 namespace offload_test {
 
+using ::testing::AllOf;
+using ::testing::Each;
+using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
@@ -148,15 +151,14 @@ TEST(Offload, AnInputThatThrowsIsAFailedOffload) {
 TEST(Offload, AnAssignorIsNotBlamedForTheTimeItWaitedForAWorker) {
   RuntimeRig rig;
   rig.open();
-  rig.assignors.add(MUSTER_IFACE_PARTITION_ASSIGNOR, "good", nullptr, nullptr);
+  const muster_partition_assignor_v1 table{};
+  rig.assignors.add(MUSTER_IFACE_PARTITION_ASSIGNOR, "good", &table, nullptr);
   for (int i = 0; i < 20; ++i) {
     EXPECT_EQ(rig.ask("offload key 1 muster.consumer.partition-assignor/1 good\nrespond ok"), "ok");
     rig.advance(30000);
   }
   EXPECT_EQ(rig.executor.abandoned, 20);
-  const host::Assignor* const good = rig.assignors.find(MUSTER_IFACE_PARTITION_ASSIGNOR, "good");
-  ASSERT_NE(good, nullptr);
-  EXPECT_EQ(good->faults.load(), 0u);
+  EXPECT_THAT(rig.observer.faults, AllOf(SizeIs(20), Each(HasSubstr("good no_worker"))));
 }
 
 TEST(Offload, AnAssignorIsBlamedForARunPastItsDeadline) {
@@ -174,7 +176,7 @@ TEST(Offload, AnAssignorIsBlamedForARunPastItsDeadline) {
   rig.executor.run_job();
 
   EXPECT_EQ(rig.executor.abandoned, 1);
-  EXPECT_EQ(rig.assignors.find(MUSTER_IFACE_PARTITION_ASSIGNOR, "slow")->faults.load(), 1u);
+  EXPECT_THAT(rig.observer.faults, ElementsAre(HasSubstr("slow timeout")));
 }
 
 // A shard whose offload runs while its life is closed and the next one opens.
@@ -196,6 +198,14 @@ struct ClosedWhileItRuns {
 
 TEST(Offload, OfAClosedLifeThatHangsIsWrittenOffToo) {
   ClosedWhileItRuns closed;
+  closed.rig.advance(30000);
+  EXPECT_EQ(closed.rig.executor.abandoned, 1);
+}
+
+TEST(Offload, ThatHangsThroughTwoClosedLivesIsWrittenOffToo) {
+  ClosedWhileItRuns closed;
+  closed.rig.store.next = MUSTER_UNAVAILABLE;
+  closed.rig.ask("record k v\nrespond ok");
   closed.rig.advance(30000);
   EXPECT_EQ(closed.rig.executor.abandoned, 1);
 }
@@ -240,33 +250,6 @@ TEST(AssignmentCheck, EachSubscribedPartitionGoesToASubscriberOnce) {
   EXPECT_THAT(view.check({0, MUSTER_NONE, 1}), HasSubstr("t-1 has subscribers but no owner"));
   EXPECT_THAT(view.check({0, 1, 1}), HasSubstr("t-1 was assigned to 'n'"));
   EXPECT_THAT(view.check({0, 0, 2}), HasSubstr("u-0 was assigned to member 2 of 2"));
-}
-
-TEST(AssignorSet, AfterFaultsInARowTheNextHealthyOneStandsIn) {
-  host::AssignorSet set;
-  set.add("i", "bad", nullptr, nullptr);
-  set.add("i", "good", nullptr, nullptr);
-  host::Assignor* const bad = set.find("i", "bad");
-  for (std::uint32_t i = 0; i + 1 < host::AssignorSet::faults_max; ++i) {
-    EXPECT_FALSE(host::AssignorSet::report(*bad, false));
-  }
-  EXPECT_EQ(set.find("i", "bad"), bad);
-  EXPECT_TRUE(host::AssignorSet::report(*bad, false));
-  EXPECT_EQ(set.find("i", "bad")->name, "good");
-  EXPECT_EQ(set.find("i", "unheard of"), nullptr);
-}
-
-TEST(AssignorSet, OneGoodRunForgivesEarlierFaults) {
-  host::AssignorSet set;
-  set.add("i", "flaky", nullptr, nullptr);
-  host::Assignor* const flaky = set.find("i", "flaky");
-  for (int round = 0; round < 3; ++round) {
-    for (std::uint32_t i = 0; i + 1 < host::AssignorSet::faults_max; ++i) {
-      host::AssignorSet::report(*flaky, false);
-    }
-    host::AssignorSet::report(*flaky, true);
-  }
-  EXPECT_FALSE(flaky->quarantined.load());
 }
 
 }  // namespace offload_test

@@ -17,11 +17,15 @@ using Said = std::function<void(const View&, const muster_partition_sink&)>;
 
 // An assignor that says what a test says.
 constexpr muster_share_assignor_v1 saying{
-    sizeof saying, nullptr, nullptr,
+    sizeof saying,
+    nullptr,
+    nullptr,
     [](void* self, const View* view, const muster_partition_sink* out, const muster_error_sink*) {
       (*static_cast<Said*>(self))(*view, *out);
       return muster_code{MUSTER_OK};
-    }};
+    },
+    0,
+    nullptr};
 
 void give(const muster_partition_sink& out, std::uint32_t first,
           const std::vector<std::uint32_t>& members) {
@@ -31,7 +35,7 @@ void give(const muster_partition_sink& out, std::uint32_t first,
 std::string checked(host::AssignorRun& run, Said said) {
   host::Assignor assignor;
   assignor.table = &saying;
-  assignor.self = &said;
+  assignor.self = std::make_shared<Said>(std::move(said));
   const muster_error_sink error{sizeof error, nullptr, [](void*, muster_str) {}};
   EXPECT_EQ(run.assign(assignor, &error), MUSTER_OK);
   return run.check().value_or("good");

@@ -18,11 +18,15 @@ using Said = std::function<void(const View&, const muster_task_sink&)>;
 // An assignor that says what a test says.
 const muster_task_assignor_v1* saying() {
   static constexpr muster_task_assignor_v1 table{
-      sizeof table, nullptr, nullptr,
+      sizeof table,
+      nullptr,
+      nullptr,
       [](void* self, const View* view, const muster_task_sink* out, const muster_error_sink*) {
         (*static_cast<Said*>(self))(*view, *out);
         return muster_code{MUSTER_OK};
-      }};
+      },
+      0,
+      nullptr};
   return &table;
 }
 
@@ -39,7 +43,7 @@ void warmup(const muster_task_sink& out, std::uint32_t task, std::uint32_t membe
 std::string checked(host::AssignorRun& run, Said said) {
   host::Assignor assignor;
   assignor.table = saying();
-  assignor.self = &said;
+  assignor.self = std::make_shared<Said>(std::move(said));
   const muster_error_sink error{sizeof error, nullptr, [](void*, muster_str) {}};
   EXPECT_EQ(run.assign(assignor, &error), MUSTER_OK);
   return run.check().value_or("good");
@@ -273,14 +277,18 @@ TEST(PartitionAssignorRun, OfAnOlderPluginsViewTheTailIsEmpty) {
   old.group_id = host::to_abi(std::string_view("not read"));
   const auto run = host::partition_assignor_run(old);
   const muster_partition_assignor_v1 table{
-      sizeof table, nullptr, nullptr,
+      sizeof table,
+      nullptr,
+      nullptr,
       [](void*, const muster_partition_assignor_view* view, const muster_partition_sink*,
          const muster_error_sink*) {
         seen = true;
         EXPECT_EQ(view->struct_size, sizeof *view);
         EXPECT_EQ(view->group_id.data, nullptr);
         return muster_code{MUSTER_OK};
-      }};
+      },
+      0,
+      nullptr};
   host::Assignor assignor;
   assignor.table = &table;
   EXPECT_EQ(run->assign(assignor, nullptr), MUSTER_OK);
@@ -335,24 +343,21 @@ TEST_F(TaskOffload, ABadResultIsToldAsAFailureAndLoggedWithItsReason) {
   EXPECT_THAT(rig_->outcomes, ElementsAre(MUSTER_INTERNAL));
   EXPECT_THAT(rig_->results, ElementsAre(""));
   EXPECT_THAT(rig_->observer.faults,
-              ElementsAre("a " MUSTER_IFACE_TASK_ASSIGNOR " said: task 0_1 has no active member"));
+              ElementsAre("said invalid_result: task 0_1 has no active member"));
 }
 
-TEST_F(TaskOffload, AfterEightBadResultsTheNextTaskAssignorStandsIn) {
-  Said bad = [](const View&, const muster_task_sink&) {};
-  Said good = [](const View&, const muster_task_sink& out) { active(out, {0, 0, 0}); };
-  rig_->assignors.add(MUSTER_IFACE_PARTITION_ASSIGNOR, "other", nullptr, nullptr);
-  rig_->assignors.add(MUSTER_IFACE_TASK_ASSIGNOR, "bad", saying(), &bad);
-  rig_->assignors.add(MUSTER_IFACE_TASK_ASSIGNOR, "good", saying(), &good);
-  for (std::uint32_t i = 0; i < host::AssignorSet::faults_max; ++i) rig_->assign("bad");
-  EXPECT_EQ(rig_->outcomes.back(), MUSTER_INTERNAL);
-  EXPECT_THAT(rig_->observer.lines, SizeIs(1));
-  rig_->assign("bad");
+TEST_F(TaskOffload, AnAssignorRunsAgainHoweverOftenItFailed) {
+  Said said = [](const View&, const muster_task_sink&) {};
+  rig_->assignors.add(MUSTER_IFACE_TASK_ASSIGNOR, "said", saying(), &said);
+  for (int i = 0; i < 20; ++i) rig_->assign("said");
+  EXPECT_THAT(rig_->observer.faults, SizeIs(20));
+  said = [](const View&, const muster_task_sink& out) { active(out, {0, 0, 0}); };
+  rig_->assign("said");
   EXPECT_EQ(rig_->outcomes.back(), MUSTER_OK);
 }
 
 TEST_F(TaskOffload, AViewOfTasksNeverReachesAPartitionAssignor) {
-  rig_->assignors.add(MUSTER_IFACE_PARTITION_ASSIGNOR, "partitions", nullptr, nullptr);
+  rig_->assignors.add(MUSTER_IFACE_PARTITION_ASSIGNOR, "partitions", saying(), nullptr);
   rig_->ask("offload key 1 " MUSTER_IFACE_PARTITION_ASSIGNOR " partitions\nrespond ok");
   rig_->executor.settle();
   EXPECT_THAT(rig_->outcomes, ElementsAre(MUSTER_INTERNAL));

@@ -1,0 +1,143 @@
+#include "assignors/assignor_job.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "assignors/assignor_set.hpp"
+#include "runtime/guarded.hpp"
+
+namespace muster::host {
+namespace {
+
+// An isolated assignor enforces its own deadline, once to start a process and once for the call.
+// The job outlasts both, so that the outcome names the cause.
+constexpr std::int64_t isolation_grace_ms = 2000;
+
+// The `kind` label of muster_assignor_faults_total. It is empty if the assignor is not at fault.
+std::string_view fault_label(OffloadStatus status) {
+  switch (status) {
+    case OffloadStatus::done:
+    case OffloadStatus::withdrawn:
+    case OffloadStatus::no_input: break;
+    case OffloadStatus::not_loaded: return "not_loaded";
+    case OffloadStatus::no_worker: return "no_worker";
+    case OffloadStatus::timeout: return "timeout";
+    case OffloadStatus::error: return "error";
+    case OffloadStatus::invalid_result: return "invalid_result";
+    case OffloadStatus::crash: return "crash";
+    case OffloadStatus::out_of_memory: return "out_of_memory";
+    case OffloadStatus::unavailable: return "unavailable";
+  }
+  return {};
+}
+
+// "consumer" for "muster.consumer.partition-assignor/1"
+std::string_view group_type_of(std::string_view interface_id) {
+  interface_id.remove_prefix(interface_id.find('.') + 1);
+  return interface_id.substr(0, interface_id.find('.'));
+}
+
+OffloadOutcome failed_assign(muster_code code, std::string why) {
+  if (why.empty()) why = "assign returned code " + std::to_string(code) + " without a message";
+  switch (code) {
+    case process_died: return {OffloadStatus::crash, MUSTER_INTERNAL, why};
+    case process_timed_out: return {OffloadStatus::timeout, MUSTER_UNAVAILABLE, why};
+    case process_out_of_memory: return {OffloadStatus::out_of_memory, MUSTER_INTERNAL, why};
+    case process_unavailable: return {OffloadStatus::unavailable, MUSTER_UNAVAILABLE, why};
+    default: return {OffloadStatus::error, code, why};
+  }
+}
+
+// The assignor and the group's options are fixed in prepare(), so the outcome describes exactly
+// what ran, whatever is reloaded or altered meanwhile.
+class AssignorJob final : public OffloadJob {
+ public:
+  using OffloadJob::OffloadJob;
+
+  Prepared prepare(void* shard) override {
+    assignor_ = space.assignors->find(kind_.interface_id, kind_.name);
+    if (!assignor_) {
+      return refused(OffloadStatus::not_loaded,
+                     "no assignor named '" + std::string(kind_.name) + "' is loaded");
+    }
+    Prepared prepared = read_input(shard);
+    options_ = options_for(*assignor_, group());
+    info_ = std::make_unique<AssignorInfo>(*assignor_, options_.get());
+    if (assignor_->deadline_ms != 0) time_limit_ms = assignor_->deadline_ms;
+    if (assignor_->isolated) time_limit_ms = 2 * time_limit_ms + isolation_grace_ms;
+    if (!prepared || (view && view->interface_id() == kind_.interface_id)) return prepared;
+    return refused(OffloadStatus::no_input, "task_input returned no view for this interface");
+  }
+
+  void report(const OffloadOutcome& outcome) const override {
+    const std::string_view fault = fault_label(outcome.status);
+    if (fault.empty() && outcome.status != OffloadStatus::done) return OffloadJob::report(outcome);
+    AssignorReport run{group_type_of(kind_.interface_id),
+                       {},
+                       kind_.name,
+                       group(),
+                       fault,
+                       outcome.why,
+                       outcome.elapsed_us};
+    if (assignor_) {
+      run.plugin = std::string_view(assignor_->name).substr(0, assignor_->name.find('/'));
+      run.assignor = from_abi(info_->table()->name);
+    }
+    space.observer->assignor_ran(run);
+  }
+
+  std::optional<muster_assignor_outcome> describe(const OffloadOutcome& outcome) const override {
+    return muster_assignor_outcome{sizeof(muster_assignor_outcome),
+                                   info_ ? info_->table() : nullptr, outcome.elapsed_us,
+                                   to_abi(outcome.why)};
+  }
+
+  muster_bytes result() const override { return view->result(); }
+
+  // Corrected options get a worker even while runs with the old ones hang.
+  JobLane lane() const override {
+    return {assignor_.get(), group(), options_ ? options_->text() : std::string_view()};
+  }
+
+ private:
+  std::string_view group() const { return view ? view->group_id() : std::string_view(); }
+
+  OffloadOutcome execute() override {
+    ErrorText error;
+    muster_code code = MUSTER_INTERNAL;
+    const auto assign = [&] {
+      code = guarded(blocking_site(assignor_->name, "assign"), error.sink(),
+                     [&] { return view->assign(*assignor_, error.sink()); });
+    };
+    const std::int64_t start_us = space.clock->monotonic_us();
+    options_ ? options_->while_pinned(assign) : assign();
+    const std::int64_t elapsed_us = space.clock->monotonic_us() - start_us;
+
+    OffloadOutcome outcome;
+    if (code != MUSTER_OK) {
+      outcome = failed_assign(code, error.text());
+    } else if (auto wrong = view->check()) {
+      outcome = {OffloadStatus::invalid_result, MUSTER_INTERNAL, std::move(*wrong)};
+    } else {
+      view->finish(elapsed_us / 1000);
+    }
+    outcome.elapsed_us = elapsed_us;
+    return outcome;
+  }
+
+  const AssignorKind kind_{request.kind};
+  std::shared_ptr<const Assignor> assignor_;
+  std::shared_ptr<const PinnedOptions> options_;
+  std::unique_ptr<const AssignorInfo> info_;
+};
+
+}  // namespace
+
+std::shared_ptr<OffloadJob> assignor_job(const SpaceContext& space, OffloadRequest request) {
+  return std::make_shared<AssignorJob>(space, std::move(request));
+}
+
+}  // namespace muster::host
