@@ -1,98 +1,117 @@
 #include "net/worker_pool.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <ranges>
+#include <system_error>
 
 namespace muster::host {
 
-WorkerPool::WorkerPool(std::size_t workers) {
-  const std::lock_guard lock(mutex_);
-  for (std::size_t i = 0; i < workers; ++i) add_worker();
+std::size_t WorkerPool::Lane::abandoned() const {
+  return static_cast<std::size_t>(std::ranges::count(admitted | std::views::values, true));
+}
+
+bool WorkerPool::Lane::has_room_for_group(const JobLane& of) const {
+  const auto occupied = std::ranges::count(admitted | std::views::keys, of, &Job::lane);
+  return of.group.empty() || static_cast<std::size_t>(occupied) < group_workers;
+}
+
+WorkerPool::WorkerPool(std::size_t workers) : workers_(workers) {
+  while (threads_.size() < workers) threads_.emplace_back([this] { work(); });
 }
 
 WorkerPool::~WorkerPool() { stop(); }
 
 void WorkerPool::stop() {
   std::deque<std::shared_ptr<Job>> dropped;
-  std::map<std::thread::id, std::thread> joined;
+  std::vector<std::thread> joined;
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
-    dropped.swap(queue_);
+    dropped.swap(ready_);
+    for (auto& [assignor, lane] : lanes_) {
+      std::ranges::move(lane.waiting, std::back_inserter(dropped));
+      lane.waiting.clear();
+    }
     joined.swap(threads_);
   }
   changed_.notify_all();
-  for (auto& [id, thread] : joined) thread.join();
+  for (std::thread& thread : joined) thread.join();
 }
 
 std::size_t WorkerPool::written_off() const {
   const std::lock_guard lock(mutex_);
-  return written_off_.size();
-}
-
-void WorkerPool::add_worker() {
-  std::thread thread([this] { work(); });
-  const std::thread::id id = thread.get_id();
-  threads_.emplace(id, std::move(thread));
+  std::size_t count = 0;
+  for (const auto& [assignor, lane] : lanes_) count += lane.abandoned();
+  return count;
 }
 
 void WorkerPool::work() {
-  const std::thread::id self = std::this_thread::get_id();
   for (;;) {
-    std::shared_ptr<Job> job;
-    {
-      std::unique_lock lock(mutex_);
-      changed_.wait(lock, [&] { return stopping_ || !queue_.empty(); });
-      if (stopping_) return;
-      job = std::move(queue_.front());
-      queue_.pop_front();
-      running_[job.get()] = self;
-    }
+    std::shared_ptr<Job> job;  // Destroyed outside the lock, because that may call a plugin.
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [&] { return stopping_ || !ready_.empty(); });
+    if (stopping_) return;
+    job = std::move(ready_.front());
+    ready_.pop_front();
+    lock.unlock();
     job->run();
-    {
-      const std::lock_guard lock(mutex_);
-      running_.erase(job.get());
-    }
-    job.reset();  // may end things of a plugin: while the pool still knows this thread
-    const std::lock_guard lock(mutex_);
-    if (!comes_back(self)) return;
+    lock.lock();
+    release(*job);
   }
 }
 
-// After a job. False: it was late, and another has its place; nobody waits for this thread then.
-bool WorkerPool::comes_back(std::thread::id self) {
-  const auto late = written_off_.find(self);
-  if (late == written_off_.end()) return true;
-  const bool replaced = late->second;
-  written_off_.erase(late);
-  if (!replaced) return true;
-  const auto own = threads_.find(self);
-  if (own != threads_.end()) {
-    own->second.detach();
-    threads_.erase(own);
+void WorkerPool::release(const Job& job) {
+  const void* const assignor = job.lane().assignor;
+  admitted_ -= lanes_[assignor].admitted.erase(&job);
+  admit(assignor);
+}
+
+void WorkerPool::admit(const void* assignor) {
+  if (stopping_) return;
+  Lane& lane = lanes_[assignor];
+  const std::size_t limit =
+      (assignor == nullptr ? workers_ : std::max(workers_, assignor_workers)) +
+      std::min(lane.abandoned(), written_off_max);
+  for (auto job = lane.waiting.begin();
+       job != lane.waiting.end() && lane.admitted.size() < limit;) {
+    if (!lane.has_room_for_group((*job)->lane())) {
+      ++job;
+      continue;
+    }
+    lane.admitted.emplace(job->get(), false);
+    ++admitted_;
+    ready_.push_back(std::move(*job));
+    job = lane.waiting.erase(job);
+    changed_.notify_one();
   }
-  return false;
+  if (lane.admitted.empty() && lane.waiting.empty()) lanes_.erase(assignor);
+  try {
+    while (threads_.size() < admitted_) threads_.emplace_back([this] { work(); });
+  } catch (const std::system_error&) {
+    // At the process's thread limit, the job waits for an existing thread or for its deadline.
+  }
 }
 
 void WorkerPool::run(std::shared_ptr<Job> job) {
-  {
-    const std::lock_guard lock(mutex_);
-    if (stopping_) return;
-    queue_.push_back(std::move(job));
-  }
-  changed_.notify_one();
+  const void* const assignor = job->lane().assignor;
+  const std::lock_guard lock(mutex_);
+  if (stopping_) return;
+  lanes_[assignor].waiting.push_back(std::move(job));
+  admit(assignor);
 }
 
 void WorkerPool::abandon(const std::shared_ptr<Job>& job) {
+  const void* const assignor = job->lane().assignor;
   const std::lock_guard lock(mutex_);
   if (stopping_) return;
-  std::erase(queue_, job);
-  const auto found = running_.find(job.get());
-  if (found == running_.end() || written_off_.contains(found->second)) return;
-  const auto successors = std::ranges::count(written_off_ | std::views::values, true);
-  const bool replaced = successors < static_cast<std::ptrdiff_t>(written_off_max);
-  written_off_.emplace(found->second, replaced);
-  if (replaced) add_worker();
+  if (std::erase(ready_, job) != 0) return release(*job);
+  Lane& lane = lanes_[assignor];
+  std::erase(lane.waiting, job);
+  if (const auto found = lane.admitted.find(job.get()); found != lane.admitted.end()) {
+    found->second = true;
+  }
+  admit(assignor);
 }
 
 }  // namespace muster::host

@@ -1,7 +1,8 @@
-// Threads for slow work: assignors, regexes, loading. A worker that hangs is written off and
-// replaced.
+// Threads for slow work: assignors, regular expressions and shard loading. Any thread.
 //
-// Threads: [any]. Jobs start in the order they were given.
+// Each assignor has a lane, and all other jobs share one. A lane admits a limited number of jobs at
+// a time, in order, and every admitted job gets a thread, so no lane delays another. Threads are
+// started on demand and last until stop().
 #pragma once
 
 #include "runtime/ports.hpp"
@@ -11,14 +12,20 @@
 #include <map>
 #include <mutex>
 #include <thread>
+#include <vector>
 
 namespace muster::host {
 
 class WorkerPool {
  public:
-  // How many workers may hang at one time before no more are replaced.
+  // How many workers of a lane may hang at one time before no more are replaced.
   static constexpr std::size_t written_off_max = 8;
+  // The limit of an assignor's lane, unless `workers` is higher.
+  static constexpr std::size_t assignor_workers = 8;
+  // How many workers of an assignor one group may occupy, including abandoned ones.
+  static constexpr std::size_t group_workers = 3;
 
+  // `workers` is the limit of the shared lane.
   explicit WorkerPool(std::size_t workers);
   ~WorkerPool();
   WorkerPool(const WorkerPool&) = delete;
@@ -33,16 +40,27 @@ class WorkerPool {
   std::size_t written_off() const;
 
  private:
-  void add_worker();
-  void work();
-  bool comes_back(std::thread::id self);
+  struct Lane {
+    std::deque<std::shared_ptr<Job>> waiting;
+    std::map<const Job*, bool> admitted;  // true: abandoned
 
-  mutable std::mutex mutex_;  // guards all of this
+    std::size_t abandoned() const;
+    bool has_room_for_group(const JobLane& of) const;
+  };
+
+  void work();
+  // Admits what the lane has room for, and erases the lane if it is unused. Requires `mutex_`.
+  void admit(const void* assignor);
+  // Takes an admitted job out of its lane. Requires `mutex_`.
+  void release(const Job& job);
+
+  const std::size_t workers_;
+  mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
-  std::deque<std::shared_ptr<Job>> queue_;
-  std::map<const Job*, std::thread::id> running_;
-  std::map<std::thread::id, bool> written_off_;  // whether somebody took its place
-  std::map<std::thread::id, std::thread> threads_;
+  std::map<const void*, Lane> lanes_;       // by JobLane::assignor
+  std::deque<std::shared_ptr<Job>> ready_;  // admitted, but not yet running
+  std::size_t admitted_ = 0;
+  std::vector<std::thread> threads_;
   bool stopping_ = false;
 };
 

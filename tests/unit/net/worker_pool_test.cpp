@@ -31,6 +31,8 @@ std::shared_ptr<Job> job(std::function<void()> what) {
 // A job that has started and hangs until it is let go.
 class Hanging : public Job {
  public:
+  explicit Hanging(JobLane lane = {}) : lane_(lane) {}
+  JobLane lane() const override { return lane_; }
   void run() override {
     started_.release();
     go_.acquire();
@@ -39,6 +41,7 @@ class Hanging : public Job {
   void let_go() { go_.release(); }
 
  private:
+  JobLane lane_;
   std::binary_semaphore started_{0};
   std::binary_semaphore go_{0};
 };
@@ -141,9 +144,13 @@ TEST_F(WorkerPoolTest, AWrittenOffWorkerThatComesBackIsNotCountedAnyMore) {
     hanging->wait_started();
     pool.abandon(hanging);
     EXPECT_EQ(pool.written_off(), 1u);
+    const auto next = std::make_shared<Hanging>();
+    pool.run(next);
+    next->wait_started();
     EXPECT_EQ(threads(), before + 1) << i;
+    next->let_go();
     hanging->let_go();
-    while (pool.written_off() != 0 || threads() != before) std::this_thread::yield();
+    while (pool.written_off() != 0) std::this_thread::yield();
   }
 }
 
@@ -200,7 +207,11 @@ TEST_F(WorkerPoolTest, AbandoningTwiceReplacesOnce) {
   const auto before = threads();
   pool.abandon(hanging);
   pool.abandon(hanging);
+  const auto next = std::make_shared<Hanging>();
+  pool.run(next);
+  pool.run(job([] {}));
   EXPECT_EQ(threads(), before + 1);
+  next->let_go();
   hanging->let_go();
 }
 
@@ -213,10 +224,46 @@ TEST_F(WorkerPoolTest, NoMoreThanEightWorkersAreReplaced) {
     pool.run(all.back());
     all.back()->wait_started();
     pool.abandon(all.back());
-    const auto replaced = std::min(i + 1, WorkerPool::written_off_max);
-    EXPECT_EQ(threads(), before + static_cast<std::ptrdiff_t>(replaced)) << i;
   }
+  pool.run(job([] {}));
+  EXPECT_EQ(threads(), before + std::ptrdiff_t{WorkerPool::written_off_max});
   for (const auto& one : all) one->let_go();
+}
+
+// Every admitted job has a thread, so the number of threads tells how many were admitted.
+class WorkerLanes : public WorkerPoolTest {
+ protected:
+  void TearDown() override {
+    for (const auto& one : all) one->let_go();
+  }
+  std::size_t admitted_after(int count, JobLane lane) {
+    if (!pool) pool = std::make_unique<WorkerPool>(1);
+    for (int i = 0; i < count; ++i) pool->run(all.emplace_back(std::make_shared<Hanging>(lane)));
+    return static_cast<std::size_t>(threads() - threads_at_start());
+  }
+
+  int assignors[2] = {};
+  std::vector<std::shared_ptr<Hanging>> all;
+  std::unique_ptr<WorkerPool> pool;
+};
+
+TEST_F(WorkerLanes, AHangingAssignorDelaysNeitherAnotherNorOtherWork) {
+  EXPECT_EQ(admitted_after(20, {&assignors[0]}), WorkerPool::assignor_workers);
+  ASSERT_EQ(admitted_after(1, {&assignors[1]}), WorkerPool::assignor_workers + 1);
+  all.back()->wait_started();
+  ASSERT_EQ(admitted_after(1, {}), WorkerPool::assignor_workers + 2);
+  all.back()->wait_started();
+}
+
+TEST_F(WorkerLanes, OneGroupCannotOccupyAllWorkersOfItsAssignor) {
+  EXPECT_EQ(admitted_after(20, {assignors, "bad"}), WorkerPool::group_workers);
+  all.front()->wait_started();
+  pool->abandon(all.front());
+  EXPECT_EQ(admitted_after(1, {assignors, "good"}), WorkerPool::group_workers + 1);
+  EXPECT_EQ(admitted_after(1, {assignors, "bad", "fixed=1"}), WorkerPool::group_workers + 2);
+  all.front()->let_go();
+  all.erase(all.begin());
+  all[WorkerPool::group_workers - 1]->wait_started();
 }
 
 }  // namespace
