@@ -4,7 +4,7 @@
 
 #include <racks/placement.hpp>
 
-#include "subscribers.hpp"
+#include <pools/subscribers.hpp>
 #include "uniform.hpp"
 
 namespace muster::uniform {
@@ -95,7 +95,7 @@ void assign_homogeneous(const sdk::PartitionView& view, racks::ViewRacks& racks,
 
 void rearrange_by_racks(const sdk::PartitionView& view, racks::ViewRacks& racks,
                         std::span<std::uint32_t> owner) {
-  const Subscribers subscribers(view);
+  const pools::Subscribers subscribers(view);
   std::vector<std::vector<std::uint32_t>> topics_of(subscribers.list_count());
   for (std::uint32_t topic = 0; topic < view.topic_count(); ++topic) {
     topics_of[subscribers.list_of(topic)].push_back(topic);

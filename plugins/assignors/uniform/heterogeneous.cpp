@@ -4,8 +4,8 @@
 #include <numeric>
 #include <vector>
 
+#include <pools/subscribers.hpp>
 #include "levels.hpp"
-#include "subscribers.hpp"
 #include "uniform.hpp"
 
 namespace muster::uniform {
@@ -45,7 +45,7 @@ class HeterogeneousAssignment {
   const sdk::PartitionView& view_;
   const sdk::PartitionView::Indexes first_;  // by topic: its first partition
   const std::span<std::uint32_t> owner_;
-  const Subscribers subscribers_;
+  const pools::Subscribers subscribers_;
   std::vector<std::uint32_t> loads_;    // by member: partitions of all topics
   std::vector<std::uint32_t> unowned_;  // by topic
   // While a topic is balanced: each member's highest partition, and by partition of the topic the

@@ -7,7 +7,7 @@
 
 #include <muster/sdk/partition_assignor.hpp>
 
-namespace muster::uniform {
+namespace muster::pools {
 
 // Topics that are wanted by the same subscriptions share one list: a group in the midst of changing
 // what it reads has two or three subscriptions, however many members and topics it has.
@@ -36,4 +36,4 @@ class Subscribers {
   std::vector<std::uint32_t> shared_;  // what ListsOf points to where lists are shared
 };
 
-}  // namespace muster::uniform
+}  // namespace muster::pools

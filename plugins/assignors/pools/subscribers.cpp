@@ -1,11 +1,11 @@
 // Builds the subscriber lists of a view. Any thread.
-#include "subscribers.hpp"
+#include <pools/subscribers.hpp>
 
 #include <algorithm>
 #include <bit>
 #include <numeric>
 
-namespace muster::uniform {
+namespace muster::pools {
 namespace {
 
 // Up to this many subscriptions, the set of those that want a topic fits one word.
@@ -69,4 +69,4 @@ void Subscribers::fill(const sdk::PartitionView& view, const ListsOf& lists_of) 
   }
 }
 
-}  // namespace muster::uniform
+}  // namespace muster::pools

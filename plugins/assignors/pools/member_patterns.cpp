@@ -1,0 +1,54 @@
+#include <pools/member_patterns.hpp>
+
+#include <muster/sdk/failure.hpp>
+#include <muster/sdk/text.hpp>
+
+#include <cstddef>
+
+namespace muster::pools {
+namespace {
+
+// `pattern` has at least one `*`. The earliest match of each part leaves the most text for the
+// others, so there is no backtracking.
+bool matches(std::string_view pattern, std::string_view text) {
+  std::size_t star = pattern.find('*');
+  if (!text.starts_with(pattern.substr(0, star))) return false;
+  while (star != std::string_view::npos) {
+    const std::size_t found = text.find(pattern.substr(0, star));
+    if (found == std::string_view::npos) return false;
+    text.remove_prefix(found + star);
+    pattern.remove_prefix(star + 1);
+    star = pattern.find('*');
+  }
+  return text.ends_with(pattern);
+}
+
+}  // namespace
+
+void MemberPatterns::add(std::string_view pattern) {
+  if (pattern.empty()) refuse(pattern, "is empty");
+  const auto index = static_cast<std::uint32_t>(indexes_.size());
+  if (!indexes_.emplace(pattern, index).second) refuse(pattern, "is listed twice");
+  if (pattern.contains('*')) wildcards_.emplace_back(pattern, index);
+}
+
+void MemberPatterns::refuse(std::string_view entry, std::string_view problem) const {
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                     sdk::text(option_, ": entry '", entry, "' ", problem));
+}
+
+std::uint32_t MemberPatterns::find(const sdk::PartitionView& view, std::uint32_t member) const {
+  const std::string_view instance = view.instance_id(member).value_or("");
+  const std::string_view client = view.client_id(member);
+  const std::string_view host = view.client_host(member);
+  for (const std::string_view name : {instance, client, host}) {
+    if (const auto found = indexes_.find(name); found != indexes_.end()) return found->second;
+  }
+  for (const auto& [pattern, index] : wildcards_) {
+    if (matches(pattern, instance) || matches(pattern, client)) return index;
+    if (pattern.starts_with('/') && matches(pattern, host)) return index;
+  }
+  return MUSTER_NONE;
+}
+
+}  // namespace muster::pools
