@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstring>
+#include <random>
 
 #include "workload.hpp"
 
@@ -41,10 +42,15 @@ void time_assign(benchmark::State& state, const Shape& shape) {
   const Assignor assignor(shape.assignor, Linked::as_library, shape.settings());
   const Workload workload = make_workload(shape, assignor);
   const GroupView view(workload.group);
+  muster_partition_assignor_view table = view.table();
+  std::vector<muster_load> loads(workload.group.partition_count());
+  std::minstd_rand random(1);
+  for (muster_load& load : loads) load.produce_rate = 1e4 / static_cast<double>(1 + random() % 100);
+  table.loads = loads.data();
   Owners owners(workload.group.partition_count(), MUSTER_NONE);
   const muster_partition_sink out = {sizeof out, owners.data(), copy_owners};
   for (auto _ : state) {
-    if (assignor.assign(view.table(), out) != MUSTER_OK) return state.SkipWithError("refused");
+    if (assignor.assign(table, out) != MUSTER_OK) return state.SkipWithError("refused");
     benchmark::ClobberMemory();
   }
   describe(state, workload, owners);
@@ -69,6 +75,20 @@ void add_with_racks() {
   }
 }
 
+// Kafka has none of these assignors, so their names lack the "--assignor" that compare.py selects.
+void add_policies() {
+  for (const char* assignor : {"lag-aware", "weighted", "failover"}) {
+    for (const char* subscription : {"homogeneous", "heterogeneous"}) {
+      for (const char* scenario : {"initial", "add-member"}) {
+        const Shape shape{assignor, subscription, scenario, 10000, 1000};
+        const std::string name = "policy " + shape.assignor + " " + subscription + " " + scenario;
+        benchmark::RegisterBenchmark(name.c_str(), time_assign, shape)
+            ->Unit(benchmark::kMillisecond);
+      }
+    }
+  }
+}
+
 void add_all() {
   for (const char* assignor : {"uniform", "range"}) {
     for (const char* subscription : {"homogeneous", "heterogeneous"}) {
@@ -87,6 +107,7 @@ void add_all() {
     }
   }
   add_with_racks();
+  add_policies();
 }
 
 }  // namespace
