@@ -5,8 +5,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "assignors/assignor_set.hpp"
+#include "assignors/loads.hpp"
+#include "runtime/call_reply.hpp"
 #include "runtime/guarded.hpp"
 
 namespace muster::host {
@@ -51,8 +54,19 @@ OffloadOutcome failed_assign(muster_code code, std::string why) {
   }
 }
 
+void send_load_request(const std::weak_ptr<LoadQuery>& query, LoadQuery::Part part,
+                       Caller& caller) {
+  const auto asking = query.lock();
+  if (!asking || !asking->waiting()) return;
+  const auto done = [query, part](OwnedAnswer answer) {
+    if (const auto alive = query.lock()) alive->receive(part, std::move(answer));
+  };
+  caller.call(asking->request(part), {std::make_shared<CallReply>(done), 0});
+}
+
 // The assignor and the group's options are fixed in prepare(), so the outcome describes exactly
-// what ran, whatever is reloaded or altered meanwhile.
+// what ran, whatever is reloaded or altered meanwhile. If the assignor wants loads, the job waits
+// for them before it queues for a worker.
 class AssignorJob final : public OffloadJob {
  public:
   using OffloadJob::OffloadJob;
@@ -70,6 +84,30 @@ class AssignorJob final : public OffloadJob {
     if (assignor_->isolated) time_limit_ms = 2 * time_limit_ms + isolation_grace_ms;
     if (!prepared || (view && view->interface_id() == kind_.interface_id)) return prepared;
     return refused(OffloadStatus::no_input, "task_input returned no view for this interface");
+  }
+
+  void start() override {
+    if ((info_->table()->flags & MUSTER_ASSIGNOR_WANTS_LOADS) == 0) return queue_for_worker();
+    const bool is_share = kind_.interface_id == MUSTER_IFACE_SHARE_ASSIGNOR;
+    query_ =
+        std::make_unique<LoadQuery>(LoadQuery::Subject{group(), is_share, view->load_sources()},
+                                    *space.clock, [this] { queue_for_worker(); });
+    // A response that never comes must not keep the job, and with it the assignor, alive.
+    const std::weak_ptr query = std::shared_ptr<LoadQuery>(shared_from_this(), query_.get());
+    // Posted, because one request comes back into this shard.
+    space.executor->post([query, caller = space.caller] {
+      send_load_request(query, LoadQuery::committed_offsets, *caller);
+      send_load_request(query, LoadQuery::end_offsets, *caller);
+    });
+  }
+
+  std::int64_t due_ms() const override {
+    return query_ && query_->waiting() ? query_->due_ms() : OffloadJob::due_ms();
+  }
+
+  std::optional<OffloadOutcome> on_due() override {
+    if (query_) query_->stop_waiting();
+    return OffloadJob::on_due();
   }
 
   void report(const OffloadOutcome& outcome) const override {
@@ -106,6 +144,8 @@ class AssignorJob final : public OffloadJob {
   std::string_view group() const { return view ? view->group_id() : std::string_view(); }
 
   OffloadOutcome execute() override {
+    if (query_) loads_ = query_->loads(space.assignors->produce_rates());
+    view->set_loads(query_ ? loads_.data() : nullptr);
     ErrorText error;
     muster_code code = MUSTER_INTERNAL;
     const auto assign = [&] {
@@ -132,6 +172,8 @@ class AssignorJob final : public OffloadJob {
   std::shared_ptr<const Assignor> assignor_;
   std::shared_ptr<const PinnedOptions> options_;
   std::unique_ptr<const AssignorInfo> info_;
+  std::unique_ptr<LoadQuery> query_;
+  std::vector<muster_load> loads_;
 };
 
 }  // namespace

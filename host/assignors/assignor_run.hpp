@@ -8,11 +8,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/task_assignor.h>
 #include "assignors/assignor_set.hpp"
+#include "assignors/loads.hpp"
 #include "runtime/bytes.hpp"
 
 namespace muster::host {
@@ -24,6 +26,10 @@ class AssignorRun {
   // Whose view it is: no other assignor may see it.
   virtual std::string_view interface_id() const = 0;
   virtual std::string_view group_id() const = 0;
+  // Where the view's loads come from, in their order.
+  virtual std::vector<LoadSource> load_sources() const = 0;
+  // [worker] `loads` may be null, and is not copied.
+  virtual void set_loads(const muster_load* loads) = 0;
   // [worker] Throws what the assignor throws.
   virtual muster_code assign(const Assignor& assignor, const muster_error_sink* error) = 0;
   // [worker] After MUSTER_OK: nothing, or why the result is refused, in one sentence.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "assignors/assignor.hpp"
+#include "assignors/loads.hpp"
 
 namespace muster::host {
 
@@ -55,7 +56,10 @@ class AssignorSet {
   // As muster_shard::reserve_reassignment.
   std::uint32_t reserve_reassignment(std::int64_t monotonic_ms);
 
+  ProduceRates& produce_rates() { return produce_rates_; }
+
  private:
+  ProduceRates produce_rates_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::shared_ptr<const Assignor>> assignors_;
   double reassignment_gap_ms_ = 0;

@@ -14,6 +14,8 @@ class PartitionAssignorRun final : public AssignorRun {
 
   std::string_view interface_id() const override { return MUSTER_IFACE_PARTITION_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(view_.group_id); }
+  std::vector<LoadSource> load_sources() const override { return topic_load_sources(view_); }
+  void set_loads(const muster_load* loads) override { view_.loads = loads; }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     owner_.assign(view_.topic_first[view_.topic_count], MUSTER_NONE);

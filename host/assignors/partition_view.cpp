@@ -30,6 +30,14 @@ std::string Subscribers::wrong_with(std::uint32_t topic, std::uint32_t partition
   return {};
 }
 
+std::vector<LoadSource> topic_load_sources(const muster_partition_assignor_view& view) {
+  std::vector<LoadSource> sources(view.topic_count);
+  for (std::uint32_t t = 0; t < view.topic_count; ++t) {
+    sources[t] = {{view.topic_names + t, 1}, view.topic_first[t + 1] - view.topic_first[t]};
+  }
+  return sources;
+}
+
 std::string partition_name(const muster_partition_assignor_view& view, std::uint32_t topic,
                            std::uint32_t partition) {
   return std::string(from_abi(view.topic_names[topic])) + "-" +

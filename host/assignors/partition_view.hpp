@@ -1,4 +1,4 @@
-// What the result checks of partition and share assignors have in common. [worker]
+// What the runs of partition and share assignors have in common.
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,8 @@
 #include <vector>
 
 #include <muster/abi/partition_assignor.h>
-#include "assignors/view_copy.hpp"
+#include "assignors/loads.hpp"
+#include "runtime/bytes.hpp"
 
 namespace muster::host {
 
@@ -28,6 +29,9 @@ class Subscribers {
   std::vector<bool> bits_;
   std::vector<bool> wanted_;
 };
+
+// One source for each topic.
+std::vector<LoadSource> topic_load_sources(const muster_partition_assignor_view& view);
 
 // "orders-3"
 std::string partition_name(const muster_partition_assignor_view& view, std::uint32_t topic,

@@ -28,6 +28,8 @@ class ShareAssignorRun final : public AssignorRun {
 
   std::string_view interface_id() const override { return MUSTER_IFACE_SHARE_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(group_.group_id); }
+  std::vector<LoadSource> load_sources() const override { return topic_load_sources(group_); }
+  void set_loads(const muster_load* loads) override { group_.loads = loads; }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     leaves_unassigned_ = (assignor_flags(assignor) & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;

@@ -17,6 +17,17 @@ class TaskAssignorRun final : public AssignorRun {
 
   std::string_view interface_id() const override { return MUSTER_IFACE_TASK_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(view_.group_id); }
+  std::vector<LoadSource> load_sources() const override {
+    std::vector<LoadSource> sources(view_.subtopology_count);
+    for (std::uint32_t s = 0; s < view_.subtopology_count; ++s) {
+      sources[s].partitions = view_.task_first[s + 1] - view_.task_first[s];
+      if (view_.source_first == nullptr) continue;
+      sources[s].topics = {view_.source_topics + view_.source_first[s],
+                           view_.source_topics + view_.source_first[s + 1]};
+    }
+    return sources;
+  }
+  void set_loads(const muster_load* loads) override { view_.loads = loads; }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
     placement_.emplace(view_);

@@ -42,7 +42,7 @@ void each_common_array(View& view, std::size_t load_count, Visit& visit) {
   if (view.loads != nullptr) visit(view.loads, load_count);
 }
 
-// Everything but current_owner, which the view of a share group lacks.
+// Everything but current_owner, which a share assignor's view lacks.
 template <class Visit>
 void each_group_array(muster_partition_assignor_view& view, Visit& visit) {
   const std::size_t topics = view.topic_count;

@@ -78,6 +78,11 @@ OffloadJob::Prepared OffloadJob::read_input(void* shard) {
       OffloadOutcome{OffloadStatus::no_input, code, "task_input returned no input"});
 }
 
+void OffloadJob::queue_for_worker() {
+  since_ms_ = space.clock->monotonic_ms();
+  space.executor->run(shared_from_this());
+}
+
 void OffloadJob::take() {
   since_ms_ = space.clock->monotonic_ms();
   started_ = true;

@@ -56,7 +56,7 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
 
   // Copies the input out of `shard`, the protocol's object.
   virtual Prepared prepare(void* shard) = 0;
-  virtual void start() { space.executor->run(shared_from_this()); }
+  virtual void start() { queue_for_worker(); }
   // The time limit applies to the wait for a worker, and again to the run.
   virtual std::int64_t due_ms() const { return since_ms_ + time_limit_ms; }
   // Abandons the job if it is late. Otherwise returns nothing, and due_ms() has moved on.
@@ -79,6 +79,7 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
 
  protected:
   virtual OffloadOutcome execute() = 0;  // [worker]
+  void queue_for_worker();               // [any]
   // Calls task_input, which fills `input` or `view`.
   Prepared read_input(void* shard);
   static Prepared refused(OffloadStatus status, std::string why);

@@ -1,0 +1,102 @@
+// Gets the loads of a view by Kafka requests. See docs/decisions/running-assignors.md.
+#pragma once
+
+#include <muster/abi/assignor.h>
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/ports.hpp"
+
+namespace muster::host {
+
+// Estimates produce rates from the end offsets that the runs of all groups see. Any thread.
+class ProduceRates {
+ public:
+  // Samples that are closer together are too noisy, and are ignored.
+  static constexpr std::int64_t min_gap_ms = 500;
+  // The estimate so far weighs as much as a new interval of at most this length.
+  static constexpr std::int64_t smoothing_ms = 10'000;
+  // A topic is forgotten when it has not been sampled for this long.
+  static constexpr std::int64_t retention_ms = 3'600'000;
+  // Further partitions have no rate.
+  static constexpr std::size_t max_partitions = 1'000'000;
+
+  // Records the end offsets of a topic's first partitions, and sets the rates that are known.
+  void sample(std::string_view topic, std::span<muster_load> partitions, std::int64_t monotonic_ms);
+
+ private:
+  struct Partition {
+    std::int64_t end_offset = -1;
+    std::int64_t sampled_ms = 0;
+    std::int64_t weight_ms = 0;
+    double rate = -1;
+
+    void sample(std::int64_t offset, std::int64_t now_ms);
+  };
+  struct Topic {
+    std::int64_t sampled_ms = 0;
+    std::vector<Partition> partitions;
+  };
+
+  void forget_idle_topics(std::int64_t now_ms);
+
+  std::mutex mutex_;  // Guards the members below.
+  std::map<std::string, Topic, std::less<>> topics_;
+  std::size_t partition_count_ = 0;
+  std::int64_t next_sweep_ms_ = 0;
+};
+
+// A run of consecutive loads of a view. The load at index p sums partition p of all `topics`.
+struct LoadSource {
+  std::span<const muster_str> topics;
+  std::uint32_t partitions = 0;
+};
+
+// The requests for one view's committed and end offsets, and their responses. Any thread.
+class LoadQuery {
+ public:
+  static constexpr std::int64_t wait_ms = 200;
+  enum Part : std::uint8_t { committed_offsets, end_offsets };
+
+  // The strings must outlive the query.
+  struct Subject {
+    std::string_view group;
+    bool is_share = false;
+    std::vector<LoadSource> sources;
+  };
+
+  // `ready` is called once: after both responses, or by stop_waiting().
+  LoadQuery(Subject subject, Clock& clock, std::function<void()> ready);
+
+  InternalCall request(Part part) const;
+  void receive(Part part, OwnedAnswer answer);
+  bool waiting() const { return waiting_; }
+  std::int64_t due_ms() const { return started_ms_ + wait_ms; }
+  void stop_waiting();
+  // Requires that `ready` was called. What is missing or failed is -1.
+  std::vector<muster_load> loads(ProduceRates& rates) const;
+
+ private:
+  const Subject subject_;
+  Clock& clock_;
+  const std::int64_t started_ms_;
+  const std::function<void()> ready_;
+  std::mutex
+      mutex_;  // Guards writes to the members below. The responses are fixed from `ready` on.
+  std::atomic<bool> waiting_{true};
+  std::array<Buffer, 2> responses_;
+  std::size_t received_ = 0;
+  std::int64_t sampled_ms_ = 0;
+};
+
+}  // namespace muster::host
