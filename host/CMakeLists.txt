@@ -1,12 +1,12 @@
 # The host: one static library a folder, and main.cpp that wires them.
-foreach(folder config plugins observe runtime assignors dispatch net service cli)
+foreach(folder config plugins observe runtime assignors isolation dispatch net service cli)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()
 endforeach()
 
 add_executable(muster main.cpp service/serve.cpp)
-target_link_libraries(muster PRIVATE muster_host_cli muster_host_service muster_warnings)
+target_link_libraries(muster PRIVATE muster_host_cli muster_host_isolation muster_host_service muster_warnings)
 
 # What one thread allocates another gives back here, which glibc is slow at. Plugins get it with the process.
 find_library(JEMALLOC_LIBRARY jemalloc)

@@ -1,0 +1,61 @@
+// Runs assignors in supervised child processes (docs/isolation.md).
+//
+// Isolation sits below the plugin ABI: the rest of the host calls an ordinary assignor table, whose
+// callbacks forward to a child. They also return the process_... codes of assignors/assignor.hpp.
+#pragma once
+
+#include <muster/abi/host.h>
+#include <muster/abi/plugin.h>
+
+#include <chrono>
+#include <cstdint>
+#include <expected>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace muster::host {
+
+struct ProcessSettings {
+  // The default is the running binary, even after it was replaced on disk.
+  std::filesystem::path executable = "/proc/self/exe";
+  // Every new child loads this file. A path under /proc/self/ refers to the host's process.
+  std::filesystem::path library;
+  // Held as long as the assignor: the owner of the library's copy, or of the options table.
+  std::shared_ptr<const void> keep_alive;
+  // For one callback. A call that has to start a child first waits at most as long for that.
+  std::chrono::milliseconds deadline{10000};
+  // For loading the library and `create`.
+  std::chrono::milliseconds start_deadline{10000};
+  std::int64_t memory_mb = 1024;
+};
+
+[[nodiscard]] bool is_assignor_interface(std::string_view interface_id);
+
+// [control] Loads and checks the library in a child, and returns a copy of its descriptor. The
+// table of an assignor is a proxy with the same flags, which has validate_options if the original
+// does, and whose `create` fails. Other tables are NULL. The error does not name the library.
+[[nodiscard]] std::expected<std::shared_ptr<const muster_plugin>, std::string> describe_isolated(
+    const ProcessSettings& settings);
+
+struct IsolatedAssignor {
+  const void* table = nullptr;  // lives as long as `self`
+  std::shared_ptr<void> self;   // releasing it ends the children and does not wait for them
+};
+
+// [control] Starts the first child and creates the assignor in it. `exported` comes from
+// describe_isolated or from a mapped library, and is only read during the call. `host` and
+// `options` must outlive `self`. What a callback reads from `options`, also in `create`, is read on
+// the calling thread. The error is the bare cause.
+[[nodiscard]] std::expected<IsolatedAssignor, std::string> create_isolated(
+    const ProcessSettings& settings, const muster_export& exported, const muster_host& host,
+    const muster_options& options);
+
+// A child is started as `EXECUTABLE --isolated-child NAME`, and main then calls run_isolated_child.
+inline constexpr const char* isolated_child_flag = "--isolated-child";
+using LoadLibrary =
+    std::expected<const muster_plugin*, std::string> (*)(const std::filesystem::path& file);
+[[nodiscard]] int run_isolated_child(LoadLibrary load);
+
+}  // namespace muster::host
