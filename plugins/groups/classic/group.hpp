@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "roster.hpp"
@@ -33,6 +34,9 @@ struct InitialDelay {
   std::int32_t remaining_ms = 0;  // by which newcomers may still extend it
   bool extended = false;          // somebody has joined since it was set
 
+  static auto fields(auto& self) {
+    return std::tie(self.delay_ms, self.remaining_ms, self.extended);
+  }
   friend bool operator==(const InitialDelay&, const InitialDelay&) = default;
 };
 
@@ -46,6 +50,10 @@ struct Header {
   std::optional<std::string> leader;
   std::int64_t state_since_ms = -1;  // -1: unknown
 
+  static auto fields(auto& self) {
+    return std::tie(self.state, self.from_empty, self.initial_delay, self.generation,
+                    self.protocol_type, self.protocol_name, self.leader, self.state_since_ms);
+  }
   [[nodiscard]] bool is(GroupState other) const { return state == other; }
   [[nodiscard]] bool is_leader(std::string_view member) const { return leader == member; }
   // The record of a group that was made of another's: its assignments were never synced.

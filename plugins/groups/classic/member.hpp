@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 namespace muster::classic {
@@ -17,6 +18,7 @@ struct Protocol {
   std::string name;
   protocol::Buffer metadata;
 
+  static auto fields(auto& self) { return std::tie(self.name, self.metadata); }
   friend bool operator==(const Protocol&, const Protocol&) = default;
 };
 
@@ -31,6 +33,7 @@ struct Waiting {
   std::uint64_t token = 0;
   std::int16_t version = 0;
 
+  static auto fields(auto& self) { return std::tie(self.token, self.version); }
   friend bool operator==(const Waiting&, const Waiting&) = default;
 };
 
@@ -50,6 +53,11 @@ struct Member {
   std::optional<Waiting> join;
   std::optional<Waiting> sync;
 
+  static auto fields(auto& self) {
+    return std::tie(self.id, self.instance_id, self.client_id, self.client_host,
+                    self.rebalance_timeout_ms, self.session_timeout_ms, self.protocols,
+                    self.assignment, self.is_new, self.sync_pending, self.join, self.sync);
+  }
   // A member that waits for an answer is alive, except that a newcomer must come back in time.
   [[nodiscard]] bool is_heard() const { return !is_new && (join || sync); }
 

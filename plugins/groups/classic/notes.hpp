@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <variant>
 
 #include "group.hpp"
@@ -16,20 +17,25 @@ namespace muster::classic {
 
 struct HeaderNote {
   Header header;
+  static auto fields(auto& self) { return std::tie(self.header); }
 };
 struct MemberNote {
   Member member;  // as it is from now on
+  static auto fields(auto& self) { return std::tie(self.member); }
 };
 struct GoneNote {
   std::string member_id;
+  static auto fields(auto& self) { return std::tie(self.member_id); }
 };
 struct PendingNote {
   std::string member_id;
   bool is_pending = false;
+  static auto fields(auto& self) { return std::tie(self.member_id, self.is_pending); }
 };
 // All members at once.
 struct ChangeNote {
   Change change{};
+  static auto fields(auto& self) { return std::tie(self.change); }
 };
 // The requests that were parked when another protocol took the group over are answered.
 struct HandedOverNote {};

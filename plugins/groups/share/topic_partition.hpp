@@ -10,6 +10,7 @@
 #include <functional>
 #include <limits>
 #include <ranges>
+#include <tuple>
 
 namespace muster::share {
 
@@ -17,6 +18,7 @@ struct TopicPartition {
   protocol::Uuid topic_id;
   std::int32_t partition = 0;
 
+  static auto fields(auto& self) { return std::tie(self.topic_id, self.partition); }
   friend bool operator==(const TopicPartition&, const TopicPartition&) = default;
   friend std::strong_ordering operator<=>(const TopicPartition&, const TopicPartition&) = default;
 };

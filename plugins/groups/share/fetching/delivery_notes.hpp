@@ -3,13 +3,14 @@
 // Values, any thread.
 #pragma once
 
-#include <common/note_bytes.hpp>
+#include <common/note_codec.hpp>
 #include <muster/protocol/types.hpp>
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct SessionOpened {
   std::string member;
   std::uint64_t connection = 0;
   std::vector<TopicPartition> partitions;
+  static auto fields(auto& self) { return std::tie(self.member, self.connection, self.partitions); }
 };
 // A request with the session's epoch has come.
 struct SessionMoved {
@@ -30,39 +32,50 @@ struct SessionMoved {
   std::int32_t epoch = 0;  // of the next request
   std::vector<TopicPartition> added;
   std::vector<TopicPartition> forgotten;
+  static auto fields(auto& self) {
+    return std::tie(self.member, self.epoch, self.added, self.forgotten);
+  }
 };
 struct SessionNoted {
   std::string member;
   SessionAnswered answered;
+  static auto fields(auto& self) { return std::tie(self.member, self.answered); }
 };
 struct SessionClosed {
   std::string member;
+  static auto fields(auto& self) { return std::tie(self.member); }
 };
 
 // All sessions of the group that it opened are closed.
 struct ConnectionGone {
   std::uint64_t connection = 0;
+  static auto fields(auto& self) { return std::tie(self.connection); }
 };
 
 struct FetchWaits {
   std::uint64_t token = 0;
   WaitingFetch fetch;
+  static auto fields(auto& self) { return std::tie(self.token, self.fetch); }
 };
 struct FetchFailed {
   std::uint64_t token = 0;
   std::vector<PartitionResult> failed;
+  static auto fields(auto& self) { return std::tie(self.token, self.failed); }
 };
 // With all that it asked for.
 struct FetchDone {
   std::uint64_t token = 0;
+  static auto fields(auto& self) { return std::tie(self.token); }
 };
 
 struct CallMade {
   std::uint64_t token = 0;
   DeliveryCall call;
+  static auto fields(auto& self) { return std::tie(self.token, self.call); }
 };
 struct CallDone {
   std::uint64_t token = 0;
+  static auto fields(auto& self) { return std::tie(self.token); }
 };
 
 // A share partition is held here from now on.
@@ -70,18 +83,22 @@ struct LeaderMade {
   TopicPartition id;
   std::int64_t start_offset = 0;
   std::string topic = {};  // its name, for the metrics
+  static auto fields(auto& self) { return std::tie(self.id, self.start_offset, self.topic); }
 };
 // As the share partition writes its changes.
 struct LeaderChanged {
   TopicPartition id;
   protocol::Bytes changes;
+  static auto fields(auto& self) { return std::tie(self.id, self.changes); }
 };
 struct LeaderMeasured {
   TopicPartition id;
   std::int32_t record_bytes = 0;
+  static auto fields(auto& self) { return std::tie(self.id, self.record_bytes); }
 };
 struct LeaderDropped {
   TopicPartition id;
+  static auto fields(auto& self) { return std::tie(self.id); }
 };
 
 using DeliveryChange =
@@ -89,10 +106,8 @@ using DeliveryChange =
                  FetchWaits, FetchFailed, FetchDone, CallMade, CallDone, LeaderMade, LeaderChanged,
                  LeaderMeasured, LeaderDropped>;
 
-struct DeliveryNote {
-  std::string_view group;
-  DeliveryChange change;
-};
+using DeliveryCodec = groups::NoteCodec<DeliveryChange, 32>;
+using DeliveryNote = DeliveryCodec::Decoded;
 
 groups::NoteBytes to_bytes(std::string_view group, const DeliveryChange& change);
 

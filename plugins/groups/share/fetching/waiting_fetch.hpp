@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "topic_partition.hpp"
@@ -17,6 +18,7 @@ struct PartitionResult {
   TopicPartition id;
   protocol::Error error = protocol::Error::none;
 
+  static auto fields(auto& self) { return std::tie(self.id, self.error); }
   friend bool operator==(const PartitionResult&, const PartitionResult&) = default;
 };
 
@@ -29,6 +31,10 @@ struct FetchLimits {
   std::int32_t batch_size = 0;
   bool exact = false;  // never a record more than max_records
 
+  static auto fields(auto& self) {
+    return std::tie(self.deadline_ms, self.min_bytes, self.max_bytes, self.max_records,
+                    self.batch_size, self.exact);
+  }
   friend bool operator==(const FetchLimits&, const FetchLimits&) = default;
 };
 
@@ -44,6 +50,10 @@ struct WaitingFetch {
   std::vector<PartitionResult> failed;     // of these, or beside them
   std::vector<PartitionResult> acknowledged;
 
+  static auto fields(auto& self) {
+    return std::tie(self.member, self.connection, self.version, self.session_epoch, self.is_refused,
+                    self.since_ms, self.limits, self.partitions, self.failed, self.acknowledged);
+  }
   friend bool operator==(const WaitingFetch&, const WaitingFetch&) = default;
 };
 
@@ -57,6 +67,7 @@ struct PartitionRead {
   TopicPartition id;
   std::int64_t offset = 0;  // that is asked for; of a Fetch only
 
+  static auto fields(auto& self) { return std::tie(self.id, self.offset); }
   friend bool operator==(const PartitionRead&, const PartitionRead&) = default;
 };
 
@@ -67,6 +78,9 @@ struct DeliveryCall {
   std::vector<PartitionRead> reads;
   std::int64_t since_ms = 0;
 
+  static auto fields(auto& self) {
+    return std::tie(self.kind, self.fetch, self.reads, self.since_ms);
+  }
   friend bool operator==(const DeliveryCall&, const DeliveryCall&) = default;
 };
 

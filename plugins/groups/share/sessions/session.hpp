@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <limits>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "topic_partition.hpp"
@@ -34,6 +35,7 @@ struct SessionAnswered {
   std::vector<TopicPartition> failed;     // owed from now on
   std::vector<TopicPartition> named;      // owed no more
 
+  static auto fields(auto& self) { return std::tie(self.delivered, self.failed, self.named); }
   [[nodiscard]] bool empty() const { return delivered.empty() && failed.empty() && named.empty(); }
   friend bool operator==(const SessionAnswered&, const SessionAnswered&) = default;
 };

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <cstring>
 #include <span>
+#include <tuple>
 #include <vector>
 
 namespace muster::groups {
@@ -18,6 +19,7 @@ struct TopicId {
   std::int64_t high = 0;
   std::int64_t low = 0;
 
+  static auto fields(auto& self) { return std::tie(self.high, self.low); }
   // `Id` is the codec's Uuid or the SDK's: both hold 16 bytes as on the wire.
   template <class Id>
   static TopicId of(const Id& id) {
@@ -56,6 +58,7 @@ struct TopicPartition {
   TopicId topic;
   std::int32_t partition = 0;
 
+  static auto fields(auto& self) { return std::tie(self.topic, self.partition); }
   friend bool operator==(const TopicPartition&, const TopicPartition&) = default;
   friend auto operator<=>(const TopicPartition&, const TopicPartition&) = default;
 };
