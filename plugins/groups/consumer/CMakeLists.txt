@@ -3,9 +3,9 @@ muster_add_plugin(consumer
   ID org.muster.consumer-group
   VERSION 0.1.0
   SOURCES
-    bodies.cpp draft.cpp facet.cpp keys.cpp notes.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp
+    bodies.cpp draft.cpp facet.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp
     shard.cpp shard_facet.cpp
-    assignment/advance.cpp assignment/assignor_view.cpp assignment/claims.cpp assignment/ownership.cpp
+    assignment/advance.cpp assignment/claims.cpp assignment/ownership.cpp
     assignment/reconcile.cpp assignment/target.cpp
     classic/classic_answers.cpp classic/classic_join.cpp classic/classic_member.cpp classic/downgrade.cpp
     classic/embedded_protocol.cpp classic/upgrade.cpp

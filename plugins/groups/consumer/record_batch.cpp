@@ -2,19 +2,13 @@
 #include "record_batch.hpp"
 
 #include <muster/protocol/codec.hpp>
-#include <muster/protocol/records/consumer_group_current_member_assignment_key.hpp>
 #include <muster/protocol/records/consumer_group_current_member_assignment_value.hpp>
-#include <muster/protocol/records/consumer_group_member_metadata_key.hpp>
 #include <muster/protocol/records/consumer_group_member_metadata_value.hpp>
-#include <muster/protocol/records/consumer_group_metadata_key.hpp>
 #include <muster/protocol/records/consumer_group_metadata_value.hpp>
 #include <muster/protocol/records/consumer_group_partition_metadata_key.hpp>
 #include <muster/protocol/records/consumer_group_regular_expression_key.hpp>
 #include <muster/protocol/records/consumer_group_regular_expression_value.hpp>
-#include <muster/protocol/records/consumer_group_target_assignment_member_key.hpp>
 #include <muster/protocol/records/consumer_group_target_assignment_member_value.hpp>
-#include <muster/protocol/records/consumer_group_target_assignment_metadata_key.hpp>
-#include <muster/protocol/records/consumer_group_target_assignment_metadata_value.hpp>
 #include <muster/protocol/records/group_metadata_key.hpp>
 
 #include <bit>
@@ -77,11 +71,6 @@ void RecordBatch::target(std::string_view member, const Partitions& target) {
       TargetValue{to_grouped<TargetValue::TopicPartition>(target)});
 }
 
-void RecordBatch::target_metadata(std::int32_t epoch, std::int64_t timestamp_ms) {
-  put(protocol::ConsumerGroupTargetAssignmentMetadataKey{group_},
-      protocol::ConsumerGroupTargetAssignmentMetadataValue{epoch, timestamp_ms});
-}
-
 void RecordBatch::current(std::string_view member, const CurrentAssignment& current) {
   CurrentValue value;
   value.member_epoch = current.epoch;
@@ -98,12 +87,6 @@ void RecordBatch::regex(std::string_view regex, const ResolvedRegex& resolved) {
   value.version = resolved.version;
   value.timestamp = resolved.timestamp;
   put(protocol::ConsumerGroupRegularExpressionKey{group_, regex}, value);
-}
-
-void RecordBatch::remove_member(std::string_view member) {
-  remove(protocol::ConsumerGroupCurrentMemberAssignmentKey{group_, member});
-  remove(protocol::ConsumerGroupTargetAssignmentMemberKey{group_, member});
-  remove(protocol::ConsumerGroupMemberMetadataKey{group_, member});
 }
 
 void RecordBatch::remove_regex(std::string_view regex) {

@@ -3,6 +3,12 @@
 #pragma once
 
 #include <common/record_batch.hpp>
+#include <muster/protocol/records/consumer_group_current_member_assignment_key.hpp>
+#include <muster/protocol/records/consumer_group_member_metadata_key.hpp>
+#include <muster/protocol/records/consumer_group_metadata_key.hpp>
+#include <muster/protocol/records/consumer_group_target_assignment_member_key.hpp>
+#include <muster/protocol/records/consumer_group_target_assignment_metadata_key.hpp>
+#include <muster/protocol/records/consumer_group_target_assignment_metadata_value.hpp>
 #include <muster/protocol/records/group_metadata_value.hpp>
 
 #include <cstdint>
@@ -12,19 +18,26 @@
 
 namespace muster::consumer {
 
-class RecordBatch : public groups::RecordBatch {
+struct RecordTypes {
+  static constexpr std::string_view name = "consumer";
+  using GroupKey = protocol::ConsumerGroupMetadataKey;
+  using MemberKey = protocol::ConsumerGroupMemberMetadataKey;
+  using CurrentKey = protocol::ConsumerGroupCurrentMemberAssignmentKey;
+  using TargetKey = protocol::ConsumerGroupTargetAssignmentMemberKey;
+  using TargetMetadataKey = protocol::ConsumerGroupTargetAssignmentMetadataKey;
+  using TargetMetadataValue = protocol::ConsumerGroupTargetAssignmentMetadataValue;
+};
+
+class RecordBatch : public groups::MemberRecords<RecordTypes> {
  public:
-  explicit RecordBatch(std::string_view group) : groups::RecordBatch(group) {}
+  using MemberRecords::MemberRecords;
 
   void member_metadata(std::string_view member, const MemberMetadata& metadata);
   void group_epoch(std::int32_t epoch, std::uint64_t metadata_hash);
   void target(std::string_view member, const Partitions& target);
-  void target_metadata(std::int32_t epoch, std::int64_t timestamp_ms);
   void current(std::string_view member, const CurrentAssignment& current);
   void regex(std::string_view regex, const ResolvedRegex& resolved);
 
-  // In the order Kafka removes a member: what it holds, what it is meant to hold, itself.
-  void remove_member(std::string_view member);
   void remove_regex(std::string_view regex);
   void remove_partition_metadata();
   void remove_target_metadata();

@@ -6,7 +6,6 @@
 #include <set>
 
 #include "assignment/advance.hpp"
-#include "assignment/assignor_view.hpp"
 #include "classic/classic_join.hpp"
 #include "classic/classic_member.hpp"
 #include "consumer_groups.hpp"
@@ -25,14 +24,6 @@ Shard::Shard(ConsumerGroups& plugin, sdk::ShardHost host)
 
 void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
   state_.replay(replayed, directory);
-}
-
-const Group& Shard::existing(std::string_view group) const {
-  const Group* found = state_.find(group);
-  if (found == nullptr) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown consumer group ", group));
-  }
-  return *found;
 }
 
 void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const {
@@ -82,14 +73,6 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
 
 namespace {
 
-// Its newest heartbeat waits for the assignor.
-bool is_waiting(const Group& group, std::string_view member_id) {
-  return std::ranges::any_of(group.waiting, [&](const auto& entry) {
-    const WaitingHeartbeat& waiting = entry.second;
-    return waiting.member_id == member_id && waiting.member_epoch != overtaken_epoch;
-  });
-}
-
 // Timers may fire late. What a classic member was to do in time it need not do as another one.
 bool is_still_due(const Group& group, const TimerKey& key, const Member& member) {
   const bool is_classic = member.metadata.classic.has_value();
@@ -99,7 +82,7 @@ bool is_still_due(const Group& group, const TimerKey& key, const Member& member)
              member.current.epoch != static_leave_epoch;
     case Timer::join: return is_classic && group.asked_to_rejoin().contains(key.member);
     case Timer::sync: return is_classic;
-    case Timer::session: break;
+    default: break;
   }
   return true;
 }
@@ -109,64 +92,32 @@ std::string_view reason(Timer timer) {
     case Timer::rebalance: return "it did not revoke its partitions in time";
     case Timer::join: return "it did not rejoin in time";
     case Timer::sync: return "it did not fetch its assignment in time";
-    case Timer::session: break;
+    default: break;
   }
   return "its session expired";
 }
 
 }  // namespace
 
-void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
-  const auto key = parse_timer_key(text);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown timer key");
-  const Group* group = state_.find(key->group);
-  const Member* member = group == nullptr ? nullptr : group->find_member(key->member);
-  if (member == nullptr) return;
-  const Timer timer = key->timer;
-  if (!is_still_due(*group, *key, *member)) return;
-  if (timer != Timer::session && is_waiting(*group, key->member)) {
-    // What it has revoked may be said in there and is looked at once the wait is over.
-    return decision.timer(text, std::max(settings_.assignor_wait_ms(), 1U));
-  }
-  host_.info("group ", key->group, ": member ", key->member, " is removed: ", reason(timer));
-  const Context context = this->context();
-  Draft draft(context, key->group, *group);
-  remove_members(draft, {key->member});
-  draft.emit(decision);
-}
-
-void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
-  const std::string* id = state_.waiting_at(token);
-  if (id == nullptr) return;  // its group is gone; the host refuses it
-  const Context context = this->context();
-  Draft draft(context, *id, existing(*id));
-  answer_waiting(draft, token, nullptr);
-  draft.emit(decision);
+void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
+  const Member* member = draft.group.find_member(key.member);
+  if (member == nullptr || !is_still_due(draft.group, key, *member)) return;
+  if (draft.times_out(key, reason(key.timer))) remove_members(draft, {key.member});
 }
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
-  const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
-  const Group& group = existing(key->group);
+  const groups::OffloadKey key = groups::parse_offload_key(task.key);
+  const Group& group = existing(key.group);
   const Context context = this->context();
-  if (key->offload == Offload::regex) return out.bytes(regex_input(context, key->group, group));
-  out.partitions(AssignorView(key->group, group, context.metadata()).table());
+  if (key.offload == Offload::regex) return out.bytes(regex_input(context, key.group, group));
+  write_view(key.group, group, context.metadata(), out);
 }
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
-  const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
-  const Group* group = state_.find(key->group);
-  if (group == nullptr) return;  // gone meanwhile
-  const Context context = this->context();
-  Draft draft(context, key->group, *group);
-  if (key->offload == Offload::regex) {
-    on_matches(result, draft);
-  } else {
-    on_assignment(task, result, draft);
-  }
-  draft.emit(decision);
+  const groups::OffloadKey key = groups::parse_offload_key(task.key);
+  if (key.offload != Offload::regex) return ShardCore::on_task(task, result, decision);
+  edit(key.group, decision, [&](Draft& draft) { on_matches(result, draft); });
 }
 
 void Shard::on_matches(const sdk::TaskResult& result, Draft& draft) const {
@@ -175,52 +126,15 @@ void Shard::on_matches(const sdk::TaskResult& result, Draft& draft) const {
   host_.warn("group ", draft.group_id, ": cannot resolve its regular expression subscriptions");
 }
 
-// A result is used if it is newer than the target the group has, even if the group has moved on
-// since. The group keeps its last good assignment where an assignor fails.
-void Shard::on_assignment(const sdk::Task& task, const sdk::TaskResult& result,
-                          Draft& draft) const {
-  const auto epoch = static_cast<std::int32_t>(task.epoch);
-  if (draft.notes.asked_epoch == 0 || epoch > draft.notes.asked_epoch) return;
-  if (result.ok() && is_of_former_group(draft.group, epoch, result.partitions())) return;
-  const bool is_last = epoch == draft.notes.asked_epoch;
-  if (is_last) draft.notes.asked_epoch = 0;
-  NewTargets targets;
-  std::optional<NewAssignment> assignment;
-  if (!result.ok()) {
-    draft.notes.assignor_failed_at_ms = draft.context.monotonic_ms();
-    host_.error("group ", draft.group_id, ": no assignment was computed for epoch ", epoch, " by '",
-                task.kind, "'; keeping the previous assignment");
-  } else if (epoch > draft.group.assignment_epoch) {
-    draft.notes.assignor_failed_at_ms = 0;
-    targets = apply_assignment(draft, epoch, result.partitions());
-    assignment.emplace(NewAssignment{epoch, targets});
-  }
-  for (const auto& [token, waiting] : draft.group.waiting) {
-    const bool waits_for_more = waiting.wanted_epoch > epoch && !is_last;
-    if (!waits_for_more) answer_waiting(draft, token, assignment ? &*assignment : nullptr);
-  }
-}
-
 void Shard::on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
                         sdk::Decision& decision) const {
-  bool has_new = false;
-  std::set<std::string_view> stale;
-  for (const sdk::TopicChange& change : changes) {
-    has_new = has_new || change.what == sdk::Change::created;
-    if (const auto* groups = state_.groups_by_topic().find(change.name)) {
-      stale.insert(groups->begin(), groups->end());
-    }
+  const auto is_new = [](const sdk::TopicChange& one) { return one.what == sdk::Change::created; };
+  if (std::any_of(changes.begin(), changes.end(), is_new)) {
+    const NewTopicsNote note{static_cast<std::int64_t>(metadata.version())};
+    groups::emit(decision, Notes::encode({}, note));
   }
-  if (has_new) {
-    const groups::NoteBytes note =
-        to_bytes(NewTopicsNote{static_cast<std::int64_t>(metadata.version())});
-    decision.note(note.key, *note.value);
-  }
-  const Context context = this->context();
-  for (const std::string_view id : stale) {
-    Draft draft(context, id, existing(id));
-    draft.notes.refresh_wanted = true;
-    draft.emit(decision);
+  for (const std::string_view id : groups_reading(changes)) {
+    edit(id, decision, [](Draft& draft) { draft.notes.refresh_wanted = true; });
   }
 }
 

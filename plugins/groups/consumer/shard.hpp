@@ -2,6 +2,7 @@
 // host's shard; every slot but replay only reads. [shard]
 #pragma once
 
+#include <common/shard_core.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include <cstdint>
@@ -17,7 +18,7 @@ namespace muster::consumer {
 
 class ConsumerGroups;
 
-class Shard {
+class Shard : public groups::ShardCore<Shard, Draft> {
  public:
   Shard(ConsumerGroups& plugin, sdk::ShardHost host);
 
@@ -25,8 +26,6 @@ class Shard {
 
   void on_loaded(sdk::Decision& decision) const;
   void decide(const sdk::Request& request, sdk::Decision& decision) const;
-  void on_timer(std::string_view key, sdk::Decision& decision) const;
-  void on_expired(std::uint64_t token, sdk::Decision& decision) const;
   void task_input(const sdk::Task& task, sdk::InputSink& out) const;
   void on_task(const sdk::Task& task, const sdk::TaskResult& result, sdk::Decision& decision) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
@@ -41,14 +40,15 @@ class Shard {
   bool subscribes(std::string_view group, std::string_view topic) const;
   std::int16_t remove(std::string_view group, sdk::Decision& decision) const;
   sdk::Expiry expires(std::string_view group) const;
-  void export_group(std::string_view group, sdk::Decision& decision, sdk::RecordSink& out) const;
 
  private:
-  [[nodiscard]] Context context() const { return {state_, settings_, host_, shard_, rebalances_}; }
-  // Throws for a group that is not ours: the host asks only about those that are.
-  [[nodiscard]] const Group& existing(std::string_view group) const;
+  friend ShardCore;
+
+  [[nodiscard]] Context context() const {
+    return {{host_, shard_, rebalances_}, state_, settings_};
+  }
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
-  void on_assignment(const sdk::Task& task, const sdk::TaskResult& result, Draft& draft) const;
+  static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
   void on_matches(const sdk::TaskResult& result, Draft& draft) const;
 
   const Settings& settings_;

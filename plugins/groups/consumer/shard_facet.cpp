@@ -40,32 +40,20 @@ sdk::Expiry Shard::expires(std::string_view group) const {
   return {.when = sdk::Expiry::When::from_commit, .from_ms = 0, .unsubscribed_only = true};
 }
 
-void Shard::export_group(std::string_view id, sdk::Decision&, sdk::RecordSink& out) const {
-  RecordBatch records(id);
-  records.whole_group(existing(id));
-  records.emit(out);
-}
-
 void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {
   groups::Digest digest;
+  add_groups(digest, part);
   for (const auto& [id, group] : state_.groups()) {
-    digest.add(id);
     if (part == sdk::Digest::durable) {
-      RecordBatch records(id);
-      records.whole_group(*group);
-      digest.add(records);
       digest.add(group->has_partition_metadata ? "4" : "");
       continue;
     }
-    digest.add(to_bytes(GroupNote{id, group->notes}));
-    for (const auto& [token, waiting] : group->waiting) {
-      digest.add(to_bytes(WaitingNote{id, token, waiting}));
-    }
     for (const std::string& member : group->asked_to_rejoin()) {
-      digest.add(to_bytes(RejoinNote{id, member, true}));
+      digest.add(Notes::encode(id, RejoinNote{member, true}));
     }
   }
-  if (part == sdk::Digest::noted) digest.add(to_bytes(NewTopicsNote{state_.new_topics_version()}));
+  if (part == sdk::Digest::noted)
+    digest.add(Notes::encode({}, NewTopicsNote{state_.new_topics_version()}));
   digest.write(out);
 }
 

@@ -4,10 +4,10 @@ muster_add_plugin(share
   ID org.muster.share-group
   VERSION 0.1.0
   SOURCES
-    bodies.cpp draft.cpp keys.cpp notes.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp
+    bodies.cpp draft.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp
     shard.cpp shard_facet.cpp
 
-    membership/advance.cpp membership/answer.cpp membership/assignor_view.cpp
+    membership/advance.cpp membership/answer.cpp
     membership/describe.cpp membership/group.cpp membership/heartbeat.cpp
     membership/initialising.cpp membership/leave.cpp membership/state_partitions.cpp
     membership/target.cpp membership/validate.cpp

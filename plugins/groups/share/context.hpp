@@ -1,7 +1,7 @@
 // What every decision of a shard reads. Borrowed; good for one slot. [shard]
 #pragma once
 
-#include <common/timing.hpp>
+#include <common/draft_core.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include "settings.hpp"
@@ -10,18 +10,13 @@
 
 namespace muster::share {
 
-struct Context {
+using groups::Offload;
+using groups::Timer;
+using groups::TimerKey;
+
+struct Context : groups::CallbackContext {
   const State& state;
   const Settings& settings;
-  const sdk::Host& host;
-  const sdk::ShardHost& shard;
-  const sdk::Metric& rebalances;
-  groups::CallbackTime time{};
-
-  // Wall time, for timestamps only. Durations use monotonic_ms().
-  [[nodiscard]] std::int64_t now_ms() const { return shard.now_ms(); }
-  [[nodiscard]] std::int64_t monotonic_ms() const { return time.monotonic_ms(host); }
-  [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
   [[nodiscard]] StateContext stored() const {
     return {state.stored(), host, metadata(), {settings.updates_per_snapshot(), now_ms()}};
   }

@@ -2,7 +2,7 @@
 // finds a reason to refuse leaves no trace. Owner: one slot. [shard]
 #pragma once
 
-#include <common/effects.hpp>
+#include <common/group_draft.hpp>
 
 #include <cstdint>
 #include <string>
@@ -11,43 +11,30 @@
 #include <vector>
 
 #include "context.hpp"
-#include "keys.hpp"
 #include "record_batch.hpp"
 
 namespace muster::share {
 
-class Draft {
+class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
  public:
-  Draft(const Context& context, std::string_view group_id, const Group& group);
+  using GroupDraft::GroupDraft;
 
-  const Context& context;
-  const std::string group_id;
-  const Group& group;  // as replayed
-  GroupNotes notes;    // as they will be
-  RecordBatch records;
-
-  [[nodiscard]] std::int32_t epoch() const { return epoch_; }
+  [[nodiscard]] std::int32_t epoch() const override { return epoch_; }
   // The group epoch moves on: a new assignment is due.
   void bump(std::uint64_t metadata_hash);
   // The hash if the group subscribed to this.
   [[nodiscard]] std::uint64_t hash_after(const groups::SubscriptionChange& change) const;
 
-  void start_timer(Timer timer, std::string_view member, std::uint32_t after_ms);
-  void cancel_timer(Timer timer, std::string_view member);
-  void start_session(std::string_view member);
-  void ask_assignor();
-  void park(std::uint64_t token, std::uint32_t deadline_ms, WaitingHeartbeat waiting);
-  // A later heartbeat of the member came: its waiting ones are answered, but change nothing.
-  void overtake_waiting(std::string_view member_id);
-  // The heartbeat parked under this token waits no more.
-  void complete(std::uint64_t token, protocol::Buffer body);
-
-  void emit(sdk::Decision& decision) const;
+  void answer(std::uint64_t token) override;
 
  private:
-  std::int32_t epoch_;
-  groups::Effects effects_;
-  std::vector<std::pair<std::uint64_t, std::optional<WaitingHeartbeat>>> waiting_;
+  // These are defined in membership/target.cpp.
+  [[nodiscard]] std::string_view wanted_assignor() const override;
+  [[nodiscard]] groups::Fit fit(std::int32_t run_epoch,
+                                const sdk::TaskResult& result) const override;
+  void write_targets(const sdk::TaskResult& result) override;
+
+  std::int32_t epoch_ = group.epoch;
 };
 
 }  // namespace muster::share

@@ -1,17 +1,11 @@
 // Records in Kafka's formats, version 0 each. [shard]
 #include "record_batch.hpp"
 
-#include <muster/protocol/records/share_group_current_member_assignment_key.hpp>
 #include <muster/protocol/records/share_group_current_member_assignment_value.hpp>
-#include <muster/protocol/records/share_group_member_metadata_key.hpp>
 #include <muster/protocol/records/share_group_member_metadata_value.hpp>
-#include <muster/protocol/records/share_group_metadata_key.hpp>
 #include <muster/protocol/records/share_group_metadata_value.hpp>
 #include <muster/protocol/records/share_group_state_partition_metadata_key.hpp>
-#include <muster/protocol/records/share_group_target_assignment_member_key.hpp>
 #include <muster/protocol/records/share_group_target_assignment_member_value.hpp>
-#include <muster/protocol/records/share_group_target_assignment_metadata_key.hpp>
-#include <muster/protocol/records/share_group_target_assignment_metadata_value.hpp>
 
 #include <bit>
 
@@ -52,11 +46,6 @@ void RecordBatch::target(std::string_view member, const groups::Partitions& targ
       TargetValue{groups::to_grouped<TargetValue::TopicPartition>(target)});
 }
 
-void RecordBatch::target_metadata(std::int32_t epoch, std::int64_t timestamp_ms) {
-  put(TargetMetadataKey{group_},
-      protocol::ShareGroupTargetAssignmentMetadataValue{epoch, timestamp_ms});
-}
-
 void RecordBatch::current(std::string_view member, const CurrentAssignment& current) {
   CurrentValue value;
   value.member_epoch = current.epoch;
@@ -68,12 +57,6 @@ void RecordBatch::current(std::string_view member, const CurrentAssignment& curr
 
 void RecordBatch::state_partitions(const StatePartitions& state) {
   put(StateKey{group_}, to_value(state));
-}
-
-void RecordBatch::remove_member(std::string_view member) {
-  remove(CurrentKey{group_, member});
-  remove(TargetKey{group_, member});
-  remove(MemberKey{group_, member});
 }
 
 void RecordBatch::whole_group(const Group& group) {

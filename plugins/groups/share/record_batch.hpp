@@ -3,6 +3,12 @@
 #pragma once
 
 #include <common/record_batch.hpp>
+#include <muster/protocol/records/share_group_current_member_assignment_key.hpp>
+#include <muster/protocol/records/share_group_member_metadata_key.hpp>
+#include <muster/protocol/records/share_group_metadata_key.hpp>
+#include <muster/protocol/records/share_group_target_assignment_member_key.hpp>
+#include <muster/protocol/records/share_group_target_assignment_metadata_key.hpp>
+#include <muster/protocol/records/share_group_target_assignment_metadata_value.hpp>
 
 #include <cstdint>
 #include <string_view>
@@ -11,19 +17,25 @@
 
 namespace muster::share {
 
-class RecordBatch : public groups::RecordBatch {
+struct RecordTypes {
+  static constexpr std::string_view name = "share";
+  using GroupKey = protocol::ShareGroupMetadataKey;
+  using MemberKey = protocol::ShareGroupMemberMetadataKey;
+  using CurrentKey = protocol::ShareGroupCurrentMemberAssignmentKey;
+  using TargetKey = protocol::ShareGroupTargetAssignmentMemberKey;
+  using TargetMetadataKey = protocol::ShareGroupTargetAssignmentMetadataKey;
+  using TargetMetadataValue = protocol::ShareGroupTargetAssignmentMetadataValue;
+};
+
+class RecordBatch : public groups::MemberRecords<RecordTypes> {
  public:
-  explicit RecordBatch(std::string_view group) : groups::RecordBatch(group) {}
+  using MemberRecords::MemberRecords;
 
   void member_metadata(std::string_view member, const MemberMetadata& metadata);
   void group_epoch(std::int32_t epoch, std::uint64_t metadata_hash);
   void target(std::string_view member, const groups::Partitions& target);
-  void target_metadata(std::int32_t epoch, std::int64_t timestamp_ms);
   void current(std::string_view member, const CurrentAssignment& current);
   void state_partitions(const StatePartitions& state);
-
-  // In the order Kafka removes a member: what it has, what it is meant to have, itself.
-  void remove_member(std::string_view member);
 
   // A whole group as if written now, and its tombstones; in Kafka's order.
   void whole_group(const Group& group);

@@ -1,6 +1,7 @@
 // Reading the options, and the checks between them that Kafka makes at start. Any thread.
 #include "settings.hpp"
 
+#include <muster/abi/share_assignor.h>
 #include <common/settings_checks.hpp>
 
 #include <vector>
@@ -10,21 +11,6 @@ namespace {
 
 constexpr std::string_view prefix = "group.share.";
 
-// Kafka's class name stands for the assignor that Muster ships under Kafka's short name.
-std::string_view short_name(std::string_view assignor) {
-  if (assignor == "org.apache.kafka.coordinator.group.assignor.SimpleAssignor") return "simple";
-  return assignor;
-}
-
-std::string read_assignor(const sdk::Options& options) {
-  const auto names = sdk::ListOption(options, "group.share.assignors")();
-  const std::vector<std::string_view> all(names.begin(), names.end());
-  groups::require(
-      all.size() == 1,
-      sdk::text("group.share.assignors must contain exactly one assignor, but found ", all.size()));
-  return std::string(short_name(all.front()));
-}
-
 std::int64_t int64(const sdk::Options& options, std::string_view name) {
   return sdk::Int64Option(options, name)();
 }
@@ -32,20 +18,15 @@ std::int64_t int64(const sdk::Options& options, std::string_view name) {
 }  // namespace
 
 Settings::Settings(const sdk::Options& options)
-    : feature_level_(options, "share.version"),
-      max_size_(int64(options, "group.share.max.size")),
+    : GroupSettings(options, {"share", MUSTER_IFACE_SHARE_ASSIGNOR}),
+      feature_level_(options, "share.version"),
       max_share_sessions_(int64(options, "group.share.max.share.sessions")),
       initialize_retry_ms_(int64(options, "group.share.initialize.retry.interval.ms")),
       updates_per_snapshot_(static_cast<std::int32_t>(
           int64(options, "share.coordinator.snapshot.update.records.per.snapshot"))),
-      assignor_wait_ms_(static_cast<std::uint32_t>(int64(options, "assignor.wait.ms"))),
-      assignor_(read_assignor(options)),
       dead_letter_prefix_(sdk::StringOption(options, "errors.deadletterqueue.topic.name.prefix")()),
       creates_dead_letter_topics_(
           sdk::BoolOption(options, "errors.deadletterqueue.auto.create.topics.enable")()),
-      session_timeout_(options, "share.session.timeout.ms"),
-      heartbeat_interval_(options, "share.heartbeat.interval.ms"),
-      assignment_interval_(options, "share.assignment.interval.ms"),
       lock_duration_(options, "share.record.lock.duration.ms"),
       delivery_count_limit_(options, "share.delivery.count.limit"),
       max_record_locks_(options, "share.partition.max.record.locks"),
@@ -54,18 +35,15 @@ Settings::Settings(const sdk::Options& options)
       renew_enabled_(options, "share.renew.acknowledge.enable"),
       dead_letter_topic_(options, "errors.deadletterqueue.topic.name"),
       copies_dead_letters_(options, "errors.deadletterqueue.copy.record.enable") {
+  groups::require(assignors().size() == 1,
+                  sdk::text("group.share.assignors must contain exactly one assignor, but found ",
+                            assignors().size()));
   for (const std::string_view what :
        {"heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms",
         "delivery.count.limit", "partition.max.record.locks", "record.lock.duration.ms"}) {
     groups::check_bounds(options, prefix, what);
   }
   groups::at_least(options, "group.share.max.share.sessions", "group.share.max.size");
-}
-
-std::string_view Settings::assignor_name() const {
-  const std::string_view configured = assignor_;
-  const std::size_t slash = configured.rfind('/');
-  return slash == std::string_view::npos ? configured : configured.substr(slash + 1);
 }
 
 bool Settings::is_read_committed(std::string_view group) const {

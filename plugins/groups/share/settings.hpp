@@ -2,6 +2,7 @@
 // process; group-scope ones are asked for each time. Any thread.
 #pragma once
 
+#include <common/group_settings.hpp>
 #include <muster/sdk/options.hpp>
 
 #include <cstdint>
@@ -10,34 +11,19 @@
 
 namespace muster::share {
 
-class Settings {
+class Settings : public groups::GroupSettings {
  public:
   explicit Settings(const sdk::Options& options);
 
   [[nodiscard]] bool enabled() const { return feature_level_() >= 1; }
   [[nodiscard]] bool has_dead_letters() const { return feature_level_() >= 2; }
-  [[nodiscard]] std::int64_t max_size() const { return max_size_; }
   [[nodiscard]] std::int64_t max_share_sessions() const { return max_share_sessions_; }
   [[nodiscard]] std::int64_t initialize_retry_ms() const { return initialize_retry_ms_; }
   // 0: every write is a snapshot.
   [[nodiscard]] std::int32_t updates_per_snapshot() const { return updates_per_snapshot_; }
-  // How long a heartbeat waits for the assignor it asked for; 0: not at all.
-  [[nodiscard]] std::uint32_t assignor_wait_ms() const { return assignor_wait_ms_; }
-  // As configured, and what clients and tools call it.
-  [[nodiscard]] std::string_view assignor() const { return assignor_; }
-  [[nodiscard]] std::string_view assignor_name() const;
   [[nodiscard]] std::string_view dead_letter_prefix() const { return dead_letter_prefix_; }
   [[nodiscard]] bool creates_dead_letter_topics() const { return creates_dead_letter_topics_; }
 
-  [[nodiscard]] std::uint32_t session_timeout_ms(std::string_view group) const {
-    return static_cast<std::uint32_t>(session_timeout_(group));
-  }
-  [[nodiscard]] std::int32_t heartbeat_interval_ms(std::string_view group) const {
-    return static_cast<std::int32_t>(heartbeat_interval_(group));
-  }
-  [[nodiscard]] std::int64_t assignment_interval_ms(std::string_view group) const {
-    return assignment_interval_(group);
-  }
   [[nodiscard]] std::int32_t lock_duration_ms(std::string_view group) const {
     return static_cast<std::int32_t>(lock_duration_(group));
   }
@@ -63,17 +49,11 @@ class Settings {
 
  private:
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
-  std::int64_t max_size_;
   std::int64_t max_share_sessions_;
   std::int64_t initialize_retry_ms_;
   std::int32_t updates_per_snapshot_;
-  std::uint32_t assignor_wait_ms_;
-  std::string assignor_;
   std::string dead_letter_prefix_;
   bool creates_dead_letter_topics_;
-  sdk::Int64Option session_timeout_;
-  sdk::Int64Option heartbeat_interval_;
-  sdk::Int64Option assignment_interval_;
   sdk::Int64Option lock_duration_;
   sdk::Int64Option delivery_count_limit_;
   sdk::Int64Option max_record_locks_;

@@ -15,7 +15,6 @@
 #include "fetching/share_fetch.hpp"
 #include "fetching/topics_gone.hpp"
 #include "membership/advance.hpp"
-#include "membership/assignor_view.hpp"
 #include "membership/describe.hpp"
 #include "membership/heartbeat.hpp"
 #include "membership/initialising.hpp"
@@ -43,14 +42,6 @@ DeliveryContext Shard::delivery() const {
 
 void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
   state_.replay(replayed, directory);
-}
-
-const Group& Shard::existing(std::string_view group) const {
-  const Group* found = state_.find(group);
-  if (found == nullptr) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown share group ", group));
-  }
-  return *found;
 }
 
 // Sessions start anew, and what was to get its state when the shard was lost gets it now.
@@ -96,34 +87,18 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   if (const auto timer = parse_letters_timer(text)) {
     return on_letter_timer(delivery(), *timer, decision);
   }
-  const auto key = parse_timer_key(text);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown timer key");
-  const Group* group = state_.find(key->group);
-  if (group == nullptr) return;
-  if (key->timer == Timer::session) return on_session_expired(*key, *group, decision);
-  const Context context = this->context();
-  Draft draft(context, key->group, *group);
-  give_state(draft, decision);
-  draft.emit(decision);
+  ShardCore::on_timer(text, decision);
 }
 
-void Shard::on_session_expired(const TimerKey& key, const Group& group,
-                               sdk::Decision& decision) const {
-  if (group.find_member(key.member) == nullptr) return;
-  host_.info("group ", key.group, ": member ", key.member, " is removed: its session expired");
-  const Context context = this->context();
-  Draft draft(context, key.group, group);
-  remove_member(draft, key.member);
-  draft.emit(decision);
+void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision) {
+  if (key.timer == Timer::initialize) return give_state(draft, decision);
+  if (draft.group.find_member(key.member) == nullptr) return;
+  if (draft.times_out(key, "its session expired")) remove_member(draft, key.member);
 }
 
 void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
-  const std::string* id = state_.waiting_at(token);
-  if (id == nullptr) return expire_fetch(delivery(), token, decision);
-  const Context context = this->context();
-  Draft draft(context, *id, existing(*id));
-  answer_waiting(draft, token, nullptr);
-  draft.emit(decision);
+  if (state_.waiting_at(token) == nullptr) return expire_fetch(delivery(), token, decision);
+  ShardCore::on_expired(token, decision);
 }
 
 void Shard::on_disconnect(std::uint64_t connection, sdk::Decision& decision) const {
@@ -131,47 +106,8 @@ void Shard::on_disconnect(std::uint64_t connection, sdk::Decision& decision) con
 }
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
-  const auto id = group_of_assign_key(task.key);
-  if (!id) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
-  out.shares(AssignorView(*id, existing(*id), context().metadata()).table());
-}
-
-void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
-                    sdk::Decision& decision) const {
-  const auto id = group_of_assign_key(task.key);
-  if (!id) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
-  const Group* group = state_.find(*id);
-  if (group == nullptr) return;  // gone meanwhile
-  const Context context = this->context();
-  Draft draft(context, *id, *group);
-  on_assignment(task, result, draft);
-  draft.emit(decision);
-}
-
-// A result is used if it is newer than the target the group has, even if the group has moved on
-// since. The group keeps its last good assignment where an assignor fails.
-void Shard::on_assignment(const sdk::Task& task, const sdk::TaskResult& result,
-                          Draft& draft) const {
-  const auto epoch = static_cast<std::int32_t>(task.epoch);
-  if (draft.notes.asked_epoch == 0 || epoch > draft.notes.asked_epoch) return;
-  if (result.ok() && is_of_former_group(draft.group, epoch, result.shares())) return;
-  const bool is_last = epoch == draft.notes.asked_epoch;
-  if (is_last) draft.notes.asked_epoch = 0;
-  NewTargets targets;
-  std::optional<NewAssignment> assignment;
-  if (!result.ok()) {
-    draft.notes.assignor_failed_at_ms = draft.context.monotonic_ms();
-    host_.error("group ", draft.group_id, ": no assignment was computed for epoch ", epoch, " by '",
-                task.kind, "'; keeping the previous assignment");
-  } else if (epoch > draft.group.assignment_epoch) {
-    draft.notes.assignor_failed_at_ms = 0;
-    targets = apply_assignment(draft, epoch, result.shares());
-    assignment.emplace(NewAssignment{epoch, targets});
-  }
-  for (const auto& [token, waiting] : draft.group.waiting) {
-    const bool waits_for_more = waiting.wanted_epoch > epoch && !is_last;
-    if (!waits_for_more) answer_waiting(draft, token, assignment ? &*assignment : nullptr);
-  }
+  const std::string_view id = groups::parse_offload_key(task.key).group;
+  write_view(id, existing(id), shard_.metadata(), out);
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {
@@ -182,13 +118,10 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
 
 void Shard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
                         sdk::Decision& decision) const {
-  std::set<std::string_view> stale;
+  std::set<std::string_view> stale = groups_reading(changes);
   std::vector<groups::TopicId> deleted;
   for (const sdk::TopicChange& change : changes) {
     if (change.what == sdk::Change::deleted) deleted.push_back(groups::TopicId::of(change.id));
-    if (const auto* groups = state_.groups_by_topic().find(change.name)) {
-      stale.insert(groups->begin(), groups->end());
-    }
   }
   for (const groups::TopicId& topic : deleted) {
     const auto id = topic.as<protocol::Uuid>();

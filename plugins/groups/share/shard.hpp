@@ -2,6 +2,7 @@
 // the host's shard; every slot but replay only reads. [shard]
 #pragma once
 
+#include <common/shard_core.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include <cstdint>
@@ -11,14 +12,13 @@
 #include "context.hpp"
 #include "draft.hpp"
 #include "fetching/delivery_context.hpp"
-#include "keys.hpp"
 #include "state.hpp"
 
 namespace muster::share {
 
 class ShareGroups;
 
-class Shard {
+class Shard : public groups::ShardCore<Shard, Draft> {
  public:
   Shard(ShareGroups& plugin, sdk::ShardHost host);
 
@@ -29,7 +29,6 @@ class Shard {
   void on_timer(std::string_view key, sdk::Decision& decision) const;
   void on_expired(std::uint64_t token, sdk::Decision& decision) const;
   void task_input(const sdk::Task& task, sdk::InputSink& out) const;
-  void on_task(const sdk::Task& task, const sdk::TaskResult& result, sdk::Decision& decision) const;
   void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const;
   void on_disconnect(std::uint64_t connection, sdk::Decision& decision) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
@@ -43,15 +42,15 @@ class Shard {
   bool subscribes(std::string_view group, std::string_view topic) const;
   std::int16_t remove(std::string_view group, sdk::Decision& decision) const;
   sdk::Expiry expires(std::string_view group) const;
-  void export_group(std::string_view group, sdk::Decision& decision, sdk::RecordSink& out) const;
 
  private:
-  [[nodiscard]] Context context() const { return {state_, settings_, host_, shard_, rebalances_}; }
+  friend ShardCore;
+
+  [[nodiscard]] Context context() const {
+    return {{host_, shard_, rebalances_}, state_, settings_};
+  }
   [[nodiscard]] DeliveryContext delivery() const;
-  // Throws for a group that is not ours: the host asks only about those that are.
-  [[nodiscard]] const Group& existing(std::string_view group) const;
-  void on_session_expired(const TimerKey& key, const Group& group, sdk::Decision& decision) const;
-  void on_assignment(const sdk::Task& task, const sdk::TaskResult& result, Draft& draft) const;
+  static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
 
   const Settings& settings_;
   const sdk::Host& host_;

@@ -12,19 +12,6 @@ namespace {
 
 using protocol::Error;
 
-void add_durable(groups::Digest& digest, const std::string& id, const Group& group) {
-  RecordBatch records(id);
-  records.whole_group(group);
-  digest.add(records);
-}
-
-void add_noted(groups::Digest& digest, const std::string& id, const Group& group) {
-  digest.add(to_bytes(GroupNote{id, group.notes}));
-  for (const auto& [token, waiting] : group.waiting) {
-    digest.add(to_bytes(WaitingNote{id, token, waiting}));
-  }
-}
-
 }  // namespace
 
 void Shard::describe_listed(std::string_view group, sdk::ListedSink& out) const {
@@ -64,18 +51,9 @@ sdk::Expiry Shard::expires(std::string_view group) const {
   return {.when = sdk::Expiry::When::never, .from_ms = 0, .unsubscribed_only = false};
 }
 
-void Shard::export_group(std::string_view id, sdk::Decision&, sdk::RecordSink& out) const {
-  RecordBatch records(id);
-  records.whole_group(existing(id));
-  records.emit(out);
-}
-
 void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {
   groups::Digest digest;
-  for (const auto& [id, group] : state_.groups()) {
-    digest.add(id);
-    part == sdk::Digest::durable ? add_durable(digest, id, *group) : add_noted(digest, id, *group);
-  }
+  add_groups(digest, part);
   if (part == sdk::Digest::durable) {
     state_.stored().add_to(digest);
   } else {

@@ -4,7 +4,7 @@ muster_add_plugin(streams
   ID org.muster.streams-group
   VERSION 0.1.0
   SOURCES
-    bodies.cpp draft.cpp keys.cpp notes.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp shard.cpp
+    bodies.cpp draft.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp shard.cpp
     shard_facet.cpp
     assignment/advance.cpp assignment/measure.cpp assignment/reconcile.cpp assignment/target.cpp
     assignment/task_owners.cpp assignment/task_view.cpp assignment/warmups.cpp

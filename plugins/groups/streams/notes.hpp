@@ -2,7 +2,7 @@
 // write. Owner: the shard's state; written by replay only. [shard]
 #pragma once
 
-#include <common/note_bytes.hpp>
+#include <common/group_core.hpp>
 #include <muster/protocol/types.hpp>
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -23,6 +24,9 @@ struct DescriptionAsked {
   std::int64_t not_before_ms = 0;
   std::int64_t pause_ms = 0;
 
+  static auto fields(auto& self) {
+    return std::tie(self.topology_epoch, self.not_before_ms, self.pause_ms);
+  }
   friend bool operator==(const DescriptionAsked&, const DescriptionAsked&) = default;
 };
 
@@ -31,6 +35,9 @@ struct HeldBackTask : TaskId {
   std::string member_id;  // that shall run it
   std::int64_t since_ms = 0;
 
+  static auto fields(auto& self) {
+    return std::tie(self.subtopology, self.partition, self.member_id, self.since_ms);
+  }
   friend bool operator==(const HeldBackTask&, const HeldBackTask&) = default;
 };
 
@@ -39,6 +46,7 @@ struct WarmupRules {
   std::int32_t most = 0;
   std::int64_t acceptable_lag = 0;
 
+  static auto fields(auto& self) { return std::tie(self.most, self.acceptable_lag); }
   friend bool operator==(const WarmupRules&, const WarmupRules&) = default;
 };
 
@@ -49,11 +57,8 @@ struct GroupNotes {
   // By topology epoch: the sub-topologies of those that were replaced, for who still runs them.
   using Subtopologies = std::map<std::int32_t, std::vector<std::string>>;
 
-  bool refresh_wanted = true;    // the metadata hash may be out of date
-  bool is_delayed = false;       // the first assignment waits for more members
-  std::int32_t asked_epoch = 0;  // newest epoch an assignor was asked for; 0: none is running
-  std::int64_t asked_at_ms = 0;
-  std::int64_t assignor_failed_at_ms = 0;  // 0: the last one did not fail
+  bool refresh_wanted = true;  // the metadata hash may be out of date
+  bool is_delayed = false;     // the first assignment waits for more members
   std::int32_t endpoint_epoch = 0;
   std::string shutdown_requested_by;  // empty: by nobody
   DescriptionAsked description_asked;
@@ -62,33 +67,35 @@ struct GroupNotes {
   std::vector<HeldBackTask> held_back;
   WarmupRules warmup_rules;  // by which they were held back
 
+  static auto fields(auto& self) {
+    return std::tie(self.refresh_wanted, self.is_delayed, self.endpoint_epoch,
+                    self.shutdown_requested_by, self.description_asked, self.former_topologies,
+                    self.knows_held_back, self.held_back, self.warmup_rules);
+  }
   friend bool operator==(const GroupNotes&, const GroupNotes&) = default;
 };
 
-// In place of a waiting heartbeat's member epoch: the member has sent another since. It must have
-// lost the connection, so nobody reads this answer, and the other was answered by what held then.
-inline constexpr std::int32_t overtaken_epoch = -1;
-
 // A heartbeat whose answer waits for the assignor it asked for.
-struct WaitingHeartbeat {
-  std::string member_id;
-  std::int32_t wanted_epoch = 0;  // of the assignment
-  std::int32_t member_epoch = 0;  // when it was asked
+struct WaitingHeartbeat : groups::ParkedHeartbeat {
   bool joins = false;
   bool makes_group = false;
   bool ends_shutdown = false;  // with its answer the request to shut down is forgotten
   bool endpoint_changed = false;
   std::int32_t endpoint_epoch = 0;  // that the member knows
   std::optional<TasksByRole> owned;
-  std::int16_t version = 0;  // of the request
 
-  friend bool operator==(const WaitingHeartbeat&, const WaitingHeartbeat&) = default;
+  static auto fields(auto& self) {
+    return std::tie(self.member_id, self.wanted_epoch, self.member_epoch, self.version, self.joins,
+                    self.makes_group, self.ends_shutdown, self.endpoint_changed,
+                    self.endpoint_epoch, self.owned);
+  }
 };
 
 // As the member reported it: the sum over the task's changelogs.
 struct TaskOffset : TaskId {
   std::int64_t offset = 0;
 
+  static auto fields(auto& self) { return std::tie(self.subtopology, self.partition, self.offset); }
   friend bool operator==(const TaskOffset&, const TaskOffset&) = default;
 };
 struct TaskOffsets {
@@ -96,6 +103,7 @@ struct TaskOffsets {
   std::vector<TaskOffset> end;
   std::int64_t reported_at_ms = 0;  // 0: never in this life
 
+  static auto fields(auto& self) { return std::tie(self.current, self.end, self.reported_at_ms); }
   friend bool operator==(const TaskOffsets&, const TaskOffsets&) = default;
 };
 
@@ -105,42 +113,26 @@ struct Creation {
   std::string error;
   std::int64_t expires_ms = 0;  // of the error: then it is tried again
 
+  static auto fields(auto& self) { return std::tie(self.token, self.error, self.expires_ms); }
   friend bool operator==(const Creation&, const Creation&) = default;
 };
 
-struct GroupNote {
-  std::string_view group;
-  GroupNotes notes;  // go with the group
-};
-struct WaitingNote {
-  std::string_view group;
-  std::uint64_t token = 0;
-  std::optional<WaitingHeartbeat> waiting;  // nothing: answered
-};
 struct OffsetsNote {
-  std::string_view group;
   std::string_view member;
   TaskOffsets offsets;  // go with the member
+  static auto fields(auto& self) { return std::tie(self.member, self.offsets); }
 };
 struct CreationNote {
-  std::string_view group;
   std::string_view topic;
   std::optional<Creation> creation;  // nothing: done
+  static auto fields(auto& self) { return std::tie(self.topic, self.creation); }
 };
 struct ConfiguredNote {
-  std::string_view group;
   TopicCounts counts;  // by which its topology was configured; go with the group
+  static auto fields(auto& self) { return std::tie(self.counts); }
 };
 
-using Note = std::variant<GroupNote, WaitingNote, OffsetsNote, CreationNote, ConfiguredNote>;
-
-groups::NoteBytes to_bytes(const GroupNote& note);
-groups::NoteBytes to_bytes(const WaitingNote& note);
-groups::NoteBytes to_bytes(const OffsetsNote& note);
-groups::NoteBytes to_bytes(const CreationNote& note);
-groups::NoteBytes to_bytes(const ConfiguredNote& note);
-
-// Nothing: not a note of this plugin.
-std::optional<Note> read_note(protocol::Bytes key, std::optional<protocol::Bytes> value);
+using Notes = groups::NoteCodec<std::variant<OffsetsNote, CreationNote, ConfiguredNote>,
+                                groups::first_protocol_note>;
 
 }  // namespace muster::streams

@@ -2,16 +2,10 @@
 #include "record_batch.hpp"
 
 #include <muster/protocol/codec.hpp>
-#include <muster/protocol/records/streams_group_current_member_assignment_key.hpp>
 #include <muster/protocol/records/streams_group_current_member_assignment_value.hpp>
-#include <muster/protocol/records/streams_group_member_metadata_key.hpp>
 #include <muster/protocol/records/streams_group_member_metadata_value.hpp>
-#include <muster/protocol/records/streams_group_metadata_key.hpp>
 #include <muster/protocol/records/streams_group_metadata_value.hpp>
-#include <muster/protocol/records/streams_group_target_assignment_member_key.hpp>
 #include <muster/protocol/records/streams_group_target_assignment_member_value.hpp>
-#include <muster/protocol/records/streams_group_target_assignment_metadata_key.hpp>
-#include <muster/protocol/records/streams_group_target_assignment_metadata_value.hpp>
 #include <muster/protocol/records/streams_group_topology_key.hpp>
 
 #include <bit>
@@ -98,11 +92,6 @@ void RecordBatch::target(std::string_view member, const TasksByRole& target) {
                                              to_grouped<TargetValue::TaskIds>(target.warmup)});
 }
 
-void RecordBatch::target_metadata(std::int32_t epoch, std::int64_t timestamp_ms) {
-  put(TargetMetadataKey{group_},
-      protocol::StreamsGroupTargetAssignmentMetadataValue{epoch, timestamp_ms});
-}
-
 void RecordBatch::current(std::string_view member, const CurrentAssignment& current) {
   CurrentValue value;
   value.member_epoch = current.epoch;
@@ -119,12 +108,6 @@ void RecordBatch::current(std::string_view member, const CurrentAssignment& curr
 
 void RecordBatch::description(const DescriptionUpdate& update) {
   add({description_key(group_), description_value(update)});
-}
-
-void RecordBatch::remove_member(std::string_view member) {
-  remove(CurrentKey{group_, member});
-  remove(TargetKey{group_, member});
-  remove(MemberKey{group_, member});
 }
 
 void RecordBatch::whole_group(const Group& group) {

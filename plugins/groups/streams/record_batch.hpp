@@ -3,6 +3,12 @@
 #pragma once
 
 #include <common/record_batch.hpp>
+#include <muster/protocol/records/streams_group_current_member_assignment_key.hpp>
+#include <muster/protocol/records/streams_group_member_metadata_key.hpp>
+#include <muster/protocol/records/streams_group_metadata_key.hpp>
+#include <muster/protocol/records/streams_group_target_assignment_member_key.hpp>
+#include <muster/protocol/records/streams_group_target_assignment_metadata_key.hpp>
+#include <muster/protocol/records/streams_group_target_assignment_metadata_value.hpp>
 
 #include <cstdint>
 #include <string_view>
@@ -12,21 +18,27 @@
 
 namespace muster::streams {
 
-class RecordBatch : public groups::RecordBatch {
+struct RecordTypes {
+  static constexpr std::string_view name = "streams";
+  using GroupKey = protocol::StreamsGroupMetadataKey;
+  using MemberKey = protocol::StreamsGroupMemberMetadataKey;
+  using CurrentKey = protocol::StreamsGroupCurrentMemberAssignmentKey;
+  using TargetKey = protocol::StreamsGroupTargetAssignmentMemberKey;
+  using TargetMetadataKey = protocol::StreamsGroupTargetAssignmentMetadataKey;
+  using TargetMetadataValue = protocol::StreamsGroupTargetAssignmentMetadataValue;
+};
+
+class RecordBatch : public groups::MemberRecords<RecordTypes> {
  public:
-  explicit RecordBatch(std::string_view group) : groups::RecordBatch(group) {}
+  using MemberRecords::MemberRecords;
 
   // In the order in which a heartbeat writes them.
   void member_metadata(std::string_view member, const MemberMetadata& metadata);
   void topology(const Topology& topology);
   void group_metadata(const GroupMetadata& metadata);
   void target(std::string_view member, const TasksByRole& target);
-  void target_metadata(std::int32_t epoch, std::int64_t timestamp_ms);
   void current(std::string_view member, const CurrentAssignment& current);
   void description(const DescriptionUpdate& update);
-
-  // In the order Kafka removes a member: what it has, what it is meant to have, itself.
-  void remove_member(std::string_view member);
 
   // A whole group as if written now, and its tombstones; in Kafka's order.
   void whole_group(const Group& group);

@@ -1,6 +1,7 @@
 // Reading the options, and the checks between them that Kafka makes at start. Any thread.
 #include "settings.hpp"
 
+#include <muster/abi/task_assignor.h>
 #include <common/settings_checks.hpp>
 
 #include <algorithm>
@@ -13,34 +14,11 @@ namespace {
 
 constexpr std::string_view prefix = "group.streams.";
 
-std::string_view without_definition(std::string_view assignor) {
-  const std::size_t slash = assignor.rfind('/');
-  return slash == std::string_view::npos ? assignor : assignor.substr(slash + 1);
-}
-
 // A short name means whichever definition has it.
 bool is_same_assignor(std::string_view a, std::string_view b) {
   if (a == b) return true;
   const bool both_tell = a.find('/') != a.npos && b.find('/') != b.npos;
-  return !both_tell && without_definition(a) == without_definition(b);
-}
-
-std::vector<std::string> read_assignors(const sdk::Options& options) {
-  std::vector<std::string> out;
-  for (const std::string_view name : sdk::ListOption(options, "group.streams.assignors")()) {
-    groups::require(std::ranges::find(out, name) == out.end(),
-                    sdk::text("group.streams.assignors names ", name, " more than once"));
-    out.emplace_back(name);
-  }
-  groups::require(!out.empty(), "group.streams.assignors must name an assignor");
-  return out;
-}
-
-bool is_in_protocols(const sdk::Options& options) {
-  const sdk::ListOption protocols(options, "group.coordinator.rebalance.protocols");
-  return std::ranges::any_of(protocols(), [](std::string_view protocol) {
-    return groups::same_ignoring_case(protocol, "streams");
-  });
+  return !both_tell && groups::short_name(a) == groups::short_name(b);
 }
 
 TopologyUpdates read_topology_updates(const sdk::Options& options) {
@@ -59,19 +37,13 @@ void check_tags(const sdk::Options& options) {
 }  // namespace
 
 Settings::Settings(const sdk::Options& options)
-    : in_protocols_(is_in_protocols(options)),
+    : GroupSettings(options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR}),
+      in_protocols_(groups::is_in_protocols(options, "streams")),
       feature_level_(options, "streams.version"),
-      max_size_(sdk::Int64Option(options, "group.streams.max.size")()),
       topology_updates_(read_topology_updates(options)),
       keeps_descriptions_(groups::same_ignoring_case(
           sdk::StringOption(options, "streams.topology.descriptions")(), "keep")),
-      assignor_wait_ms_(
-          static_cast<std::uint32_t>(sdk::Int64Option(options, "assignor.wait.ms")())),
-      assignors_(read_assignors(options)),
-      session_timeout_(options, "streams.session.timeout.ms"),
-      heartbeat_interval_(options, "streams.heartbeat.interval.ms"),
       initial_delay_(options, "streams.initial.rebalance.delay.ms"),
-      assignment_interval_(options, "streams.assignment.interval.ms"),
       task_offset_interval_(options, "streams.task.offset.interval.ms"),
       recovery_lag_(options, "streams.acceptable.recovery.lag"),
       standby_replicas_(options, "streams.num.standby.replicas"),
@@ -89,6 +61,11 @@ Settings::Settings(const sdk::Options& options)
   groups::at_least(options, "group.streams.task.offset.interval.ms",
                    "group.streams.min.task.offset.interval.ms");
   check_tags(options);
+  const auto listed = assignors();
+  for (const std::string_view name : listed) {
+    groups::require(std::ranges::count(listed, name) == 1,
+                    sdk::text("group.streams.assignors names ", name, " more than once"));
+  }
 }
 
 std::vector<std::string_view> Settings::rack_aware_tags(std::string_view group) const {
@@ -120,19 +97,16 @@ bool Settings::has_assignment_configs(std::string_view group,
   return configs == assignment_configs(group);
 }
 
-std::string_view Settings::assignor_name(std::size_t index) const {
-  return without_definition(assignors_[index]);
-}
-
 std::string_view Settings::wanted_assignor(std::string_view group) const {
   const std::string_view chosen = assignor_(group);
-  return chosen.empty() ? assignor_name(0) : chosen;
+  return chosen.empty() ? groups::short_name(assignors().front()) : chosen;
 }
 
 std::optional<std::size_t> Settings::chosen_assignor(std::string_view group) const {
   const std::string_view chosen = assignor_(group);
-  for (std::size_t i = 0; i < assignors_.size(); ++i) {
-    if (is_same_assignor(chosen, assignors_[i])) return i;
+  const auto listed = assignors();
+  for (std::size_t i = 0; i < listed.size(); ++i) {
+    if (is_same_assignor(chosen, listed[i])) return i;
   }
   return std::nullopt;
 }

@@ -2,6 +2,7 @@
 // process; group-scope ones are asked for each time. Any thread.
 #pragma once
 
+#include <common/group_settings.hpp>
 #include <muster/sdk/options.hpp>
 
 #include <cstdint>
@@ -15,29 +16,17 @@
 
 namespace muster::streams {
 
-class Settings {
+class Settings : public groups::GroupSettings {
  public:
   explicit Settings(const sdk::Options& options);
 
   [[nodiscard]] bool enabled() const { return in_protocols_ && feature_level_() >= 1; }
-  [[nodiscard]] std::int64_t max_size() const { return max_size_; }
   [[nodiscard]] TopologyUpdates topology_updates() const { return topology_updates_; }
   // Whether descriptions of topologies (KIP-1331) are asked for and kept.
   [[nodiscard]] bool keeps_descriptions() const { return keeps_descriptions_; }
-  // How long a heartbeat waits for the assignor it asked for; 0: not at all.
-  [[nodiscard]] std::uint32_t assignor_wait_ms() const { return assignor_wait_ms_; }
 
-  [[nodiscard]] std::uint32_t session_timeout_ms(std::string_view group) const {
-    return static_cast<std::uint32_t>(session_timeout_(group));
-  }
-  [[nodiscard]] std::int32_t heartbeat_interval_ms(std::string_view group) const {
-    return static_cast<std::int32_t>(heartbeat_interval_(group));
-  }
   [[nodiscard]] std::uint32_t initial_rebalance_delay_ms(std::string_view group) const {
     return static_cast<std::uint32_t>(initial_delay_(group));
-  }
-  [[nodiscard]] std::int64_t assignment_interval_ms(std::string_view group) const {
-    return assignment_interval_(group);
   }
   [[nodiscard]] std::int32_t task_offset_interval_ms(std::string_view group) const {
     return static_cast<std::int32_t>(task_offset_interval_(group));
@@ -61,8 +50,6 @@ class Settings {
   [[nodiscard]] bool has_assignment_configs(std::string_view group,
                                             const GroupMetadata::AssignmentConfigs& configs) const;
 
-  // As configured, at least one; the first is the default.
-  [[nodiscard]] const std::vector<std::string>& assignors() const { return assignors_; }
   // The one the group chose. Nothing: it chose none, or one that is not among assignors().
   [[nodiscard]] std::optional<std::size_t> chosen_assignor(std::string_view group) const;
   // Whose results are only looked at; empty: nobody's.
@@ -71,21 +58,13 @@ class Settings {
   }
   // What the group wants to have, for people.
   [[nodiscard]] std::string_view wanted_assignor(std::string_view group) const;
-  // What clients and tools call it.
-  [[nodiscard]] std::string_view assignor_name(std::size_t index) const;
 
  private:
   bool in_protocols_;
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
-  std::int64_t max_size_;
   TopologyUpdates topology_updates_;
   bool keeps_descriptions_;
-  std::uint32_t assignor_wait_ms_;
-  std::vector<std::string> assignors_;
-  sdk::Int64Option session_timeout_;
-  sdk::Int64Option heartbeat_interval_;
   sdk::Int64Option initial_delay_;
-  sdk::Int64Option assignment_interval_;
   sdk::Int64Option task_offset_interval_;
   sdk::Int64Option recovery_lag_;
   sdk::Int64Option standby_replicas_;

@@ -27,13 +27,6 @@ void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
   state_.replay(replayed, directory);
 }
 
-const Group& Shard::existing(std::string_view group) const {
-  const Group* found = state_.find(group);
-  if (found == nullptr)
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown streams group ", group));
-  return *found;
-}
-
 void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const {
   const Context context = this->context();
   Draft draft(context, id, group);
@@ -79,12 +72,16 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
 
 namespace {
 
-// Its newest heartbeat waits for the assignor.
-bool is_waiting(const Group& group, std::string_view member_id) {
-  return std::ranges::any_of(group.waiting, [&](const auto& entry) {
-    const WaitingHeartbeat& waiting = entry.second;
-    return waiting.member_id == member_id && waiting.member_epoch != overtaken_epoch;
-  });
+// The first assignment has waited long enough, for whoever has come and is still there.
+void end_delay(Draft& draft) {
+  const Group& group = draft.group;
+  if (!group.notes.is_delayed) return;
+  draft.notes.is_delayed = false;
+  // As in Kafka nothing is assigned that only the heartbeat has seen that made the group.
+  if (group.members().empty() || !group.topology || !group.configured_with) return;
+  const auto& configured =
+      draft.context.configured.of(draft.group_id, group.topology, draft.context.metadata());
+  if (configured) assign_after_delay(draft, *configured);
 }
 
 // Timers may fire late.
@@ -100,52 +97,16 @@ std::string_view reason(Timer timer) {
 
 }  // namespace
 
-void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
-  const auto key = parse_timer_key(text);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown timer key");
-  const Group* group = state_.find(key->group);
-  if (group == nullptr) return;
-  if (key->timer == Timer::delay) return on_delay(key->group, *group, decision);
-  const Member* member = group->find_member(key->member);
-  if (member == nullptr || !is_still_due(key->timer, *member)) return;
-  if (key->timer == Timer::rebalance && is_waiting(*group, key->member)) {
-    // What it has given up may be said in there and is looked at once the wait is over.
-    return decision.timer(text, std::max(settings_.assignor_wait_ms(), 1U));
-  }
-  host_.info("group ", key->group, ": member ", key->member, " is removed: ", reason(key->timer));
-  const Context context = this->context();
-  Draft draft(context, key->group, *group);
-  remove_member(draft, key->member);
-  draft.emit(decision);
-}
-
-// The first assignment has waited long enough, for whoever has come and is still there.
-void Shard::on_delay(std::string_view id, const Group& group, sdk::Decision& decision) const {
-  if (!group.notes.is_delayed) return;
-  const Context context = this->context();
-  Draft draft(context, id, group);
-  draft.notes.is_delayed = false;
-  // As in Kafka nothing is assigned that only the heartbeat has seen that made the group.
-  if (!group.members().empty() && group.topology && group.configured_with) {
-    const auto& configured = configured_.of(id, group.topology, context.metadata());
-    if (configured) assign_after_delay(draft, *configured);
-  }
-  draft.emit(decision);
-}
-
-void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
-  const std::string* id = state_.waiting_at(token);
-  if (id == nullptr) return;  // its group is gone; the host refuses it
-  const Context context = this->context();
-  Draft draft(context, *id, existing(*id));
-  answer_waiting(draft, token, nullptr);
-  draft.emit(decision);
+void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
+  if (key.timer == Timer::delay) return end_delay(draft);
+  const Member* member = draft.group.find_member(key.member);
+  if (member == nullptr || !is_still_due(key.timer, *member)) return;
+  if (draft.times_out(key, reason(key.timer))) remove_member(draft, key.member);
 }
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
-  const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
-  const std::string_view id = key->group;
+  const groups::OffloadKey key = groups::parse_offload_key(task.key);
+  const std::string_view id = key.group;
   const Group& group = existing(id);
   const Context context = this->context();
   if (!group.topology) throw sdk::Failure(MUSTER_UNAVAILABLE, "the group has no topology");
@@ -158,47 +119,15 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
-  const auto key = parse_offload_key(task.key);
-  if (!key) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
-  const Group* group = state_.find(key->group);
+  const groups::OffloadKey key = groups::parse_offload_key(task.key);
+  const Group* group = state_.find(key.group);
   if (group == nullptr) return;  // gone meanwhile
-  if (settings_.shadow_assignor(key->group).empty()) {
-    measurements_.forget(key->group);
+  if (settings_.shadow_assignor(key.group).empty()) {
+    measurements_.forget(key.group);
   } else {
-    measurements_.take(host_, *key, task, result);
+    measurements_.take(host_, key, task, result);
   }
-  if (key->offload == Offload::shadow) return;
-  const Context context = this->context();
-  Draft draft(context, key->group, *group);
-  on_assignment(task, result, draft);
-  draft.emit(decision);
-}
-
-// A result is used if it is newer than the target the group has, even if the group has moved on
-// since. The group keeps its last good assignment where an assignor fails.
-void Shard::on_assignment(const sdk::Task& task, const sdk::TaskResult& result,
-                          Draft& draft) const {
-  const auto epoch = static_cast<std::int32_t>(task.epoch);
-  if (draft.notes.asked_epoch == 0 || epoch > draft.notes.asked_epoch) return;
-  if (result.ok() && is_of_former_group(draft.group, epoch, result.tasks())) return;
-  const bool is_last = epoch == draft.notes.asked_epoch;
-  const bool is_of_no_use = result.ok() && is_of_former_topology(draft.group, result.tasks());
-  if (is_last) draft.notes.asked_epoch = 0;
-  NewTargets targets;
-  std::optional<NewAssignment> assignment;
-  if (!result.ok()) {
-    draft.notes.assignor_failed_at_ms = draft.context.monotonic_ms();
-    host_.error("group ", draft.group_id, ": no assignment was computed for epoch ", epoch, " by '",
-                task.kind, "'; keeping the previous assignment");
-  } else if (!is_of_no_use && epoch > draft.group.assignment_epoch) {
-    draft.notes.assignor_failed_at_ms = 0;
-    targets = apply_assignment(draft, epoch, result.tasks());
-    assignment.emplace(NewAssignment{epoch, targets});
-  }
-  for (const auto& [token, waiting] : draft.group.waiting) {
-    const bool waits_for_more = waiting.wanted_epoch > epoch && !is_last;
-    if (!waits_for_more) answer_waiting(draft, token, assignment ? &*assignment : nullptr);
-  }
+  if (key.offload != Offload::shadow) ShardCore::on_task(task, result, decision);
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {
@@ -213,17 +142,8 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
 
 void Shard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
                         sdk::Decision& decision) const {
-  std::set<std::string_view> stale;
-  for (const sdk::TopicChange& change : changes) {
-    if (const auto* groups = state_.groups_of(change.name)) {
-      stale.insert(groups->begin(), groups->end());
-    }
-  }
-  const Context context = this->context();
-  for (const std::string_view id : stale) {
-    Draft draft(context, id, existing(id));
-    draft.notes.refresh_wanted = true;
-    draft.emit(decision);
+  for (const std::string_view id : groups_reading(changes)) {
+    edit(id, decision, [](Draft& draft) { draft.notes.refresh_wanted = true; });
   }
 }
 

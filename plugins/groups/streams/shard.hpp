@@ -2,6 +2,7 @@
 // host's shard; every slot but replay only reads. [shard]
 #pragma once
 
+#include <common/shard_core.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include <cstdint>
@@ -16,7 +17,7 @@ namespace muster::streams {
 
 class StreamsGroups;
 
-class Shard {
+class Shard : public groups::ShardCore<Shard, Draft> {
  public:
   Shard(StreamsGroups& plugin, sdk::ShardHost host);
 
@@ -24,8 +25,6 @@ class Shard {
 
   void on_loaded(sdk::Decision& decision) const;
   void decide(const sdk::Request& request, sdk::Decision& decision) const;
-  void on_timer(std::string_view key, sdk::Decision& decision) const;
-  void on_expired(std::uint64_t token, sdk::Decision& decision) const;
   void task_input(const sdk::Task& task, sdk::InputSink& out) const;
   void on_task(const sdk::Task& task, const sdk::TaskResult& result, sdk::Decision& decision) const;
   void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const;
@@ -41,20 +40,18 @@ class Shard {
   bool subscribes(std::string_view group, std::string_view topic) const;
   std::int16_t remove(std::string_view group, sdk::Decision& decision) const;
   sdk::Expiry expires(std::string_view group) const;
-  void export_group(std::string_view group, sdk::Decision& decision, sdk::RecordSink& out) const;
   void report(std::string_view group, sdk::BytesSink& out) const {
     measurements_.write(group, out);
   }
 
  private:
+  friend ShardCore;
+
   [[nodiscard]] Context context() const {
-    return {state_, settings_, host_, shard_, configured_, rebalances_};
+    return {{host_, shard_, rebalances_}, state_, settings_, configured_};
   }
-  // Throws for a group that is not ours: the host asks only about those that are.
-  [[nodiscard]] const Group& existing(std::string_view group) const;
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
-  void on_delay(std::string_view id, const Group& group, sdk::Decision& decision) const;
-  void on_assignment(const sdk::Task& task, const sdk::TaskResult& result, Draft& draft) const;
+  static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
 
   const Settings& settings_;
   const sdk::Host& host_;

@@ -13,22 +13,12 @@ namespace {
 
 using protocol::Error;
 
-void add_durable(groups::Digest& digest, const std::string& id, const Group& group) {
-  RecordBatch records(id);
-  records.whole_group(group);
-  digest.add(records);
-}
-
 void add_noted(groups::Digest& digest, const std::string& id, const Group& group) {
-  digest.add(to_bytes(GroupNote{id, group.notes}));
-  for (const auto& [token, waiting] : group.waiting) {
-    digest.add(to_bytes(WaitingNote{id, token, waiting}));
-  }
   for (const auto& [topic, creation] : group.creations) {
-    digest.add(to_bytes(CreationNote{id, topic, creation}));
+    digest.add(Notes::encode(id, CreationNote{topic, creation}));
   }
   for (const auto& [member_id, member] : group.members()) {
-    digest.add(to_bytes(OffsetsNote{id, member_id, member.offsets}));
+    digest.add(Notes::encode(id, OffsetsNote{member_id, member.offsets}));
   }
 }
 
@@ -72,17 +62,11 @@ sdk::Expiry Shard::expires(std::string_view group) const {
   return {.when = sdk::Expiry::When::from_commit, .from_ms = 0, .unsubscribed_only = true};
 }
 
-void Shard::export_group(std::string_view id, sdk::Decision&, sdk::RecordSink& out) const {
-  RecordBatch records(id);
-  records.whole_group(existing(id));
-  records.emit(out);
-}
-
 void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {
   groups::Digest digest;
-  for (const auto& [id, group] : state_.groups()) {
-    digest.add(id);
-    part == sdk::Digest::durable ? add_durable(digest, id, *group) : add_noted(digest, id, *group);
+  add_groups(digest, part);
+  if (part == sdk::Digest::noted) {
+    for (const auto& [id, group] : state_.groups()) add_noted(digest, id, *group);
   }
   digest.write(out);
 }

@@ -187,7 +187,7 @@ TEST_F(StreamsSettings, AGroupChoosesItsAssignorByItsShortOrItsFullName) {
   EXPECT_EQ(all.chosen_assignor("g"), 1U);
   EXPECT_EQ(all.chosen_assignor("h"), 1U);
   EXPECT_EQ(all.chosen_assignor("i"), 0U);
-  EXPECT_EQ(all.assignor_name(1), "together");
+  EXPECT_EQ(groups::short_name(all.assignors()[1]), "together");
   EXPECT_TRUE(accepts("streams.assignor.name", "together"));
   EXPECT_FALSE(accepts("streams.assignor.name", "gone"));
 }

@@ -64,7 +64,7 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   return next;
 }
 
-void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment) {
+void answer_waiting(Draft& draft, std::uint64_t token) {
   const Group& group = draft.group;
   const WaitingHeartbeat& waiting = group.waiting.at(token);
   const auto refuse = [&](Error error, std::string why) {
@@ -82,14 +82,9 @@ void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assi
   // A later heartbeat came, or one has moved it on: what this one said it owns is out of date.
   const bool is_outdated = member->current.epoch != waiting.member_epoch;
   if (!is_outdated) {
-    const Partitions* target = &group.target_of(waiting.member_id);
-    if (assignment != nullptr) {
-      const auto changed = assignment->targets.find(waiting.member_id);
-      if (changed != assignment->targets.end()) target = &changed->second;
-    }
     next =
         advance(draft, {waiting.member_id, member->metadata, member->current,
-                        assignment != nullptr ? assignment->epoch : group.assignment_epoch, *target,
+                        draft.assignment_epoch(), draft.target_of(waiting.member_id),
                         waiting.subscription_changed, waiting.owned ? &*waiting.owned : nullptr});
   }
   if (!next) {

@@ -28,12 +28,7 @@ inline constexpr std::string_view unknown_state_message =
 // What the member holds from now on; nothing: it must be fenced, with the message above.
 std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step);
 
-// Answers a heartbeat that waited. With the new targets of the assignment it waited for, or NULL:
-// with the old one.
-struct NewAssignment {
-  std::int32_t epoch;
-  const NewTargets& targets;
-};
-void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment);
+// Completes a parked heartbeat with the draft's target.
+void answer_waiting(Draft& draft, std::uint64_t token);
 
 }  // namespace muster::consumer

@@ -1,35 +1,17 @@
-// The group's target assignment. [shard]
 #include "assignment/target.hpp"
 
-#include <muster/abi/partition_assignor.h>
+#include <common/partition_view.hpp>
 
 #include <algorithm>
-#include <common/run_lost.hpp>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
 #include <vector>
 
 namespace muster::consumer {
 namespace {
-
-using Votes = std::vector<std::int32_t>;
-
-Votes count_votes(const Settings& settings, const Group& group) {
-  Votes votes(settings.assignors().size());
-  for (const auto& [name, members] : group.server_assignors()) {
-    if (const auto assignor = settings.find_assignor(name)) votes[*assignor] += members;
-  }
-  return votes;
-}
-
-std::size_t winner(const Votes& votes) {
-  return static_cast<std::size_t>(std::ranges::max_element(votes) - votes.begin());
-}
-
-void vote(const Settings& settings, const MemberMetadata& metadata, std::int32_t by, Votes& votes) {
-  if (!metadata.server_assignor) return;
-  if (const auto assignor = settings.find_assignor(*metadata.server_assignor)) {
-    votes[*assignor] += by;
-  }
-}
 
 // The partitions of each member, by the numbers of the view.
 struct ByMember {
@@ -53,108 +35,61 @@ struct ByMember {
   }
 };
 
-class TopicsOf {
- public:
-  explicit TopicsOf(const sdk::PartitionView& view) : first_(view.topic_first()) {
-    for (std::uint32_t topic = 0; topic < view.topic_count(); ++topic) {
-      ids_.push_back(TopicId::of(view.topic_id(topic)));
-    }
-  }
-  // `numbers` ascending; topics are in id order, so the result is in order too.
-  [[nodiscard]] Partitions partitions(std::span<const std::uint32_t> numbers) const {
-    Partitions out;
-    out.reserve(numbers.size());
-    auto after = first_.begin();
-    for (const std::uint32_t number : numbers) {
-      after = std::upper_bound(after, first_.end(), number);
-      const auto topic = static_cast<std::size_t>(after - first_.begin()) - 1;
-      out.push_back({ids_[topic], static_cast<std::int32_t>(number - first_[topic])});
-      --after;
-    }
-    return out;
-  }
-
- private:
-  sdk::PartitionView::Indexes first_;
-  std::vector<TopicId> ids_;
-};
-
-bool has_member(const sdk::PartitionView& view, std::string_view id) {
-  const std::span<const muster_str> ids = view.member_ids().raw();
-  return std::ranges::binary_search(ids, id, {}, sdk::to_view);
-}
-
-// Who takes the part of a member of the view: itself, or who replaced it. Empty: nobody.
-std::string_view heir_of(const Group& group, const sdk::PartitionView& view, std::uint32_t member) {
-  const std::string_view id = view.member_ids()[member];
-  if (group.find_member(id) != nullptr) return id;
-  const auto instance = view.instance_id(member);
-  const std::string* heir = instance ? group.static_member(*instance) : nullptr;
-  return heir != nullptr && !has_member(view, *heir) ? std::string_view(*heir) : std::string_view();
-}
-
 }  // namespace
 
-std::size_t preferred_assignor(const Settings& settings, const Group& group) {
-  if (group.server_assignors().empty()) return 0;
-  return winner(count_votes(settings, group));
+std::string_view preferred_assignor(const Settings& settings, const Group& group,
+                                    const std::optional<std::string>& from,
+                                    const std::optional<std::string>& to) {
+  const auto listed = settings.assignors();
+  std::vector<std::int32_t> votes(listed.size());
+  const auto vote = [&](std::string_view name, std::int32_t count) {
+    const auto found = std::ranges::find_if(listed, [&](auto entry) { return means(name, entry); });
+    if (found != listed.end()) votes[static_cast<std::size_t>(found - listed.begin())] += count;
+  };
+  for (const auto& [name, members] : group.server_assignors()) vote(name, members);
+  if (from) vote(*from, -1);
+  if (to) vote(*to, 1);
+  return listed[static_cast<std::size_t>(std::ranges::max_element(votes) - votes.begin())];
 }
 
-std::size_t preferred_assignor_after(const Settings& settings, const Group& group,
-                                     const MemberMetadata& before, const MemberMetadata& after) {
-  Votes votes = count_votes(settings, group);
-  vote(settings, before, -1, votes);
-  vote(settings, after, 1, votes);
-  return winner(votes);
-}
-
-bool ask_for_assignment(Draft& draft, std::size_t assignor) {
-  if (draft.group.assignment_epoch >= draft.epoch() ||
-      !groups::assignment_interval_has_passed(draft))
-    return false;
-  const bool is_running =
-      draft.notes.asked_epoch != 0 &&
-      !groups::run_is_lost(draft.notes.asked_at_ms, draft.context.monotonic_ms());
-  if (is_running) {
-    // Its result starts the next interval. Only a group without one wants another right after it.
-    const bool at_once = draft.context.settings.assignment_interval_ms(draft.group_id) == 0;
-    if (!at_once || draft.notes.asked_epoch >= draft.epoch()) return false;
+void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+                sdk::InputSink& out) {
+  groups::PartitionViewBuilder builder(group.subscribed_topics(), metadata);
+  std::vector<std::uint32_t> owners(builder.partition_count(), MUSTER_NONE);
+  std::vector<std::uint32_t> owned;
+  std::uint32_t index = 0;
+  auto target = group.targets().begin();
+  const auto targets_end = group.targets().end();
+  for (const auto& [member_id, member] : group.members()) {
+    const MemberMetadata& of = member.metadata;
+    const ResolvedRegex* resolved = group.resolved(of.regex());
+    const TopicNames* matched = resolved == nullptr ? nullptr : &resolved->topics;
+    builder.add_member(member_id, of, {of.topic_names.get(), of.regex(), matched}, of.instance_id);
+    while (target != targets_end && target->first < member_id) ++target;
+    owned.clear();
+    if (target != targets_end && target->first == member_id) builder.number(target->second, owned);
+    for (const std::uint32_t partition : owned) owners[partition] = index;
+    ++index;
   }
-  draft.notes.asked_epoch = draft.epoch();
-  draft.notes.asked_at_ms = draft.context.monotonic_ms();
-  draft.offload(Offload::assign, sdk::text(MUSTER_IFACE_PARTITION_ASSIGNOR, ' ',
-                                           draft.context.settings.assignors()[assignor]));
-  return true;
+  muster_partition_assignor_view view = builder.finish(id);
+  view.current_owner = owners.data();
+  out.partitions(view);
 }
 
-bool is_of_former_group(const Group& group, std::int32_t epoch,
-                        const sdk::PartitionAssignment& result) {
-  if (epoch < group.epoch) return false;
-  for (std::uint32_t member = 0; member < result.input.member_count(); ++member) {
-    if (group.find_member(result.input.member_ids()[member]) != nullptr) continue;
-    const auto instance = result.input.instance_id(member);
-    if (!instance || group.static_member(*instance) == nullptr) return true;
-  }
-  return false;
+std::string_view Draft::wanted_assignor() const {
+  return voted_assignor.empty() ? preferred_assignor(context.settings, group) : voted_assignor;
 }
 
-NewTargets apply_assignment(Draft& draft, std::int32_t epoch,
-                            const sdk::PartitionAssignment& result) {
-  const Group& group = draft.group;
-  const ByMember by_member(result);
-  const TopicsOf topics(result.input);
-  NewTargets changed;
-  for (std::uint32_t member = 0; member < result.input.member_count(); ++member) {
-    const std::string_view id = heir_of(group, result.input, member);
-    if (id.empty()) continue;
-    Partitions target = topics.partitions(by_member.of(member));
-    const auto before = group.targets().find(id);
-    if (before != group.targets().end() && before->second == target) continue;
-    draft.records.target(id, target);
-    changed.emplace(id, std::move(target));
+groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
+  return fit_of_members(run_epoch, result.partitions().input);
+}
+
+void Draft::write_targets(const sdk::TaskResult& result) {
+  const sdk::PartitionView view = result.partitions().input;
+  const ByMember by_member(result.partitions());
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    set_target(recipient(view, member), groups::numbered_partitions(view, by_member.of(member)));
   }
-  draft.records.target_metadata(epoch, draft.context.now_ms());
-  return changed;
 }
 
 }  // namespace muster::consumer

@@ -14,6 +14,8 @@
 
 namespace muster::consumer {
 
+inline constexpr std::string_view regex_work = "work/regex";
+
 struct RegexCaller {
   std::string_view principal;
   std::string_view client_host;

@@ -3,6 +3,7 @@
 // state. [shard]
 #pragma once
 
+#include <common/group_core.hpp>
 #include <common/topic_names.hpp>
 
 #include <cstdint>
@@ -16,7 +17,7 @@
 namespace muster::consumer {
 
 inline constexpr std::int32_t join_epoch = 0;
-inline constexpr std::int32_t leave_epoch = -1;
+using groups::leave_epoch;
 inline constexpr std::int32_t static_leave_epoch = -2;
 
 using groups::SharedTopicNames;

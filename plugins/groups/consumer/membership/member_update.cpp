@@ -1,6 +1,8 @@
 // What a member's heartbeat or JoinGroup does to it and to the group. [shard]
 #include "membership/member_update.hpp"
 
+#include <common/scheduler.hpp>
+
 #include "assignment/advance.hpp"
 #include "assignment/target.hpp"
 
@@ -51,8 +53,12 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
   Updated out;
   const bool names_changed = after.names() != before.names();
   out.subscription_changed = names_changed || *regexes != RegexUpdate::unchanged;
-  out.assignor = preferred_assignor_after(settings, group, before, after);
-  const bool assignor_changed = out.assignor != preferred_assignor(settings, group);
+  bool assignor_changed = false;
+  if (after.server_assignor != before.server_assignor) {
+    draft.voted_assignor =
+        preferred_assignor(settings, group, before.server_assignor, after.server_assignor);
+    assignor_changed = draft.voted_assignor != preferred_assignor(settings, group);
+  }
   const bool bump =
       names_changed || *regexes == RegexUpdate::changed_and_resolved || assignor_changed;
   if (bump || group.notes.refresh_wanted) refresh(draft, before, after, bump);
@@ -66,7 +72,7 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
   const std::uint32_t wait_ms = draft.context.settings.assignor_wait_ms();
   draft.start_session(subject.id, move.after);
   draft.overtake_waiting(subject.id);
-  if (ask_for_assignment(draft, move.updated.assignor) && wait_ms > 0) {
+  if (groups::Scheduler(draft).request() && wait_ms > 0) {
     WaitingHeartbeat& waiting = move.waiting;
     waiting.member_id = subject.id;
     waiting.wanted_epoch = draft.epoch();

@@ -21,7 +21,6 @@ struct MemberUpdate {
 
 struct Updated {
   bool subscription_changed = false;
-  std::size_t assignor = 0;  // that the group prefers from now on
 };
 
 // The first steps: member, regular expressions, group epoch.

@@ -58,13 +58,12 @@ std::optional<Refusal> check_epoch(const HeartbeatRequest& heartbeat) {
 }
 
 std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const Settings& settings) {
-  if (!heartbeat.server_assignor || settings.find_assignor(*heartbeat.server_assignor)) {
-    return std::nullopt;
-  }
+  if (!heartbeat.server_assignor) return std::nullopt;
   std::string known;
-  for (std::size_t i = 0; i < settings.assignors().size(); ++i) {
-    if (i != 0) known += ", ";
-    known += settings.assignor_name(i);
+  for (const std::string_view listed : settings.assignors()) {
+    if (means(*heartbeat.server_assignor, listed)) return std::nullopt;
+    if (!known.empty()) known += ", ";
+    known += groups::short_name(listed);
   }
   return Refusal{Error::unsupported_assignor,
                  sdk::text("ServerAssignor ", *heartbeat.server_assignor,

@@ -44,7 +44,7 @@ CurrentAssignment advance(Draft& draft, const Advance& step) {
   return next;
 }
 
-void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment) {
+void answer_waiting(Draft& draft, std::uint64_t token) {
   const Group& group = draft.group;
   const WaitingHeartbeat& waiting = group.waiting.at(token);
   protocol::Buffer body;
@@ -60,14 +60,9 @@ void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assi
   // A later heartbeat came, or one has moved it on.
   const bool is_outdated = member->current.epoch != waiting.member_epoch;
   if (!is_outdated) {
-    const groups::Partitions* target = &group.target_of(waiting.member_id);
-    if (assignment != nullptr) {
-      const auto changed = assignment->targets.find(waiting.member_id);
-      if (changed != assignment->targets.end()) target = &changed->second;
-    }
-    next = advance(draft, {waiting.member_id, member->metadata, member->current,
-                           assignment != nullptr ? assignment->epoch : group.assignment_epoch,
-                           *target, waiting.group_changed});
+    next = advance(draft,
+                   {waiting.member_id, member->metadata, member->current, draft.assignment_epoch(),
+                    draft.target_of(waiting.member_id), waiting.group_changed});
   }
   const bool wants_assignment =
       waiting.wants_assignment || is_outdated || next.assigned != member->current.assigned;

@@ -22,12 +22,7 @@ struct Advance {
 // What the member has from now on: its target at once, since partitions may have several members.
 CurrentAssignment advance(Draft& draft, const Advance& step);
 
-// Answers a heartbeat that waited. With the new targets of the assignment it waited for, or NULL:
-// with the old one.
-struct NewAssignment {
-  std::int32_t epoch;
-  const NewTargets& targets;
-};
-void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment);
+// Completes a parked heartbeat with the draft's target.
+void answer_waiting(Draft& draft, std::uint64_t token);
 
 }  // namespace muster::share

@@ -4,22 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "keys.hpp"
-
 namespace muster::share {
 namespace {
 
 using groups::Partitions;
-
-// Subscribed ones, ascending.
-Partitions initialized_partitions(const Group& group) {
-  Partitions out;
-  for (const auto& [id, topic] : group.state_partitions()->initialized) {
-    if (!group.subscribed_topics().contains(topic.name)) continue;
-    for (const std::int32_t partition : topic.partitions) out.push_back({id, partition});
-  }
-  return out;
-}
 
 // Of these topics, by anybody's target; ascending.
 Partitions target_partitions(const Group& group, const Partitions& of_topics) {
@@ -45,15 +33,14 @@ bool find_pending(const Group& group) {
 
 }  // namespace
 
-const Member* Group::find_member(std::string_view id) const {
-  const auto found = by_id_.find(id);
-  return found == by_id_.end() ? nullptr : found->second;
-}
-
-const Partitions& Group::target_of(std::string_view member_id) const {
-  static const Partitions none;
-  const auto found = targets_.find(member_id);
-  return found == targets_.end() ? none : found->second;
+Partitions initialized_partitions(const Group& group) {
+  Partitions out;
+  if (!group.state_partitions()) return out;
+  for (const auto& [id, topic] : group.state_partitions()->initialized) {
+    if (!group.subscribed_topics().contains(topic.name)) continue;
+    for (const std::int32_t partition : topic.partitions) out.push_back({id, partition});
+  }
+  return out;
 }
 
 bool Group::is_assignment_pending() const {
@@ -64,15 +51,6 @@ bool Group::is_assignment_pending() const {
 void Group::forget_conclusions() {
   is_pending_.reset();
   settled_version_.reset();
-}
-
-Member& Group::member(std::string_view id) {
-  const auto found = members_.find(id);
-  if (found != members_.end()) return found->second;
-  auto& [key, added] = *members_.try_emplace(std::string(id)).first;
-  append_key(added.session_key, {Timer::session, id_, key});
-  by_id_.emplace(key, &added);
-  return added;
 }
 
 void Group::count(const MemberMetadata& metadata, std::int32_t delta) {
@@ -98,37 +76,30 @@ void Group::put_current(std::string_view member_id, CurrentAssignment current) {
 }
 
 void Group::drop_current(std::string_view member_id) {
-  const auto found = members_.find(member_id);
-  if (found == members_.end()) return;
-  CurrentAssignment& current = found->second.current;
+  if (find_member(member_id) == nullptr) return;
+  Member& of = member(member_id);
+  CurrentAssignment& current = of.current;
   current.epoch = leave_epoch;
   current.previous_epoch = leave_epoch;
   current.assigned.clear();
 }
 
 void Group::drop_member(std::string_view member_id) {
-  const auto found = members_.find(member_id);
-  if (found == members_.end()) return;
-  count(found->second.metadata, -1);
-  names_.let_go(std::move(found->second.metadata.topic_names));
-  by_id_.erase(found->first);
-  members_.erase(found);
+  if (find_member(member_id) == nullptr) return;
+  Member& of = member(member_id);
+  count(of.metadata, -1);
+  names_.let_go(std::move(of.metadata.topic_names));
+  erase_member(member_id);
   forget_conclusions();
 }
 
 void Group::put_target(std::string_view member_id, Partitions target) {
-  const auto found = targets_.find(member_id);
-  if (found != targets_.end()) {
-    found->second = std::move(target);
-  } else {
-    targets_.try_emplace(std::string(member_id), std::move(target));
-  }
+  GroupCore::put_target(member_id, std::move(target));
   forget_conclusions();
 }
 
 void Group::drop_target(std::string_view member_id) {
-  const auto found = targets_.find(member_id);
-  if (found != targets_.end()) targets_.erase(found);
+  GroupCore::drop_target(member_id);
   forget_conclusions();
 }
 

@@ -10,7 +10,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "membership/member.hpp"
 #include "membership/state_partitions.hpp"
@@ -18,29 +17,17 @@
 
 namespace muster::share {
 
-class Group {
+class Group : public groups::GroupCore<Member, groups::Partitions, GroupNotes, WaitingHeartbeat> {
  public:
-  using Members = std::map<std::string, Member, std::less<>>;
-  using Targets = std::map<std::string, groups::Partitions, std::less<>>;
-  using WaitingHeartbeats = std::map<std::uint64_t, WaitingHeartbeat>;
-
-  Group(std::string_view id, groups::GroupsByTopic* index) : id_(id), subscribed_(index, id) {}
+  Group(std::string_view id, groups::GroupsByTopic* index)
+      : GroupCore(id), subscribed_(index, id) {}
 
   std::int32_t epoch = 1;
   std::uint64_t metadata_hash = 0;
-  std::int32_t assignment_epoch = 1;
-  std::int64_t assignment_timestamp_ms = 0;  // 0: the next assignment may be made at once
-  GroupNotes notes;
-  WaitingHeartbeats waiting;  // for an assignor
 
-  [[nodiscard]] const Members& members() const { return members_; }
-  [[nodiscard]] const Targets& targets() const { return targets_; }
   [[nodiscard]] const groups::SubscribedTopics& subscribed_topics() const { return subscribed_; }
   // Nothing: record 15 was never written.
   [[nodiscard]] const std::optional<StatePartitions>& state_partitions() const { return state_; }
-
-  [[nodiscard]] const Member* find_member(std::string_view id) const;
-  [[nodiscard]] const groups::Partitions& target_of(std::string_view member_id) const;
 
   // Whether members are to get other partitions than the target gives them: those of subscribed
   // topics that have their state. Remembered, since each heartbeat asks.
@@ -64,19 +51,9 @@ class Group {
   void put_state_partitions(std::optional<StatePartitions> state);
 
  private:
-  Member& member(std::string_view id);
   void count(const MemberMetadata& metadata, std::int32_t delta);
   void forget_conclusions();
 
-  // A hasher of our own, because the library scans small tables whose hash it thinks slow.
-  struct IdHash {
-    std::size_t operator()(std::string_view id) const { return std::hash<std::string_view>{}(id); }
-  };
-
-  std::string id_;
-  Members members_;                                              // in the order of answers
-  std::unordered_map<std::string_view, Member*, IdHash> by_id_;  // what each heartbeat looks up
-  Targets targets_;
   groups::TopicNamesPool names_;
   groups::SubscribedTopics subscribed_;
   std::optional<StatePartitions> state_;
@@ -84,6 +61,9 @@ class Group {
   mutable std::optional<bool> is_pending_;
   mutable std::optional<std::uint64_t> settled_version_;
 };
+
+// The partitions of subscribed topics that have their state.
+groups::Partitions initialized_partitions(const Group& group);
 
 enum class GroupState : std::uint8_t { empty, stable };
 

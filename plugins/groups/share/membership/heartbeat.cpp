@@ -2,6 +2,7 @@
 // state of partitions. [shard]
 #include "membership/heartbeat.hpp"
 
+#include <common/scheduler.hpp>
 #include <muster/sdk/text.hpp>
 
 #include "membership/advance.hpp"
@@ -177,7 +178,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const bool wants_assignment =
       message_.member_epoch == join_epoch || message_.subscribed_topic_names.has_value();
   const std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
-  if (ask_for_assignment(draft) && wait_ms > 0) {
+  if (groups::Scheduler(draft).request() && wait_ms > 0) {
     WaitingHeartbeat waiting;
     waiting.member_id = id;
     waiting.wanted_epoch = draft.epoch();

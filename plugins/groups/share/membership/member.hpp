@@ -3,6 +3,7 @@
 // state. [shard]
 #pragma once
 
+#include <common/group_core.hpp>
 #include <common/topic_names.hpp>
 #include <common/topic_partitions.hpp>
 
@@ -13,7 +14,7 @@
 namespace muster::share {
 
 inline constexpr std::int32_t join_epoch = 0;
-inline constexpr std::int32_t leave_epoch = -1;
+using groups::leave_epoch;
 
 struct MemberMetadata {
   std::optional<std::string> rack_id;

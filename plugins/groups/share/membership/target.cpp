@@ -1,84 +1,46 @@
-// The group's target assignment. [shard]
 #include "membership/target.hpp"
 
-#include <algorithm>
-#include <common/run_lost.hpp>
+#include <common/partition_view.hpp>
+
+#include <cstdint>
+#include <string_view>
 #include <vector>
 
 namespace muster::share {
-namespace {
 
-// The view's partitions by their numbers.
-class NumberedPartitions {
- public:
-  explicit NumberedPartitions(const sdk::ShareView& view) : first_(view.topic_first()) {
-    for (std::uint32_t topic = 0; topic < view.topic_count(); ++topic) {
-      ids_.push_back(groups::TopicId::of(view.topic_id(topic)));
-    }
+void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+                sdk::InputSink& out) {
+  groups::PartitionViewBuilder builder(group.subscribed_topics(), metadata);
+  std::vector<std::uint32_t> first{0};
+  std::vector<std::uint32_t> current;
+  for (const auto& [member_id, member] : group.members()) {
+    builder.add_member(member_id, member.metadata, {member.metadata.topic_names.get()});
+    builder.number(group.target_of(member_id), current);
+    first.push_back(static_cast<std::uint32_t>(current.size()));
   }
-  // `numbers` ascending; topics are in id order, so the result is in order too.
-  [[nodiscard]] groups::Partitions of(std::span<const std::uint32_t> numbers) const {
-    groups::Partitions out;
-    out.reserve(numbers.size());
-    auto after = first_.begin();
-    for (const std::uint32_t number : numbers) {
-      after = std::upper_bound(after, first_.end(), number);
-      const auto topic = static_cast<std::size_t>(after - first_.begin()) - 1;
-      out.push_back({ids_[topic], static_cast<std::int32_t>(number - first_[topic])});
-      --after;
-    }
-    return out;
-  }
-
- private:
-  sdk::ShareView::Indexes first_;
-  std::vector<groups::TopicId> ids_;
-};
-
-}  // namespace
-
-bool ask_for_assignment(Draft& draft) {
-  if (draft.group.assignment_epoch >= draft.epoch() ||
-      !groups::assignment_interval_has_passed(draft))
-    return false;
-  const bool is_running =
-      draft.notes.asked_epoch != 0 &&
-      !groups::run_is_lost(draft.notes.asked_at_ms, draft.context.monotonic_ms());
-  if (is_running) {
-    // Its result starts the next interval. Only a group without one wants another right after it.
-    const bool at_once = draft.context.settings.assignment_interval_ms(draft.group_id) == 0;
-    if (!at_once || draft.notes.asked_epoch >= draft.epoch()) return false;
-  }
-  draft.notes.asked_epoch = draft.epoch();
-  draft.notes.asked_at_ms = draft.context.monotonic_ms();
-  draft.ask_assignor();
-  return true;
+  std::vector<std::uint32_t> initialized;
+  builder.number(initialized_partitions(group), initialized);
+  std::vector<std::uint8_t> assignable(builder.partition_count());
+  for (const std::uint32_t partition : initialized) assignable[partition] = 1;
+  const muster_partition_assignor_view view = builder.finish(id);
+  out.shares({sizeof(muster_share_assignor_view),
+              &view,
+              assignable.data(),
+              {first.data(), current.data()}});
 }
 
-bool is_of_former_group(const Group& group, std::int32_t epoch,
-                        const sdk::ShareAssignment& result) {
-  if (epoch < group.epoch) return false;
-  for (std::uint32_t member = 0; member < result.input().member_count(); ++member) {
-    if (group.find_member(result.input().member_ids()[member]) == nullptr) return true;
-  }
-  return false;
+std::string_view Draft::wanted_assignor() const { return context.settings.assignors().front(); }
+
+groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
+  return fit_of_members(run_epoch, result.shares().input());
 }
 
-NewTargets apply_assignment(Draft& draft, std::int32_t epoch, const sdk::ShareAssignment& result) {
-  const Group& group = draft.group;
-  const NumberedPartitions partitions(result.input());
-  NewTargets changed;
-  for (std::uint32_t member = 0; member < result.input().member_count(); ++member) {
-    const std::string_view id = result.input().member_ids()[member];
-    if (group.find_member(id) == nullptr) continue;
-    groups::Partitions target = partitions.of(result.of(member));
-    const auto before = group.targets().find(id);
-    if (before != group.targets().end() && before->second == target) continue;
-    draft.records.target(id, target);
-    changed.emplace(id, std::move(target));
+void Draft::write_targets(const sdk::TaskResult& result) {
+  const sdk::ShareAssignment shares = result.shares();
+  const sdk::ShareView& view = shares.input();
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    set_target(recipient(view, member), groups::numbered_partitions(view, shares.of(member)));
   }
-  draft.records.target_metadata(epoch, draft.context.now_ms());
-  return changed;
 }
 
 }  // namespace muster::share

@@ -58,16 +58,6 @@ protocol::Buffer to_body(const Refusal& refusal, std::int16_t version) {
   return body;
 }
 
-// Of a member whose heartbeat waited: the target it moves towards.
-const TasksByRole& target_after(const Group& group, std::string_view member_id,
-                                const NewAssignment* assignment) {
-  if (assignment != nullptr) {
-    const auto changed = assignment->targets.find(member_id);
-    if (changed != assignment->targets.end()) return changed->second;
-  }
-  return group.target_of(member_id);
-}
-
 std::vector<Status> first_statuses(const Group& group, const MemberMetadata& member,
                                    const ConfiguredTopology& configured, bool is_late) {
   std::vector<Status> out;
@@ -121,7 +111,7 @@ void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Stat
   }
 }
 
-void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment) {
+void answer_waiting(Draft& draft, std::uint64_t token) {
   const Group& group = draft.group;
   const WaitingHeartbeat& waiting = group.waiting.at(token);
   const Member* member = group.find_member(waiting.member_id);
@@ -142,10 +132,9 @@ void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assi
   // A later heartbeat came, or one has moved it on: what this one said it owns is out of date.
   const bool is_outdated = member->current.epoch != waiting.member_epoch;
   if (!is_outdated) {
-    next = advance(draft, {waiting.member_id, *member->metadata, member->current,
-                           assignment != nullptr ? assignment->epoch : group.assignment_epoch,
-                           target_after(group, waiting.member_id, assignment),
-                           waiting.owned ? &*waiting.owned : nullptr});
+    next = advance(draft,
+                   {waiting.member_id, *member->metadata, member->current, draft.assignment_epoch(),
+                    draft.target_of(waiting.member_id), waiting.owned ? &*waiting.owned : nullptr});
   }
   if (!next) return draft.complete(token, to_body(unknown_state(), waiting.version));
   const bool tasks_changed = next->assigned != member->current.assigned;
@@ -162,7 +151,8 @@ void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assi
                      waiting.owned ? &*waiting.owned : nullptr,
                      nullptr};
   HeartbeatAnswer answer = make_answer(draft, of);
-  answer.statuses = first_statuses(group, *member->metadata, *configured, assignment == nullptr);
+  answer.statuses = first_statuses(group, *member->metadata, *configured,
+                                   draft.assignment_epoch() == group.assignment_epoch);
   add_last_statuses(draft, of, answer.statuses);
   if (waiting.ends_shutdown) draft.notes.shutdown_requested_by.clear();
   protocol::Buffer body;

@@ -49,12 +49,7 @@ HeartbeatAnswer make_answer(Draft& draft, const Answering& of);
 // should have.
 void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Status>& statuses);
 
-// Answers a heartbeat that waited. With the new targets of the assignment it waited for, or NULL:
-// with the old one.
-struct NewAssignment {
-  std::int32_t epoch;
-  const NewTargets& targets;
-};
-void answer_waiting(Draft& draft, std::uint64_t token, const NewAssignment* assignment);
+// Completes a parked heartbeat with the draft's target.
+void answer_waiting(Draft& draft, std::uint64_t token);
 
 }  // namespace muster::streams

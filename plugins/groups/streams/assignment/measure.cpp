@@ -57,7 +57,7 @@ Measured measure(const sdk::TaskAssignment& assignment) {
   return out;
 }
 
-void Measurements::take(const sdk::Host& host, const OffloadKey& key, const sdk::Task& task,
+void Measurements::take(const sdk::Host& host, const groups::OffloadKey& key, const sdk::Task& task,
                         const sdk::TaskResult& result) {
   const std::string_view assignor = assignor_of(task.kind);
   const bool is_shadow = key.offload == Offload::shadow;

@@ -6,14 +6,14 @@
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/shard.hpp>
 
+#include "context.hpp"
+
 #include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-
-#include "keys.hpp"
 
 namespace muster::streams {
 
@@ -31,7 +31,7 @@ Measured measure(const sdk::TaskAssignment& assignment);
 class Measurements {
  public:
   // A run for a group that has an assignor in shadow, of that one or of its own.
-  void take(const sdk::Host& host, const OffloadKey& key, const sdk::Task& task,
+  void take(const sdk::Host& host, const groups::OffloadKey& key, const sdk::Task& task,
             const sdk::TaskResult& result);
   void forget(std::string_view group);
   // The last run in each role as a JSON object; nothing where there was none.

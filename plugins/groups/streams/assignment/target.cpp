@@ -4,7 +4,7 @@
 #include <muster/abi/task_assignor.h>
 
 #include <algorithm>
-#include <common/run_lost.hpp>
+#include <common/scheduler.hpp>
 #include <set>
 #include <vector>
 
@@ -13,37 +13,12 @@
 namespace muster::streams {
 namespace {
 
-bool is_running(const Draft& draft) {
-  return draft.notes.asked_epoch != 0 &&
-         !groups::run_is_lost(draft.notes.asked_at_ms, draft.context.monotonic_ms());
-}
-
-std::size_t assignor_of(const Draft& draft) {
-  const Settings& settings = draft.context.settings;
-  const auto chosen = settings.chosen_assignor(draft.group_id);
-  if (chosen) return *chosen;
-  if (settings.wanted_assignor(draft.group_id) != settings.assignor_name(0)) {
-    draft.context.host.warn("group ", draft.group_id, ": unknown assignor '",
-                            settings.wanted_assignor(draft.group_id), "'; '",
-                            settings.assignor_name(0), "' is used instead");
-  }
-  return 0;
-}
-
-// False: one is running, and its result starts the next interval. Only a group without one wants
-// another right after it.
 bool ask_for_assignment(Draft& draft) {
+  if (!groups::Scheduler(draft).request()) return false;
   const Settings& settings = draft.context.settings;
-  if (is_running(draft)) {
-    const bool at_once = settings.assignment_interval_ms(draft.group_id) == 0;
-    if (!at_once || draft.notes.asked_epoch >= draft.epoch()) return false;
-  }
-  draft.notes.asked_epoch = draft.epoch();
-  draft.notes.asked_at_ms = draft.context.monotonic_ms();
-  const std::string& assignor = settings.assignors()[assignor_of(draft)];
-  draft.offload(Offload::assign, sdk::text(MUSTER_IFACE_TASK_ASSIGNOR, ' ', assignor));
   const std::string_view shadow = settings.shadow_assignor(draft.group_id);
-  if (!shadow.empty() && shadow != assignor) {
+  const std::size_t used = settings.chosen_assignor(draft.group_id).value_or(0);
+  if (!shadow.empty() && shadow != settings.assignors()[used]) {
     draft.offload(Offload::shadow, sdk::text(MUSTER_IFACE_TASK_ASSIGNOR, ' ', shadow));
   }
   return true;
@@ -65,19 +40,6 @@ void assign_nothing(Draft& draft, const Subject* subject) {
   }
   draft.records.target_metadata(draft.epoch(), draft.context.now_ms());
   draft.notes.held_back.clear();
-}
-
-// Who takes the part of a member of the view: itself, or who replaced it. Empty: nobody.
-std::string_view heir_of(const Group& group, const sdk::TaskView& view, std::uint32_t member) {
-  const std::string_view id = view.member_ids()[member];
-  if (group.find_member(id) != nullptr) return id;
-  const auto instance = view.instance_id(member);
-  const std::string* heir = instance ? group.static_member(*instance) : nullptr;
-  if (heir == nullptr) return {};
-  const std::span<const muster_str> ids = view.member_ids().raw();
-  const bool has_own_part =
-      std::ranges::binary_search(ids, std::string_view(*heir), {}, sdk::to_view);
-  return has_own_part ? std::string_view() : std::string_view(*heir);
 }
 
 Tasks to_tasks(const sdk::TaskView& view, sdk::TaskView::Indexes numbers) {
@@ -104,7 +66,7 @@ Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopolog
   }
   Target target{group.assignment_epoch, group.target_of(subject.target_holder()), {}, false};
   if (group.assignment_epoch >= draft.epoch()) return target;
-  if (!groups::assignment_interval_has_passed(draft)) {
+  if (!groups::Scheduler(draft).is_due()) {
     target.delayed = delayed_by_assignment_interval();
   } else if (!configured.is_ready()) {
     assign_nothing(draft, &subject);
@@ -119,8 +81,7 @@ Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopolog
 
 void assign_after_delay(Draft& draft, const ConfiguredTopology& configured) {
   const Group& group = draft.group;
-  if (group.assignment_epoch >= draft.epoch() || !groups::assignment_interval_has_passed(draft))
-    return;
+  if (!groups::Scheduler(draft).is_due()) return;
   // As the last heartbeat found it: topics that have come since are the next one's to see.
   if (configured.is_ready() && group.metadata.validated_topology_epoch == configured.epoch) {
     ask_for_assignment(draft);
@@ -129,46 +90,41 @@ void assign_after_delay(Draft& draft, const ConfiguredTopology& configured) {
   }
 }
 
-bool is_of_former_group(const Group& group, std::int32_t epoch, const sdk::TaskAssignment& result) {
-  if (epoch < group.metadata.epoch) return false;
-  const sdk::TaskView& view = result.input();
-  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
-    if (group.find_member(view.member_ids()[member]) != nullptr) continue;
-    const auto instance = view.instance_id(member);
-    if (!instance || group.static_member(*instance) == nullptr) return true;
+std::string_view Draft::wanted_assignor() const {
+  const Settings& settings = context.settings;
+  const auto chosen = settings.chosen_assignor(group_id);
+  const std::string_view used = settings.assignors()[chosen.value_or(0)];
+  if (!chosen && settings.wanted_assignor(group_id) != groups::short_name(used)) {
+    context.host.warn("group ", group_id, ": unknown assignor '",
+                      settings.wanted_assignor(group_id), "'; '", groups::short_name(used),
+                      "' is used instead");
   }
-  return false;
+  return used;
 }
 
-bool is_of_former_topology(const Group& group, const sdk::TaskAssignment& result) {
-  const sdk::Strings ids = result.input().subtopology_ids();
+groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
+  const sdk::TaskView view = result.tasks().input();
+  if (fit_of_members(run_epoch, view) == groups::Fit::foreign) return groups::Fit::foreign;
   const SubtopologyIndex known = group.topology ? index_by_id(*group.topology) : SubtopologyIndex{};
-  return std::any_of(ids.begin(), ids.end(),
-                     [&](std::string_view id) { return !known.contains(id); });
+  for (const std::string_view id : view.subtopology_ids()) {
+    if (!known.contains(id)) return groups::Fit::obsolete;
+  }
+  return groups::Fit::usable;
 }
 
-NewTargets apply_assignment(Draft& draft, std::int32_t epoch, const sdk::TaskAssignment& result) {
-  const Group& group = draft.group;
-  const sdk::TaskView& view = result.input();
-  NewTargets changed;
-  std::vector<std::string_view> ids;
-  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
-    ids.push_back(heir_of(group, view, member));
+void Draft::write_targets(const sdk::TaskResult& result) {
+  const sdk::TaskAssignment tasks = result.tasks();
+  const sdk::TaskView& view = tasks.input();
+  std::vector<std::string_view> ids(view.member_count());
+  for (std::uint32_t member = 0; member < ids.size(); ++member) {
+    ids[member] = recipient(view, member);
   }
-  const std::vector<TaskNumbers> refined = hold_back(draft, result, ids);
-  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
-    const std::string_view id = ids[member];
-    if (id.empty()) continue;
+  const std::vector<TaskNumbers> refined = hold_back(*this, tasks, ids);
+  for (std::uint32_t member = 0; member < ids.size(); ++member) {
     const TaskNumbers& of = refined[member];
-    TasksByRole target{to_tasks(view, of.active), to_tasks(view, of.standby),
-                       to_tasks(view, of.warmup)};
-    const auto before = group.targets().find(id);
-    if (before != group.targets().end() && before->second == target) continue;
-    draft.records.target(id, target);
-    changed.emplace(id, std::move(target));
+    set_target(ids[member],
+               {to_tasks(view, of.active), to_tasks(view, of.standby), to_tasks(view, of.warmup)});
   }
-  draft.records.target_metadata(epoch, draft.context.now_ms());
-  return changed;
 }
 
 }  // namespace muster::streams

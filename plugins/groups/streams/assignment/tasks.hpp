@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 namespace muster::streams {
@@ -16,6 +17,7 @@ struct TaskId {
   std::string subtopology;
   std::int32_t partition = 0;
 
+  static auto fields(auto& self) { return std::tie(self.subtopology, self.partition); }
   friend bool operator==(const TaskId&, const TaskId&) = default;
   friend auto operator<=>(const TaskId&, const TaskId&) = default;
 };
@@ -37,6 +39,7 @@ struct TasksByRole {
   Tasks standby;
   Tasks warmup;
 
+  static auto fields(auto& self) { return std::tie(self.active, self.standby, self.warmup); }
   [[nodiscard]] bool empty() const { return active.empty() && standby.empty() && warmup.empty(); }
   friend bool operator==(const TasksByRole&, const TasksByRole&) = default;
 };

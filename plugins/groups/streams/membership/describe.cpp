@@ -107,7 +107,8 @@ class Description {
     out.group_epoch = group.metadata.epoch;
     out.assignment_epoch = group.assignment_epoch;
     const Settings& settings = context_.settings;
-    out.assignor_name = settings.assignor_name(settings.chosen_assignor(id).value_or(0));
+    out.assignor_name =
+        groups::short_name(settings.assignors()[settings.chosen_assignor(id).value_or(0)]);
     out.topology = topology_of(group);
     for (const auto* entry : groups::in_kafka_order(group.members())) {
       out.members.push_back(describe(entry->first, entry->second, group.target_of(entry->first)));

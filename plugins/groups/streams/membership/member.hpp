@@ -2,6 +2,8 @@
 // (22) and, in the group, what it is meant to have (21). Owner: the group's state. [shard]
 #pragma once
 
+#include <common/group_core.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -13,7 +15,7 @@
 namespace muster::streams {
 
 inline constexpr std::int32_t join_epoch = 0;
-inline constexpr std::int32_t leave_epoch = -1;
+using groups::leave_epoch;
 inline constexpr std::int32_t static_leave_epoch = -2;
 
 // Where an instance of the application answers interactive queries.

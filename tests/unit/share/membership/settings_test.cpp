@@ -55,7 +55,7 @@ TEST_F(ShareSettings, HaveKafkasDefaults) {
   EXPECT_TRUE(all.has_dead_letters());
   EXPECT_EQ(all.max_size(), 200);
   EXPECT_EQ(all.max_share_sessions(), 2000);
-  EXPECT_EQ(all.assignor(), "simple");
+  EXPECT_EQ(all.assignors().at(0), "simple");
   EXPECT_EQ(all.initialize_retry_ms(), 30'000);
   EXPECT_EQ(all.updates_per_snapshot(), 500);
   EXPECT_EQ(all.session_timeout_ms("g"), 45'000U);

@@ -51,4 +51,22 @@ class RecordBatch {
   std::vector<Entry> entries_;
 };
 
+// The records that consumer, share and streams groups write alike. `Types` names their messages.
+template <class Types>
+class MemberRecords : public RecordBatch {
+ public:
+  explicit MemberRecords(std::string_view group) : RecordBatch(group) {}
+
+  void target_metadata(std::int32_t epoch, std::int64_t timestamp_ms) {
+    put(typename Types::TargetMetadataKey{group_},
+        typename Types::TargetMetadataValue{epoch, timestamp_ms});
+  }
+  // Writes the tombstones in Kafka's order.
+  void remove_member(std::string_view member) {
+    remove(typename Types::CurrentKey{group_, member});
+    remove(typename Types::TargetKey{group_, member});
+    remove(typename Types::MemberKey{group_, member});
+  }
+};
+
 }  // namespace muster::groups

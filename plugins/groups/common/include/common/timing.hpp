@@ -26,14 +26,4 @@ inline std::int64_t since_last_run_ms(const sdk::Host& host, std::int64_t timest
   return host.age_ms(timestamp_ms).value_or(INT64_MAX);
 }
 
-// Whether the group's last assignment and last failed attempt are both old enough for another.
-template <class Draft>
-bool assignment_interval_has_passed(const Draft& draft) {
-  const std::int64_t interval_ms = draft.context.settings.assignment_interval_ms(draft.group_id);
-  const std::int64_t failed_ms = draft.notes.assignor_failed_at_ms;
-  if (failed_ms != 0 && draft.context.monotonic_ms() - failed_ms < interval_ms) return false;
-  const std::int64_t assigned_ms = draft.group.assignment_timestamp_ms;
-  return assigned_ms == 0 || since_last_run_ms(draft.context.host, assigned_ms) >= interval_ms;
-}
-
 }  // namespace muster::groups

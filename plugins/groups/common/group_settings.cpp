@@ -1,0 +1,50 @@
+#include <common/group_settings.hpp>
+
+#include <common/settings_checks.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace muster::groups {
+namespace {
+
+// Kafka's class names stand for the assignors that Muster ships under Kafka's short names.
+std::string_view without_class_name(std::string_view assignor) {
+  if (assignor == "org.apache.kafka.coordinator.group.assignor.UniformAssignor") return "uniform";
+  if (assignor == "org.apache.kafka.coordinator.group.assignor.RangeAssignor") return "range";
+  if (assignor == "org.apache.kafka.coordinator.group.assignor.SimpleAssignor") return "simple";
+  return assignor;
+}
+
+}  // namespace
+
+GroupSettings::GroupSettings(const sdk::Options& options, const GroupType& type)
+    : type_(type),
+      max_size_(sdk::Int64Option(options, sdk::text("group.", type.name, ".max.size"))()),
+      assignor_wait_ms_(
+          static_cast<std::uint32_t>(sdk::Int64Option(options, "assignor.wait.ms")())),
+      session_timeout_(options, sdk::text(type.name, ".session.timeout.ms")),
+      heartbeat_interval_(options, sdk::text(type.name, ".heartbeat.interval.ms")),
+      assignment_interval_(options, sdk::text(type.name, ".assignment.interval.ms")),
+      assignors_(options, sdk::text("group.", type.name, ".assignors")) {
+  const sdk::Strings listed = assignors_();
+  require(listed.begin() != listed.end(),
+          sdk::text("group.", type.name, ".assignors must name an assignor"));
+}
+
+std::vector<std::string_view> GroupSettings::assignors() const {
+  const sdk::Strings listed = assignors_();
+  std::vector<std::string_view> out(listed.begin(), listed.end());
+  for (std::string_view& name : out) name = without_class_name(name);
+  return out;
+}
+
+bool is_in_protocols(const sdk::Options& options, std::string_view type) {
+  return std::ranges::any_of(
+      sdk::ListOption(options, "group.coordinator.rebalance.protocols")(),
+      [&](std::string_view listed) { return same_ignoring_case(listed, type); });
+}
+
+}  // namespace muster::groups

@@ -1,0 +1,88 @@
+// The part of a draft that is the same for every group type, and what the Scheduler needs from the
+// rest. [shard]
+#pragma once
+
+#include <common/effects.hpp>
+#include <common/group_settings.hpp>
+#include <common/keys.hpp>
+#include <common/schedule.hpp>
+#include <common/timing.hpp>
+#include <muster/sdk/group_protocol.hpp>
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace muster::groups {
+
+// The host as one callback sees it.
+struct CallbackContext {
+  const sdk::Host& host;
+  const sdk::ShardHost& shard;
+  const sdk::Metric& rebalances;
+  CallbackTime time{};
+
+  // Wall time, for timestamps only. Durations use monotonic_ms().
+  [[nodiscard]] std::int64_t now_ms() const { return shard.now_ms(); }
+  [[nodiscard]] std::int64_t monotonic_ms() const { return time.monotonic_ms(host); }
+  [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
+};
+
+// How the input of a finished run relates to the group as it is now.
+enum class Fit : std::uint8_t {
+  usable,
+  obsolete,  // it has tasks that no longer exist
+  foreign,   // it belongs to a deleted group of the same name
+};
+
+class DraftCore {
+ public:
+  DraftCore(const DraftCore&) = delete;
+  DraftCore& operator=(const DraftCore&) = delete;
+  virtual ~DraftCore() = default;
+
+  const std::string group_id;
+
+  // Both epochs are those that the decision will leave.
+  [[nodiscard]] virtual std::int32_t epoch() const = 0;
+  [[nodiscard]] std::int32_t assignment_epoch() const { return next.assignment_epoch; }
+
+  void start_timer(Timer timer, std::string_view member, std::uint32_t after_ms) {
+    effects.timer(to_text(TimerKey{timer, group_id, member}), after_ms);
+  }
+  void cancel_timer(Timer timer, std::string_view member) {
+    effects.cancel(to_text(TimerKey{timer, group_id, member}));
+  }
+  void start_session(std::string_view member) {
+    start_timer(Timer::session, member, settings_.session_timeout_ms(group_id));
+  }
+  void offload(Offload what, std::string kind) {
+    effects.offload(to_text(OffloadKey{what, group_id}), std::move(kind));
+  }
+
+ protected:
+  DraftCore(const CallbackContext& context, const GroupSettings& settings, std::string_view id,
+            AssignmentState state)
+      : group_id(id), next(std::move(state)), context_(context), settings_(settings) {}
+
+  // The assignor that the group is to use.
+  [[nodiscard]] virtual std::string_view wanted_assignor() const = 0;
+  [[nodiscard]] virtual Fit fit(std::int32_t run_epoch, const sdk::TaskResult& result) const = 0;
+  // Writes the members' targets that differ from the stored ones.
+  virtual void write_targets(const sdk::TaskResult& result) = 0;
+  virtual void write_target_metadata() = 0;
+  // Completes the parked heartbeats that wait for this epoch or an older one.
+  virtual void release_waiting(std::int32_t up_to_epoch) = 0;
+
+  AssignmentState next;
+  Effects effects;
+
+ private:
+  friend class Scheduler;
+
+  const CallbackContext& context_;
+  const GroupSettings& settings_;
+};
+
+}  // namespace muster::groups

@@ -1,0 +1,124 @@
+// What consumer, share and streams groups all hold: members, targets and parked heartbeats. Only
+// replay changes it. [shard]
+#pragma once
+
+#include <common/keys.hpp>
+#include <common/note_codec.hpp>
+#include <common/schedule.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <unordered_map>
+#include <utility>
+#include <variant>
+
+namespace muster::groups {
+
+inline constexpr std::int32_t leave_epoch = -1;
+// Replaces the member epoch of a parked heartbeat once the member has sent a newer one. The member
+// must have lost its connection, so the response must not change its assignment.
+inline constexpr std::int32_t overtaken_epoch = -1;
+// A protocol's own notes start at this kind.
+inline constexpr std::uint8_t first_protocol_note = 8;
+
+// A request whose response waits for the assignment that it triggered.
+struct ParkedHeartbeat {
+  std::string member_id;
+  std::int32_t wanted_epoch = 0;  // of the assignment
+  std::int32_t member_epoch = 0;  // when the request arrived
+  std::int16_t version = 0;       // of the request
+
+  [[nodiscard]] bool is_newest_of(std::string_view member) const {
+    return member_id == member && member_epoch != overtaken_epoch;
+  }
+};
+
+template <class Waiting>
+struct WaitingNote {
+  std::uint64_t token = 0;
+  std::optional<Waiting> waiting;  // nothing once the request is complete
+  static auto fields(auto& self) { return std::tie(self.token, self.waiting); }
+};
+
+// `WaitingType` derives from ParkedHeartbeat.
+template <class Member, class TargetType, class Notes, class WaitingType>
+class GroupCore : public AssignmentState {
+ public:
+  using Target = TargetType;
+  using Waiting = WaitingType;
+  using Members = std::map<std::string, Member, std::less<>>;
+  using Targets = std::map<std::string, Target, std::less<>>;
+  using Codec = NoteCodec<std::variant<Notes, Schedule, WaitingNote<Waiting>>, 1>;
+
+  explicit GroupCore(std::string_view id) : id_(id) {}
+  GroupCore(const GroupCore&) = delete;
+  GroupCore& operator=(const GroupCore&) = delete;
+
+  Notes notes;
+  std::map<std::uint64_t, Waiting> waiting;  // by token
+
+  [[nodiscard]] const Members& members() const { return members_; }
+  [[nodiscard]] const Targets& targets() const { return targets_; }
+  [[nodiscard]] const Member* find_member(std::string_view id) const {
+    const auto found = by_id_.find(id);
+    return found == by_id_.end() ? nullptr : found->second;
+  }
+  [[nodiscard]] const std::string* static_member(std::string_view instance_id) const {
+    const auto found = static_members_.find(instance_id);
+    return found == static_members_.end() ? nullptr : &found->second;
+  }
+  [[nodiscard]] const Target& target_of(std::string_view member_id) const {
+    static const Target none;
+    const auto found = targets_.find(member_id);
+    return found == targets_.end() ? none : found->second;
+  }
+  // Whether every member has reached its target.
+  [[nodiscard]] bool is_reconciled() const {
+    return std::ranges::all_of(members_, [&](const auto& entry) {
+      return entry.second.current.is_reconciled_to(assignment_epoch);
+    });
+  }
+
+  void put_target(std::string_view member_id, Target target) {
+    targets_.insert_or_assign(std::string(member_id), std::move(target));
+  }
+  void drop_target(std::string_view member_id) { targets_.erase(std::string(member_id)); }
+
+ protected:
+  // Adds the member if it is new.
+  Member& member(std::string_view id) {
+    if (const auto found = by_id_.find(id); found != by_id_.end()) return *found->second;
+    auto& [key, added] = *members_.try_emplace(std::string(id)).first;
+    added.session_key = to_text(TimerKey{Timer::session, id_, key});
+    by_id_.emplace(key, &added);
+    return added;
+  }
+  void erase_member(std::string_view id) {
+    if (by_id_.erase(id) != 0) members_.erase(members_.find(id));
+  }
+  void change_instance(std::string_view member_id, const std::optional<std::string>& from,
+                       const std::optional<std::string>& to) {
+    const std::string* holder = from ? static_member(*from) : nullptr;
+    if (holder != nullptr && *holder == member_id) static_members_.erase(*from);
+    if (to) static_members_[*to] = member_id;
+  }
+
+ private:
+  // With std::hash itself, libstdc++ scans small tables instead of hashing.
+  struct IdHash {
+    std::size_t operator()(std::string_view id) const { return std::hash<std::string_view>{}(id); }
+  };
+
+  std::string id_;
+  Members members_;
+  std::unordered_map<std::string_view, Member*, IdHash> by_id_;  // for heartbeats
+  Targets targets_;
+  std::map<std::string, std::string, std::less<>> static_members_;  // member ids by instance id
+};
+
+}  // namespace muster::groups

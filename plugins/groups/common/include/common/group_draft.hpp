@@ -1,0 +1,152 @@
+// The changes that one decision makes to one group. Nothing takes effect before emit(), so a
+// request that is refused halfway leaves no trace. [shard]
+#pragma once
+
+#include <common/draft_core.hpp>
+#include <common/group_core.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace muster::groups {
+
+template <class Context, class Group, class Records>
+class GroupDraft : public DraftCore {
+ public:
+  using Target = typename Group::Target;
+  using Waiting = typename Group::Waiting;
+
+  GroupDraft(const Context& of, std::string_view id, const Group& before)
+      : DraftCore(of, of.settings, id, static_cast<const AssignmentState&>(before)),
+        context(of),
+        group(before),
+        notes(before.notes),
+        records(group_id) {}
+
+  const Context& context;
+  const Group& group;            // as replayed
+  decltype(Group::notes) notes;  // as they will be
+  Records records;
+
+  // The member's target, including an assignment that this decision stores.
+  [[nodiscard]] const Target& target_of(std::string_view member_id) const {
+    const auto changed = new_targets_.find(member_id);
+    return changed == new_targets_.end() ? group.target_of(member_id) : changed->second;
+  }
+
+  // Another protocol has an empty group of this id, which emit() removes first.
+  void take_over(const sdk::GroupOwner& owner) { taken_over_ = owner; }
+  void note(NoteBytes bytes) { more_notes_.push_back(std::move(bytes)); }
+
+  void park(std::uint64_t token, std::uint32_t deadline_ms, Waiting waiting) {
+    effects.park(token, deadline_ms);
+    note_waiting(token, std::move(waiting));
+  }
+  // The member has sent a newer heartbeat, so its parked ones must change nothing.
+  void overtake_waiting(std::string_view member_id) {
+    for (const auto& [token, waiting] : group.waiting) {
+      if (!waiting.is_newest_of(member_id)) continue;
+      Waiting overtaken = waiting;
+      overtaken.member_epoch = overtaken_epoch;
+      note_waiting(token, std::move(overtaken));
+    }
+  }
+  void complete(std::uint64_t token, protocol::Buffer body) {
+    effects.complete(token, std::move(body));
+    note_waiting(token, std::nullopt);
+  }
+  // Reconciles the member of a parked heartbeat and completes the request.
+  virtual void answer(std::uint64_t token) = 0;
+
+  // Returns whether the caller must remove the member whose timer fired. A parked heartbeat may
+  // report what the timer waits for, so it postpones any timeout but the session's.
+  bool times_out(const TimerKey& key, std::string_view reason) {
+    const auto is_its = [&](const auto& entry) { return entry.second.is_newest_of(key.member); };
+    if (key.timer != Timer::session && std::ranges::any_of(group.waiting, is_its)) {
+      start_timer(key.timer, key.member, std::max(context.settings.assignor_wait_ms(), 1U));
+      return false;
+    }
+    context.host.info("group ", group_id, ": member ", key.member, " is removed: ", reason);
+    return true;
+  }
+
+  void emit(sdk::Decision& decision) const {
+    if (taken_over_ && taken_over_->remove(group_id) != 0) {
+      throw sdk::Failure(
+          MUSTER_INTERNAL,
+          sdk::text("group ", group_id, " could not be removed from its previous protocol"));
+    }
+    records.emit(decision);
+    if (notes != group.notes) groups::emit(decision, Codec::encode(group_id, notes));
+    if (next.schedule != group.schedule) {
+      groups::emit(decision, Codec::encode(group_id, next.schedule));
+    }
+    for (const NoteBytes& bytes : more_notes_) groups::emit(decision, bytes);
+    effects.emit(decision, epoch());
+  }
+
+ protected:
+  // Every leave bumps the epoch, so at the group's own epoch no member of the view can be missing.
+  template <class View>
+  [[nodiscard]] Fit fit_of_members(std::int32_t run_epoch, const View& view) const {
+    for (std::uint32_t member = 0; run_epoch >= epoch() && member < view.member_count(); ++member) {
+      if (present_id(view, member).empty()) return Fit::foreign;
+    }
+    return Fit::usable;
+  }
+  // The member that gets the result for a member of the view: itself or its static replacement,
+  // unless that has its own result. Empty if there is none.
+  template <class View>
+  [[nodiscard]] std::string_view recipient(const View& view, std::uint32_t member) const {
+    const std::string_view id = present_id(view, member);
+    const bool has_own = id != view.member_ids()[member] &&
+                         std::ranges::binary_search(view.member_ids().raw(), id, {}, sdk::to_view);
+    return has_own ? std::string_view() : id;
+  }
+  // Writes the target of a recipient(), if there is one and the target differs.
+  void set_target(std::string_view member_id, Target target) {
+    const auto before = group.targets().find(member_id);
+    if (member_id.empty() || (before != group.targets().end() && before->second == target)) return;
+    records.target(member_id, target);
+    new_targets_.emplace(member_id, std::move(target));
+  }
+
+ private:
+  using Codec = typename Group::Codec;
+
+  template <class View>
+  [[nodiscard]] std::string_view present_id(const View& view, std::uint32_t member) const {
+    const std::string_view id = view.member_ids()[member];
+    if (group.find_member(id) != nullptr) return id;
+    if constexpr (requires { view.instance_id(member); }) {
+      const auto instance = view.instance_id(member);
+      if (const std::string* holder = instance ? group.static_member(*instance) : nullptr) {
+        return *holder;
+      }
+    }
+    return {};
+  }
+  void note_waiting(std::uint64_t token, std::optional<Waiting> waiting) {
+    note(Codec::encode(group_id, WaitingNote<Waiting>{token, std::move(waiting)}));
+  }
+  void write_target_metadata() override {
+    records.target_metadata(next.assignment_epoch, next.assignment_timestamp_ms);
+  }
+  void release_waiting(std::int32_t up_to_epoch) override {
+    for (const auto& [token, waiting] : group.waiting) {
+      if (waiting.wanted_epoch <= up_to_epoch) answer(token);
+    }
+  }
+
+  std::optional<sdk::GroupOwner> taken_over_;
+  std::vector<NoteBytes> more_notes_;
+  std::unordered_map<std::string_view, Target> new_targets_;
+};
+
+}  // namespace muster::groups

@@ -1,0 +1,40 @@
+// The keys of timers and offloads. They are readable, and unambiguous for any group and member id.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace muster::groups {
+
+enum class Timer : std::uint8_t {
+  session,     // a member has sent no heartbeat
+  rebalance,   // a member has not revoked
+  join,        // a classic member was told to rejoin and has not
+  sync,        // a classic member has not fetched its assignment
+  delay,       // the first assignment of a streams group waits for more members
+  initialize,  // partitions of a share group wait for their state
+};
+
+// "session 8 my-group member", where the number is the size of the group id.
+struct TimerKey {
+  Timer timer;
+  std::string_view group;
+  std::string_view member;  // empty for a timer of the group
+};
+
+enum class Offload : std::uint8_t { assign, regex, shadow };
+
+// "assign my-group". Offloads with different keys can run at the same time.
+struct OffloadKey {
+  Offload offload;
+  std::string_view group;
+};
+
+std::string to_text(const TimerKey& key);
+std::string to_text(const OffloadKey& key);
+// Both throw Failure(MUSTER_INVALID_ARGUMENT) for an unknown key.
+TimerKey parse_timer_key(std::string_view key);
+OffloadKey parse_offload_key(std::string_view key);
+
+}  // namespace muster::groups
