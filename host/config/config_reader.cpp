@@ -14,7 +14,8 @@ using Kind = TomlNode::Kind;
 
 const std::vector<std::string> table_names{"admin",    "bind", "features", "host",   "limits",
                                            "listener", "log",  "options",  "plugin", "plugins"};
-const std::vector<std::string> plugin_keys{"enabled", "id", "name", "optional", "path"};
+const std::vector<std::string> plugin_keys{"deadline_ms", "enabled", "id",       "isolation",
+                                           "memory_mb",   "name",    "optional", "path"};
 const std::vector<std::string> listener_keys{"advertised", "bind", "name"};
 
 std::string join(const std::string& prefix, const std::string& key) {
@@ -99,6 +100,10 @@ void ConfigReader::apply(const Setting& setting, SettingValue value) {
                                   std::to_string(setting.max) + ", but is " +
                                   std::to_string(value.integer));
   }
+  config_.given_settings[std::string(setting.name)] =
+      setting.type == SettingType::integer ? std::to_string(value.integer)
+      : setting.type == SettingType::list  ? join_list(value.items)
+                                           : value.text;
   if (auto good = setting.apply(config_, value); !good) {
     fail(value.origin, quoted + " " + good.error());
   }
@@ -152,6 +157,13 @@ void ConfigReader::read_plugin_key(PluginDefinition& plugin, std::string_view ke
     fail(node.origin, quoted + " must be " + std::string(wanted) + ", but is " +
                           std::string(to_string(node.kind)));
   };
+  const auto read_number = [&](std::int64_t& out, std::int64_t min, std::int64_t max) {
+    if (node.kind != Kind::integer) return wrong("an integer");
+    out = node.integer;
+    if (out >= min && out <= max) return;
+    fail(node.origin, quoted + " must be between " + std::to_string(min) + " and " +
+                          std::to_string(max) + ", but is " + std::to_string(out));
+  };
   if (key == "enabled" || key == "optional") {
     if (node.kind != Kind::boolean) return wrong("a boolean");
     (key == "enabled" ? plugin.enabled : plugin.optional) = node.boolean;
@@ -161,6 +173,17 @@ void ConfigReader::read_plugin_key(PluginDefinition& plugin, std::string_view ke
     if (key == "name") plugin.name = node.text;
     if (key == "id") plugin.id = node.text;
     if (key == "path") plugin.path = (folder_ / node.text).lexically_normal();
+  } else if (key == "isolation") {
+    if (node.kind != Kind::string) return wrong("a string");
+    if (node.text != "process" && node.text != "none") {
+      return fail(node.origin,
+                  quoted + " must be one of process, none, but is '" + node.text + "'");
+    }
+    plugin.assignors.isolation = node.text == "process" ? Isolation::process : Isolation::none;
+  } else if (key == "deadline_ms") {
+    read_number(plugin.assignors.deadline_ms, 1, 3600000);
+  } else if (key == "memory_mb") {
+    read_number(plugin.assignors.memory_mb, 16, 1048576);
   } else {
     fail(node.origin, "unknown key " + quoted + did_you_mean(key, plugin_keys));
   }

@@ -3,34 +3,30 @@
 
 namespace muster::host {
 
-void GroupValues::set(std::string_view group, std::int32_t option, std::optional<Own> own) {
+void GroupValues::set(std::string_view group, const std::string& name,
+                      std::optional<std::string> written, std::int32_t option,
+                      std::optional<OptionValue> effective) {
   Stripe& stripe = stripes_[stripe_of(group)];
   const std::unique_lock lock(stripe.mutex);
-  auto at = stripe.groups.find(group);
-  if (own) {
-    if (at == stripe.groups.end()) {
-      at = stripe.groups.emplace(std::string(group), OfGroup()).first;
-      groups_.fetch_add(1, std::memory_order_release);
-    }
-    at->second[option] = std::make_unique<Own>(std::move(*own));
-    return;
-  }
-  if (at == stripe.groups.end()) return;
-  at->second.erase(option);
-  if (at->second.empty()) {
+  const auto [at, is_new] = stripe.groups.try_emplace(std::string(group));
+  if (is_new) groups_.fetch_add(1, std::memory_order_release);
+  OfGroup& own = at->second;
+  own.written.erase(name);
+  own.effective.erase(option);
+  if (written) own.written.emplace(name, std::move(*written));
+  if (effective) own.effective.emplace(option, std::move(*effective));
+  if (own.written.empty()) {
     stripe.groups.erase(at);
     groups_.fetch_sub(1, std::memory_order_release);
   }
 }
 
-std::map<std::int32_t, std::string> GroupValues::written(std::string_view group) const {
-  std::map<std::int32_t, std::string> out;
+GroupValues::Written GroupValues::written(std::string_view group) const {
+  if (groups_.load(std::memory_order_acquire) == 0) return {};
   const Stripe& stripe = stripes_[stripe_of(group)];
   const std::shared_lock lock(stripe.mutex);
   const auto at = stripe.groups.find(group);
-  if (at == stripe.groups.end()) return out;
-  for (const auto& [option, own] : at->second) out.emplace(option, own->written);
-  return out;
+  return at == stripe.groups.end() ? Written() : at->second.written;
 }
 
 }  // namespace muster::host

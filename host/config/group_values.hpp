@@ -11,7 +11,6 @@
 #include <atomic>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <mutex>
 #include <optional>
 #include <shared_mutex>
@@ -23,10 +22,7 @@ namespace muster::host {
 
 class GroupValues {
  public:
-  struct Own {
-    std::string written;    // as it was set
-    OptionValue effective;  // clamped to the host's bounds
-  };
+  using Written = std::map<std::string, std::string, std::less<>>;
 
   // Calls use(const OptionValue&) and returns true if the group has that option set.
   template <class Use>
@@ -36,14 +32,17 @@ class GroupValues {
     const std::shared_lock lock(stripe.mutex);
     const auto at = stripe.groups.find(group);
     if (at == stripe.groups.end()) return false;
-    const auto own = at->second.find(option);
-    if (own == at->second.end()) return false;
-    use(own->second->effective);
+    const auto own = at->second.effective.find(option);
+    if (own == at->second.effective.end()) return false;
+    use(own->second);
     return true;
   }
 
-  void set(std::string_view group, std::int32_t option, std::optional<Own> own);
-  [[nodiscard]] std::map<std::int32_t, std::string> written(std::string_view group) const;
+  // `option` is the handle of `name`. Without `effective`, lookups return the default. Without
+  // `written`, the override is removed.
+  void set(std::string_view group, const std::string& name, std::optional<std::string> written,
+           std::int32_t option, std::optional<OptionValue> effective);
+  [[nodiscard]] Written written(std::string_view group) const;
 
  private:
   struct TextHash {
@@ -52,7 +51,10 @@ class GroupValues {
       return std::hash<std::string_view>{}(text);
     }
   };
-  using OfGroup = std::map<std::int32_t, std::unique_ptr<Own>>;
+  struct OfGroup {
+    Written written;
+    std::map<std::int32_t, OptionValue> effective;  // clamped to the host's bounds
+  };
   struct alignas(64) Stripe {
     mutable std::shared_mutex mutex;
     std::unordered_map<std::string, OfGroup, TextHash, std::equal_to<>> groups;

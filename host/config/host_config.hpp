@@ -1,4 +1,4 @@
-// The typed configuration of a host, as read from TOML and --set. Plain data, made once at start.
+// The typed configuration of a host, as read from TOML and --set. Plain data.
 // Owner: host/config. What each setting means: docs/options.md.
 #pragma once
 
@@ -46,6 +46,8 @@ struct ListenerConfig {
   Address bind{"127.0.0.1", 9092};
   // An empty host means the bind host, port 0 the port that was bound.
   Address advertised;
+
+  friend bool operator==(const ListenerConfig&, const ListenerConfig&) = default;
 };
 
 enum class LogFormat { text, json };
@@ -64,6 +66,17 @@ struct LimitsConfig : RequestLimits {
   std::uint32_t max_connections_per_ip = INT32_MAX;  // option max.connections.per.ip
 };
 
+enum class Isolation { none, process };
+
+// The keys of a [[plugin]] that say how its assignors run.
+struct AssignorSettings {
+  std::optional<Isolation> isolation;  // default: none for built-in plugins, otherwise process
+  std::int64_t deadline_ms = 0;        // 0: host.assignor_deadline_ms
+  std::int64_t memory_mb = 1024;
+
+  friend bool operator==(const AssignorSettings&, const AssignorSettings&) = default;
+};
+
 // One [[plugin]]: where a plugin comes from. What it is used for stands in [bind] and [options].
 struct PluginDefinition {
   std::string name;
@@ -72,6 +85,7 @@ struct PluginDefinition {
   bool enabled = true;
   bool optional = false;
   Origin origin;
+  AssignorSettings assignors = {};
 };
 
 struct BoundName {
@@ -104,6 +118,11 @@ struct FeatureSetting {
   Origin origin;
 };
 
+struct ConfigSource {
+  std::optional<std::filesystem::path> file;  // none: the built-in default (config/embedded.toml)
+  std::vector<std::string> sets;              // NAME=VALUE
+};
+
 struct HostConfig {
   std::string source;  // the file, or "(built-in)"
   std::vector<ListenerConfig> listeners{ListenerConfig{}};
@@ -124,11 +143,11 @@ struct HostConfig {
   BindConfig bind;
   std::map<std::string, FeatureSetting> features;
   std::vector<ConfiguredValue> options;  // in file order, --set last; the last of a name wins
-};
+  std::uint32_t reassignments_per_second = 50;
 
-struct ConfigSource {
-  std::optional<std::filesystem::path> file;  // none: the built-in default (config/embedded.toml)
-  std::vector<std::string> sets;              // NAME=VALUE
+  // For a reload: what to read again, and the text of each setting that was given.
+  ConfigSource read_from;
+  std::map<std::string, std::string, std::less<>> given_settings;
 };
 
 [[nodiscard]] std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source);

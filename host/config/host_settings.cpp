@@ -132,11 +132,15 @@ constexpr Setting settings[] = {
     {"host.data_dir", string, 0, 0, "data",
      "Directory for all persistent data. A relative path starts at the working directory.",
      set_data_dir},
+    {"host.reassignments_per_second", integer, 1, 1000000, "50",
+     "How many groups per second are reassigned because their assignor has changed.",
+     set_number<&Config::reassignments_per_second>, true},
     {"host.threads", integer, 0, 256, "0",
      "Number of threads that serve connections and shards. 0 means one per core, up to 4.",
      set_number<&Config::threads>},
     {"host.workers", integer, 1, 256, "2",
-     "Number of worker threads for assignors, regular expressions and shard loading.",
+     "Number of worker threads for regular expressions and shard loading. Each assignor has up to "
+     "this many of its own, or 8 if that is more.",
      set_number<&Config::workers>},
     {"limits.connection_bytes", integer, 1024, most, "8388608",
      "Reading from a connection pauses when its in-flight requests reach this many bytes.",
@@ -177,12 +181,17 @@ constexpr Setting settings[] = {
     {"listener.name", string, 0, 0, "PLAINTEXT", "Name of the listener.", set_first_listener<'n'>},
     {"log.format", string, 0, 0, "text", "Log format: text or json.", set_log_format},
     {"log.level", string, 0, 0, "info", "Minimum log level: debug, info, warn or error.",
-     set_log_level},
+     set_log_level, true},
     {"plugins.search_path", list, 0, 0, "",
      "Directories to search for plugins, with one subdirectory per plugin. If empty, plugins are "
      "found relative to the executable.",
-     set_search_path},
+     set_search_path, true},
 };
+
+std::string setting_text(const HostConfig& config, const Setting& setting) {
+  const auto given = config.given_settings.find(setting.name);
+  return given == config.given_settings.end() ? std::string(setting.default_text) : given->second;
+}
 
 }  // namespace
 
@@ -197,6 +206,39 @@ std::vector<std::string> setting_names() {
   std::vector<std::string> names;
   for (const Setting& setting : settings) names.emplace_back(setting.name);
   return names;
+}
+
+std::vector<std::string> settings_needing_restart(const HostConfig& running,
+                                                  const HostConfig& wanted) {
+  std::vector<std::string> names;
+  for (const Setting& setting : settings) {
+    if (!setting.live && setting_text(running, setting) != setting_text(wanted, setting)) {
+      names.emplace_back(setting.name);
+    }
+  }
+  if (running.listeners != wanted.listeners) names.emplace_back("listener");
+  for (const auto& [name, feature] : wanted.features) {
+    const auto before = running.features.find(name);
+    if (before == running.features.end() || before->second.level != feature.level) {
+      names.push_back("features." + name);
+    }
+  }
+  for (const auto& [name, feature] : running.features) {
+    if (!wanted.features.contains(name)) names.push_back("features." + name);
+  }
+  return names;
+}
+
+std::vector<std::string> changed_live_settings(const HostConfig& running,
+                                               const HostConfig& wanted) {
+  std::vector<std::string> lines;
+  for (const Setting& setting : settings) {
+    const std::string text = setting_text(wanted, setting);
+    if (setting.live && text != setting_text(running, setting)) {
+      lines.push_back(std::string(setting.name) + " = " + text);
+    }
+  }
+  return lines;
 }
 
 std::expected<Address, std::string> parse_address(std::string_view text) {

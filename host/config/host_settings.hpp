@@ -34,11 +34,19 @@ struct Setting {
   std::string_view default_text;
   std::string_view doc;
   SettingResult (*apply)(HostConfig& config, const SettingValue& value);
+  bool live = false;  // a reload applies it
 };
 
 [[nodiscard]] std::span<const Setting> host_settings();
 [[nodiscard]] const Setting* find_setting(std::string_view name);
 [[nodiscard]] std::vector<std::string> setting_names();
+
+// Names the settings and features that differ and that a reload does not apply.
+[[nodiscard]] std::vector<std::string> settings_needing_restart(const HostConfig& running,
+                                                                const HostConfig& wanted);
+// Returns "NAME = VALUE" for each setting that differs and that a reload applies.
+[[nodiscard]] std::vector<std::string> changed_live_settings(const HostConfig& running,
+                                                             const HostConfig& wanted);
 
 // "host:port", "[::1]:port".
 [[nodiscard]] std::expected<Address, std::string> parse_address(std::string_view text);

@@ -55,6 +55,7 @@ std::string_view to_string(ValueKind kind) {
 
 std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) {
   HostConfig config;
+  config.read_from = source;
   config.source = source.file ? source.file->string() : builtin_source;
   auto root =
       source.file ? parse_toml_file(*source.file) : parse_toml(builtin_config, builtin_source);

@@ -131,6 +131,23 @@ bool Options::is_configured(const OptionInfo& option) const {
   return impl_->states[static_cast<std::size_t>(option.handle)].configured;
 }
 
+void Options::supersede(std::shared_ptr<const Options> next) {
+  for (const OptionInfo& option : all()) {
+    const OptionInfo* successor = next->find(option.declaration->name);
+    if (successor == nullptr || next->text(*successor) == text(option)) continue;
+    impl_->in_force[static_cast<std::size_t>(option.handle)] =
+        &impl_->reloaded.emplace_back(next->evaluate(*successor, {}));
+  }
+  const std::lock_guard lock(impl_->successor_mutex);
+  impl_->successor = std::move(next);
+}
+
+std::shared_ptr<const Options> Options::latest() const {
+  const std::lock_guard lock(impl_->successor_mutex);
+  if (impl_->successor) return impl_->successor;
+  return {std::shared_ptr<void>(), this};
+}
+
 const FeatureLevels& Options::features() const { return *impl_->features; }
 FeatureLevels& Options::features() { return *impl_->features; }
 

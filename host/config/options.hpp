@@ -1,12 +1,18 @@
 // Every option and feature that is declared by a loaded plugin or by the host, with its values:
 // host scope from TOML, group scope set at run time. Owner: host/config.
 //
+// A reload builds another Options and hands it to `supersede` of the one that the host started
+// with. That first one keeps its tables and handles for the running plugins, takes over the new
+// values, and goes on storing the groups' overrides. The declarations in force are those of
+// `latest()`.
+//
 // Threads: build once, then everything [any]. Lookups take no lock while no group has overrides of
 // its own, and a shared lock of one of 64 stripes otherwise.
 #pragma once
 
 #include "config/feature_levels.hpp"
 #include "config/host_config.hpp"
+#include "config/option_value.hpp"
 
 #include <muster/abi/plugin.h>
 
@@ -26,6 +32,7 @@ namespace muster::host {
 struct OptionDeclarer {
   std::string definition;  // [[plugin]] name; unique
   std::vector<const muster_export*> exports;
+  std::shared_ptr<const void> owner = nullptr;  // keeps the exports alive, if they are not static
 };
 
 struct OptionsInput {
@@ -77,7 +84,9 @@ class Options {
   [[nodiscard]] bool is_configured(const OptionInfo& option) const;
 
   // Group scope. check_group judges the whole set of overrides that a group would have.
-  [[nodiscard]] std::expected<void, std::string> check_group(const Overrides& overrides) const;
+  // It ignores an entry of `kept` whose option or value the loaded plugins no longer accept.
+  [[nodiscard]] std::expected<void, std::string> check_group(const Overrides& overrides,
+                                                             const Overrides& kept = {}) const;
   // For people: why the value is not in force as it was written, e.g. since a bound has changed.
   // Empty: it is.
   std::string set_group(std::string_view group, std::string_view name,
@@ -85,7 +94,15 @@ class Options {
   // What was written, as it is shown: without blanks around it, in the declared spelling.
   [[nodiscard]] std::string canonical_text(const OptionInfo& option,
                                            const std::string& written) const;
+  // As written, including those that no loaded plugin accepts.
   [[nodiscard]] Overrides group_overrides(std::string_view group) const;
+  // The value for a group that has these overrides.
+  [[nodiscard]] OptionValue evaluate(const OptionInfo& option, const Overrides& overrides) const;
+
+  // [control] Puts the values of `next` in force. Each group's overrides must then be set again.
+  void supersede(std::shared_ptr<const Options> next);
+  // The last argument of `supersede`, or else this object, which the result then does not own.
+  [[nodiscard]] std::shared_ptr<const Options> latest() const;
 
   [[nodiscard]] const FeatureLevels& features() const;
   [[nodiscard]] FeatureLevels& features();

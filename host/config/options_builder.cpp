@@ -62,6 +62,7 @@ std::expected<std::unique_ptr<Options>, ConfigErrors> OptionsBuilder::build() {
 void OptionsBuilder::collect_declarations() {
   for (const muster_option& option : host_options()) declare("host", option);
   for (const OptionDeclarer& declarer : input_.declarers) {
+    impl_->declaration_owners.push_back(declarer.owner);
     for (const muster_export* exported : declarer.exports) {
       impl_->exports.add(exported->interface_id, declarer.definition, exported->name);
       for (std::uint32_t i = 0; i < exported->option_count; ++i) {
@@ -134,6 +135,9 @@ void OptionsBuilder::make_states() {
     impl_->infos.push_back(
         {static_cast<std::int32_t>(impl_->states.size()) - 1, known.option, known.by});
   }
+  impl_->in_force = std::vector<std::atomic<const OptionValue*>>(impl_->states.size());
+  for (std::size_t i = 0; i < impl_->states.size(); ++i)
+    impl_->in_force[i] = &impl_->states[i].value;
 }
 
 void OptionsBuilder::make_plugin_tables() {

@@ -118,6 +118,13 @@ class GroupCheck {
     return {};
   }
 
+  // Whether the options exist, and whatever the values name is loaded and offered.
+  bool is_applicable() {
+    return read() && std::ranges::all_of(values_, [&](const auto& entry) {
+             return check_choice(state(entry.first), entry.second).has_value();
+           });
+  }
+
  private:
   const OptionState& state(std::int32_t handle) const {
     return options_.states[static_cast<std::size_t>(handle)];
@@ -192,34 +199,55 @@ class GroupCheck {
   std::map<std::int32_t, OptionValue> values_;
 };
 
+struct StoredOverride {
+  std::optional<OptionValue> effective;  // none: the default is in force
+  std::string why;                       // why it is not in force as written
+};
+
+// The override may have been stored under other plugins or other bounds.
+StoredOverride read_override(const Options::Impl& options, std::string_view name,
+                             std::string_view written) {
+  const std::int32_t handle = options.handle_of(name);
+  if (handle < 0) return {std::nullopt, "no loaded plugin declares this option"};
+  const OptionState& state = options.states[static_cast<std::size_t>(handle)];
+  if (state.declaration->scope != MUSTER_OPTION_GROUP) return {std::nullopt, "not a group option"};
+  auto parsed = options.parse(state, written);
+  if (!parsed) return {std::nullopt, "using the default: " + parsed.error()};
+  const std::string read = parsed->text;
+  OptionValue effective = options.clamp(state, std::move(*parsed));
+  std::string why;
+  if (effective.text != read) why = "out of range, " + effective.text + " is used instead";
+  return {std::move(effective), why};
+}
+
 }  // namespace
 
-std::expected<void, std::string> Options::check_group(const Overrides& overrides) const {
-  return GroupCheck(*impl_, overrides).run();
+std::expected<void, std::string> Options::check_group(const Overrides& overrides,
+                                                      const Overrides& kept) const {
+  Overrides checked = overrides;
+  for (const auto& entry : kept) {
+    if (!GroupCheck(*impl_, Overrides{entry}).is_applicable()) checked.erase(entry.first);
+  }
+  return GroupCheck(*impl_, checked).run();
 }
 
 std::string Options::set_group(std::string_view group, std::string_view name,
                                std::optional<std::string> value) {
+  StoredOverride stored;
+  if (value) stored = read_override(*latest()->impl_, name, *value);
   const std::int32_t handle = impl_->handle_of(name);
-  if (handle < 0) return value ? "no loaded plugin declares this option" : "";
-  if (!value) {
-    impl_->groups.set(group, handle, std::nullopt);
-    return {};
+  if (handle < 0) stored.effective.reset();
+  impl_->groups.set(group, std::string(name), std::move(value), handle,
+                    std::move(stored.effective));
+  return stored.why;
+}
+
+OptionValue Options::evaluate(const OptionInfo& option, const Overrides& overrides) const {
+  if (const auto own = overrides.find(option.declaration->name); own != overrides.end()) {
+    StoredOverride stored = read_override(*impl_, own->first, own->second);
+    if (stored.effective) return std::move(*stored.effective);
   }
-  const OptionState& state = impl_->states[static_cast<std::size_t>(handle)];
-  if (state.declaration->scope != MUSTER_OPTION_GROUP) return "not a group option";
-  auto parsed = impl_->parse(state, *value);
-  // Stored under another plugin set: a value that this one cannot read leaves the default in force.
-  if (!parsed) {
-    impl_->groups.set(group, handle, std::nullopt);
-    return "using the default: " + parsed.error();
-  }
-  const std::string read = parsed->text;
-  OptionValue effective = impl_->clamp(state, std::move(*parsed));
-  std::string why;
-  if (effective.text != read) why = "out of range, " + effective.text + " is used instead";
-  impl_->groups.set(group, handle, GroupValues::Own{std::move(*value), std::move(effective)});
-  return why;
+  return impl_->states[static_cast<std::size_t>(option.handle)].value.copy();
 }
 
 std::string Options::canonical_text(const OptionInfo& option, const std::string& written) const {
@@ -229,11 +257,7 @@ std::string Options::canonical_text(const OptionInfo& option, const std::string&
 }
 
 Overrides Options::group_overrides(std::string_view group) const {
-  Overrides out;
-  for (auto& [handle, text] : impl_->groups.written(group)) {
-    out.emplace(impl_->infos[static_cast<std::size_t>(handle)].declaration->name, std::move(text));
-  }
-  return out;
+  return impl_->groups.written(group);
 }
 
 }  // namespace muster::host

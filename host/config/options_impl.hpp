@@ -6,9 +6,11 @@
 #include "config/option_value.hpp"
 #include "config/options.hpp"
 
+#include <atomic>
 #include <deque>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,6 +61,14 @@ struct Options::Impl {
   ExportNames exports;
   bool check_names = true;
   GroupValues groups;
+  std::vector<std::shared_ptr<const void>> declaration_owners;
+
+  // By handle: the state's value, or one of `reloaded`. Readers take no lock, so none is ever
+  // freed.
+  std::vector<std::atomic<const OptionValue*>> in_force;
+  std::deque<OptionValue> reloaded;
+  mutable std::mutex successor_mutex;  // guards successor
+  std::shared_ptr<const Options> successor;
 
   // Text, range, legal values and named exports. The error is a reason.
   [[nodiscard]] std::expected<OptionValue, std::string> parse(const OptionState& state,
@@ -77,7 +87,7 @@ struct Options::Impl {
         groups.with(group, handle, use)) {
       return;
     }
-    use(state.value);
+    use(*in_force[static_cast<std::size_t>(handle)].load(std::memory_order_acquire));
   }
 };
 

@@ -140,6 +140,8 @@ Log::Log(const LogSettings& settings) : impl_(std::make_unique<Impl>()) {
 
 Log::~Log() = default;
 
+void Log::set_level(Severity least) { impl_->logger->set_level(level_of(least)); }
+
 bool Log::enabled(Severity severity) const noexcept {
   return impl_->logger->should_log(level_of(severity));
 }

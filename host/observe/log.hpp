@@ -44,6 +44,7 @@ class Log {
   Log(const Log&) = delete;
   Log& operator=(const Log&) = delete;
 
+  void set_level(Severity least);
   [[nodiscard]] bool enabled(Severity severity) const noexcept;
   // `component` says who speaks: "net", "runtime", a plugin's name. `message` is one sentence.
   void write(Severity severity, std::string_view component, std::string_view message,
