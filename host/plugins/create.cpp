@@ -43,11 +43,15 @@ void take_message(void* self, muster_str message) {
 
 }  // namespace
 
+std::string not_created(const Export& exported) {
+  return "plugin '" + exported.definition + "': " + exported.interface_id + " '" + exported.name +
+         "' could not be created";
+}
+
 std::expected<Instance, std::string> create_instance(const Export& exported,
                                                      const muster_host& host,
                                                      const muster_options& options) {
-  const std::string who = "plugin '" + exported.definition + "': " + exported.interface_id + " '" +
-                          exported.name + "' could not be created";
+  const std::string who = not_created(exported);
   std::string message;
   const muster_error_sink sink{sizeof sink, &message, take_message};
   try {

@@ -16,6 +16,9 @@ struct Instance {
   void* self = nullptr;
 };
 
+// The start of every message about a failed `create`.
+[[nodiscard]] std::string not_created(const Export& exported);
+
 // [control] The error is one sentence that names the plugin.
 [[nodiscard]] std::expected<Instance, std::string> create_instance(const Export& exported,
                                                                    const muster_host& host,

@@ -1,11 +1,17 @@
 // Library: the only user of Boost.DLL.
 #include "plugins/library.hpp"
 
+#include "plugins/private_copy.hpp"
 #include "plugins/table_check.hpp"
 
 #define BOOST_DLL_USE_STD_FS
 #include <boost/dll/shared_library.hpp>
 
+#include <dlfcn.h>
+#include <link.h>
+
+#include <cstring>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string_view>
@@ -85,12 +91,35 @@ Result<const muster_plugin*> load_descriptor(const std::filesystem::path& file) 
   return descriptor;
 }
 
+// Backtraces, dladdr, sanitizers and debuggers all read the name in the loader's list. The former
+// name is not freed, because another thread may be reading it.
+void rename_mapping(const PrivateCopy& copy) {
+  void* handle = ::dlopen(copy.path().c_str(), RTLD_NOW | RTLD_NOLOAD);
+  link_map* entry = nullptr;
+  if (handle == nullptr || ::dlinfo(handle, RTLD_DI_LINKMAP, &entry) != 0) return;
+  if (char* name = ::strdup(copy.original().c_str())) entry->l_name = name;
+}
+
 }  // namespace
 
 std::expected<Library, std::string> Library::load(const std::filesystem::path& file) {
   const auto descriptor = load_descriptor(file);
   if (!descriptor) return std::unexpected(file.string() + ": " + descriptor.error());
   return Library(file, *descriptor);
+}
+
+std::expected<Library, std::string> Library::load(const PrivateCopy& copy) {
+  static std::mutex mutex;  // guards loaded
+  static std::map<std::pair<std::filesystem::path, std::uint64_t>, const muster_plugin*> loaded;
+  const std::lock_guard lock(mutex);
+  const muster_plugin*& known = loaded[{copy.original(), copy.hash()}];
+  if (known == nullptr) {
+    const auto library = load(copy.path());
+    if (!library) return std::unexpected(copy.naming_original(library.error()));
+    rename_mapping(copy);
+    known = &library->descriptor();
+  }
+  return Library(copy.original(), known);
 }
 
 }  // namespace muster::host

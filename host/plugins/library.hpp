@@ -12,10 +12,15 @@
 
 namespace muster::host {
 
+class PrivateCopy;
+
 class Library {
  public:
   // Maps the file, calls its entry and checks what came back. The error is one sentence.
   [[nodiscard]] static std::expected<Library, std::string> load(const std::filesystem::path& file);
+  // Maps the copy, unless the same content of the same file is already mapped. Errors, backtraces
+  // and debuggers name the original.
+  [[nodiscard]] static std::expected<Library, std::string> load(const PrivateCopy& copy);
 
   [[nodiscard]] const muster_plugin& descriptor() const { return *descriptor_; }
   [[nodiscard]] const std::filesystem::path& file() const { return file_; }

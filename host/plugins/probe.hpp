@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <expected>
 #include <filesystem>
+#include <functional>
 #include <string>
+#include <string_view>
 
 namespace muster::host {
 
@@ -36,7 +38,9 @@ class ProbeCache {
   std::filesystem::path file_;
 };
 
+// `each_block` sees the bytes that are hashed.
 [[nodiscard]] std::expected<std::uint64_t, std::string> content_hash(
-    const std::filesystem::path& file);
+    const std::filesystem::path& file,
+    const std::function<void(std::string_view)>& each_block = {});
 
 }  // namespace muster::host

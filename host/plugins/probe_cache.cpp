@@ -48,7 +48,8 @@ void ProbeCache::add(std::uint64_t content_hash) {
   std::ofstream(file_, std::ios::app) << hex(content_hash) + "\n";
 }
 
-std::expected<std::uint64_t, std::string> content_hash(const std::filesystem::path& file) {
+std::expected<std::uint64_t, std::string> content_hash(
+    const std::filesystem::path& file, const std::function<void(std::string_view)>& each_block) {
   std::ifstream in(file, std::ios::binary);
   if (!in) {
     return std::unexpected(file.string() + ": cannot read the library: " + std::strerror(errno));
@@ -61,6 +62,7 @@ std::expected<std::uint64_t, std::string> content_hash(const std::filesystem::pa
   while (in) {
     in.read(block.data(), static_cast<std::streamsize>(block.size()));
     XXH3_64bits_update(state.get(), block.data(), static_cast<std::size_t>(in.gcount()));
+    if (each_block) each_block({block.data(), static_cast<std::size_t>(in.gcount())});
   }
   return XXH3_64bits_digest(state.get());
 }

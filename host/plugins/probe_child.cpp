@@ -1,6 +1,8 @@
 // probe_in_child: starts the child, waits, and puts what happened into a sentence.
 #include "plugins/probe.hpp"
 
+#include "plugins/private_copy.hpp"
+
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -27,6 +29,8 @@ using Clock = std::chrono::steady_clock;
 constexpr std::chrono::seconds patience_to_start{20};
 constexpr std::size_t most_output = 65536;
 constexpr std::string_view prefix = "muster-probe ";
+// Where the child finds a library that only this process has open.
+constexpr const char* passed_library = "/proc/self/fd/3";
 
 struct Child {
   pid_t pid = -1;
@@ -44,7 +48,12 @@ std::expected<Child, std::string> spawn(const ProbeRequest& request) {
   posix_spawn_file_actions_adddup2(&actions, pipe_ends[1], 1);
   posix_spawn_file_actions_addopen(&actions, 2, "/dev/null", O_WRONLY, 0);
   const std::string program = request.executable.string();
-  const std::string library = request.library.string();
+  const bool passed = request.library.string().starts_with("/proc/self/fd/");
+  if (passed)
+    posix_spawn_file_actions_adddup2(&actions, std::stoi(request.library.filename().string()), 3);
+  // During a reload, the child must not hold the host's sockets open.
+  posix_spawn_file_actions_addclosefrom_np(&actions, passed ? 4 : 3);
+  const std::string library = passed ? passed_library : request.library.string();
   std::array<const char*, 6> arguments{program.c_str(), "plugin",        "probe",
                                        "--here",        library.c_str(), nullptr};
   Child child;
@@ -169,7 +178,10 @@ std::expected<void, std::string> probe_in_child(const ProbeRequest& request) {
     return std::unexpected(library + culprit(progress) + " hung for " +
                            seconds_text(request.patience) + " in the probe process");
   }
-  if (progress.stage == "refused") return std::unexpected(progress.message);
+  if (progress.stage == "refused") {
+    return std::unexpected(
+        replace_path(progress.message, passed_library, request.library.string()));
+  }
   if (progress.stage == "passed" && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) {
     return {};
   }

@@ -1,0 +1,52 @@
+// A copy of a plugin library in a sealed memory file, so that overwriting or deleting the original
+// affects neither the host nor the children that it starts later. [control]
+//
+// It holds only what the loader maps, without debug information. A library that finds other files
+// relative to itself is loaded through a temporary directory of links that mirrors its own.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <filesystem>
+#include <memory>
+#include <string>
+
+namespace muster::host {
+
+class PrivateCopy {
+ public:
+  [[nodiscard]] static std::expected<std::shared_ptr<const PrivateCopy>, std::string> of(
+      const std::filesystem::path& original);
+  ~PrivateCopy();
+  PrivateCopy(const PrivateCopy&) = delete;
+  PrivateCopy& operator=(const PrivateCopy&) = delete;
+
+  // What to load. No other copy of this process ever has the same path.
+  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
+  [[nodiscard]] const std::filesystem::path& original() const { return original_; }
+  // The content_hash of the whole original.
+  [[nodiscard]] std::uint64_t hash() const { return hash_; }
+  // Whether the library may need `path` after it is mapped.
+  [[nodiscard]] bool is_mirrored() const { return !mirror_.empty(); }
+  // Returns `message` with the original's path in place of the copy's.
+  [[nodiscard]] std::string naming_original(std::string message) const;
+
+ private:
+  PrivateCopy() = default;
+  // Both throw std::system_error.
+  void store(const std::string& image);
+  void mirror(int parent_levels);
+
+  std::filesystem::path original_;
+  std::filesystem::path path_;
+  std::filesystem::path mirror_;
+  std::uint64_t hash_ = 0;
+  int file_ = -1;
+  int mirror_lock_ = -1;
+};
+
+// Returns `text` with `to` in place of each `from`.
+[[nodiscard]] std::string replace_path(std::string text, const std::string& from,
+                                       const std::string& to);
+
+}  // namespace muster::host
