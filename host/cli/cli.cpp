@@ -4,7 +4,9 @@
 #include "cli/commands.hpp"
 #include "cli/group_commands.hpp"
 #include "cli/topic_commands.hpp"
+#include "isolation/isolation.hpp"
 #include "observe/valid_text.hpp"
+#include "plugins/library.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -55,6 +57,7 @@ class CommandLine {
     app_.require_subcommand(1);
     add_serve();
     add_check();
+    add_reload();
     add_data();
     add_topic();
     add_group();
@@ -86,6 +89,13 @@ class CommandLine {
         app_.add_subcommand("check", "Validate a configuration without starting the host");
     add_source(*check);
     check->callback([this] { result_ = check_command(arguments_.source(), streams_); });
+  }
+
+  void add_reload() {
+    CLI::App* reload =
+        app_.add_subcommand("reload", "Make a running host reread its configuration and assignors");
+    add_remote(*reload);
+    reload->callback([this] { result_ = reload_command(arguments_.remote, streams_); });
   }
 
   void add_data() {
@@ -297,9 +307,18 @@ class CommandLine {
   ExitCode result_ = ExitCode::ok;
 };
 
+std::expected<const muster_plugin*, std::string> load_library(const std::filesystem::path& file) {
+  const auto library = Library::load(file);
+  if (!library) return std::unexpected(library.error());
+  return &library->descriptor();
+}
+
 }  // namespace
 
 int run_cli(int argc, const char* const* argv, const CliHooks& hooks) {
+  if (argc > 1 && std::string_view(argv[1]) == isolated_child_flag) {
+    return run_isolated_child(load_library);
+  }
   return CommandLine(hooks).run(argc, argv);
 }
 

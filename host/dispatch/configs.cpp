@@ -7,6 +7,11 @@
 #include "dispatch/configs_records.hpp"
 #include "dispatch/configs_route.hpp"
 #include "dispatch/own_protocol.hpp"
+#include "runtime/stored_request.hpp"
+
+#include <algorithm>
+#include <list>
+#include <memory>
 
 namespace muster::host {
 namespace {
@@ -23,28 +28,62 @@ constexpr muster_api_claim apis[] = {
     own_claim<AlterConfigsRequest>(), own_claim<ListConfigResourcesRequest>()};
 constexpr muster_type_claim types[] = {{group_config_type, last_config_type}};
 
-// One shard's groups that have overrides. replay writes; everything else reads.
+constexpr std::uint32_t validation_poll_ms = 2;
+
+// An alteration that waits for its validation, or for an earlier alteration of the same resource.
+struct ParkedAlteration {
+  std::unique_ptr<StoredRequest> stored;
+  Validation validation;  // empty until it starts
+};
+
+// One shard's groups that have overrides. Only replay writes them.
 struct ConfigShard {
   const OwnProtocol* protocol = nullptr;
   const muster_shard* shard = nullptr;
   GroupConfigs groups;
   bool serving = false;  // false while the shard loads or closes
+  std::shared_ptr<const Options> published_under = protocol->service->options->latest();
+  std::list<ParkedAlteration> parked = {};  // oldest first
 
   void replace(const std::string& group, Overrides overrides) {
     Options& options = *protocol->service->options;
     for (const auto& [name, value] : groups[group]) {
       if (!overrides.contains(name)) options.set_group(group, name, std::nullopt);
     }
-    for (const auto& [name, value] : overrides) {
-      const std::string why = options.set_group(group, name, value);
-      if (!why.empty()) warn("group " + group + ": " + name + " = " + value + ": " + why);
-    }
+    publish(group, overrides);
     if (overrides.empty()) {
       groups.erase(group);
     } else {
       groups[group] = std::move(overrides);
     }
     if (serving && protocol->service->group_changed) protocol->service->group_changed(group);
+  }
+
+  void publish(const std::string& group, const Overrides& overrides) const {
+    for (const auto& [name, value] : overrides) {
+      const std::string why = protocol->service->options->set_group(group, name, value);
+      if (!why.empty()) warn("group " + group + ": " + name + " = " + value + ": " + why);
+    }
+  }
+
+  // A reload may have added or removed an option, or an assignor that a value names.
+  void follow_reload() {
+    const auto latest = protocol->service->options->latest();
+    if (latest == published_under) return;
+    published_under = latest;
+    for (const auto& [group, overrides] : groups) publish(group, overrides);
+  }
+
+  ConfigContext context_for(const muster_request& request, const Options& options) const {
+    const HostOptionsService& service = *protocol->service;
+    return {options, service.node_id,     protocol->authorize, shard, &request, groups,
+            {},      service.node_configs};
+  }
+
+  auto first_parked_like(const muster_request& request) {
+    return std::ranges::find(parked, from_abi(request.key), [](const ParkedAlteration& other) {
+      return from_abi(other.stored->request().key);
+    });
   }
 
   void warn(std::string_view message) const {
@@ -88,6 +127,14 @@ void* shard_open(void* self, const muster_shard* shard, const muster_error_sink*
 
 muster_code on_loaded(void* shard, const muster_decision*, const muster_error_sink*) {
   shard_of(shard).serving = true;
+  shard_of(shard).follow_reload();
+  return MUSTER_OK;
+}
+
+// This protocol comes first, so the others see the result.
+muster_code on_reconfigured(void* shard, muster_str, const muster_decision*,
+                            const muster_error_sink*) {
+  shard_of(shard).follow_reload();
   return MUSTER_OK;
 }
 
@@ -117,12 +164,29 @@ muster_code replay(void* shard, std::uint64_t, std::int32_t kind, muster_bytes k
   return MUSTER_OK;
 }
 
+enum class AlterStep { done, waiting, malformed };
+
+// If it is done, the records are in `decision` and the response is in `body`.
 template <class Request>
-muster_code decide_alter(ConfigContext& context, const muster_decision& decision) {
-  const auto request =
-      protocol::decode<Request>(from_abi(context.request->body), context.request->version);
-  if (!request) return MUSTER_INVALID_ARGUMENT;
+AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Validation& validation,
+                       const muster_decision& decision, protocol::Buffer& body) {
+  const auto request = protocol::decode<Request>(from_abi(frame.body), frame.version);
+  if (!request) return AlterStep::malformed;
+  const HostOptionsService& service = *own.protocol->service;
+  const auto options = service.options->latest();
+  ConfigContext context = own.context_for(frame, *options);
+  bool waiting = false;
+  context.validate = [&](std::string_view group,
+                         const Overrides& altered) -> std::expected<void, std::string> {
+    if (!service.start_validation) return {};
+    if (!validation)
+      validation = service.start_validation(group, context.overrides_of(group), altered);
+    if (const auto result = validation()) return *result;
+    waiting = true;
+    return {};
+  };
   const auto alteration = alter_configs(context, *request);
+  if (waiting) return AlterStep::waiting;
   for (const AlteredGroup& altered : alteration.groups) {
     const Buffer key = group_config_key(altered.group);
     Buffer value;
@@ -131,7 +195,53 @@ muster_code decide_alter(ConfigContext& context, const muster_decision& decision
     decision.record(decision.self, to_abi(Bytes(key)),
                     altered.overrides.empty() ? tombstone : to_abi(Bytes(value)));
   }
-  respond(alteration.response, context.request->version, decision);
+  protocol::encode(alteration.response, frame.version, body);
+  return AlterStep::done;
+}
+
+AlterStep try_alter(const ConfigShard& own, const muster_request& request, Validation& validation,
+                    const muster_decision& decision, protocol::Buffer& body) {
+  if (validation && !validation()) return AlterStep::waiting;
+  return request.api_key == AlterConfigsRequest::api_key
+             ? try_alter_as<AlterConfigsRequest>(own, request, validation, decision, body)
+             : try_alter_as<IncrementalAlterConfigsRequest>(own, request, validation, decision,
+                                                            body);
+}
+
+muster_code decide_alter(ConfigShard& own, const muster_request& request,
+                         const muster_decision& decision) {
+  Validation validation;
+  protocol::Buffer body;
+  const bool is_next = own.first_parked_like(request) == own.parked.end();
+  switch (is_next ? try_alter(own, request, validation, decision, body) : AlterStep::waiting) {
+    case AlterStep::malformed: return MUSTER_INVALID_ARGUMENT;
+    case AlterStep::done: decision.respond(decision.self, to_abi(Bytes(body))); break;
+    case AlterStep::waiting:
+      own.parked.push_back({std::make_unique<StoredRequest>(request), std::move(validation)});
+      decision.park(decision.self, request.id, validation_poll_ms);
+  }
+  return MUSTER_OK;
+}
+
+// Polls, because waiting in an offload would let a validation that hangs occupy a shared worker.
+muster_code on_expired(void* shard, std::uint64_t token, const muster_decision* decision,
+                       const muster_error_sink*) {
+  ConfigShard& own = shard_of(shard);
+  const auto at = std::ranges::find(own.parked, token, [](const ParkedAlteration& parked) {
+    return parked.stored->request().id;
+  });
+  if (at == own.parked.end()) return MUSTER_OK;
+  const muster_request& request = at->stored->request();
+  protocol::Buffer body;
+  const bool is_next = own.first_parked_like(request) == at;
+  switch (is_next ? try_alter(own, request, at->validation, *decision, body) : AlterStep::waiting) {
+    case AlterStep::waiting:
+      decision->park(decision->self, token, validation_poll_ms);
+      return MUSTER_OK;
+    case AlterStep::done: decision->complete(decision->self, token, to_abi(Bytes(body))); break;
+    case AlterStep::malformed: break;  // `route` has already decoded it
+  }
+  own.parked.erase(at);
   return MUSTER_OK;
 }
 
@@ -153,25 +263,14 @@ muster_code decide_list(ConfigContext& context, const muster_decision& decision)
 
 muster_code decide(void* shard, const muster_request* request, const muster_decision* decision,
                    const muster_error_sink* error) {
-  const ConfigShard& own = shard_of(shard);
-  const HostOptionsService& service = *own.protocol->service;
-  ConfigContext context{*service.options,
-                        service.node_id,
-                        own.protocol->authorize,
-                        own.shard,
-                        request,
-                        own.groups,
-                        {}};
-  context.node_configs = service.node_configs;
+  ConfigShard& own = shard_of(shard);
+  const auto options = own.protocol->service->options->latest();
+  ConfigContext context = own.context_for(*request, *options);
   muster_code code = MUSTER_INVALID_ARGUMENT;
   switch (request->api_key) {
     case DescribeConfigsRequest::api_key: code = decide_describe(context, *decision); break;
     case IncrementalAlterConfigsRequest::api_key:
-      code = decide_alter<IncrementalAlterConfigsRequest>(context, *decision);
-      break;
-    case AlterConfigsRequest::api_key:
-      code = decide_alter<AlterConfigsRequest>(context, *decision);
-      break;
+    case AlterConfigsRequest::api_key: code = decide_alter(own, *request, *decision); break;
     case ListConfigResourcesRequest::api_key: code = decide_list(context, *decision); break;
     default: break;
   }
@@ -197,6 +296,8 @@ muster_group_protocol_v1 make_table() {
   table.shard_open = shard_open;
   table.shard_close = shard_close;
   table.on_loaded = on_loaded;
+  table.on_expired = on_expired;
+  table.on_reconfigured = on_reconfigured;
   table.replay = replay;
   table.decide = decide;
   table.digest = digest;

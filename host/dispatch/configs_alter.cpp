@@ -110,14 +110,17 @@ class Alterer {
     // Kafka's controller stumbles over it.
     if (unknown_operation() != nullptr) return {Error::unknown_server_error, std::nullopt};
     if (replaces_) altered.clear();
+    Overrides kept = altered;
     for (const Config& config : resource_.configs) {
+      kept.erase(std::string(config.name));
       const ResourceError verdict = apply(config, altered);
       if (verdict.error != Error::none) return verdict;
     }
     if (resource_.resource_name.empty()) {
       return invalid_request("Default group resources are not allowed.");
     }
-    const auto good = context_.options.check_group(altered);
+    auto good = context_.options.check_group(altered, kept);
+    if (good) good = context_.validate(resource_.resource_name, altered);
     return good ? ResourceError{} : invalid_config(good.error());
   }
 
@@ -172,7 +175,7 @@ class Alterer {
     return {};
   }
 
-  // No option of the host changes while it runs.
+  // Host options change only through the configuration file.
   ResourceError check_broker() const {
     if (!resource_.resource_name.empty()) {
       const ResourceError verdict = check_node_id();

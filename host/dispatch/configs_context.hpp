@@ -12,6 +12,8 @@
 #include <muster/abi/host.h>
 
 #include <deque>
+#include <expected>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -57,6 +59,9 @@ struct ConfigContext {
   // Text that answers point to until they are encoded.
   std::deque<std::string> texts;
   const NodeConfigs* node_configs = nullptr;
+  // The last check of a group's new overrides. It must be set for an alteration.
+  std::function<std::expected<void, std::string>(std::string_view group, const Overrides&)>
+      validate = nullptr;
 
   std::string_view keep(std::string text) { return texts.emplace_back(std::move(text)); }
   [[nodiscard]] const Overrides& overrides_of(std::string_view group) const;

@@ -11,6 +11,7 @@
 #include "runtime/shard_of.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/reload_request.hpp>
 
 namespace muster::host {
 namespace {
@@ -45,6 +46,13 @@ std::string Dispatcher::finish() {
   };
   for (const auto& [built_in, claim] : own) {
     if (auto why = apis_.add_built_in(built_in, claim); !why.empty()) return why;
+  }
+  if (reload_) {
+    using Request = protocol::ReloadRequest;
+    constexpr muster_api_claim claim{Request::api_key,     Request::min_version,
+                                     Request::max_version, Request::first_flexible_version,
+                                     MUSTER_SCOPE_BROKER,  1};
+    if (auto why = apis_.add_built_in(BuiltIn::reload, claim); !why.empty()) return why;
   }
   return parts_.broker.table == nullptr ? std::string() : apis_.add_broker(parts_.broker);
 }
@@ -83,6 +91,7 @@ void Dispatcher::dispatch(const muster_request& request, ReplyTo to, TouchedShar
     case BuiltIn::api_versions: parts_.api_versions->answer(request, apis_, to); return;
     case BuiltIn::find_coordinator: parts_.find_coordinator->answer(request, std::move(to)); return;
     case BuiltIn::sasl: Sasl::answer(request, to); return;
+    case BuiltIn::reload: reload_(request, std::move(to)); return;
     case BuiltIn::none: break;
   }
   if (api->protocols == nullptr && api->claim.scope == MUSTER_SCOPE_BROKER) {

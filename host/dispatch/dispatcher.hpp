@@ -42,6 +42,9 @@ class Dispatcher : public Caller {
   void add_unmirrored(const std::string& topic, Observer& observer) {
     mirror_hints_.emplace_back(topic, observer);
   }
+  // [control] Before `finish`. Without a handler, the Reload API is unknown.
+  using Handler = std::function<void(const muster_request&, ReplyTo)>;
+  void on_reload(Handler handler) { reload_ = std::move(handler); }
   void set_limits(const RequestLimits& limits) { limits_ = limits; }
 
   const ApiTable& apis() const { return apis_; }
@@ -87,6 +90,7 @@ class Dispatcher : public Caller {
   bool ready(const Space& space) const;
 
   DispatcherParts parts_;
+  Handler reload_;
   RequestLimits limits_;
   LogThrottle limit_log_;
   ApiTable apis_;

@@ -4,6 +4,7 @@
 
 #include "config/options.hpp"
 #include "dispatch/node_configs.hpp"
+#include "dispatch/option_validation.hpp"
 
 #include <muster/abi/group_protocol.h>
 #include <muster/abi/host.h>
@@ -25,6 +26,7 @@ struct HostOptionsService {
   const NodeConfigs* node_configs = nullptr;
   // Called in the turn of a loaded shard after the configs of one of its groups changed.
   std::function<void(std::string_view group)> group_changed{};
+  StartValidation start_validation{};  // empty: no plugin validates
 };
 
 // The `self` of such a protocol.

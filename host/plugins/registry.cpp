@@ -18,6 +18,11 @@ std::string_view to_string(LoadState state) {
   return "retired";
 }
 
+std::span<const muster_export> RegistryEntry::exports() const {
+  if (!descriptor) return {};
+  return {descriptor->exports, descriptor->export_count};
+}
+
 Registry::Registry(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Registry::~Registry() = default;
 
@@ -30,10 +35,7 @@ RegistryEntry* Registry::Impl::find(std::string_view definition) {
 std::vector<Export> Registry::Impl::exports_of(const RegistryEntry& entry,
                                                std::string_view interface_id) const {
   std::vector<Export> out;
-  if (!entry.library) return out;
-  const muster_plugin& plugin = entry.library->descriptor();
-  for (std::uint32_t i = 0; i < plugin.export_count; ++i) {
-    const muster_export& exported = plugin.exports[i];
+  for (const muster_export& exported : entry.exports()) {
     if (exported.interface_id != interface_id) continue;
     out.push_back(
         {entry.status.definition, exported.name, exported.interface_id, exported.table, &exported});
@@ -75,16 +77,16 @@ std::expected<Export, std::string> Registry::find_export(std::string_view interf
 const std::vector<Export>& Registry::bound_groups() const { return impl_->groups; }
 const Export& Registry::bound_store() const { return impl_->store; }
 const Export& Registry::bound_broker() const { return impl_->broker; }
+const std::vector<RegistryEntry>& Registry::entries() const { return impl_->entries; }
+const DeferredPlugins& Registry::deferred() const { return impl_->deferred; }
 
 std::vector<OptionDeclarer> Registry::option_declarers() const {
   std::vector<OptionDeclarer> out;
   for (const RegistryEntry& entry : impl_->entries) {
-    if (!entry.library) continue;
-    const muster_plugin& plugin = entry.library->descriptor();
-    OptionDeclarer& declarer = out.emplace_back(OptionDeclarer{entry.status.definition, {}});
-    for (std::uint32_t i = 0; i < plugin.export_count; ++i) {
-      declarer.exports.push_back(&plugin.exports[i]);
-    }
+    if (!entry.descriptor) continue;
+    OptionDeclarer& declarer =
+        out.emplace_back(OptionDeclarer{entry.status.definition, {}, entry.descriptor});
+    for (const muster_export& exported : entry.exports()) declarer.exports.push_back(&exported);
   }
   return out;
 }

@@ -5,6 +5,7 @@
 
 #include "config/host_config.hpp"
 #include "config/options.hpp"
+#include "plugins/private_copy.hpp"
 
 #include <muster/abi/plugin.h>
 
@@ -13,6 +14,8 @@
 #include <expected>
 #include <filesystem>
 #include <memory>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,7 +25,7 @@ namespace muster::host {
 enum class LoadState { loaded, disabled, refused, quarantined, retired };
 [[nodiscard]] std::string_view to_string(LoadState state);
 
-// One thing that a loaded plugin offers. All pointers are good for the life of the process.
+// One thing that a loaded plugin offers. All pointers are good for the life of the registry.
 struct Export {
   std::string definition;  // the [[plugin]] name
   std::string name;        // the export's own name
@@ -42,6 +45,25 @@ struct PluginStatus {
   std::string why;  // refused, quarantined: one sentence
   bool optional = false;
   std::vector<std::string> exports;  // "INTERFACE NAME"
+  bool isolated = false;             // its assignors run in child processes
+  AssignorSettings assignors;
+
+  [[nodiscard]] bool built_in() const { return id.starts_with("org.muster."); }
+};
+
+struct RegistryEntry {
+  PluginStatus status;
+  Origin origin;
+  std::shared_ptr<const muster_plugin> descriptor;  // null unless it is loaded
+  std::shared_ptr<const PrivateCopy> copy;          // null once nothing needs it
+
+  [[nodiscard]] std::span<const muster_export> exports() const;
+};
+
+// The changes to plugins other than assignors, which a reload does not apply.
+struct DeferredPlugins {
+  std::vector<std::string> changes;  // "plugin 'NAME' (added)"
+  std::set<std::string> options;     // that the manifests of added and changed plugins declare
 };
 
 // What a host needs to find and try plugins.
@@ -50,6 +72,7 @@ struct RegistryEnvironment {
   std::filesystem::path cache_dir;   // what was probed before; empty: probe each time
   std::vector<std::filesystem::path> search_path;
   std::chrono::milliseconds probe_patience{2000};
+  bool can_isolate = false;  // whether the running binary can be the child of an isolated assignor
 };
 // This process's executable, the search path of the configuration or else the default one beside
 // the executable, the user's cache folder.
@@ -60,8 +83,10 @@ class Registry {
   struct Impl;
 
   // Loads all enabled definitions. A plugin that is not optional and cannot be loaded is an error.
+  // For a reload, `running` supplies the unchanged plugins and all that export more than assignors.
   [[nodiscard]] static std::expected<std::unique_ptr<Registry>, ConfigErrors> load(
-      const HostConfig& config, const RegistryEnvironment& environment);
+      const HostConfig& config, const RegistryEnvironment& environment,
+      const Registry* running = nullptr);
   // What would become of each definition, whatever [bind] says.
   [[nodiscard]] static std::vector<PluginStatus> survey(const HostConfig& config,
                                                         const RegistryEnvironment& environment);
@@ -79,6 +104,9 @@ class Registry {
   [[nodiscard]] const std::vector<Export>& bound_groups() const;
   [[nodiscard]] const Export& bound_store() const;
   [[nodiscard]] const Export& bound_broker() const;
+
+  [[nodiscard]] const std::vector<RegistryEntry>& entries() const;
+  [[nodiscard]] const DeferredPlugins& deferred() const;
 
   // For Options::build.
   [[nodiscard]] std::vector<OptionDeclarer> option_declarers() const;

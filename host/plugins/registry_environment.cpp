@@ -26,6 +26,7 @@ RegistryEnvironment registry_environment(const HostConfig& config) {
   std::error_code error;
   const fs::path executable = fs::read_symlink("/proc/self/exe", error);
   if (!error) environment.executable = executable;
+  environment.can_isolate = true;
   environment.cache_dir = user_cache();
   environment.search_path = config.plugin_search_path;
   if (environment.search_path.empty() && !error) {

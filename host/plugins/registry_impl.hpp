@@ -7,17 +7,10 @@
 #include "plugins/registry.hpp"
 
 #include <mutex>
-#include <optional>
 #include <string>
 #include <vector>
 
 namespace muster::host {
-
-struct RegistryEntry {
-  PluginStatus status;
-  Origin origin;
-  std::optional<Library> library;
-};
 
 struct Registry::Impl {
   mutable std::mutex mutex;            // guards the states and reasons, the only things that change
@@ -25,6 +18,7 @@ struct Registry::Impl {
   std::vector<Export> groups;
   Export store;
   Export broker;
+  DeferredPlugins deferred;
 
   [[nodiscard]] RegistryEntry* find(std::string_view definition);
   [[nodiscard]] std::vector<Export> exports_of(const RegistryEntry& entry,

@@ -1,5 +1,6 @@
 // Registry::load: definitions to files, files to libraries, bindings to exports.
 #include "config/nearest_name.hpp"
+#include "isolation/isolation.hpp"
 #include "plugins/probe.hpp"
 #include "plugins/registry_impl.hpp"
 
@@ -8,6 +9,7 @@
 #include <muster/abi/store.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace muster::host {
 namespace {
@@ -21,18 +23,37 @@ std::string text_of(const std::vector<fs::path>& folders) {
   return text.empty() ? "which is empty" : text;
 }
 
+constexpr auto is_assignor = [](const auto& exported) {
+  return is_assignor_interface(exported.interface_id);
+};
+
+// Whether a reload has to keep the plugin as it is.
+bool is_permanent(const RegistryEntry* entry) {
+  return entry != nullptr && !std::ranges::all_of(entry->exports(), is_assignor);
+}
+
 class RegistryLoader {
  public:
   RegistryLoader(const HostConfig& config, const RegistryEnvironment& environment,
-                 Registry::Impl& registry)
+                 Registry::Impl& registry, Registry::Impl* running = nullptr)
       : config_(config),
         environment_(environment),
         registry_(registry),
+        running_(running),
         cache_(environment.cache_dir),
         scanned_(scan(environment.search_path)) {}
 
   void load_all() {
     for (const PluginDefinition& definition : config_.plugins) add(definition);
+    if (running_ == nullptr) return;
+    for (const RegistryEntry& before : running_->entries) {
+      if (!is_permanent(&before)) continue;
+      RegistryEntry* entry = registry_.find(before.status.definition);
+      if (entry == nullptr) entry = &registry_.entries.emplace_back();
+      if (entry->descriptor) continue;
+      *entry = before;
+      defer(before, "removed");
+    }
   }
 
   ConfigErrors load_and_bind() {
@@ -52,21 +73,23 @@ class RegistryLoader {
     status.id = definition.id;
     status.optional = definition.optional;
     if (!definition.enabled) return;
-    const Verdict good = load(definition, entry);
-    if (good) {
-      status.state = LoadState::loaded;
-      return;
-    }
+    const RegistryEntry* before = running_ == nullptr ? nullptr : running_->find(definition.name);
+    if (before != nullptr && !before->descriptor) before = nullptr;
+    const Verdict good = load(definition, before, entry);
+    if (good) return;
     status.state = LoadState::refused;
     status.why = good.error();
-    if (!definition.optional) {
+    // A broken library must not retire the working one, even if it is optional.
+    if (!definition.optional || before != nullptr) {
       errors_.errors.push_back({definition.origin,
                                 "plugin '" + definition.name + "' was rejected: " + status.why,
                                 true});
     }
   }
 
-  Verdict load(const PluginDefinition& definition, RegistryEntry& entry) {
+  // `before` is the loaded plugin of that name in the running host, if there is one.
+  Verdict load(const PluginDefinition& definition, const RegistryEntry* before,
+               RegistryEntry& entry) {
     PluginStatus& status = entry.status;
     auto manifest = find(definition);
     if (!manifest) return std::unexpected(manifest.error());
@@ -78,17 +101,82 @@ class RegistryLoader {
                              "', not '" + definition.id + "'");
     }
     status.id = manifest->id;
-    if (Verdict good = probe(status); !good) return good;
-    auto library = Library::load(status.file);
-    if (!library) return std::unexpected(library.error());
-    const muster_plugin& plugin = library->descriptor();
-    if (Verdict good = compare(*manifest, plugin); !good) return good;
-    for (std::uint32_t i = 0; i < plugin.export_count; ++i) {
-      status.exports.push_back(plugin.exports[i].interface_id + std::string(" ") +
-                               plugin.exports[i].name);
+    if (Verdict good = choose_isolation(definition, *manifest, status); !good) return good;
+    const auto copy = PrivateCopy::of(status.file);
+    if (!copy) return std::unexpected(copy.error());
+    status.content_hash = (*copy)->hash();
+
+    const bool only_assignors = std::ranges::all_of(manifest->exports, is_assignor);
+    const bool unchanged = before != nullptr &&
+                           before->status.content_hash == status.content_hash &&
+                           before->status.isolated == status.isolated;
+    if (!unchanged && running_ != nullptr && (!only_assignors || is_permanent(before))) {
+      defer_loading(*manifest, before, entry);
+      return {};
     }
-    entry.library = *library;
+    auto descriptor = unchanged ? before->descriptor : describe(**copy, status, only_assignors);
+    if (!descriptor) return std::unexpected((*copy)->naming_original(descriptor.error()));
+    if (Verdict good = compare(*manifest, **descriptor); !good) {
+      return std::unexpected(good.error() +
+                             "; install the plugin.toml that was built with the library");
+    }
+    entry.descriptor = std::move(*descriptor);
+    if (status.isolated || (*copy)->is_mirrored()) entry.copy = unchanged ? before->copy : *copy;
+    for (const muster_export& exported : entry.exports()) {
+      status.exports.push_back(exported.interface_id + std::string(" ") + exported.name);
+    }
+    status.state = LoadState::loaded;
     return {};
+  }
+
+  Verdict choose_isolation(const PluginDefinition& definition, const Manifest& manifest,
+                           PluginStatus& status) const {
+    status.assignors = definition.assignors;
+    const auto chosen = std::exchange(status.assignors.isolation, std::nullopt);
+    if (std::ranges::none_of(manifest.exports, is_assignor)) {
+      if (chosen != Isolation::process && status.assignors == AssignorSettings()) return {};
+      return std::unexpected(
+          "isolation, deadline_ms and memory_mb apply only to assignors, and it exports none");
+    }
+    status.isolated =
+        environment_.can_isolate && (chosen ? chosen == Isolation::process : !status.built_in());
+    return {};
+  }
+
+  // Maps the library only if some of its code has to run in the host.
+  std::expected<std::shared_ptr<const muster_plugin>, std::string> describe(
+      const PrivateCopy& copy, const PluginStatus& status, bool only_assignors) {
+    if (Verdict good = probe(copy); !good) return std::unexpected(good.error());
+    if (status.isolated && only_assignors) {
+      ProcessSettings settings;
+      settings.library = copy.path();
+      settings.memory_mb = status.assignors.memory_mb;
+      auto descriptor = describe_isolated(settings);
+      if (!descriptor) return std::unexpected(status.file.string() + ": " + descriptor.error());
+      return descriptor;
+    }
+    const auto library = Library::load(copy);
+    if (!library) return std::unexpected(library.error());
+    // It needs no owner, because the library stays mapped.
+    return std::shared_ptr<const muster_plugin>(std::shared_ptr<void>(), &library->descriptor());
+  }
+
+  void defer_loading(const Manifest& manifest, const RegistryEntry* before, RegistryEntry& entry) {
+    if (before != nullptr) {
+      entry = *before;
+    } else {
+      entry.status.why = "it is loaded at the next restart";
+    }
+    defer(entry, before != nullptr ? "changed" : "added");
+    for (const ManifestExport& exported : manifest.exports) {
+      for (const auto& option : exported.options) {
+        if (option.contains("name")) registry_.deferred.options.insert(option.at("name"));
+      }
+    }
+  }
+
+  void defer(const RegistryEntry& entry, const char* how) {
+    registry_.deferred.changes.push_back("plugin '" + entry.status.definition + "' (" + how + ")");
   }
 
   std::expected<Manifest, std::string> find(const PluginDefinition& definition) const {
@@ -110,14 +198,11 @@ class RegistryLoader {
     return std::unexpected(message);
   }
 
-  Verdict probe(PluginStatus& status) {
-    const auto hash = content_hash(status.file);
-    if (!hash) return std::unexpected(hash.error());
-    status.content_hash = *hash;
-    if (environment_.executable.empty() || cache_.knows(*hash)) return {};
+  Verdict probe(const PrivateCopy& copy) {
+    if (environment_.executable.empty() || cache_.knows(copy.hash())) return {};
     const Verdict good =
-        probe_in_child({environment_.executable, status.file, environment_.probe_patience});
-    if (good) cache_.add(*hash);
+        probe_in_child({environment_.executable, copy.path(), environment_.probe_patience});
+    if (good) cache_.add(copy.hash());
     return good;
   }
 
@@ -170,6 +255,7 @@ class RegistryLoader {
   const HostConfig& config_;
   const RegistryEnvironment& environment_;
   Registry::Impl& registry_;
+  Registry::Impl* running_;  // null unless this is a reload
   ProbeCache cache_;
   ScannedManifests scanned_;
   ConfigErrors errors_;
@@ -178,9 +264,11 @@ class RegistryLoader {
 }  // namespace
 
 std::expected<std::unique_ptr<Registry>, ConfigErrors> Registry::load(
-    const HostConfig& config, const RegistryEnvironment& environment) {
+    const HostConfig& config, const RegistryEnvironment& environment, const Registry* running) {
   auto impl = std::make_unique<Impl>();
-  ConfigErrors errors = RegistryLoader(config, environment, *impl).load_and_bind();
+  ConfigErrors errors = RegistryLoader(config, environment, *impl,
+                                       running == nullptr ? nullptr : running->impl_.get())
+                            .load_and_bind();
   if (!errors.errors.empty()) return std::unexpected(std::move(errors));
   return std::unique_ptr<Registry>(new Registry(std::move(impl)));
 }

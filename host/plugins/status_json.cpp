@@ -18,6 +18,7 @@ std::string Registry::statuses_json() const {
     plugin["optional"] = status.optional;
     plugin["file"] = status.file.string();
     plugin["exports"] = status.exports;
+    plugin["isolation"] = status.isolated ? "process" : "none";
     list.push_back(std::move(plugin));
   }
   return list.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";

@@ -13,10 +13,12 @@
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
 #include "service/node_description.hpp"
+#include "service/reloader.hpp"
 #include "service/storage.hpp"
 #include "service/watchdog.hpp"
 
 #include <chrono>
+#include <functional>
 #include <future>
 #include <thread>
 
@@ -77,6 +79,7 @@ struct Host::Impl {
   Composition composition;
   std::unique_ptr<Instances> instances;
   std::vector<std::unique_ptr<Space>> spaces;
+  std::optional<Reloader> reloader;
   std::unique_ptr<GroupOverview> groups;
   std::unique_ptr<ApiVersions> api_versions;
   std::unique_ptr<FindCoordinator> find_coordinator;
@@ -98,6 +101,7 @@ Host::~Host() {
 std::string Host::start() { return impl_->start(); }
 std::uint16_t Host::port() const { return impl_->server->bound(0); }
 std::uint16_t Host::admin_port() const { return impl_->admin ? impl_->admin->port() : 0; }
+void Host::reload() { impl_->reloader->reload(); }
 void Host::drain(std::int64_t deadline_ms) { impl_->drain(deadline_ms); }
 
 bool Host::stop(std::int64_t deadline_ms) {
@@ -119,6 +123,11 @@ bool Host::stop(std::int64_t deadline_ms) {
 std::string Host::Impl::start() {
   if (auto why = create_plugins(); !why.empty()) return why;
   make_dispatcher();
+  const auto notify_shards = [this] {
+    for (const auto& space : spaces) space->reconfigured({});
+  };
+  reloader.emplace(Reloader::Parts{config, composition, *instances, log, metrics, notify_shards});
+  dispatcher->on_reload(std::bind_front(&Reloader::serve, &*reloader));
   const std::pair<const ProtocolSet&, CoordinatorKind> kinds[] = {
       {instances->groups(), group_coordinator(config.shard_count)},
       {instances->transactions(), transaction_coordinator(config.shard_count)}};
@@ -170,8 +179,8 @@ std::string Host::Impl::create_plugins() {
     log.warn("host", "skipped an optional plugin",
              {{"plugin", status.definition}, {"why", status.why}});
   }
-  instances = std::make_unique<Instances>(*composition.registry, *composition.options, services,
-                                          config.node_id);
+  instances =
+      std::make_unique<Instances>(*composition.registry, *composition.options, services, config);
   if (config.check_border) instances->check_border(observer, clock);
   // The space of groups comes first.
   instances->on_group_changed([this](std::string_view group) { spaces[0]->reconfigured(group); });
@@ -336,7 +345,7 @@ std::string Host::Impl::start_admin() {
   auto started = AdminServer::start(
       *ip, config.admin->port,
       {[this] { return not_ready(); }, [this] { return metrics_text(); },
-       [this] { return composition.registry->statuses_json(); },
+       [this] { return reloader->registry()->statuses_json(); },
        [this](std::string_view id) { return groups ? groups->json_of(id) : std::nullopt; },
        [this] { return watchdog->problem(); }});
   if (!started) return started.error();
@@ -378,6 +387,7 @@ void Host::Impl::drain(std::int64_t deadline_ms) {
 }
 
 void Host::Impl::stop() {
+  if (reloader) reloader->stop();
   admin.reset();
   watchdog.reset();
   pool.stop();

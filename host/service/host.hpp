@@ -23,6 +23,8 @@ class Host {
   // The bound port of the first listener; of the admin listener (0: off).
   std::uint16_t port() const;
   std::uint16_t admin_port() const;
+  // Starts a reload of the configuration, whose result is logged.
+  void reload();
   // Answers what is owed, refuses what waits, closes. At most `deadline_ms`.
   void drain(std::int64_t deadline_ms);
   // Ends all threads and lets go of the plugins. False: somebody is still inside a plugin after

@@ -6,15 +6,20 @@
 #include "plugins/create.hpp"
 #include "runtime/plugin_call.hpp"
 
-#include <muster/abi/partition_assignor.h>
-#include <muster/abi/share_assignor.h>
-#include <muster/abi/task_assignor.h>
-
 namespace muster::host {
 
 Instances::Instances(const Registry& registry, Options& options, Services& services,
-                     std::int32_t node_id)
-    : registry_(registry), options_(options), services_(services), node_id_(node_id) {}
+                     const HostConfig& config)
+    : registry_(registry),
+      options_(options),
+      services_(services),
+      node_id_(config.node_id),
+      assignor_instances_(
+          options,
+          [&services](const std::string& definition) { return services.host_for(definition); },
+          config.assignor_deadline_ms) {
+  assignors_.set_reassignments_per_second(config.reassignments_per_second);
+}
 
 Instances::~Instances() {
   for (auto destroy = destroy_.rbegin(); destroy != destroy_.rend(); ++destroy) (*destroy)();
@@ -43,16 +48,22 @@ std::string Instances::create() {
   broker_.table = static_cast<const muster_broker_v1*>(broker.table);
   if (auto why = make(broker, broker_.self); !why.empty()) return why;
 
-  for (const char* interface :
-       {MUSTER_IFACE_PARTITION_ASSIGNOR, MUSTER_IFACE_SHARE_ASSIGNOR, MUSTER_IFACE_TASK_ASSIGNOR}) {
-    for (const Export& assignor : registry_.find_exports(interface)) {
-      void* self = nullptr;
-      if (auto why = make(assignor, self); !why.empty()) return why;
-      assignors_.add(assignor.interface_id, assignor.definition + "/" + assignor.name,
-                     assignor.table, self);
-    }
-  }
+  auto assignors = assignor_instances_.prepare(registry_, options_.latest());
+  if (!assignors) return assignors.error();
+  switch_to(std::move(*assignors), options_.latest());
   return create_protocols();
+}
+
+void Instances::switch_to(AssignorList assignors, std::shared_ptr<const Options> options) {
+  // While the lists of assignors change, both the old and the new names must resolve.
+  std::vector<std::shared_ptr<const Assignor>> both(assignors.begin(), assignors.end());
+  for (const auto& former : assignor_instances_.in_force()) {
+    if (!find_namesake(assignors, *former)) both.push_back(former);
+  }
+  assignors_.replace(std::move(both));
+  assignor_instances_.adopt(assignors);
+  options_.supersede(std::move(options));
+  assignors_.replace({assignors.begin(), assignors.end()});
 }
 
 std::string Instances::create_protocols() {
@@ -63,6 +74,7 @@ std::string Instances::create_protocols() {
   service->node_id = node_id_;
   service->node_configs = &node_configs_;
   service->group_changed = group_changed_;
+  service->start_validation = std::bind_front(&AssignorInstances::validate, &assignor_instances_);
   for (Protocol own : {Protocol{"host", config_protocol(), nullptr},
                        Protocol{"host.features", feature_protocol(), nullptr}}) {
     ErrorText error;

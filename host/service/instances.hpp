@@ -7,6 +7,7 @@
 #include "dispatch/node_configs.hpp"
 #include "plugins/registry.hpp"
 #include "runtime/protocol_set.hpp"
+#include "service/assignor_instances.hpp"
 #include "service/border_check.hpp"
 #include "service/services.hpp"
 
@@ -23,7 +24,8 @@ struct BoundStore {
 
 class Instances {
  public:
-  Instances(const Registry& registry, Options& options, Services& services, std::int32_t node_id);
+  Instances(const Registry& registry, Options& options, Services& services,
+            const HostConfig& config);
   ~Instances();
   Instances(const Instances&) = delete;
   Instances& operator=(const Instances&) = delete;
@@ -40,6 +42,9 @@ class Instances {
   const BoundStore& store() const { return store_; }
   const Broker& broker() const { return broker_; }
   AssignorSet& assignors() { return assignors_; }
+  AssignorInstances& assignor_instances() { return assignor_instances_; }
+  // [control] Puts prepared assignors in force, together with the options that they were made for.
+  void switch_to(AssignorList assignors, std::shared_ptr<const Options> options);
   // The protocols of a shard space; empty where nothing lives there.
   const ProtocolSet& groups() const { return groups_; }
   const ProtocolSet& transactions() const { return transactions_; }
@@ -57,6 +62,7 @@ class Instances {
   std::int32_t node_id_;
   BoundStore store_;
   Broker broker_;
+  AssignorInstances assignor_instances_;
   AssignorSet assignors_;
   std::optional<BorderCheck> border_check_;
   std::function<void(std::string_view)> group_changed_;

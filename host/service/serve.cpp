@@ -12,7 +12,6 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
-#include <future>
 #include <thread>
 
 namespace muster::host {
@@ -24,29 +23,42 @@ constexpr std::int64_t stop_deadline_ms = 2000;
 
 constexpr int ended_by_signal = 128;  // plus its number, as shells have it
 
-// The first signal asks a serving host to end; any other one ends the process at once, so that
-// neither a start that hangs nor a long drain has to be killed.
-struct EndSignals {
+// The first SIGTERM or SIGINT asks a serving host to end; any other one ends the process at once,
+// so that neither a start that hangs nor a long drain has to be killed. A SIGHUP during the start
+// waits.
+struct Signals {
+  static constexpr unsigned end = 1;
+  static constexpr unsigned reload = 2;
+
+  // Waits for a signal. Returns false if the host is to end.
+  bool await_reload() {
+    asked.wait(0);
+    return asked.exchange(0) == reload;
+  }
+
   std::atomic<bool> serving{false};
-  std::promise<void> asked;
+  std::atomic<unsigned> asked{0};
 };
 
 // Signals are blocked before any thread exists, so that every thread inherits it and only sigwait
 // sees them.
-std::shared_ptr<EndSignals> watch_signals() {
-  sigset_t ends;
-  sigemptyset(&ends);
-  sigaddset(&ends, SIGTERM);
-  sigaddset(&ends, SIGINT);
-  pthread_sigmask(SIG_BLOCK, &ends, nullptr);
+std::shared_ptr<Signals> watch_signals() {
+  sigset_t watched;
+  sigemptyset(&watched);
+  sigaddset(&watched, SIGTERM);
+  sigaddset(&watched, SIGINT);
+  sigaddset(&watched, SIGHUP);
+  pthread_sigmask(SIG_BLOCK, &watched, nullptr);
   std::signal(SIGPIPE, SIG_IGN);
-  auto signals = std::make_shared<EndSignals>();
-  std::thread([signals, ends] {
+  auto signals = std::make_shared<Signals>();
+  std::thread([signals, watched] {
     for (;;) {
       int signal = 0;
-      if (sigwait(&ends, &signal) != 0) continue;
-      if (!signals->serving.exchange(false)) std::_Exit(ended_by_signal + signal);
-      signals->asked.set_value();
+      if (sigwait(&watched, &signal) != 0) continue;
+      if (signal != SIGHUP && !signals->serving.exchange(false))
+        std::_Exit(ended_by_signal + signal);
+      signals->asked |= signal == SIGHUP ? Signals::reload : Signals::end;
+      signals->asked.notify_one();
     }
   }).detach();
   return signals;
@@ -85,7 +97,7 @@ int serve(const HostConfig& config) {
     std::printf("admin on %s\n", host_and_port({config.admin->host, host.admin_port()}).c_str());
   }
   std::fflush(stdout);
-  signals->asked.get_future().wait();
+  while (signals->await_reload()) host.reload();
   host.drain(drain_deadline_ms);
   return end(host, ExitCode::ok);
 }

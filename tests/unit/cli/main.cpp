@@ -1,5 +1,6 @@
 // Runs the tests, or, called as the host calls itself to try a plugin, that command.
 #include "cli/cli.hpp"
+#include "isolation/isolation.hpp"
 
 #include <gmock/gmock.h>
 
@@ -9,7 +10,8 @@
 int main(int argc, char** argv) {
   // No folder: what these tests try is not remembered for the user.
   ::setenv("XDG_CACHE_HOME", "/dev/null/none", 1);
-  if (argc > 1 && std::string_view(argv[1]) == "plugin") {
+  const std::string_view command = argc > 1 ? argv[1] : "";
+  if (command == "plugin" || command == muster::host::isolated_child_flag) {
     return muster::host::run_cli(argc, argv, {});
   }
   ::testing::InitGoogleMock(&argc, argv);

@@ -1,0 +1,232 @@
+#include "service/assignor_instances.hpp"
+
+#include "isolation/isolation.hpp"
+#include "plugins/create.hpp"
+#include "plugins/probe_host.hpp"
+#include "runtime/guarded.hpp"
+#include "runtime/protocol_set.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <future>
+#include <thread>
+#include <utility>
+
+namespace muster::host {
+namespace {
+
+using Validity = std::expected<void, std::string>;
+
+constexpr std::chrono::seconds validation_deadline{5};
+constexpr int validations_per_assignor = 2;
+
+template <class Table>
+muster_validate_options validator_in(const void* untyped) {
+  const auto* table = static_cast<const Table*>(untyped);
+  return offers(table, &Table::validate_options) ? table->validate_options : nullptr;
+}
+
+muster_validate_options validator_of(std::string_view interface_id, const void* table) {
+  if (interface_id == MUSTER_IFACE_SHARE_ASSIGNOR)
+    return validator_in<muster_share_assignor_v1>(table);
+  if (interface_id == MUSTER_IFACE_TASK_ASSIGNOR)
+    return validator_in<muster_task_assignor_v1>(table);
+  return validator_in<muster_partition_assignor_v1>(table);
+}
+
+Validity run_validator(const AssignorInstance& instance, std::string_view group,
+                       const PinnedOptions& proposed) {
+  ErrorText error;
+  muster_code code = MUSTER_OK;
+  proposed.while_pinned([&] {
+    code = guarded(blocking_site(instance.name, "validate_options"), error.sink(), [&] {
+      return validator_of(instance.interface_id, instance.table)(instance.self.get(), to_abi(group),
+                                                                 error.sink());
+    });
+  });
+  if (code == MUSTER_OK) return {};
+  const bool failed = instance.isolated && code <= process_died;
+  return std::unexpected(
+      "assignor '" + instance.name + (failed ? "' could not validate" : "' rejects") +
+      " its options: " + (error.text().empty() ? "it gave no reason" : error.text()));
+}
+
+Validity await_validation(const Validation& validation) {
+  for (;;) {
+    if (const auto result = validation()) return *result;
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+}
+
+// Everything but the table and the plugin's object.
+std::shared_ptr<AssignorInstance> outline_instance(
+    const RegistryEntry& plugin, const muster_export& exported,
+    const std::shared_ptr<AssignorOptions>& options) {
+  const PluginStatus& status = plugin.status;
+  auto instance = std::make_shared<AssignorInstance>();
+  instance->interface_id = exported.interface_id;
+  instance->name = status.definition + "/" + exported.name;
+  instance->version = status.version;
+  instance->build = status.built_in() ? 0 : status.content_hash;
+  instance->deadline_ms = status.assignors.deadline_ms;
+  instance->isolated = status.isolated;
+  instance->plugin = plugin;
+  instance->options = options;
+  instance->options_fingerprint = options->fingerprint();
+  if (!options->empty()) {
+    instance->pin_options = [options](std::string_view group) { return options->pin(group); };
+  }
+  return instance;
+}
+
+}  // namespace
+
+std::shared_ptr<const AssignorInstance> find_namesake(const AssignorList& list,
+                                                      const Assignor& assignor) {
+  const auto at = std::ranges::find_if(list, [&](const auto& other) {
+    return other->interface_id == assignor.interface_id && other->name == assignor.name;
+  });
+  return at == list.end() ? nullptr : *at;
+}
+
+std::string_view difference(const AssignorInstance& a, const AssignorInstance& b) {
+  if (a.plugin.status.content_hash != b.plugin.status.content_hash) return "library";
+  if (a.isolated != b.isolated) return "isolation";
+  if (a.plugin.status.assignors != b.plugin.status.assignors) return "limits";
+  return a.options_fingerprint != b.options_fingerprint ? "options" : "";
+}
+
+AssignorInstances::AssignorInstances(const Options& stored, HostFor host_for,
+                                     std::int64_t default_deadline_ms)
+    : stored_(stored),
+      host_for_(std::move(host_for)),
+      default_deadline_ms_(default_deadline_ms),
+      threads_(std::make_shared<ControlThreads>(validations_per_assignor)) {}
+
+AssignorInstances::~AssignorInstances() { threads_->finish(); }
+
+std::expected<AssignorList, std::string> AssignorInstances::prepare(
+    const Registry& registry, const std::shared_ptr<const Options>& options, bool only_validating) {
+  const AssignorList running = in_force();
+  AssignorList list;
+  for (const RegistryEntry& plugin : registry.entries()) {
+    for (const muster_export& exported : plugin.exports()) {
+      if (!is_assignor_interface(exported.interface_id)) continue;
+      const bool validates = validator_of(exported.interface_id, exported.table) != nullptr;
+      if (only_validating && !validates) continue;
+      const auto instance = outline_instance(
+          plugin, exported,
+          std::make_shared<AssignorOptions>(options, stored_, plugin.status.definition, exported));
+      const auto before = find_namesake(running, *instance);
+      if (before && difference(*before, *instance).empty()) {
+        list.push_back(before);
+        continue;
+      }
+      Validity good = create(*instance, exported);
+      if (good && validates) good = await_validation(start_validation(instance, "", {}));
+      if (!good) return std::unexpected(good.error());
+      list.push_back(instance);
+    }
+  }
+  return list;
+}
+
+Validity AssignorInstances::create(AssignorInstance& instance, const muster_export& exported) {
+  const PluginStatus& status = instance.plugin.status;
+  const muster_host*& host = hosts_[status.definition];
+  if (host == nullptr) host = host_for_(status.definition);
+  const Export from{status.definition, exported.name, exported.interface_id, exported.table,
+                    &exported};
+  const std::pair needs(instance.options, instance.plugin.copy);
+  if (instance.isolated) {
+    ProcessSettings settings;
+    settings.library = instance.plugin.copy->path();
+    settings.keep_alive = std::make_shared<decltype(needs)>(needs);
+    settings.deadline = std::chrono::milliseconds(instance.deadline_ms != 0 ? instance.deadline_ms
+                                                                            : default_deadline_ms_);
+    settings.memory_mb = status.assignors.memory_mb;
+    auto made = create_isolated(settings, exported, *host, instance.options->table());
+    if (!made) return std::unexpected(not_created(from) + ": " + made.error());
+    instance.table = made->table;
+    instance.self = std::move(made->self);
+    return {};
+  }
+  const PluginCall creating(blocking_site(status.definition, "create"));
+  const auto made = create_instance(from, *host, instance.options->table());
+  if (!made) return std::unexpected(made.error());
+  // `destroy` may block, and the last owner may be a shard.
+  const auto destroy = [object = *made, needs] {
+    const PluginCall destroying(blocking_site(object.exported.definition, "destroy"));
+    destroy_instance(object);
+  };
+  instance.table = exported.table;
+  instance.self.reset(made->self,
+                      [threads = threads_, destroy](void* self) { threads->post(self, destroy); });
+  return {};
+}
+
+void AssignorInstances::adopt(AssignorList list) {
+  const std::lock_guard lock(mutex_);
+  in_force_.swap(list);
+}
+
+AssignorList AssignorInstances::in_force() const {
+  const std::lock_guard lock(mutex_);
+  return in_force_;
+}
+
+Validation AssignorInstances::validate(std::string_view group, const Overrides& before,
+                                       const Overrides& after) {
+  std::vector<Validation> validations;
+  for (const auto& instance : in_force()) {
+    if (validator_of(instance->interface_id, instance->table) == nullptr) continue;
+    const auto text_with = [&](const Overrides& overrides) -> std::string {
+      return instance->options->propose(group, overrides)->text();
+    };
+    // The host-wide values have passed, so even a broken assignor cannot prevent a return to them.
+    const std::string proposed = text_with(after);
+    if (proposed == text_with(before) || proposed == text_with({})) continue;
+    validations.push_back(start_validation(instance, group, after));
+  }
+  return [validations]() -> std::optional<Validity> {
+    for (const Validation& validation : validations) {
+      auto result = validation();
+      if (!result || !*result) return result;
+    }
+    return Validity();
+  };
+}
+
+Validation AssignorInstances::start_validation(
+    const std::shared_ptr<const AssignorInstance>& instance, std::string_view group,
+    const Overrides& overrides) {
+  const auto is_late = [deadline = std::chrono::steady_clock::now() + validation_deadline] {
+    return std::chrono::steady_clock::now() >= deadline;
+  };
+  const Validity timed_out =
+      std::unexpected("assignor '" + instance->name + "' did not validate its options within " +
+                      std::to_string(validation_deadline.count()) + " s");
+  const auto promise = std::make_shared<std::promise<Validity>>();
+  const auto result = promise->get_future().share();
+  threads_->post(instance.get(), [=, id = std::string(group),
+                                  proposed = instance->options->propose(group, overrides)] {
+    promise->set_value(is_late() ? timed_out : run_validator(*instance, id, *proposed));
+  });
+  return [=]() -> std::optional<Validity> {
+    if (result.wait_for(std::chrono::seconds(0)) == std::future_status::ready) return result.get();
+    if (is_late()) return timed_out;
+    return std::nullopt;
+  };
+}
+
+Validity validate_assignor_options(const HostConfig& config, const Composition& composition) {
+  const Options& options = *composition.options;
+  AssignorInstances instances(
+      options, [](const std::string&) { return &probe_host(); }, config.assignor_deadline_ms);
+  const auto prepared =
+      instances.prepare(*composition.registry, options.latest(), /*only_validating=*/true);
+  if (!prepared) return std::unexpected(prepared.error());
+  return {};
+}
+
+}  // namespace muster::host

@@ -1,0 +1,77 @@
+// Creates the assignors of a registry, in the host or in child processes, and has them validate
+// their options.
+//
+// At the start and on each reload, `prepare` makes a list without touching the one in force, and
+// `adopt` then switches to it. An instance is destroyed when no list and no run holds it any more.
+#pragma once
+
+#include "assignors/assignor.hpp"
+#include "dispatch/option_validation.hpp"
+#include "plugins/registry.hpp"
+#include "service/assignor_options.hpp"
+#include "service/control_threads.hpp"
+
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace muster::host {
+
+struct AssignorInstance : Assignor {
+  RegistryEntry plugin;
+  std::shared_ptr<AssignorOptions> options;
+  std::string options_fingerprint;
+};
+using AssignorList = std::vector<std::shared_ptr<const AssignorInstance>>;
+
+// The entry of `list` with the interface and name of `assignor`, or null.
+[[nodiscard]] std::shared_ptr<const AssignorInstance> find_namesake(const AssignorList& list,
+                                                                    const Assignor& assignor);
+// What differs between two instances of an assignor, such as "options". Empty if nothing does.
+[[nodiscard]] std::string_view difference(const AssignorInstance& a, const AssignorInstance& b);
+
+class AssignorInstances {
+ public:
+  // Is called once for each plugin.
+  using HostFor = std::function<const muster_host*(const std::string& definition)>;
+
+  AssignorInstances(const Options& stored, HostFor host_for, std::int64_t default_deadline_ms);
+  ~AssignorInstances();
+
+  // [control] Reuses unchanged instances, and creates and validates the others.
+  [[nodiscard]] std::expected<AssignorList, std::string> prepare(
+      const Registry& registry, const std::shared_ptr<const Options>& options,
+      bool only_validating = false);
+  void adopt(AssignorList list);                // [control]
+  [[nodiscard]] AssignorList in_force() const;  // [any]
+
+  // [any] Asks the assignors whose values would change.
+  [[nodiscard]] Validation validate(std::string_view group, const Overrides& before,
+                                    const Overrides& after);
+
+ private:
+  std::expected<void, std::string> create(AssignorInstance& instance,
+                                          const muster_export& exported);
+  Validation start_validation(const std::shared_ptr<const AssignorInstance>& instance,
+                              std::string_view group, const Overrides& overrides);
+
+  const Options& stored_;
+  HostFor host_for_;
+  std::int64_t default_deadline_ms_;
+  std::map<std::string, const muster_host*> hosts_;
+  std::shared_ptr<ControlThreads> threads_;
+  mutable std::mutex mutex_;  // guards in_force_
+  AssignorList in_force_;
+};
+
+// For `muster check`: has the assignors validate their host-wide options, without a running host.
+[[nodiscard]] std::expected<void, std::string> validate_assignor_options(
+    const HostConfig& config, const Composition& composition);
+
+}  // namespace muster::host

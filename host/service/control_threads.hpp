@@ -1,0 +1,70 @@
+// Runs work that may block, such as a reload or a plugin's validation, on threads started on
+// demand. Each lane has its own threads, so a task that hangs delays only that lane. [any]
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+namespace muster::host {
+
+class ControlThreads : public std::enable_shared_from_this<ControlThreads> {
+ public:
+  explicit ControlThreads(int threads_per_lane) : threads_per_lane_(threads_per_lane) {}
+
+  // `key` is any address that identifies the lane. `task` must not throw.
+  void post(const void* key, std::function<void()> task) {
+    std::unique_lock lock(mutex_);
+    if (finished_) {
+      lock.unlock();
+      return task();
+    }
+    const auto known = lanes_.find(key);
+    if (known == lanes_.end() || known->second.threads < threads_per_lane_) {
+      std::thread([self = shared_from_this(), key] { self->work(key); }).detach();
+      ++lanes_[key].threads;
+    }
+    lanes_[key].tasks.push_back(std::move(task));
+  }
+
+  // Waits for all tasks. Later ones run on the thread that posts them.
+  void finish() {
+    std::unique_lock lock(mutex_);
+    idle_.wait(lock, [this] { return lanes_.empty(); });
+    finished_ = true;
+  }
+
+ private:
+  struct Lane {
+    std::deque<std::function<void()>> tasks;
+    int threads = 0;
+  };
+
+  void work(const void* key) {
+    std::unique_lock lock(mutex_);
+    Lane& lane = lanes_[key];
+    while (!lane.tasks.empty()) {
+      std::function<void()> task = std::move(lane.tasks.front());
+      lane.tasks.pop_front();
+      lock.unlock();
+      task();
+      task = nullptr;  // releasing its captures may post another task
+      lock.lock();
+    }
+    if (--lane.threads == 0) lanes_.erase(key);
+    idle_.notify_all();
+  }
+
+  const int threads_per_lane_;
+  std::mutex mutex_;  // guards lanes_ and finished_
+  std::condition_variable idle_;
+  std::map<const void*, Lane> lanes_;
+  bool finished_ = false;
+};
+
+}  // namespace muster::host

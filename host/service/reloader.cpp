@@ -1,0 +1,243 @@
+#include "service/reloader.hpp"
+
+#include "config/host_settings.hpp"
+#include "isolation/isolation.hpp"
+#include "net/connection_quota.hpp"
+#include "plugins/create.hpp"
+#include "plugins/probe_host.hpp"
+#include "runtime/kafka_error.hpp"
+
+#include <muster/protocol/messages/reload_response.hpp>
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <set>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace muster::host {
+namespace {
+
+constexpr std::string_view reloads_help = "Reloads of the configuration";
+
+void respond_to_reload(const ReplyTo& to, const ReloadResult& result, Error on_failure) {
+  constexpr std::size_t longest_string = 32767;
+  const auto fit = [&](std::string_view text) { return text.substr(0, longest_string); };
+  protocol::ReloadResponse response;
+  if (result) {
+    std::ranges::transform(result->changes, std::back_inserter(response.changes), fit);
+    std::ranges::transform(result->need_restart, std::back_inserter(response.need_restart), fit);
+  } else {
+    response.error_code = code_of(on_failure);
+    response.error_message = fit(result.error());
+  }
+  protocol::Buffer body;
+  protocol::encode(response, 0, body);
+  to.body(body);
+}
+
+std::expected<HostConfig, std::string> read_again(const ConfigSource& source) {
+  std::error_code ignored;
+  if (source.file && std::filesystem::is_other(*source.file, ignored)) {
+    return std::unexpected(source.file->string() +
+                           " is not a regular file and cannot be read again");
+  }
+  auto config = load_config(source);
+  if (!config) return std::unexpected(config.error().to_string());
+  return std::move(*config);
+}
+
+// The options that the host, or a plugin that a reload does not create again, may have cached.
+std::set<std::string> restart_only_options(const Registry& registry) {
+  std::set<std::string> names;
+  for (const muster_option& option : host_options()) names.insert(option.name);
+  for (const RegistryEntry& plugin : registry.entries()) {
+    for (const muster_export& exported : plugin.exports()) {
+      if (is_assignor_interface(exported.interface_id)) continue;
+      for (const muster_option& option : std::span(exported.options, exported.option_count)) {
+        if (option.names == nullptr || !is_assignor_interface(option.names))
+          names.insert(option.name);
+      }
+    }
+  }
+  return names;
+}
+
+// The built-in group protocols check their options, such as the lists of assignors, in `create`,
+// which has no side effects. That is not known of other plugins.
+std::expected<void, std::string> try_protocols(const Registry& registry, const Options& options) {
+  for (const RegistryEntry& plugin : registry.entries()) {
+    for (const Export& bound : registry.bound_groups()) {
+      if (bound.definition != plugin.status.definition || !plugin.status.built_in()) continue;
+      const auto made = create_instance(bound, probe_host(), *options.table_for(bound.definition));
+      if (!made) return std::unexpected(made.error());
+      destroy_instance(*made);
+    }
+  }
+  return {};
+}
+
+// Checks all of the wanted options. The result has the initial values of those that need a restart.
+std::expected<std::shared_ptr<const Options>, std::string> reload_options(
+    const Reloader::Parts& host, const HostConfig& wanted, const Registry& registry,
+    ReloadReport& report) {
+  const auto running = host.composition.options->latest();
+  const DeferredPlugins& deferred = registry.deferred();
+  // What only a plugin that waits for a restart declares cannot be checked.
+  OptionsInput input{registry.option_declarers(), wanted.options,
+                     deferred.changes.empty() ? wanted.features : host.config.features, false};
+  std::erase_if(input.values, [&](const ConfiguredValue& value) {
+    return deferred.options.contains(value.name) && running->find(value.name) == nullptr;
+  });
+  const auto complete = Options::build(input);
+  if (!complete) return std::unexpected(complete.error().to_string());
+  if (auto good = try_protocols(registry, **complete); !good) return std::unexpected(good.error());
+
+  const std::set<std::string> fixed = restart_only_options(registry);
+  for (const OptionInfo& option : (*complete)->all()) {
+    const std::string name = option.declaration->name;
+    if (option.declaration->scope != MUSTER_OPTION_HOST || running->features().find(name)) continue;
+    const OptionInfo* before = running->find(name);
+    const auto text = (*complete)->text(option);
+    if (text == (before != nullptr ? running->text(*before) : (*complete)->default_text(option)))
+      continue;
+    if (fixed.contains(name)) {
+      report.need_restart.push_back(name);
+    } else {
+      report.changes.push_back(name + " = " + text.value_or(""));
+    }
+  }
+
+  const auto is_fixed = [&](const ConfiguredValue& value) { return fixed.contains(value.name); };
+  std::erase_if(input.values, is_fixed);
+  std::ranges::copy_if(host.config.options, std::back_inserter(input.values), is_fixed);
+  input.features = host.config.features;
+  auto options = Options::build(input);
+  if (!options) return std::unexpected(options.error().to_string());
+  return std::shared_ptr<const Options>(std::move(*options));
+}
+
+void report_assignors(const AssignorList& before, const AssignorList& after, ReloadReport& report) {
+  const auto add = [&](const std::string& verb, const Assignor& assignor,
+                       const std::string& detail) {
+    const std::string line = verb + " assignor " + assignor.name + " " + assignor.version + detail;
+    // A plugin may export one name for several group types.
+    if (std::ranges::count(report.changes, line) == 0) report.changes.push_back(line);
+  };
+  for (const auto& assignor : after) {
+    const auto former = find_namesake(before, *assignor);
+    if (!former) {
+      add("added", *assignor, assignor->isolated ? " (isolated)" : "");
+    } else if (former != assignor) {
+      add("replaced", *assignor, " (" + std::string(difference(*former, *assignor)) + " changed)");
+    }
+  }
+  for (const auto& assignor : before) {
+    if (!find_namesake(after, *assignor)) add("retired", *assignor, "");
+  }
+}
+
+}  // namespace
+
+Reloader::Reloader(Parts parts)
+    : parts_(std::move(parts)),
+      applied_(parts_.metrics.counter({"muster_reloads_total", reloads_help, "result=applied"})),
+      failed_(parts_.metrics.counter({"muster_reloads_total", reloads_help, "result=failed"})),
+      last_successful_(parts_.metrics.gauge(
+          {"muster_reload_last_successful", "0 if the last reload failed, otherwise 1"})),
+      restart_needed_(parts_.metrics.gauge(
+          {"muster_reload_restart_needed", "Changed settings that only a restart applies"})),
+      last_applied_(parts_.config),
+      registry_(std::shared_ptr<void>(), parts_.composition.registry.get()) {
+  last_successful_.set(1);
+}
+
+void Reloader::reload(ReplyTo to) {
+  thread_->post(this, [this, to = std::move(to)] {
+    if (stopped_) {
+      return respond_to_reload(to, std::unexpected("the host is shutting down"),
+                               Error::coordinator_not_available);
+    }
+    ReloadResult result;
+    try {
+      result = attempt();
+    } catch (const std::exception& error) {
+      result = std::unexpected(error.what());
+    }
+    record(result);
+    respond_to_reload(to, result, Error::invalid_config);
+  });
+}
+
+void Reloader::serve(const muster_request& request, ReplyTo to) {
+  if (from_abi(request.client_host) == local_client_host) return reload(std::move(to));
+  respond_to_reload(to,
+                    std::unexpected("a reload is accepted only on the host's local socket; use "
+                                    "--data-dir on its machine, or send SIGHUP"),
+                    Error::cluster_authorization_failed);
+}
+
+void Reloader::stop() {
+  stopped_ = true;
+  thread_->finish();
+}
+
+std::shared_ptr<const Registry> Reloader::registry() const {
+  const std::lock_guard lock(mutex_);
+  return registry_;
+}
+
+ReloadResult Reloader::attempt() {
+  auto wanted = read_again(parts_.config.read_from);
+  if (!wanted) return std::unexpected(wanted.error());
+  ReloadReport report{changed_live_settings(last_applied_, *wanted),
+                      settings_needing_restart(parts_.config, *wanted)};
+
+  wanted->bind = parts_.config.bind;
+  RegistryEnvironment environment = registry_environment(*wanted);
+  environment.executable = "/proc/self/exe";  // the file may have been replaced since the start
+  auto plugins = Registry::load(*wanted, environment, registry().get());
+  if (!plugins) return std::unexpected(plugins.error().to_string());
+  std::ranges::copy((*plugins)->deferred().changes, std::back_inserter(report.need_restart));
+
+  const auto options = reload_options(parts_, *wanted, **plugins, report);
+  if (!options) return std::unexpected(options.error());
+  AssignorInstances& instances = parts_.instances.assignor_instances();
+  auto assignors = instances.prepare(**plugins, *options);
+  if (!assignors) return std::unexpected(assignors.error());
+  report_assignors(instances.in_force(), *assignors, report);
+
+  parts_.log.set_level(static_cast<Severity>(wanted->log_level));
+  parts_.instances.assignors().set_reassignments_per_second(wanted->reassignments_per_second);
+  parts_.instances.switch_to(std::move(*assignors), *options);
+  if (!report.changes.empty()) parts_.notify_shards();
+  for (const PluginStatus& status : (*plugins)->statuses()) {
+    if (status.state != LoadState::refused) continue;
+    report.changes.push_back("skipped optional plugin '" + status.definition + "': " + status.why);
+  }
+  last_applied_ = std::move(*wanted);
+  const std::lock_guard lock(mutex_);
+  registry_ = std::move(*plugins);
+  return report;
+}
+
+void Reloader::record(const ReloadResult& result) {
+  Log& log = parts_.log;
+  if (result) {
+    for (const std::string& change : result->changes) log.info("host", "reload: " + change);
+    for (const std::string& name : result->need_restart)
+      log.warn("host", "reload: needs a restart: " + name);
+    log.info("host", "reloaded",
+             {{"config", parts_.config.source}, {"changes", result->changes.size()}});
+    restart_needed_.set(static_cast<double>(result->need_restart.size()));
+  } else {
+    log.error("host", "reload failed; the previous configuration stays in force",
+              {{"why", result.error()}});
+  }
+  last_successful_.set(result ? 1 : 0);
+  (result ? applied_ : failed_).add();
+}
+
+}  // namespace muster::host

@@ -1,0 +1,69 @@
+// Rereads the configuration of a running host (docs/operations.md, "Reloading").
+//
+// A reload first builds a new registry, options and list of assignors beside those in force. Any
+// error ends it there. It then publishes all three, which cannot fail, and notifies the shards.
+// Reloads run one at a time on a thread of their own. All methods are [any].
+#pragma once
+
+#include "observe/log.hpp"
+#include "observe/metrics.hpp"
+#include "runtime/answer.hpp"
+#include "service/control_threads.hpp"
+#include "service/instances.hpp"
+
+#include <atomic>
+#include <expected>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+namespace muster::host {
+
+struct ReloadReport {
+  std::vector<std::string> changes;
+  std::vector<std::string> need_restart;
+};
+using ReloadResult = std::expected<ReloadReport, std::string>;
+
+class Reloader {
+ public:
+  struct Parts {
+    const HostConfig& config;  // these two as of the start
+    Composition& composition;
+    Instances& instances;
+    Log& log;
+    Metrics& metrics;
+    std::function<void()> notify_shards;
+  };
+
+  explicit Reloader(Parts parts);
+
+  // Starts a reload, and responds to `to` unless it is empty.
+  void reload(ReplyTo to = {});
+  // Handles a Reload request.
+  void serve(const muster_request& request, ReplyTo to);
+  // Waits for the reload in progress and refuses later ones.
+  void stop();
+
+  // The plugins in force.
+  [[nodiscard]] std::shared_ptr<const Registry> registry() const;
+
+ private:
+  ReloadResult attempt();
+  void record(const ReloadResult& result);
+
+  Parts parts_;
+  Counter& applied_;
+  Counter& failed_;
+  Gauge& last_successful_;
+  Gauge& restart_needed_;
+  HostConfig last_applied_;
+  std::atomic<bool> stopped_{false};
+  std::shared_ptr<ControlThreads> thread_ = std::make_shared<ControlThreads>(1);
+  mutable std::mutex mutex_;  // guards registry_
+  std::shared_ptr<const Registry> registry_;
+};
+
+}  // namespace muster::host
