@@ -1,0 +1,15 @@
+# Builds of one assignor. The third takes its number from a library in $ORIGIN/../lib.
+add_library(tunable_number SHARED tunable.c)
+target_link_libraries(tunable_number PRIVATE muster::sdk)
+foreach(build 1 2 3)
+  add_library(tunable${build} MODULE tunable.c)
+  target_compile_definitions(tunable${build} PRIVATE BUILD=${build})
+  target_link_libraries(tunable${build} PRIVATE muster::sdk muster_warnings)
+endforeach()
+target_link_libraries(tunable3 PRIVATE tunable_number)
+set_target_properties(tunable3 PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH "$ORIGIN/../lib")
+
+add_executable(reload_test reload_test.cpp)
+target_link_libraries(reload_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)
+add_dependencies(reload_test tunable1 tunable2 tunable3)
+gtest_discover_tests(reload_test TEST_PREFIX "sockets." PROPERTIES LABELS sockets TIMEOUT 120)
