@@ -28,6 +28,13 @@ struct ApiClaimants {
     return protocol >= 0 && static_cast<std::size_t>(protocol) < claims.size() &&
            claims[static_cast<std::size_t>(protocol)] != 0;
   }
+  // A request that the creator hands on visits the other claimants in order, then the creator.
+  std::size_t offered_after(std::size_t protocol) const {
+    for (std::size_t i = protocol == creator ? 0 : protocol + 1; i < claims.size(); ++i) {
+      if (i != creator && claims[i] != 0) return i;
+    }
+    return creator;
+  }
 };
 
 class ProtocolSet {

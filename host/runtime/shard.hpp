@@ -160,8 +160,8 @@ class Shard {
   bool run_slot(ProtocolShard& by, const char* name, const void* context, SlotCall call);
   muster_code call_slot(ProtocolShard& by, const char* name, const void* context, SlotCall call);
   void decide(ProtocolShard& by, PendingRequest pending, const ApiClaimants& api);
-  // `owner`: who owns the id but does not serve this request, or GroupDirectory::nobody.
-  void decide_as_creator(PendingRequest pending, const ApiClaimants& api, int owner);
+  // `owner` owns the id but has not served this request. It may be GroupDirectory::nobody.
+  void decide_for_owner(std::size_t by, PendingRequest pending, const ApiClaimants& api, int owner);
   // If the decision does not fit in one batch of the store, logs and returns a message.
   std::optional<std::string> oversize_batch(const ProtocolShard& by, const char* slot);
   bool acceptable(const ProtocolShard& by, const char* slot);

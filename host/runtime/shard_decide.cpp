@@ -38,10 +38,11 @@ void Shard::handle(PendingRequest pending, const ApiClaimants& api) {
     decide(*life_->protocols[static_cast<std::size_t>(owner)], std::move(pending), api);
     return;
   }
-  decide_as_creator(std::move(pending), api, owner);
+  decide_for_owner(api.creator, std::move(pending), api, owner);
 }
 
-void Shard::decide_as_creator(PendingRequest pending, const ApiClaimants& api, int owner) {
+void Shard::decide_for_owner(std::size_t by, PendingRequest pending, const ApiClaimants& api,
+                             int owner) {
   muster_request request;
   if (owner >= 0) {
     request = *pending.request;
@@ -49,7 +50,7 @@ void Shard::decide_as_creator(PendingRequest pending, const ApiClaimants& api, i
         to_abi(std::string_view(life_->protocols[static_cast<std::size_t>(owner)]->protocol.name));
     pending.request = &request;
   }
-  decide(*life_->protocols[api.creator], std::move(pending), api);
+  decide(*life_->protocols[by], std::move(pending), api);
 }
 
 muster_code Shard::call_slot(ProtocolShard& by, const char* name, const void* context,
@@ -90,8 +91,13 @@ void Shard::decide(ProtocolShard& by, PendingRequest pending, const ApiClaimants
   muster_code code = call_slot(by, "decide", &context, call);
   Decision& decision = life_->decision;
   if (code == MUSTER_OK && decision.reply == Decision::Reply::handed_on) {
-    if (by.index != api.creator) {
-      decide_as_creator(std::move(pending), api, static_cast<int>(by.index));
+    const int owner = life_->directory.find(from_abi(request.key));
+    const bool creator_owns =
+        api.claim.scope == MUSTER_SCOPE_GROUP && owner == static_cast<int>(api.creator);
+    // The creator offers a request for its own group to the other claimants, once.
+    if (by.index != api.creator || (creator_owns && request.owner.size == 0)) {
+      decide_for_owner(creator_owns ? api.offered_after(by.index) : api.creator, std::move(pending),
+                       api, owner);
       return;
     }
     misbehaved(by, "decide",

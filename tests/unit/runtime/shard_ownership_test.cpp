@@ -64,7 +64,18 @@ TEST(Ownership, WhoGetsARequestHandedOnMayTakeTheGroupOver) {
   EXPECT_FALSE(rig.kept().contains(rig.b.key("g", "own")));
 }
 
-TEST(Ownership, TheCreatorMayNotHandARequestOn) {
+TEST(Ownership, TheCreatorMayOfferARequestForItsOwnGroupToAnotherClaimant) {
+  RuntimeRig rig;
+  rig.kept()[rig.a.key("g", "own")] = {1, "1"};
+  rig.open();
+
+  EXPECT_EQ(rig.ask("record mine 1\nhandon\nowner"), "a");
+
+  EXPECT_TRUE(rig.kept().contains(rig.b.key("g", "mine")));
+  EXPECT_FALSE(rig.kept().contains(rig.a.key("g", "mine")));
+}
+
+TEST(Ownership, TheCreatorMayNotHandOnARequestForAnUnownedId) {
   RuntimeRig rig;
   rig.open();
   EXPECT_EQ(rig.ask("record mine 1\nhandon"), "refused -1");
