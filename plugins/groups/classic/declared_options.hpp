@@ -2,6 +2,7 @@
 // Constant data.
 #pragma once
 
+#include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::classic {
@@ -23,6 +24,8 @@ inline constexpr muster_option declared_options[] = {
         .by_default("2147483647")
         .range("1", "2147483647")
         .doc("Maximum number of members in a classic group."),
+    groups::assignor_classic_enable,
+    groups::consumer_assignor_name,
 };
 
 }  // namespace muster::classic

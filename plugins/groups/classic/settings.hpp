@@ -1,6 +1,7 @@
-// The plugin's options, read by name once and constant for the process. Any thread.
+// The plugin's options, looked up by name once. Any thread.
 #pragma once
 
+#include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
 #include <cstdint>
@@ -18,6 +19,7 @@ struct Settings {
   std::int64_t max_session_timeout_ms;
   std::int32_t initial_rebalance_delay_ms;
   std::size_t max_size;
+  groups::ServerAssignmentOption server_assigns;
 };
 
 }  // namespace muster::classic

@@ -31,6 +31,11 @@ Error check(const Draft& draft, const SyncGroupRequest& message) {
   return header.is(GroupState::preparing_rebalance) ? Error::rebalance_in_progress : Error::none;
 }
 
+bool completes_rebalance(const Draft& draft, const SyncGroupRequest& message) {
+  return draft.header.is(GroupState::completing_rebalance) &&
+         draft.header.is_leader(message.member_id) && check(draft, message) == Error::none;
+}
+
 // The member has said that it is there.
 void note_sync(Draft& draft, Member member) {
   const bool was_pending = member.sync_pending;
@@ -110,6 +115,12 @@ void sync_group(const Context& context, const sdk::Request& request,
     return decision.respond(sync_error(Error::unknown_member_id, request.version()));
   }
   Draft draft(context, request, message.group_id, *group);
+  // The consumer protocol may take the group over before any member sees the leader's assignment.
+  // If it declines, the request comes back with the owner set.
+  if (request.owner().empty() && completes_rebalance(draft, message) &&
+      context.settings.server_assigns(message.group_id)) {
+    return decision.hand_on();
+  }
   sync(draft, message);
   draft.emit(decision);
 }

@@ -9,8 +9,8 @@
 namespace muster::groups {
 namespace {
 
-constexpr std::string_view timer_prefixes[] = {"session ", "rebalance ", "join ",
-                                               "sync ",    "delay ",     "initialize "};
+constexpr std::string_view timer_prefixes[] = {"session ", "rebalance ", "join ",      "sync ",
+                                               "convert ", "delay ",     "initialize "};
 constexpr std::string_view offload_prefixes[] = {"assign ", "regex ", "shadow "};
 
 }  // namespace

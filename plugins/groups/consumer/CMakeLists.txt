@@ -8,7 +8,7 @@ muster_add_plugin(consumer
     assignment/advance.cpp assignment/claims.cpp assignment/ownership.cpp
     assignment/reconcile.cpp assignment/target.cpp
     classic/classic_answers.cpp classic/classic_join.cpp classic/classic_member.cpp classic/downgrade.cpp
-    classic/embedded_protocol.cpp classic/upgrade.cpp
+    classic/embedded_protocol.cpp classic/server_assignment.cpp classic/upgrade.cpp
     membership/answer.cpp membership/describe.cpp membership/group.cpp membership/heartbeat.cpp
     membership/leave.cpp membership/member_update.cpp membership/subject.cpp membership/validate.cpp
     expressions/regex.cpp expressions/regex_work.cpp

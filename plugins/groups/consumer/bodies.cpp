@@ -10,6 +10,7 @@
 #include "classic/classic_answers.hpp"
 #include "classic/classic_join.hpp"
 #include "classic/classic_member.hpp"
+#include "classic/server_assignment.hpp"
 #include "membership/answer.hpp"
 #include "membership/describe.hpp"
 #include "membership/validate.hpp"
@@ -70,6 +71,8 @@ protocol::Buffer refuse_classic(const sdk::Request& request, Error error) {
 void route(const sdk::Request& request, sdk::RouteSink& out) {
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
+    case ClassicDescribeRequest::api_key:
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "DescribeGroups requires the offsets plugin");
     case JoinRequest::api_key: return out.key(groups::parse<JoinRequest>(request).group_id);
     case SyncRequest::api_key: return out.key(groups::parse<SyncRequest>(request).group_id);
     case BeatRequest::api_key: return out.key(groups::parse<BeatRequest>(request).group_id);

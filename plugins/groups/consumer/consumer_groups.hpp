@@ -9,6 +9,7 @@
 #include "bodies.hpp"
 #include "classic/classic_join.hpp"
 #include "classic/classic_member.hpp"
+#include "classic/server_assignment.hpp"
 #include "declared_options.hpp"
 #include "expressions/regex.hpp"
 #include "membership/describe.hpp"
@@ -34,6 +35,9 @@ class ConsumerGroups {
        SyncRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 0},
       {BeatRequest::api_key, BeatRequest::min_version, BeatRequest::max_version,
        BeatRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 0},
+      {ClassicDescribeRequest::api_key, ClassicDescribeRequest::min_version,
+       ClassicDescribeRequest::max_version, ClassicDescribeRequest::first_flexible_version,
+       MUSTER_SCOPE_GROUP, 0},
       {LeaveRequest::api_key, LeaveRequest::min_version, LeaveRequest::max_version,
        LeaveRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 0},
   };

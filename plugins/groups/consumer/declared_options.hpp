@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/partition_assignor.h>
+#include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::consumer {
@@ -73,6 +74,7 @@ inline constexpr muster_option declared_options[] = {
         .doc("Directions in which a non-empty group may migrate between the classic and consumer "
              "protocols.")
         .since(since_first),
+    groups::assignor_classic_enable,
     sdk::int_option("group.max.size")
         .by_default(int_max)
         .range("1", int_max)
@@ -146,6 +148,7 @@ inline constexpr muster_option declared_options[] = {
         .default_of("group.consumer.assignor.offload.enable")
         .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
         .since(since_first),
+    groups::consumer_assignor_name,
 };
 
 }  // namespace muster::consumer

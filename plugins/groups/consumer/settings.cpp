@@ -24,6 +24,7 @@ Settings::Settings(const sdk::Options& options)
       feature_level_(options, "group.version"),
       upgrade_(policy_is(options, "bidirectional", "upgrade")),
       downgrade_(policy_is(options, "bidirectional", "downgrade")),
+      server_assigns_(options),
       classic_max_size_(sdk::Int64Option(options, "group.max.size")()),
       classic_min_session_ms_(sdk::Int64Option(options, "group.min.session.timeout.ms")()),
       classic_max_session_ms_(sdk::Int64Option(options, "group.max.session.timeout.ms")()),

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <common/group_settings.hpp>
+#include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
 #include <cstdint>
@@ -23,6 +24,9 @@ class Settings : public groups::GroupSettings {
   [[nodiscard]] bool upgrade_allowed() const { return upgrade_; }
   [[nodiscard]] bool downgrade_allowed() const { return downgrade_; }
   [[nodiscard]] bool classic_members_allowed() const { return upgrade_ || downgrade_; }
+  [[nodiscard]] bool assigns_classic_members(std::string_view group) const {
+    return server_assigns_(group);
+  }
   [[nodiscard]] std::int64_t classic_max_size() const { return classic_max_size_; }
   [[nodiscard]] bool is_session_timeout(std::int32_t ms) const {
     return ms >= classic_min_session_ms_ && ms <= classic_max_session_ms_;
@@ -34,6 +38,7 @@ class Settings : public groups::GroupSettings {
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
   bool upgrade_;
   bool downgrade_;
+  groups::ServerAssignmentOption server_assigns_;
   std::int64_t classic_max_size_;
   std::int64_t classic_min_session_ms_;
   std::int64_t classic_max_session_ms_;

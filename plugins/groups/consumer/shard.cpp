@@ -8,6 +8,7 @@
 #include "assignment/advance.hpp"
 #include "classic/classic_join.hpp"
 #include "classic/classic_member.hpp"
+#include "classic/server_assignment.hpp"
 #include "consumer_groups.hpp"
 #include "draft.hpp"
 #include "expressions/regex.hpp"
@@ -41,6 +42,17 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
 
 void Shard::on_loaded(sdk::Decision& decision) const {
   for (const auto& [id, group] : state_.groups()) arm_timers(id, *group, decision);
+  schedule_conversions(context(), {}, decision);
+}
+
+void Shard::on_reconfigured(std::string_view group, sdk::Decision& decision) const {
+  schedule_conversions(context(), group, decision);
+}
+
+void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
+  const TimerKey key = groups::parse_timer_key(text);
+  if (key.timer == Timer::convert) return on_conversion_timer(context(), key.group, decision);
+  ShardCore::on_timer(text, decision);
 }
 
 void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision) const {
@@ -56,6 +68,9 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
     }
     case DescribeRequest::api_key:
       return describe(context, request, groups::parse<DescribeRequest>(request), decision);
+    case ClassicDescribeRequest::api_key:
+      return describe_as_classic(context, request, groups::parse<ClassicDescribeRequest>(request),
+                                 decision);
     case JoinRequest::api_key: {
       const auto message = groups::parse<JoinRequest>(request);
       return ClassicJoin(context, request, message).decide(decision);

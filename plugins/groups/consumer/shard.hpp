@@ -25,6 +25,8 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void replay(const sdk::Replayed& replayed, sdk::Directory& directory);
 
   void on_loaded(sdk::Decision& decision) const;
+  void on_reconfigured(std::string_view group, sdk::Decision& decision) const;
+  void on_timer(std::string_view text, sdk::Decision& decision) const;
   void decide(const sdk::Request& request, sdk::Decision& decision) const;
   void task_input(const sdk::Task& task, sdk::InputSink& out) const;
   void on_task(const sdk::Task& task, const sdk::TaskResult& result, sdk::Decision& decision) const;

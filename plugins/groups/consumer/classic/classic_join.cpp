@@ -7,6 +7,7 @@
 #include "assignment/advance.hpp"
 #include "classic/downgrade.hpp"
 #include "classic/embedded_protocol.hpp"
+#include "classic/server_assignment.hpp"
 #include "membership/member_update.hpp"
 
 namespace muster::consumer {
@@ -103,7 +104,13 @@ bool ClassicJoin::is_lost(const Group& group) const {
 }
 
 std::optional<MemberMetadata> ClassicJoin::updated(const MemberMetadata& before) const {
-  const auto subscription = read_subscription(message_.protocols.front().metadata);
+  const protocol::Bytes bytes = message_.protocols.front().metadata;
+  // A member that was admitted leniently may still rejoin after the option is removed.
+  const bool is_lenient =
+      context_.settings.assigns_classic_members(message_.group_id) ||
+      (before.classic && !read_subscription(before.classic->first_protocol().metadata));
+  const auto subscription =
+      is_lenient ? read_subscription_leniently(bytes) : read_subscription(bytes);
   if (!subscription) return std::nullopt;
   MemberMetadata after = before;
   if (message_.group_instance_id) after.instance_id = std::string(*message_.group_instance_id);
@@ -128,7 +135,7 @@ std::optional<MemberMetadata> ClassicJoin::updated(const MemberMetadata& before)
 
 // An eager member lists none: it has revoked all of them.
 Partitions ClassicJoin::owned() const {
-  const auto subscription = read_subscription(message_.protocols.front().metadata);
+  const auto subscription = read_subscription_leniently(message_.protocols.front().metadata);
   return to_partitions(subscription->owned_partitions, context_.metadata());
 }
 
@@ -153,11 +160,24 @@ std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string mem
   if (!after) return JoinRefusal{Error::inconsistent_group_protocol, {}};
   const std::string* holder =
       message_.group_instance_id ? group.static_member(*message_.group_instance_id) : nullptr;
+  // The classic size limit still applies to a group that must be able to become classic again.
+  if (holder == nullptr && group.find_member(subject->id) == nullptr &&
+      group.classic_members() == group.members().size() &&
+      static_cast<std::int64_t>(group.classic_members()) >= context_.settings.classic_max_size() &&
+      context_.settings.assigns_classic_members(message_.group_id)) {
+    return JoinRefusal{Error::group_max_size_reached, {}};
+  }
   if (holder != nullptr && may_downgrade_replacing(context_, group, *group.find_member(*holder))) {
     return take_last_place(group, *subject, *after, decision);
   }
   Draft draft(context_, message_.group_id, group);
-  return stay(draft, *subject, *after, decision);
+  if (!needs_client_assignor(draft, *after)) return stay(draft, *subject, *after, decision);
+  // The member is admitted, so that the classic group's rebalance waits for it.
+  const Replacement joining{subject->id, *after, holder != nullptr ? *holder : subject->id};
+  const std::string_view selected = end_server_assignment(draft, &joining);
+  draft.emit(decision);
+  respond(decision, JoinAnswer{subject->id, group.assignment_epoch, selected});
+  return std::nullopt;
 }
 
 std::optional<JoinRefusal> ClassicJoin::stay(Draft& draft, const Subject& subject,
@@ -176,6 +196,7 @@ std::optional<JoinRefusal> ClassicJoin::stay(Draft& draft, const Subject& subjec
   const auto next =
       move_member(draft, {subject, after, *changed, request_.id(), std::move(waiting)});
   if (!next) return to_join_refusal(next.error());
+  keep_target_current(draft);
   draft.emit(decision);
   if (*next)
     respond(decision, JoinAnswer{subject.id, (*next)->epoch, message_.protocols.front().name});
@@ -192,7 +213,9 @@ std::optional<JoinRefusal> ClassicJoin::take_last_place(const Group& group, cons
       update_member(thought, {subject, after, {request_.principal(), request_.client_host()}});
   if (!changed) return to_join_refusal(changed.error());
   const std::string* holder = group.static_member(*message_.group_instance_id);
-  const bool rebalance = group.assignment_epoch < thought.epoch() || !are_settled(group, *holder);
+  // Server-side assignment resumes with the leader's SyncGroup, so it needs a rebalance too.
+  const bool rebalance = group.assignment_epoch < thought.epoch() || !are_settled(group, *holder) ||
+                         context_.settings.assigns_classic_members(message_.group_id);
   std::int32_t generation = subject.member.current.epoch;
   if (!rebalance) {
     const Partitions owned = this->owned();

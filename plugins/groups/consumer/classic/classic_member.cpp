@@ -9,6 +9,7 @@
 
 #include "classic/classic_answers.hpp"
 #include "classic/embedded_protocol.hpp"
+#include "classic/server_assignment.hpp"
 #include "draft.hpp"
 #include "membership/leave.hpp"
 #include "membership/subject.hpp"
@@ -116,13 +117,17 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
   }
   Error error = check_classic(message, request, context.host);
   if (error != Error::none) return respond(decision, request, SyncRefusal{error});
+  if (!request.owner().empty() && on_leader_sync(context, request, message, decision)) return;
   const Group* group = context.state.find(message.group_id);
   const auto found = find(group, message);
   if (!found) return respond(decision, request, SyncRefusal{found.error()});
   error = check_protocol(message, *found);
-  if (error != Error::none) return respond(decision, request, SyncRefusal{error});
+  // A member that joined before the upgrade names the protocol that the classic group selected.
+  if (error != Error::none && !context.settings.assigns_classic_members(message.group_id)) {
+    return respond(decision, request, SyncRefusal{error});
+  }
   Draft draft(context, message.group_id, *group);
-  if (has_new_assignment(*group, *found)) {
+  if (error != Error::none || has_new_assignment(*group, *found)) {
     draft.ask_to_rejoin(found->id, found->member->metadata);
     respond(decision, request, SyncRefusal{Error::rebalance_in_progress});
   } else {
@@ -143,6 +148,7 @@ void beat(const Context& context, const sdk::Request& request, const BeatRequest
   if (!found) return respond(decision, request, BeatAnswer{found.error()});
   Draft draft(context, message.group_id, *group);
   draft.start_session(found->id, found->member->metadata);
+  keep_target_current(draft);
   const bool rejoins = must_rejoin(*group, *found);
   if (rejoins) draft.ask_to_rejoin(found->id, found->member->metadata);
   draft.emit(decision);

@@ -80,13 +80,14 @@ void answer_all_waiting(Draft& draft) {
 // A record that says since when the group is stable asks for no rebalance.
 constexpr std::int64_t not_stable = -1;
 
-void become_classic(Draft& draft, const AllStaying& members, bool rebalance) {
+void become_classic(Draft& draft, const AllStaying& members, std::int32_t generation,
+                    bool rebalance) {
   const Group& group = draft.group;
   const sdk::Metadata topics = draft.context.metadata();
   draft.records.remove_whole_group(group);
   GroupMetadataValue value;
   value.protocol_type = consumer_protocol_type;
-  value.generation = group.epoch;
+  value.generation = generation;
   value.protocol = selected_protocol(members);
   value.leader = members.front().id;
   value.current_state_timestamp = rebalance ? not_stable : draft.context.now_ms();
@@ -132,7 +133,7 @@ void downgrade(Draft& draft, const LeavingMembers& leaving) {
     if (leaving.contains(id)) continue;
     staying.push_back({id, member.metadata, assigned_to(draft.group, id, true)});
   }
-  become_classic(draft, staying, true);
+  become_classic(draft, staying, draft.group.epoch, true);
 }
 
 void downgrade_replacing(Draft& draft, const Replacement& by, bool rebalance) {
@@ -143,7 +144,21 @@ void downgrade_replacing(Draft& draft, const Replacement& by, bool rebalance) {
                        is_replaced ? by.metadata : member.metadata,
                        assigned_to(draft.group, id, rebalance)});
   }
-  become_classic(draft, staying, rebalance);
+  become_classic(draft, staying, draft.group.epoch, rebalance);
+}
+
+std::string_view end_server_assignment(Draft& draft, const Replacement* joining) {
+  AllStaying staying;
+  if (joining != nullptr) staying.push_back({joining->id, joining->metadata, {}});
+  for (const auto& [id, member] : draft.group.members()) {
+    if (joining != nullptr && id == joining->replaces) {
+      staying.front().assigned = member.current.held();
+    } else {
+      staying.push_back({id, member.metadata, member.current.held()});
+    }
+  }
+  become_classic(draft, staying, draft.group.assignment_epoch, true);
+  return selected_protocol(staying);
 }
 
 }  // namespace muster::consumer

@@ -29,4 +29,8 @@ struct Replacement {
 void downgrade(Draft& draft, const LeavingMembers& leaving);
 void downgrade_replacing(Draft& draft, const Replacement& by, bool rebalance);
 
+// Downgrades a group of classic members, whose generation becomes its assignment epoch. `joining`
+// may be null, and need not replace anyone. Returns the protocol that the classic group selects.
+std::string_view end_server_assignment(Draft& draft, const Replacement* joining);
+
 }  // namespace muster::consumer

@@ -22,13 +22,48 @@ std::optional<Message> read(protocol::Bytes bytes) {
   return in.ok() ? std::optional(std::move(message)) : std::nullopt;
 }
 
+template <class Message>
+protocol::Buffer with_version(const Message& message, std::int16_t version) {
+  protocol::Buffer out;
+  {
+    protocol::Writer writer(out);
+    writer.write_int16(version);
+    message.write(writer, version);
+  }
+  return out;
+}
+
 }  // namespace
+
+bool is_sticky_assignor(std::string_view name) {
+  return name == "sticky" || name == "cooperative-sticky";
+}
+
+bool is_stock_assignor(std::string_view name) {
+  return name == "range" || name == "roundrobin" || name == "RoundRobinAssigner" ||
+         name == "rack-affinity" || is_sticky_assignor(name);
+}
 
 std::optional<Subscription> read_subscription(protocol::Bytes bytes) {
   return read<Subscription>(bytes);
 }
 
 std::optional<Assignment> read_assignment(protocol::Bytes bytes) { return read<Assignment>(bytes); }
+
+std::optional<Subscription> read_subscription_leniently(protocol::Bytes bytes) {
+  if (auto subscription = read_subscription(bytes)) return subscription;
+  protocol::Reader in(bytes);
+  if (in.read_int16() < 0) return std::nullopt;
+  Subscription subscription;
+  subscription.read(in, 0);
+  return in.ok() && in.remaining() == 0 ? std::optional(std::move(subscription)) : std::nullopt;
+}
+
+protocol::Buffer write_subscription(const groups::TopicNames& topics) {
+  Subscription subscription;
+  subscription.topics.assign(topics.begin(), topics.end());
+  return with_version(subscription, 0);
+}
 
 protocol::Buffer write_assignment(const Partitions& partitions, protocol::Bytes member_metadata,
                                   const sdk::Metadata& topics) {
@@ -43,13 +78,7 @@ protocol::Buffer write_assignment(const Partitions& partitions, protocol::Bytes 
     named.topic = topic->name();
     for (const TopicPartition& at : of) named.partitions.push_back(at.partition);
   });
-  protocol::Buffer out;
-  {
-    protocol::Writer writer(out);
-    writer.write_int16(version);
-    assignment.write(writer, version);
-  }
-  return out;
+  return with_version(assignment, version);
 }
 
 }  // namespace muster::consumer

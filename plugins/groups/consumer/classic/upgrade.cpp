@@ -63,7 +63,12 @@ constexpr std::string_view custom_assignor =
     "an unsupported custom assignor is in use. Please refer to the documentation or switch to a "
     "default assignor before re-attempting the upgrade.";
 
-ClassicMemberMetadata classic_of(const Details& details) {
+ClassicMemberMetadata classic_of(const Exported& exported, std::string_view member_id) {
+  const auto found = exported.members.find(member_id);
+  if (found == exported.members.end()) {
+    throw sdk::Failure(MUSTER_CORRUPT, "the exported classic group lacks the metadata of a member");
+  }
+  const auto details = decoded<Details>(found->second);
   ClassicMemberMetadata out;
   const auto& classic = details.classic_member_metadata;
   if (!classic)
@@ -76,19 +81,32 @@ ClassicMemberMetadata classic_of(const Details& details) {
   return out;
 }
 
+// What is known about the assignments of the members that are converted.
+enum class Delivery {
+  unknown,    // the group may be anywhere in a rebalance
+  delivered,  // the group is stable, so they are newer than what members reported as owned
+  withheld,   // the leader has only proposed them, so members own what they reported
+};
+
 // The conversion of one group, member by member.
 class Upgrade {
  public:
-  Upgrade(const Context& context, Group& group, std::int32_t generation)
-      : metadata_(context.metadata()), group_(group), generation_(generation) {}
+  Upgrade(const Context& context, Group& group, const protocol::GroupMetadataValue& value,
+          Delivery delivery)
+      : metadata_(context.metadata()),
+        group_(group),
+        generation_(value.generation),
+        delivery_(delivery),
+        is_lenient_(delivery != Delivery::unknown),
+        ignores_user_data_(is_lenient_ && is_sticky_assignor(value.protocol.value_or(""))) {}
 
   // Empty: taken over; else why the group cannot be.
-  std::string_view add(const ClassicMember& member, const Details& details) {
-    ClassicMemberMetadata classic = classic_of(details);
+  std::string_view add(const ClassicMember& member, ClassicMemberMetadata classic) {
     // Before the first generation no protocol is chosen, and none of them is in the record.
     protocol::Bytes subscribed = member.subscription;
     if (subscribed.empty()) subscribed = classic.first_protocol().metadata;
-    const auto subscription = read_subscription(subscribed);
+    const auto subscription =
+        is_lenient_ ? read_subscription_leniently(subscribed) : read_subscription(subscribed);
     if (!subscription) return malformed;
     Partitions assigned;
     if (const auto why = read_assigned(member.assignment, assigned); !why.empty()) return why;
@@ -107,10 +125,12 @@ class Upgrade {
     for (const TopicPartition& at : assigned) {
       if (!targeted_.insert(at).second) return "two members have the same partition assigned.";
     }
+    if (delivery_ == Delivery::withheld) assigned.clear();
     group_.put_target(member.member_id, assigned);
     member_ids_.push_back(member.member_id);
-    claimants_.push_back(
-        {std::move(assigned), owned_by(*subscription), subscription->generation_id});
+    const std::int32_t owned_generation =
+        delivery_ == Delivery::delivered ? -1 : subscription->generation_id;
+    claimants_.push_back({std::move(assigned), owned_by(*subscription), owned_generation});
     return {};
   }
 
@@ -122,6 +142,7 @@ class Upgrade {
     }
     for (std::size_t i = 0; i < currents.size(); ++i) {
       currents[i].epoch = currents[i].previous_epoch = generation_;
+      if (delivery_ == Delivery::withheld) group_.put_target(member_ids_[i], currents[i].held());
       static_cast<void>(group_.put_current(member_ids_[i], std::move(currents[i])));
     }
     group_.epoch = group_.assignment_epoch = generation_;
@@ -136,7 +157,8 @@ class Upgrade {
     if (bytes.empty()) return {};
     const auto assignment = read_assignment(bytes);
     if (!assignment) return malformed;
-    if (assignment->user_data && !assignment->user_data->empty()) return custom_assignor;
+    if (!ignores_user_data_ && assignment->user_data && !assignment->user_data->empty())
+      return custom_assignor;
     assigned = to_partitions(assignment->assigned_partitions, metadata_);
     is_outdated_ =
         is_outdated_ || std::ranges::any_of(assignment->assigned_partitions, [&](const auto& of) {
@@ -181,6 +203,9 @@ class Upgrade {
   sdk::Metadata metadata_;
   Group& group_;
   std::int32_t generation_;
+  Delivery delivery_;
+  bool is_lenient_;  // only the upgrade by a KIP-848 member must refuse what Kafka refuses
+  bool ignores_user_data_;
   std::vector<std::string_view> member_ids_;
   std::vector<Claimant> claimants_;
   std::set<TopicPartition> targeted_;
@@ -207,18 +232,55 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
     return refused("the group size exceeds the consumer group maximum size.");
   }
   auto upgraded = std::make_unique<Upgraded>(group_id);
-  Upgrade conversion(context, upgraded->group, value.generation);
+  Upgrade conversion(context, upgraded->group, value, Delivery::unknown);
   for (const ClassicMember& member : value.members) {
-    const auto details = exported.members.find(member.member_id);
-    if (details == exported.members.end()) {
-      throw sdk::Failure(MUSTER_CORRUPT,
-                         "the exported classic group lacks the metadata of a member");
-    }
-    const std::string_view why = conversion.add(member, decoded<Details>(details->second));
+    const std::string_view why = conversion.add(member, classic_of(exported, member.member_id));
     if (!why.empty()) return refused(why);
   }
   conversion.finish();
   context.host.info("group ", group_id, " is upgraded to a consumer group");
+  return upgraded;
+}
+
+std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignment(
+    const Context& context, std::string_view group_id,
+    const protocol::SyncGroupRequest* leader_sync) {
+  const auto refused = [](const auto&... parts) { return std::unexpected(sdk::text(parts...)); };
+  const Settings& settings = context.settings;
+  if (!settings.enabled()) return refused("the consumer protocol is disabled.");
+  if (!settings.upgrade_allowed() || !settings.downgrade_allowed()) {
+    return refused("group.consumer.migration.policy is not bidirectional.");
+  }
+  const Exported exported = export_of(group_id, context.shard.find_group(group_id).value());
+  auto value = decoded<protocol::GroupMetadataValue>(exported.group);
+  if (value.protocol_type != consumer_protocol_type) {
+    return refused("its protocol type is '", value.protocol_type, "'.");
+  }
+  if (static_cast<std::int64_t>(value.members.size()) > settings.max_size()) {
+    return refused("it exceeds group.consumer.max.size.");
+  }
+  if (leader_sync != nullptr) {
+    std::map<std::string_view, protocol::Bytes> proposed;
+    for (const auto& one : leader_sync->assignments) proposed[one.member_id] = one.assignment;
+    for (ClassicMember& member : value.members) member.assignment = proposed[member.member_id];
+  }
+  const std::string_view selected = value.protocol.value_or("");
+  auto upgraded = std::make_unique<Upgraded>(group_id);
+  Upgrade conversion(context, upgraded->group, value,
+                     leader_sync != nullptr ? Delivery::withheld : Delivery::delivered);
+  for (const ClassicMember& member : value.members) {
+    ClassicMemberMetadata classic = classic_of(exported, member.member_id);
+    // A consumer group tells each member that its first protocol was selected.
+    const std::string& preferred = classic.first_protocol().name;
+    if (preferred != selected && !is_stock_assignor(preferred)) {
+      return refused("member ", member.member_id, " prefers the assignor '", preferred,
+                     "', which may need user data.");
+    }
+    const std::string_view why = conversion.add(member, std::move(classic));
+    if (why == custom_assignor) return refused("'", selected, "' puts user data into assignments.");
+    if (!why.empty()) return refused(why);
+  }
+  conversion.finish();
   return upgraded;
 }
 

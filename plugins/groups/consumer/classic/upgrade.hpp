@@ -1,9 +1,12 @@
-// A classic group that becomes a consumer group because a member of the new protocol joins it.
-// Reads only. [shard]
+// A classic group that becomes a consumer group because a member of the new protocol joins it,
+// or for server-side assignment. Reads only. [shard]
 #pragma once
+
+#include <muster/protocol/messages/sync_group_request.hpp>
 
 #include <expected>
 #include <memory>
+#include <string>
 #include <string_view>
 
 #include "context.hpp"
@@ -25,5 +28,11 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
                                                           std::string_view group_id,
                                                           const sdk::GroupOwner& owner,
                                                           const sdk::Listed& listed);
+
+// Converts a classic group that is stable, or whose rebalance `leader_sync` would complete. The
+// error says why the group needs its client-side assignor.
+std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignment(
+    const Context& context, std::string_view group_id,
+    const protocol::SyncGroupRequest* leader_sync);
 
 }  // namespace muster::consumer

@@ -1,12 +1,16 @@
 // Members that go. [shard]
 #include "membership/leave.hpp"
 
+#include "classic/server_assignment.hpp"
+
 namespace muster::consumer {
 
 void remove_members(Draft& draft, const LeavingMembers& leaving) {
   const Group& group = draft.group;
   if (leaving.empty()) return;
-  if (may_downgrade(draft.context, group, leaving)) return downgrade(draft, leaving);
+  if (may_downgrade(draft.context, group, leaving) && !stays_server_assigned(draft, leaving)) {
+    return downgrade(draft, leaving);
+  }
   SubscriptionChange change;
   Group::Counts regexes;  // how many of the leaving have each
   for (const std::string_view id : leaving) {
@@ -24,6 +28,7 @@ void remove_members(Draft& draft, const LeavingMembers& leaving) {
     }
   }
   draft.bump(draft.hash_after(change));
+  if (group.members().size() > leaving.size()) keep_target_current(draft);
   if (group.members().size() == leaving.size()) draft.records.target_metadata(draft.epoch(), 0);
 }
 

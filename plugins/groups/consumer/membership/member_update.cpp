@@ -72,7 +72,11 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
   const std::uint32_t wait_ms = draft.context.settings.assignor_wait_ms();
   draft.start_session(subject.id, move.after);
   draft.overtake_waiting(subject.id);
-  if (groups::Scheduler(draft).request() && wait_ms > 0) {
+  // Waiting for a run that is already in flight saves a classic member a whole rejoin.
+  const bool joins_run = move.waiting.is_join && group.schedule.asked_epoch >= draft.epoch() &&
+                         group.assignment_epoch < draft.epoch() &&
+                         draft.context.settings.assigns_classic_members(draft.group_id);
+  if ((groups::Scheduler(draft).request() || joins_run) && wait_ms > 0) {
     WaitingHeartbeat& waiting = move.waiting;
     waiting.member_id = subject.id;
     waiting.wanted_epoch = draft.epoch();

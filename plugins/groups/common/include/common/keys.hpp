@@ -12,6 +12,7 @@ enum class Timer : std::uint8_t {
   rebalance,   // a member has not revoked
   join,        // a classic member was told to rejoin and has not
   sync,        // a classic member has not fetched its assignment
+  convert,     // server-side assignment for classic members has work to do
   delay,       // the first assignment of a streams group waits for more members
   initialize,  // partitions of a share group wait for their state
 };

@@ -1,0 +1,411 @@
+// Classic members under a server-side assignor. Their own assignor gives the leader everything and
+// the server's balances, so the sizes of the assignments tell who made them.
+#include "heartbeats.hpp"
+#include "served.hpp"
+#include "topics.hpp"
+
+#include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/alter_configs_request.hpp>
+#include <muster/protocol/messages/alter_configs_response.hpp>
+#include <muster/protocol/messages/consumer_protocol_assignment.hpp>
+#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
+#include <muster/protocol/messages/create_partitions_request.hpp>
+#include <muster/protocol/messages/create_partitions_response.hpp>
+#include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/heartbeat_response.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/join_group_response.hpp>
+#include <muster/protocol/messages/leave_group_request.hpp>
+#include <muster/protocol/messages/leave_group_response.hpp>
+#include <muster/protocol/messages/sync_group_request.hpp>
+#include <muster/protocol/messages/sync_group_response.hpp>
+
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <future>
+#include <list>
+#include <optional>
+#include <set>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace muster::sockets {
+namespace {
+
+using namespace std::chrono_literals;
+using protocol::Error;
+using ::testing::HasSubstr;
+using Numbers = std::vector<std::int32_t>;
+using Sizes = std::multiset<std::size_t>;
+
+constexpr const char* for_all_groups = "group.consumer.assignor.classic.enable=true";
+
+template <class Message>
+Buffer embedded(const Message& message, std::int16_t version) {
+  Buffer bytes{0, static_cast<std::uint8_t>(version)};
+  protocol::encode(message, version, bytes);
+  return bytes;
+}
+
+Numbers partitions_in(Bytes bytes) {
+  if (bytes.empty()) return {};
+  const auto read = protocol::decode<protocol::ConsumerProtocolAssignment>(bytes.subspan(2), 0);
+  const auto& topics = read.value().assigned_partitions;
+  return topics.empty() ? Numbers() : topics.front().partitions;
+}
+
+struct Kind {
+  std::vector<std::string> protocols = {"range"};  // "sticky" and "stateful" assign user data
+  std::string protocol_type = "consumer";
+  std::int16_t version = 5;  // of JoinGroup and SyncGroup
+  bool cooperative = false;
+  bool overstates_version = false;  // of its subscription, as kafka-go does
+  bool broadcasts = false;          // as the leader, it gives every member everything
+  std::optional<std::string> instance_id = std::nullopt;
+};
+
+// A member of group "g". Being fenced fails the test.
+class ClassicMember {
+ public:
+  ClassicMember(Kind kind, std::uint16_t port) : kind_(std::move(kind)) { connect(port); }
+
+  void connect(std::uint16_t port) { client_.emplace(port); }
+
+  // Takes a step without waiting for other members. Returns whether the member is at rest.
+  bool poll() {
+    if (rebalance_.valid()) {
+      if (rebalance_.wait_for(0s) != std::future_status::ready) return false;
+      const auto assigned = rebalance_.get();
+      must_join_ = !assigned || !std::ranges::includes(*assigned, owned);
+      if (assigned) owned = *assigned;
+    } else if (must_join_ || !heartbeat()) {
+      if (!kind_.cooperative) owned.clear();
+      rebalance_ = std::async(std::launch::async, [this] { return rebalance(); });
+    } else {
+      return true;
+    }
+    return false;
+  }
+
+  void leave() {
+    protocol::LeaveGroupRequest request;
+    request.group_id = "g";
+    request.member_id = id;
+    EXPECT_EQ(client_->ask<protocol::LeaveGroupResponse>(request, 0).message.error_code, 0);
+  }
+
+  std::string id;
+  std::int32_t generation = -1;
+  Numbers owned;
+  int assignments_by_leader = 0;
+
+ private:
+  static bool succeeded(std::int16_t error) {
+    EXPECT_THAT(error, ::testing::AnyOf(0, code(Error::rebalance_in_progress),
+                                        code(Error::member_id_required)));
+    return error == 0;
+  }
+
+  template <class Request>
+  Request identified() const {
+    Request request;
+    request.group_id = "g";
+    request.member_id = id;
+    request.group_instance_id = kind_.instance_id;
+    return request;
+  }
+
+  bool heartbeat() {
+    auto request = identified<protocol::HeartbeatRequest>();
+    request.generation_id = generation;
+    return succeeded(client_->ask<protocol::HeartbeatResponse>(request, 3).message.error_code);
+  }
+
+  std::optional<Numbers> rebalance() {
+    protocol::ConsumerProtocolSubscription subscription;
+    subscription.topics = {"t"};
+    if (!owned.empty()) subscription.owned_partitions.push_back({"t", owned});
+    Buffer metadata = embedded(subscription, kind_.cooperative ? 1 : 0);
+    if (kind_.overstates_version) metadata[1] = 1;
+    auto request = identified<protocol::JoinGroupRequest>();
+    request.session_timeout_ms = request.rebalance_timeout_ms = 60000;
+    request.protocol_type = kind_.protocol_type;
+    for (const auto& name : kind_.protocols) request.protocols.push_back({name, metadata});
+    const auto joined = client_->ask<protocol::JoinGroupResponse>(request, kind_.version);
+    if (!joined.message.member_id.empty()) id = joined.message.member_id;
+    if (!succeeded(joined.message.error_code)) return std::nullopt;
+    generation = joined.message.generation_id;
+    return sync(joined.message);
+  }
+
+  std::optional<Numbers> sync(const protocol::JoinGroupResponse& joined) {
+    const Buffer user_data{7};
+    protocol::ConsumerProtocolAssignment assignment;
+    if (joined.protocol_name == "sticky" || joined.protocol_name == "stateful")
+      assignment.user_data = Bytes(user_data);
+    assignment.assigned_partitions.push_back({"t", not_owned_by_others(joined)});
+    const Buffer all = embedded(assignment, 0);
+    auto request = identified<protocol::SyncGroupRequest>();
+    request.generation_id = generation;
+    request.protocol_type = kind_.protocol_type;
+    request.protocol_name = joined.protocol_name;
+    for (const auto& member : joined.members) {
+      if (member.member_id == id || kind_.broadcasts)
+        request.assignments.push_back({member.member_id, all});
+    }
+    const auto synced = client_->ask<protocol::SyncGroupResponse>(request, kind_.version);
+    if (!succeeded(synced.message.error_code)) return std::nullopt;
+    if (joined.leader == id) ++assignments_by_leader;
+    return partitions_in(synced.message.assignment);
+  }
+
+  Numbers not_owned_by_others(const protocol::JoinGroupResponse& joined) const {
+    Numbers free{0, 1, 2, 3, 4, 5};
+    for (const auto& member : joined.members) {
+      if (!kind_.cooperative || member.member_id == id) continue;
+      const auto read =
+          protocol::decode<protocol::ConsumerProtocolSubscription>(member.metadata.subspan(2), 1);
+      for (const auto& topic : read.value().owned_partitions) {
+        for (const std::int32_t partition : topic.partitions) std::erase(free, partition);
+      }
+    }
+    return free;
+  }
+
+  Kind kind_;
+  std::optional<Client> client_;
+  bool must_join_ = true;
+  std::future<std::optional<Numbers>> rebalance_;
+};
+
+class ServerAssignment : public ::testing::Test {
+ protected:
+  // Starts the host, or restarts it on the same data.
+  void start(std::vector<std::string> sets = {}) {
+    const bool is_first = !host;
+    sets.insert(sets.end(),
+                {"host.data_dir=" + data.path().string(), "group.initial.rebalance.delay.ms=0",
+                 "group.consumer.assignment.interval.ms=50"});
+    admin.reset();
+    host.emplace(sets);
+    admin.emplace(host->port());
+    if (is_first) create_topic(*admin, "t", 6);
+    find_loaded_coordinator(*admin, "g");
+    for (ClassicMember& member : members) member.connect(host->port());
+  }
+
+  ClassicMember& add(const Kind& kind = {}) { return members.emplace_back(kind, host->port()); }
+
+  void remove_last() {
+    members.back().leave();
+    members.pop_back();
+  }
+
+  void select(std::optional<std::string_view> assignor) {
+    protocol::AlterConfigsRequest request;
+    request.resources.push_back({32, "g", {}});
+    if (assignor) request.resources[0].configs.push_back({"consumer.assignor.name", assignor});
+    EXPECT_EQ(
+        admin->ask<protocol::AlterConfigsResponse>(request, 2).message.responses.at(0).error_code,
+        0);
+  }
+
+  Answered<protocol::DescribeGroupsResponse> describe(std::int16_t version) {
+    protocol::DescribeGroupsRequest request;
+    request.groups = {"g"};
+    return admin->ask<protocol::DescribeGroupsResponse>(request, version);
+  }
+
+  // Polls until the members rest with these sizes and the host has logged `logged`.
+  void settle(const Sizes& wanted, std::string_view logged = {}) {
+    const auto deadline = std::chrono::steady_clock::now() + patience;
+    while (!HasFailure()) {
+      bool rests = logged.empty() || host->log().contains(logged);
+      for (ClassicMember& member : members) rests = member.poll() && rests;
+      Sizes sizes;
+      std::set<std::int32_t> owned;
+      for (const ClassicMember& member : members) {
+        sizes.insert(member.owned.size());
+        for (const std::int32_t partition : member.owned) {
+          ASSERT_TRUE(owned.insert(partition).second || may_overlap)
+              << partition << " has two owners";
+        }
+      }
+      if (rests && sizes == wanted && describe(0).message.groups.at(0).group_state == "Stable")
+        return;
+      ASSERT_TRUE(std::chrono::steady_clock::now() < deadline)
+          << ::testing::PrintToString(sizes) << " instead of " << ::testing::PrintToString(wanted)
+          << '\n'
+          << host->log();
+      std::this_thread::sleep_for(5ms);
+    }
+  }
+
+  void turn_on_and_off(const Kind& kind) {
+    start();
+    add(kind);
+    add(kind);
+    settle({0, 6});
+    select("uniform");
+    settle({3, 3});
+    add(kind);
+    settle({2, 2, 2});
+    remove_last();
+    settle({3, 3});
+    select(std::nullopt);
+    settle({0, 6});
+  }
+
+  // Both when the option is set and at the next rebalance.
+  void expect_left_alone(const Kind& kind, std::string_view reason) {
+    const std::size_t others = kind.broadcasts ? 6 : 0;
+    may_overlap = kind.broadcasts;
+    add(kind);
+    add(kind);
+    settle({others, 6});
+    const std::int32_t generation = members.front().generation;
+    select("uniform");
+    settle({others, 6}, reason);
+    EXPECT_EQ(members.front().generation, generation);
+    add(kind);
+    settle({others, others, 6});
+    EXPECT_THAT(host->log(), ::testing::Not(HasSubstr("upgraded")));
+  }
+
+  ScratchFolder data;
+  std::optional<Served> host;
+  std::optional<Client> admin;
+  std::list<ClassicMember> members;
+  bool may_overlap = false;
+};
+
+TEST_F(ServerAssignment, TurnsOnAndOffUnderCooperativeMembers) {
+  turn_on_and_off({.protocols = {"cooperative-sticky"}, .cooperative = true});
+}
+
+TEST_F(ServerAssignment, TurnsOnAndOffUnderEagerMembersWithStickyUserData) {
+  turn_on_and_off({.protocols = {"sticky"}});
+}
+
+TEST_F(ServerAssignment, TurnsOnAndOffUnderOldClientsWithACustomAssignor) {
+  turn_on_and_off({.protocols = {"custom"}, .version = 0, .overstates_version = true});
+}
+
+TEST_F(ServerAssignment, ANewOrEmptiedGroupNeverGetsTheLeadersAssignment) {
+  start({for_all_groups});
+  for (int round = 0; round < 2; ++round) {
+    add({.protocols = {"range", "roundrobin"}});
+    add({.protocols = {"roundrobin", "range"}});
+    settle({3, 3});
+    for (const ClassicMember& member : members) EXPECT_EQ(member.assignments_by_leader, 0);
+    remove_last();
+    remove_last();
+    EXPECT_EQ(describe(6).message.groups.at(0).group_state, "Empty");
+  }
+}
+
+TEST_F(ServerAssignment, NewPartitionsAreAssignedWithoutALeader) {
+  start({for_all_groups});
+  add();
+  settle({6});
+  protocol::CreatePartitionsRequest request;
+  request.topics.push_back({"t", 8, std::nullopt});
+  admin->ask<protocol::CreatePartitionsResponse>(request, 2);
+  settle({8});
+}
+
+TEST_F(ServerAssignment, RestartsFollowTheOptionsAndOtherwiseMoveNothing) {
+  start();
+  add();
+  add();
+  settle({0, 6});
+  start({for_all_groups});
+  settle({3, 3});
+  start();
+  settle({0, 6});
+  select("range");
+  settle({3, 3});
+  const std::int32_t generation = members.front().generation;
+  start();
+  settle({3, 3});
+  EXPECT_EQ(members.front().generation, generation);
+}
+
+TEST_F(ServerAssignment, AStaticMemberReturnsToItsPartitionsWithoutARebalance) {
+  start({for_all_groups});
+  add({.instance_id = "a"});
+  add({.instance_id = "b"});
+  settle({3, 3});
+  const std::int32_t generation = members.front().generation;
+  const Numbers owned = members.back().owned;
+  members.pop_back();
+  add({.instance_id = "b"});
+  settle({3, 3});
+  EXPECT_EQ(members.back().owned, owned);
+  EXPECT_EQ(members.front().generation, generation);
+}
+
+TEST_F(ServerAssignment, PausesWhileAMemberNeedsItsOwnAssignor) {
+  start({for_all_groups});
+  add({.protocols = {"range", "roundrobin"}});
+  add({.protocols = {"range", "roundrobin"}});
+  settle({3, 3});
+  add({.protocols = {"stateful", "roundrobin"}});
+  settle({0, 0, 6}, "prefers the assignor 'stateful'");
+  remove_last();
+  settle({3, 3});
+}
+
+TEST_F(ServerAssignment, LeavesOtherProtocolTypesAlone) {
+  start();
+  expect_left_alone({.protocol_type = "connect"}, "its protocol type is 'connect'");
+}
+
+TEST_F(ServerAssignment, LeavesAssignmentsWithUserDataAlone) {
+  start();
+  expect_left_alone({.protocols = {"stateful"}}, "'stateful' puts user data");
+}
+
+TEST_F(ServerAssignment, LeavesOverlappingAssignmentsAlone) {
+  start();
+  expect_left_alone({.broadcasts = true}, "two members have the same partition");
+}
+
+TEST_F(ServerAssignment, NeedsAMigrationPolicyThatCanUndoIt) {
+  start({"group.consumer.migration.policy=upgrade"});
+  expect_left_alone({}, "group.consumer.migration.policy");
+}
+
+TEST_F(ServerAssignment, DescribeGroupsShowsTheMembersAndTheAssignor) {
+  start();
+  select("uniform");
+  add();
+  add();
+  settle({3, 3});
+  const auto described = describe(6);
+  const auto& group = described.message.groups.at(0);
+  EXPECT_EQ(group.protocol_type, "consumer");
+  EXPECT_EQ(group.protocol_data, "uniform");
+  ASSERT_EQ(group.members.size(), 2U);
+  for (const auto& shown : group.members) {
+    const auto member = std::ranges::find(members, shown.member_id, &ClassicMember::id);
+    ASSERT_NE(member, members.end());
+    EXPECT_EQ(partitions_in(shown.member_assignment), member->owned);
+    const auto subscription = protocol::decode<protocol::ConsumerProtocolSubscription>(
+        shown.member_metadata.subspan(2), 0);
+    EXPECT_THAT(subscription.value().topics, ::testing::ElementsAre("t"));
+  }
+}
+
+TEST_F(ServerAssignment, DescribeGroupsDoesNotShowAGroupWithoutClassicMembers) {
+  start({for_all_groups});
+  ASSERT_EQ(Beating(host->port(), "g", "uniform").join().message.error_code, 0);
+  EXPECT_EQ(describe(6).message.groups.at(0).error_code, code(Error::group_id_not_found));
+}
+
+}  // namespace
+}  // namespace muster::sockets
