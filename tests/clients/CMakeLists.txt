@@ -45,6 +45,24 @@ muster_client_command(sdk.swap "full;consumer;streams" "${here}/swap.sh" "${CMAK
   -D "CXX=${CMAKE_CXX_COMPILER}" -D "NM=${CMAKE_NM}" -D "CCACHE=${CCACHE_PROGRAM}")
 set_tests_properties(sdk.swap PROPERTIES DEPENDS sdk.installed)
 
+# Classic clients under a third-party assignor. muster_add_plugin would install it with Muster's own.
+set(lopsided_folder "${CMAKE_CURRENT_BINARY_DIR}/lopsided")
+add_library(lopsided MODULE lopsided.c)
+set_target_properties(lopsided PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY "${lopsided_folder}")
+target_include_directories(lopsided PRIVATE ../bad_plugins)
+target_compile_definitions(lopsided PRIVATE FIXTURE_NAME="lopsided")
+target_link_libraries(lopsided PRIVATE muster::sdk)
+add_dependencies(lopsided muster_sdk_manifest)
+add_custom_command(TARGET lopsided POST_BUILD
+  COMMAND muster_sdk_manifest "$<TARGET_FILE:lopsided>" "${lopsided_folder}/plugin.toml" VERBATIM)
+file(READ "${PROJECT_SOURCE_DIR}/config/embedded.toml" embedded_toml)
+file(WRITE "${lopsided_folder}/muster.toml"
+  "${embedded_toml}\n[[plugin]]\nname = \"mine\"\npath = \"${lopsided_folder}/lopsided.so\"\n")
+foreach(client java librdkafka kafka-python kafkajs sarama kafka-go)
+  muster_client_command(client.server-assignment.${client} "full;classic;consumer"
+    ${with_muster} --config "${lopsided_folder}/muster.toml" "${here}/kit.sh" {} server-assignment ${client})
+endforeach()
+
 # ./dev soak
 muster_client_command(soak.consumer-848 "soak;consumer" ${with_muster} "${here}/soak.sh" {} consumer-848 30)
 muster_client_command(soak.crash "soak;broker;offsets" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 50 crash)
