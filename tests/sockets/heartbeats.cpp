@@ -3,6 +3,8 @@
 #include "support/paths.hpp"
 #include "topics.hpp"
 
+#include <fstream>
+
 namespace muster::sockets {
 
 using protocol::ConsumerGroupHeartbeatRequest;
@@ -51,6 +53,8 @@ SleepyHost::SleepyHost(const std::string& set, const std::string& assignor) {
   const std::string library = muster::testing::bad_plugin_path(assignor);
   const auto file =
       with_assignor(config_.path(), library, R"(["uniform", "mine/)" + assignor + R"("])");
+  // These tests are about an assignor that occupies one of the host's own threads.
+  std::ofstream(file, std::ios::app) << "isolation = \"none\"\n";
   host_ = std::make_unique<Served>(
       std::vector<std::string>{"host.threads=1", "offsets.topic.num.partitions=1", set}, file);
   Client client(host_->port());
