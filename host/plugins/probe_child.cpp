@@ -13,6 +13,7 @@
 
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <optional>
 #include <string_view>
 #include <thread>
@@ -48,9 +49,12 @@ std::expected<Child, std::string> spawn(const ProbeRequest& request) {
   posix_spawn_file_actions_adddup2(&actions, pipe_ends[1], 1);
   posix_spawn_file_actions_addopen(&actions, 2, "/dev/null", O_WRONLY, 0);
   const std::string program = request.executable.string();
-  const bool passed = request.library.string().starts_with("/proc/self/fd/");
-  if (passed)
-    posix_spawn_file_actions_adddup2(&actions, std::stoi(request.library.filename().string()), 3);
+  const std::string name = request.library.filename().string();
+  int file = -1;
+  const bool passed =
+      request.library.string().starts_with("/proc/self/fd/") &&
+      std::from_chars(name.data(), name.data() + name.size(), file).ec == std::errc();
+  if (passed) posix_spawn_file_actions_adddup2(&actions, file, 3);
   // During a reload, the child must not hold the host's sockets open.
   posix_spawn_file_actions_addclosefrom_np(&actions, passed ? 4 : 3);
   const std::string library = passed ? passed_library : request.library.string();

@@ -18,7 +18,7 @@ namespace {
 using Validity = std::expected<void, std::string>;
 
 constexpr std::chrono::seconds validation_deadline{5};
-constexpr int validations_per_assignor = 2;
+constexpr int validations_per_assignor = 4;
 
 template <class Table>
 muster_validate_options validator_in(const void* untyped) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -17,17 +18,13 @@ class ControlThreads : public std::enable_shared_from_this<ControlThreads> {
  public:
   explicit ControlThreads(int threads_per_lane) : threads_per_lane_(threads_per_lane) {}
 
-  // `key` is any address that identifies the lane. `task` must not throw.
+  // `key` is any address that identifies the lane. `task` must not throw. If the system has no
+  // thread to spare, it runs on the caller's.
   void post(const void* key, std::function<void()> task) {
     std::unique_lock lock(mutex_);
-    if (finished_) {
+    if (finished_ || !ensure_thread(key)) {
       lock.unlock();
       return task();
-    }
-    const auto known = lanes_.find(key);
-    if (known == lanes_.end() || known->second.threads < threads_per_lane_) {
-      std::thread([self = shared_from_this(), key] { self->work(key); }).detach();
-      ++lanes_[key].threads;
     }
     lanes_[key].tasks.push_back(std::move(task));
   }
@@ -44,6 +41,18 @@ class ControlThreads : public std::enable_shared_from_this<ControlThreads> {
     std::deque<std::function<void()>> tasks;
     int threads = 0;
   };
+
+  // Starts another thread if the lane may have one. Returns whether the lane has any.
+  bool ensure_thread(const void* key) {
+    if (lanes_.contains(key) && lanes_[key].threads == threads_per_lane_) return true;
+    try {
+      std::thread([self = shared_from_this(), key] { self->work(key); }).detach();
+    } catch (const std::system_error&) {
+      return lanes_.contains(key);
+    }
+    ++lanes_[key].threads;
+    return true;
+  }
 
   void work(const void* key) {
     std::unique_lock lock(mutex_);
