@@ -194,6 +194,17 @@ TEST_F(Reload, StoredGroupConfigOutlivesItsAssignorAndBlocksNothing) {
   expect_run("g", "build 1, own");
 }
 
+TEST_F(Reload, GroupGoesBackToItsAssignorWhenThatReturns) {
+  start(mine());
+  EXPECT_EQ(alter("consumer.assignor.name", "tunable"), "");
+  EXPECT_THAT(reload(""), EndsWith("exit 0"));
+  EXPECT_EQ(alter("consumer.session.timeout.ms", "50000"), "");
+  EXPECT_EQ(Beating(host->port(), "g", "uniform").join().message.error_code, 0);
+  EXPECT_THAT(host->log(), HasSubstr("consumer.assignor.name = tunable: using the default"));
+  EXPECT_THAT(reload(mine()), EndsWith("exit 0"));
+  EXPECT_TRUE(eventually([&] { return host->log().contains("ran for g: build 1"); }));
+}
+
 TEST_F(Reload, AnyErrorLeavesEverythingAsItWas) {
   plugin_keys = "optional = true\n";
   start(listed + mine());

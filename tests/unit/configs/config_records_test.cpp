@@ -75,8 +75,9 @@ TEST(ConfigRecords, OptionOfAPluginThatIsGoneIsKept) {
   EXPECT_THAT(rig.rig().host.log_lines,
               ElementsAre(Pair(MUSTER_LOG_WARN,
                                "group g: gone.option = 1: no loaded plugin declares this option")));
-  EXPECT_EQ(rig.alter("g", {"consumer.session.timeout.ms", set, "46000"}),
-            "40 Unknown group config name: gone.option");
+  EXPECT_EQ(rig.alter("g", {"consumer.session.timeout.ms", set, "46000"}), "");
+  EXPECT_EQ(rig.options().group_overrides("g").at("gone.option"), "1");
+  EXPECT_EQ(rig.alter("g", {"gone.option", set, "1"}), "40 Unknown group config name: gone.option");
   EXPECT_EQ(rig.alter("g", {"gone.option", remove, std::nullopt}), "");
 }
 
