@@ -28,7 +28,10 @@ GroupSettings::GroupSettings(const sdk::Options& options, const GroupType& type)
       session_timeout_(options, sdk::text(type.name, ".session.timeout.ms")),
       heartbeat_interval_(options, sdk::text(type.name, ".heartbeat.interval.ms")),
       assignment_interval_(options, sdk::text(type.name, ".assignment.interval.ms")),
-      assignors_(options, sdk::text("group.", type.name, ".assignors")) {
+      assignors_(options, sdk::text("group.", type.name, ".assignors")),
+      assignor_(options, sdk::text(type.name, ".assignor.name")),
+      shadow_(options, sdk::text(type.name, ".assignor.shadow")),
+      period_(options, sdk::text(type.name, ".assignor.period.ms")) {
   const sdk::Strings listed = assignors_();
   require(listed.begin() != listed.end(),
           sdk::text("group.", type.name, ".assignors must name an assignor"));
@@ -38,7 +41,16 @@ std::vector<std::string_view> GroupSettings::assignors() const {
   const sdk::Strings listed = assignors_();
   std::vector<std::string_view> out(listed.begin(), listed.end());
   for (std::string_view& name : out) name = without_class_name(name);
+  if (out.empty()) out.push_back(type_.last_resort);
   return out;
+}
+
+std::string_view GroupSettings::configured_assignor(std::string_view group) const {
+  return without_class_name(assignor_(group));
+}
+
+std::string_view GroupSettings::shadow_assignor(std::string_view group) const {
+  return without_class_name(shadow_(group));
 }
 
 bool is_in_protocols(const sdk::Options& options, std::string_view type) {

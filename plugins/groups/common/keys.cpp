@@ -3,15 +3,18 @@
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/keys.hpp>
 
+#include <charconv>
 #include <string>
 #include <string_view>
 
 namespace muster::groups {
 namespace {
 
-constexpr std::string_view timer_prefixes[] = {"session ", "rebalance ", "join ",      "sync ",
-                                               "convert ", "delay ",     "initialize "};
-constexpr std::string_view offload_prefixes[] = {"assign ", "regex ", "shadow "};
+constexpr std::string_view timer_prefixes[] = {"session ",    "rebalance ", "join ",
+                                               "sync ",       "convert ",   "delay ",
+                                               "initialize ", "review ",    "adopt "};
+constexpr std::string_view offload_prefixes[] = {"assign",    "trial",   "shadow",
+                                                 "rebalance", "preview", "regex"};
 
 }  // namespace
 
@@ -22,7 +25,9 @@ std::string to_text(const TimerKey& key) {
 }
 
 std::string to_text(const OffloadKey& key) {
-  return sdk::text(offload_prefixes[static_cast<std::size_t>(key.offload)], key.group);
+  const std::string_view prefix = offload_prefixes[static_cast<std::size_t>(key.offload)];
+  return key.id == 0 ? sdk::text(prefix, ' ', key.group)
+                     : sdk::text(prefix, key.id, ' ', key.group);
 }
 
 TimerKey parse_timer_key(std::string_view key) {
@@ -37,7 +42,12 @@ TimerKey parse_timer_key(std::string_view key) {
 
 OffloadKey parse_offload_key(std::string_view key) {
   for (std::size_t i = 0; i < std::size(offload_prefixes); ++i) {
-    if (sdk::take_prefix(key, offload_prefixes[i])) return {static_cast<Offload>(i), key};
+    if (!sdk::take_prefix(key, offload_prefixes[i])) continue;
+    std::uint64_t id = 0;
+    const char* const end = key.data() + key.size();
+    key = {std::from_chars(key.data(), end, id).ptr, end};
+    if (sdk::take_prefix(key, " ")) return {static_cast<Offload>(i), key, id};
+    break;
   }
   throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown task key");
 }

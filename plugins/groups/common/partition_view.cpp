@@ -137,6 +137,8 @@ muster_partition_assignor_view PartitionViewBuilder::finish(std::string_view gro
   view.partition_rack_first = partition_rack_first_.data();
   view.partition_racks = partition_racks_.data();
   view.group_id = sdk::to_str(group_id);
+  view.client_ids = client_ids_.data();
+  view.client_hosts = client_hosts_.data();
   return view;
 }
 

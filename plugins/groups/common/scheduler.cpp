@@ -1,13 +1,65 @@
 #include <common/scheduler.hpp>
 
+#include <common/comparison.hpp>
 #include <common/run_lost.hpp>
 
+#include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
 
 namespace muster::groups {
+namespace {
+
+// Between a run that brought nothing and the next trial.
+constexpr std::int64_t retry_pause_ms = 1'000;
+
+constexpr std::string_view cause_names[] = {"other",           "join",     "leave",    "timeout",
+                                            "member-change",   "metadata", "config",   "warmup",
+                                            "assignor-change", "fallback", "recovery", "load",
+                                            "operator"};
+static_assert(std::size(cause_names) == static_cast<std::size_t>(Cause::operator_request) + 1);
+
+// Returns whether a run was in flight.
+bool abandon(RunInFlight& run) {
+  if (std::exchange(run.epoch, 0) == 0) return false;
+  ++run.id;
+  return true;
+}
+
+bool is_kafka_assignor(const Provenance& assignor) {
+  constexpr std::string_view names[] = {"uniform", "range", "simple", "sticky"};
+  return assignor.build == 0 && std::ranges::count(names, assignor.name) != 0;
+}
+
+// The assignor whose result the callback delivers, if the host names it.
+std::optional<Provenance> finished_assignor(const CallbackContext& context) {
+  const auto* outcome = context.shard.assignor_outcome();
+  if (outcome == nullptr || outcome->assignor == nullptr) return std::nullopt;
+  return to_provenance(*outcome->assignor);
+}
+
+}  // namespace
+
+AssignorChoice& Scheduler::choice() {
+  if (!choice_ && choice_.emplace(context_, settings_, draft_, schedule_.fallback).has_changed()) {
+    // The previous assignor may hang, so nothing waits for its runs.
+    has_abandoned_assignment_ = abandon(schedule_.assignment);
+    abandon(schedule_.trial);
+    schedule_.failed_at_ms = 0;
+    schedule_.period_start_ms = context_.monotonic_ms();
+  }
+  return *choice_;
+}
+
+bool Scheduler::is_running(const RunInFlight& run) const {
+  return run.epoch != 0 && !run_is_lost(run.since_ms, context_.monotonic_ms());
+}
 
 bool Scheduler::is_due() const {
-  if (state_.assignment_epoch >= draft_.epoch()) return false;
+  if (!is_behind()) return false;
   const std::int64_t interval_ms = settings_.assignment_interval_ms(draft_.group_id);
   const std::int64_t failed_ms = schedule_.failed_at_ms;
   if (failed_ms != 0 && context_.monotonic_ms() - failed_ms < interval_ms) return false;
@@ -17,38 +69,239 @@ bool Scheduler::is_due() const {
 
 bool Scheduler::request() {
   if (!is_due()) return false;
-  if (schedule_.asked_epoch != 0 && !run_is_lost(schedule_.asked_at_ms, context_.monotonic_ms())) {
+  choice().retry_fallbacks();
+  if (is_running(schedule_.assignment)) {
     // The result starts the next interval, so only a group without one queues another run.
     const bool at_once = settings_.assignment_interval_ms(draft_.group_id) == 0;
-    if (!at_once || schedule_.asked_epoch >= draft_.epoch()) return false;
+    if (!at_once || schedule_.assignment.epoch >= draft_.epoch()) return false;
   }
-  schedule_.asked_epoch = draft_.epoch();
-  schedule_.asked_at_ms = context_.monotonic_ms();
-  draft_.offload(Offload::assign,
-                 sdk::text(settings_.type().assignor_interface, ' ', draft_.wanted_assignor()));
+  start_assignment();
   return true;
+}
+
+void Scheduler::start(Offload kind, std::string_view assignor) {
+  RunInFlight& run = kind == Offload::assign ? schedule_.assignment : schedule_.trial;
+  run.epoch = draft_.epoch();
+  run.since_ms = context_.monotonic_ms();
+  draft_.offload(kind, settings_.type().kind_of(assignor), run.id);
+}
+
+void Scheduler::start_assignment() {
+  const std::string_view wanted = choice().wanted().name;
+  const std::string_view configured = settings_.configured_assignor(draft_.group_id);
+  if (!configured.empty() && short_name(configured) != short_name(wanted)) {
+    context_.host.warn("group ", draft_.group_id, ": unknown assignor '", configured, "'; '",
+                       short_name(wanted), "' is used instead");
+  }
+  // A repeated run keeps the trigger of the first.
+  if (schedule_.pending.cause != Cause::other) {
+    schedule_.assignment.trigger = std::exchange(schedule_.pending, {});
+  }
+  schedule_.wants_recheck = false;
+  has_abandoned_assignment_ = false;
+  const auto* usable = choice().usable();
+  const std::string_view assignor = usable == nullptr ? wanted : usable->name;
+  start(Offload::assign, assignor);
+  run_shadow(assignor);
+}
+
+void Scheduler::run_shadow(std::string_view used) {
+  const std::string_view shadow = settings_.shadow_assignor(draft_.group_id);
+  if (shadow.empty() || shadow == used) return;
+  draft_.offload(Offload::shadow, settings_.type().kind_of(shadow));
+}
+
+// Static members often return on another host, and should then keep their partitions. So a new host
+// counts only if the assignor has options set, which could name hosts.
+void Scheduler::recheck(std::string_view member, bool has_new_client_id) {
+  const auto& assignor = state_.made_by;
+  if (!assignor || is_kafka_assignor(*assignor) || schedule_.pending.cause != Cause::other) return;
+  if (!has_new_client_id && assignor->options.empty()) return;
+  draft_.explain(Cause::member_change, member);
+  schedule_.wants_recheck = true;
+  draft_.start_timer(Timer::review, {}, 0);
+}
+
+void Scheduler::on_loaded() {
+  if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
+  if (state_.made_by || is_behind()) return review();
+  // Each group writes its own batch, because one for the whole shard could be too large.
+  draft_.start_timer(Timer::adopt, {}, 0);
+}
+
+void Scheduler::on_timer(Timer timer) {
+  if (!draft_.is_assignable()) return;
+  if (timer == Timer::adopt) {
+    if (const auto* usable = choice().usable(); usable != nullptr && !state_.made_by) {
+      state_.made_by = usable->identity;
+      draft_.write_target_metadata();
+    }
+  } else if (const auto due = plan(); due && due->at_ms <= context_.monotonic_ms()) {
+    carry_out(*due);
+  }
+  review();
+}
+
+void Scheduler::review() {
+  if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
+  choice();
+  if (has_abandoned_assignment_ && is_behind()) start_assignment();
+  if (const auto next = plan()) {
+    const std::int64_t wait_ms = std::max<std::int64_t>(next->at_ms - context_.monotonic_ms(), 0);
+    draft_.start_timer(Timer::review, {}, static_cast<std::uint32_t>(wait_ms));
+  } else if (is_running(schedule_.trial) || is_running(schedule_.assignment)) {
+    draft_.start_timer(Timer::review, {}, run_lost_after_ms + 1);
+  } else {
+    draft_.cancel_timer(Timer::review, {});
+  }
+}
+
+std::optional<Scheduler::Plan> Scheduler::plan() {
+  const auto* usable = choice().usable();
+  if (is_running(schedule_.trial)) return std::nullopt;
+  std::optional<Plan> next;
+  if (usable != nullptr && !is_running(schedule_.assignment)) next = plan_for(*usable);
+  const std::int64_t probe_at_ms = schedule_.fallback.probe_at_ms;
+  if (probe_at_ms != 0 && (!next || probe_at_ms < next->at_ms)) {
+    next = Plan{probe_at_ms, choice().wanted().name, Cause::recovery};
+  }
+  if (next && schedule_.failed_at_ms != 0) {
+    next->at_ms = std::max(next->at_ms, schedule_.failed_at_ms + retry_pause_ms);
+  }
+  return next;
+}
+
+std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candidate& usable) {
+  // A group that waits for its first target has nothing to swap.
+  if (state_.made_by ? *state_.made_by != usable.identity : !is_behind()) {
+    if (schedule_.swap_at_ms == 0) {
+      schedule_.swap_at_ms = context_.monotonic_ms() + context_.shard.reserve_reassignment();
+    }
+    const bool is_wanted = &usable == &choice().wanted();
+    return Plan{schedule_.swap_at_ms, usable.name,
+                is_wanted ? Cause::assignor_change : Cause::fallback};
+  }
+  schedule_.swap_at_ms = 0;
+  if (is_behind()) return std::nullopt;
+  if (schedule_.wants_recheck) return Plan{0, usable.name, Cause::member_change};
+  const std::int64_t period_ms = settings_.assignor_period_ms(draft_.group_id);
+  if (!usable.wants_loads || period_ms == 0) return std::nullopt;
+  return Plan{schedule_.period_start_ms + period_ms, usable.name, Cause::load};
+}
+
+void Scheduler::carry_out(const Plan& due) {
+  schedule_.trial.trigger = {due.cause, {}};
+  switch (due.cause) {
+    case Cause::recovery: choice().retry_fallbacks(); break;
+    case Cause::member_change:
+      schedule_.wants_recheck = false;
+      schedule_.trial.trigger = std::exchange(schedule_.pending, {});
+      break;
+    case Cause::load:
+      schedule_.period_start_ms = context_.monotonic_ms();
+      if (!draft_.is_reconciled()) return;  // the loads do not reflect the last moves yet
+      break;
+    default:
+      if (is_behind()) return start_assignment();
+      run_shadow(due.assignor);
+  }
+  abandon(schedule_.trial);  // if it was lost
+  start(Offload::trial, due.assignor);
+}
+
+void Scheduler::on_result(const OffloadKey& key, const sdk::Task& task,
+                          const sdk::TaskResult& result) {
+  RunInFlight& run = key.offload == Offload::assign ? schedule_.assignment : schedule_.trial;
+  const auto epoch = static_cast<std::int32_t>(task.epoch);
+  if (key.id != run.id || run.epoch == 0 || epoch > run.epoch) return;
+  if (key.offload == Offload::assign) {
+    on_assignment(task, result);
+  } else {
+    run.epoch = 0;
+    if (result.ok()) {
+      offer(epoch, result, run.trigger);
+    } else if (!note_failure()) {
+      schedule_.failed_at_ms = context_.monotonic_ms();
+    }
+  }
+  review();
 }
 
 // A result is used if it is newer than the target, even if the group epoch has moved on since.
 void Scheduler::on_assignment(const sdk::Task& task, const sdk::TaskResult& result) {
   const auto epoch = static_cast<std::int32_t>(task.epoch);
-  if (schedule_.asked_epoch == 0 || epoch > schedule_.asked_epoch) return;
   const Fit fit = result.ok() ? draft_.fit(epoch, result) : Fit::obsolete;
   if (fit == Fit::foreign) return;
-  const bool is_last = epoch == schedule_.asked_epoch;
-  if (is_last) schedule_.asked_epoch = 0;
+  RunInFlight& run = schedule_.assignment;
+  const bool is_last = epoch == run.epoch;
+  if (is_last) run.epoch = 0;
   if (!result.ok()) {
+    if (note_failure() && is_behind() && choice().usable() != nullptr) return start_assignment();
     schedule_.failed_at_ms = context_.monotonic_ms();
     context_.host.error("group ", draft_.group_id, ": no assignment was computed for epoch ", epoch,
                         " by '", task.kind, "'; keeping the previous assignment");
   } else if (fit == Fit::usable && epoch > state_.assignment_epoch) {
-    schedule_.failed_at_ms = 0;
+    if (const auto assignor = finished_assignor(context_)) choice().succeeded(*assignor);
     draft_.write_targets(result);
-    state_.assignment_epoch = epoch;
-    state_.assignment_timestamp_ms = context_.now_ms();
-    draft_.write_target_metadata();
+    store(epoch, result, run.trigger);
+    if (is_last) run.trigger = {};
   }
   draft_.release_waiting(is_last ? INT32_MAX : epoch);
+}
+
+bool Scheduler::note_failure() {
+  const auto* outcome = context_.shard.assignor_outcome();
+  if (outcome == nullptr || outcome->fault.size == 0) return false;
+  if (const auto assignor = finished_assignor(context_)) {
+    choice().failed(*assignor, sdk::to_view(outcome->fault));
+  }
+  return true;
+}
+
+bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger) {
+  const auto assignor = finished_assignor(context_);
+  if (assignor) choice().succeeded(*assignor);
+  const auto* usable = choice().usable();
+  if (usable == nullptr || usable->identity != assignor || epoch != draft_.epoch() ||
+      !draft_.is_assignable() || draft_.fit(epoch, result) != Fit::usable) {
+    return false;
+  }
+  draft_.write_targets(result);
+  if (!is_behind()) {
+    const bool is_news = draft_.has_new_targets() || state_.made_by != assignor;
+    if (!is_news && trigger.cause != Cause::operator_request) return true;
+    draft_.bump_epoch();
+    context_.rebalances.add(1);
+  } else if (!schedule_.wants_recheck) {
+    schedule_.pending = {};
+  }
+  store(draft_.epoch(), result, trigger);
+  draft_.release_waiting(draft_.epoch());
+  return true;
+}
+
+void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger) {
+  state_.assignment_epoch = epoch;
+  state_.assignment_timestamp_ms = context_.now_ms();
+  state_.made_by = finished_assignor(context_);
+  draft_.write_target_metadata();
+  schedule_.failed_at_ms = 0;
+  schedule_.period_start_ms = context_.monotonic_ms();
+  if (!state_.made_by) return;
+
+  const std::string& assignor = state_.made_by->name;
+  const std::size_t moves = compare(settings_.type(), result).moves.size();
+  const std::int64_t elapsed_us = context_.shard.assignor_outcome()->elapsed_us;
+  context_.host.info("rebalanced group=", draft_.group_id, " epoch=", epoch,
+                     " cause=", cause_names[static_cast<std::size_t>(trigger.cause)],
+                     " member=", trigger.member.empty() ? "-" : trigger.member,
+                     " assignor=", assignor, " moves=", moves, " ms=", elapsed_us / 1000, '.',
+                     elapsed_us / 100 % 10);
+  context_.host
+      .counter("muster_assignor_moves_total",
+               "Partitions or active tasks that changed their member",
+               assignor_labels(settings_.type(), assignor))
+      .add(static_cast<double>(moves));
 }
 
 }  // namespace muster::groups

@@ -1,6 +1,7 @@
 // Routing, joining, refusing. Pure, any thread.
 #include "bodies.hpp"
 
+#include <common/assignor_requests.hpp>
 #include <common/descriptions.hpp>
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
@@ -25,7 +26,10 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Err
   if (protocol::comes_after_checks(error)) {
     const auto message = groups::parse<HeartbeatRequest>(request);
     refusal = check_permission(message, request, no.host, no.settings);
-    if (!refusal) refusal = check_request(message, request.version(), no.settings);
+    if (!refusal) refusal = check_request(message, request.version());
+    if (!refusal && message.member_epoch == join_epoch) {
+      refusal = check_assignor(message, no.settings);
+    }
   }
   protocol::Buffer body;
   encode(refusal.value_or(Refusal{error, std::nullopt}), request.version(), body);
@@ -69,6 +73,9 @@ protocol::Buffer refuse_classic(const sdk::Request& request, Error error) {
 }  // namespace
 
 void route(const sdk::Request& request, sdk::RouteSink& out) {
+  if (groups::is_assignor_request(request)) {
+    return out.key(groups::group_of_assignor_request(request));
+  }
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
     case ClassicDescribeRequest::api_key:
@@ -87,6 +94,9 @@ void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) {
 
 void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
   const Error error = protocol::to_coordinator_error(static_cast<Error>(no.kafka_error));
+  if (groups::is_assignor_request(request)) {
+    return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
+  }
   switch (request.api_key()) {
     case DescribeRequest::api_key:
       return out.write(sdk::Bytes(refuse_description_request(request, no, error)));

@@ -40,6 +40,8 @@ class ConsumerGroups {
        MUSTER_SCOPE_GROUP, 0},
       {LeaveRequest::api_key, LeaveRequest::min_version, LeaveRequest::max_version,
        LeaveRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 0},
+      groups::rebalance_group_claim,
+      groups::describe_assignor_claim,
   };
   static constexpr muster_type_claim types[] = {{3, 8}, {16, 16}};
   static constexpr auto& options = declared_options;

@@ -9,6 +9,7 @@
 
 namespace muster::consumer {
 
+using groups::Cause;
 using groups::Offload;
 using groups::Timer;
 using groups::TimerKey;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/partition_assignor.h>
+#include <common/group_settings.hpp
 #include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
@@ -96,6 +97,7 @@ inline constexpr muster_option declared_options[] = {
         .range("10000", int_max)
         .doc("How often regular expression subscriptions are resolved again.")
         .since(since_first),
+    groups::period_option("group.consumer.assignor.period.ms"),
     sdk::bool_option("group.consumer.assignor.offload.enable")
         .internal()
         .by_default("true")
@@ -142,6 +144,10 @@ inline constexpr muster_option declared_options[] = {
         .range("0", int_max)
         .doc("Minimum time between two assignments of the group; 0 disables the delay.")
         .since(since_first),
+    groups::shadow_option("consumer.assignor.shadow", MUSTER_IFACE_PARTITION_ASSIGNOR),
+    groups::period_option("consumer.assignor.period.ms")
+        .per_group()
+        .default_of("group.consumer.assignor.period.ms"),
     sdk::bool_option("consumer.assignor.offload.enable")
         .per_group()
         .internal()

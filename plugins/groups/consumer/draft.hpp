@@ -38,10 +38,11 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   // It has rejoined, or is a classic member no more.
   void end_rejoin(std::string_view member);
   void answer(std::uint64_t token) override;
+  [[nodiscard]] std::string_view wanted_assignor() const override;
 
  private:
+  void bump_epoch() override { bump(group.metadata_hash); }
   // These are defined in assignment/target.cpp.
-  [[nodiscard]] std::string_view wanted_assignor() const override;
   [[nodiscard]] groups::Fit fit(std::int32_t run_epoch,
                                 const sdk::TaskResult& result) const override;
   void write_targets(const sdk::TaskResult& result) override;

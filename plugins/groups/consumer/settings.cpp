@@ -19,7 +19,7 @@ bool policy_is(const sdk::Options& options, std::string_view one, std::string_vi
 }  // namespace
 
 Settings::Settings(const sdk::Options& options)
-    : GroupSettings(options, {"consumer", MUSTER_IFACE_PARTITION_ASSIGNOR}),
+    : GroupSettings(options, {"consumer", MUSTER_IFACE_PARTITION_ASSIGNOR, "uniform"}),
       in_protocols_(groups::is_in_protocols(options, "consumer")),
       feature_level_(options, "group.version"),
       upgrade_(policy_is(options, "bidirectional", "upgrade")),

@@ -41,11 +41,13 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
 }
 
 void Shard::on_loaded(sdk::Decision& decision) const {
+  ShardCore::on_loaded(decision);
   for (const auto& [id, group] : state_.groups()) arm_timers(id, *group, decision);
   schedule_conversions(context(), {}, decision);
 }
 
 void Shard::on_reconfigured(std::string_view group, sdk::Decision& decision) const {
+  ShardCore::on_reconfigured(group, decision);
   schedule_conversions(context(), group, decision);
 }
 
@@ -56,10 +58,12 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
 }
 
 void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision) const {
-  if (mine) arm_timers(group, existing(group), decision);
+  if (!mine) return measurements.forget(group);
+  arm_timers(group, existing(group), decision);
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
+  if (groups::is_assignor_request(request)) return decide_assignor_request(request, decision);
   const Context context = this->context();
   switch (request.api_key()) {
     case HeartbeatRequest::api_key: {

@@ -1,6 +1,7 @@
 // Routing, joining, refusing. Pure, any thread.
 #include "bodies.hpp"
 
+#include <common/assignor_requests.hpp>
 #include <common/descriptions.hpp>
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
@@ -71,6 +72,9 @@ void route_to_group(const sdk::Request& request, sdk::RouteSink& out) {
 }  // namespace
 
 void route(const sdk::Request& request, sdk::RouteSink& out) {
+  if (groups::is_assignor_request(request)) {
+    return out.key(groups::group_of_assignor_request(request));
+  }
   if (is_state_request(request.api_key())) return route_state_request(request, out);
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
@@ -90,6 +94,9 @@ void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) {
 
 void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
   const Error error = protocol::to_coordinator_error(static_cast<Error>(no.kafka_error));
+  if (groups::is_assignor_request(request)) {
+    return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
+  }
   if (is_state_request(request.api_key())) {
     return out.write(sdk::Bytes(refuse_state_request(request, no, error)));
   }

@@ -10,6 +10,7 @@
 
 namespace muster::share {
 
+using groups::Cause;
 using groups::Offload;
 using groups::Timer;
 using groups::TimerKey;

@@ -26,10 +26,11 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::uint64_t hash_after(const groups::SubscriptionChange& change) const;
 
   void answer(std::uint64_t token) override;
+  [[nodiscard]] std::string_view wanted_assignor() const override;
 
  private:
+  void bump_epoch() override { bump(group.metadata_hash); }
   // These are defined in membership/target.cpp.
-  [[nodiscard]] std::string_view wanted_assignor() const override;
   [[nodiscard]] groups::Fit fit(std::int32_t run_epoch,
                                 const sdk::TaskResult& result) const override;
   void write_targets(const sdk::TaskResult& result) override;

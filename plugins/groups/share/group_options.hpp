@@ -31,6 +31,15 @@ inline constexpr muster_option group_options[] = {
         .range("0", int_max)
         .doc("Minimum time between two assignments of the group; 0 disables the delay.")
         .since(since_first),
+    sdk::string_option("share.assignor.name")
+        .per_group()
+        .names(MUSTER_IFACE_SHARE_ASSIGNOR)
+        .doc("Assignor for the group; defaults to the first entry of group.share.assignors.")
+        .since(since_first),
+    groups::shadow_option("share.assignor.shadow", MUSTER_IFACE_SHARE_ASSIGNOR),
+    groups::period_option("share.assignor.period.ms")
+        .per_group()
+        .default_of("group.share.assignor.period.ms"),
     sdk::bool_option("share.assignor.offload.enable")
         .per_group()
         .internal()

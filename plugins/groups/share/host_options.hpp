@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/share_assignor.h>
+#include <common/group_settings.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::share {
@@ -70,8 +71,9 @@ inline constexpr muster_option host_options[] = {
     sdk::list_option("group.share.assignors")
         .by_default("simple")
         .names(MUSTER_IFACE_SHARE_ASSIGNOR)
-        .doc("Assignor for share groups; the list must have exactly one entry.")
+        .doc("Assignors for share groups; the first is the default and the others are fallbacks.")
         .since(since_first),
+    groups::period_option("group.share.assignor.period.ms"),
     sdk::bool_option("group.share.assignor.offload.enable")
         .internal()
         .by_default("true")

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <common/group_core.hpp>
+#include <common/topic_partitions.hpp>
 #include <muster/protocol/types.hpp>
 
 #include <cstdint>
@@ -34,5 +35,12 @@ struct WaitingHeartbeat : groups::ParkedHeartbeat {
                     self.group_changed, self.wants_assignment);
   }
 };
+
+// The assignable partitions that the last assignor run left without a member.
+struct WithheldNote {
+  groups::Partitions partitions;
+  static auto fields(auto& self) { return std::tie(self.partitions); }
+};
+using Notes = groups::NoteCodec<std::variant<WithheldNote>, groups::first_protocol_note>;
 
 }  // namespace muster::share

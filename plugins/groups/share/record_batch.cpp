@@ -63,7 +63,7 @@ void RecordBatch::whole_group(const Group& group) {
   for (const auto& [id, member] : group.members()) member_metadata(id, member.metadata);
   group_epoch(group.epoch, group.metadata_hash);
   for (const auto& [id, partitions] : group.targets()) target(id, partitions);
-  target_metadata(group.assignment_epoch, group.assignment_timestamp_ms);
+  target_metadata(group.assignment_epoch, group.assignment_timestamp_ms, group.made_by);
   for (const auto& [id, member] : group.members()) current(id, member.current);
   if (group.state_partitions()) state_partitions(*group.state_partitions());
 }

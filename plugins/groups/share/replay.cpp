@@ -109,7 +109,10 @@ void State::replay_note(const sdk::Replayed& in) {
   if (!in.key.empty() && in.key.front() == waiting_description_note) {
     return descriptions_.replay(in.key, in.value);
   }
-  corrupt("unknown or malformed note");
+  auto [id, change] = note_of<Notes>(in);
+  if (Group* group = known(id)) {
+    group->put_withheld(std::move(std::get<WithheldNote>(change).partitions));
+  }
 }
 
 void State::before_removal(std::string_view id, Group& group) {

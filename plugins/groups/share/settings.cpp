@@ -18,7 +18,7 @@ std::int64_t int64(const sdk::Options& options, std::string_view name) {
 }  // namespace
 
 Settings::Settings(const sdk::Options& options)
-    : GroupSettings(options, {"share", MUSTER_IFACE_SHARE_ASSIGNOR}),
+    : GroupSettings(options, {"share", MUSTER_IFACE_SHARE_ASSIGNOR, "simple"}),
       feature_level_(options, "share.version"),
       max_share_sessions_(int64(options, "group.share.max.share.sessions")),
       initialize_retry_ms_(int64(options, "group.share.initialize.retry.interval.ms")),
@@ -35,15 +35,17 @@ Settings::Settings(const sdk::Options& options)
       renew_enabled_(options, "share.renew.acknowledge.enable"),
       dead_letter_topic_(options, "errors.deadletterqueue.topic.name"),
       copies_dead_letters_(options, "errors.deadletterqueue.copy.record.enable") {
-  groups::require(assignors().size() == 1,
-                  sdk::text("group.share.assignors must contain exactly one assignor, but found ",
-                            assignors().size()));
   for (const std::string_view what :
        {"heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms",
         "delivery.count.limit", "partition.max.record.locks", "record.lock.duration.ms"}) {
     groups::check_bounds(options, prefix, what);
   }
   groups::at_least(options, "group.share.max.share.sessions", "group.share.max.size");
+}
+
+std::string_view Settings::wanted_assignor(std::string_view group) const {
+  const std::string_view configured = configured_assignor(group);
+  return configured.empty() ? assignors().front() : configured;
 }
 
 bool Settings::is_read_committed(std::string_view group) const {

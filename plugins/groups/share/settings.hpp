@@ -37,6 +37,7 @@ class Settings : public groups::GroupSettings {
   [[nodiscard]] std::string_view auto_offset_reset(std::string_view group) const {
     return auto_offset_reset_(group);
   }
+  [[nodiscard]] std::string_view wanted_assignor(std::string_view group) const;
   [[nodiscard]] bool is_read_committed(std::string_view group) const;
   [[nodiscard]] bool renew_enabled(std::string_view group) const { return renew_enabled_(group); }
   // Empty: the group has no dead-letter queue.

@@ -46,6 +46,7 @@ void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
 
 // Sessions start anew, and what was to get its state when the shard was lost gets it now.
 void Shard::on_loaded(sdk::Decision& decision) const {
+  ShardCore::on_loaded(decision);
   const Context context = this->context();
   for (const auto& [id, group] : state_.groups()) {
     Draft draft(context, id, *group);
@@ -61,6 +62,7 @@ void Shard::on_loaded(sdk::Decision& decision) const {
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
+  if (groups::is_assignor_request(request)) return decide_assignor_request(request, decision);
   const Context context = this->context();
   if (is_state_request(request.api_key())) return decide_state_request(context, request, decision);
   switch (request.api_key()) {

@@ -35,6 +35,7 @@ std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {
   const Group* group = state_.find(id);
   if (group == nullptr) return static_cast<std::int16_t>(Error::group_id_not_found);
   if (!group->members().empty()) return static_cast<std::int16_t>(Error::non_empty_group);
+  measurements.forget(id);
   const Context context = this->context();
   Draft draft(context, id, *group);
   draft.records.remove_whole_group(*group);
@@ -57,6 +58,9 @@ void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {
   if (part == sdk::Digest::durable) {
     state_.stored().add_to(digest);
   } else {
+    for (const auto& [id, group] : state_.groups()) {
+      digest.add(Notes::encode(id, WithheldNote{group->withheld()}));
+    }
     state_.descriptions().add_to(digest);
     state_.delivery().add_to(digest);
     state_.outboxes().add_to(digest);

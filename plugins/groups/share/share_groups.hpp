@@ -43,6 +43,8 @@ class ShareGroups {
       {90, 0, 1, 0, MUSTER_SCOPE_GROUP, 1},
       {91, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},
       {92, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},
+      groups::rebalance_group_claim,
+      groups::describe_assignor_claim,
   };
   static constexpr muster_type_claim types[] = {{10, 15}, {snapshot_type, update_type}};
   static constexpr auto& options = declared_options;

@@ -6,7 +6,7 @@ muster_add_plugin(streams
   SOURCES
     bodies.cpp draft.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp shard.cpp
     shard_facet.cpp
-    assignment/advance.cpp assignment/measure.cpp assignment/reconcile.cpp assignment/target.cpp
+    assignment/advance.cpp assignment/reconcile.cpp assignment/target.cpp
     assignment/task_owners.cpp assignment/task_view.cpp assignment/warmups.cpp
     membership/answer.cpp membership/check_member.cpp membership/commit_fence.cpp membership/describe.cpp
     membership/described.cpp membership/endpoints.cpp membership/group.cpp membership/group_update.cpp

@@ -1,6 +1,7 @@
 // Routing, joining, refusing. Pure, any thread.
 #include "bodies.hpp"
 
+#include <common/assignor_requests.hpp>
 #include <common/descriptions.hpp>
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
@@ -53,6 +54,9 @@ protocol::Buffer refuse_update(const sdk::Request& request, const No& no, Error 
 }  // namespace
 
 void route(const sdk::Request& request, sdk::RouteSink& out) {
+  if (groups::is_assignor_request(request)) {
+    return out.key(groups::group_of_assignor_request(request));
+  }
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
     case DescriptionUpdate::api_key:
@@ -67,6 +71,9 @@ void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) {
 
 void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
   const Error error = protocol::to_coordinator_error(static_cast<Error>(no.kafka_error));
+  if (groups::is_assignor_request(request)) {
+    return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
+  }
   switch (request.api_key()) {
     case DescribeRequest::api_key:
       return out.write(sdk::Bytes(refuse_describe(request, no, error)));

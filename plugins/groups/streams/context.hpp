@@ -10,6 +10,7 @@
 
 namespace muster::streams {
 
+using groups::Cause;
 using groups::Offload;
 using groups::Timer;
 using groups::TimerKey;

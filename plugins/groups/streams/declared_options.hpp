@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/task_assignor.h>
+#include <common/group_settings.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::streams {
@@ -120,6 +121,7 @@ inline constexpr muster_option declared_options[] = {
         .range("1", int_max)
         .doc("Minimum task offset interval that a group config may set.")
         .since(since_first),
+    groups::period_option("group.streams.assignor.period.ms"),
     sdk::bool_option("group.streams.assignor.offload.enable")
         .internal()
         .by_default("true")
@@ -201,12 +203,10 @@ inline constexpr muster_option declared_options[] = {
         .names(MUSTER_IFACE_TASK_ASSIGNOR)
         .doc("Assignor for the group; defaults to the first entry of group.streams.assignors.")
         .since(since_first),
-    sdk::string_option("streams.assignor.shadow")
+    groups::shadow_option("streams.assignor.shadow", MUSTER_IFACE_TASK_ASSIGNOR),
+    groups::period_option("streams.assignor.period.ms")
         .per_group()
-        .names(MUSTER_IFACE_TASK_ASSIGNOR)
-        .doc("Shadow assignor, whose results are measured for comparison with the group's assignor "
-             "but never applied.")
-        .since(since_first),
+        .default_of("group.streams.assignor.period.ms"),
     sdk::int_option("streams.num.warmup.replicas")
         .per_group()
         .default_of("group.streams.num.warmup.replicas")

@@ -41,10 +41,12 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   // A request in the host's name.
   void call(std::uint64_t token, std::int16_t api_key, std::int16_t version, protocol::Buffer body);
   void answer(std::uint64_t token) override;
+  [[nodiscard]] std::string_view wanted_assignor() const override;
+  [[nodiscard]] bool is_assignable() const override;
 
  private:
+  void bump_epoch() override { bump(); }
   // These are defined in assignment/target.cpp.
-  [[nodiscard]] std::string_view wanted_assignor() const override;
   [[nodiscard]] groups::Fit fit(std::int32_t run_epoch,
                                 const sdk::TaskResult& result) const override;
   void write_targets(const sdk::TaskResult& result) override;

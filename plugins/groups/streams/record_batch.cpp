@@ -117,7 +117,7 @@ void RecordBatch::whole_group(const Group& group) {
   if (group.topology) topology(*group.topology);
   group_metadata(group.metadata);
   for (const auto& [id, tasks] : group.targets()) target(id, tasks);
-  target_metadata(group.assignment_epoch, group.assignment_timestamp_ms);
+  target_metadata(group.assignment_epoch, group.assignment_timestamp_ms, group.made_by);
   for (const auto& [id, member] : group.members()) current(id, member.current);
   if (group.description) add({description_key(group_), *group.description});
 }

@@ -37,7 +37,7 @@ void check_tags(const sdk::Options& options) {
 }  // namespace
 
 Settings::Settings(const sdk::Options& options)
-    : GroupSettings(options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR}),
+    : GroupSettings(options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR, "sticky"}),
       in_protocols_(groups::is_in_protocols(options, "streams")),
       feature_level_(options, "streams.version"),
       topology_updates_(read_topology_updates(options)),
@@ -48,9 +48,7 @@ Settings::Settings(const sdk::Options& options)
       recovery_lag_(options, "streams.acceptable.recovery.lag"),
       standby_replicas_(options, "streams.num.standby.replicas"),
       warmup_replicas_(options, "streams.num.warmup.replicas"),
-      rack_aware_tags_(options, "streams.rack.aware.assignment.tags"),
-      assignor_(options, "streams.assignor.name"),
-      shadow_(options, "streams.assignor.shadow") {
+      rack_aware_tags_(options, "streams.rack.aware.assignment.tags") {
   groups::check_bounds(options, prefix, "heartbeat.interval.ms");
   groups::check_bounds(options, prefix, "session.timeout.ms");
   groups::check_bounds(options, prefix, "assignment.interval.ms");
@@ -98,17 +96,12 @@ bool Settings::has_assignment_configs(std::string_view group,
 }
 
 std::string_view Settings::wanted_assignor(std::string_view group) const {
-  const std::string_view chosen = assignor_(group);
-  return chosen.empty() ? groups::short_name(assignors().front()) : chosen;
-}
-
-std::optional<std::size_t> Settings::chosen_assignor(std::string_view group) const {
-  const std::string_view chosen = assignor_(group);
+  const std::string_view chosen = configured_assignor(group);
   const auto listed = assignors();
-  for (std::size_t i = 0; i < listed.size(); ++i) {
-    if (is_same_assignor(chosen, listed[i])) return i;
+  for (const std::string_view name : listed) {
+    if (is_same_assignor(chosen, name)) return name;
   }
-  return std::nullopt;
+  return listed.front();
 }
 
 }  // namespace muster::streams

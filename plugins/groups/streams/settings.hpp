@@ -50,13 +50,7 @@ class Settings : public groups::GroupSettings {
   [[nodiscard]] bool has_assignment_configs(std::string_view group,
                                             const GroupMetadata::AssignmentConfigs& configs) const;
 
-  // The one the group chose. Nothing: it chose none, or one that is not among assignors().
-  [[nodiscard]] std::optional<std::size_t> chosen_assignor(std::string_view group) const;
-  // Whose results are only looked at; empty: nobody's.
-  [[nodiscard]] std::string_view shadow_assignor(std::string_view group) const {
-    return shadow_(group);
-  }
-  // What the group wants to have, for people.
+  // The entry of assignors() that the group config names, or else the first.
   [[nodiscard]] std::string_view wanted_assignor(std::string_view group) const;
 
  private:
@@ -70,8 +64,6 @@ class Settings : public groups::GroupSettings {
   sdk::Int64Option standby_replicas_;
   sdk::Int64Option warmup_replicas_;
   sdk::ListOption rack_aware_tags_;
-  sdk::StringOption assignor_;
-  sdk::StringOption shadow_;
 };
 
 }  // namespace muster::streams

@@ -41,6 +41,7 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
 }
 
 void Shard::on_loaded(sdk::Decision& decision) const {
+  ShardCore::on_loaded(decision);
   for (const auto& [id, group] : state_.groups()) arm_timers(id, *group, decision);
 }
 
@@ -49,11 +50,12 @@ void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision)
     arm_timers(group, existing(group), decision);
   } else {
     configured_.forget(group);
-    measurements_.forget(group);
+    measurements.forget(group);
   }
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
+  if (groups::is_assignor_request(request)) return decide_assignor_request(request, decision);
   const Context context = this->context();
   switch (request.api_key()) {
     case HeartbeatRequest::api_key: {
@@ -115,19 +117,6 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
     throw sdk::Failure(MUSTER_UNAVAILABLE, "the group's topology is no longer ready");
   }
   out.tasks(GroupTaskView({id, group, *configured, settings_}).table());
-}
-
-void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
-                    sdk::Decision& decision) const {
-  const groups::OffloadKey key = groups::parse_offload_key(task.key);
-  const Group* group = state_.find(key.group);
-  if (group == nullptr) return;  // gone meanwhile
-  if (settings_.shadow_assignor(key.group).empty()) {
-    measurements_.forget(key.group);
-  } else {
-    measurements_.take(host_, key, task, result);
-  }
-  if (key.offload != Offload::shadow) ShardCore::on_task(task, result, decision);
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {

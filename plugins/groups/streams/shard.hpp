@@ -9,7 +9,6 @@
 #include <span>
 #include <string_view>
 
-#include "assignment/measure.hpp"
 #include "context.hpp"
 #include "draft.hpp"
 
@@ -26,7 +25,6 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void on_loaded(sdk::Decision& decision) const;
   void decide(const sdk::Request& request, sdk::Decision& decision) const;
   void task_input(const sdk::Task& task, sdk::InputSink& out) const;
-  void on_task(const sdk::Task& task, const sdk::TaskResult& result, sdk::Decision& decision) const;
   void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
                    sdk::Decision& decision) const;
@@ -40,9 +38,6 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   bool subscribes(std::string_view group, std::string_view topic) const;
   std::int16_t remove(std::string_view group, sdk::Decision& decision) const;
   sdk::Expiry expires(std::string_view group) const;
-  void report(std::string_view group, sdk::BytesSink& out) const {
-    measurements_.write(group, out);
-  }
 
  private:
   friend ShardCore;
@@ -60,7 +55,6 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   State state_;
   // Memory of what was worked out, and room for the next answer; no state.
   mutable ConfiguredTopologies configured_;
-  mutable Measurements measurements_;
   mutable protocol::Buffer body_;
 };
 

@@ -49,6 +49,7 @@ std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {
   const Group* group = state_.find(id);
   if (group == nullptr) return static_cast<std::int16_t>(Error::group_id_not_found);
   if (!group->members().empty()) return static_cast<std::int16_t>(Error::non_empty_group);
+  measurements.forget(id);
   const Context context = this->context();
   Draft draft(context, id, *group);
   draft.records.remove_whole_group(*group);

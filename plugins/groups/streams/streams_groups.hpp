@@ -27,6 +27,8 @@ class StreamsGroups {
        DescribeRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
       {DescriptionUpdate::api_key, DescriptionUpdate::min_version, DescriptionUpdate::max_version,
        DescriptionUpdate::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
+      groups::rebalance_group_claim,
+      groups::describe_assignor_claim,
   };
   static constexpr muster_type_claim types[] = {{17, 23}, {description_type, description_type}};
   static constexpr auto& options = declared_options;

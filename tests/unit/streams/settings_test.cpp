@@ -85,7 +85,6 @@ TEST_F(StreamsSettings, HaveKafkasDefaults) {
   EXPECT_THAT(all.rack_aware_tags("g"), IsEmpty());
   EXPECT_THAT(all.assignors(), ElementsAre("sticky"));
   EXPECT_EQ(all.wanted_assignor("g"), "sticky");
-  EXPECT_EQ(all.chosen_assignor("g"), 0U);
 }
 
 TEST_F(StreamsSettings, AGroupsOwnValueIsUsedAndOthersFollowTheHost) {
@@ -184,9 +183,9 @@ TEST_F(StreamsSettings, AGroupChoosesItsAssignorByItsShortOrItsFullName) {
   options_->set_group("h", "streams.assignor.name", "acme/together");
   options_->set_group("i", "streams.assignor.name", "muster/sticky");
   const Settings all = settings();
-  EXPECT_EQ(all.chosen_assignor("g"), 1U);
-  EXPECT_EQ(all.chosen_assignor("h"), 1U);
-  EXPECT_EQ(all.chosen_assignor("i"), 0U);
+  EXPECT_EQ(all.wanted_assignor("g"), "acme/together");
+  EXPECT_EQ(all.wanted_assignor("h"), "acme/together");
+  EXPECT_EQ(all.wanted_assignor("i"), "sticky");
   EXPECT_EQ(groups::short_name(all.assignors()[1]), "together");
   EXPECT_TRUE(accepts("streams.assignor.name", "together"));
   EXPECT_FALSE(accepts("streams.assignor.name", "gone"));
@@ -197,8 +196,8 @@ TEST_F(StreamsSettings, AGroupMayNotChooseAnAssignorThatTheHostDoesNotOffer) {
   EXPECT_FALSE(accepts("streams.assignor.name", "together")) << "it is loaded, but not listed";
   options_->set_group("g", "streams.assignor.name", "together");
   const Settings all = settings();
-  EXPECT_EQ(all.chosen_assignor("g"), std::nullopt);
-  EXPECT_EQ(all.wanted_assignor("g"), "together");
+  EXPECT_EQ(all.wanted_assignor("g"), "sticky");
+  EXPECT_EQ(all.configured_assignor("g"), "together");
 }
 
 TEST_F(StreamsSettings, KafkasAnswersToNewTopologiesCanBeHad) {

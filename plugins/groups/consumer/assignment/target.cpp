@@ -52,6 +52,12 @@ std::string_view preferred_assignor(const Settings& settings, const Group& group
   return listed[static_cast<std::size_t>(std::ranges::max_element(votes) - votes.begin())];
 }
 
+std::string_view wanted_assignor(const Settings& settings, std::string_view id,
+                                 const Group& group) {
+  const std::string_view configured = settings.configured_assignor(id);
+  return configured.empty() ? preferred_assignor(settings, group) : configured;
+}
+
 void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
                 sdk::InputSink& out) {
   groups::PartitionViewBuilder builder(group.subscribed_topics(), metadata);
@@ -77,7 +83,8 @@ void write_view(std::string_view id, const Group& group, const sdk::Metadata& me
 }
 
 std::string_view Draft::wanted_assignor() const {
-  return voted_assignor.empty() ? preferred_assignor(context.settings, group) : voted_assignor;
+  return voted_assignor.empty() ? consumer::wanted_assignor(context.settings, group_id, group)
+                                : voted_assignor;
 }
 
 groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {

@@ -18,6 +18,9 @@ std::string_view preferred_assignor(const Settings& settings, const Group& group
                                     const std::optional<std::string>& from = {},
                                     const std::optional<std::string>& to = {});
 
+// The group config if it is set, and otherwise the members' preference.
+std::string_view wanted_assignor(const Settings& settings, std::string_view id, const Group& group);
+
 // Gives `out` the view of the group that its assignor gets.
 void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
                 sdk::InputSink& out);

@@ -139,6 +139,7 @@ void apply_matches(Draft& draft, sdk::Bytes result) {
   const std::uint64_t hash = draft.hash_after(change);
   if (!topics_changed && hash == group.metadata_hash) return;
   draft.bump(hash);
+  draft.explain(Cause::metadata);
   draft.context.rebalances.add(1);
   draft.notes.refresh_wanted = false;
 }

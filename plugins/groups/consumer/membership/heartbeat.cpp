@@ -35,6 +35,15 @@ bool brings_nothing_new(const HeartbeatRequest& message, const sdk::Request& req
          !known.classic;
 }
 
+bool repeats_assignor(const HeartbeatRequest& message, const State& state) {
+  const Group* group = state.find(message.group_id);
+  if (group == nullptr) return false;
+  const std::string* holder =
+      message.instance_id ? group->static_member(*message.instance_id) : nullptr;
+  const Member* member = group->find_member(holder == nullptr ? message.member_id : *holder);
+  return member != nullptr && same(message.server_assignor, member->metadata.server_assignor);
+}
+
 Refusal not_a_consumer_group(std::string_view group) {
   return {Error::group_id_not_found, sdk::text("Group ", group, " is not a consumer group.")};
 }
@@ -53,7 +62,10 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
   if (auto refusal = check_permission(message_, request_, context_.host, context_.settings)) {
     return refusal;
   }
-  if (auto refusal = check_request(message_, request_.version(), context_.settings)) return refusal;
+  if (auto refusal = check_request(message_, request_.version())) return refusal;
+  if (message_.server_assignor && !repeats_assignor(message_, context_.state)) {
+    if (auto refusal = check_assignor(message_, context_.settings)) return refusal;
+  }
   const bool leaves =
       message_.member_epoch == leave_epoch || message_.member_epoch == static_leave_epoch;
   return leaves ? leave(decision) : beat(decision);

@@ -54,7 +54,8 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
   const bool names_changed = after.names() != before.names();
   out.subscription_changed = names_changed || *regexes != RegexUpdate::unchanged;
   bool assignor_changed = false;
-  if (after.server_assignor != before.server_assignor) {
+  if (after.server_assignor != before.server_assignor &&
+      settings.configured_assignor(draft.group_id).empty()) {
     draft.voted_assignor =
         preferred_assignor(settings, group, before.server_assignor, after.server_assignor);
     assignor_changed = draft.voted_assignor != preferred_assignor(settings, group);
@@ -62,6 +63,15 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
   const bool bump =
       names_changed || *regexes == RegexUpdate::changed_and_resolved || assignor_changed;
   if (bump || group.notes.refresh_wanted) refresh(draft, before, after, bump);
+  const std::string_view id = update.subject.id;
+  const bool is_new = update.subject.replaces == nullptr && group.find_member(id) == nullptr;
+  if (bump) {
+    draft.explain(is_new ? Cause::join : Cause::member_change, id);
+  } else if (draft.epoch() != group.epoch) {
+    draft.explain(Cause::metadata);
+  } else if (!is_new) {
+    groups::Scheduler(draft).on_member_updated(id, before, after);
+  }
   return out;
 }
 

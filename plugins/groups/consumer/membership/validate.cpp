@@ -57,6 +57,8 @@ std::optional<Refusal> check_epoch(const HeartbeatRequest& heartbeat) {
   return std::nullopt;
 }
 
+}  // namespace
+
 std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const Settings& settings) {
   if (!heartbeat.server_assignor) return std::nullopt;
   std::string known;
@@ -69,8 +71,6 @@ std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const S
                  sdk::text("ServerAssignor ", *heartbeat.server_assignor,
                            " is not supported. Supported assignors: ", known, ".")};
 }
-
-}  // namespace
 
 std::optional<Refusal> check_permission(const HeartbeatRequest& heartbeat,
                                         const sdk::Request& request, const sdk::Host& host,
@@ -89,11 +89,9 @@ std::optional<Refusal> check_permission(const HeartbeatRequest& heartbeat,
   return std::nullopt;
 }
 
-std::optional<Refusal> check_request(const HeartbeatRequest& heartbeat, std::int16_t version,
-                                     const Settings& settings) {
+std::optional<Refusal> check_request(const HeartbeatRequest& heartbeat, std::int16_t version) {
   if (auto refusal = check_ids(heartbeat, version)) return refusal;
-  if (auto refusal = check_epoch(heartbeat)) return refusal;
-  return check_assignor(heartbeat, settings);
+  return check_epoch(heartbeat);
 }
 
 }  // namespace muster::consumer

@@ -20,7 +20,9 @@ std::optional<Refusal> check_permission(const HeartbeatRequest& heartbeat,
                                         const Settings& settings);
 
 // Kafka's checks of the request itself, in Kafka's order.
-std::optional<Refusal> check_request(const HeartbeatRequest& heartbeat, std::int16_t version,
-                                     const Settings& settings);
+std::optional<Refusal> check_request(const HeartbeatRequest& heartbeat, std::int16_t version);
+// The last of them. It does not apply to a member that repeats its choice, because a reload may
+// have retired that assignor.
+std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const Settings& settings);
 
 }  // namespace muster::consumer

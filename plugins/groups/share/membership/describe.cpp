@@ -83,7 +83,7 @@ class Description {
     out.group_state = to_text(state_of(group));
     out.group_epoch = group.epoch;
     out.assignment_epoch = group.assignment_epoch;
-    out.assignor_name = groups::short_name(context_.settings.assignors().front());
+    out.assignor_name = group.described_assignor(context_.settings.wanted_assignor(id));
     for (const auto* entry : groups::in_kafka_order(group.members())) {
       out.members.push_back(describe(entry->first, entry->second));
     }

@@ -2,6 +2,7 @@
 #include "membership/group.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace muster::share {
@@ -21,6 +22,7 @@ Partitions target_partitions(const Group& group, const Partitions& of_topics) {
           }
         });
   }
+  std::ranges::set_intersection(group.withheld(), of_topics, std::back_inserter(out));
   groups::normalise(out);
   return out;
 }
@@ -100,6 +102,11 @@ void Group::put_target(std::string_view member_id, Partitions target) {
 
 void Group::drop_target(std::string_view member_id) {
   GroupCore::drop_target(member_id);
+  forget_conclusions();
+}
+
+void Group::put_withheld(Partitions partitions) {
+  withheld_ = std::move(partitions);
   forget_conclusions();
 }
 

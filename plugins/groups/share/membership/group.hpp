@@ -26,6 +26,8 @@ class Group : public groups::GroupCore<Member, groups::Partitions, GroupNotes, W
   std::uint64_t metadata_hash = 0;
 
   [[nodiscard]] const groups::SubscribedTopics& subscribed_topics() const { return subscribed_; }
+  // See WithheldNote. They do not make an assignment pending.
+  [[nodiscard]] const groups::Partitions& withheld() const { return withheld_; }
   // Nothing: record 15 was never written.
   [[nodiscard]] const std::optional<StatePartitions>& state_partitions() const { return state_; }
 
@@ -48,6 +50,7 @@ class Group : public groups::GroupCore<Member, groups::Partitions, GroupNotes, W
   void drop_member(std::string_view member_id);
   void put_target(std::string_view member_id, groups::Partitions target);
   void drop_target(std::string_view member_id);
+  void put_withheld(groups::Partitions partitions);
   void put_state_partitions(std::optional<StatePartitions> state);
 
  private:
@@ -57,6 +60,7 @@ class Group : public groups::GroupCore<Member, groups::Partitions, GroupNotes, W
   groups::TopicNamesPool names_;
   groups::SubscribedTopics subscribed_;
   std::optional<StatePartitions> state_;
+  groups::Partitions withheld_;
   // Conclusions from the above; no state.
   mutable std::optional<bool> is_pending_;
   mutable std::optional<std::uint64_t> settled_version_;

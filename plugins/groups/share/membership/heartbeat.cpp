@@ -148,11 +148,20 @@ bool Heartbeat::update_group(Draft& draft, const MemberMetadata& before,
   if (after != before) draft.records.member_metadata(message_.member_id, after);
   const bool is_up_to_date = group.assignment_epoch >= group.epoch;
   bool bump = after.names() != before.names() || (is_up_to_date && group.is_assignment_pending());
+  const bool is_new = group.find_member(message_.member_id) == nullptr;
+  if (!bump && !is_new) {
+    groups::Scheduler(draft).on_member_updated(message_.member_id, before, after);
+  }
   if (!bump && !group.notes.refresh_wanted) return false;
   const std::uint64_t hash = draft.hash_after(change_of(before, after));
   bump = bump || hash != group.metadata_hash;
   if (bump) {
     draft.bump(hash);
+    if (after.names() == before.names()) {
+      draft.explain(Cause::metadata);
+    } else {
+      draft.explain(is_new ? Cause::join : Cause::member_change, message_.member_id);
+    }
     context_.rebalances.add(1);
   }
   draft.notes.refresh_wanted = false;

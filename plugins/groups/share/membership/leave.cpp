@@ -8,6 +8,7 @@ void remove_member(Draft& draft, std::string_view member_id) {
   groups::SubscriptionChange change;
   change.by_name(draft.group.find_member(member_id)->metadata.names(), -1);
   draft.bump(draft.hash_after(change));
+  draft.explain_removal(member_id);
   draft.cancel_timer(Timer::session, member_id);
 }
 

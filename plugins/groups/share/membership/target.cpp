@@ -29,7 +29,9 @@ void write_view(std::string_view id, const Group& group, const sdk::Metadata& me
               {first.data(), current.data()}});
 }
 
-std::string_view Draft::wanted_assignor() const { return context.settings.assignors().front(); }
+std::string_view Draft::wanted_assignor() const {
+  return context.settings.wanted_assignor(group_id);
+}
 
 groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
   return fit_of_members(run_epoch, result.shares().input());
@@ -38,9 +40,17 @@ groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) co
 void Draft::write_targets(const sdk::TaskResult& result) {
   const sdk::ShareAssignment shares = result.shares();
   const sdk::ShareView& view = shares.input();
+  std::vector<bool> is_assigned(view.partition_count());
   for (std::uint32_t member = 0; member < view.member_count(); ++member) {
     set_target(recipient(view, member), groups::numbered_partitions(view, shares.of(member)));
+    for (const std::uint32_t partition : shares.of(member)) is_assigned[partition] = true;
   }
+  std::vector<std::uint32_t> unassigned;
+  for (std::uint32_t partition = 0; partition < is_assigned.size(); ++partition) {
+    if (view.is_assignable(partition) && !is_assigned[partition]) unassigned.push_back(partition);
+  }
+  const WithheldNote withheld{groups::numbered_partitions(view, unassigned)};
+  if (withheld.partitions != group.withheld()) note(Notes::encode(group_id, withheld));
 }
 
 }  // namespace muster::share

@@ -13,17 +13,6 @@
 namespace muster::streams {
 namespace {
 
-bool ask_for_assignment(Draft& draft) {
-  if (!groups::Scheduler(draft).request()) return false;
-  const Settings& settings = draft.context.settings;
-  const std::string_view shadow = settings.shadow_assignor(draft.group_id);
-  const std::size_t used = settings.chosen_assignor(draft.group_id).value_or(0);
-  if (!shadow.empty() && shadow != settings.assignors()[used]) {
-    draft.offload(Offload::shadow, sdk::text(MUSTER_IFACE_TASK_ASSIGNOR, ' ', shadow));
-  }
-  return true;
-}
-
 // While topics are missing nobody is given anything.
 void assign_nothing(Draft& draft, const Subject* subject) {
   const Group& group = draft.group;
@@ -71,7 +60,7 @@ Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopolog
   } else if (!configured.is_ready()) {
     assign_nothing(draft, &subject);
     return {draft.epoch(), {}, std::nullopt, false};
-  } else if (ask_for_assignment(draft)) {
+  } else if (groups::Scheduler(draft).request()) {
     target.is_asked_for = true;
   } else {
     target.delayed = delayed_by_assignment_interval();
@@ -84,22 +73,19 @@ void assign_after_delay(Draft& draft, const ConfiguredTopology& configured) {
   if (!groups::Scheduler(draft).is_due()) return;
   // As the last heartbeat found it: topics that have come since are the next one's to see.
   if (configured.is_ready() && group.metadata.validated_topology_epoch == configured.epoch) {
-    ask_for_assignment(draft);
+    groups::Scheduler(draft).request();
   } else {
     assign_nothing(draft, nullptr);
   }
 }
 
 std::string_view Draft::wanted_assignor() const {
-  const Settings& settings = context.settings;
-  const auto chosen = settings.chosen_assignor(group_id);
-  const std::string_view used = settings.assignors()[chosen.value_or(0)];
-  if (!chosen && settings.wanted_assignor(group_id) != groups::short_name(used)) {
-    context.host.warn("group ", group_id, ": unknown assignor '",
-                      settings.wanted_assignor(group_id), "'; '", groups::short_name(used),
-                      "' is used instead");
-  }
-  return used;
+  return context.settings.wanted_assignor(group_id);
+}
+
+bool Draft::is_assignable() const {
+  return !group.members().empty() && !notes.is_delayed && group.topology &&
+         group.topology->epoch == metadata.validated_topology_epoch;
 }
 
 groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {

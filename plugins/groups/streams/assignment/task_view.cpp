@@ -46,6 +46,11 @@ void GroupTaskView::add_subtopologies() {
     subtopology_ids_.push_back(sdk::to_str(of.id));
     task_first_.push_back(task_first_.back() + static_cast<std::uint32_t>(of.number_of_tasks));
     stateful_.push_back(of.is_stateful() ? 1 : 0);
+    for (const std::string& topic : of.source_topics) source_topics_.push_back(sdk::to_str(topic));
+    for (const InternalTopic& topic : of.repartition_source_topics) {
+      source_topics_.push_back(sdk::to_str(topic.name));
+    }
+    source_first_.push_back(static_cast<std::uint32_t>(source_topics_.size()));
   }
 }
 
@@ -62,6 +67,8 @@ void GroupTaskView::add_members() {
   for (const auto& [id, member] : source_.group.members()) {
     const MemberMetadata& metadata = metadata_of(member);
     member_ids_.push_back(sdk::to_str(id));
+    client_ids_.push_back(sdk::to_str(metadata.client_id));
+    client_hosts_.push_back(sdk::to_str(metadata.client_host));
     instance_ids_.push_back(metadata.instance_id ? sdk::to_str(*metadata.instance_id)
                                                  : muster_str{nullptr, 0});
     member_racks_.push_back(metadata.rack_id ? racks.at(*metadata.rack_id) : MUSTER_NONE);
@@ -212,6 +219,10 @@ void GroupTaskView::fill_table() {
   table_.rack_aware_tag_count = count(rack_aware_tags_);
   table_.rack_aware_tags = rack_aware_tags_.data();
   table_.group_id = sdk::to_str(source_.id);
+  table_.client_ids = client_ids_.data();
+  table_.client_hosts = client_hosts_.data();
+  table_.source_first = source_first_.data();
+  table_.source_topics = source_topics_.data();
 }
 
 }  // namespace muster::streams

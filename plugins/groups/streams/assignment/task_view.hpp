@@ -58,7 +58,9 @@ class GroupTaskView {
   std::vector<muster_str> subtopology_ids_;
   Indexes task_first_{0};
   std::vector<std::uint8_t> stateful_;
-  std::vector<muster_str> member_ids_, instance_ids_;
+  Indexes source_first_{0};
+  std::vector<muster_str> source_topics_;
+  std::vector<muster_str> member_ids_, instance_ids_, client_ids_, client_hosts_;
   Indexes member_racks_, member_processes_;
   std::vector<muster_str> racks_, process_ids_, tag_keys_, tag_values_;
   Indexes member_tag_first_{0}, member_tag_keys_, member_tag_values_, rack_aware_tags_;

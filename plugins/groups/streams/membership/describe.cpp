@@ -106,9 +106,7 @@ class Description {
     out.group_state = to_text(state_of(group));
     out.group_epoch = group.metadata.epoch;
     out.assignment_epoch = group.assignment_epoch;
-    const Settings& settings = context_.settings;
-    out.assignor_name =
-        groups::short_name(settings.assignors()[settings.chosen_assignor(id).value_or(0)]);
+    out.assignor_name = group.described_assignor(context_.settings.wanted_assignor(id));
     out.topology = topology_of(group);
     for (const auto* entry : groups::in_kafka_order(group.members())) {
       out.members.push_back(describe(entry->first, entry->second, group.target_of(entry->first)));

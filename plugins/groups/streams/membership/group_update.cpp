@@ -1,6 +1,8 @@
 // The first half of a heartbeat. [shard]
 #include "membership/group_update.hpp"
 
+#include <common/scheduler.hpp>
+
 #include <algorithm>
 
 #include "assignment/warmups.hpp"
@@ -125,6 +127,11 @@ void bump_if_changed(Draft& draft, const ConfiguredTopology& configured, bool wa
       validated != metadata.validated_topology_epoch ||
       !settings.has_assignment_configs(draft.group_id, metadata.last_assignment_configs);
   if (!is_due) return;
+  if (!wanted) {
+    const bool has_same_configs =
+        settings.has_assignment_configs(draft.group_id, metadata.last_assignment_configs);
+    draft.explain(has_same_configs ? Cause::metadata : Cause::config);
+  }
   metadata.validated_topology_epoch = validated;
   metadata.last_assignment_configs = settings.assignment_configs(draft.group_id);
   draft.bump();
@@ -167,11 +174,18 @@ std::expected<GroupUpdate, Refusal> update_group(Draft& draft, const MemberUpdat
   recall_held_back(draft);
   if (subject.replaces != nullptr) inherit_held_back(draft, *subject.replaces, subject.id);
   const bool has_new_rules = take_new_warmup_rules(draft);
-  bump_if_changed(draft, *configured,
-                  has_new_rules || settled->is_other ||
-                      wants_rebalance(subject.metadata, update.after,
-                                      update.heartbeat.instance_id.has_value()) ||
-                      may_promote(draft, subject.id, *offsets));
+  const bool by_instance = update.heartbeat.instance_id.has_value();
+  const bool member_changed =
+      settled->is_other || wants_rebalance(subject.metadata, update.after, by_instance);
+  const bool wanted = member_changed || has_new_rules || may_promote(draft, subject.id, *offsets);
+  if (member_changed) {
+    draft.explain(subject.is_new ? Cause::join : Cause::member_change, subject.id);
+  } else if (wanted) {
+    draft.explain(Cause::warmup, subject.id);
+  } else {
+    groups::Scheduler(draft).on_member_updated(subject.id, subject.metadata, update.after);
+  }
+  bump_if_changed(draft, *configured, wanted);
   delay_first_assignment(draft);
   return GroupUpdate{settled->topology, &*configured,
                      runs_older_topology(draft.group, update.after)};

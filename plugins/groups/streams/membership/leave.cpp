@@ -7,6 +7,7 @@ void remove_member(Draft& draft, std::string_view member_id) {
   draft.records.remove_member(member_id);
   draft.cancel_timers(member_id);
   draft.bump();
+  draft.explain_removal(member_id);
   if (draft.group.members().size() > 1) return;
   draft.records.target_metadata(draft.epoch(), 0);
   draft.notes.shutdown_requested_by.clear();

@@ -121,8 +121,8 @@ TEST_F(ShareSettings, BoundsThatContradictStopTheStart) {
   EXPECT_EQ(refusal("group.share.max.share.sessions", "199"),
             "group.share.max.share.sessions must be greater than or equal to "
             "group.share.max.size");
-  EXPECT_EQ(refusal("group.share.assignors", "simple,other"),
-            "group.share.assignors must contain exactly one assignor, but found 2");
+  EXPECT_EQ(refusal("group.share.assignors", "simple,other"), "");
+  EXPECT_EQ(refusal("group.share.assignors", ""), "group.share.assignors must name an assignor");
 }
 
 }  // namespace

@@ -57,20 +57,31 @@ class DraftCore {
   void start_session(std::string_view member) {
     start_timer(Timer::session, member, settings_.session_timeout_ms(group_id));
   }
-  void offload(Offload what, std::string kind) {
-    effects.offload(to_text(OffloadKey{what, group_id}), std::move(kind));
+  void offload(Offload what, std::string kind, std::uint64_t id = 0) {
+    effects.offload(to_text(OffloadKey{what, group_id, id}), std::move(kind));
   }
+
+  // Says, for the log, why this decision bumps the epoch.
+  void explain(Cause cause, std::string_view member = {}) {
+    next.schedule.pending = {cause, std::string(member)};
+  }
+  // The assignor that the group is to use unless it fails.
+  [[nodiscard]] virtual std::string_view wanted_assignor() const = 0;
+  // Whether the group, as replayed, has all that an assignor needs.
+  [[nodiscard]] virtual bool is_assignable() const = 0;
 
  protected:
   DraftCore(const CallbackContext& context, const GroupSettings& settings, std::string_view id,
             AssignmentState state)
       : group_id(id), next(std::move(state)), context_(context), settings_(settings) {}
 
-  // The assignor that the group is to use.
-  [[nodiscard]] virtual std::string_view wanted_assignor() const = 0;
+  // Increments the group epoch and changes nothing else.
+  virtual void bump_epoch() = 0;
+  [[nodiscard]] virtual bool is_reconciled() const = 0;
   [[nodiscard]] virtual Fit fit(std::int32_t run_epoch, const sdk::TaskResult& result) const = 0;
   // Writes the members' targets that differ from the stored ones.
   virtual void write_targets(const sdk::TaskResult& result) = 0;
+  [[nodiscard]] virtual bool has_new_targets() const = 0;
   virtual void write_target_metadata() = 0;
   // Completes the parked heartbeats that wait for this epoch or an older one.
   virtual void release_waiting(std::int32_t up_to_epoch) = 0;

@@ -2,6 +2,7 @@
 // replay changes it. [shard]
 #pragma once
 
+#include <common/group_settings.hpp>
 #include <common/keys.hpp>
 #include <common/note_codec.hpp>
 #include <common/schedule.hpp>
@@ -76,6 +77,10 @@ class GroupCore : public AssignmentState {
     static const Target none;
     const auto found = targets_.find(member_id);
     return found == targets_.end() ? none : found->second;
+  }
+  // The assignor that the describe APIs name.
+  [[nodiscard]] std::string_view described_assignor(std::string_view wanted) const {
+    return made_by && !members_.empty() ? made_by->name : short_name(wanted);
   }
   // Whether every member has reached its target.
   [[nodiscard]] bool is_reconciled() const {

@@ -34,6 +34,7 @@ class GroupDraft : public DraftCore {
   decltype(Group::notes) notes;  // as they will be
   Records records;
 
+  [[nodiscard]] bool is_assignable() const override { return !group.members().empty(); }
   // The member's target, including an assignment that this decision stores.
   [[nodiscard]] const Target& target_of(std::string_view member_id) const {
     const auto changed = new_targets_.find(member_id);
@@ -73,7 +74,12 @@ class GroupDraft : public DraftCore {
       return false;
     }
     context.host.info("group ", group_id, ": member ", key.member, " is removed: ", reason);
+    has_timed_out_ = true;
     return true;
+  }
+
+  void explain_removal(std::string_view member) {
+    explain(has_timed_out_ ? Cause::timeout : Cause::leave, member);
   }
 
   void emit(sdk::Decision& decision) const {
@@ -135,8 +141,10 @@ class GroupDraft : public DraftCore {
   void note_waiting(std::uint64_t token, std::optional<Waiting> waiting) {
     note(Codec::encode(group_id, WaitingNote<Waiting>{token, std::move(waiting)}));
   }
+  [[nodiscard]] bool is_reconciled() const override { return group.is_reconciled(); }
+  [[nodiscard]] bool has_new_targets() const override { return !new_targets_.empty(); }
   void write_target_metadata() override {
-    records.target_metadata(next.assignment_epoch, next.assignment_timestamp_ms);
+    records.target_metadata(next.assignment_epoch, next.assignment_timestamp_ms, next.made_by);
   }
   void release_waiting(std::int32_t up_to_epoch) override {
     for (const auto& [token, waiting] : group.waiting) {
@@ -145,6 +153,7 @@ class GroupDraft : public DraftCore {
   }
 
   std::optional<sdk::GroupOwner> taken_over_;
+  bool has_timed_out_ = false;
   std::vector<NoteBytes> more_notes_;
   std::unordered_map<std::string_view, Target> new_targets_;
 };

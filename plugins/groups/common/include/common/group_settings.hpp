@@ -5,6 +5,7 @@
 #include <muster/sdk/options.hpp>
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -13,7 +14,18 @@ namespace muster::groups {
 struct GroupType {
   std::string_view name;  // as in option names: "consumer"
   std::string_view assignor_interface;
+  std::string_view last_resort;  // the built-in assignor that follows the list as a fallback
+
+  // The kind of offload that runs this assignor.
+  [[nodiscard]] std::string kind_of(std::string_view assignor) const {
+    return sdk::text(assignor_interface, ' ', assignor);
+  }
 };
+
+// The inverse of GroupType::kind_of().
+inline std::string_view assignor_of(std::string_view kind) {
+  return kind.substr(kind.find(' ') + 1);
+}
 
 // Returns "EXPORT" for "PLUGIN/EXPORT". Clients and tools use that name.
 inline std::string_view short_name(std::string_view assignor) {
@@ -38,8 +50,16 @@ class GroupSettings {
     return assignment_interval_(group);
   }
 
-  // The configured list, which is never empty. Its first entry is the default.
+  // The configured list, which is never empty. Its first entry is the default. A reload can change
+  // it.
   [[nodiscard]] std::vector<std::string_view> assignors() const;
+  // These two are empty if the group config is not set.
+  [[nodiscard]] std::string_view configured_assignor(std::string_view group) const;
+  [[nodiscard]] std::string_view shadow_assignor(std::string_view group) const;
+  // 0 disables periodic runs.
+  [[nodiscard]] std::int64_t assignor_period_ms(std::string_view group) const {
+    return period_(group);
+  }
 
  private:
   GroupType type_;
@@ -49,7 +69,28 @@ class GroupSettings {
   sdk::Int64Option heartbeat_interval_;
   sdk::Int64Option assignment_interval_;
   sdk::ListOption assignors_;
+  sdk::StringOption assignor_;
+  sdk::StringOption shadow_;
+  sdk::Int64Option period_;
 };
+
+// Declarations of the options above that Kafka does not have.
+constexpr muster_option shadow_option(const char* name, const char* assignor_interface) {
+  return sdk::string_option(name)
+      .per_group()
+      .names(assignor_interface)
+      .doc(
+          "Shadow assignor, whose results are measured for comparison with the group's assignor "
+          "but never applied.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption period_option(const char* name) {
+  return sdk::int_option(name)
+      .by_default("10000")
+      .range("0", "2147483647")
+      .doc("Time between runs of an assignor that uses lag or load; 0 disables these runs.")
+      .since("0.1.0");
+}
 
 // Whether group.coordinator.rebalance.protocols lists this type.
 bool is_in_protocols(const sdk::Options& options, std::string_view type);

@@ -119,12 +119,14 @@ class GroupTable {
       Group& group = own(key.group_id, directory);
       group.assignment_epoch = value.assignment_epoch;
       group.assignment_timestamp_ms = value.assignment_timestamp;
+      group.made_by = read_provenance(*in.value);
     } else if (Group* group = known(key.group_id)) {
       if (!group->targets().empty()) {
         corrupt(Types::name, "tombstone for a target assignment that still has members");
       }
       group->assignment_epoch = -1;
       group->assignment_timestamp_ms = 0;
+      group->made_by.reset();
     }
   }
 

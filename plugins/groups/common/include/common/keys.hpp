@@ -15,6 +15,8 @@ enum class Timer : std::uint8_t {
   convert,     // server-side assignment for classic members has work to do
   delay,       // the first assignment of a streams group waits for more members
   initialize,  // partitions of a share group wait for their state
+  review,      // the Scheduler has background work for the group
+  adopt,       // the stored target does not name its assignor
 };
 
 // "session 8 my-group member", where the number is the size of the group id.
@@ -24,12 +26,21 @@ struct TimerKey {
   std::string_view member;  // empty for a timer of the group
 };
 
-enum class Offload : std::uint8_t { assign, regex, shadow };
+enum class Offload : std::uint8_t {
+  assign,     // see Scheduler
+  trial,      // see Scheduler
+  shadow,     // the result is only measured
+  rebalance,  // a RebalanceGroup request
+  preview,    // its dry run
+  regex,      // matching of regular expressions
+};
 
-// "assign my-group". Offloads with different keys can run at the same time.
+// "assign my-group", or "assign7 my-group" with an id. Offloads with different keys can run at the
+// same time.
 struct OffloadKey {
   Offload offload;
   std::string_view group;
+  std::uint64_t id = 0;
 };
 
 std::string to_text(const TimerKey& key);

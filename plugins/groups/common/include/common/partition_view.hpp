@@ -39,6 +39,8 @@ class PartitionViewBuilder {
     member_ids_.push_back(sdk::to_str(id));
     instance_ids_.push_back(instance_id ? sdk::to_str(*instance_id) : muster_str{nullptr, 0});
     member_racks_.push_back(metadata.rack_id ? rack_numbers_.of(*metadata.rack_id) : MUSTER_NONE);
+    client_ids_.push_back(sdk::to_str(metadata.client_id));
+    client_hosts_.push_back(sdk::to_str(metadata.client_host));
     add_subscription(subscription);
   }
   [[nodiscard]] std::uint32_t partition_count() const { return topic_first_.back(); }
@@ -61,6 +63,7 @@ class PartitionViewBuilder {
   Subscription last_subscription_;
   RackNumbers rack_numbers_;
   std::vector<muster_str> topic_names_, member_ids_, instance_ids_, racks_;
+  std::vector<muster_str> client_ids_, client_hosts_;
   Indexes topic_first_, instance_rank_, member_racks_, partition_rack_first_, partition_racks_;
   Indexes member_subscription_, subscription_first_{0}, subscription_topics_;
 };

@@ -2,6 +2,7 @@
 // trace. What they are each protocol says in a class of its own. Owner: one decision. [shard]
 #pragma once
 
+#include <common/provenance.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/sdk/decision.hpp>
 #include <muster/sdk/record.hpp>
@@ -57,9 +58,11 @@ class MemberRecords : public RecordBatch {
  public:
   explicit MemberRecords(std::string_view group) : RecordBatch(group) {}
 
-  void target_metadata(std::int32_t epoch, std::int64_t timestamp_ms) {
-    put(typename Types::TargetMetadataKey{group_},
-        typename Types::TargetMetadataValue{epoch, timestamp_ms});
+  void target_metadata(std::int32_t epoch, std::int64_t timestamp_ms,
+                       const std::optional<Provenance>& made_by = {}) {
+    auto value = protocol::encode_value(typename Types::TargetMetadataValue{epoch, timestamp_ms});
+    if (made_by) append_provenance(*made_by, value);
+    add({protocol::encode_key(typename Types::TargetMetadataKey{group_}), std::move(value)});
   }
   // Writes the tombstones in Kafka's order.
   void remove_member(std::string_view member) {

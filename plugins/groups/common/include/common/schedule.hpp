@@ -1,19 +1,90 @@
-// The part of a group's state that the Scheduler works on. Only replay changes it. [shard]
+// The part of a group's state that the Scheduler works on. Only replay changes it. Times in the
+// schedule are monotonic, and 0 means never. [shard]
 #pragma once
 
+#include <common/provenance.hpp>
+
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <tuple>
+#include <vector>
 
 namespace muster::groups {
 
-// It is a note, so a load resets it. Times are monotonic, and 0 means never.
-struct Schedule {
-  std::int32_t asked_epoch = 0;  // the newest epoch that an assignor is running for, or 0
-  std::int64_t asked_at_ms = 0;
-  std::int64_t failed_at_ms = 0;  // when the last run ended without an assignment
+// Why a group is rebalanced.
+enum class Cause : std::uint8_t {
+  other,
+  join,
+  leave,
+  timeout,
+  member_change,
+  metadata,
+  config,
+  warmup,
+  assignor_change,
+  fallback,
+  recovery,
+  load,
+  operator_request,
+};
+
+struct Trigger {
+  Cause cause = Cause::other;
+  std::string member;
+
+  static auto fields(auto& self) { return std::tie(self.cause, self.member); }
+  friend bool operator==(const Trigger&, const Trigger&) = default;
+};
+
+struct FailedAssignor {
+  Provenance assignor;
+  std::string fault;
+
+  static auto fields(auto& self) { return std::tie(self.assignor, self.fault); }
+  friend bool operator==(const FailedAssignor&, const FailedAssignor&) = default;
+};
+
+// What AssignorChoice remembers. It is reset when the wanted assignor changes or succeeds.
+struct FallbackState {
+  Provenance wanted;
+  std::vector<FailedAssignor> failed;
+  std::int64_t probe_at_ms = 0;
+  std::int64_t probe_pause_ms = 0;
 
   static auto fields(auto& self) {
-    return std::tie(self.asked_epoch, self.asked_at_ms, self.failed_at_ms);
+    return std::tie(self.wanted, self.failed, self.probe_at_ms, self.probe_pause_ms);
+  }
+  friend bool operator==(const FallbackState&, const FallbackState&) = default;
+};
+
+// The runs of one kind that are in flight.
+struct RunInFlight {
+  std::uint64_t id = 0;    // part of the offload key; incrementing it abandons the runs
+  std::int32_t epoch = 0;  // the group epoch of the newest run, or 0 if there is none
+  std::int64_t since_ms = 0;
+  Trigger trigger;
+
+  static auto fields(auto& self) {
+    return std::tie(self.id, self.epoch, self.since_ms, self.trigger);
+  }
+  friend bool operator==(const RunInFlight&, const RunInFlight&) = default;
+};
+
+// It is a note, so a load resets it.
+struct Schedule {
+  RunInFlight assignment;
+  RunInFlight trial;
+  FallbackState fallback;
+  Trigger pending;                // of the newest change that no run has seen
+  bool wants_recheck = false;     // that change did not bump the epoch
+  std::int64_t failed_at_ms = 0;  // when a run last left the group without a usable result
+  std::int64_t swap_at_ms = 0;    // reserved within the host's rate of reassignments
+  std::int64_t period_start_ms = 0;
+
+  static auto fields(auto& self) {
+    return std::tie(self.assignment, self.trial, self.fallback, self.pending, self.wants_recheck,
+                    self.failed_at_ms, self.swap_at_ms, self.period_start_ms);
   }
   friend bool operator==(const Schedule&, const Schedule&) = default;
 };
@@ -21,6 +92,7 @@ struct Schedule {
 struct AssignmentState {
   std::int32_t assignment_epoch = 1;
   std::int64_t assignment_timestamp_ms = 0;  // 0: the next assignment may be made at once
+  std::optional<Provenance> made_by;  // nothing if it is unknown, or no assignor made the target
   Schedule schedule;
 };
 

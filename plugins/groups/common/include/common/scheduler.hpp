@@ -1,10 +1,25 @@
 // Decides when a group's assignor runs and what becomes of the result. [shard]
 #pragma once
 
+#include <common/assignor_choice.hpp>
 #include <common/draft_core.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
 
 namespace muster::groups {
 
+// The scheduler starts two kinds of runs:
+// - An assignment catches up with a group epoch that is ahead of the target. Heartbeats request it
+//   and may wait for it. If it fails, the fallback runs at once.
+// - A trial runs in the background: after the assignor has changed, periodically for an assignor
+//   that uses loads, and to probe one that has failed. Its result is stored together with a new
+//   epoch, so a trial that fails or is overtaken by another epoch disturbs no member.
+// After each event, review() derives the next trial from the state and sets the group's one timer.
+// A host that does not describe assignors gets assignments only, and no fallback.
+//
+// The object lives for one callback. Its state is the Schedule in the draft.
 class Scheduler {
  public:
   explicit Scheduler(DraftCore& draft)
@@ -18,14 +33,52 @@ class Scheduler {
   [[nodiscard]] bool is_due() const;
   // Starts an assignment if one is due. Returns whether this call started it.
   bool request();
-  void on_assignment(const sdk::Task& task, const sdk::TaskResult& result);
+  // A known member has new metadata, which may matter to the assignor even without a new epoch.
+  template <class Metadata>
+  void on_member_updated(std::string_view member, const Metadata& before, const Metadata& after) {
+    const bool has_new_id = before.client_id != after.client_id;
+    if (has_new_id || before.client_host != after.client_host) recheck(member, has_new_id);
+  }
+
+  void on_loaded();
+  void on_timer(Timer timer);
+  void on_result(const OffloadKey& key, const sdk::Task& task, const sdk::TaskResult& result);
+  void review();
+  void run_shadow(std::string_view used);
+
+  // Takes the successful result of a run that started at `epoch`, as for a trial. Returns false if
+  // the group or its assignor has changed since.
+  bool offer(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger);
+  AssignorChoice& choice();
+  [[nodiscard]] const std::optional<Provenance>& made_by() const { return state_.made_by; }
 
  private:
+  struct Plan {
+    std::int64_t at_ms;
+    std::string_view assignor;
+    Cause cause;
+  };
+
+  [[nodiscard]] bool is_behind() const { return state_.assignment_epoch < draft_.epoch(); }
+  [[nodiscard]] bool is_running(const RunInFlight& run) const;
+  std::optional<Plan> plan();
+  std::optional<Plan> plan_for(const AssignorChoice::Candidate& usable);
+  void carry_out(const Plan& due);
+  void start(Offload kind, std::string_view assignor);
+  void start_assignment();
+  void recheck(std::string_view member, bool has_new_client_id);
+  void on_assignment(const sdk::Task& task, const sdk::TaskResult& result);
+  // Returns false if the host withdrew the task or does not say why it failed.
+  bool note_failure();
+  void store(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger);
+
   DraftCore& draft_;
   const CallbackContext& context_;
   const GroupSettings& settings_;
   AssignmentState& state_;
   Schedule& schedule_;
+  std::optional<AssignorChoice> choice_;
+  bool has_abandoned_assignment_ = false;
 };
 
 }  // namespace muster::groups

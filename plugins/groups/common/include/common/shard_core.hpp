@@ -1,11 +1,14 @@
 // The shard callbacks that consumer, share and streams groups implement alike. [shard]
 #pragma once
 
+#include <common/assignor_requests.hpp>
 #include <common/digest.hpp>
 #include <common/group_core.hpp>
+#include <common/measurements.hpp>
 #include <common/scheduler.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -19,7 +22,12 @@ class ShardCore {
  public:
   void on_timer(std::string_view text, sdk::Decision& decision) const {
     const TimerKey key = parse_timer_key(text);
-    edit(key.group, decision, [&](Draft& draft) { Shard::on_group_timer(draft, key, decision); });
+    edit(key.group, decision, [&](Draft& draft) {
+      if (key.timer == Timer::review || key.timer == Timer::adopt) {
+        return Scheduler(draft).on_timer(key.timer);
+      }
+      Shard::on_group_timer(draft, key, decision);
+    });
   }
   // If the group is gone, the host refuses the request.
   void on_expired(std::uint64_t token, sdk::Decision& decision) const {
@@ -29,14 +37,48 @@ class ShardCore {
   }
   void on_task(const sdk::Task& task, const sdk::TaskResult& result,
                sdk::Decision& decision) const {
-    edit(parse_offload_key(task.key).group, decision,
-         [&](Draft& draft) { Scheduler(draft).on_assignment(task, result); });
+    const OffloadKey key = parse_offload_key(task.key);
+    if (key.offload == Offload::rebalance || key.offload == Offload::preview) {
+      return with_requests(key.group, decision, [&](AssignorRequests requests) {
+        requests.on_result(key, task, result);
+      });
+    }
+    edit(key.group, decision, [&](Draft& draft) {
+      if (key.offload != Offload::shadow) Scheduler(draft).on_result(key, task, result);
+      if (key.offload != Offload::trial || !draft.records.entries().empty()) {
+        measurements.take(draft.context, draft.context.settings, task, result);
+      }
+    });
   }
+  void on_loaded(sdk::Decision& decision) const {
+    for (const auto& entry : table().groups()) {
+      edit(entry.first, decision, [](Draft& draft) { Scheduler(draft).on_loaded(); });
+    }
+  }
+  void on_reconfigured(std::string_view id, sdk::Decision& decision) const {
+    if (id.empty()) {
+      for (const auto& entry : table().groups()) {
+        edit(entry.first, decision, [](Draft& draft) { Scheduler(draft).review(); });
+      }
+      return;
+    }
+    edit(id, decision, [&](Draft& draft) {
+      Scheduler scheduler(draft);
+      scheduler.review();
+      if (draft.context.settings.shadow_assignor(id).empty()) return measurements.forget(id);
+      if (draft.is_assignable()) scheduler.run_shadow(draft.wanted_assignor());
+    });
+  }
+  void report(std::string_view id, sdk::BytesSink& out) const { measurements.write(id, out); }
   void export_group(std::string_view id, sdk::Decision& /*decision*/, sdk::RecordSink& out) const {
     records_of(id).emit(out);
   }
 
  protected:
+  void decide_assignor_request(const sdk::Request& request, sdk::Decision& decision) const {
+    with_requests(group_of_assignor_request(request), decision,
+                  [&](AssignorRequests requests) { requests.decide(request); });
+  }
   // Throws for an unknown group, which withdraws the task in task_input.
   [[nodiscard]] const auto& existing(std::string_view id) const {
     if (const auto* group = table().find(id)) return *group;
@@ -78,7 +120,17 @@ class ShardCore {
     }
   }
 
+  mutable Measurements measurements;
+
  private:
+  template <class Use>
+  void with_requests(std::string_view id, sdk::Decision& decision, const Use& use) const {
+    const auto context = self().context();
+    std::optional<Draft> draft;
+    if (const auto* group = context.state.find(id)) draft.emplace(context, id, *group);
+    use(AssignorRequests(context, context.settings.type(), draft ? &*draft : nullptr, decision));
+    if (draft) draft->emit(decision);
+  }
   [[nodiscard]] const Shard& self() const { return static_cast<const Shard&>(*this); }
   [[nodiscard]] const auto& table() const { return self().context().state; }
   [[nodiscard]] auto records_of(std::string_view id) const {

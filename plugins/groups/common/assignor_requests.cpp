@@ -1,0 +1,179 @@
+#include <common/assignor_requests.hpp>
+
+#include <common/comparison.hpp>
+#include <common/parse.hpp>
+#include <common/run_lost.hpp>
+#include <common/scheduler.hpp>
+#include <muster/protocol/messages/describe_assignor_response.hpp>
+#include <muster/protocol/messages/rebalance_group_response.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace muster::groups {
+namespace {
+
+using protocol::DescribeAssignorResponse;
+using protocol::Error;
+using protocol::RebalanceGroupRequest;
+using protocol::RebalanceGroupResponse;
+
+constexpr std::size_t max_listed_moves = 10'000;
+// A rebalance is repeated if the group changes during the run. The upper half of the task's epoch
+// counts the repetitions.
+constexpr std::uint64_t max_repetitions = 4;
+constexpr int repetition_shift = 32;
+
+template <class Response>
+protocol::Buffer body_of(const Response& response) {
+  protocol::Buffer body;
+  protocol::encode(response, 0, body);
+  return body;
+}
+
+template <class Response>
+protocol::Buffer error_body(const Refusal& refusal) {
+  Response response;
+  response.error_code = static_cast<std::int16_t>(refusal.error);
+  if (refusal.message) response.error_message = *refusal.message;
+  return body_of(response);
+}
+
+RebalanceGroupResponse to_response(const Comparison& comparison) {
+  RebalanceGroupResponse out;
+  out.unassigned = comparison.unassigned;
+  out.move_count = static_cast<std::int32_t>(comparison.moves.size());
+  for (const Comparison::Member& one : comparison.members) {
+    out.members.push_back({one.id, one.client_id, one.before, one.after});
+  }
+  std::size_t topic = 0;
+  for (const auto& [unit, from, to] : comparison.moves) {
+    if (out.moves.size() == max_listed_moves) break;
+    while (comparison.first_unit[topic + 1] <= unit) ++topic;
+    out.moves.push_back({sdk::to_view(comparison.topics[topic]),
+                         static_cast<std::int32_t>(unit - comparison.first_unit[topic]),
+                         static_cast<std::int32_t>(from), static_cast<std::int32_t>(to)});
+  }
+  return out;
+}
+
+Refusal not_assignable(std::string_view group) {
+  return {Error::invalid_request,
+          sdk::text("Group ", group, " has no members or is not ready for an assignment.")};
+}
+
+}  // namespace
+
+std::string_view group_of_assignor_request(const sdk::Request& request) {
+  return request.api_key() == RebalanceGroupRequest::api_key
+             ? parse<RebalanceGroupRequest>(request).group_id
+             : parse<protocol::DescribeAssignorRequest>(request).group_id;
+}
+
+protocol::Buffer refuse_assignor_request(std::int16_t api_key, const Refusal& refusal) {
+  return api_key == RebalanceGroupRequest::api_key ? error_body<RebalanceGroupResponse>(refusal)
+                                                   : error_body<DescribeAssignorResponse>(refusal);
+}
+
+void AssignorRequests::decide(const sdk::Request& request) {
+  if (const auto refusal = serve(request)) {
+    decision_.respond(refuse_assignor_request(request.api_key(), *refusal));
+  }
+}
+
+std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
+  const std::string_view group = group_of_assignor_request(request);
+  const bool rebalances = request.api_key() == RebalanceGroupRequest::api_key;
+  const auto operation = rebalances ? sdk::Operation::alter_configs : sdk::Operation::describe;
+  if (!context_.host.allowed({request.principal(), request.client_host()}, operation,
+                             sdk::Resource::group, group)) {
+    return Refusal{Error::group_authorization_failed, "Group authorization failed."};
+  }
+  if (draft_ == nullptr) {
+    const std::string_view why = request.owner().empty()
+                                     ? " not found."
+                                     : " does not use a server-side assignor. For classic "
+                                       "consumers, set the group config consumer.assignor.name.";
+    return Refusal{Error::group_id_not_found, sdk::text("Group ", group, why)};
+  }
+  if (rebalances) return rebalance(request);
+  describe();
+  return std::nullopt;
+}
+
+void AssignorRequests::describe() {
+  Scheduler scheduler(*draft_);
+  DescribeAssignorResponse response;
+  if (const auto& made_by = scheduler.made_by()) {
+    response.name = made_by->name;
+    response.plugin_version = made_by->version;
+    response.options = made_by->options;
+  }
+  const AssignorChoice& choice = scheduler.choice();
+  response.wanted = short_name(choice.wanted().name);
+  response.fault = choice.fault_of(choice.wanted());
+  decision_.respond(body_of(response));
+}
+
+std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) {
+  const auto message = parse<RebalanceGroupRequest>(request);
+  const auto identify = [&](std::string_view name) -> std::optional<Provenance> {
+    const auto* info = context_.shard.find_assignor(type_.kind_of(name), message.group_id);
+    return info == nullptr ? std::nullopt : std::optional(to_provenance(*info));
+  };
+  const std::string_view wanted = draft_->wanted_assignor();
+  const std::string_view name = message.assignor.empty() ? wanted : message.assignor;
+  const auto assignor = identify(name);
+  if (!assignor) {
+    return Refusal{Error::unsupported_assignor,
+                   sdk::text("No assignor '", name, "' is loaded for ", type_.name, " groups.")};
+  }
+  if (!message.dry_run && assignor != identify(wanted)) {
+    return Refusal{Error::invalid_request,
+                   sdk::text("The group uses assignor '", wanted, "'. To apply '", name,
+                             "', set the group config ", type_.name, ".assignor.name.")};
+  }
+  if (!draft_->is_assignable()) return not_assignable(message.group_id);
+  draft_->offload(message.dry_run ? Offload::preview : Offload::rebalance, type_.kind_of(name),
+                  request.id());
+  decision_.park(request.id(), run_lost_after_ms);
+  return std::nullopt;
+}
+
+void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
+                                 const sdk::TaskResult& result) {
+  const auto refuse = [&](const Refusal& refusal) {
+    decision_.complete(key.id, error_body<RebalanceGroupResponse>(refusal));
+  };
+  const std::string_view assignor = short_name(assignor_of(task.kind));
+  const muster_assignor_outcome* outcome = context_.shard.assignor_outcome();
+  if (outcome != nullptr && outcome->fault.size != 0) {
+    return refuse({Error::unknown_server_error,
+                   sdk::text("Assignor '", assignor, "' failed: ", sdk::to_view(outcome->fault))});
+  }
+  if (outcome == nullptr || !result.ok() || draft_ == nullptr || !draft_->is_assignable()) {
+    return refuse(not_assignable(key.group));
+  }
+  if (key.offload == Offload::rebalance) {
+    Scheduler scheduler(*draft_);
+    const bool is_stored = scheduler.offer(static_cast<std::int32_t>(task.epoch), result,
+                                           {Cause::operator_request, {}});
+    scheduler.review();
+    if (!is_stored) {
+      const std::uint64_t repetition = (task.epoch >> repetition_shift) + 1;
+      if (repetition > max_repetitions) {
+        return refuse({Error::rebalance_in_progress, "The group keeps changing; try again."});
+      }
+      const auto epoch = static_cast<std::uint32_t>(draft_->epoch());
+      return decision_.offload(task.key, repetition << repetition_shift | epoch, task.kind);
+    }
+  }
+  RebalanceGroupResponse response = to_response(compare(type_, result));
+  response.assignor = assignor;
+  response.epoch = draft_->epoch();
+  response.elapsed_us = outcome->elapsed_us;
+  decision_.complete(key.id, body_of(response));
+}
+
+}  // namespace muster::groups

@@ -1,0 +1,89 @@
+#include <common/comparison.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace muster::groups {
+namespace {
+
+using Owners = std::span<const std::uint32_t>;  // by unit
+
+template <class View>
+Comparison without_moves(const View& view, sdk::Strings topics,
+                         std::span<const std::uint32_t> first_unit) {
+  Comparison out{{}, {}, 0, topics.raw(), first_unit};
+  out.members.reserve(view.member_count());
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    out.members.push_back({view.member_ids()[member], view.client_id(member)});
+  }
+  return out;
+}
+
+Comparison with_moves(Comparison out, Owners before, Owners after) {
+  for (std::uint32_t unit = 0; unit < after.size(); ++unit) {
+    if (before[unit] != MUSTER_NONE) ++out.members[before[unit]].before;
+    ++(after[unit] == MUSTER_NONE ? out.unassigned : out.members[after[unit]].after);
+    if (before[unit] != after[unit]) out.moves.push_back({unit, before[unit], after[unit]});
+  }
+  return out;
+}
+
+Comparison compare_tasks(const sdk::TaskAssignment& result) {
+  const sdk::TaskView& view = result.input();
+  std::vector<std::uint32_t> before(view.task_count(), MUSTER_NONE);
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    for (const std::uint32_t task : view.active(member)) before[task] = member;
+  }
+  return with_moves(without_moves(view, view.subtopology_ids(), view.task_first()), before,
+                    result.active_member());
+}
+
+// A partition can have several members. One that loses it and one that gains it make one move.
+Comparison compare_shares(const sdk::ShareAssignment& result) {
+  const sdk::ShareView& view = result.input();
+  Comparison out = without_moves(view, view.topic_names(), view.topic_first());
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> lost, gained;  // unit and member
+  std::vector<bool> is_assigned(view.partition_count());
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    const auto before = view.current(member);
+    const auto after = result.of(member);
+    out.members[member].before = static_cast<std::int32_t>(before.size());
+    out.members[member].after = static_cast<std::int32_t>(after.size());
+    for (const std::uint32_t unit : before) {
+      if (!std::ranges::binary_search(after, unit)) lost.emplace_back(unit, member);
+    }
+    for (const std::uint32_t unit : after) {
+      is_assigned[unit] = true;
+      if (!std::ranges::binary_search(before, unit)) gained.emplace_back(unit, member);
+    }
+  }
+  out.unassigned =
+      static_cast<std::int32_t>(std::count(is_assigned.begin(), is_assigned.end(), false));
+  for (auto* list : {&lost, &gained}) {
+    std::ranges::sort(*list);
+    list->emplace_back(MUSTER_NONE, MUSTER_NONE);  // ends the merge
+  }
+  for (auto from = lost.begin(), to = gained.begin();;) {
+    const std::uint32_t unit = std::min(from->first, to->first);
+    if (unit == MUSTER_NONE) return out;
+    const auto take = [unit](auto& at) { return at->first == unit ? (at++)->second : MUSTER_NONE; };
+    out.moves.push_back({unit, take(from), take(to)});
+  }
+}
+
+}  // namespace
+
+Comparison compare(const GroupType& type, const sdk::TaskResult& result) {
+  if (type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR) return compare_tasks(result.tasks());
+  if (type.assignor_interface == MUSTER_IFACE_SHARE_ASSIGNOR) {
+    return compare_shares(result.shares());
+  }
+  const auto [view, owners] = result.partitions();
+  return with_moves(without_moves(view, view.topic_names(), view.topic_first()),
+                    {view.table()->current_owner, owners.size()}, owners);
+}
+
+}  // namespace muster::groups

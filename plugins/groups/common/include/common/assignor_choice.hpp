@@ -1,0 +1,55 @@
+// Which assignor runs for a group: the wanted one, or a fallback while that fails. [shard]
+#pragma once
+
+#include <common/draft_core.hpp>
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace muster::groups {
+
+// The candidates are the wanted assignor, the entries that follow it in the configured list, those
+// that precede it, and the type's built-in default. The group uses the first one that is loaded and
+// has not failed for this group. Valid for one callback.
+class AssignorChoice {
+ public:
+  struct Candidate {
+    std::string_view name;  // as configured
+    Provenance identity;
+    bool is_loaded = false;
+    bool wants_loads = false;
+  };
+
+  // Resets `state` if the wanted assignor is no longer the one that it describes.
+  AssignorChoice(const CallbackContext& context, const GroupSettings& settings,
+                 const DraftCore& draft, FallbackState& state);
+
+  [[nodiscard]] bool has_changed() const { return has_changed_; }
+  [[nodiscard]] const Candidate& wanted() const { return candidates_.front(); }
+  // Null if every candidate has failed.
+  [[nodiscard]] const Candidate* usable() const;
+  // Empty unless the candidate has failed.
+  [[nodiscard]] std::string_view fault_of(const Candidate& candidate) const;
+
+  void succeeded(const Provenance& assignor);
+  void failed(const Provenance& assignor, std::string_view fault);
+  // Gives the fallbacks another chance if every candidate has failed.
+  void retry_fallbacks();
+
+ private:
+  void add(std::string_view name);
+  void add_fallbacks();
+
+  const CallbackContext& context_;
+  const GroupSettings& settings_;
+  std::string_view group_;
+  FallbackState& state_;
+  std::vector<Candidate> candidates_;  // includes the fallbacks only after a failure
+  bool has_changed_ = false;
+};
+
+// The labels of the muster_assignor_* metrics.
+std::string assignor_labels(const GroupType& type, std::string_view assignor);
+
+}  // namespace muster::groups

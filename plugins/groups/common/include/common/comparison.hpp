@@ -1,0 +1,40 @@
+// How an assignor's result differs from the assignment in its input. A unit is a partition or an
+// active task, numbered as in the view. Any thread.
+#pragma once
+
+#include <common/group_settings.hpp>
+#include <muster/sdk/shard.hpp>
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace muster::groups {
+
+// It holds views into the result.
+struct Comparison {
+  // `from` and `to` are member indexes or MUSTER_NONE.
+  struct Move {
+    std::uint32_t unit;
+    std::uint32_t from;
+    std::uint32_t to;
+  };
+  struct Member {
+    std::string_view id;
+    std::string_view client_id;
+    std::int32_t before = 0;  // units
+    std::int32_t after = 0;
+  };
+
+  std::vector<Move> moves;  // ascending by unit
+  std::vector<Member> members;
+  std::int32_t unassigned = 0;
+  std::span<const muster_str> topics;         // or sub-topologies
+  std::span<const std::uint32_t> first_unit;  // by topic
+};
+
+// The result must be a successful one of an assignor of this type.
+Comparison compare(const GroupType& type, const sdk::TaskResult& result);
+
+}  // namespace muster::groups

@@ -1,0 +1,39 @@
+// Which assignor made a target, and how that is stored. Any thread.
+#pragma once
+
+#include <muster/abi/assignor.h>
+#include <muster/protocol/types.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <tuple>
+
+namespace muster::groups {
+
+// An owning copy of muster_assignor_info.
+struct Provenance {
+  std::string name;
+  std::string version;
+  std::uint64_t build = 0;
+  std::string options;
+
+  static auto fields(auto& self) {
+    return std::tie(self.name, self.version, self.build, self.options);
+  }
+  // The version does not count, so that an upgrade of Muster reassigns no group.
+  friend bool operator==(const Provenance& a, const Provenance& b) {
+    return a.name == b.name && a.build == b.build && a.options == b.options;
+  }
+};
+
+Provenance to_provenance(const muster_assignor_info& info);
+
+// Adds a tagged field to an encoded TargetAssignmentMetadata value of any group type.
+// docs/decisions/swapping-assignors.md has the format.
+void append_provenance(const Provenance& provenance, protocol::Buffer& value);
+// Returns nothing if the value has no such field. Throws Failure(MUSTER_CORRUPT) if it is
+// malformed.
+std::optional<Provenance> read_provenance(protocol::Bytes value);
+
+}  // namespace muster::groups

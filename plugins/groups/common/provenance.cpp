@@ -1,0 +1,59 @@
+#include <common/provenance.hpp>
+
+#include <muster/protocol/reader.hpp>
+#include <muster/protocol/writer.hpp>
+#include <muster/sdk/failure.hpp>
+#include <muster/sdk/types.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace muster::groups {
+namespace {
+
+constexpr std::uint32_t provenance_tag = 32700;
+// The version and the assignment epoch precede the tagged fields.
+constexpr std::size_t tag_count_offset = 6;
+
+}  // namespace
+
+Provenance to_provenance(const muster_assignor_info& info) {
+  return {std::string(sdk::to_view(info.name)), std::string(sdk::to_view(info.version)), info.build,
+          std::string(sdk::to_view(info.options))};
+}
+
+void append_provenance(const Provenance& provenance, protocol::Buffer& value) {
+  protocol::Buffer field;
+  {
+    protocol::Writer out(field);
+    out.write_string(provenance.name, true);
+    out.write_string(provenance.version, true);
+    out.write_int64(static_cast<std::int64_t>(provenance.build));
+    out.write_bytes(sdk::as_bytes(provenance.options), true);  // may be too long for a string
+    out.write_uvarint(0);                                      // tagged fields
+  }
+  ++value.at(tag_count_offset);
+  protocol::Writer out(value);
+  out.write_tag(provenance_tag, field.size());
+  out.write_raw(field);
+}
+
+std::optional<Provenance> read_provenance(protocol::Bytes value) {
+  std::optional<Provenance> out;
+  protocol::Reader in(value);
+  in.read_raw(tag_count_offset);
+  in.read_tagged_fields([&](std::uint32_t tag) {
+    if (tag != provenance_tag) return false;
+    out.emplace().name = in.read_string(true);
+    out->version = in.read_string(true);
+    out->build = static_cast<std::uint64_t>(in.read_int64());
+    out->options = sdk::as_text(in.read_bytes(true));
+    in.skip_tagged_fields();
+    return true;
+  });
+  if (!in.ok()) throw sdk::Failure(MUSTER_CORRUPT, "malformed assignor in a target assignment");
+  return out;
+}
+
+}  // namespace muster::groups
