@@ -128,7 +128,7 @@ TEST(RunningPlugin, AShardThatCannotBeOpenedRefuses) {
   EXPECT_TRUE(host.served().answers());
 }
 
-TEST(RunningPlugin, AssignThatThrowsLeavesTheGroupAsItWas) {
+TEST(RunningPlugin, AssignThatThrowsLeavesTheGroupToTheFallback) {
   Host host("assign_throws", R"(["uniform", "range"])", R"(["bad/assign_throws", "range"])");
   const Heard heard = host.join("assign_throws");
   EXPECT_EQ(heard.message.error_code, 0);
