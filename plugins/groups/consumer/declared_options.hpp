@@ -3,7 +3,7 @@
 #pragma once
 
 #include <muster/abi/partition_assignor.h>
-#include <common/group_settings.hpp
+#include <common/group_settings.hpp>
 #include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 

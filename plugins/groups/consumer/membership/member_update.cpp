@@ -83,7 +83,7 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
   draft.start_session(subject.id, move.after);
   draft.overtake_waiting(subject.id);
   // Waiting for a run that is already in flight saves a classic member a whole rejoin.
-  const bool joins_run = move.waiting.is_join && group.schedule.asked_epoch >= draft.epoch() &&
+  const bool joins_run = move.waiting.is_join && group.schedule.assignment.epoch >= draft.epoch() &&
                          group.assignment_epoch < draft.epoch() &&
                          draft.context.settings.assigns_classic_members(draft.group_id);
   if ((groups::Scheduler(draft).request() || joins_run) && wait_ms > 0) {
