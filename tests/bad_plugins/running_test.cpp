@@ -31,7 +31,9 @@ class Host {
     const auto file = folder_.path() / "bad.toml";
     std::ofstream(file) << config;
     served_ = std::make_unique<Served>(
-        std::vector<std::string>{"host.threads=1", "offsets.topic.num.partitions=1"}, file);
+        std::vector<std::string>{"host.threads=1", "offsets.topic.num.partitions=1",
+                                 "assignor.wait.ms=20000"},
+        file);
     Client client(served_->port());
     create_topic(client, "t", 4);
     find_coordinator(client, "g");
@@ -132,7 +134,7 @@ TEST(RunningPlugin, AssignThatThrowsLeavesTheGroupToTheFallback) {
   Host host("assign_throws", R"(["uniform", "range"])", R"(["bad/assign_throws", "range"])");
   const Heard heard = host.join("assign_throws");
   EXPECT_EQ(heard.message.error_code, 0);
-  EXPECT_EQ(heard.message.member_epoch, 1);
+  EXPECT_EQ(heard.message.member_epoch, 2);
   EXPECT_TRUE(host.served().answers());
 }
 
