@@ -4,6 +4,7 @@
 #include <common/metadata_hash.hpp>
 
 #include "assignment/advance.hpp"
+#include "classic/server_assignment.hpp"
 
 namespace muster::consumer {
 
@@ -16,6 +17,10 @@ void Draft::bump(std::uint64_t metadata_hash) {
 
 std::uint64_t Draft::hash_after(const SubscriptionChange& change) const {
   return groups::metadata_hash(group.subscribed_topics().after(change), context.metadata());
+}
+
+bool Draft::is_assignable() const {
+  return GroupDraft::is_assignable() && !awaits_downgrade(context, group_id, group);
 }
 
 void Draft::cancel_timers(std::string_view member) {

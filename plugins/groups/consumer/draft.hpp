@@ -39,6 +39,8 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void end_rejoin(std::string_view member);
   void answer(std::uint64_t token) override;
   [[nodiscard]] std::string_view wanted_assignor() const override;
+  // A group on its way back to client-side assignment does not swap to the default assignor first.
+  [[nodiscard]] bool is_assignable() const override;
 
  private:
   void bump_epoch() override { bump(group.metadata_hash); }

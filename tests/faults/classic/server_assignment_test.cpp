@@ -250,14 +250,15 @@ class ServerAssignment : public ::testing::Test {
     add(kind);
     add(kind);
     settle({0, 6});
-    select("uniform");
-    settle({3, 3});
+    select("range");
+    settle({3, 3}, "cause=assignor-change member=- assignor=range");
     add(kind);
     settle({2, 2, 2});
     remove_last();
     settle({3, 3});
     select(std::nullopt);
     settle({0, 6});
+    EXPECT_THAT(host->log(), ::testing::Not(HasSubstr("assignor=uniform")));
   }
 
   // Both when the option is set and at the next rebalance.
@@ -315,7 +316,7 @@ TEST_F(ServerAssignment, NewPartitionsAreAssignedWithoutALeader) {
   protocol::CreatePartitionsRequest request;
   request.topics.push_back({"t", 8, std::nullopt});
   admin->ask<protocol::CreatePartitionsResponse>(request, 2);
-  settle({8});
+  settle({8}, "cause=metadata");
 }
 
 TEST_F(ServerAssignment, RestartsFollowTheOptionsAndOtherwiseMoveNothing) {
@@ -386,10 +387,12 @@ TEST_F(ServerAssignment, DescribeGroupsShowsTheMembersAndTheAssignor) {
   add();
   add();
   settle({3, 3});
+  select("range");
+  settle({3, 3}, "assignor=range");
   const auto described = describe(6);
   const auto& group = described.message.groups.at(0);
   EXPECT_EQ(group.protocol_type, "consumer");
-  EXPECT_EQ(group.protocol_data, "uniform");
+  EXPECT_EQ(group.protocol_data, "range");
   ASSERT_EQ(group.members.size(), 2U);
   for (const auto& shown : group.members) {
     const auto member = std::ranges::find(members, shown.member_id, &ClassicMember::id);

@@ -36,8 +36,8 @@ bool is_upgrade_due(const Context& context, std::string_view id, std::string_vie
 // A rebalancing classic group is left to its leader's SyncGroup.
 bool is_conversion_due(const Context& context, std::string_view id) {
   const Group* group = context.state.find(id);
-  if (group == nullptr) return is_upgrade_due(context, id, "Stable");
-  return may_downgrade(context, *group, {}) && !context.settings.assigns_classic_members(id);
+  return group == nullptr ? is_upgrade_due(context, id, "Stable")
+                          : awaits_downgrade(context, id, *group);
 }
 
 // A classic group has one generation, so a downgrade would fence a member at an older epoch.
@@ -58,6 +58,7 @@ bool try_upgrade(const Context& context, std::string_view id, const SyncRequest*
   Draft draft(context, id, (*upgraded)->group);
   draft.records.remove_classic_group();
   draft.records.whole_group(draft.group);
+  draft.explain(Cause::assignor_change);
   draft.bump(draft.hash_after({}));
   context.rebalances.add(1);
   keep_target_current(draft);
@@ -134,6 +135,10 @@ bool on_leader_sync(const Context& context, const sdk::Request& request, const S
   return true;
 }
 
+bool awaits_downgrade(const Context& context, std::string_view group_id, const Group& group) {
+  return may_downgrade(context, group, {}) && !context.settings.assigns_classic_members(group_id);
+}
+
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
   if (!draft.context.settings.assigns_classic_members(draft.group_id)) return false;
   // A classic member that joined beside KIP-848 members was admitted whatever its assignor.
@@ -162,6 +167,7 @@ void keep_target_current(Draft& draft) {
   // A draft that has bumped the epoch has a current hash already.
   if (std::exchange(draft.notes.refresh_wanted, false) && draft.epoch() == draft.group.epoch) {
     if (const std::uint64_t hash = draft.hash_after({}); hash != draft.metadata_hash()) {
+      draft.explain(Cause::metadata);
       draft.bump(hash);
       context.rebalances.add(1);
     }
@@ -177,7 +183,7 @@ void describe_as_classic(const Context& context, const sdk::Request& request,
   const Group* group = context.state.find(id);
   const sdk::Principal who{request.principal(), request.client_host()};
   if (group == nullptr || (group->classic_members() == 0 && !group->members().empty()) ||
-      !(context.settings.assigns_classic_members(id) || is_conversion_due(context, id)) ||
+      !(context.settings.assigns_classic_members(id) || awaits_downgrade(context, id, *group)) ||
       !context.host.allowed(who, sdk::Operation::describe, sdk::Resource::group, id)) {
     return decision.hand_on();
   }
@@ -186,8 +192,9 @@ void describe_as_classic(const Context& context, const sdk::Request& request,
   out.group_id = id;
   out.group_state = classic_state_of(*group);
   out.protocol_type = consumer_protocol_type;
-  if (!group->members().empty())
-    out.protocol_data = groups::short_name(preferred_assignor(context.settings, *group));
+  if (!group->members().empty()) {
+    out.protocol_data = group->described_assignor(wanted_assignor(context.settings, id, *group));
+  }
   std::deque<protocol::Buffer> buffers;
   describe_members(context, *group, buffers, out);
   if (message.include_authorized_operations) {
