@@ -52,7 +52,7 @@ struct IsolatedAssignor {
     const ProcessSettings& settings, const muster_export& exported, const muster_host& host,
     const muster_options& options);
 
-// A child is started as `EXECUTABLE --isolated-child NAME`, and main then calls run_isolated_child.
+// A child is started as `EXECUTABLE --isolated-child NAME`, and then calls run_isolated_child.
 inline constexpr const char* isolated_child_flag = "--isolated-child";
 using LoadLibrary =
     std::expected<const muster_plugin*, std::string> (*)(const std::filesystem::path& file);

@@ -131,8 +131,10 @@ void ResultWriter::add(std::uint32_t role, std::uint32_t first, std::uint32_t co
                        const std::uint32_t* members) {
   if (first > total_ || count > total_ - first) {
     // `members` may be shorter than `count`. The host's sink refuses this range as well.
-    begin_call(role, MUSTER_NONE);
-    return;
+    static constexpr std::uint32_t any_member = 0;
+    first = total_;
+    count = 1;
+    members = &any_member;
   }
   while (count != 0) {
     const bool continues = size_ != 0 && size_ < words_.size() && words_[call_] == role &&
