@@ -20,6 +20,7 @@ namespace muster::host::isolation {
 inline constexpr int command_fd = 3;     // commands, and service calls made by a callback
 inline constexpr int background_fd = 4;  // service calls made by the plugin's own threads
 inline constexpr int view_fd = 5;        // shared memory for the view
+inline constexpr int library_fd = 6;     // only if the library is a memory file
 
 enum class Kind : std::uint32_t {
   // Commands of the host. The child ends each with `done`.

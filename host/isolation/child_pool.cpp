@@ -15,6 +15,10 @@ constexpr std::chrono::milliseconds wait_for_busy_child{10};
 // How long spare children, and the fault counts of groups, are kept without use.
 constexpr std::chrono::seconds retention{60};
 
+Fault host_failure(const std::exception& error) {
+  return {process_unavailable, std::string("cannot run the assignor process: ") + error.what()};
+}
+
 }  // namespace
 
 void BackOff::record(const Fault& fault, SteadyClock::time_point now) {
@@ -29,9 +33,10 @@ std::optional<Fault> BackOff::refusal(SteadyClock::time_point now) const {
 }
 
 std::expected<void, Fault> ChildPool::open() {
-  const CallResult result =
-      run([](SupervisedChild&) { return Completion{}; }, spec_.settings.start_deadline);
-  if (!result) return std::unexpected(result.error());
+  // The child enforces the start deadline itself, and names it in the fault.
+  auto child = acquire(2 * spec_.settings.start_deadline);
+  if (!child) return std::unexpected(child.error());
+  release(std::move(*child));
   return {};
 }
 
@@ -58,77 +63,87 @@ CallResult ChildPool::run_for(const std::string& group, const Call& call) {
   return result;
 }
 
-CallResult ChildPool::run(const Call& call) { return run(call, spec_.settings.deadline); }
-
-CallResult ChildPool::run(const Call& call, std::chrono::milliseconds start_limit) {
-  auto acquired = acquire();
+CallResult ChildPool::run(const Call& call) {
+  auto acquired = acquire(spec_.settings.deadline);
   if (!acquired) return std::unexpected(acquired.error());
   Child child = std::move(*acquired);
+  CallResult result;
   try {
-    const auto ready = start(child, start_limit);
-    CallResult result = ready ? call(*child) : std::unexpected(ready.error());
-    if (ready && !result) {
-      child.reset();
-    } else if (ready && child->is_bloated()) {
-      warn("the assignor process is replaced because it retains much of its memory limit");
-      child.reset();
-    }
-    release(std::move(child));
-    return result;
+    result = call(*child);
   } catch (const std::exception& error) {
-    release(nullptr);
-    return std::unexpected(Fault{process_unavailable,
-                                 std::string("cannot run the assignor process: ") + error.what()});
+    result = std::unexpected(host_failure(error));
   }
+  const bool bloated = result && child->is_bloated();
+  if (bloated) warn("the assignor process is replaced because it retains much of its memory limit");
+  if (!result || bloated) child.reset();
+  release(std::move(child));
+  return result;
 }
 
-std::expected<ChildPool::Child, Fault> ChildPool::acquire() {
+std::expected<ChildPool::Child, Fault> ChildPool::acquire(std::chrono::milliseconds limit) {
+  const auto until = SteadyClock::now() + limit;
+  const auto ready = [&] { return !idle_.empty() && idle_.back().child->started(); };
+  const auto ready_or_none_busy = [&] { return ready() || busy_ == 0; };
   std::unique_lock lock(mutex_);
-  released_.wait_for(lock, wait_for_busy_child, [&] { return !idle_.empty() || busy_ == 0; });
+  released_.wait_for(lock, wait_for_busy_child, ready_or_none_busy);
   drop_ended();
-  Child child;
-  if (!idle_.empty()) {
-    child = std::move(idle_.back().child);
-    idle_.pop_back();
-  } else if (auto refusal = starts_.refusal(SteadyClock::now())) {
-    return std::unexpected(*refusal);
+  while (!ready()) {
+    if (const auto fault = advance_start(lock)) {
+      // Some plugins can only have one instance, because `create` takes a lock or a port.
+      released_.wait_until(lock, until, ready_or_none_busy);
+      if (!ready()) return std::unexpected(*fault);
+    } else if (!ready() && SteadyClock::now() >= until) {
+      return std::unexpected(Fault{process_unavailable, "the assignor process is still starting"});
+    }
   }
   ++busy_;
-  return child;
+  return take_idle();
 }
 
-std::expected<void, Fault> ChildPool::start(Child& child, std::chrono::milliseconds limit) {
-  if (!child) {
-    child = std::make_unique<SupervisedChild>(spec_, [weak = weak_from_this()] {
-      if (const auto pool = weak.lock()) pool->tick();
-    });
+std::optional<Fault> ChildPool::advance_start(std::unique_lock<std::mutex>& lock) {
+  Child child = take_idle();
+  if (auto refusal = starts_.refusal(SteadyClock::now()); refusal && !child) return refusal;
+  lock.unlock();
+  std::optional<CallResult> waited;
+  try {
+    if (!child) {
+      child = std::make_unique<SupervisedChild>(spec_, [weak = weak_from_this()] {
+        if (const auto pool = weak.lock()) pool->tick();
+      });
+    }
+    waited = child->await_start(wait_for_busy_child);
+  } catch (const std::exception& error) {
+    waited = std::unexpected(host_failure(error));
   }
-  if (child->started()) return {};
-  const auto waited = child->await_start(limit);
+  lock.lock();
   if (!waited) {
-    return std::unexpected(Fault{process_unavailable, "the assignor process is still starting"});
+    idle_.insert(idle_.begin(), {std::move(child), SteadyClock::now()});
+    return std::nullopt;
   }
   const CallResult& created = *waited;
-  const std::lock_guard lock(mutex_);
   if (created && created->code == MUSTER_OK) {
     starts_ = {};
-    return {};
+    idle_.push_back({std::move(child), SteadyClock::now()});
+    return std::nullopt;
   }
-  child.reset();
   Fault fault{process_unavailable, created ? created->text : created.error().text};
   if (fault.text.empty()) fault.text = "the plugin gave no error message";
   starts_.record(fault, SteadyClock::now());
-  return std::unexpected(fault);
+  return fault;
+}
+
+ChildPool::Child ChildPool::take_idle() {
+  if (idle_.empty()) return nullptr;
+  Child child = std::move(idle_.back().child);
+  idle_.pop_back();
+  return child;
 }
 
 void ChildPool::release(Child child) {
   const std::lock_guard lock(mutex_);
-  if (child) {
-    const auto place = child->started() ? idle_.end() : idle_.begin();
-    idle_.insert(place, {std::move(child), SteadyClock::now()});
-  }
+  if (child) idle_.push_back({std::move(child), SteadyClock::now()});
   --busy_;
-  released_.notify_one();
+  released_.notify_all();
 }
 
 void ChildPool::tick() {

@@ -41,7 +41,7 @@ class ChildPool : public std::enable_shared_from_this<ChildPool> {
   void close();
 
   CallResult run(const Call& call);
-  // The same, subject to the group's back-off.
+  // The same, subject to the back-off of `group`, which is any key that identifies one.
   CallResult run_for(const std::string& group, const Call& call);
 
  private:
@@ -52,11 +52,11 @@ class ChildPool : public std::enable_shared_from_this<ChildPool> {
     SteadyClock::time_point since;
   };
 
-  CallResult run(const Call& call, std::chrono::milliseconds start_limit);
-  // Returns null if the caller has to start a child.
-  std::expected<Child, Fault> acquire();
-  // Resets `child` unless it has started or may still do so.
-  std::expected<void, Fault> start(Child& child, std::chrono::milliseconds limit);
+  // Returns a started child: a new one or a released one, whichever is ready first.
+  std::expected<Child, Fault> acquire(std::chrono::milliseconds limit);
+  // Briefly serves a starting child, which it spawns if none is idle, and leaves it in idle_.
+  std::optional<Fault> advance_start(std::unique_lock<std::mutex>& lock);
+  Child take_idle();
   void release(Child child);
   void tick();
   void drop_ended();
@@ -65,7 +65,7 @@ class ChildPool : public std::enable_shared_from_this<ChildPool> {
   ChildSpec spec_;
   std::condition_variable released_;
   std::mutex mutex_;             // Guards the members below.
-  std::vector<IdleChild> idle_;  // the next to be used is last
+  std::vector<IdleChild> idle_;  // starting children first, the next to be used last
   int busy_ = 0;
   BackOff starts_;
   std::map<std::string, BackOff> groups_;

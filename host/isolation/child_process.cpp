@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cinttypes>
 #include <csignal>
@@ -29,11 +30,11 @@ std::string end_text(const siginfo_t& info) {
 }  // namespace
 
 void ChildProcess::spawn(const std::filesystem::path& executable, const std::string& name,
-                         const std::array<int, 3>& fds) {
+                         const std::vector<int>& fds) {
   // The copies lie above the targets, so that no dup2 overwrites the source of the next.
-  std::array<Fd, 3> copies;
+  std::vector<Fd> copies(fds.size());
   for (std::size_t i = 0; i < fds.size(); ++i) {
-    copies[i] = Fd(checked(::fcntl(fds[i], F_DUPFD_CLOEXEC, view_fd + 1), "fcntl"));
+    copies[i] = Fd(checked(::fcntl(fds[i], F_DUPFD_CLOEXEC, library_fd + 1), "fcntl"));
   }
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);

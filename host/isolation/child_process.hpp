@@ -5,10 +5,10 @@
 
 #include <sys/types.h>
 
-#include <array>
 #include <filesystem>
 #include <mutex>
 #include <optional>
+#include <vector>
 
 namespace muster::host::isolation {
 
@@ -23,10 +23,10 @@ struct Fault {
 // After `spawn`, any thread may use it. The first cause of the process's end is the one reported.
 class ChildProcess {
  public:
-  // `fds` become command_fd, background_fd and view_fd. The kernel kills the child when the calling
+  // `fds` become command_fd and those that follow it. The kernel kills the child when the calling
   // thread ends, so that thread also calls `reap`. Throws std::system_error.
   void spawn(const std::filesystem::path& executable, const std::string& name,
-             const std::array<int, 3>& fds);
+             const std::vector<int>& fds);
   // Waits as `await_end` does, and releases the process id.
   void reap();
 

@@ -17,6 +17,17 @@ struct Proxy {
     if (pool) pool->close();
   }
 
+  // The key includes the group's options, so that correcting one ends the back-off.
+  [[nodiscard]] std::string back_off_key(std::string_view group) const {
+    std::string key = encode(group);
+    for (const std::int32_t handle : option_handles) {
+      put(key, options->string(options->self, handle, to_abi(group)));
+    }
+    return key;
+  }
+
+  const muster_options* options = nullptr;
+  std::vector<std::int32_t> option_handles;
   std::shared_ptr<ChildPool> pool;
   std::optional<AssignorTable> table;
 };
@@ -37,7 +48,8 @@ muster_code proxy_assign(void* self, const View* view, const Sink* out,
                          const muster_error_sink* error) {
   ResultReader results(*out);
   const auto call = [&](SupervisedChild& child) { return child.assign(view, results); };
-  return report(static_cast<Proxy*>(self)->pool->run_for(group_of(*view), call), error);
+  const Proxy& proxy = *static_cast<Proxy*>(self);
+  return report(proxy.pool->run_for(proxy.back_off_key(group_of(*view)), call), error);
 }
 
 // A group's back-off must not keep the operator from correcting its options.
@@ -105,6 +117,11 @@ std::expected<IsolatedAssignor, std::string> create_isolated(const ProcessSettin
   const void* const table = isolation::make_proxy_table(proxy->table, exported.interface_id,
                                                         isolation::capabilities_of(exported));
   if (table == nullptr) return std::unexpected("only assignors can run in a separate process");
+  proxy->options = &options;
+  for (const muster_option& option : std::span(exported.options, exported.option_count)) {
+    const std::int32_t handle = options.find(options.self, to_abi(std::string_view(option.name)));
+    if (handle >= 0 && option.scope == MUSTER_OPTION_GROUP) proxy->option_handles.push_back(handle);
+  }
   proxy->pool = std::make_shared<isolation::ChildPool>(
       isolation::ChildSpec{settings, exported.interface_id, exported.name, &host, &options});
   if (const auto opened = proxy->pool->open(); !opened) return std::unexpected(opened.error().text);

@@ -20,7 +20,7 @@ namespace muster::host {
 struct ProcessSettings {
   // The default is the running binary, even after it was replaced on disk.
   std::filesystem::path executable = "/proc/self/exe";
-  // Every new child loads this file. A path under /proc/self/ refers to the host's process.
+  // Every new child loads this file. For /proc/self/fd/N, it inherits that descriptor.
   std::filesystem::path library;
   // Held as long as the assignor: the owner of the library's copy, or of the options table.
   std::shared_ptr<const void> keep_alive;

@@ -6,9 +6,7 @@
 #include "runtime/bytes.hpp"
 
 #include <sys/socket.h>
-#include <unistd.h>
 
-#include <algorithm>
 #include <atomic>
 #include <bit>
 #include <cstdlib>
@@ -27,12 +25,6 @@ std::pair<Fd, Fd> socket_pair() {
   std::array<int, 2> ends{};
   checked(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), "socketpair");
   return {Fd(ends[0]), Fd(ends[1])};
-}
-
-std::string path_for_child(const std::string& path) {
-  constexpr std::string_view self = "/proc/self/";
-  if (!path.starts_with(self)) return path;
-  return "/proc/" + std::to_string(::getpid()) + "/" + path.substr(self.size());
 }
 
 Fault missed_deadline(const std::string& verb, std::chrono::milliseconds deadline) {
@@ -127,7 +119,13 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on
   commands_ = Channel(std::move(commands));
   supervisor_ = std::make_shared<Supervisor>(spec, std::move(background));
 
-  std::string first = encode(path_for_child(settings_.library));
+  std::vector fds{child_commands.get(), child_background.get(), view_.fd()};
+  std::string library = settings_.library;
+  if (const std::string own_files = "/proc/self/fd/"; library.starts_with(own_files)) {
+    fds.push_back(std::stoi(settings_.library.filename()));
+    library = own_files + std::to_string(library_fd);
+  }
+  std::string first = encode(library);
   if (spec.host != nullptr) {
     first += encode(spec.interface_id, spec.name, spec.host->version, offered_services(*spec.host));
   }
@@ -137,7 +135,6 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on
 
   std::promise<void> spawned;
   std::future<void> outcome = spawned.get_future();
-  const std::array fds{child_commands.get(), child_background.get(), view_.fd()};
   std::thread([&spec, fds, supervisor = supervisor_, spawned = std::move(spawned),
                on_tick = std::move(on_tick)]() mutable {
     try {
@@ -157,9 +154,9 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on
 SupervisedChild::~SupervisedChild() { supervisor_->disconnect(); }
 
 std::optional<CallResult> SupervisedChild::await_start(std::chrono::milliseconds limit) {
-  limit = std::min(limit, settings_.start_deadline - start_waited_);
-  start_waited_ += limit;
-  auto result = await_done(SteadyClock::now() + limit, nullptr);
+  const auto begin = SteadyClock::now();
+  auto result = await_done(begin + limit, nullptr);
+  start_waited_ += SteadyClock::now() - begin;
   if (!result && start_waited_ >= settings_.start_deadline) {
     return std::unexpected(
         supervisor_->process().kill(missed_deadline("start", settings_.start_deadline)));

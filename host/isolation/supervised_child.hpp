@@ -64,7 +64,7 @@ class SupervisedChild {
   SharedView view_;
   std::uintptr_t view_address_ = 0;  // in the child
   std::shared_ptr<Supervisor> supervisor_;
-  std::chrono::milliseconds start_waited_{0};
+  SteadyClock::duration start_waited_{0};
   bool started_ = false;
   std::int64_t initial_memory_bytes_ = 0;
 };
