@@ -102,8 +102,8 @@ class Swapping : public ::testing::TestWithParam<std::string> {
     });
   }
   double metric(const std::string& name) {
-    return host->metric("muster_assignor_" + name + "_total{type=\"" + type +
-                        "\",assignor=\"scripted\"}");
+    return host->metric("muster_assignor_" + name + "_total{assignor=\"scripted\",type=\"" + type +
+                        "\"}");
   }
 
   struct Described {
