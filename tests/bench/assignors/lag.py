@@ -40,6 +40,7 @@ class Group:
         self.positions = [0] * PARTITIONS
         self.owners: dict[int, int] = {}
         self.moves = 0
+        self.last_lag = 0
         self.worst_lag = 0
 
     def skew_when_balanced(self) -> None:
@@ -72,7 +73,8 @@ class Group:
             for owned in consumer.assignment():
                 self.moves += self.owners.get(owned.partition) != index
                 self.owners[owned.partition] = index
-        self.worst_lag = max(self.worst_lag, self.lag())
+        self.last_lag = self.lag()
+        self.worst_lag = max(self.worst_lag, self.last_lag)
 
     def lag(self) -> int:
         """Returns the unprocessed records of the consumer that is furthest behind."""
@@ -103,7 +105,7 @@ def main(bootstrap: str, seconds: int) -> None:
             group.produce()
         time.sleep(max(0, start + tick / TICKS_PER_SECOND - time.monotonic()))
         if tick % (10 * TICKS_PER_SECOND) == 0:
-            cells = (f"{g.name}: lag {g.lag():5}, moves {g.moves:2}" for g in groups)
+            cells = (f"{g.name}: lag {g.last_lag:5}, moves {g.moves:2}" for g in groups)
             print(f"{tick // TICKS_PER_SECOND:3} s", *cells, sep="   ", flush=True)
     for group in groups:
         print(f"{group.name}: worst lag {group.worst_lag} records, {group.moves} moves")
