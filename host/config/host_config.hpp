@@ -70,7 +70,7 @@ enum class Isolation { none, process };
 
 // The keys of a [[plugin]] that say how its assignors run.
 struct AssignorSettings {
-  std::optional<Isolation> isolation;  // default: none for built-in plugins, otherwise process
+  std::optional<Isolation> isolation;  // the default depends on the plugin
   std::int64_t deadline_ms = 0;        // 0: host.assignor_deadline_ms
   std::int64_t memory_mb = 1024;
 

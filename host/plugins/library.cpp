@@ -93,11 +93,13 @@ Result<const muster_plugin*> load_descriptor(const std::filesystem::path& file) 
 
 // Backtraces, dladdr, sanitizers and debuggers all read the name in the loader's list. The former
 // name is not freed, because another thread may be reading it.
-void rename_mapping(const PrivateCopy& copy) {
-  void* handle = ::dlopen(copy.path().c_str(), RTLD_NOW | RTLD_NOLOAD);
+void rename_mapping(const std::filesystem::path& copy) {
+  const std::filesystem::path original = original_of(copy);
+  if (original.empty()) return;
+  void* handle = ::dlopen(copy.c_str(), RTLD_NOW | RTLD_NOLOAD);
   link_map* entry = nullptr;
   if (handle == nullptr || ::dlinfo(handle, RTLD_DI_LINKMAP, &entry) != 0) return;
-  if (char* name = ::strdup(copy.original().c_str())) entry->l_name = name;
+  if (char* name = ::strdup(original.c_str())) entry->l_name = name;
 }
 
 }  // namespace
@@ -105,6 +107,7 @@ void rename_mapping(const PrivateCopy& copy) {
 std::expected<Library, std::string> Library::load(const std::filesystem::path& file) {
   const auto descriptor = load_descriptor(file);
   if (!descriptor) return std::unexpected(file.string() + ": " + descriptor.error());
+  rename_mapping(file);
   return Library(file, *descriptor);
 }
 
@@ -116,7 +119,6 @@ std::expected<Library, std::string> Library::load(const PrivateCopy& copy) {
   if (known == nullptr) {
     const auto library = load(copy.path());
     if (!library) return std::unexpected(copy.naming_original(library.error()));
-    rename_mapping(copy);
     known = &library->descriptor();
   }
   return Library(copy.original(), known);

@@ -89,22 +89,44 @@ std::expected<std::shared_ptr<const PrivateCopy>, std::string> PrivateCopy::of(
   copy->hash_ = *hash;
   try {
     copy->store(image);
-    if (const auto levels = parent_levels_used(image)) copy->mirror(*levels);
   } catch (const std::system_error& error) {
     return std::unexpected(original.string() + ": cannot make a private copy: " + error.what());
+  }
+  const auto levels = parent_levels_used(image);
+  if (!levels) return copy;
+  // Without a mirror, only a library that really has a dependency in $ORIGIN fails to load.
+  std::error_code ignored;
+  for (const fs::path& folder : {fs::temp_directory_path(ignored), fs::path("/dev/shm")}) {
+    if (folder.empty()) continue;
+    try {
+      copy->mirror(folder, *levels);
+      break;
+    } catch (const std::system_error& error) {
+      copy->remove_mirror();
+      copy->mirror_error_ = error.what();
+    }
   }
   return copy;
 }
 
 PrivateCopy::~PrivateCopy() {
-  std::error_code ignored;
-  if (is_mirrored()) fs::remove_all(mirror_, ignored);  // does not follow the links
-  if (mirror_lock_ >= 0) ::close(mirror_lock_);
+  remove_mirror();
   if (file_ >= 0) ::close(file_);
 }
 
+void PrivateCopy::remove_mirror() {
+  std::error_code ignored;
+  if (is_mirrored()) fs::remove_all(mirror_, ignored);  // does not follow the links
+  if (mirror_lock_ >= 0) ::close(std::exchange(mirror_lock_, -1));
+  mirror_.clear();
+}
+
 void PrivateCopy::store(const std::string& image) {
-  file_ = ::memfd_create(original_.filename().c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING);
+  // The name tells children where the original is.
+  constexpr std::size_t longest_name = 249;
+  const std::string name =
+      original_.string().size() <= longest_name ? original_.string() : "plugin";
+  file_ = ::memfd_create(name.c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING);
   if (file_ < 0) throw_errno("memfd_create");
   for (std::size_t at = 0; at < image.size();) {
     const ssize_t written = ::write(file_, &image[at], image.size() - at);
@@ -116,18 +138,18 @@ void PrivateCopy::store(const std::string& image) {
   path_ = unique_path_of(file_);
 }
 
-void PrivateCopy::mirror(int parent_levels) {
-  std::string root = (fs::absolute(fs::temp_directory_path()) / "muster-plugin-XXXXXX").string();
-  if (::mkdtemp(root.data()) == nullptr) throw_errno("cannot create " + root + " (set TMPDIR)");
+void PrivateCopy::mirror(const fs::path& folder, int parent_levels) {
+  std::string root = (fs::absolute(folder) / "muster-plugin-XXXXXX").string();
+  if (::mkdtemp(root.data()) == nullptr) throw_errno("cannot create " + root);
   mirror_ = root;
   // systemd-tmpfiles leaves a locked directory alone.
   mirror_lock_ = ::open(root.c_str(), O_RDONLY | O_CLOEXEC);
   if (mirror_lock_ >= 0) (void)::flock(mirror_lock_, LOCK_EX | LOCK_NB);
 
   fs::path real = fs::canonical(fs::absolute(original_).parent_path()) / original_.filename();
-  path_ = mirror_ / real.relative_path();
-  fs::create_directories(path_.parent_path());
-  fs::create_symlink(fs::canonical("/proc/self") / "fd" / std::to_string(file_), path_);
+  const fs::path link = mirror_ / real.relative_path();
+  fs::create_directories(link.parent_path());
+  fs::create_symlink(fs::canonical("/proc/self") / "fd" / std::to_string(file_), link);
   for (int level = 0; level <= parent_levels && real.has_relative_path(); ++level) {
     for (const auto& entry : fs::directory_iterator(
              real.parent_path(), fs::directory_options::skip_permission_denied)) {
@@ -136,10 +158,25 @@ void PrivateCopy::mirror(int parent_levels) {
     }
     real = real.parent_path();
   }
+  path_ = link;
 }
 
 std::string PrivateCopy::naming_original(std::string message) const {
+  if (!is_mirrored() && !mirror_error_.empty()) {
+    message += "; $ORIGIN needs a writable TMPDIR: " + mirror_error_;
+  }
   return replace_path(std::move(message), path_.string(), original_.string());
+}
+
+fs::path original_of(const fs::path& path) {
+  constexpr std::string_view before = "/memfd:";
+  constexpr std::string_view after = " (deleted)";
+  std::error_code ignored;
+  std::string target = fs::read_symlink(path, ignored).string();
+  if (target.starts_with("/proc/")) target = fs::read_symlink(target, ignored).string();
+  if (!target.starts_with(before) || !target.ends_with(after)) return {};
+  const fs::path name = target.substr(before.size(), target.size() - before.size() - after.size());
+  return name.has_parent_path() ? name : fs::path();
 }
 
 std::string replace_path(std::string text, const std::string& from, const std::string& to) {

@@ -28,22 +28,29 @@ class PrivateCopy {
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
   // Whether the library may need `path` after it is mapped.
   [[nodiscard]] bool is_mirrored() const { return !mirror_.empty(); }
-  // Returns `message` with the original's path in place of the copy's.
+  // Returns `message` with the original's path in place of the copy's, and with the reason why a
+  // mirror is missing.
   [[nodiscard]] std::string naming_original(std::string message) const;
 
  private:
   PrivateCopy() = default;
-  // Both throw std::system_error.
+  // The first two throw std::system_error.
   void store(const std::string& image);
-  void mirror(int parent_levels);
+  void mirror(const std::filesystem::path& folder, int parent_levels);
+  void remove_mirror();
 
   std::filesystem::path original_;
   std::filesystem::path path_;
   std::filesystem::path mirror_;
+  std::string mirror_error_;
   std::uint64_t hash_ = 0;
   int file_ = -1;
   int mirror_lock_ = -1;
 };
+
+// For a child process: the original of the private copy at `path`, or an empty path if it is
+// unknown.
+[[nodiscard]] std::filesystem::path original_of(const std::filesystem::path& path);
 
 // Returns `text` with `to` in place of each `from`.
 [[nodiscard]] std::string replace_path(std::string text, const std::string& from,

@@ -138,8 +138,11 @@ class RegistryLoader {
       return std::unexpected(
           "isolation, deadline_ms and memory_mb apply only to assignors, and it exports none");
     }
+    // An assignor may share state with the other exports of its library, which run in the host.
+    const bool by_default =
+        !status.built_in() && std::ranges::all_of(manifest.exports, is_assignor);
     status.isolated =
-        environment_.can_isolate && (chosen ? chosen == Isolation::process : !status.built_in());
+        environment_.can_isolate && (chosen ? chosen == Isolation::process : by_default);
     return {};
   }
 

@@ -131,7 +131,13 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
     if (!former) {
       add("added", *assignor, assignor->isolated ? " (isolated)" : "");
     } else if (former != assignor) {
-      add("replaced", *assignor, " (" + std::string(difference(*former, *assignor)) + " changed)");
+      std::string detail = " (" + std::string(difference(*former, *assignor)) + " changed)";
+      if (former->build == assignor->build &&
+          former->plugin.status.content_hash != assignor->plugin.status.content_hash) {
+        detail +=
+            "; a new build of a built-in assignor reassigns no group: use `muster group rebalance`";
+      }
+      add("replaced", *assignor, detail);
     }
   }
   for (const auto& assignor : before) {

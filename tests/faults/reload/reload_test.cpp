@@ -159,6 +159,7 @@ TEST_P(ReloadWithIsolation, LibraryFindsDependenciesRelativeToItself) {
   install(3);
   start(listed + mine());
   expect_run("g", "build 3, plain");
+  EXPECT_THAT(host->log(), HasSubstr("mine: " + library.string())) << "what dladdr returned";
   host.reset();
   EXPECT_TRUE(fs::exists(dependency));
 }

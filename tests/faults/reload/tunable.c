@@ -11,6 +11,7 @@ int tunable_number(void) { return 3; }
 #define FIXTURE_NAME "tunable"
 #include "../../bad_plugins/fixture.h"
 
+#include <dlfcn.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,6 +32,12 @@ static void* create(const muster_host* host, const muster_options* options,
   if (self == NULL) return NULL;
   self->log = host->get_service(host->self, fixture_str(MUSTER_SERVICE_LOG));
   self->options = options;
+#if BUILD > 1
+  Dl_info own;
+  if (dladdr(&fixture_object, &own) != 0) {
+    self->log->write(self->log->self, MUSTER_LOG_INFO, fixture_str(own.dli_fname));
+  }
+#endif
   return self;
 }
 
