@@ -102,9 +102,15 @@ class CommandLoop {
       }
       table_ = table_of(exported).value();
       const ChildServices services = connect_services(commands_, from_abi(host_version), offered);
-      self_ = std::visit(
-          [&](const auto& table) { return table.create(services.host, services.options, error_); },
-          table_);
+      try {
+        self_ = std::visit(
+            [&](const auto& table) {
+              return table.create(services.host, services.options, error_);
+            },
+            table_);
+      } catch (const std::exception& error) {
+        return refuse(std::string("create threw an exception: ") + error.what());
+      }
       return self_ == nullptr ? MUSTER_INTERNAL : MUSTER_OK;
     }
     return refuse("the library no longer exports this assignor");
