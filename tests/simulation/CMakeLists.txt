@@ -15,7 +15,8 @@ add_executable(simulation_test
   classic_assignor.cpp classic_member.cpp classic_member_answers.cpp consumer_member.cpp
   consumer_member_answers.cpp main.cpp member.cpp offset_ledger.cpp simulation_test.cpp streams_app.cpp
   streams_checks.cpp streams_member.cpp streams_member_answers.cpp waiting_test.cpp world.cpp world_checks.cpp
-  world_happenings.cpp world_streams.cpp share/queue_model.cpp share/share_member.cpp share/share_world.cpp)
+  world_assignors.cpp world_happenings.cpp world_streams.cpp
+  share/queue_model.cpp share/share_member.cpp share/share_world.cpp)
 target_link_libraries(simulation_test PRIVATE
   muster_simulated_host share_fake_broker muster_warnings "${RE2_LIBRARY}" GTest::gtest)
 gtest_discover_tests(simulation_test PROPERTIES LABELS simulation)

@@ -17,6 +17,7 @@ class FaultyAssignor {
   FaultyAssignor& operator=(const FaultyAssignor&) = delete;
 
   const muster_partition_assignor_v1* table() const { return &table_; }
+  void set_flags(uint32_t flags) { table_.flags = flags; }
 
   std::function<AssignorFault()> next_fault = [] { return AssignorFault::none; };
 

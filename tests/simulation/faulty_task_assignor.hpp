@@ -14,6 +14,7 @@ class FaultyTaskAssignor {
   FaultyTaskAssignor& operator=(const FaultyTaskAssignor&) = delete;
 
   const muster_task_assignor_v1* table() const { return &table_; }
+  void set_flags(uint32_t flags) { table_.flags = flags; }
 
   std::function<AssignorFault()> next_fault = [] { return AssignorFault::none; };
 

@@ -5,6 +5,7 @@
 
 #include <muster/abi/share_assignor.h>
 
+#include <ranges>
 #include <stdexcept>
 
 #include "plugin_files.hpp"
@@ -209,6 +210,7 @@ void SimHost::create_assignor(const Table* table, const std::string& name, const
   auto& wrapped = into[name];
   wrapped = std::make_unique<Wrapped>(*table, create(table, options_->table_for(name)));
   assignor_set_.add(interface, name, wrapped->table(), wrapped.get());
+  builds_[name] = assignor_set_.find(interface, name);
 }
 
 void SimHost::create_assignors() {
@@ -224,6 +226,18 @@ void SimHost::create_assignors() {
       static_cast<const muster_share_assignor_v1*>(built_plugin("share-simple").table);
   assignor_set_.add(MUSTER_IFACE_SHARE_ASSIGNOR, "simple", simple,
                     create(simple, options_->table_for("share-simple")));
+  builds_["simple"] = assignor_set_.find(MUSTER_IFACE_SHARE_ASSIGNOR, "simple");
+  assignor_set_.set_reassignments_per_second(2);
+}
+
+void SimHost::replace_assignor(const std::string& name) {
+  auto next = std::make_shared<host::Assignor>(*builds_.at(name));
+  next->version = std::to_string(++next->build);
+  trace.add(name + " is replaced by build " + next->version);
+  builds_[name] = std::move(next);
+  const auto all = builds_ | std::views::values;
+  assignor_set_.replace({all.begin(), all.end()});
+  space_->reconfigured({});
 }
 
 void SimHost::create_protocols() {

@@ -56,7 +56,11 @@ class SimHost {
   FaultyAssignor& assignor(const std::string& name) { return *assignors_.at(name); }
   FaultyTaskAssignor& task_assignor(const std::string& name) { return *task_assignors_.at(name); }
   const host::Options& options() const { return *options_; }
-  host::AssignorSet& assignor_set() { return assignor_set_; }
+  // Publishes a new build of an assignor, as a reload does.
+  void replace_assignor(const std::string& name);
+  const std::string& assignor_version(const std::string& name) const {
+    return builds_.at(name)->version;
+  }
   // Tells one topic as a broker does.
   void tell(const muster_topic* topic, const muster_topic_change& change);
   // Everything that can go on without time passing and without faults.
@@ -98,6 +102,7 @@ class SimHost {
   host::HostOptionsService options_service_{};
   std::map<std::string, std::unique_ptr<FaultyAssignor>> assignors_;
   std::map<std::string, std::unique_ptr<FaultyTaskAssignor>> task_assignors_;
+  std::map<std::string, std::shared_ptr<const host::Assignor>> builds_;
   host::AssignorSet assignor_set_;
   host::ProtocolSet protocols_;
   std::unique_ptr<host::ApiVersions> api_versions_;

@@ -95,6 +95,15 @@ TEST(SimulationReach, EverythingThatMayHappenToApplicationsDoes) {
                 Populace::streams);
 }
 
+TEST(SimulationReach, AssignorsAreSwappedInEveryWay) {
+  for (const Populace populace : {Populace::consumers, Populace::streams}) {
+    expect_to_see({"is replaced by build", "cause=assignor-change", "cause=fallback",
+                   "cause=recovery", "dry run succeeds", "forced rebalance succeeds"},
+                  populace);
+  }
+  expect_to_see({"cause=assignor-change"}, Populace::share);
+}
+
 TEST(SimulationReach, EverythingThatMayHappenToRecordsDoes) {
   expect_to_see({"=4", " x6", "locks run out", "is exhausted", "dead letter", "refused with 121",
                  "error 122", "writes land", "writes lost", "could not commit", "session expired"},

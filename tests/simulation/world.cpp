@@ -45,6 +45,7 @@ World::World(std::uint64_t seed, Populace populace, bool is_loud)
       populace_(populace) {
   host_.trace.is_loud = is_loud;
   observer_ = network_.connect("observer");
+  has_swaps_ = random_.chance(500);
   has_slow_assignors_ = random_.chance(600);
   faults_left_ = random_.chance(500) ? assignor_faults_a_run : 0;
   make_groups();
@@ -67,6 +68,10 @@ void World::make_groups() {
 }
 
 void World::set_faults() {
+  // The response to ListOffsets is malformed, so assignors that want loads get no end offsets.
+  host_.broker.logs = [](const muster_request&, const muster_answer* answer) {
+    answer->body(answer->self, {});
+  };
   host_.store.at_once = [this] { return random_.chance(is_chaos_ ? 300 : 1000); };
   host_.store.load_fails = [this] { return is_chaos_ && random_.chance(250); };
   host_.store.lost_while_loading = [this] { return is_chaos_ && random_.chance(100); };

@@ -93,6 +93,11 @@ class World {
   std::vector<std::string> some_topics();
   void speak_some_protocol(MemberSpec& spec);
 
+  // world_assignors.cpp: swapping assignors.
+  void happen_to_assignors();
+  void rebalance(const std::string& group, const std::string& assignor);
+  std::string check_assignor(const std::string& group);
+
   // world_streams.cpp: what happens to Streams applications.
   bool is_streams(const std::string& group) const { return apps_.contains(group); }
   void happen_to_app();
@@ -146,6 +151,7 @@ class World {
   int made_ = 0;
   Populace populace_;
   bool is_chaos_ = false;
+  bool has_swaps_ = false;
   bool has_slow_assignors_ = false;
   int faults_left_ = 0;  // of assignors
 };

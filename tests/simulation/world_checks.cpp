@@ -182,6 +182,9 @@ void World::check_converged() {
   }
   for (const auto& [group, view] : groups_) check_group(group);
   for (const auto& [group, app] : apps_) check_streams_group(group);
+  for (const auto& [group, view] : streams_) {
+    if (view.state == "Stable") check_assignor(group);
+  }
 }
 
 void World::check_group(const std::string& group) {
@@ -234,7 +237,10 @@ void World::check_group(const std::string& group) {
   }
   require(owned == wanted,
           topics_.text(owned) + " is owned, " + topics_.text(wanted) + " is wanted");
-  if (regexes.empty()) check_balance(members, group);
+  // A member whose pattern matches no topic joins without a new epoch, so no assignor has run.
+  if (wanted.empty()) return;
+  const bool is_uniform = !view.is_classic && check_assignor(group) == "uniform";
+  if (is_uniform && regexes.empty()) check_balance(members, group);
 }
 
 // The uniform assignor spreads what all subscribe as evenly as can be.

@@ -98,6 +98,7 @@ void ShareWorld::step() {
   if (kind < 570) return pass(random_.between(1, random_.chance(100) ? 12000 : 600));
   if (kind < 620) return rest();
   if (kind < 626 && has_crashes_) return crash();
+  if (kind >= 996) return host_.replace_assignor("simple");
   kind < 780 ? commit() : answer_call();
 }
 
