@@ -1,5 +1,6 @@
 #include "assignors/assignor_job.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -87,6 +88,7 @@ class AssignorJob final : public OffloadJob {
   }
 
   void start() override {
+    is_suspect_ = space.assignors->is_suspect(suspect_key());
     if ((info_->table()->flags & MUSTER_ASSIGNOR_WANTS_LOADS) == 0) return queue_for_worker();
     const bool is_share = kind_.interface_id == MUSTER_IFACE_SHARE_ASSIGNOR;
     query_ =
@@ -124,6 +126,9 @@ class AssignorJob final : public OffloadJob {
       run.plugin = std::string_view(assignor_->name).substr(0, assignor_->name.find('/'));
       run.assignor = from_abi(info_->table()->name);
     }
+    if (outcome.status == OffloadStatus::timeout || outcome.status == OffloadStatus::done) {
+      space.assignors->set_suspect(suspect_key(), outcome.status == OffloadStatus::timeout);
+    }
     space.observer->assignor_ran(run);
   }
 
@@ -137,11 +142,18 @@ class AssignorJob final : public OffloadJob {
 
   // Corrected options get a worker even while runs with the old ones hang.
   JobLane lane() const override {
-    return {assignor_.get(), group(), options_ ? options_->text() : std::string_view()};
+    return {assignor_.get(), group(), options_ ? options_->text() : std::string_view(),
+            is_suspect_};
   }
 
  private:
   std::string_view group() const { return view ? view->group_id() : std::string_view(); }
+
+  std::size_t suspect_key() const {
+    return std::hash<std::string>{}(assignor_->name + '\n' + std::to_string(assignor_->build) +
+                                    '\n' + std::string(group()) + '\n' +
+                                    std::string(lane().options));
+  }
 
   OffloadOutcome execute() override {
     if (query_) loads_ = query_->loads(space.assignors->produce_rates());
@@ -172,6 +184,7 @@ class AssignorJob final : public OffloadJob {
   std::shared_ptr<const Assignor> assignor_;
   std::shared_ptr<const PinnedOptions> options_;
   std::unique_ptr<const AssignorInfo> info_;
+  bool is_suspect_ = false;
   std::unique_ptr<LoadQuery> query_;
   std::vector<muster_load> loads_;
 };

@@ -62,6 +62,19 @@ std::shared_ptr<const Assignor> AssignorSet::find(std::string_view interface_id,
   return nullptr;
 }
 
+void AssignorSet::set_suspect(std::size_t key, bool is_suspect) {
+  constexpr std::size_t max_suspects = 100'000;  // Deleted groups leave their keys behind.
+  const std::lock_guard lock(mutex_);
+  suspects_.erase(key);
+  if (suspects_.size() == max_suspects) suspects_.clear();
+  if (is_suspect) suspects_.insert(key);
+}
+
+bool AssignorSet::is_suspect(std::size_t key) const {
+  const std::lock_guard lock(mutex_);
+  return suspects_.contains(key);
+}
+
 void AssignorSet::set_reassignments_per_second(double rate) {
   const double gap_ms = rate > 0 ? 1000 / rate : 0;
   const std::lock_guard lock(mutex_);

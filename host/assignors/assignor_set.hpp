@@ -1,9 +1,11 @@
 // The assignors in force, and the state that all shards share in running them. Any thread.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,12 +58,17 @@ class AssignorSet {
   // As muster_shard::reserve_reassignment.
   std::uint32_t reserve_reassignment(std::int64_t monotonic_ms);
 
+  // Remembers whether the last run timed out. `key` is a hash of the assignor, group and options.
+  void set_suspect(std::size_t key, bool is_suspect);
+  bool is_suspect(std::size_t key) const;
+
   ProduceRates& produce_rates() { return produce_rates_; }
 
  private:
   ProduceRates produce_rates_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::shared_ptr<const Assignor>> assignors_;
+  std::set<std::size_t> suspects_;
   double reassignment_gap_ms_ = 0;
   double next_reassignment_ms_ = 0;
 };

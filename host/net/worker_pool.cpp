@@ -12,8 +12,14 @@ std::size_t WorkerPool::Lane::abandoned() const {
 }
 
 bool WorkerPool::Lane::has_room_for_group(const JobLane& of) const {
-  const auto occupied = std::ranges::count(admitted | std::views::keys, of, &Job::lane);
-  return of.group.empty() || static_cast<std::size_t>(occupied) < group_workers;
+  std::size_t of_group = 0;
+  std::size_t suspects = 0;
+  for (const Job* job : admitted | std::views::keys) {
+    const JobLane other = job->lane();
+    if (!of.group.empty() && other.group == of.group && other.options == of.options) ++of_group;
+    if (of.is_suspect && other.is_suspect) ++suspects;
+  }
+  return of_group < group_workers && suspects < suspect_workers;
 }
 
 WorkerPool::WorkerPool(std::size_t workers) : workers_(workers) {

@@ -24,6 +24,8 @@ class WorkerPool {
   static constexpr std::size_t assignor_workers = 8;
   // How many workers of an assignor one group may occupy, including abandoned ones.
   static constexpr std::size_t group_workers = 3;
+  // The same for all suspect groups together.
+  static constexpr std::size_t suspect_workers = assignor_workers / 2;
 
   // `workers` is the limit of the shared lane.
   explicit WorkerPool(std::size_t workers);

@@ -27,8 +27,7 @@ struct JobLane {
   const void* assignor = nullptr;  // null for other work
   std::string_view group{};
   std::string_view options{};
-
-  bool operator==(const JobLane&) const = default;
+  bool is_suspect = false;  // the last such run timed out
 };
 
 // One piece of slow work. A job past its deadline is abandoned: its worker is written off and its

@@ -255,6 +255,12 @@ TEST_F(WorkerLanes, AHangingAssignorDelaysNeitherAnotherNorOtherWork) {
   all.back()->wait_started();
 }
 
+TEST_F(WorkerLanes, GroupsThatTimedOutLeaveWorkersForTheOthers) {
+  EXPECT_EQ(admitted_after(20, {.assignor = assignors, .is_suspect = true}),
+            WorkerPool::suspect_workers);
+  EXPECT_EQ(admitted_after(1, {assignors, "good"}), WorkerPool::suspect_workers + 1);
+}
+
 TEST_F(WorkerLanes, OneGroupCannotOccupyAllWorkersOfItsAssignor) {
   EXPECT_EQ(admitted_after(20, {assignors, "bad"}), WorkerPool::group_workers);
   all.front()->wait_started();

@@ -193,6 +193,17 @@ TEST_F(AssignorJob, ItsOwnDeadlineStartsWithTheRun) {
   EXPECT_THAT(events, ElementsAre("mine 1 g=old: the task timed out after 100 ms"));
 }
 
+TEST_F(AssignorJob, AGroupIsSuspectFromATimeoutUntilItsNextSuccess) {
+  load("1");
+  code = host::process_timed_out;
+  for (const bool is_suspect : {false, true, false}) {
+    offload();
+    EXPECT_EQ(executor.jobs.at(0)->lane().is_suspect, is_suspect);
+    executor.settle();
+    code = MUSTER_OK;
+  }
+}
+
 TEST_F(AssignorJob, ReassignmentsAreSpacedAndIdleTimeIsNotSavedUp) {
   assignors.set_reassignments_per_second(50);
   for (int round = 0; round < 2; ++round) {
