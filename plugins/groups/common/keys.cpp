@@ -44,8 +44,8 @@ OffloadKey parse_offload_key(std::string_view key) {
   for (std::size_t i = 0; i < std::size(offload_prefixes); ++i) {
     if (!sdk::take_prefix(key, offload_prefixes[i])) continue;
     std::uint64_t id = 0;
-    const char* const end = key.data() + key.size();
-    key = {std::from_chars(key.data(), end, id).ptr, end};
+    const auto parsed = std::from_chars(key.data(), key.data() + key.size(), id);
+    key.remove_prefix(static_cast<std::size_t>(parsed.ptr - key.data()));
     if (sdk::take_prefix(key, " ")) return {static_cast<Offload>(i), key, id};
     break;
   }
