@@ -1,14 +1,14 @@
 #!/bin/bash
-# Muster beside Apache Kafka 4.4.0 in one run: server CPU and latency of steady heartbeats of consumer and streams groups, the log,
+# Muster beside Apache Kafka 4.4.0 in one run: server CPU and latency of steady heartbeats of consumer, share and streams groups, the log,
 # start and memory, share consumers, the assignors `uniform` and `sticky`, and what loading and assigning take within Muster.
 # Prints figures and ratios, asserts nothing. Needs Java 17 and Maven. BENCH_SECONDS (10) measured, after a warm-up that lets the JVM
-# compile (BENCH_WARM, 20). BENCH_HEARTBEATS_ONLY=1: only those; BENCH_PROTOCOLS ("consumer streams"): of which groups.
+# compile (BENCH_WARM, 20). BENCH_HEARTBEATS_ONLY=1: only those; BENCH_PROTOCOLS ("consumer share streams"): of which groups.
 set -eu
 . "$(dirname "$0")/servers.sh"
 seconds=${BENCH_SECONDS:-10}
 connections=50 members=1000 groups=10
 
-protocols=${BENCH_PROTOCOLS:-consumer streams}
+protocols=${BENCH_PROTOCOLS:-consumer share streams}
 
 # heartbeats PROTOCOL PORT PID IN_FLIGHT WARM: one JSON line.
 heartbeats() { "$build/bin/heartbeat_load" "$1" 127.0.0.1 "$2" "$3" $connections $members $groups "$4" "$5" "$seconds"; }

@@ -1,11 +1,12 @@
-// Steady heartbeats of consumer or streams groups against a server: how much of the server's CPU
-// each costs, and how long it takes.
+// Steady heartbeats of consumer, share or streams groups against a server: how much of the server's
+// CPU each costs, and how long it takes.
 //
-//   heartbeat_load consumer|streams HOST PORT SERVER_PID CONNECTIONS MEMBERS GROUPS IN_FLIGHT
+//   heartbeat_load consumer|share|streams HOST PORT SERVER_PID CONNECTIONS MEMBERS GROUPS IN_FLIGHT
 //       WARM_SECONDS SECONDS
 //
 // Prints one JSON line.
 #include "heartbeats/consumer_member.hpp"
+#include "heartbeats/share_member.hpp"
 #include "heartbeats/streams_member.hpp"
 
 #include <cstdlib>
@@ -26,8 +27,9 @@ void run(const Setting& setting) {
 }
 
 int usage() {
-  std::cerr << "usage: heartbeat_load consumer|streams HOST PORT SERVER_PID CONNECTIONS MEMBERS "
-               "GROUPS IN_FLIGHT WARM_SECONDS SECONDS\n";
+  std::cerr
+      << "usage: heartbeat_load consumer|share|streams HOST PORT SERVER_PID CONNECTIONS MEMBERS "
+         "GROUPS IN_FLIGHT WARM_SECONDS SECONDS\n";
   return 2;
 }
 
@@ -50,6 +52,8 @@ int main(int argc, char** argv) {
   try {
     if (protocol == "consumer") {
       run<ConsumerProtocol>(setting);
+    } else if (protocol == "share") {
+      run<ShareProtocol>(setting);
     } else if (protocol == "streams") {
       run<StreamsProtocol>(setting);
     } else {

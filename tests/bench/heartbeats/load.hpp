@@ -88,7 +88,7 @@ void Load<Protocol>::settle() {
       }
     }
     quiet = same ? quiet + 1 : 0;
-    if (same) std::this_thread::sleep_for(std::chrono::milliseconds(1200));
+    std::this_thread::sleep_for(std::chrono::milliseconds(same ? 1200 : 50));
   }
 }
 
