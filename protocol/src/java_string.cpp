@@ -36,6 +36,10 @@ Decoded decode(std::string_view text, std::size_t at) {
 template <class Unit>
 void each_unit(std::string_view utf8, Unit&& unit) {
   for (std::size_t at = 0; at < utf8.size();) {
+    if (static_cast<unsigned char>(utf8[at]) < 0x80) {
+      unit(static_cast<char16_t>(utf8[at++]));
+      continue;
+    }
     const auto [code, size] = decode(utf8, at);
     at += size;
     if (code < 0x10000) {
