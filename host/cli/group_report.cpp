@@ -172,8 +172,7 @@ void print_assignor(const GroupDescription& description, std::ostream& out) {
   const AssignorStatus& status = *description.assignor_status;
   line("version   ", status.version);
   line("options   ", status.options);
-  const bool in_use = status.name.empty() || status.wanted == status.name ||
-                      status.wanted.ends_with("/" + status.name);
+  const bool in_use = status.name.empty() || status.wanted == status.name;
   if (!status.fault.empty()) {
     line(in_use ? "fault     " : "fallback  for ", status.wanted + ": " + status.fault);
   } else if (!in_use) {
