@@ -163,9 +163,16 @@ TEST_F(Groups, WithMembersAreNotDeleted) {
   EXPECT_THAT(refused.err, HasSubstr("cannot delete group 'readers': NON_EMPTY_GROUP: "));
 }
 
+TEST_F(Groups, ThatAreClassicAreNotRebalanced) {
+  commit("simple", 1);
+  const Ran refused = group({"rebalance", "simple"});
+  EXPECT_EQ(refused.code, 1);
+  EXPECT_THAT(refused.err, HasSubstr("a classic group assigns on the client"));
+}
+
 TEST_F(Groups, ThatAreUnknownSayTheNearestName) {
   commit("simple", 1);
-  for (const char* command : {"describe", "offsets", "delete"}) {
+  for (const char* command : {"describe", "offsets", "delete", "rebalance"}) {
     const Ran unknown = group({command, "simpel"});
     EXPECT_EQ(unknown.code, 1);
     EXPECT_EQ(unknown.err, "there is no group 'simpel'; did you mean 'simple'?\n");
