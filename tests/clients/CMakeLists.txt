@@ -63,6 +63,22 @@ foreach(client java librdkafka kafka-python kafkajs sarama kafka-go)
     ${with_muster} --config "${lopsided_folder}/muster.toml" "${here}/kit.sh" {} server-assignment ${client})
 endforeach()
 
+# Two builds of one plugin, which live-swap copies over each other.
+foreach(start 0 1)
+  add_library(rotate_${start} MODULE rotate_assignor.cpp)
+  target_link_libraries(rotate_${start} PRIVATE muster::sdk muster_warnings)
+  target_compile_definitions(rotate_${start} PRIVATE ROTATE_START=${start}
+    MUSTER_PLUGIN_ID="org.example.rotate" MUSTER_PLUGIN_VERSION="1.0.0" MUSTER_PLUGIN_LICENSE="Apache-2.0")
+  target_link_options(rotate_${start} PRIVATE "LINKER:--version-script=${PROJECT_SOURCE_DIR}/sdk/cmake/plugin.map")
+  set_target_properties(rotate_${start} PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden)
+endforeach()
+add_dependencies(rotate_0 muster_sdk_manifest)
+add_custom_command(TARGET rotate_0 POST_BUILD
+  COMMAND muster_sdk_manifest "$<TARGET_FILE:rotate_0>" "$<TARGET_FILE_DIR:rotate_0>/rotate.toml" VERBATIM)
+muster_client_command(client.live-swap "full;consumer;share;streams" env "SWAP_LIBRARIES=$<TARGET_FILE_DIR:rotate_0>"
+  "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 100 live-swap)
+set_tests_properties(client.live-swap PROPERTIES PROCESSORS 2)
+
 # ./dev soak
 muster_client_command(soak.consumer-848 "soak;consumer" ${with_muster} "${here}/soak.sh" {} consumer-848 30)
 muster_client_command(soak.crash "soak;broker;offsets" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 50 crash)

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Kills a host again and again under the load of clients: crash.sh BUILD KILLS [SCENARIO [SEED]]; SCENARIO: crash or share-crash.
+# The scenario live-swap reloads the host KILLS times instead.
 # The host gets a data folder and a port of its own. Ends as kit.sh does; where it fails, the folder stays.
 # CRASH_HOST: the program to kill, with its arguments, one a line, instead of Muster (../peers/kafka/host.sh).
 set -u
