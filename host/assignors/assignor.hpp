@@ -37,7 +37,7 @@ struct Assignor {
   std::string version;
   std::uint64_t build = 0;       // see muster_assignor_info
   std::int64_t deadline_ms = 0;  // 0: the host's default
-  bool isolated = false;         // its callbacks then return by the deadline
+  bool isolated = false;         // its callbacks then return within two deadlines
   // Callable on any thread. It is empty if the assignor has no options.
   std::function<std::shared_ptr<const PinnedOptions>(std::string_view group)> pin_options;
 };

@@ -53,7 +53,7 @@ typedef struct muster_decision {
                muster_bytes body);
   /* In decide, as an answer: the API's creator decides this request instead, as if the owner of the
    * id did not claim the API (request.owner names it). What else this decision holds is dropped.
-   * The creator itself must not. */
+   * Since ABI 0.3 the creator may call it for a group that it owns: see docs/plugin-abi.md. */
   void (*hand_on)(void* self);
 } muster_decision;
 
