@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "partition/outcome.hpp"
@@ -28,6 +29,9 @@ struct Sending {
   std::int32_t failures = 0;         // in a row, of what is worth another try
   std::int32_t max_batch_bytes = 0;  // that the topic takes
 
+  static auto fields(auto& self) {
+    return std::tie(self.call, self.token, self.records, self.failures, self.max_batch_bytes);
+  }
   friend bool operator==(const Sending&, const Sending&) = default;
 };
 

@@ -28,13 +28,16 @@ constexpr bool is_letter_call(std::uint64_t token) {
 
 struct LettersGivenUp {
   std::vector<DeadLetters> letters;
+  static auto fields(auto& self) { return std::tie(self.letters); }
 };
 struct LettersMoved {
   Sending sending;
+  static auto fields(auto& self) { return std::tie(self.sending); }
 };
 // So many records are done with. What is left begins anew.
 struct LettersDone {
   std::int64_t records = 0;
+  static auto fields(auto& self) { return std::tie(self.records); }
 };
 using LetterChange = std::variant<LettersGivenUp, LettersMoved, LettersDone>;
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <tuple>
 #include <vector>
 
 #include "partition/changes.hpp"
@@ -57,6 +58,9 @@ struct DeadLetters {
   std::int16_t delivery_count = 0;
   bool rejected = false;  // else delivered as often as the group allows
 
+  static auto fields(auto& self) {
+    return std::tie(self.first_offset, self.last_offset, self.delivery_count, self.rejected);
+  }
   friend bool operator==(const DeadLetters&, const DeadLetters&) = default;
 };
 

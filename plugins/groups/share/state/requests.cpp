@@ -174,7 +174,7 @@ void answer_description(const Context& context, std::uint64_t token, const sdk::
       stored,
       {asked, {waiting->principal, waiting->client_host}, context.settings.enabled(), group});
   const OffsetsReply ends(reply, stored.metadata);
-  decision.erase_note(waiting_note(request_id, std::nullopt).key);
+  groups::emit(decision, waiting_note(request_id, std::nullopt));
   decision.complete(request_id, description.answer(waiting->version, &ends));
 }
 

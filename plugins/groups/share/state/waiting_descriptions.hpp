@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 
 namespace muster::share {
 
@@ -26,6 +27,9 @@ struct WaitingDescription {
   std::int16_t version = 0;
   protocol::Buffer body;
 
+  static auto fields(auto& self) {
+    return std::tie(self.principal, self.client_host, self.version, self.body);
+  }
   friend bool operator==(const WaitingDescription&, const WaitingDescription&) = default;
 };
 

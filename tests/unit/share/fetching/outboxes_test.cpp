@@ -57,11 +57,16 @@ TEST(ShareOutboxes, RefuseGarbage) {
     Outboxes boxes;
     try {
       boxes.replay(note.key, *note.value);
+      EXPECT_TRUE(is_letter_note(note.key));
     } catch (const sdk::Failure&) {
       ++refused;
     }
   }
-  EXPECT_GT(refused, 10'000);
+  EXPECT_GT(refused, 5'000);  // a shortened key is valid: it names another group
+  for (std::size_t size = 0; size < good.value->size(); ++size) {
+    EXPECT_THROW(Outboxes().replay(good.key, protocol::Bytes(*good.value).first(size)),
+                 sdk::Failure);
+  }
 }
 
 }  // namespace
