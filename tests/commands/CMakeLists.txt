@@ -6,4 +6,5 @@ add_executable(commands_test
   assignors_test.cpp command.cpp failures_test.cpp groups_test.cpp topics_test.cpp)
 target_link_libraries(commands_test PRIVATE
   sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
+add_dependencies(commands_test bad_plugin_assign_fails)
 gtest_discover_tests(commands_test TEST_PREFIX "commands." PROPERTIES LABELS sockets TIMEOUT 120)

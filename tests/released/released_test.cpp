@@ -1,6 +1,11 @@
 // Data and plugins of earlier releases work with this host.
 #include <gmock/gmock.h>
 
+#include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/describe_assignor_response.hpp>
+
+#include <thread>
+
 #include "heartbeats.hpp"
 #include "state.hpp"
 #include "streams_member.hpp"
@@ -10,21 +15,52 @@
 
 namespace muster::sockets::released {
 
+// Waits until the assignor that made the group's target is the named one.
+void expect_assignor(Client& client, const char* group, std::string_view name) {
+  const protocol::DescribeAssignorRequest request{group};
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  while (client.ask<protocol::DescribeAssignorResponse>(request, 0).message.name != name) {
+    ASSERT_LT(std::chrono::steady_clock::now(), deadline) << group << " does not use " << name;
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  }
+}
+
 class Release : public ::testing::TestWithParam<std::string> {
  protected:
+  void unpack_data() const {
+    const std::string unpack =
+        "cd " + folder.path().string() + " && cmake -E tar xf '" +
+        testing::source_path("tests/released/" + GetParam() + "/data.tar.xz'");
+    ASSERT_EQ(std::system(unpack.c_str()), 0);  // NOLINT(concurrency-mt-unsafe): one thread.
+  }
+
   ScratchFolder folder;
 };
 
 TEST_P(Release, ItsDataOpensWhole) {
-  const std::string unpack = "cd " + folder.path().string() + " && cmake -E tar xf '" +
-                             testing::source_path("tests/released/" + GetParam() + "/data.tar.xz'");
-  ASSERT_EQ(std::system(unpack.c_str()), 0);  // NOLINT(concurrency-mt-unsafe): one thread.
+  unpack_data();
   // The second start of each reads what the first one may have migrated.
   for (const char* stopped_by : {"TERM", "TERM", "KILL", "KILL"}) {
     SCOPED_TRACE(stopped_by);
     const Served host({"host.data_dir=" + (folder.path() / stopped_by).string()});
     expect_state(host.port());
   }
+}
+
+TEST_P(Release, AnUpgradeRebalancesNoGroupButALaterChangeOfAssignorDoes) {
+  unpack_data();
+  const std::string data = "host.data_dir=" + (folder.path() / "TERM").string();
+  {
+    const Served host({data});
+    Client client(host.port());
+    expect_assignor(client, "consumer", "range");
+    expect_assignor(client, "share", "simple");
+    EXPECT_THAT(host.log(), ::testing::Not(::testing::HasSubstr("rebalanced")));
+  }
+  const Served host({data, "group.consumer.assignors=uniform"});
+  Client client(host.port());
+  expect_assignor(client, "consumer", "uniform");
+  EXPECT_THAT(host.log(), ::testing::HasSubstr("cause=assignor-change"));
 }
 
 TEST_P(Release, PluginsBuiltOnItsSdkServe) {
@@ -46,8 +82,10 @@ TEST_P(Release, PluginsBuiltOnItsSdkServe) {
   for (const char* assignor : {"round-robin", "round-robin-c"}) {
     const Heard joined = Beating(host.port(), assignor, assignor).join();
     EXPECT_EQ(joined.message.assignment.value().topic_partitions.at(0).partitions.size(), 2U);
+    expect_assignor(client, assignor, assignor);
   }
   EXPECT_EQ(StreamsMember(client, "streams").join().message.active_tasks.value().size(), 1U);
+  expect_assignor(client, "streams", "together");
 
   // The protocol of every_kind stores the request as a record key and reports how many it had.
   for (const char* count : {"0 at ", "1 at "}) {
