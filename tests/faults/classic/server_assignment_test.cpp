@@ -296,6 +296,21 @@ TEST_F(ServerAssignment, TurnsOnAndOffUnderOldClientsWithACustomAssignor) {
   turn_on_and_off({.protocols = {"custom"}, .version = 0, .overstates_version = true});
 }
 
+TEST_F(ServerAssignment, ALeaveFencesNobodyWhileTheDowngradeWaitsForARebalance) {
+  start();
+  select("range");
+  for (int i = 0; i < 3; ++i) add();
+  settle({2, 2, 2});
+  select("uniform");
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  while (describe(0).message.groups.at(0).protocol_data != "uniform") {
+    ASSERT_LT(std::chrono::steady_clock::now(), deadline);
+  }
+  select(std::nullopt);
+  remove_last();
+  settle({0, 6});
+}
+
 TEST_F(ServerAssignment, ANewOrEmptiedGroupNeverGetsTheLeadersAssignment) {
   start({for_all_groups});
   for (int round = 0; round < 2; ++round) {

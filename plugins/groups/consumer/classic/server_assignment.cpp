@@ -140,7 +140,11 @@ bool awaits_downgrade(const Context& context, std::string_view group_id, const G
 }
 
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
-  if (!draft.context.settings.assigns_classic_members(draft.group_id)) return false;
+  if (!draft.context.settings.assigns_classic_members(draft.group_id)) {
+    // The conversion timer downgrades such a group once that fences no member.
+    return awaits_downgrade(draft.context, draft.group_id, draft.group) &&
+           state_of(draft.group) != GroupState::stable;
+  }
   // A classic member that joined beside KIP-848 members was admitted whatever its assignor.
   return has_only_classic_members(draft.group) ||
          std::ranges::all_of(draft.group.members(), [&](const auto& entry) {
