@@ -25,7 +25,8 @@ bool Decoder::take(muster_str& text) {
     return true;
   }
   if (size >= rest_.size() || rest_[size] != '\0') return false;
-  text = {rest_.data(), size};
+  const std::string_view taken = rest_.substr(0, size);
+  text = {taken.data(), taken.size()};
   rest_.remove_prefix(text.size + 1);
   return true;
 }

@@ -11,6 +11,8 @@
 #include "service/assignor_options.hpp"
 #include "service/control_threads.hpp"
 
+#include <muster/abi/host.h>
+
 #include <cstdint>
 #include <expected>
 #include <functional>

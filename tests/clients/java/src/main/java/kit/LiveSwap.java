@@ -1,14 +1,33 @@
 package kit;
 
-import static kit.Kit.*;
+import static kit.Kit.Fail;
+import static kit.Kit.admin;
+import static kit.Kit.await;
+import static kit.Kit.awaitEq;
+import static kit.Kit.boot;
+import static kit.Kit.eq;
+import static kit.Kit.get;
+import static kit.Kit.say;
 
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.ShareMemberDescription;
+import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 
 /**
  * Swaps the assignors of a consumer, a share and a streams group by reloading the host, under traffic. The swaps cycle
