@@ -13,20 +13,30 @@ using protocol::Bytes;
 
 template <class Change>
 struct LetterNote {
-  TopicPartition partition;
+  OutboxPlace at;
   Change change;
-  static auto fields(auto& self) { return std::tie(self.partition, self.change); }
+  static auto fields(auto& self) { return std::tie(self.at.first, self.at.second, self.change); }
 };
 using LetterCodec = groups::NoteCodec<
     std::variant<LetterNote<LettersGivenUp>, LetterNote<LettersMoved>, LetterNote<LettersDone>>,
     96>;
+
+bool is_in_range(const LetterChange& change) {
+  if (const auto* moved = std::get_if<LettersMoved>(&change)) {
+    return moved->sending.call >= LetterCall::none && moved->sending.call <= LetterCall::letters;
+  }
+  const auto* given_up = std::get_if<LettersGivenUp>(&change);
+  return given_up == nullptr || std::ranges::all_of(given_up->letters, [](const DeadLetters& one) {
+           return one.first_offset >= 0 && one.last_offset >= one.first_offset;
+         });
+}
 
 }  // namespace
 
 groups::NoteBytes letter_note(const OutboxPlace& at, const LetterChange& change) {
   return std::visit(
       [&]<class Change>(const Change& one) {
-        return LetterCodec::encode(at.first, LetterNote<Change>{at.second, one});
+        return LetterCodec::encode({}, LetterNote<Change>{at, one});
       },
       change);
 }
@@ -45,19 +55,12 @@ const OutboxPlace* Outboxes::place_of_call(std::uint64_t token) const {
 
 void Outboxes::replay(Bytes key, Bytes value) {
   const auto note = LetterCodec::decode(key, value);
-  if (!note) throw sdk::Failure(MUSTER_CORRUPT, "invalid dead-letter note");
+  if (!note || !note->group.empty()) throw sdk::Failure(MUSTER_CORRUPT, "invalid dead-letter note");
   const auto [at, change] = std::visit(
-      [&](const auto& one) {
-        return std::pair(OutboxPlace(note->group, one.partition), LetterChange(one.change));
-      },
-      note->change);
+      [&](const auto& one) { return std::pair(one.at, LetterChange(one.change)); }, note->change);
+  if (!is_in_range(change)) throw sdk::Failure(MUSTER_CORRUPT, "invalid dead-letter note");
   Outbox& box = boxes_[at];
   if (const auto* given_up = std::get_if<LettersGivenUp>(&change)) {
-    for (const DeadLetters& one : given_up->letters) {
-      if (one.first_offset < 0 || one.last_offset < one.first_offset) {
-        throw sdk::Failure(MUSTER_CORRUPT, "invalid offset range in a dead-letter note");
-      }
-    }
     box.add(given_up->letters);
   } else {
     calls_.erase(box.sending.token);

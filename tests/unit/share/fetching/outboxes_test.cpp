@@ -62,7 +62,10 @@ TEST(ShareOutboxes, RefuseGarbage) {
       ++refused;
     }
   }
-  EXPECT_GT(refused, 5'000);  // a shortened key is valid: it names another group
+  EXPECT_GT(refused, 10'000);
+  Outboxes boxes;
+  EXPECT_THROW(replay(boxes, LettersMoved{{static_cast<LetterCall>(99)}}), sdk::Failure);
+  EXPECT_THROW(replay(boxes, LettersGivenUp{{{7, 5, 1, true}}}), sdk::Failure);
   for (std::size_t size = 0; size < good.value->size(); ++size) {
     EXPECT_THROW(Outboxes().replay(good.key, protocol::Bytes(*good.value).first(size)),
                  sdk::Failure);
