@@ -13,13 +13,23 @@ namespace {
 // A configuration that uses an ambiguous export name is refused.
 std::string_view export_name(std::string_view name) { return name.substr(name.find('/') + 1); }
 
-}  // namespace
-
-std::uint32_t assignor_flags(const Assignor& assignor) {
+// The three assignor tables have one layout and differ only in the type of `assign`.
+muster_partition_assignor_v1 common_part(const void* table) {
   using Table = muster_partition_assignor_v1;
   static_assert(offsetof(Table, flags) == offsetof(muster_share_assignor_v1, flags) &&
                 offsetof(Table, flags) == offsetof(muster_task_assignor_v1, flags));
-  return known_part(*static_cast<const Table*>(assignor.table)).flags;
+  static_assert(
+      offsetof(Table, validate_options) == offsetof(muster_share_assignor_v1, validate_options) &&
+      offsetof(Table, validate_options) == offsetof(muster_task_assignor_v1, validate_options));
+  return known_part(*static_cast<const Table*>(table));
+}
+
+}  // namespace
+
+std::uint32_t assignor_flags(const Assignor& assignor) { return common_part(assignor.table).flags; }
+
+muster_validate_options assignor_validator(const void* table) {
+  return common_part(table).validate_options;
 }
 
 std::shared_ptr<const PinnedOptions> options_for(const Assignor& assignor, std::string_view group) {

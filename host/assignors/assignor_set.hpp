@@ -17,6 +17,8 @@ namespace muster::host {
 
 // The MUSTER_ASSIGNOR_... flags of the assignor's table.
 std::uint32_t assignor_flags(const Assignor& assignor);
+// The callback of an assignor table of any interface, or null.
+muster_validate_options assignor_validator(const void* table);
 // Returns null if the assignor has no options.
 std::shared_ptr<const PinnedOptions> options_for(const Assignor& assignor, std::string_view group);
 

@@ -1,5 +1,6 @@
 #include "service/assignor_instances.hpp"
 
+#include "assignors/assignor_set.hpp"
 #include "isolation/isolation.hpp"
 #include "plugins/create.hpp"
 #include "plugins/probe_host.hpp"
@@ -20,28 +21,13 @@ using Validity = std::expected<void, std::string>;
 constexpr std::chrono::seconds validation_deadline{5};
 constexpr int validations_per_assignor = 4;
 
-template <class Table>
-muster_validate_options validator_in(const void* untyped) {
-  const auto* table = static_cast<const Table*>(untyped);
-  return offers(table, &Table::validate_options) ? table->validate_options : nullptr;
-}
-
-muster_validate_options validator_of(std::string_view interface_id, const void* table) {
-  if (interface_id == MUSTER_IFACE_SHARE_ASSIGNOR)
-    return validator_in<muster_share_assignor_v1>(table);
-  if (interface_id == MUSTER_IFACE_TASK_ASSIGNOR)
-    return validator_in<muster_task_assignor_v1>(table);
-  return validator_in<muster_partition_assignor_v1>(table);
-}
-
 Validity run_validator(const AssignorInstance& instance, std::string_view group,
                        const PinnedOptions& proposed) {
   ErrorText error;
   muster_code code = MUSTER_OK;
   proposed.while_pinned([&] {
     code = guarded(blocking_site(instance.name, "validate_options"), error.sink(), [&] {
-      return validator_of(instance.interface_id, instance.table)(instance.self.get(), to_abi(group),
-                                                                 error.sink());
+      return assignor_validator(instance.table)(instance.self.get(), to_abi(group), error.sink());
     });
   });
   if (code == MUSTER_OK) return {};
@@ -112,7 +98,7 @@ std::expected<AssignorList, std::string> AssignorInstances::prepare(
   for (const RegistryEntry& plugin : registry.entries()) {
     for (const muster_export& exported : plugin.exports()) {
       if (!is_assignor_interface(exported.interface_id)) continue;
-      const bool validates = validator_of(exported.interface_id, exported.table) != nullptr;
+      const bool validates = assignor_validator(exported.table) != nullptr;
       if (only_validating && !validates) continue;
       const auto instance = outline_instance(
           plugin, exported,
@@ -179,7 +165,7 @@ Validation AssignorInstances::validate(std::string_view group, const Overrides& 
                                        const Overrides& after) {
   std::vector<Validation> validations;
   for (const auto& instance : in_force()) {
-    if (validator_of(instance->interface_id, instance->table) == nullptr) continue;
+    if (assignor_validator(instance->table) == nullptr) continue;
     const auto text_with = [&](const Overrides& overrides) -> std::string {
       return instance->options->propose(group, overrides)->text();
     };
