@@ -44,13 +44,34 @@ lint_python() {
   case $1 in *_test.py) ;; *) "$cache/python/bin/mypy" --strict --cache-dir "$cache/mypy" "$1" ;; esac
 }
 
+# Clippy checks a whole crate, so this finds the file's crate. A template is expanded into one.
+lint_rust() {
+  local crate kind
+  case $1 in
+    sdk/templates/rust/*)
+      kind=$(cut -d/ -f4 <<<"$1")
+      crate=build/lint-rust/${1//\//-}
+      tests/rust/expand_template.sh "${kind/common/consumer}" "$crate" || return 1
+      ;;
+    *)
+      crate=$(dirname "$1")
+      until [ -f "$crate/Cargo.toml" ] || [ "$crate" = . ] || [ "$crate" = / ]; do crate=$(dirname "$crate"); done
+      ;;
+  esac
+  PATH=$PATH:$HOME/.cargo/bin
+  cargo fmt --check --manifest-path "$crate/Cargo.toml" &&
+    cargo clippy --quiet --offline --all-targets --manifest-path "$crate/Cargo.toml" \
+      --target-dir build/lint-rust/target -- -D warnings
+}
+
 lint() {
   case $1 in
     *.c | *.cpp | *.h | *.hpp) lint_c "$1" ;;
     *.sh) shellcheck --external-sources --source-path=SCRIPTDIR "$1" ;;
     *.py) lint_python "$1" ;;
     *.java) checkstyle -c tests/tidy/checkstyle.xml "$1" ;;
-    *.go | *.rs | *.js | *.mjs | *.ts) echo "add a linter for this language to tests/tidy/lint.sh"; return 1 ;;
+    *.rs | *.rs.in) lint_rust "$1" ;;
+    *.go | *.js | *.mjs | *.ts) echo "add a linter for this language to tests/tidy/lint.sh"; return 1 ;;
   esac
 }
 
@@ -67,7 +88,7 @@ mkdir -p "$cache/passed"
 [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
 "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
 export cache use_cache settings
-export -f lint_c lint_python lint lint_if_changed
+export -f lint_c lint_python lint_rust lint lint_if_changed
 # shellcheck disable=SC2016  # The inner shell expands $1.
 xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files"
 echo "lint: no findings in $(wc -l <<<"$files") files"
