@@ -2,6 +2,7 @@
 
 #include "cli/group_assignor.hpp"
 #include "cli/group_config.hpp"
+#include "cli/group_filter.hpp"
 #include "cli/group_reading.hpp"
 #include "cli/text_table.hpp"
 #include "config/nearest_name.hpp"
@@ -75,6 +76,11 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
                             const Streams& streams) {
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
+  if (const auto unknown = unknown_filter_name(*client, filter)) {
+    // A third-party protocol can have types and states that no group is in at the moment.
+    if (!client->has_third_party_apis()) return complain({*unknown, ExitCode::usage}, streams);
+    streams.err << "note: " << printable(*unknown) << "\n";
+  }
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);
   print(*groups, form_of(scope), streams.out);

@@ -3,7 +3,7 @@
 muster_tests_of(muster sockets_test embedded consumer offsets)
 find_package(nlohmann_json REQUIRED)
 add_executable(commands_test
-  assignors_test.cpp command.cpp failures_test.cpp groups_test.cpp topics_test.cpp)
+  assignors_test.cpp command.cpp failures_test.cpp groups_test.cpp topics_test.cpp usage_test.cpp)
 target_link_libraries(commands_test PRIVATE
   sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
 add_dependencies(commands_test bad_plugin_assign_fails)

@@ -31,6 +31,11 @@ Outcome<Client> Client::connect(const Target& target) {
 
 // Who does not know our version of ApiVersions refuses it in the form of version 0. Whatever came
 // of that, version 0 is what everybody knows.
+bool Client::has_third_party_apis() const {
+  return std::ranges::any_of(
+      theirs_, [](const auto& api) { return protocol::find_api(api.first) == nullptr; });
+}
+
 Outcome<void> Client::learn_versions() {
   ApiVersionsRequest request;
   request.client_software_name = "muster";

@@ -32,6 +32,9 @@ class Client {
     return common_version(Request::api_key, {Request::min_version, newest});
   }
 
+  // Whether the host lists an API that Kafka does not have.
+  [[nodiscard]] bool has_third_party_apis() const;
+
   template <class Response, class Request>
   [[nodiscard]] Outcome<Reply<Response>> ask(const Request& request,
                                              std::int16_t newest = Request::max_version) {

@@ -1,0 +1,50 @@
+// What the files that define the commands and their flags share. Only they use CLI11.
+#pragma once
+
+#include "cli/commands.hpp"
+
+#include <CLI/CLI.hpp>
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace muster::host {
+
+class Grammar {
+ public:
+  Grammar(CLI::App& app, const Streams& streams) : app_(&app), streams_(&streams) {}
+
+  [[nodiscard]] CLI::App& app() const { return *app_; }
+  [[nodiscard]] ExitCode result() const { return result_; }
+
+  // Creates the variables that flags are parsed into. They live as long as this object.
+  template <class Arguments>
+  Arguments& arguments() {
+    auto made = std::make_shared<Arguments>();
+    arguments_.push_back(made);
+    return *made;
+  }
+
+  // Runs `ExitCode run(const Streams&)` if the command line selects `command`.
+  template <class Run>
+  void on(CLI::App& command, Run run) {
+    command.callback([this, run = std::move(run)] { result_ = run(*streams_); });
+  }
+
+ private:
+  CLI::App* app_;
+  const Streams* streams_;
+  std::vector<std::shared_ptr<void>> arguments_;
+  ExitCode result_ = ExitCode::ok;
+};
+
+void add_host_commands(Grammar& grammar, const CliHooks& hooks);
+void add_topic_commands(Grammar& grammar);
+void add_group_commands(Grammar& grammar);
+void add_plugin_commands(Grammar& grammar);
+
+// Adds the flags that select a running host, and --json.
+void add_remote_options(CLI::App& command, RemoteScope& remote);
+
+}  // namespace muster::host

@@ -1,0 +1,87 @@
+// The commands under `muster group`.
+#include "cli/grammar.hpp"
+
+#include "cli/group_commands.hpp"
+
+namespace muster::host {
+namespace {
+
+struct GroupArguments {
+  RemoteScope remote;
+  std::string id;
+  GroupFilter filter;
+  GroupConfigOptions group_config;
+  RebalanceOptions rebalance;
+};
+
+void add_group_config(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  GroupConfigOptions& options = args.group_config;
+  CLI::App* config = group.add_subcommand("config", "Show or change a group's configs");
+  config->add_option("ID", args.id)->required()->option_text(" ");
+  config->add_option("--set", options.changes.set, "Set a config; can be repeated")
+      ->allow_extra_args(false)
+      ->option_text("NAME=VALUE");
+  config->add_option("--delete", options.changes.remove, "Reset a config; can be repeated")
+      ->allow_extra_args(false)
+      ->option_text("NAME");
+  config->add_flag("--all-configs", options.all_configs,
+                   "Include configs that are not set on the group");
+  add_remote_options(*config, args.remote);
+  grammar.on(*config, [&args, &options](const Streams& streams) {
+    return group_config_command(args.remote, args.id, options, streams);
+  });
+}
+
+void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  RebalanceOptions& options = args.rebalance;
+  CLI::App* rebalance =
+      group.add_subcommand("rebalance", "Reassign a group now and show the moves and balance");
+  rebalance->add_option("ID", args.id)->required()->option_text(" ");
+  rebalance
+      ->add_option("--assignor", options.assignor,
+                   "Switch to this assignor by setting the group config TYPE.assignor.name")
+      ->option_text("NAME");
+  rebalance->add_flag("--dry-run", options.dry_run, "Show the result, but change nothing");
+  add_remote_options(*rebalance, args.remote);
+  grammar.on(*rebalance, [&args, &options](const Streams& streams) {
+    return group_rebalance_command(args.remote, args.id, options, streams);
+  });
+}
+
+}  // namespace
+
+void add_group_commands(Grammar& grammar) {
+  auto& args = grammar.arguments<GroupArguments>();
+  CLI::App* group = grammar.app().add_subcommand("group", "Manage the groups of a running host");
+  group->require_subcommand(1);
+  CLI::App* list = group->add_subcommand("list", "List all groups, or filter by state or type");
+  list->add_option("--state", args.filter.states, "Filter by state, such as Stable or Empty")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->option_text("STATE,...");
+  list->add_option("--type", args.filter.types, "Filter by type, such as consumer or classic")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->option_text("TYPE,...");
+  add_remote_options(*list, args.remote);
+  grammar.on(*list, [&args](const Streams& streams) {
+    return group_list_command(args.remote, args.filter, streams);
+  });
+
+  using Command = ExitCode (*)(const RemoteScope&, const std::string&, const Streams&);
+  const auto add = [&](const char* name, const char* what, Command command) {
+    CLI::App* one = group->add_subcommand(name, what);
+    one->add_option("ID", args.id)->required()->option_text(" ");
+    add_remote_options(*one, args.remote);
+    grammar.on(*one, [&args, command](const Streams& streams) {
+      return command(args.remote, args.id, streams);
+    });
+  };
+  add("describe", "Show a group's members, assignment, offsets and lag", group_describe_command);
+  add("offsets", "Show a group's offsets and lag", group_offsets_command);
+  add("delete", "Delete an empty group and its offsets", group_delete_command);
+  add_group_config(grammar, *group, args);
+  add_group_rebalance(grammar, *group, args);
+}
+
+}  // namespace muster::host

@@ -1,0 +1,66 @@
+// The commands under `muster topic`.
+#include "cli/grammar.hpp"
+
+#include "cli/topic_commands.hpp"
+
+namespace muster::host {
+namespace {
+
+struct TopicArguments {
+  RemoteScope remote;
+  NewTopic new_topic;
+  TopicAsked topic;
+};
+
+}  // namespace
+
+void add_topic_commands(Grammar& grammar) {
+  auto& args = grammar.arguments<TopicArguments>();
+  CLI::App* topic = grammar.app().add_subcommand("topic", "Manage the topics of a running host");
+  topic->require_subcommand(1);
+  CLI::App* create = topic->add_subcommand("create", "Create a topic");
+  create->add_option("NAME", args.new_topic.name)->required()->option_text(" ");
+  create
+      ->add_option("--partitions", args.new_topic.partitions,
+                   "Number of partitions (default: the host's num.partitions)")
+      ->check(CLI::PositiveNumber)
+      ->option_text("N");
+  create
+      ->add_option("--replication-factor", args.new_topic.replication_factor,
+                   "Replication factor (default: the host's setting)")
+      ->check(CLI::PositiveNumber)
+      ->option_text("N");
+  create
+      ->add_option("--config", args.new_topic.configs,
+                   "Topic config, such as retention.ms=60000; can be repeated")
+      ->allow_extra_args(false)
+      ->option_text("NAME=VALUE");
+  add_remote_options(*create, args.remote);
+  grammar.on(*create, [&args](const Streams& streams) {
+    return create_topic_command(args.remote, args.new_topic, streams);
+  });
+
+  CLI::App* list = topic->add_subcommand("list", "List all topics");
+  add_remote_options(*list, args.remote);
+  grammar.on(*list,
+             [&args](const Streams& streams) { return list_topics_command(args.remote, streams); });
+
+  CLI::App* describe =
+      topic->add_subcommand("describe", "Show a topic's partitions, offsets and configs");
+  describe->add_option("NAME", args.topic.name)->required()->option_text(" ");
+  describe->add_flag("--all-configs", args.topic.all_configs,
+                     "Include configs that are not set on the topic");
+  add_remote_options(*describe, args.remote);
+  grammar.on(*describe, [&args](const Streams& streams) {
+    return describe_topic_command(args.remote, args.topic, streams);
+  });
+
+  CLI::App* remove = topic->add_subcommand("delete", "Delete a topic and its records");
+  remove->add_option("NAME", args.topic.name)->required()->option_text(" ");
+  add_remote_options(*remove, args.remote);
+  grammar.on(*remove, [&args](const Streams& streams) {
+    return delete_topic_command(args.remote, args.topic.name, streams);
+  });
+}
+
+}  // namespace muster::host
