@@ -57,6 +57,8 @@ install_for_tests() {
   python3 -c 'import ensurepip, venv' 2>/dev/null || want+=(python3 python3-venv python3-pip)
   has node || want+=(nodejs)
   has npm || want+=(npm)
+  has dpkg-shlibdeps || want+=(dpkg-dev)
+  has file || want+=(file)
   has abidiff || want+=(abigail-tools)
   has rustc || [ -x "$HOME/.cargo/bin/rustc" ] || want+=(rustc)
   [ "${1:-}" != go ] || has go || want+=(golang-go)

@@ -1,0 +1,37 @@
+# What an installation holds besides binaries and the SDK, and the packages of `./dev package`.
+set(data "${CMAKE_INSTALL_DATADIR}")
+install(FILES completion/muster.bash RENAME muster DESTINATION "${data}/bash-completion/completions" COMPONENT host)
+install(FILES completion/muster.zsh RENAME _muster DESTINATION "${data}/zsh/vendor-completions" COMPONENT host)
+install(FILES completion/muster.fish DESTINATION "${data}/fish/vendor_completions.d" COMPONENT host)
+install(DIRECTORY ../config DESTINATION "${data}/muster" COMPONENT host)
+install(DIRECTORY ../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
+install(FILES ../README.md ../LICENSE ../NOTICE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
+install(FILES muster.service muster.toml DESTINATION "${data}/muster/systemd" COMPONENT host)
+install(FILES ../LICENSE ../NOTICE DESTINATION "${data}/doc/muster-sdk" COMPONENT sdk)
+
+# Only the Debian package writes outside its prefix.
+install(FILES muster.toml DESTINATION /etc/muster COMPONENT service EXCLUDE_FROM_ALL)
+install(FILES muster.service DESTINATION /lib/systemd/system COMPONENT service EXCLUDE_FROM_ALL)
+
+# Only the tarball brings its own shared libraries.
+if(TARGET muster)
+  get_property(plugins GLOBAL PROPERTY MUSTER_PLUGINS)
+  list(TRANSFORM plugins REPLACE ".+" "$<TARGET_FILE:\\0>")
+  install(CODE "set(executable \"$<TARGET_FILE:muster>\")
+                set(plugins \"${plugins}\")
+                include(\"${CMAKE_CURRENT_SOURCE_DIR}/runtime_libraries.cmake\")"
+    COMPONENT runtime EXCLUDE_FROM_ALL)
+  # DT_RPATH, unlike DT_RUNPATH, also applies to the plugins, which load from private copies.
+  set_target_properties(muster PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/muster/runtime")
+  target_link_options(muster PRIVATE LINKER:--disable-new-dtags)
+endif()
+
+set(CPACK_GENERATOR DEB TGZ)
+set(CPACK_PROJECT_CONFIG_FILE "${CMAKE_CURRENT_SOURCE_DIR}/packages.cmake")
+set(CPACK_PACKAGE_DIRECTORY "${CMAKE_BINARY_DIR}/packages")
+set(CPACK_PACKAGE_FILE_NAME "muster-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}")
+set(CPACK_PACKAGE_CONTACT "The Muster maintainers")
+set(CPACK_STRIP_FILES ON)
+set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
+  OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
+include(CPack)

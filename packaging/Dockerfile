@@ -1,0 +1,19 @@
+# Untested: no test builds this image. From the root of the source tree:
+#   docker build -f packaging/Dockerfile -t muster .
+#   docker run -p 127.0.0.1:9092:9092 -v muster-data:/var/lib/muster muster
+FROM debian:12 AS build
+COPY . /src
+RUN /src/dev package
+
+FROM debian:12-slim
+COPY --from=build /src/build/release/packages/muster_*.deb /tmp/
+RUN apt-get update && apt-get install -y --no-install-recommends /tmp/muster_*.deb \
+    && rm -rf /var/lib/apt/lists/* /tmp/muster_*.deb
+# Clients on other machines need another advertised address.
+ENV MUSTER_LISTENER_BIND=0.0.0.0:9092 MUSTER_LISTENER_ADVERTISED=localhost:9092
+USER muster
+WORKDIR /var/lib/muster
+VOLUME /var/lib/muster
+EXPOSE 9092
+ENTRYPOINT ["muster"]
+CMD ["serve", "/etc/muster/muster.toml"]
