@@ -140,6 +140,12 @@ class Host {
   std::string data_folder() const;
 
   const muster_log_v1* log_table() const { return log_; }
+  // The table of any service, or null if this host does not offer it.
+  template <class Table>
+  const Table* service(std::string_view id) const {
+    const auto get = offered(table_, &muster_host::get_service);
+    return static_cast<const Table*>(get(table_->self, to_str(id)));
+  }
 
  private:
   struct MetricName {
@@ -147,11 +153,6 @@ class Host {
   };
   using Register = std::int32_t (*)(void*, muster_str, muster_str, muster_str);
 
-  template <class Table>
-  const Table* service(std::string_view id) const {
-    const auto get = offered(table_, &muster_host::get_service);
-    return static_cast<const Table*>(get(table_->self, to_str(id)));
-  }
   bool logs(std::int32_t level) const {
     return !covers(*log_, &muster_log_v1::enabled) || log_->enabled == nullptr ||
            log_->enabled(log_->self, level) != 0;

@@ -117,6 +117,12 @@ class ProtocolRig : public RigCore {
       return table()->on_owner(shard_object(), to_str(group), mine ? 1 : 0, out, error);
     });
   }
+  // An empty `group` stands for a reload of the host's configuration.
+  Outcome on_reconfigured(const std::string& group = {}) {
+    return run("on_reconfigured", [&](const muster_decision* out, const muster_error_sink* error) {
+      return table()->on_reconfigured(shard_object(), to_str(group), out, error);
+    });
+  }
 
   // Moves the clock and fires every timer due on the way, each at its time.
   std::vector<Outcome> advance(std::int64_t ms) {

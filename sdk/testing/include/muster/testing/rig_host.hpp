@@ -3,6 +3,7 @@
 // declaration. Tests only; one thread.
 #pragma once
 
+#include <muster/abi/api_keys.h>
 #include <muster/abi/host.h>
 #include <muster/abi/plugin.h>
 
@@ -118,6 +119,10 @@ class RigHost {
   std::map<std::string, double> metrics;  // by "name" or "name{labels}"
   std::uint64_t seed = 1;
   std::string data_folder;  // empty: this host keeps nothing
+  // The port that this host advertises on "localhost", and the epoch at which it owns every shard.
+  std::int32_t port = 9092;
+  std::uint64_t shard_epoch = 1;
+  std::map<std::int16_t, std::int16_t> moved_api_keys;  // from the declared key
 
   const muster_host* table() const { return &host_; }
 
@@ -133,6 +138,7 @@ class RigHost {
     if (name == MUSTER_SERVICE_AUTHORIZE) return &of(self).authorize_;
     if (name == MUSTER_SERVICE_METADATA) return &of(self).metadata_service_;
     if (name == MUSTER_SERVICE_NODE) return &of(self).node_;
+    if (name == MUSTER_SERVICE_API_KEYS) return &of(self).api_keys_;
     return nullptr;
   }
   static void write(void* self, std::int32_t level, muster_str message) {
@@ -178,6 +184,21 @@ class RigHost {
   static const muster_metadata_view* acquire(void* self) { return of(self).metadata_->view(); }
   static void release(void*, const muster_metadata_view*) {}
   static std::int32_t node_id(void*) { return 0; }
+  static muster_code advertised(void* self, muster_str, const muster_bytes_sink* out,
+                                std::int32_t* at_port) {
+    constexpr std::string_view name = "localhost";
+    out->bytes(out->self, {reinterpret_cast<const std::uint8_t*>(name.data()), name.size()});
+    *at_port = of(self).port;
+    return MUSTER_OK;
+  }
+  static muster_code owner(void* self, muster_str, std::uint32_t, const muster_bytes_sink* out,
+                           std::int32_t* at_port, std::uint64_t* epoch) {
+    *epoch = of(self).shard_epoch;
+    return advertised(self, {}, out, at_port);
+  }
+  static void move_api_key(void* self, std::int16_t declared, std::int16_t key) {
+    of(self).moved_api_keys[declared] = key;
+  }
   static muster_code give_data_folder(void* self, const muster_bytes_sink* out) {
     const std::string& folder = of(self).data_folder;
     if (folder.empty()) return MUSTER_UNAVAILABLE;
@@ -195,7 +216,8 @@ class RigHost {
   muster_metrics_v1 metrics_service_{sizeof metrics_service_, this, &metric, &metric, &add, &drop};
   muster_authorize_v1 authorize_{sizeof authorize_, this, &allowed};
   muster_metadata_v1 metadata_service_{sizeof metadata_service_, this, &acquire, &release};
-  muster_node_v1 node_{sizeof node_, this, &node_id, nullptr, nullptr, &give_data_folder};
+  muster_node_v1 node_{sizeof node_, this, &node_id, &advertised, &owner, &give_data_folder};
+  muster_api_keys_v1 api_keys_{sizeof api_keys_, this, &move_api_key};
 };
 
 }  // namespace muster::testing
