@@ -299,11 +299,9 @@ void read_members(Client& client, GroupDescription& description) {
     read_streams_members(client, description);
   } else if (type == "share") {
     read_share_members(client, description);
-  } else if (type == "classic" || type.empty()) {
-    read_classic_members(client, description);
   } else {
-    description.members_unknown =
-        "this command cannot list the members of groups of type '" + type + "'";
+    // Other protocols can serve DescribeGroups too. For one that does not, the error is shown.
+    read_classic_members(client, description);
   }
   std::ranges::sort(description.members, {}, &MemberRow::id);
 }
