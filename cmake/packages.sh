@@ -47,6 +47,22 @@ install_for_build() {
     echo "dev: building with glibc's allocator; commits and joins take about 15% more CPU" >&2
 }
 
+# The Rust crate is of edition 2024, which needs Rust 1.85. Lint needs rustfmt and Clippy.
+has_rust() (
+  PATH=$PATH:$HOME/.cargo/bin
+  minor=$(cargo -V 2>/dev/null | cut -d. -f2)
+  [ "${minor:-0}" -ge 85 ] && { cargo fmt --version && cargo clippy -V; } >/dev/null 2>&1
+)
+
+# Debian 12 has a recent Rust only under the names that its browsers are built with.
+rust_packages() {
+  if grep -qs '^12' /etc/debian_version; then
+    printf '%s\n' rustc-web cargo-web rustfmt-web rust-web-clippy
+  else
+    printf '%s\n' rustc cargo rustfmt rust-clippy
+  fi
+}
+
 # install_for_tests [go]: toolchains of the client and ABI tests. A test whose toolchain is missing
 # is skipped, which is a failure with CI=true.
 install_for_tests() {
@@ -60,7 +76,7 @@ install_for_tests() {
   has dpkg-shlibdeps || want+=(dpkg-dev)
   has file || want+=(file)
   has abidiff || want+=(abigail-tools)
-  has rustc || [ -x "$HOME/.cargo/bin/rustc" ] || want+=(rustc)
+  has_rust || mapfile -t -O ${#want[@]} want < <(rust_packages)
   [ "${1:-}" != go ] || has go || want+=(golang-go)
   [ ${#want[@]} = 0 ] || install ca-certificates "${want[@]}" ||
     echo "dev: the tests that need ${want[*]} cannot run" >&2
