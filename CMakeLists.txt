@@ -1,4 +1,12 @@
 cmake_minimum_required(VERSION 3.25)
+
+# A project that includes Muster, as FetchContent does, gets only the SDK unless it sets MUSTER_ONLY.
+# This comes before project(), which would require both a C and a C++ compiler.
+if(NOT CMAKE_CURRENT_SOURCE_DIR STREQUAL CMAKE_SOURCE_DIR AND NOT MUSTER_ONLY)
+  add_subdirectory(sdk)
+  return()
+endif()
+
 project(muster VERSION 0.1.0 LANGUAGES C CXX
   DESCRIPTION "A Kafka group coordinator composed from plugins")
 

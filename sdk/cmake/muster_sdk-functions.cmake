@@ -4,6 +4,7 @@
 # Makes two targets of one compilation:
 #   NAME         the plugin, <build>/plugins/NAME/NAME.so, with plugin.toml beside it
 #   NAME_static  the same objects as a static library, for unit tests that call its classes
+# Without LICENSE, the plugin declares NOASSERTION, which is SPDX for "not stated".
 # Works the same inside Muster's tree and out of it. C and C++ sources.
 
 function(muster_add_plugin name)
@@ -17,7 +18,7 @@ function(muster_add_plugin name)
     message(FATAL_ERROR "muster_add_plugin(${name}): unknown arguments: ${arg_UNPARSED_ARGUMENTS}")
   endif()
   if(NOT arg_LICENSE)
-    set(arg_LICENSE "Apache-2.0")
+    set(arg_LICENSE "NOASSERTION")
   endif()
 
   _muster_plugin_objects(${name})
@@ -51,7 +52,8 @@ macro(_muster_plugin_objects name)
   # A unique symbol would pin the library and share its statics with other plugins.
   target_compile_options(${name}_objects PRIVATE
     $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
-  if(TARGET muster_warnings)
+  # A project that includes Muster's source can see this target too, and must not get its flags.
+  if(PROJECT_NAME STREQUAL "muster" AND TARGET muster_warnings)
     target_link_libraries(${name}_objects PRIVATE muster_warnings)
   endif()
   if(CMAKE_CXX_COMPILER_LOADED)

@@ -3,6 +3,7 @@ find_package(Threads REQUIRED)
 muster_add_plugin(embedded
   ID org.muster.broker.embedded
   VERSION 0.1.0
+  LICENSE Apache-2.0
   SOURCES
     apis/acls.cpp apis/alter_configs.cpp apis/alter_replica_log_dirs.cpp apis/client_quotas.cpp
     apis/cluster_members.cpp apis/create_partitions.cpp apis/create_topics.cpp

@@ -2,6 +2,7 @@
 muster_add_plugin(consumer
   ID org.muster.consumer-group
   VERSION 0.1.0
+  LICENSE Apache-2.0
   SOURCES
     bodies.cpp draft.cpp facet.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp
     shard.cpp shard_facet.cpp

@@ -3,6 +3,7 @@
 muster_add_plugin(streams
   ID org.muster.streams-group
   VERSION 0.1.0
+  LICENSE Apache-2.0
   SOURCES
     bodies.cpp draft.cpp plugin.cpp record_batch.cpp replay.cpp settings.cpp shard.cpp
     shard_facet.cpp

@@ -61,6 +61,11 @@ constexpr muster_export make_export(const char* interface_id, const char* name, 
 #define MUSTER_PLUGIN_ABI_MINOR 1
 #endif
 
+// For builds without muster_add_plugin. NOASSERTION is SPDX for "not stated".
+#ifndef MUSTER_PLUGIN_LICENSE
+#define MUSTER_PLUGIN_LICENSE "NOASSERTION"
+#endif
+
 // Constant-initialised: the entry must be pure.
 #define MUSTER_PLUGIN(...)                                                            \
   namespace {                                                                         \
