@@ -21,6 +21,7 @@ void add_commands(Grammar& grammar, const CliHooks& hooks) {
   add_topic_commands(grammar);
   add_group_commands(grammar);
   add_plugin_commands(grammar);
+  add_plugin_new_command(grammar);
   grammar.on(*grammar.app().add_subcommand("version", "Print the version"),
              [](const Streams& streams) {
                streams.out << version_line << "\n";

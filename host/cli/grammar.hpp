@@ -43,6 +43,7 @@ void add_host_commands(Grammar& grammar, const CliHooks& hooks);
 void add_topic_commands(Grammar& grammar);
 void add_group_commands(Grammar& grammar);
 void add_plugin_commands(Grammar& grammar);
+void add_plugin_new_command(Grammar& grammar);  // after add_plugin_commands
 
 // Adds the flags that select a running host, and --json.
 void add_remote_options(CLI::App& command, RemoteScope& remote);
