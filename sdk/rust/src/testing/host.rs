@@ -1,0 +1,164 @@
+//! The test host, which takes an assignor's C table through its whole life cycle.
+
+use super::options::Values;
+use super::view_arrays::Arrays;
+use super::{Assignment, GROUP_ID, Group, StreamsGroup, TaskAssignment};
+use crate::abi::{self, Str};
+use crate::export::{consumer_table, share_table, streams_table};
+use crate::{Declaration, Error, Level, PartitionAssignor, Result, ShareAssignor, TaskAssignor};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::ffi::c_void;
+use std::ptr;
+
+/// Runs assignors as the host does. Each run creates an instance, validates its options for the
+/// host and for the group `test-group`, calls `assign`, and destroys the instance.
+#[derive(Debug, Default)]
+pub struct TestHost {
+    options: BTreeMap<String, String>,
+    log: Logged,
+}
+
+type Logged = RefCell<Vec<(Level, String)>>;
+/// The (item, member) pairs of a sink, by role.
+type Collected = RefCell<[Vec<(u32, u32)>; 3]>;
+
+impl TestHost {
+    /// Makes a host on which every option has its default.
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Sets a host option or group config, as text.
+    #[must_use]
+    pub fn option(mut self, name: &str, value: &str) -> Self {
+        self.options.insert(name.into(), value.into());
+        self
+    }
+
+    /// Returns what assignors have logged so far, at every level.
+    pub fn log(&self) -> Vec<(Level, String)> {
+        self.log.borrow().clone()
+    }
+
+    /// Runs a consumer group's assignor and validates the result.
+    pub fn assign_consumer<A: PartitionAssignor>(&self, group: &Group) -> Result<Assignment> {
+        let (table, arrays) = (consumer_table::<A>(), Arrays::default());
+        let view = group.consumer_view(&arrays, table.flags);
+        let [pairs, ..] = self.run(table, A::OPTIONS, &view, partition_sink)?;
+        group.validate(&pairs, false, table.flags)
+    }
+
+    /// Runs a share group's assignor and validates the result.
+    pub fn assign_share<A: ShareAssignor>(&self, group: &Group) -> Result<Assignment> {
+        let (table, arrays) = (share_table::<A>(), Arrays::default());
+        let view = group.share_view(&arrays, table.flags);
+        let [pairs, ..] = self.run(table, A::OPTIONS, &view, partition_sink)?;
+        group.validate(&pairs, true, table.flags)
+    }
+
+    /// Runs a streams group's assignor and validates the result.
+    pub fn assign_streams<A: TaskAssignor>(&self, group: &StreamsGroup) -> Result<TaskAssignment> {
+        let (table, arrays) = (streams_table::<A>(), Arrays::default());
+        let view = group.view(&arrays, table.flags);
+        let [active, standby, warmup] = self.run(table, A::OPTIONS, &view, task_sink)?;
+        group.validate([&active, &standby, &warmup])
+    }
+
+    fn run<View, Sink>(
+        &self,
+        table: &abi::Table<View, Sink>,
+        declared: &[Declaration],
+        view: &View,
+        sink: fn(&Collected) -> Sink,
+    ) -> Result<[Vec<(u32, u32)>; 3]> {
+        let values = Values::new(declared, &self.options)?;
+        let options = values.table();
+        let log = abi::Log {
+            struct_size: size_of::<abi::Log>() as u32,
+            this: this(&self.log),
+            write: Some(write_log),
+            enabled: None,
+        };
+        let host = abi::Host {
+            struct_size: size_of::<abi::Host>() as u32,
+            abi_major: abi::ABI_MAJOR,
+            abi_minor: abi::ABI_MINOR,
+            version: c"test".as_ptr(),
+            this: this(&log),
+            get_service: Some(get_service),
+        };
+        let message = RefCell::new(String::new());
+        let error = abi::ErrorSink {
+            struct_size: size_of::<abi::ErrorSink>() as u32,
+            this: this(&message),
+            error: Some(write_error),
+        };
+        let collected = Collected::default();
+        // SAFETY: The tables and the view outlive the instance, which is destroyed here.
+        let succeeded = unsafe {
+            let instance = (table.create)(&host, &options, &error);
+            !instance.is_null() && {
+                let valid = |group: &str| {
+                    (table.validate_options)(instance, Str::of(group), &error) == abi::OK
+                };
+                let succeeded = valid("")
+                    && valid(GROUP_ID)
+                    && (table.assign)(instance, view, &sink(&collected), &error) == abi::OK;
+                (table.destroy)(instance);
+                succeeded
+            }
+        };
+        if succeeded { Ok(collected.take()) } else { Err(Error::new(message.take())) }
+    }
+}
+
+fn this<T>(target: &T) -> *mut c_void {
+    ptr::from_ref(target).cast_mut().cast()
+}
+
+fn partition_sink(collected: &Collected) -> abi::PartitionSink {
+    abi::PartitionSink {
+        struct_size: size_of::<abi::PartitionSink>() as u32,
+        this: this(collected),
+        assign: Some(collect::<0>),
+    }
+}
+
+fn task_sink(collected: &Collected) -> abi::TaskSink {
+    abi::TaskSink {
+        struct_size: size_of::<abi::TaskSink>() as u32,
+        this: this(collected),
+        active: Some(collect::<0>),
+        standby: Some(collect::<1>),
+        warmup: Some(collect::<2>),
+    }
+}
+
+unsafe extern "C" fn collect<const ROLE: usize>(
+    this: *mut c_void,
+    first: u32,
+    count: u32,
+    members: *const u32,
+) {
+    // SAFETY: `this` is the run's `Collected`, and `members` has `count` elements.
+    let (collected, members) =
+        unsafe { (&*this.cast::<Collected>(), crate::arrays::array(members, count as usize)) };
+    collected.borrow_mut()[ROLE].extend((first..=u32::MAX).zip(members.iter().copied()));
+}
+
+unsafe extern "C" fn get_service(log: *mut c_void, id: Str) -> *const c_void {
+    // SAFETY: `id` is valid during the call.
+    if unsafe { id.bytes() } == abi::SERVICE_LOG.to_bytes() { log } else { ptr::null() }
+}
+
+unsafe extern "C" fn write_log(this: *mut c_void, level: i32, message: Str) {
+    let level = [Level::Debug, Level::Info, Level::Warn, Level::Error][level as usize];
+    // SAFETY: `this` is the host's log, and `message` is valid during the call.
+    unsafe { (*this.cast::<Logged>()).borrow_mut().push((level, message.text().into())) }
+}
+
+unsafe extern "C" fn write_error(this: *mut c_void, message: Str) {
+    // SAFETY: `this` is the run's message, and `message` is valid during the call.
+    unsafe { (*this.cast::<RefCell<String>>()).replace(message.text().into()) };
+}
