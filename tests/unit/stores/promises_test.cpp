@@ -1,8 +1,6 @@
-// What docs/plugin-abi.md promises of stores, of each of ours.
+// What the shipped stores promise beyond the contract, which tests/store_check covers.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-
-#include <thread>
 
 #include "store_rig.hpp"
 
@@ -41,29 +39,6 @@ TEST_P(StorePromises, AnotherNumberOfShardsIsRefusedAndNamed) {
   EXPECT_EQ(store.open("transactions", 4), MUSTER_OK);
 }
 
-TEST_P(StorePromises, LoadGivesLiveKeysInTheOrderOfTheirLastCommit) {
-  store.open("groups", 1);
-  EXPECT_THAT(store.loaded(1), IsEmpty());
-  EXPECT_EQ(store.commit(1, 10, {{"a", "1"}, {"b", "2"}, {"c", "3"}}), MUSTER_OK);
-  EXPECT_EQ(store.commit(1, 13, {{"a", "4"}, {"b", std::nullopt}}), MUSTER_OK);
-  EXPECT_THAT(store.loaded(1), ElementsAre(Loaded{12, "c", "3"}, Loaded{13, "a", "4"}));
-}
-
-TEST_P(StorePromises, EmptyValuesAreNoTombstones) {
-  store.open("groups", 1);
-  store.commit(1, 1, {{"a", ""}});
-  EXPECT_THAT(store.loaded(1), ElementsAre(Loaded{1, "a", ""}));
-}
-
-TEST_P(StorePromises, ShardsAndSpacesAreApart) {
-  store.open("groups", 2);
-  store.open("other", 1);
-  store.commit(1, 1, {{"a", "1"}}, 0);
-  store.commit(1, 1, {{"a", "2"}}, 1);
-  EXPECT_THAT(store.loaded(1, 0), ElementsAre(Loaded{1, "a", "1"}));
-  EXPECT_THAT(store.loaded(1, 1), ElementsAre(Loaded{1, "a", "2"}));
-}
-
 TEST_P(StorePromises, OlderEpochsAreFencedForEver) {
   store.open("groups", 1);
   store.commit(1, 1, {{"a", "1"}});
@@ -86,12 +61,6 @@ TEST_P(StorePromises, AfterAFailureNothingIsTakenUntilTheNextLoad) {
   EXPECT_EQ(store.commit(1, 1, {{"d", "3"}}, 1), MUSTER_OK);
   EXPECT_THAT(store.loaded(1), ElementsAre(Loaded{1, "a", "1"}));
   EXPECT_EQ(store.commit(1, 2, {{"d", "3"}}), MUSTER_OK);
-}
-
-TEST_P(StorePromises, ABatchOfTheLargestSizeIsTaken) {
-  store.open("groups", 1);
-  const std::string large(store.max_batch_bytes() - 1, 'x');
-  EXPECT_EQ(store.commit(1, 1, {{"a", large}}), MUSTER_OK);
 }
 
 TEST_P(StorePromises, SequencesMustRiseButMayStartAgainBehindWhatIsLive) {
@@ -131,34 +100,11 @@ TEST_P(StorePromises, WhatIsUnderWayIsAnsweredBeforeTheStoreIsGone) {
   EXPECT_EQ(answer.wait(), MUSTER_OK);
 }
 
-TEST_P(StorePromises, KeysAndValuesAreAnyBytes) {
+TEST_P(StorePromises, AKeyMayBeEmptyAndSequencesMaySkip) {
   store.open("groups", 2);
-  const std::string key("\0\xff\0k", 4);
-  const std::string value("v\0\xff", 3);
-  store.commit(1, 1, {{key, value}, {"", "nothing"}});
-  EXPECT_THAT(store.loaded(1), ElementsAre(Loaded{1, key, value}, Loaded{2, "", "nothing"}));
+  EXPECT_EQ(store.commit(1, 10, {{"a", "1"}, {"", "nothing"}}), MUSTER_OK);
+  EXPECT_THAT(store.loaded(1), ElementsAre(Loaded{10, "a", "1"}, Loaded{11, "", "nothing"}));
   EXPECT_THAT(store.loaded(1, 1), IsEmpty());
-}
-
-TEST_P(StorePromises, ShardsCommitBesideEachOther) {
-  constexpr std::uint32_t shards = 4;
-  store.open("groups", shards);
-  std::vector<std::jthread> threads;
-  for (std::uint32_t shard = 0; shard < shards; ++shard) {
-    threads.emplace_back([this, shard] {
-      for (std::uint64_t sequence = 0; sequence < 200; ++sequence) {
-        EXPECT_EQ(store.commit(1, sequence, {{std::to_string(sequence % 10), "x"}}, shard),
-                  MUSTER_OK);
-      }
-    });
-  }
-  threads.clear();
-  for (std::uint32_t shard = 0; shard < shards; ++shard) {
-    const auto records = store.loaded(1, shard);
-    ASSERT_EQ(records.size(), 10U);
-    EXPECT_EQ(records.front().sequence, 190U);
-    EXPECT_EQ(records.back().sequence, 199U);
-  }
 }
 
 }  // namespace
