@@ -1,10 +1,15 @@
-# Checks that docs/options.md matches the declarations and that Markdown links resolve.
+# Checks that docs/options.md matches the declarations, that docs/abi-reference.md covers the headers
+# and that Markdown links resolve.
 find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)
 
 add_test(NAME docs.links
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/links.py" "${PROJECT_SOURCE_DIR}")
 add_test(NAME docs.tools COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/tools_test.py")
-set_tests_properties(docs.links docs.tools PROPERTIES LABELS unit)
+add_test(NAME docs.abi_reference
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference.py" "${PROJECT_SOURCE_DIR}")
+add_test(NAME docs.abi_reference_tool
+  COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/abi_reference_test.py")
+set_tests_properties(docs.links docs.tools docs.abi_reference docs.abi_reference_tool PROPERTIES LABELS unit)
 
 # The option tables need the host and every plugin, which a partial build lacks.
 if(MUSTER_ONLY)
