@@ -15,6 +15,7 @@ struct Trial {
   const Request& request;
   std::filesystem::path folder;
   std::string space;
+  std::optional<bool>& durable;  // Set by the first check of a run that needs to know.
 };
 
 // record_checks.cpp: what a store returns for what it was given.

@@ -73,13 +73,13 @@ std::string new_space_name() {
   return "check-" + std::to_string(device()) + "-" + std::to_string(device());
 }
 
-Result run_check(const Check& check, const Request& request) {
+Result run_check(const Check& check, const Request& request, std::optional<bool>& durable) {
   using std::chrono::steady_clock;
   const auto start = steady_clock::now();
   Conclusion conclusion;
   try {
     const DataFolder folder;
-    check.run({request, folder.path(), new_space_name()});
+    check.run({request, folder.path(), new_space_name(), durable});
   } catch (const Conclusion& early) {
     conclusion = early;
   }
@@ -90,6 +90,7 @@ Result run_check(const Check& check, const Request& request) {
 std::vector<Result> run_checks(const Request& request) {
   std::vector<Result> results;
   std::string blocked;
+  std::optional<bool> durable;
   for (const Check& check : all_checks) {
     if (!request.only.empty() && std::ranges::count(request.only, std::string(check.name)) == 0)
       continue;
@@ -97,7 +98,7 @@ std::vector<Result> run_checks(const Request& request) {
       results.push_back({check.name, Verdict::not_applicable, blocked, {}});
       continue;
     }
-    const Result& result = results.emplace_back(run_check(check, request));
+    const Result& result = results.emplace_back(run_check(check, request, durable));
     if (check.basic && result.verdict == Verdict::failed) {
       blocked = "not run, because the check '" + result.name + "' failed";
     }

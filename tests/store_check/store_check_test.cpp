@@ -52,10 +52,11 @@ TEST(ShippedStore, RocksdbPassesEveryCheck) {
   EXPECT_THAT(findings(shipped("rocksdb")), IsEmpty());
 }
 
-TEST(ShippedStore, RocksdbPassesEveryCheckWithoutSyncing) {
+TEST(ShippedStore, RocksdbSurvivesSigkillWithoutSyncing) {
   Request request = shipped("rocksdb");
   request.options = {{"store.sync", "os"}};
   request.seed = 2;
+  request.only = {"kill-durability", "kill-atomicity"};
   EXPECT_THAT(findings(request), IsEmpty());
 }
 
