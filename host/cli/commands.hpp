@@ -28,6 +28,7 @@ struct PluginScope {
 [[nodiscard]] ExitCode serve_command(const ConfigSource& source, const CliHooks& hooks,
                                      const Streams& streams);
 [[nodiscard]] ExitCode check_command(const ConfigSource& source, const Streams& streams);
+[[nodiscard]] ExitCode show_command(const ConfigSource& source, bool json, const Streams& streams);
 [[nodiscard]] ExitCode reload_command(const RemoteScope& scope, const Streams& streams);
 [[nodiscard]] ExitCode data_command(const ConfigSource& source, bool repair,
                                     const Streams& streams);

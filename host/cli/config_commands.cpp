@@ -1,9 +1,9 @@
 // serve, check, reload and data.
 #include "cli/commands.hpp"
 
+#include "cli/config_loading.hpp"
 #include "cli/remote_scope.hpp"
-#include "plugins/registry.hpp"
-#include "service/assignor_instances.hpp"
+#include "service/rehearsal.hpp"
 #include "service/storage.hpp"
 
 #include <muster/protocol/messages/reload_request.hpp>
@@ -22,6 +22,10 @@ ExitCode complain(const ConfigErrors& errors, const Streams& streams) {
   return exit_code_of(errors);
 }
 
+void print_warnings(const std::vector<std::string>& warnings, const Streams& streams) {
+  for (const std::string& warning : warnings) streams.err << "warning: " << warning << "\n";
+}
+
 }  // namespace
 
 ExitCode exit_code_of(const ConfigErrors& errors) {
@@ -35,20 +39,30 @@ ExitCode serve_command(const ConfigSource& source, const CliHooks& hooks, const 
   return static_cast<ExitCode>(hooks.serve(*config));
 }
 
-ExitCode check_command(const ConfigSource& source, const Streams& streams) {
-  const auto config = load_config(source);
-  if (!config) return complain(config.error(), streams);
-  const auto composition = compose(*config, registry_environment(*config));
-  if (!composition) return complain(composition.error(), streams);
+std::expected<LoadedConfig, ExitCode> load_and_compose(const ConfigSource& source,
+                                                       const Streams& streams) {
+  auto config = load_config(source);
+  if (!config) return std::unexpected(complain(config.error(), streams));
+  auto composition = compose(*config, registry_environment(*config));
+  if (!composition) return std::unexpected(complain(composition.error(), streams));
   for (const PluginStatus& status : composition->registry->statuses()) {
     if (status.state != LoadState::refused) continue;
     streams.err << "optional plugin '" << status.definition << "' was skipped: " << status.why
                 << "\n";
   }
-  if (const auto good = validate_assignor_options(*config, *composition); !good) {
-    return complain(ConfigErrors{{{{config->source, 0}, good.error(), false}}}, streams);
-  }
-  streams.out << config->source << ": good\n";
+  print_warnings(composition->configured.warnings, streams);
+  return LoadedConfig{std::move(*config), std::move(*composition)};
+}
+
+ExitCode check_command(const ConfigSource& source, const Streams& streams) {
+  auto loaded = load_and_compose(source, streams);
+  if (!loaded) return loaded.error();
+  const HostConfig& config = loaded->config;
+  std::vector<std::string> warnings;
+  const std::string why = rehearse(config, std::move(loaded->composition), warnings);
+  print_warnings(warnings, streams);
+  if (!why.empty()) return complain(ConfigErrors{{{{config.source, 0}, why, false}}}, streams);
+  streams.out << config.source << ": good\n";
   return ExitCode::ok;
 }
 
@@ -78,11 +92,10 @@ ExitCode reload_command(const RemoteScope& scope, const Streams& streams) {
 }
 
 ExitCode data_command(const ConfigSource& source, bool repair, const Streams& streams) {
-  const auto config = load_config(source);
-  if (!config) return complain(config.error(), streams);
-  const auto composition = compose(*config, registry_environment(*config));
-  if (!composition) return complain(composition.error(), streams);
-  const bool usable = check_data(*config, *composition, repair, streams.out, streams.err);
+  const auto loaded = load_and_compose(source, streams);
+  if (!loaded) return loaded.error();
+  const bool usable =
+      check_data(loaded->config, loaded->composition, repair, streams.out, streams.err);
   return usable ? ExitCode::ok : ExitCode::failed;
 }
 

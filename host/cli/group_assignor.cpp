@@ -2,6 +2,7 @@
 
 #include "cli/group_config.hpp"
 #include "cli/group_reading.hpp"
+#include "config/nearest_name.hpp"
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
@@ -62,6 +63,17 @@ Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
                         std::string(status.fault)};
 }
 
+// A group protocol cannot list the loaded assignors, but the host does when it rejects a config
+// that names an unknown one. Returns that part of its message, if there is one.
+std::string valid_assignors(Client& client, const GroupRow& group, const std::string& assignor) {
+  if (assignor.empty()) return {};
+  const auto tried =
+      alter_group_configs(client, group.id, {{group.type + ".assignor.name=" + assignor}, {}},
+                          /*validate_only=*/true);
+  const std::size_t at = tried ? std::string::npos : tried.error().what.rfind(valid_names_intro);
+  return at == std::string::npos ? "" : tried.error().what.substr(at);
+}
+
 Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group,
                                            const RebalanceOptions& options) {
   protocol::RebalanceGroupRequest request;
@@ -70,7 +82,15 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
   request.dry_run = options.dry_run;
   const auto reply =
       ask_checked<protocol::RebalanceGroupResponse>(client, request, cannot_rebalance(group));
-  if (!reply) return std::unexpected(reply.error());
+  if (!reply) {
+    Failure failure = reply.error();
+    if (failure.code == ExitCode::failed) {
+      const std::string valid = valid_assignors(client, group, options.assignor);
+      if (!valid.empty() && failure.what.ends_with('.')) failure.what.pop_back();
+      failure.what += valid;
+    }
+    return std::unexpected(std::move(failure));
+  }
   const auto& result = reply->message;
   RebalanceReport report;
   report.group = group;

@@ -24,12 +24,13 @@ Outcome<void> check_changes(const std::string& id, const ConfigChanges& changes)
 }
 
 Outcome<void> alter_group_configs(Client& client, const std::string& id,
-                                  const ConfigChanges& changes) {
+                                  const ConfigChanges& changes, bool validate_only) {
   using Response = protocol::IncrementalAlterConfigsResponse;
   constexpr std::int8_t set_operation = 0;
   constexpr std::int8_t delete_operation = 1;
 
   protocol::IncrementalAlterConfigsRequest request;
+  request.validate_only = validate_only;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = static_cast<std::int8_t>(ConfigResource::group);
   resource.resource_name = id;

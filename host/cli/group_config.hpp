@@ -10,6 +10,7 @@ namespace muster::host {
 
 // Applies all of the checked changes or none. The group need not exist.
 [[nodiscard]] Outcome<void> alter_group_configs(Client& client, const std::string& id,
-                                                const ConfigChanges& changes);
+                                                const ConfigChanges& changes,
+                                                bool validate_only = false);
 
 }  // namespace muster::host

@@ -1,7 +1,8 @@
-// The commands that run, check and reload a host.
+// The commands that run, check, show and reload a host.
 #include "cli/grammar.hpp"
 
 #include "cli/remote_scope.hpp"
+#include "config/environment.hpp"
 
 namespace muster::host {
 namespace {
@@ -9,13 +10,17 @@ namespace {
 struct HostArguments {
   std::string config;
   std::vector<std::string> sets;
+  std::vector<std::string> plugins;
   std::string data_dir;
+  bool json = false;
   RemoteScope remote;
 
   [[nodiscard]] ConfigSource source() const {
     ConfigSource out;
-    if (!config.empty()) out.file = config;
+    if (!config.empty()) out.file = expand_home(config);
     out.sets = sets;
+    out.plugins.assign(plugins.begin(), plugins.end());
+    out.environment = muster_variables();
     if (!data_dir.empty()) out.sets.push_back("host.data_dir=" + data_dir);
     return out;
   }
@@ -23,11 +28,18 @@ struct HostArguments {
 
 void add_source(CLI::App& command, HostArguments& args) {
   command.add_option("CONFIG", args.config,
-                     "TOML configuration file (default: the built-in configuration)");
+                     "TOML file or server.properties with what differs from the defaults");
   command
       .add_option("--set", args.sets,
                   "Override a setting with NAME=VALUE; see docs/configuration.md")
       ->allow_extra_args(false);
+  command
+      .add_option("--plugin", args.plugins,
+                  "Load a plugin library and use its assignors and group protocols; repeatable")
+      ->allow_extra_args(false)
+      ->option_text("PATH");
+  command.add_option("--data-dir", args.data_dir, "Short for --set host.data_dir=FOLDER")
+      ->option_text("FOLDER");
 }
 
 void add_serve(Grammar& grammar, HostArguments& args, const CliHooks& hooks) {
@@ -40,10 +52,21 @@ void add_serve(Grammar& grammar, HostArguments& args, const CliHooks& hooks) {
 
 void add_check(Grammar& grammar, HostArguments& args) {
   CLI::App* check =
-      grammar.app().add_subcommand("check", "Validate a configuration without starting the host");
+      grammar.app().add_subcommand("check", "Find out whether a host would start; changes no data");
   add_source(*check, args);
   grammar.on(*check,
              [&args](const Streams& streams) { return check_command(args.source(), streams); });
+}
+
+void add_config(Grammar& grammar, HostArguments& args) {
+  CLI::App* config = grammar.app().add_subcommand("config", "Inspect a configuration");
+  config->require_subcommand(1);
+  CLI::App* show = config->add_subcommand("show", "Print each value and where it comes from");
+  add_source(*show, args);
+  show->add_flag("--json", args.json, "Print JSON");
+  grammar.on(*show, [&args](const Streams& streams) {
+    return show_command(args.source(), args.json, streams);
+  });
 }
 
 void add_reload(Grammar& grammar, HostArguments& args) {
@@ -61,8 +84,6 @@ void add_data(Grammar& grammar, HostArguments& args) {
   const auto add = [&](const char* name, const char* what, bool repair) {
     CLI::App* command = data->add_subcommand(name, what);
     add_source(*command, args);
-    command->add_option("--data-dir", args.data_dir, "Short for --set host.data_dir=FOLDER")
-        ->option_text("FOLDER");
     grammar.on(*command, [&args, repair](const Streams& streams) {
       return data_command(args.source(), repair, streams);
     });
@@ -77,6 +98,7 @@ void add_host_commands(Grammar& grammar, const CliHooks& hooks) {
   auto& args = grammar.arguments<HostArguments>();
   add_serve(grammar, args, hooks);
   add_check(grammar, args);
+  add_config(grammar, args);
   add_reload(grammar, args);
   add_data(grammar, args);
 }

@@ -1,7 +1,9 @@
-// plugin list, describe, options, probe. All but probe read manifests and run no foreign code.
+// plugin list, describe, options, probe. All but probe read manifests where there are any.
 #include "cli/commands.hpp"
 
+#include "config/environment.hpp"
 #include "config/nearest_name.hpp"
+#include "plugins/inspect.hpp"
 #include "plugins/library.hpp"
 #include "plugins/manifest.hpp"
 #include "plugins/probe.hpp"
@@ -27,7 +29,7 @@ Found find(const PluginScope& scope) {
   Found found;
   HostConfig config;
   if (scope.config) {
-    auto loaded = load_config({scope.config, {}});
+    auto loaded = load_config({scope.config, {}, {}, muster_variables()});
     if (!loaded) {
       found.errors = std::move(loaded.error());
       return found;
@@ -39,7 +41,7 @@ Found find(const PluginScope& scope) {
   found.scanned = scan(registry_environment(config).search_path);
   for (const PluginDefinition& plugin : config.plugins) {
     if (plugin.path.empty()) continue;
-    if (auto manifest = read_manifest(plugin.path)) {
+    if (auto manifest = inspect_library(plugin.path, registry_environment(config))) {
       found.scanned.manifests.push_back(std::move(*manifest));
     } else {
       found.scanned.errors.push_back(manifest.error());
@@ -163,12 +165,10 @@ ExitCode probe_command(const fs::path& library, bool here, const Streams& stream
     streams.err << why << "\n";
     return ExitCode::plugin;
   };
-  std::error_code error;
-  const fs::path file = fs::absolute(library, error);
-  if (!fs::exists(file, error)) return refused(library.string() + " does not exist");
-  const auto manifest = read_manifest(file);
-  if (!manifest) return refused(manifest.error());
   const RegistryEnvironment environment = registry_environment({});
+  const auto manifest = inspect_library(library, environment);
+  if (!manifest) return refused(manifest.error());
+  const fs::path& file = manifest->library;
   const auto survived = probe_in_child({environment.executable, file, environment.probe_patience});
   if (!survived) return refused(survived.error());
   const auto loaded = Library::load(file);

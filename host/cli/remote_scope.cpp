@@ -1,7 +1,9 @@
 #include "cli/remote_scope.hpp"
 
 #include "cli/text_table.hpp"
+#include "config/environment.hpp"
 #include "config/host_settings.hpp"
+#include "config/option_value.hpp"
 
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
@@ -12,21 +14,41 @@
 
 namespace muster::host {
 
+namespace {
+
+// A bootstrap list as Kafka's tools take it. Never empty.
+Outcome<std::vector<Address>> servers_of(const std::string& list) {
+  std::vector<std::string> items = split_list(list);
+  std::erase(items, "");
+  if (items.empty()) items.push_back(list);
+  std::vector<Address> servers;
+  for (const std::string& item : items) {
+    auto endpoint = parse_endpoint(item);
+    if (!endpoint) return std::unexpected(Failure{"--server " + endpoint.error(), ExitCode::usage});
+    if (endpoint->address.host.empty()) endpoint->address.host = "localhost";
+    servers.push_back(std::move(endpoint->address));
+  }
+  return servers;
+}
+
+}  // namespace
+
 Outcome<Target> target_of(const RemoteScope& scope) {
   Target target;
   target.patience = std::chrono::seconds(scope.timeout_s);
   if (!scope.server.empty()) {
-    auto address = parse_address(scope.server);
-    if (!address) return std::unexpected(Failure{"--server " + address.error(), ExitCode::usage});
-    target.server = std::move(*address);
+    const auto servers = servers_of(scope.server);
+    if (!servers) return std::unexpected(servers.error());
+    target.server = servers->front();
     return target;
   }
   if (!scope.data_dir.empty()) {
-    target.data_dir = scope.data_dir;
+    target.data_dir = expand_home(scope.data_dir);
     return target;
   }
   ConfigSource source;
-  if (!scope.config_file.empty()) source.file = scope.config_file;
+  if (!scope.config_file.empty()) source.file = expand_home(scope.config_file);
+  source.environment = muster_variables();
   auto config = load_config(source);
   if (!config) {
     return std::unexpected(Failure{config.error().to_string(), exit_code_of(config.error())});
@@ -36,9 +58,18 @@ Outcome<Target> target_of(const RemoteScope& scope) {
 }
 
 Outcome<Client> connect(const RemoteScope& scope) {
-  const auto target = target_of(scope);
+  auto target = target_of(scope);
   if (!target) return std::unexpected(target.error());
-  return Client::connect(*target);
+  if (!target->server) return Client::connect(*target);
+  Failure all{"", ExitCode::unreachable};
+  const auto servers = servers_of(scope.server);
+  for (const Address& server : *servers) {
+    target->server = server;
+    auto client = Client::connect(*target);
+    if (client || client.error().code != ExitCode::unreachable) return client;
+    all.what += (all.what.empty() ? "" : "; ") + client.error().what;
+  }
+  return std::unexpected(std::move(all));
 }
 
 ExitCode complain(const Failure& failure, const Streams& streams) {

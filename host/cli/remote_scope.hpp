@@ -11,14 +11,14 @@
 namespace muster::host {
 
 struct RemoteScope {
-  std::string server;       // HOST:PORT; otherwise the socket in the data folder:
+  std::string server;       // HOST:PORT,...; otherwise the socket in the data folder:
   std::string data_dir;     // this one,
   std::string config_file;  // or this file's, or else the built-in configuration's
   std::uint32_t timeout_s = 15;
   bool json = false;
 };
 
-// Where to look, from what the command line says.
+// Where to look first, from what the command line says.
 [[nodiscard]] Outcome<Target> target_of(const RemoteScope& scope);
 [[nodiscard]] Outcome<Client> connect(const RemoteScope& scope);
 

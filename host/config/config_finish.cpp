@@ -25,6 +25,7 @@ bool is_plain_name(std::string_view name) {
 
 void ConfigReader::finish() {
   finish_listeners();
+  name_plugins();
   finish_plugins();
   finish_bind();
   finish_host_options();
@@ -45,7 +46,7 @@ void ConfigReader::finish_plugins() {
   std::set<std::string> names;
   for (const PluginDefinition& plugin : config_.plugins) {
     if (plugin.name.empty()) {
-      fail(plugin.origin, "a [[plugin]] needs a name");
+      fail(plugin.origin, "a [[plugin]] needs a path or an id");
     } else if (!is_plain_name(plugin.name) || plugin.name == "host" || plugin.name == "unknown") {
       fail(plugin.origin, "'" + plugin.name +
                               "' is not a valid plugin name: use only letters, digits, '-', '_' "
@@ -53,7 +54,10 @@ void ConfigReader::finish_plugins() {
     } else if (!names.insert(plugin.name).second) {
       fail(plugin.origin, "two plugins are named '" + plugin.name + "'");
     } else if (plugin.id.empty() && plugin.path.empty()) {
-      fail(plugin.origin, "plugin '" + plugin.name + "' needs an id or a path");
+      std::vector<std::string> others(names.begin(), names.end());
+      std::erase(others, plugin.name);
+      fail(plugin.origin, "plugin '" + plugin.name + "' needs an id or a path" +
+                              did_you_mean(plugin.name, others));
     }
   }
 }
@@ -93,7 +97,7 @@ void ConfigReader::finish_host_options() {
   for (const ConfiguredValue& configured : config_.options) {
     for (const muster_option& option : host_options()) {
       if (configured.name != option.name || option.type != MUSTER_OPTION_INT64) continue;
-      if (!configured.from_command_line && configured.kind != ValueKind::integer) {
+      if (configured.kind != ValueKind::string && configured.kind != ValueKind::integer) {
         fail(configured.origin, "option '" + configured.name + "' must be an integer, but is " +
                                     std::string(to_string(configured.kind)));
         continue;

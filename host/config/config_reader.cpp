@@ -5,7 +5,6 @@
 #include "config/option_value.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace muster::host {
 namespace {
@@ -14,9 +13,6 @@ using Kind = TomlNode::Kind;
 
 const std::vector<std::string> table_names{"admin",    "bind", "features", "host",   "limits",
                                            "listener", "log",  "options",  "plugin", "plugins"};
-const std::vector<std::string> plugin_keys{"deadline_ms", "enabled", "id",       "isolation",
-                                           "memory_mb",   "name",    "optional", "path"};
-const std::vector<std::string> listener_keys{"advertised", "bind", "name"};
 
 std::string join(const std::string& prefix, const std::string& key) {
   return prefix.empty() ? key : prefix + "." + key;
@@ -31,21 +27,32 @@ std::string_view wanted_text(SettingType type) {
   return "a string";
 }
 
-std::optional<std::int64_t> parse_number(std::string_view text) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) {
-    return std::nullopt;
-  }
-  return value;
-}
-
 bool is_string_list(const TomlNode& node) {
   return node.kind == Kind::array &&
          std::ranges::all_of(node.items, [](const TomlNode& i) { return i.kind == Kind::string; });
 }
 
+std::vector<std::string> texts_of(const TomlNode& list) {
+  std::vector<std::string> texts;
+  texts.reserve(list.items.size());
+  for (const TomlNode& item : list.items) texts.push_back(item.text);
+  return texts;
+}
+
+// A dotted key outside any table, such as node.id, is a table to TOML as well.
+bool is_mistyped_table(const TomlNode& node) {
+  if (node.kind == Kind::array) return !is_string_list(node);
+  if (node.kind != Kind::table) return false;
+  return node.members.empty() || node.members.front().node.origin.line != node.origin.line;
+}
+
 }  // namespace
+
+// The options in the built-in file only repeat the defaults that the plugins declare.
+void ConfigReader::read_defaults(const TomlNode& root) {
+  read(root);
+  config_.options.clear();
+}
 
 void ConfigReader::read(const TomlNode& root) {
   for (const auto& [name, node] : root.members) {
@@ -57,39 +64,79 @@ void ConfigReader::read(const TomlNode& root) {
       read_plugins(node);
     } else if (name == "listener") {
       read_listeners(node);
-    } else if (std::ranges::find(table_names, name) == table_names.end()) {
+    } else if (name == "defaults") {
+      if (!node.as_boolean()) fail(node.origin, "'defaults' must be true or false");
+    } else if (name == "plugins" && node.kind == Kind::array) {
+      fail(node.origin, "'plugins' must be a table; to add a plugin, write [[plugin]]");
+    } else if (std::ranges::find(table_names, name) != table_names.end()) {
+      if (node.kind == Kind::table) {
+        read_table(name, node);
+      } else {
+        fail(node.origin, "'" + name + "' must be a table: [" + name + "]");
+      }
+    } else if (is_mistyped_table(node)) {
       fail(node.origin, "unknown table '" + name + "'" + did_you_mean(name, table_names));
-    } else if (node.kind != Kind::table) {
-      fail(node.origin, "'" + name + "' must be a table: [" + name + "]");
     } else {
-      read_table(name, node);
+      read_stray("", name, node);
     }
   }
+  apply_kafka_settings();
 }
 
 void ConfigReader::read_table(const std::string& table, const TomlNode& node) {
-  for (const auto& [key, value] : node.members) read_setting(join(table, key), value);
+  for (const auto& [key, value] : node.members) read_stray(table, key, value);
 }
 
-void ConfigReader::read_setting(const std::string& name, const TomlNode& node) {
-  const Setting* setting = find_setting(name);
-  if (setting == nullptr) {
-    return fail(node.origin,
-                "unknown setting '" + name + "'" + did_you_mean(name, setting_names()));
+// Reads a key that may be in the wrong table. If its meaning is beyond doubt, it is applied.
+void ConfigReader::read_stray(const std::string& table, const std::string& key,
+                              const TomlNode& node) {
+  const std::string name = join(table, key);
+  if (node.kind == Kind::table && !node.members.empty()) {
+    for (const auto& [part, value] : node.members) read_stray(table, join(key, part), value);
+    return;
   }
-  SettingValue value{node.text, node.integer, {}, folder_, node.origin};
-  bool fits = false;
-  switch (setting->type) {
-    case SettingType::string: fits = node.kind == Kind::string; break;
-    case SettingType::integer: fits = node.kind == Kind::integer; break;
+  if (read_known(name, node) || read_known(key, node)) return;
+  std::string advice = equivalent_setting(key);
+  if (advice.empty()) advice = did_you_mean(name, setting_names());
+  // A dotted key that begins with a table's name, such as log.retention.ms, has lost that part.
+  if (advice.empty() && (key.contains('.') || table == "log")) advice = options_advice;
+  fail(node.origin, "unknown setting '" + name + "'" + advice);
+}
+
+// Returns false if `name` is neither a setting nor Kafka's name for one.
+bool ConfigReader::read_known(const std::string& name, const TomlNode& node) {
+  if (const Setting* setting = find_setting(name)) {
+    read_setting(*setting, node);
+  } else if (!is_kafka_setting(name)) {
+    return false;
+  } else if (node.kind == Kind::string || node.kind == Kind::integer) {
+    kafka_settings_[name] = {node.text, node.origin};
+  } else if (is_string_list(node)) {
+    kafka_settings_[name] = {join_list(texts_of(node)), node.origin};
+  } else {
+    fail(node.origin,
+         "'" + name + "' must be a string, but is " + std::string(to_string(node.kind)));
+  }
+  return true;
+}
+
+void ConfigReader::read_setting(const Setting& setting, const TomlNode& node) {
+  SettingValue value{node.text, node.as_integer().value_or(0), {}, folder_, node.origin};
+  bool fits = node.kind == Kind::string;
+  switch (setting.type) {
+    case SettingType::string:
+      fits = fits || (node.kind == Kind::boolean && setting.default_text == "off");
+      break;
+    case SettingType::integer: fits = node.as_integer().has_value(); break;
     case SettingType::list:
-      fits = is_string_list(node);
-      for (const TomlNode& item : node.items) value.items.push_back(item.text);
+      value.items = fits ? split_list(node.text) : texts_of(node);
+      fits = fits || is_string_list(node);
       break;
   }
-  if (fits) return apply(*setting, std::move(value));
-  fail(node.origin, "'" + name + "' must be " + std::string(wanted_text(setting->type)) +
-                        ", but is " + std::string(to_string(node.kind)));
+  if (fits) return apply(setting, std::move(value));
+  fail(node.origin, "'" + std::string(setting.name) + "' must be " +
+                        std::string(wanted_text(setting.type)) + ", but is " +
+                        std::string(to_string(node.kind)));
 }
 
 void ConfigReader::apply(const Setting& setting, SettingValue value) {
@@ -100,6 +147,7 @@ void ConfigReader::apply(const Setting& setting, SettingValue value) {
                                   std::to_string(setting.max) + ", but is " +
                                   std::to_string(value.integer));
   }
+  config_.origins[std::string(setting.name)] = value.origin;
   config_.given_settings[std::string(setting.name)] =
       setting.type == SettingType::integer ? std::to_string(value.integer)
       : setting.type == SettingType::list  ? join_list(value.items)
@@ -109,83 +157,48 @@ void ConfigReader::apply(const Setting& setting, SettingValue value) {
   }
 }
 
+void ConfigReader::apply_listener(std::size_t index, std::string_view key, const std::string& text,
+                                  const Origin& origin) {
+  config_.origins[listener_setting(index, key)] = origin;
+  if (auto good = set_listener(config_.listeners[index], key, text); !good) {
+    fail(origin, "'listener." + std::string(key) + "' " + good.error());
+  }
+}
+
+void ConfigReader::clear_listeners() {
+  config_.listeners.clear();
+  std::erase_if(config_.origins,
+                [](const auto& entry) { return entry.first.starts_with("listener."); });
+}
+
 void ConfigReader::read_listeners(const TomlNode& node) {
-  if (node.kind == Kind::table) return read_listener(config_.listeners.front(), node);
+  if (node.kind == Kind::table) return read_listener(0, node);
   if (node.kind != Kind::array || node.items.empty()) {
     return fail(node.origin, "'listener' must be a table: [listener], or several: [[listener]]");
   }
-  config_.listeners.clear();
+  clear_listeners();
   for (const TomlNode& item : node.items) {
-    read_listener(config_.listeners.emplace_back(), item);
+    config_.listeners.emplace_back();
+    read_listener(config_.listeners.size() - 1, item);
   }
 }
 
-void ConfigReader::read_listener(ListenerConfig& listener, const TomlNode& node) {
+void ConfigReader::read_listener(std::size_t index, const TomlNode& node) {
   if (node.kind != Kind::table) return fail(node.origin, "a listener must be a table");
+  const std::vector<std::string> keys(listener_keys.begin(), listener_keys.end());
   for (const auto& [key, value] : node.members) {
     const std::string quoted = "'listener." + key + "'";
-    if (std::ranges::find(listener_keys, key) == listener_keys.end()) {
-      fail(value.origin, "unknown setting " + quoted + did_you_mean(key, listener_keys));
-    } else if (value.kind != Kind::string) {
+    const bool is_key = std::ranges::count(keys, key) != 0;
+    if (is_key && value.kind == Kind::string) {
+      apply_listener(index, key, value.text, value.origin);
+    } else if (is_key && value.kind != Kind::table) {
       fail(value.origin,
            quoted + " must be a string, but is " + std::string(to_string(value.kind)));
-    } else if (auto good = set_listener(listener, key, value.text); !good) {
-      fail(value.origin, quoted + " " + good.error());
+    } else if (value.kind != Kind::table && !nearest_name(key, keys).empty()) {
+      fail(value.origin, "unknown setting " + quoted + did_you_mean(key, keys));
+    } else {
+      read_stray("listener", key, value);
     }
-  }
-}
-
-void ConfigReader::read_plugins(const TomlNode& node) {
-  if (node.kind != Kind::array) {
-    return fail(node.origin, "'plugin' must be an array of tables: [[plugin]]");
-  }
-  for (const TomlNode& item : node.items) read_plugin(item);
-}
-
-void ConfigReader::read_plugin(const TomlNode& node) {
-  if (node.kind != Kind::table) return fail(node.origin, "a plugin must be a table: [[plugin]]");
-  PluginDefinition plugin;
-  plugin.origin = node.origin;
-  for (const auto& [key, value] : node.members) read_plugin_key(plugin, key, value);
-  config_.plugins.push_back(std::move(plugin));
-}
-
-void ConfigReader::read_plugin_key(PluginDefinition& plugin, std::string_view key,
-                                   const TomlNode& node) {
-  const std::string quoted = "'" + std::string(key) + "' of a [[plugin]]";
-  const auto wrong = [&](std::string_view wanted) {
-    fail(node.origin, quoted + " must be " + std::string(wanted) + ", but is " +
-                          std::string(to_string(node.kind)));
-  };
-  const auto read_number = [&](std::int64_t& out, std::int64_t min, std::int64_t max) {
-    if (node.kind != Kind::integer) return wrong("an integer");
-    out = node.integer;
-    if (out >= min && out <= max) return;
-    fail(node.origin, quoted + " must be between " + std::to_string(min) + " and " +
-                          std::to_string(max) + ", but is " + std::to_string(out));
-  };
-  if (key == "enabled" || key == "optional") {
-    if (node.kind != Kind::boolean) return wrong("a boolean");
-    (key == "enabled" ? plugin.enabled : plugin.optional) = node.boolean;
-  } else if (key == "name" || key == "id" || key == "path") {
-    if (node.kind != Kind::string) return wrong("a string");
-    if (node.text.empty()) return fail(node.origin, quoted + " must not be empty");
-    if (key == "name") plugin.name = node.text;
-    if (key == "id") plugin.id = node.text;
-    if (key == "path") plugin.path = (folder_ / node.text).lexically_normal();
-  } else if (key == "isolation") {
-    if (node.kind != Kind::string) return wrong("a string");
-    if (node.text != "process" && node.text != "none") {
-      return fail(node.origin,
-                  quoted + " must be one of process, none, but is '" + node.text + "'");
-    }
-    plugin.assignors.isolation = node.text == "process" ? Isolation::process : Isolation::none;
-  } else if (key == "deadline_ms") {
-    read_number(plugin.assignors.deadline_ms, 1, 3600000);
-  } else if (key == "memory_mb") {
-    read_number(plugin.assignors.memory_mb, 16, 1048576);
-  } else {
-    fail(node.origin, "unknown key " + quoted + did_you_mean(key, plugin_keys));
   }
 }
 
@@ -194,11 +207,11 @@ void ConfigReader::read_features(const std::string& prefix, const TomlNode& node
     const std::string name = join(prefix, key);
     if (value.kind == Kind::table) {
       read_features(name, value);
-    } else if (value.kind != Kind::integer) {
+    } else if (!value.as_integer()) {
       fail(value.origin, "the level of feature '" + name + "' must be an integer, but is " +
                              std::string(to_string(value.kind)));
     } else {
-      config_.features[name] = {value.integer, value.origin};
+      config_.features[name] = {*value.as_integer(), value.origin};
     }
   }
 }
@@ -209,7 +222,8 @@ void ConfigReader::read_options(const std::string& prefix, const TomlNode& node)
     const std::string name = join(prefix, key);
     if (value.kind == Kind::table) {
       read_options(name, value);
-    } else {
+    } else if (!config_.has_defaults || !read_known(name, value)) {
+      // In a file that stands alone, a name such as log.dirs may be an option of its own broker.
       read_option(name, value);
     }
   }
@@ -232,7 +246,7 @@ void ConfigReader::read_option(const std::string& name, const TomlNode& node) {
         return fail(node.origin, "option '" + name + "' may only list strings");
       }
       value.kind = ValueKind::list;
-      for (const TomlNode& item : node.items) value.items.push_back(item.text);
+      value.items = texts_of(node);
       value.text = join_list(value.items);
       break;
     case Kind::date:
@@ -241,53 +255,6 @@ void ConfigReader::read_option(const std::string& name, const TomlNode& node) {
                   "option '" + name + "' cannot be " + std::string(to_string(node.kind)));
   }
   config_.options.push_back(std::move(value));
-}
-
-void ConfigReader::set(const std::string& assignment) {
-  const Origin origin{"--set " + assignment, 0};
-  const std::size_t equals = assignment.find('=');
-  if (equals == std::string::npos || equals == 0) {
-    return fail(origin, "must be NAME=VALUE");
-  }
-  const std::string name = assignment.substr(0, equals);
-  const std::string text = assignment.substr(equals + 1);
-  if (const Setting* setting = find_setting(name)) {
-    SettingValue value{text, 0, {}, std::filesystem::path(), origin};
-    if (setting->type == SettingType::integer) {
-      const auto number = parse_number(text);
-      if (!number) return fail(origin, "'" + name + "' must be an integer");
-      value.integer = *number;
-    } else if (setting->type == SettingType::list) {
-      value.items = split_list(text);
-    }
-    return apply(*setting, std::move(value));
-  }
-  if (name.starts_with("listener.") && set_named_listener(name, text)) return;
-  if (name.starts_with("features.")) return set_feature(name.substr(9), text);
-  config_.options.push_back({name, ValueKind::string, text, {}, true, origin});
-}
-
-// listener.NAME.KEY
-bool ConfigReader::set_named_listener(std::string_view name, const std::string& text) {
-  const std::string_view rest = name.substr(std::string_view("listener.").size());
-  const std::size_t dot = rest.rfind('.');
-  if (dot == std::string_view::npos) return false;
-  const std::string_view key = rest.substr(dot + 1);
-  const auto at = std::ranges::find(config_.listeners, rest.substr(0, dot), &ListenerConfig::name);
-  if (at == config_.listeners.end()) return false;
-  if (std::ranges::find(listener_keys, key) == listener_keys.end()) return false;
-  if (auto good = set_listener(*at, key, text); !good) {
-    fail({"--set " + std::string(name) + "=" + text, 0},
-         "'" + std::string(name) + "' " + good.error());
-  }
-  return true;
-}
-
-void ConfigReader::set_feature(const std::string& name, const std::string& text) {
-  const Origin origin{"--set features." + name + "=" + text, 0};
-  const auto level = parse_number(text);
-  if (!level) return fail(origin, "the level of feature '" + name + "' must be an integer");
-  config_.features[name] = {*level, origin};
 }
 
 void ConfigReader::fail(const Origin& origin, std::string message) {

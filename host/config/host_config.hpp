@@ -15,10 +15,19 @@
 
 namespace muster::host {
 
-// Where a value was written, so that a complaint about it can say so. `--set` has line 0.
+// Each layer overrides the ones before it.
+enum class Layer { defaults, file, environment, command_line };
+
+inline constexpr const char* builtin_source = "(built-in)";
+
+// Where a value was written, so that a complaint about it can say so. For the environment and the
+// command line, `file` is the variable's name or the argument, and `line` is 0.
 struct Origin {
   std::string file;
   int line = 0;
+
+  [[nodiscard]] Layer layer() const;
+  [[nodiscard]] std::string to_string() const;  // "FILE:LINE"
 };
 
 struct ConfigError {
@@ -86,6 +95,9 @@ struct PluginDefinition {
   bool optional = false;
   Origin origin;
   AssignorSettings assignors = {};
+  bool named = true;          // false: the name is derived from the id or path
+  bool binds_groups = false;  // its group protocols are bound in addition to bind.groups
+  bool preferred = false;     // from --plugin: its assignors become the defaults
 };
 
 struct BoundName {
@@ -109,8 +121,10 @@ struct ConfiguredValue {
   ValueKind kind = ValueKind::string;
   std::string text;                // a list's items joined by commas
   std::vector<std::string> items;  // lists only
-  bool from_command_line = false;
+  bool from_command_line = false;  // or from any other source of untyped text
   Origin origin;
+  // A key of a server.properties or the name of a variable, which may be meant for something else.
+  bool may_be_unknown = false;
 };
 
 struct FeatureSetting {
@@ -121,6 +135,8 @@ struct FeatureSetting {
 struct ConfigSource {
   std::optional<std::filesystem::path> file;  // none: the built-in default (config/embedded.toml)
   std::vector<std::string> sets;              // NAME=VALUE
+  std::vector<std::filesystem::path> plugins = {};  // --plugin
+  std::vector<std::string> environment = {};        // MUSTER_NAME=VALUE
 };
 
 struct HostConfig {
@@ -144,6 +160,10 @@ struct HostConfig {
   std::map<std::string, FeatureSetting> features;
   std::vector<ConfiguredValue> options;  // in file order, --set last; the last of a name wins
   std::uint32_t reassignments_per_second = 50;
+
+  bool has_defaults = true;  // false: the file stands alone
+  // Of the settings that were given. For the keys of listeners, see listener_setting.
+  std::map<std::string, Origin, std::less<>> origins;
 
   // For a reload: what to read again, and the text of each setting that was given.
   ConfigSource read_from;

@@ -1,6 +1,9 @@
 // The table of settings, and how each gets into HostConfig.
 #include "config/host_settings.hpp"
 
+#include "config/environment.hpp"
+#include "config/option_value.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -29,7 +32,7 @@ SettingResult set_word(Enum& out, const std::string& text,
                        const std::array<std::pair<std::string_view, Enum>, Size>& words) {
   std::string known;
   for (const auto& [word, meaning] : words) {
-    if (text == word) {
+    if (upper_case_of(text) == upper_case_of(word)) {
       out = meaning;
       return {};
     }
@@ -44,6 +47,9 @@ SettingResult set_log_level(HostConfig& config, const SettingValue& value) {
        {"info", LogLevel::info},
        {"warn", LogLevel::warn},
        {"error", LogLevel::error}}};
+  static constexpr std::array<std::pair<std::string_view, LogLevel>, 3> of_other_loggers{
+      {{"trace", LogLevel::debug}, {"warning", LogLevel::warn}, {"fatal", LogLevel::error}}};
+  if (set_word(config.log_level, value.text, of_other_loggers)) return {};
   return set_word(config.log_level, value.text, words);
 }
 
@@ -56,15 +62,18 @@ SettingResult set_log_format(HostConfig& config, const SettingValue& value) {
 SettingResult set_check_border(HostConfig& config, const SettingValue& value) {
   static constexpr std::array<std::pair<std::string_view, bool>, 2> words{
       {{"off", false}, {"on", true}}};
+  static constexpr std::array<std::pair<std::string_view, bool>, 2> booleans{
+      {{"false", false}, {"true", true}}};
+  if (set_word(config.check_border, value.text, booleans)) return {};
   return set_word(config.check_border, value.text, words);
 }
 
 SettingResult set_admin(HostConfig& config, const SettingValue& value) {
   config.admin.reset();
   if (value.text.empty()) return {};
-  auto address = parse_address(value.text);
-  if (!address) return std::unexpected(address.error());
-  config.admin = *address;
+  const auto endpoint = parse_endpoint(value.text);
+  if (!endpoint) return std::unexpected(endpoint.error());
+  config.admin = endpoint->bind_address();
   return {};
 }
 
@@ -76,7 +85,7 @@ SettingResult set_first_listener(HostConfig& config, const SettingValue& value) 
 
 SettingResult set_data_dir(HostConfig& config, const SettingValue& value) {
   if (value.text.empty()) return std::unexpected("must not be empty");
-  config.data_dir = value.text;
+  config.data_dir = expand_home(value.text);
   return {};
 }
 
@@ -84,7 +93,7 @@ SettingResult set_search_path(HostConfig& config, const SettingValue& value) {
   config.plugin_search_path.clear();
   for (const std::string& item : value.items) {
     if (item.empty()) return std::unexpected("must not contain an empty directory name");
-    config.plugin_search_path.push_back((value.folder / item).lexically_normal());
+    config.plugin_search_path.push_back((value.folder / expand_home(item)).lexically_normal());
   }
   return {};
 }
@@ -188,12 +197,64 @@ constexpr Setting settings[] = {
      set_search_path, true},
 };
 
+struct KafkaName {
+  std::string_view name;
+  std::string_view equivalent;
+  bool is_applied = false;  // otherwise a message only names the equivalent
+};
+
+constexpr KafkaName kafka_names[] = {{"advertised.host.name", "listener.advertised"},
+                                     {"advertised.listeners", "listener.advertised", true},
+                                     {"advertised.port", "listener.advertised"},
+                                     {"broker.id", "node.id", true},
+                                     {"controller.listener.names", "", true},
+                                     {"host.name", "listener.bind"},
+                                     {"listener.security.protocol.map", "", true},
+                                     {"listeners", "listener.bind", true},
+                                     {"log.dirs", "host.data_dir", true},
+                                     {"port", "listener.bind"}};
+
+std::string with_table(std::string_view name) {
+  const std::size_t dot = name.find('.');
+  const bool is_setting = find_setting(name) != nullptr;
+  return "'" + std::string(name) + "' (" + std::string(is_setting ? name.substr(dot + 1) : name) +
+         " under [" + std::string(is_setting ? name.substr(0, dot) : "options") + "])";
+}
+
+}  // namespace
+
+std::vector<std::string> kafka_setting_names() {
+  std::vector<std::string> names;
+  for (const KafkaName& kafka : kafka_names) {
+    if (kafka.is_applied) names.emplace_back(kafka.name);
+  }
+  return names;
+}
+
+bool is_kafka_setting(std::string_view name) {
+  return std::ranges::count(kafka_setting_names(), name) != 0;
+}
+
+std::string equivalent_setting(std::string_view name) {
+  std::string found;
+  for (const KafkaName& kafka : kafka_names) {
+    if (kafka.name == name && !kafka.equivalent.empty()) found = with_table(kafka.equivalent);
+  }
+  for (const Setting& setting : settings) {
+    if (name != setting.name && name != setting.name.substr(setting.name.find('.') + 1)) continue;
+    found += (found.empty() ? "" : " or ") + with_table(setting.name);
+  }
+  return found.empty() ? found : "; did you mean " + found + "?";
+}
+
+std::string listener_setting(std::size_t index, std::string_view key) {
+  return "listener." + (index == 0 ? "" : std::to_string(index) + ".") + std::string(key);
+}
+
 std::string setting_text(const HostConfig& config, const Setting& setting) {
   const auto given = config.given_settings.find(setting.name);
   return given == config.given_settings.end() ? std::string(setting.default_text) : given->second;
 }
-
-}  // namespace
 
 std::span<const Setting> host_settings() { return settings; }
 
@@ -258,6 +319,32 @@ std::expected<Address, std::string> parse_address(std::string_view text) {
   return address;
 }
 
+Address Endpoint::bind_address() const {
+  return {address.host.empty() ? "0.0.0.0" : address.host, address.port};
+}
+
+std::string not_plaintext(std::string_view protocol) {
+  return "uses " + std::string(protocol) + ", but Muster has no TLS or SASL; use PLAINTEXT";
+}
+
+std::expected<Endpoint, std::string> parse_endpoint(std::string_view text) {
+  Endpoint endpoint;
+  std::string_view rest = trim_blanks(text);
+  if (const std::size_t end = rest.find("://"); end != std::string_view::npos) {
+    endpoint.listener = rest.substr(0, end);
+    rest.remove_prefix(end + 3);
+  }
+  const std::string protocol = upper_case_of(endpoint.listener);
+  if (protocol == "SSL" || protocol == "HTTPS" || protocol.starts_with("SASL_")) {
+    return std::unexpected(not_plaintext(protocol));
+  }
+  const bool has_host = !rest.starts_with(':');
+  const auto address = parse_address((has_host ? "" : "*") + std::string(rest));
+  if (!address) return std::unexpected("must be HOST:PORT, but is '" + std::string(text) + "'");
+  endpoint.address = {has_host ? address->host : "", address->port};
+  return endpoint;
+}
+
 SettingResult set_listener(ListenerConfig& listener, std::string_view key,
                            const std::string& text) {
   if (key == "name") {
@@ -270,9 +357,13 @@ SettingResult set_listener(ListenerConfig& listener, std::string_view key,
     target = {};
     return {};
   }
-  auto address = parse_address(text);
-  if (!address) return std::unexpected(address.error());
-  target = *address;
+  if (text.contains(',')) {
+    return std::unexpected("takes one address; for several, use [[listener]] or 'listeners'");
+  }
+  const auto endpoint = parse_endpoint(text);
+  if (!endpoint) return std::unexpected(endpoint.error());
+  target = key == "bind" ? endpoint->bind_address() : endpoint->address;
+  if (key == "bind" && !endpoint->listener.empty()) listener.name = endpoint->listener;
   return {};
 }
 

@@ -4,6 +4,7 @@
 
 #include "config/host_config.hpp"
 
+#include <array>
 #include <cstdint>
 #include <expected>
 #include <span>
@@ -40,6 +41,8 @@ struct Setting {
 [[nodiscard]] std::span<const Setting> host_settings();
 [[nodiscard]] const Setting* find_setting(std::string_view name);
 [[nodiscard]] std::vector<std::string> setting_names();
+// As it was given, or else the default.
+[[nodiscard]] std::string setting_text(const HostConfig& config, const Setting& setting);
 
 // Names the settings and features that differ and that a reload does not apply.
 [[nodiscard]] std::vector<std::string> settings_needing_restart(const HostConfig& running,
@@ -50,6 +53,33 @@ struct Setting {
 
 // "host:port", "[::1]:port".
 [[nodiscard]] std::expected<Address, std::string> parse_address(std::string_view text);
+
+// An address as Kafka writes it: "NAME://host:port", where the name and the host may be left out.
+struct Endpoint {
+  std::string listener;
+  Address address;
+
+  // With all interfaces in place of an empty host.
+  [[nodiscard]] Address bind_address() const;
+};
+// Refuses the names of the security protocols that Muster lacks.
+[[nodiscard]] std::expected<Endpoint, std::string> parse_endpoint(std::string_view text);
+// "uses SSL, but ...".
+[[nodiscard]] std::string not_plaintext(std::string_view protocol);
+
+// The option by which the embedded broker keeps its data outside the data directory.
+inline constexpr std::string_view log_dir_option = "log.dir";
+
+// Kafka's names that stand for settings of Muster, such as `listeners` and `log.dirs`.
+[[nodiscard]] std::vector<std::string> kafka_setting_names();
+[[nodiscard]] bool is_kafka_setting(std::string_view name);
+// "; did you mean ...?" with the settings that `name` stands for in Kafka or in another table.
+// Empty if there are none.
+[[nodiscard]] std::string equivalent_setting(std::string_view name);
+
+inline constexpr std::array<std::string_view, 3> listener_keys{"name", "bind", "advertised"};
+// The key in HostConfig::origins: "listener.KEY" for the first listener, else "listener.INDEX.KEY".
+[[nodiscard]] std::string listener_setting(std::size_t index, std::string_view key);
 
 // The three keys of a listener, for [listener], each [[listener]] and `--set listener.NAME.KEY`.
 [[nodiscard]] SettingResult set_listener(ListenerConfig& listener, std::string_view key,

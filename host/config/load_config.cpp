@@ -1,7 +1,10 @@
-// load_config: a file or the built-in text, then --set, then the checks over all of it.
+// load_config: the defaults, a file, the environment, the command line, then the checks.
 #include "config/config_reader.hpp"
+#include "config/environment.hpp"
 #include "config/host_config.hpp"
+#include "config/text_file.hpp"
 
+#include <algorithm>
 #include <map>
 
 namespace muster::host {
@@ -10,8 +13,6 @@ namespace muster::host {
 extern const std::string_view builtin_config;
 
 namespace {
-
-constexpr const char* builtin_source = "(built-in)";
 
 std::filesystem::path folder_of(const ConfigSource& source) {
   return source.file ? source.file->parent_path() : std::filesystem::path();
@@ -28,14 +29,49 @@ void sort_by_line(ConfigErrors& errors, const std::string& file) {
   for (auto& [key, error] : ordered) errors.errors.push_back(std::move(error));
 }
 
+// Whether a [[plugin]] of the file has the name in `bound`, and says where to find the library.
+bool defines_plugin(const TomlNode& root, const std::string& bound) {
+  const TomlNode* plugins = root.find("plugin");
+  return plugins != nullptr && std::ranges::any_of(plugins->items, [&](const TomlNode& plugin) {
+           const TomlNode* name = plugin.find("name");
+           return name != nullptr && name->text == bound.substr(0, bound.find('/')) &&
+                  (plugin.find("id") != nullptr || plugin.find("path") != nullptr);
+         });
+}
+
+// A file gets no defaults if it defines the store and the broker that it, or --set, binds. That is
+// true of every file that an earlier release accepted (docs/decisions/config-defaults.md).
+bool stands_alone(const TomlNode& root, const std::vector<std::string>& sets) {
+  if (const TomlNode* defaults = root.find("defaults")) return defaults->as_boolean() == false;
+  const auto binds_own = [&](const std::string& key) {
+    const TomlNode* bind = root.find("bind");
+    const TomlNode* bound = bind == nullptr ? nullptr : bind->find(key);
+    const std::string prefix = "bind." + key + "=";
+    return (bound != nullptr && defines_plugin(root, bound->text)) ||
+           std::ranges::any_of(sets, [&](const std::string& set) {
+             return set.starts_with(prefix) && defines_plugin(root, set.substr(prefix.size()));
+           });
+  };
+  return binds_own("store") && binds_own("broker");
+}
+
 }  // namespace
+
+Layer Origin::layer() const {
+  if (file.empty() || file == builtin_source) return Layer::defaults;
+  if (line == 0 && file.starts_with("--")) return Layer::command_line;
+  return line == 0 && file.starts_with(variable_prefix) ? Layer::environment : Layer::file;
+}
+
+std::string Origin::to_string() const {
+  return line > 0 ? file + ":" + std::to_string(line) : file;
+}
 
 std::string ConfigErrors::to_string() const {
   std::string text;
   for (const ConfigError& error : errors) {
     if (!text.empty()) text += '\n';
-    text += error.origin.file;
-    if (error.origin.line > 0) text += ":" + std::to_string(error.origin.line);
+    text += error.origin.to_string();
     if (!error.origin.file.empty()) text += ": ";
     text += error.message;
   }
@@ -57,13 +93,22 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   HostConfig config;
   config.read_from = source;
   config.source = source.file ? source.file->string() : builtin_source;
-  auto root =
-      source.file ? parse_toml_file(*source.file) : parse_toml(builtin_config, builtin_source);
-  if (!root) return std::unexpected(std::move(root.error()));
+  const auto text = source.file ? read_text_file(*source.file) : std::string();
+  if (!text) return std::unexpected(ConfigErrors{{{{config.source, 0}, text.error(), false}}});
+  const bool is_properties = source.file && source.file->extension() == ".properties";
+  const auto root = parse_toml(is_properties ? "" : *text, config.source);
+  if (!root) return std::unexpected(root.error());
   ConfigErrors errors;
   ConfigReader reader(config, errors, folder_of(source));
-  reader.read(*root);
-  for (const std::string& assignment : source.sets) reader.set(assignment);
+  config.has_defaults = !stands_alone(*root, source.sets);
+  if (config.has_defaults) reader.read_defaults(parse_toml(builtin_config, builtin_source).value());
+  if (is_properties) {
+    reader.read_properties(parse_properties(*text));
+  } else {
+    reader.read(*root);
+  }
+  reader.read_environment(source.environment);
+  reader.read_command_line(source);
   reader.finish();
   if (errors.errors.empty()) return config;
   sort_by_line(errors, config.source);

@@ -26,9 +26,10 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-std::string nearest_name(std::string_view mistyped, std::span<const std::string> known) {
+std::string nearest_name(std::string_view mistyped, std::span<const std::string> known,
+                         std::size_t max_edits) {
   // Beyond a third of the name a suggestion is a guess that misleads.
-  std::size_t best = std::max<std::size_t>(2, mistyped.size() / 3) + 1;
+  std::size_t best = std::min(std::max<std::size_t>(2, mistyped.size() / 3), max_edits) + 1;
   std::string nearest;
   for (const std::string& name : known) {
     const std::size_t distance = edit_distance(mistyped, name);

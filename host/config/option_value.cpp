@@ -197,6 +197,19 @@ std::string type_text(const muster_option& option) {
   }
 }
 
+std::optional<std::int64_t> parse_whole_number(std::string_view text) {
+  const Parsed value = parse_integer({}, trim(text));
+  return value ? std::optional(value->integer) : std::nullopt;
+}
+
+std::string_view trim_blanks(std::string_view text) { return trim(text); }
+
+std::string upper_case_of(std::string_view text) {
+  std::string upper(text);
+  for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return upper;
+}
+
 std::vector<std::string> split_list(std::string_view text) {
   std::vector<std::string> items;
   text = trim(text);

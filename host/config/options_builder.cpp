@@ -25,14 +25,15 @@ bool same_definition(const muster_option& a, const muster_option& b) {
 }
 
 bool kind_fits(const muster_option& option, const ConfiguredValue& configured) {
-  if (configured.from_command_line) return true;
+  // Text is read as Kafka reads it, whatever the type.
+  if (configured.kind == ValueKind::string) return true;
   switch (option.type) {
     case MUSTER_OPTION_BOOL: return configured.kind == ValueKind::boolean;
     case MUSTER_OPTION_INT64: return configured.kind == ValueKind::integer;
     case MUSTER_OPTION_FLOAT64:
       return configured.kind == ValueKind::integer || configured.kind == ValueKind::floating;
     case MUSTER_OPTION_LIST: return configured.kind == ValueKind::list;
-    default: return configured.kind == ValueKind::string;
+    default: return configured.kind != ValueKind::list;
   }
 }
 
@@ -213,8 +214,9 @@ void OptionsBuilder::apply_value(const ConfiguredValue& configured) {
     if (configured.from_command_line) {
       for (const std::string& name : setting_names()) known.push_back(name);
     }
-    return fail(configured.origin,
-                "unknown option " + quoted + did_you_mean(configured.name, known));
+    std::string advice = equivalent_setting(configured.name);
+    if (advice.empty()) advice = did_you_mean(configured.name, known);
+    return fail(configured.origin, "unknown option " + quoted + advice);
   }
   OptionState& state = impl_->states[static_cast<std::size_t>(handle)];
   const muster_option& option = *state.declaration;

@@ -1,4 +1,5 @@
 // Options: judging, setting and clamping what single groups override, in Kafka's words.
+#include "config/nearest_name.hpp"
 #include "config/options_impl.hpp"
 
 #include <algorithm>
@@ -62,8 +63,14 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
       }
     }
   }
+  std::string valid;
+  if (of_interface != names_.end()) {
+    for (const auto& [known, definitions] : of_interface->second) {
+      valid += (valid.empty() ? valid_names_intro : ", ") + known;
+    }
+  }
   return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
-                         std::string(interface_id));
+                         std::string(interface_id) + valid);
 }
 
 std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& state,

@@ -1,16 +1,14 @@
 // TOML text to TomlNode. The only user of toml++.
 #include "config/toml_document.hpp"
 
+#include "config/option_value.hpp"
+#include "config/text_file.hpp"
 #include "config/toml_nesting.hpp"
 
 #include <toml++/toml.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <charconv>
-#include <fstream>
-#include <iterator>
-#include <system_error>
 
 namespace muster::host {
 namespace {
@@ -96,11 +94,34 @@ std::string explain(const toml::parse_error& error) {
   return what;
 }
 
+// A value without quotes is the usual sign of a line that was copied from a server.properties.
+std::string advice_on_quotes(std::string_view text, std::size_t number) {
+  for (; number > 1 && text.contains('\n'); --number) text.remove_prefix(text.find('\n') + 1);
+  const std::string_view line = text.substr(0, text.find_first_of("#\n"));
+  const std::size_t equals = line.find('=');
+  if (equals == std::string_view::npos) return {};
+  const std::string_view value = trim_blanks(line.substr(equals + 1));
+  const bool is_plain = value.find_first_of("\"'[{") == std::string_view::npos;
+  if (!is_plain || parse_whole_number(value) || value == "true" || value == "false") return {};
+  return "; in TOML, write text in quotes: " + std::string(trim_blanks(line.substr(0, equals))) +
+         " = \"" + std::string(value) +
+         "\" (a file is read as a server.properties if its name ends in .properties)";
+}
+
 }  // namespace
 
 const TomlNode* TomlNode::find(std::string_view key) const {
   const auto at = std::ranges::find(members, key, &TomlMember::name);
   return at == members.end() ? nullptr : &at->node;
+}
+
+std::optional<std::int64_t> TomlNode::as_integer() const {
+  return kind == Kind::integer || kind == Kind::string ? parse_whole_number(text) : std::nullopt;
+}
+
+std::optional<bool> TomlNode::as_boolean() const {
+  const std::string word = upper_case_of(trim_blanks(text));
+  return word == "TRUE" || word == "FALSE" ? std::optional(word == "TRUE") : std::nullopt;
 }
 
 std::string_view to_string(TomlNode::Kind kind) {
@@ -126,30 +147,16 @@ std::expected<TomlNode, ConfigErrors> parse_toml(std::string_view text, const st
     const toml::table table = toml::parse(text, source);
     return Converter(source).convert(table);
   } catch (const toml::parse_error& error) {
+    const auto line = error.source().begin.line;
     return std::unexpected(
-        one_error({source, static_cast<int>(error.source().begin.line)}, explain(error)));
+        one_error({source, static_cast<int>(line)}, explain(error) + advice_on_quotes(text, line)));
   }
 }
 
 std::expected<TomlNode, ConfigErrors> parse_toml_file(const std::filesystem::path& file) {
-  std::error_code ignored;
-  if (std::filesystem::is_directory(file, ignored)) {
-    return std::unexpected(one_error({file.string(), 0}, "this is a directory, not a TOML file"));
-  }
-  std::ifstream in(file, std::ios::binary);
-  if (!in) {
-    const std::string why = std::generic_category().message(errno);
-    return std::unexpected(one_error({file.string(), 0}, "cannot be read: " + why));
-  }
-  constexpr std::size_t max_file_bytes = 4 << 20;
-  std::string text;
-  for (std::istreambuf_iterator<char> at(in), end; at != end; ++at) {
-    if (text.size() == max_file_bytes) {
-      return std::unexpected(one_error({file.string(), 0}, "the file exceeds the limit of 4 MiB"));
-    }
-    text += *at;
-  }
-  return parse_toml(text, file.string());
+  const auto text = read_text_file(file);
+  if (!text) return std::unexpected(one_error({file.string(), 0}, text.error()));
+  return parse_toml(*text, file.string());
 }
 
 }  // namespace muster::host

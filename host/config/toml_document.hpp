@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <expected>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,9 @@ struct TomlNode {
   std::vector<TomlMember> members;  // table, in file order
 
   [[nodiscard]] const TomlNode* find(std::string_view key) const;
+  // These also take the value in quotes, as in "50000" and "false".
+  [[nodiscard]] std::optional<std::int64_t> as_integer() const;
+  [[nodiscard]] std::optional<bool> as_boolean() const;
 };
 
 struct TomlMember {

@@ -3,12 +3,15 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cerrno>
 #include <memory>
+#include <system_error>
 
 namespace muster::host {
 namespace {
@@ -60,6 +63,28 @@ bool names_a_host(const Address& address) {
   return !address.host.empty() && !is_wildcard(address.host);
 }
 
+// A socket on [::] accepts IPv4 as well.
+bool covers_ip(const std::string& wide, const std::string& ip) {
+  return wide == ip || wide == "::" || (wide == "0.0.0.0" && !ip.contains(':'));
+}
+
+// Returns errno, or 0 if it could be bound.
+int bind_briefly(const std::string& ip, std::uint16_t port) {
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(ip.c_str(), std::to_string(port).c_str(), &hints, &found) != 0) return EINVAL;
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(found, ::freeaddrinfo);
+  const int socket = ::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (socket < 0) return errno;
+  const int on = 1;
+  (void)::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  const int error = ::bind(socket, found->ai_addr, found->ai_addrlen) == 0 ? 0 : errno;
+  ::close(socket);
+  return error;
+}
+
 }  // namespace
 
 std::string host_and_port(const Address& address) {
@@ -71,6 +96,41 @@ std::expected<std::string, std::string> resolve_host(const std::string& host) {
   // A minimal container may have no hosts file.
   if (upper_case(host) == "LOCALHOST") return "127.0.0.1";
   return look_up_ip(host, 0);
+}
+
+std::string port_conflict(const HostConfig& config) {
+  std::vector<std::pair<std::string, Address>> all;
+  for (const ListenerConfig& listener : config.listeners) {
+    all.emplace_back("listener '" + listener.name + "'", listener.bind);
+  }
+  if (config.admin) all.emplace_back("the admin listener", *config.admin);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    for (std::size_t j = 0; j < i; ++j) {
+      const Address& first = all[j].second;
+      const Address& second = all[i].second;
+      if (first.port == 0 || first.port != second.port) continue;
+      const auto a = resolve_host(first.host);
+      const auto b = resolve_host(second.host);
+      if (!a || !b || (!covers_ip(*a, *b) && !covers_ip(*b, *a))) continue;
+      return all[j].first + " (" + host_and_port(first) + ") and " + all[i].first + " (" +
+             host_and_port(second) + ") cannot share a port";
+    }
+  }
+  return {};
+}
+
+std::expected<Address, std::string> try_binding(const Address& address,
+                                                std::vector<std::string>& warnings) {
+  const std::string cannot = "cannot listen on " + host_and_port(address) + ": ";
+  const auto ip = resolve_host(address.host);
+  if (!ip) return std::unexpected(cannot + ip.error());
+  const int error = bind_briefly(*ip, address.port);
+  if (error == EADDRINUSE) {
+    warnings.push_back(host_and_port(address) + " is in use now; a new host needs it to be free");
+  } else if (error != 0) {
+    return std::unexpected(cannot + std::generic_category().message(error));
+  }
+  return Address{*ip, address.port};
 }
 
 std::string machine_host() {

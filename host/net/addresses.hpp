@@ -21,6 +21,14 @@ namespace muster::host {
 // This machine's host name if it resolves, otherwise the IPv4 address of one of its interfaces.
 [[nodiscard]] std::string machine_host();
 
+// Names two listeners, the admin listener included, that need the same port. Empty if none do.
+[[nodiscard]] std::string port_conflict(const HostConfig& config);
+
+// Binds `address` for a moment without listening, which does not disturb a host that listens there.
+// A port in use is only a warning, because the host that is to be replaced may hold it.
+[[nodiscard]] std::expected<Address, std::string> try_binding(const Address& address,
+                                                              std::vector<std::string>& warnings);
+
 struct BoundListener {
   ListenerConfig config;
   Address bound;  // the IP address and the actual port

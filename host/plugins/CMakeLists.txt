@@ -5,6 +5,7 @@ find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
 find_library(XXHASH_LIBRARY xxhash REQUIRED)
 
 add_library(muster_host_plugins STATIC
+  configured_options.cpp inspect.cpp
   create.cpp descriptor_check.cpp library.cpp manifest.cpp private_copy.cpp probe.cpp probe_cache.cpp
   probe_child.cpp probe_host.cpp registry.cpp registry_environment.cpp registry_load.cpp
   status_json.cpp table_check.cpp)

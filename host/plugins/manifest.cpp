@@ -62,7 +62,8 @@ std::expected<Manifest, std::string> read_manifest(const fs::path& library) {
   const fs::path file = library.parent_path() / manifest_name;
   std::error_code ignored;
   if (!fs::exists(file, ignored)) {
-    return std::unexpected(file.string() + " is missing; every plugin needs a manifest");
+    return std::unexpected(
+        file.string() + " is missing, so the library is not found by its id; name it by its path");
   }
   const auto root = parse_toml_file(file);
   if (!root) return std::unexpected(root.error().to_string());

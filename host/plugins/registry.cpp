@@ -1,6 +1,7 @@
 // Registry: lookups, states, and the composition of plugins and options.
 #include "plugins/registry.hpp"
 
+#include "plugins/configured_options.hpp"
 #include "plugins/registry_impl.hpp"
 
 #include <algorithm>
@@ -110,10 +111,10 @@ std::expected<Composition, ConfigErrors> compose(const HostConfig& config,
                                                  const RegistryEnvironment& environment) {
   auto registry = Registry::load(config, environment);
   if (!registry) return std::unexpected(std::move(registry.error()));
-  auto options =
-      Options::build({(*registry)->option_declarers(), config.options, config.features, false});
+  ConfiguredOptions configured = configured_options(config, **registry);
+  auto options = Options::build(configured.input);
   if (!options) return std::unexpected(std::move(options.error()));
-  return Composition{std::move(*registry), std::move(*options)};
+  return Composition{std::move(*registry), std::move(*options), std::move(configured)};
 }
 
 }  // namespace muster::host

@@ -56,6 +56,7 @@ struct RegistryEntry {
   Origin origin;
   std::shared_ptr<const muster_plugin> descriptor;  // null unless it is loaded
   std::shared_ptr<const PrivateCopy> copy;          // null once nothing needs it
+  bool preferred = false;                           // see PluginDefinition
 
   [[nodiscard]] std::span<const muster_export> exports() const;
 };
@@ -121,10 +122,18 @@ class Registry {
   std::unique_ptr<Impl> impl_;
 };
 
+// The values of options and features from all sources, and what to tell the operator about them.
+struct ConfiguredOptions {
+  OptionsInput input;
+  std::vector<std::string> notes;
+  std::vector<std::string> warnings;
+};
+
 // Everything that a host is composed of, checked: what both `serve` and `check` start from.
 struct Composition {
   std::unique_ptr<Registry> registry;
   std::unique_ptr<Options> options;
+  ConfiguredOptions configured = {};
 };
 [[nodiscard]] std::expected<Composition, ConfigErrors> compose(
     const HostConfig& config, const RegistryEnvironment& environment);

@@ -1,7 +1,7 @@
 // Registry::load: definitions to files, files to libraries, bindings to exports.
 #include "config/nearest_name.hpp"
 #include "isolation/isolation.hpp"
-#include "plugins/probe.hpp"
+#include "plugins/inspect.hpp"
 #include "plugins/registry_impl.hpp"
 
 #include <muster/abi/broker.h>
@@ -40,11 +40,12 @@ class RegistryLoader {
         environment_(environment),
         registry_(registry),
         running_(running),
-        cache_(environment.cache_dir),
+        definitions_(config.plugins),
         scanned_(scan(environment.search_path)) {}
 
   void load_all() {
-    for (const PluginDefinition& definition : config_.plugins) add(definition);
+    replace_namesakes();
+    for (const PluginDefinition& definition : definitions_) add(definition);
     if (running_ == nullptr) return;
     for (const RegistryEntry& before : running_->entries) {
       if (!is_permanent(&before)) continue;
@@ -59,6 +60,7 @@ class RegistryLoader {
   ConfigErrors load_and_bind() {
     load_all();
     for (const BoundName& bound : config_.bind.groups) bind_group(bound);
+    for (const PluginDefinition& definition : definitions_) bind_added_groups(definition);
     bind_one("store", config_.bind.store, MUSTER_IFACE_STORE, registry_.store);
     bind_one("broker", config_.bind.broker, MUSTER_IFACE_BROKER, registry_.broker);
     return std::move(errors_);
@@ -69,6 +71,7 @@ class RegistryLoader {
     RegistryEntry& entry = registry_.entries.emplace_back();
     PluginStatus& status = entry.status;
     entry.origin = definition.origin;
+    entry.preferred = definition.preferred;
     status.definition = definition.name;
     status.id = definition.id;
     status.optional = definition.optional;
@@ -149,7 +152,7 @@ class RegistryLoader {
   // Maps the library only if some of its code has to run in the host.
   std::expected<std::shared_ptr<const muster_plugin>, std::string> describe(
       const PrivateCopy& copy, const PluginStatus& status, bool only_assignors) {
-    if (Verdict good = probe(copy); !good) return std::unexpected(good.error());
+    if (Verdict good = probe_once(copy, environment_); !good) return std::unexpected(good.error());
     if (status.isolated && only_assignors) {
       ProcessSettings settings;
       settings.library = copy.path();
@@ -182,13 +185,31 @@ class RegistryLoader {
     registry_.deferred.changes.push_back("plugin '" + entry.status.definition + "' (" + how + ")");
   }
 
-  std::expected<Manifest, std::string> find(const PluginDefinition& definition) const {
-    if (!definition.path.empty()) {
-      std::error_code ignored;
-      if (!fs::exists(definition.path, ignored)) {
-        return std::unexpected(definition.path.string() + " does not exist");
+  // A library without a name of its own takes the place of the plugin that is found by its id.
+  void replace_namesakes() {
+    for (auto plugin = definitions_.begin(); plugin != definitions_.end();) {
+      auto replaced = definitions_.end();
+      if (!plugin->named && plugin->enabled && !plugin->path.empty()) {
+        const auto manifest = find(*plugin);
+        replaced = std::ranges::find_if(definitions_, [&](const PluginDefinition& other) {
+          return manifest && other.path.empty() && other.id == manifest->id;
+        });
       }
-      return read_manifest(fs::absolute(definition.path));
+      if (replaced == definitions_.end()) {
+        ++plugin;
+        continue;
+      }
+      plugin->name = replaced->name;
+      *replaced = *plugin;
+      plugin = definitions_.erase(plugin);
+    }
+  }
+
+  std::expected<Manifest, std::string> find(const PluginDefinition& definition) {
+    if (!definition.path.empty()) {
+      const auto [at, is_new] = inspected_.try_emplace(definition.path);
+      if (is_new) at->second = inspect_library(definition.path, environment_);
+      return at->second;
     }
     const auto at = std::ranges::find(scanned_.manifests, definition.id, &Manifest::id);
     if (at != scanned_.manifests.end()) return *at;
@@ -201,14 +222,6 @@ class RegistryLoader {
     return std::unexpected(message);
   }
 
-  Verdict probe(const PrivateCopy& copy) {
-    if (environment_.executable.empty() || cache_.knows(copy.hash())) return {};
-    const Verdict good =
-        probe_in_child({environment_.executable, copy.path(), environment_.probe_patience});
-    if (good) cache_.add(copy.hash());
-    return good;
-  }
-
   // What stands behind a bound name; empty, with an error where it must not be.
   std::vector<Export> resolve(const BoundName& bound, const char* interface_id, bool needed) {
     const std::size_t slash = bound.name.find('/');
@@ -219,8 +232,13 @@ class RegistryLoader {
       const bool said = entry->status.state == LoadState::refused && !entry->status.optional;
       if (needed && !said) {
         const std::string why = entry->status.why.empty() ? "" : ": " + entry->status.why;
-        fail(bound.origin, "'" + definition + "' is required here, but is " +
-                               std::string(to_string(entry->status.state)) + why);
+        const std::string state = std::string(to_string(entry->status.state)) + why;
+        if (bound.origin.file == builtin_source) {
+          fail(entry->origin, "[bind] must name another plugin in place of the default '" +
+                                  definition + "', which is " + state);
+        } else {
+          fail(bound.origin, "'" + definition + "' is required here, but is " + state);
+        }
       }
       return {};
     }
@@ -241,6 +259,16 @@ class RegistryLoader {
     }
   }
 
+  void bind_added_groups(const PluginDefinition& definition) {
+    if (!definition.binds_groups ||
+        std::ranges::count(registry_.groups, definition.name, &Export::definition) != 0) {
+      return;
+    }
+    std::ranges::move(
+        registry_.exports_of(*registry_.find(definition.name), MUSTER_IFACE_GROUP_PROTOCOL),
+        std::back_inserter(registry_.groups));
+  }
+
   void bind_one(std::string_view what, const BoundName& bound, const char* interface_id,
                 Export& target) {
     const std::vector<Export> found = resolve(bound, interface_id, true);
@@ -259,7 +287,8 @@ class RegistryLoader {
   const RegistryEnvironment& environment_;
   Registry::Impl& registry_;
   Registry::Impl* running_;  // null unless this is a reload
-  ProbeCache cache_;
+  std::vector<PluginDefinition> definitions_;
+  std::map<fs::path, std::expected<Manifest, std::string>> inspected_;
   ScannedManifests scanned_;
   ConfigErrors errors_;
 };

@@ -4,4 +4,6 @@ add_library(muster_host_service STATIC allocator.cpp border_check.cpp data_folde
 target_link_libraries(muster_host_service
   PUBLIC muster_host_config muster_host_plugins muster_host_observe muster_host_dispatch muster_host_net
   PRIVATE muster_warnings)
-target_sources(muster_host_service PRIVATE assignor_instances.cpp assignor_options.cpp reloader.cpp storage.cpp)
+target_sources(muster_host_service PRIVATE assignor_instances.cpp assignor_options.cpp rehearsal.cpp reloader.cpp
+  startup_log.cpp storage.cpp)
+target_compile_definitions(muster_host_service PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")

@@ -3,7 +3,6 @@
 #include "assignors/assignor_set.hpp"
 #include "isolation/isolation.hpp"
 #include "plugins/create.hpp"
-#include "plugins/probe_host.hpp"
 #include "runtime/guarded.hpp"
 #include "runtime/protocol_set.hpp"
 
@@ -92,14 +91,13 @@ AssignorInstances::AssignorInstances(const Options& stored, HostFor host_for,
 AssignorInstances::~AssignorInstances() { threads_->finish(); }
 
 std::expected<AssignorList, std::string> AssignorInstances::prepare(
-    const Registry& registry, const std::shared_ptr<const Options>& options, bool only_validating) {
+    const Registry& registry, const std::shared_ptr<const Options>& options) {
   const AssignorList running = in_force();
   AssignorList list;
   for (const RegistryEntry& plugin : registry.entries()) {
     for (const muster_export& exported : plugin.exports()) {
       if (!is_assignor_interface(exported.interface_id)) continue;
       const bool validates = assignor_validator(exported.table) != nullptr;
-      if (only_validating && !validates) continue;
       const auto instance = outline_instance(
           plugin, exported,
           std::make_shared<AssignorOptions>(options, stored_, plugin.status.definition, exported));
@@ -203,16 +201,6 @@ Validation AssignorInstances::start_validation(
     if (is_late()) return timed_out;
     return std::nullopt;
   };
-}
-
-Validity validate_assignor_options(const HostConfig& config, const Composition& composition) {
-  const Options& options = *composition.options;
-  AssignorInstances instances(
-      options, [](const std::string&) { return &probe_host(); }, config.assignor_deadline_ms);
-  const auto prepared =
-      instances.prepare(*composition.registry, options.latest(), /*only_validating=*/true);
-  if (!prepared) return std::unexpected(prepared.error());
-  return {};
 }
 
 }  // namespace muster::host

@@ -48,8 +48,7 @@ class AssignorInstances {
 
   // [control] Reuses unchanged instances, and creates and validates the others.
   [[nodiscard]] std::expected<AssignorList, std::string> prepare(
-      const Registry& registry, const std::shared_ptr<const Options>& options,
-      bool only_validating = false);
+      const Registry& registry, const std::shared_ptr<const Options>& options);
   void adopt(AssignorList list);                // [control]
   [[nodiscard]] AssignorList in_force() const;  // [any]
 
@@ -71,9 +70,5 @@ class AssignorInstances {
   mutable std::mutex mutex_;  // guards in_force_
   AssignorList in_force_;
 };
-
-// For `muster check`: has the assignors validate their host-wide options, without a running host.
-[[nodiscard]] std::expected<void, std::string> validate_assignor_options(
-    const HostConfig& config, const Composition& composition);
 
 }  // namespace muster::host

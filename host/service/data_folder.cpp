@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
 #include <system_error>
 
 namespace muster::host {
@@ -52,7 +53,27 @@ void write_pid(int file) {
 
 }  // namespace
 
-DataFolder::DataFolder(fs::path root) : root_(fs::absolute(root).lexically_normal()) {}
+std::error_code why_unwritable(const fs::path& folder) {
+  const auto last_error = [] { return std::error_code(errno, std::generic_category()); };
+  std::error_code error;
+  const fs::path wanted = fs::absolute(folder, error);
+  fs::path present = wanted;
+  while (!fs::exists(fs::symlink_status(present, error)) && present.has_relative_path()) {
+    if (error != std::errc::no_such_file_or_directory) return error;
+    present = present.parent_path();
+  }
+  if (!fs::is_directory(present, error)) return std::make_error_code(std::errc::not_a_directory);
+  if (::access(present.c_str(), W_OK | X_OK) != 0) return last_error();
+  if (present == wanted) return {};
+  // Permissions do not tell whether the file system takes a new directory.
+  std::string trial = present / ".muster-XXXXXX";
+  if (::mkdtemp(trial.data()) == nullptr) return last_error();
+  ::rmdir(trial.c_str());
+  return {};
+}
+
+DataFolder::DataFolder(fs::path root, fs::path scratch)
+    : root_(fs::absolute(root).lexically_normal()), scratch_(std::move(scratch)) {}
 
 DataFolder::~DataFolder() {
   if (locked_ >= 0) ::close(locked_);
@@ -70,7 +91,7 @@ std::expected<fs::path, std::string> DataFolder::folder_of(const std::string& de
   used_.insert(definition);
   if (why.empty() && bound_.contains(definition)) why = check_state(root_, definition, bound_);
   if (why.empty()) why = make(folder);
-  if (why.empty()) return folder;
+  if (why.empty()) return scratch_.empty() ? folder : scratch_ / definition;
   fault_ = why;
   return std::unexpected(why);
 }
@@ -107,6 +128,11 @@ std::string DataFolder::take() {
 
 std::string DataFolder::make(const fs::path& folder) const {
   std::error_code error;
+  if (!scratch_.empty()) {
+    error = why_unwritable(folder);
+    if (!error && folder != root_) fs::create_directory(scratch_ / folder.filename(), error);
+    return error ? cannot_write(root_, error.value()) : std::string();
+  }
   const bool made = fs::create_directories(folder, error);
   if (error) return cannot_write(root_, error.value());
   if (made) sync_folder(folder.parent_path());
@@ -115,6 +141,10 @@ std::string DataFolder::make(const fs::path& folder) const {
 
 std::string DataFolder::lock() {
   if (locked_ >= 0) return {};
+  if (!scratch_.empty()) {
+    const bool usable = ::access((root_ / lock_name).c_str(), R_OK | W_OK) == 0 || errno == ENOENT;
+    return usable ? std::string() : cannot_write(root_, errno);
+  }
   const int file = ::open((root_ / lock_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
   if (file < 0) return cannot_write(root_, errno);
   if (::flock(file, LOCK_EX | LOCK_NB) == 0) {

@@ -8,15 +8,21 @@
 #include <filesystem>
 #include <mutex>
 #include <string>
+#include <system_error>
 #include <vector>
 
 #include "service/state_markers.hpp"
 
 namespace muster::host {
 
+// Why `folder` could not be created or written to, if there is a reason. Leaves nothing behind.
+[[nodiscard]] std::error_code why_unwritable(const std::filesystem::path& folder);
+
 class DataFolder {
  public:
-  explicit DataFolder(std::filesystem::path root);
+  // With a `scratch` folder, `root` is checked but neither changed nor locked, and the plugins get
+  // their folders in `scratch`.
+  explicit DataFolder(std::filesystem::path root, std::filesystem::path scratch = {});
   ~DataFolder();
   DataFolder(const DataFolder&) = delete;
   DataFolder& operator=(const DataFolder&) = delete;
@@ -39,6 +45,7 @@ class DataFolder {
   std::string lock();
 
   const std::filesystem::path root_;
+  const std::filesystem::path scratch_;
   mutable std::mutex mutex_;
   int locked_ = -1;
   std::string fault_;

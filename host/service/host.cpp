@@ -13,7 +13,9 @@
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
 #include "service/node_description.hpp"
+#include "service/rehearsal.hpp"
 #include "service/reloader.hpp"
+#include "service/startup_log.hpp"
 #include "service/storage.hpp"
 #include "service/watchdog.hpp"
 
@@ -27,8 +29,9 @@ namespace {
 
 constexpr std::int64_t drain_step_ms = 5;
 
-LogSettings log_settings(const HostConfig& config) {
+LogSettings log_settings(const HostConfig& config, bool silent) {
   LogSettings settings;
+  if (silent) settings.sink = [](std::string_view) {};
   settings.least = static_cast<Severity>(config.log_level);
   settings.json = config.log_format == LogFormat::json;
   return settings;
@@ -37,11 +40,12 @@ LogSettings log_settings(const HostConfig& config) {
 }  // namespace
 
 struct Host::Impl {
-  Impl(HostConfig its_config, Composition its_composition)
+  Impl(HostConfig its_config, Composition its_composition, Rehearsal* its_rehearsal)
       : config(std::move(its_config)),
-        log(log_settings(config)),
+        rehearsal(its_rehearsal),
+        log(log_settings(config, rehearsal != nullptr)),
         observer(log, metrics),
-        data_folder(config.data_dir),
+        data_folder(config.data_dir, rehearsal != nullptr ? rehearsal->scratch : ""),
         pool(config.threads, config.workers, clock),
         services({&clock, &log, &metrics, &metadata, config.node_id,
                   [this](std::string_view space, std::uint32_t shard) {
@@ -51,6 +55,7 @@ struct Host::Impl {
         composition(std::move(its_composition)) {}
 
   std::string start();
+  std::string assemble();
   std::string create_plugins();
   void make_dispatcher();
   Space& add_space(const CoordinatorKind& kind, const ProtocolSet& protocols);
@@ -64,6 +69,7 @@ struct Host::Impl {
   void stop();
 
   HostConfig config;
+  Rehearsal* rehearsal;  // null if the host is to serve
   // Raised before any plugin is created, because plugins size their file caches by it.
   const std::uint64_t open_files = raise_open_file_limit();
   SystemClock system_clock;
@@ -91,8 +97,8 @@ struct Host::Impl {
   std::atomic<bool> draining{false};
 };
 
-Host::Host(HostConfig config, Composition composition)
-    : impl_(std::make_unique<Impl>(std::move(config), std::move(composition))) {}
+Host::Host(HostConfig config, Composition composition, Rehearsal* rehearsal)
+    : impl_(std::make_unique<Impl>(std::move(config), std::move(composition), rehearsal)) {}
 
 Host::~Host() {
   if (impl_) impl_->stop();
@@ -120,7 +126,9 @@ bool Host::stop(std::int64_t deadline_ms) {
   return false;
 }
 
-std::string Host::Impl::start() {
+// Whatever a configuration alone can get wrong belongs here, so that `muster check` finds it.
+std::string Host::Impl::assemble() {
+  if (auto why = port_conflict(config); !why.empty()) return why;
   if (auto why = create_plugins(); !why.empty()) return why;
   make_dispatcher();
   const auto notify_shards = [this] {
@@ -140,7 +148,13 @@ std::string Host::Impl::start() {
     }
   }
   if (auto why = dispatcher->finish(); !why.empty()) return why;
-  if (auto why = listen(); !why.empty()) return why;
+  return listen();
+}
+
+std::string Host::Impl::start() {
+  log_startup(log, config, composition);
+  if (auto why = assemble(); !why.empty()) return why;
+  if (rehearsal != nullptr) return start_admin();
 
   metadata.on_change([this](const std::shared_ptr<const MetadataChange>& change) {
     dispatcher->metadata_changed(*change->snapshot);
@@ -186,8 +200,9 @@ std::string Host::Impl::create_plugins() {
   instances->on_group_changed([this](std::string_view group) { spaces[0]->reconfigured(group); });
   data_folder.protect({composition.registry->bound_store().definition,
                        composition.registry->bound_broker().definition});
+  if (rehearsal != nullptr) instances->leave_uncreated(rehearsal->uncreated);
   std::string why = instances->create();
-  if (why.empty()) {
+  if (why.empty() && rehearsal == nullptr) {
     for (const std::string& warning : data_folder.record_state()) log.warn("host", warning);
   }
   // What the plugin says of it is only that there is no folder.
@@ -197,7 +212,7 @@ std::string Host::Impl::create_plugins() {
 void Host::Impl::make_dispatcher() {
   const Broker& broker = instances->broker();
   BytesCollector cluster_id;
-  if (offers(broker.table, &muster_broker_v1::cluster_id)) {
+  if (broker.self != nullptr && offers(broker.table, &muster_broker_v1::cluster_id)) {
     broker.table->cluster_id(broker.self, cluster_id.sink());
   }
   api_versions = std::make_unique<ApiVersions>(composition.options->features(), cluster_id.text(),
@@ -266,16 +281,20 @@ std::string Host::Impl::listen() {
   std::vector<BoundListener> listeners;
   std::vector<NodeAddress> addresses;
   for (const ListenerConfig& listener : config.listeners) {
-    const auto bound = server->bind(listener);
+    const auto bound = rehearsal != nullptr ? try_binding(listener.bind, rehearsal->warnings)
+                                            : server->bind(listener);
     if (!bound) return bound.error();
     const Address advertised = advertised_address(listener, *bound);
     listeners.push_back({listener, *bound, advertised});
     addresses.push_back({listener.name, advertised.host, advertised.port});
   }
-  for (const std::string& warning : listener_warnings(listeners)) log.warn("net", warning);
+  for (const std::string& warning : listener_warnings(listeners)) {
+    log.warn("net", warning);
+    if (rehearsal != nullptr) rehearsal->warnings.push_back(warning);
+  }
   describe_node(instances->node_configs(), config.node_id, listeners);
   services.set_addresses(std::move(addresses));
-  listen_locally();
+  if (rehearsal == nullptr) listen_locally();
   return {};
 }
 
@@ -340,6 +359,10 @@ std::string Host::Impl::metrics_text() {
 
 std::string Host::Impl::start_admin() {
   if (!config.admin) return {};
+  if (rehearsal != nullptr) {
+    const auto bound = try_binding(*config.admin, rehearsal->warnings);
+    return bound ? "" : "the admin listener " + bound.error();
+  }
   const auto ip = resolve_host(config.admin->host);
   if (!ip) return "the admin listener " + ip.error();
   auto started = AdminServer::start(

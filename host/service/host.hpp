@@ -11,9 +11,12 @@
 
 namespace muster::host {
 
+struct Rehearsal;
+
 class Host {
  public:
-  Host(HostConfig config, Composition composition);
+  // With a `rehearsal`, which must outlive the host, `start` only finds out whether it would work.
+  Host(HostConfig config, Composition composition, Rehearsal* rehearsal = nullptr);
   ~Host();
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;

@@ -2,6 +2,7 @@
 
 #include "dispatch/configs.hpp"
 #include "dispatch/features.hpp"
+#include "dispatch/moved_apis.hpp"
 #include "dispatch/own_protocol.hpp"
 #include "plugins/create.hpp"
 #include "runtime/plugin_call.hpp"
@@ -25,9 +26,10 @@ Instances::~Instances() {
   for (auto destroy = destroy_.rbegin(); destroy != destroy_.rend(); ++destroy) (*destroy)();
 }
 
-std::string Instances::make(const Export& from, void*& self) {
+std::string Instances::make(const Export& from, void*& self,
+                            std::map<std::string, const void*, std::less<>> extra) {
   const PluginCall running(blocking_site(from.definition, "create"));
-  auto made = create_instance(from, *services_.host_for(from.definition),
+  auto made = create_instance(from, *services_.host_for(from.definition, std::move(extra)),
                               *options_.table_for(from.definition));
   if (!made) return made.error();
   self = made->self;
@@ -38,15 +40,19 @@ std::string Instances::make(const Export& from, void*& self) {
   return {};
 }
 
+std::string Instances::make_storage(const Export& from, void*& self) {
+  return uncreated_.contains(from.definition) ? std::string() : make(from, self);
+}
+
 std::string Instances::create() {
   const Export& store = registry_.bound_store();
   store_.table = static_cast<const muster_store_v1*>(store.table);
-  if (auto why = make(store, store_.self); !why.empty()) return why;
+  if (auto why = make_storage(store, store_.self); !why.empty()) return why;
 
   const Export& broker = registry_.bound_broker();
   broker_.name = broker.definition;
   broker_.table = static_cast<const muster_broker_v1*>(broker.table);
-  if (auto why = make(broker, broker_.self); !why.empty()) return why;
+  if (auto why = make_storage(broker, broker_.self); !why.empty()) return why;
 
   auto assignors = assignor_instances_.prepare(registry_, options_.latest());
   if (!assignors) return assignors.error();
@@ -89,7 +95,13 @@ std::string Instances::create_protocols() {
   for (const Export& bound : registry_.bound_groups()) {
     Protocol protocol{bound.definition, static_cast<const muster_group_protocol_v1*>(bound.table),
                       nullptr};
-    if (auto why = make(bound, protocol.self); !why.empty()) return why;
+    const auto moved = std::make_shared<MovedApis>();
+    destroy_.emplace_back([moved] {});  // keeps it alive as long as the plugin
+    if (auto why = make(bound, protocol.self, {{MUSTER_SERVICE_API_KEYS, moved->service()}});
+        !why.empty()) {
+      return why;
+    }
+    if (auto why = moved->apply(protocol); !why.empty()) return why;
     if (border_check_) protocol = border_check_->around(protocol);
     if (auto why = add_protocol(std::move(protocol)); !why.empty()) return why;
   }

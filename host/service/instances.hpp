@@ -14,6 +14,7 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <set>
 
 namespace muster::host {
 
@@ -36,6 +37,8 @@ class Instances {
   void on_group_changed(std::function<void(std::string_view)> call) {
     group_changed_ = std::move(call);
   }
+  // Before create: a store or broker of these plugins gets its table, but no object.
+  void leave_uncreated(std::set<std::string> plugins) { uncreated_ = std::move(plugins); }
   // Empty: all made. Otherwise one sentence about the first that refused.
   [[nodiscard]] std::string create();
 
@@ -51,7 +54,9 @@ class Instances {
   NodeConfigs& node_configs() { return node_configs_; }
 
  private:
-  std::string make(const Export& from, void*& self);
+  std::string make(const Export& from, void*& self,
+                   std::map<std::string, const void*, std::less<>> extra = {});
+  std::string make_storage(const Export& from, void*& self);
   std::string create_protocols();
   std::string add_protocol(Protocol protocol);
 
@@ -60,6 +65,7 @@ class Instances {
   Services& services_;
   NodeConfigs node_configs_;
   std::int32_t node_id_;
+  std::set<std::string> uncreated_;
   BoundStore store_;
   Broker broker_;
   AssignorInstances assignor_instances_;

@@ -3,6 +3,7 @@
 #include "config/host_settings.hpp"
 #include "isolation/isolation.hpp"
 #include "net/connection_quota.hpp"
+#include "plugins/configured_options.hpp"
 #include "plugins/create.hpp"
 #include "plugins/probe_host.hpp"
 #include "runtime/kafka_error.hpp"
@@ -86,8 +87,11 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
   const auto running = host.composition.options->latest();
   const DeferredPlugins& deferred = registry.deferred();
   // What only a plugin that waits for a restart declares cannot be checked.
-  OptionsInput input{registry.option_declarers(), wanted.options,
-                     deferred.changes.empty() ? wanted.features : host.config.features, false};
+  const OptionsInput& initial = host.composition.configured.input;
+  ConfiguredOptions configured = configured_options(wanted, registry);
+  for (const std::string& warning : configured.warnings) host.log.warn("host", warning);
+  OptionsInput& input = configured.input;
+  if (!deferred.changes.empty()) input.features = initial.features;
   std::erase_if(input.values, [&](const ConfiguredValue& value) {
     return deferred.options.contains(value.name) && running->find(value.name) == nullptr;
   });
@@ -112,8 +116,8 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
 
   const auto is_fixed = [&](const ConfiguredValue& value) { return fixed.contains(value.name); };
   std::erase_if(input.values, is_fixed);
-  std::ranges::copy_if(host.config.options, std::back_inserter(input.values), is_fixed);
-  input.features = host.config.features;
+  std::ranges::copy_if(initial.values, std::back_inserter(input.values), is_fixed);
+  input.features = initial.features;
   auto options = Options::build(input);
   if (!options) return std::unexpected(options.error().to_string());
   return std::shared_ptr<const Options>(std::move(*options));

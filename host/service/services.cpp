@@ -7,7 +7,7 @@
 namespace muster::host {
 namespace {
 
-constexpr const char* host_version = "0.1.0";
+constexpr const char* host_version = MUSTER_VERSION;
 
 void fill_random(std::uint8_t* out, std::size_t size) {
   while (size != 0) {

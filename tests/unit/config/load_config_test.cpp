@@ -211,7 +211,7 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"[optons]\n", "c.toml:1: unknown table 'optons'; did you mean 'options'?"},
         Mistake{"[host]\nthreds = 1\n",
                 "c.toml:2: unknown setting 'host.threds'; did you mean 'host.threads'?"},
-        Mistake{"[host]\nthreads = \"2\"\n",
+        Mistake{"[host]\nthreads = \"two\"\n",
                 "c.toml:2: 'host.threads' must be an integer, but is a string"},
         Mistake{"[host]\nthreads = 1000\n",
                 "c.toml:2: 'host.threads' must be between 0 and 256, but is 1000"},
@@ -234,7 +234,7 @@ INSTANTIATE_TEST_SUITE_P(
 INSTANTIATE_TEST_SUITE_P(
     Plugins, Mistakes,
     ::testing::Values(
-        Mistake{"[[plugin]]\nid = \"a\"\n", "c.toml:1: a [[plugin]] needs a name"},
+        Mistake{"[[plugin]]\n", "c.toml:1: a [[plugin]] needs a path or an id"},
         Mistake{"[[plugin]]\nname = \"a\"\n", "c.toml:1: plugin 'a' needs an id or a path"},
         Mistake{"[[plugin]]\nname = \"memory\"\nid = \"x\"\n",
                 "c.toml:5: two plugins are named 'memory'"},
@@ -257,16 +257,16 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"[options]\na = [1, 2]\n", "c.toml:2: option 'a' may only list strings"},
         Mistake{"[options]\na = 2024-01-01\n", "c.toml:2: option 'a' cannot be a date or time"},
         Mistake{"[options]\nnode.id = \"x\"\n",
-                "c.toml:2: option 'node.id' must be an integer, but is a string"},
+                "c.toml:2: invalid value 'x' for option 'node.id': Not a number of type INT"},
         Mistake{"[options]\noffsets.topic.num.partitions = 0\n",
                 "c.toml:2: invalid value '0' for option 'offsets.topic.num.partitions': Value must "
                 "be at least 1"},
-        Mistake{"[features]\ngroup.version = \"1\"\n",
+        Mistake{"[features]\ngroup.version = \"one\"\n",
                 "c.toml:2: the level of feature 'group.version' must be an integer, but is a "
                 "string"}));
 
 TEST_F(LoadConfig, BindThatNamesNothingIsRefused) {
-  EXPECT_EQ(complaint("[[plugin]]\nname = \"memory\"\nid = \"m\"\n"
+  EXPECT_EQ(complaint("defaults = false\nplugin = [\n{name = \"memory\", id = \"m\"}]\n"
                       "[bind]\nstore = \"memry\"\ngroups = [\"consumer\", \"consumer\"]\n"),
             "c.toml:0: [bind] must name a broker\n"
             "c.toml:5: 'bind.store' names 'memry', which no [[plugin]] defines; did you mean "

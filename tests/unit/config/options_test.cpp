@@ -133,8 +133,8 @@ TEST(Options, UnknownNameOnTheCommandLineIsComparedWithSettingsToo) {
 }
 
 TEST(Options, WrongTypeSaysWhatWasWanted) {
-  EXPECT_EQ(errors_of({{}, {configured("node.id", ValueKind::string, "1")}, {}}),
-            "x.toml:7: option 'node.id' must be an integer, but is a string");
+  EXPECT_EQ(errors_of({{}, {configured("node.id", ValueKind::list, "1")}, {}}),
+            "x.toml:7: option 'node.id' must be an integer, but is a list");
 }
 
 TEST(Options, ValueOutOfRangeIsRefused) {
@@ -229,9 +229,10 @@ TEST_F(NamedExports, KafkasClassNamesBecomeExportNames) {
 }
 
 TEST_F(NamedExports, NameThatNobodyOffersIsRefused) {
-  EXPECT_EQ(errors_of(input({configured("group.consumer.assignors", ValueKind::list, "rr")})),
-            "x.toml:7: invalid value 'rr' for option 'group.consumer.assignors': no loaded plugin "
-            "exports 'rr' as muster.consumer.partition-assignor/1");
+  EXPECT_EQ(
+      errors_of(input({configured("group.consumer.assignors", ValueKind::list, "rr")})),
+      "x.toml:7: invalid value 'rr' for option 'group.consumer.assignors': no loaded plugin "
+      "exports 'rr' as muster.consumer.partition-assignor/1; the valid names are range, uniform");
 }
 
 TEST_F(NamedExports, DefaultThatNamesAMissingPluginMattersOnlyWhereItIsInForce) {
@@ -239,7 +240,8 @@ TEST_F(NamedExports, DefaultThatNamesAMissingPluginMattersOnlyWhereItIsInForce) 
   EXPECT_EQ(
       errors_of(input({})),
       "option 'group.consumer.assignors' must be set, because the host cannot use its default "
-      "'uniform,range': no loaded plugin exports 'range' as muster.consumer.partition-assignor/1");
+      "'uniform,range': no loaded plugin exports 'range' as muster.consumer.partition-assignor/1; "
+      "the valid names are mine, uniform");
   EXPECT_EQ(errors_of(input({configured("group.consumer.assignors", ValueKind::list, "mine")})),
             "");
 }

@@ -46,7 +46,6 @@ INSTANTIATE_TEST_SUITE_P(
     ::testing::Values(Broken{"not_a_library", {"cannot load the library: /", "file too short"}},
                       Broken{"missing_symbol", {"fixture_symbol_that_nobody_has"}},
                       Broken{"no_entry", {"does not export muster_plugin_entry"}},
-                      Broken{"no_manifest", {"no_manifest/plugin.toml is missing"}},
                       Broken{"bad_manifest", {"bad_manifest/plugin.toml:1: "}},
                       Broken{"entry_null", {"returned NULL for plugin ABI 0.3"}},
                       Broken{"other_major", {"built for plugin ABI 1.0", "this host provides 0.3"}},

@@ -1,0 +1,203 @@
+// `muster config show`: each value in force and where it came from.
+#include "cli/commands.hpp"
+#include "cli/config_loading.hpp"
+#include "cli/text_table.hpp"
+#include "config/host_settings.hpp"
+#include "net/addresses.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <array>
+#include <ostream>
+
+namespace muster::host {
+namespace {
+
+using Shown = nlohmann::ordered_json;
+
+Shown shown(Shown value, const Origin& origin) {
+  constexpr std::array layers{"default", "file", "environment", "command-line"};
+  Shown entry;
+  entry["value"] = std::move(value);
+  entry["source"] = layers.at(static_cast<std::size_t>(origin.layer()));
+  entry["origin"] = origin.layer() == Layer::defaults ? Shown() : Shown(origin.to_string());
+  return entry;
+}
+
+Origin origin_of_setting(const HostConfig& config, std::string_view name) {
+  const auto at = config.origins.find(name);
+  return at == config.origins.end() ? Origin() : at->second;
+}
+
+// Where the text that was given is not yet the value, this is what the host makes of it.
+Shown setting_value(const HostConfig& config, const Setting& setting) {
+  if (setting.name == "admin.bind") return config.admin ? host_and_port(*config.admin) : "";
+  if (setting.name == "host.data_dir") return config.data_dir.string();
+  if (setting.name == "host.threads") return config.threads;
+  if (setting.name == "host.check_border") return config.check_border ? "on" : "off";
+  if (setting.name == "log.format") return config.log_format == LogFormat::json ? "json" : "text";
+  if (setting.name == "log.level") {
+    constexpr std::array levels{"debug", "info", "warn", "error"};
+    return levels.at(static_cast<std::size_t>(config.log_level));
+  }
+  if (setting.name == "plugins.search_path") {
+    const auto folders = registry_environment(config).search_path;
+    return std::vector<std::string>(folders.begin(), folders.end());
+  }
+  const std::string text = setting_text(config, setting);
+  return setting.type == SettingType::integer ? Shown(parse_whole_number(text).value_or(0))
+                                              : Shown(text);
+}
+
+void show_listeners(const HostConfig& config, Shown& settings) {
+  for (std::size_t i = 0; i < config.listeners.size(); ++i) {
+    const ListenerConfig& listener = config.listeners[i];
+    const std::string prefix = i == 0 ? "listener." : "listener." + listener.name + ".";
+    const auto add = [&](const char* key, const std::string& value) {
+      settings[prefix + key] = shown(value, origin_of_setting(config, listener_setting(i, key)));
+    };
+    add("name", listener.name);
+    add("bind", host_and_port(listener.bind));
+    add("advertised", host_and_port(advertised_address(listener, listener.bind)));
+  }
+}
+
+// The origin is the last plugin that added itself, if there is one.
+Shown show_bound_groups(const HostConfig& config, const Registry& registry) {
+  std::vector<std::string> names;
+  Origin origin = origin_of_setting(config, "bind.groups");
+  for (const Export& bound : registry.bound_groups()) {
+    const std::string full = bound.definition + "/" + bound.name;
+    const auto lists = [&](const std::string& name) {
+      return std::ranges::count(config.bind.groups, name, &BoundName::name) != 0;
+    };
+    const std::string& name = lists(full) ? full : bound.definition;
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+    for (const RegistryEntry& plugin : registry.entries()) {
+      if (!lists(name) && plugin.status.definition == name) origin = plugin.origin;
+    }
+  }
+  return shown(names, origin);
+}
+
+Shown show_settings(const HostConfig& config, const Registry& registry) {
+  Shown settings;
+  show_listeners(config, settings);
+  for (const Setting& setting : host_settings()) {
+    if (setting.name.starts_with("listener.")) continue;
+    settings[std::string(setting.name)] =
+        setting.name == "bind.groups"
+            ? show_bound_groups(config, registry)
+            : shown(setting_value(config, setting), origin_of_setting(config, setting.name));
+  }
+  return settings;
+}
+
+Shown show_plugins(const HostConfig& config, const Registry& registry) {
+  Shown plugins = Shown::object();
+  for (const RegistryEntry& plugin : registry.entries()) {
+    const PluginStatus& status = plugin.status;
+    Shown value;
+    value["id"] = status.id;
+    value["version"] = status.version;
+    value["state"] = to_string(status.state);
+    value["path"] = status.file.string();
+    value["optional"] = status.optional;
+    value["isolation"] = status.isolated ? "process" : "none";
+    value["deadline_ms"] = status.assignors.deadline_ms != 0 ? status.assignors.deadline_ms
+                                                             : config.assignor_deadline_ms;
+    value["memory_mb"] = status.assignors.memory_mb;
+    plugins[status.definition] = shown(std::move(value), plugin.origin);
+  }
+  return plugins;
+}
+
+Shown typed_value(const muster_option& option, const OptionValue& value) {
+  if (value.none) return nullptr;
+  switch (option.type) {
+    case MUSTER_OPTION_BOOL: return value.boolean;
+    case MUSTER_OPTION_INT64: return value.integer;
+    case MUSTER_OPTION_FLOAT64: return value.floating;
+    case MUSTER_OPTION_LIST: return value.items;
+    default: return value.text;
+  }
+}
+
+Shown show_options(const Composition& composition) {
+  const Options& options = *composition.options;
+  Shown all;
+  for (const OptionInfo& info : options.all()) {
+    const muster_option& option = *info.declaration;
+    const bool hidden =
+        (option.flags & MUSTER_OPTION_INTERNAL) != 0 && !options.is_configured(info);
+    if (option.scope != MUSTER_OPTION_HOST || hidden || options.features().find(option.name)) {
+      continue;
+    }
+    Origin origin;
+    for (const ConfiguredValue& value : composition.configured.input.values) {
+      if (value.name == option.name) origin = value.origin;
+    }
+    all[option.name] = shown(typed_value(option, options.evaluate(info, {})), origin);
+  }
+  return all;
+}
+
+Shown show_features(const Composition& composition) {
+  const auto& given = composition.configured.input.features;
+  Shown features;
+  for (const FeatureLevel& feature : composition.options->features().all()) {
+    const auto at = given.find(feature.name);
+    features[feature.name] = shown(feature.level, at == given.end() ? Origin() : at->second.origin);
+  }
+  return features;
+}
+
+std::string cell_of(const Shown& value) {
+  if (value.is_string()) return value.get<std::string>();
+  if (value.is_array()) return join_list(value.get<std::vector<std::string>>());
+  if (!value.is_object()) return value.is_null() ? "" : value.dump();
+  std::string text = cell_of(value["id"]) + " ";
+  if (value["state"] != "loaded") return text + "(" + cell_of(value["state"]) + ")";
+  return text + cell_of(value["version"]) + (value["isolation"] == "process" ? " (isolated)" : "");
+}
+
+// The value comes last, because it can be long.
+void print_section(const char* title, const Shown& section, std::ostream& out) {
+  TextTable table({{title}, {"SOURCE"}, {"VALUE"}});
+  for (const auto& [name, entry] : section.items()) {
+    const std::string origin = entry["origin"].is_null() ? "default" : cell_of(entry["origin"]);
+    const bool is_argument = entry["source"] == "command-line";
+    table.add(
+        {name, is_argument ? origin.substr(0, origin.find(' ')) : origin, cell_of(entry["value"])});
+  }
+  table.print(out);
+}
+
+}  // namespace
+
+ExitCode show_command(const ConfigSource& source, bool json, const Streams& streams) {
+  const auto loaded = load_and_compose(source, streams);
+  if (!loaded) return loaded.error();
+  const auto& [config, composition] = *loaded;
+  Shown all;
+  all["config"] = config.source;
+  all["defaults"] = config.has_defaults;
+  all["settings"] = show_settings(config, *composition.registry);
+  all["plugins"] = show_plugins(config, *composition.registry);
+  all["options"] = show_options(composition);
+  all["features"] = show_features(composition);
+  if (json) {
+    streams.out << all.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    return ExitCode::ok;
+  }
+  if (!config.has_defaults) {
+    streams.out << config.source << " stands alone: it gets no default plugins or bindings.\n\n";
+  }
+  print_section("SETTING", all["settings"], streams.out);
+  print_section("PLUGIN", all["plugins"], streams.out << "\n");
+  print_section("OPTION", all["options"], streams.out << "\n");
+  print_section("FEATURE", all["features"], streams.out << "\n");
+  return ExitCode::ok;
+}
+
+}  // namespace muster::host

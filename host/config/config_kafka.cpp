@@ -1,0 +1,116 @@
+// ConfigReader: Kafka's names for listeners, the data directory and the node id.
+#include "config/config_reader.hpp"
+#include "config/environment.hpp"
+#include "config/option_value.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace muster::host {
+
+void ConfigReader::apply_kafka_settings() {
+  using Apply = void (ConfigReader::*)(const std::string&, const Origin&);
+  const std::pair<std::string_view, Apply> steps[] = {
+      {"listeners", &ConfigReader::apply_kafka_listeners},
+      {"advertised.listeners", &ConfigReader::apply_advertised_listeners},
+      {"log.dirs", &ConfigReader::apply_log_dirs},
+      {"broker.id", &ConfigReader::apply_broker_id}};
+  for (const auto& [name, step] : steps) {
+    if (const auto given = kafka_settings_.extract(std::string(name))) {
+      (this->*step)(given.mapped().first, given.mapped().second);
+    }
+  }
+}
+
+std::vector<std::string> ConfigReader::kafka_list(std::string_view name) const {
+  const auto at = kafka_settings_.find(name);
+  return split_list(at == kafka_settings_.end() ? "" : upper_case_of(at->second.first));
+}
+
+// Muster has no controller quorum, so nothing would connect to such a listener.
+bool ConfigReader::is_controller(const std::string& listener) const {
+  return std::ranges::count(kafka_list("controller.listener.names"), upper_case_of(listener)) != 0;
+}
+
+void ConfigReader::apply_kafka_listeners(const std::string& text, const Origin& origin) {
+  std::vector<Endpoint> endpoints;
+  for (const std::string& item : split_list(text)) {
+    auto endpoint = parse_endpoint(item);
+    if (is_controller(item.substr(0, item.find(':')))) continue;
+    if (!endpoint) return fail(origin, "each of 'listeners' " + endpoint.error());
+    for (const std::string& entry : kafka_list("listener.security.protocol.map")) {
+      const std::size_t colon = entry.find(':');
+      const std::string protocol(trim_blanks(std::string_view(entry).substr(colon + 1)));
+      if (entry.substr(0, colon) == upper_case_of(endpoint->listener) && protocol != "PLAINTEXT") {
+        return fail(origin, "listener '" + endpoint->listener + "' " + not_plaintext(protocol));
+      }
+    }
+    endpoints.push_back(std::move(*endpoint));
+  }
+  if (endpoints.empty()) return fail(origin, "'listeners' must name a listener for clients");
+  const std::vector<ListenerConfig> before = config_.listeners;
+  const auto origins = config_.origins;
+  clear_listeners();
+  for (const Endpoint& endpoint : endpoints) {
+    const std::size_t index = config_.listeners.size();
+    ListenerConfig& listener = config_.listeners.emplace_back();
+    if (!endpoint.listener.empty()) apply_listener(index, "name", endpoint.listener, origin);
+    listener.bind = endpoint.bind_address();
+    config_.origins[listener_setting(index, "bind")] = origin;
+    // As in Kafka, what is advertised for a name is independent of where that name is bound.
+    const auto former = std::ranges::find(before, listener.name, &ListenerConfig::name);
+    const auto advertised = origins.find(
+        listener_setting(static_cast<std::size_t>(former - before.begin()), "advertised"));
+    if (advertised == origins.end()) continue;
+    listener.advertised = former->advertised;
+    config_.origins[listener_setting(index, "advertised")] = advertised->second;
+  }
+}
+
+void ConfigReader::apply_advertised_listeners(const std::string& text, const Origin& origin) {
+  std::vector<std::string> names;
+  names.reserve(config_.listeners.size());
+  for (const ListenerConfig& listener : config_.listeners) {
+    names.push_back(upper_case_of(listener.name));
+  }
+  for (const std::string& item : split_list(text)) {
+    if (is_controller(item.substr(0, item.find(':')))) continue;
+    const auto endpoint = parse_endpoint(item);
+    if (!endpoint) return fail(origin, "each of 'advertised.listeners' " + endpoint.error());
+    const auto at = endpoint->listener.empty()
+                        ? names.begin()
+                        : std::ranges::find(names, upper_case_of(endpoint->listener));
+    if (at == names.end()) {
+      return fail(origin, "'advertised.listeners' names '" + endpoint->listener +
+                              "', but the listeners are " + join_list(names));
+    }
+    apply_listener(static_cast<std::size_t>(at - names.begin()), "advertised", item, origin);
+  }
+}
+
+void ConfigReader::apply_log_dirs(const std::string& text, const Origin& origin) {
+  const std::vector<std::string> folders = split_list(text);
+  if (folders.size() != 1) {
+    return fail(origin, "'log.dirs' must name one directory: Muster keeps all in host.data_dir");
+  }
+  // Kafka does not start if it finds a directory in there that is not a partition's.
+  std::error_code ignored;
+  if (std::filesystem::exists(expand_home(folders[0]) + "/meta.properties", ignored)) {
+    return fail(origin, folders[0] +
+                            " holds the data of a Kafka broker, which Muster cannot read; name "
+                            "another directory in 'log.dirs'");
+  }
+  assign("host.data_dir", folders[0], origin);
+}
+
+void ConfigReader::apply_broker_id(const std::string& text, const Origin& origin) {
+  if (text == "-1") return;  // Kafka's default, which leaves it to node.id
+  for (const ConfiguredValue& other : config_.options) {
+    if (other.name == "node.id" && other.origin.layer() == origin.layer() && other.text != text) {
+      return fail(origin, "'broker.id' is another name for 'node.id', which is " + other.text);
+    }
+  }
+  config_.options.push_back({"node.id", ValueKind::string, text, {}, true, origin});
+}
+
+}  // namespace muster::host

@@ -1,0 +1,84 @@
+#include "service/rehearsal.hpp"
+
+#include "config/host_settings.hpp"
+#include "service/data_folder.hpp"
+#include "service/host.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <span>
+#include <system_error>
+
+namespace muster::host {
+namespace {
+
+// An option with free text, such as a path or a URL, is how a plugin learns of data outside its
+// directory. Returns the first that has a value.
+const muster_option* outside_reference(const Export& bound, const Options& options) {
+  const muster_export& exported = *bound.declaration;
+  for (const muster_option& option : std::span(exported.options, exported.option_count)) {
+    const bool is_text = option.type == MUSTER_OPTION_STRING || option.type == MUSTER_OPTION_LIST;
+    if (is_text && option.one_of == nullptr && !options.string(option.name).empty()) return &option;
+  }
+  return nullptr;
+}
+
+// The built-in plugins have one such option, which is known and can be redirected.
+std::string redirect_log_dir(Composition& composition, const Rehearsal& rehearsal) {
+  const Options& options = *composition.options;
+  if (options.find(log_dir_option) == nullptr || options.string(log_dir_option).empty()) return {};
+  const std::filesystem::path folder = options.string(log_dir_option);
+  if (const std::error_code error = why_unwritable(folder)) {
+    return std::string(log_dir_option) + " " + folder.string() +
+           " cannot be written: " + error.message();
+  }
+  OptionsInput input = composition.configured.input;
+  input.values.push_back({std::string(log_dir_option),
+                          ValueKind::string,
+                          (rehearsal.scratch / ".log").string(),
+                          {},
+                          true,
+                          {}});
+  auto redirected = Options::build(input);
+  if (!redirected) return redirected.error().to_string();
+  composition.options = std::move(*redirected);
+  return {};
+}
+
+std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composition composition) {
+  const Registry& registry = *composition.registry;
+  for (const Export* bound : {&registry.bound_store(), &registry.bound_broker()}) {
+    const bool built_in = std::ranges::any_of(registry.entries(), [&](const RegistryEntry& plugin) {
+      return plugin.status.definition == bound->definition && plugin.status.built_in();
+    });
+    if (built_in && bound == &registry.bound_broker()) {
+      if (std::string why = redirect_log_dir(composition, rehearsal); !why.empty()) return why;
+    } else if (const muster_option* option = outside_reference(*bound, *composition.options)) {
+      rehearsal.uncreated.insert(bound->definition);
+      rehearsal.warnings.push_back("plugin '" + bound->definition +
+                                   "' was not started for this check, because its option '" +
+                                   option->name + "' may point to data that is in use");
+    }
+  }
+  return Host(config, std::move(composition), &rehearsal).start();
+}
+
+}  // namespace
+
+std::string rehearse(const HostConfig& config, Composition composition,
+                     std::vector<std::string>& warnings) {
+  std::error_code error;
+  std::string scratch = (std::filesystem::temp_directory_path(error) / "muster-check-XXXXXX");
+  if (error || ::mkdtemp(scratch.data()) == nullptr) {
+    return "cannot create a temporary directory for the check: " +
+           (error ? error.message() : std::generic_category().message(errno)) + "; set TMPDIR";
+  }
+  Rehearsal rehearsal{scratch, {}, {}};
+  std::string why = rehearse_in(rehearsal, config, std::move(composition));
+  std::filesystem::remove_all(scratch, error);
+  std::ranges::move(rehearsal.warnings, std::back_inserter(warnings));
+  return why;
+}
+
+}  // namespace muster::host

@@ -1,0 +1,24 @@
+// `muster check`: runs the start of a host up to the point where it would open its shards, with a
+// temporary directory in place of its data and without listening. [control]
+#pragma once
+
+#include "plugins/registry.hpp"
+
+#include <filesystem>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace muster::host {
+
+struct Rehearsal {
+  std::filesystem::path scratch;    // receives what plugins write
+  std::set<std::string> uncreated;  // the bound store or broker, if creating it may touch real data
+  std::vector<std::string> warnings;
+};
+
+// Returns why the host would not start, or an empty string. Appends to `warnings` in either case.
+[[nodiscard]] std::string rehearse(const HostConfig& config, Composition composition,
+                                   std::vector<std::string>& warnings);
+
+}  // namespace muster::host

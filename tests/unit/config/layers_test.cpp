@@ -1,0 +1,250 @@
+// How the defaults, a file, the environment and the command line combine, and Kafka's spellings.
+#include "config/environment.hpp"
+#include "config/host_config.hpp"
+#include "config/option_value.hpp"
+#include "config/properties.hpp"
+#include "config/text_file.hpp"
+#include "support/paths.hpp"
+#include "support/scratch_folder.hpp"
+
+#include <gmock/gmock.h>
+
+namespace muster::host::layers_test {
+
+using ::testing::ElementsAre;
+using ::testing::EndsWith;
+using ::testing::FieldsAre;
+using ::testing::HasSubstr;
+
+std::string plugin_names(const HostConfig& config) {
+  std::vector<std::string> names;
+  names.reserve(config.plugins.size());
+  for (const PluginDefinition& plugin : config.plugins) names.push_back(plugin.name);
+  return join_list(names);
+}
+
+const PluginDefinition& plugin_named(const HostConfig& config, const std::string& name) {
+  const auto at = std::ranges::find(config.plugins, name, &PluginDefinition::name);
+  return config.plugins.at(static_cast<std::size_t>(at - config.plugins.begin()));
+}
+
+class Layers : public ::testing::Test {
+ protected:
+  HostConfig load(const std::string& text) {
+    source_.file = folder_.write(name_, text);
+    auto config = load_config(source_);
+    EXPECT_TRUE(config) << config.error().to_string();
+    return config.value_or(HostConfig{});
+  }
+  std::string complaint(const std::string& text) {
+    source_.file = folder_.write(name_, text);
+    const auto config = load_config(source_);
+    return config ? "" : config.error().to_string();
+  }
+
+  muster::testing::ScratchFolder folder_;
+  std::string name_ = "c.toml";
+  ConfigSource source_;
+};
+
+constexpr const char* own_storage =
+    "[[plugin]]\nname = 's'\nid = 'x.s'\n[[plugin]]\nname = 'b'\nid = 'x.b'\n";
+constexpr const char* own_binding = "[bind]\nstore = 's'\nbroker = 'b'\n";
+
+TEST_F(Layers, ReleasedFilesKeepTheirMeaning) {
+  for (const std::string release : {"7fe69bc", "c7ffbd9"}) {
+    for (const char* file : {"embedded", "kafka-defaults"}) {
+      const auto config = load_config({muster::testing::source_path("tests/unit/config/released/" +
+                                                                    release + "-" + file + ".toml"),
+                                       {}});
+      ASSERT_TRUE(config) << config.error().to_string();
+      EXPECT_EQ(plugin_names(*config),
+                "offsets,classic,consumer,streams,share,uniform,range,sticky,rack-aware,"
+                "share-simple,rocksdb,memory,embedded");
+      const bool is_embedded = std::string_view(file) == "embedded";
+      EXPECT_EQ(config->admin.has_value(), is_embedded);
+      EXPECT_EQ(config->options.empty(), !is_embedded);
+      EXPECT_EQ(config->bind.groups.size(), 5U);
+    }
+  }
+}
+
+TEST_F(Layers, AFileWithItsOwnStoreAndBrokerGetsNoDefaults) {
+  const HostConfig config = load(std::string(own_storage) + own_binding);
+  EXPECT_EQ(plugin_names(config), "s,b");
+  EXPECT_FALSE(config.admin);
+  EXPECT_TRUE(config.bind.groups.empty());
+  EXPECT_FALSE(config.plugins[0].binds_groups);
+
+  EXPECT_TRUE(load(std::string("defaults = true\n") + own_storage + own_binding).admin);
+  EXPECT_TRUE(load("[bind]\nstore = 'memory'\nbroker = 'embedded'\n").admin);
+  source_.sets = {"bind.store=s", "bind.broker=b"};
+  EXPECT_EQ(plugin_names(load(own_storage)), "s,b");
+}
+
+TEST_F(Layers, AnEmptyFileIsTheBuiltInConfiguration) {
+  const HostConfig config = load("");
+  const auto built_in = load_config({});
+  ASSERT_TRUE(built_in);
+  EXPECT_EQ(plugin_names(config), plugin_names(*built_in));
+  EXPECT_EQ(config.admin, (Address{"127.0.0.1", 9644}));
+  EXPECT_EQ(config.bind.store.name, "rocksdb");
+  EXPECT_TRUE(config.options.empty());
+}
+
+TEST_F(Layers, ADefaultPluginIsChangedByItsNameOrId) {
+  const HostConfig config = load(
+      "[[plugin]]\nname = 'share'\nenabled = 'false'\n"
+      "[[plugin]]\nid = 'org.muster.assignor.uniform'\ndeadline_ms = '70'\n"
+      "[[plugin]]\nname = 'range'\npath = '/mine.so'\n");
+  EXPECT_EQ(plugin_names(config), plugin_names(load("")));
+  EXPECT_FALSE(plugin_named(config, "share").enabled);
+  EXPECT_EQ(plugin_named(config, "uniform").assignors.deadline_ms, 70);
+  EXPECT_EQ(plugin_named(config, "range").path, "/mine.so");
+  EXPECT_EQ(plugin_named(config, "range").id, "");
+  EXPECT_THAT(complaint("[[plugin]]\nname = 'shar'\nenabled = false\n"),
+              EndsWith("plugin 'shar' needs an id or a path; did you mean 'share'?"));
+}
+
+TEST_F(Layers, ANameIsDerivedAndReplacesNothing) {
+  source_.plugins = {"/b/libmine.so", "/library/library.so", "/my plugin.so.1", "/host.so"};
+  EXPECT_THAT(plugin_names(load("[[plugin]]\npath = '/a/libmine.so'\n[[plugin]]\nid = 'x.y.z'\n"
+                                "[[plugin]]\npath = '/sticky.so'\n")),
+              EndsWith(",embedded,mine,z,sticky-2,mine-2,library,my_plugin,host-2"));
+}
+
+TEST_F(Layers, AnAddedGroupProtocolIsBoundUnlessTheGroupsAreListed) {
+  const std::string added = "[[plugin]]\npath = '/p.so'\n";
+  EXPECT_TRUE(plugin_named(load(added), "p").binds_groups);
+  EXPECT_FALSE(plugin_named(load(added + "[bind]\ngroups = 'offsets'\n"), "p").binds_groups);
+}
+
+TEST_F(Layers, EachOverridesTheOneBefore) {
+  source_.environment = {"MUSTER_HOST_WORKERS=5", "MUSTER_HOST_THREADS=5", "MUSTER_NODE_ID=5"};
+  source_.sets = {"host.threads=7"};
+  const HostConfig config =
+      load("[host]\ndata_dir = 'd'\nworkers = 3\nthreads = 3\n[options]\nnode.id = 3\n");
+  EXPECT_EQ(config.data_dir, "d");
+  EXPECT_EQ(config.workers, 5U);
+  EXPECT_EQ(config.node_id, 5);
+  EXPECT_EQ(config.threads, 7U);
+
+  source_.environment = {"MUSTER_HOST_WORKERS=many"};
+  EXPECT_EQ(complaint(""), "MUSTER_HOST_WORKERS: 'host.workers' must be an integer");
+}
+
+TEST_F(Layers, AVariableReachesAListenerByItsName) {
+  source_.environment = {"MUSTER_LISTENER_OUT_ADVERTISED=k:1", "MUSTER_LISTENER_BIND=h:2"};
+  const HostConfig config = load("[[listener]]\nname = 'in'\n[[listener]]\nname = 'out'\n");
+  EXPECT_EQ(config.listeners.at(0).bind, (Address{"h", 2}));
+  EXPECT_EQ(config.listeners.at(1).advertised, (Address{"k", 1}));
+}
+
+TEST_F(Layers, ValuesMayBeSpelledAsForKafka) {
+  const HostConfig config = load(
+      "[listener]\nbind = 'PLAINTEXT://:9093'\nadvertised = 'PLAINTEXT://[::1]:9'\n"
+      "[log]\nlevel = 'WARN'\n[host]\nthreads = '3'\ncheck_border = true\n"
+      "[bind]\ngroups = 'offsets, consumer'\n[features]\ngroup.version = '0'\n"
+      "[options]\nnode.id = '4'\n");
+  EXPECT_EQ(config.listeners[0], (ListenerConfig{"PLAINTEXT", {"0.0.0.0", 9093}, {"::1", 9}}));
+  EXPECT_EQ(config.log_level, LogLevel::warn);
+  EXPECT_EQ(config.threads, 3U);
+  EXPECT_TRUE(config.check_border);
+  EXPECT_EQ(config.bind.groups.at(1).name, "consumer");
+  EXPECT_EQ(config.features.at("group.version").level, 0);
+  EXPECT_EQ(config.node_id, 4);
+}
+
+TEST_F(Layers, TildeIsTheHomeDirectoryUnlessThatPathExists) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the test has one thread
+  ::setenv("HOME", "/h", 1);
+  const HostConfig config = load("[host]\ndata_dir = '~/muster'\n[[plugin]]\npath = '~/p.so'\n");
+  EXPECT_EQ(config.data_dir, "/h/muster");
+  EXPECT_EQ(plugin_named(config, "p").path, "/h/p.so");
+
+  const auto before = std::filesystem::current_path();
+  std::filesystem::create_directories(folder_.path() / "~/muster");
+  std::filesystem::current_path(folder_.path());
+  EXPECT_EQ(expand_home("~/muster"), "~/muster");
+  std::filesystem::current_path(before);
+}
+
+TEST_F(Layers, KafkasNamesAreAppliedInAnyTable) {
+  for (const std::string table : {"", "[options]\n", "[host]\n", "[listener]\n"}) {
+    const HostConfig config = load(table +
+                                   "advertised.listeners = 'B://k:3'\nlog.dirs = '/d'\n"
+                                   "listeners = ['A://h:1', 'B://:2']\nbroker.id = 8\n");
+    EXPECT_THAT(config.listeners, ElementsAre(ListenerConfig{"A", {"h", 1}, {}},
+                                              ListenerConfig{"B", {"0.0.0.0", 2}, {"k", 3}}));
+    EXPECT_EQ(config.data_dir, "/d");
+    EXPECT_EQ(config.node_id, 8);
+  }
+}
+
+TEST_F(Layers, OptionsOfAFileThatStandsAloneAreLeftToItsPlugins) {
+  const HostConfig config =
+      load(std::string(own_storage) + own_binding + "[options]\nlog.dirs = '/d'\n");
+  EXPECT_EQ(config.data_dir, "data");
+  EXPECT_EQ(config.options.at(0).name, "log.dirs");
+}
+
+TEST_F(Layers, AMistakeNamesTheRemedy) {
+  const std::pair<const char*, const char*> mistakes[] = {
+      {"data_dir = 'd'", "did you mean 'host.data_dir' (data_dir under [host])?"},
+      {"[host]\nlevel = 'info'", "did you mean 'log.level' (level under [log])?"},
+      {"[listener]\nport = 1", "did you mean 'listener.bind' (bind under [listener])?"},
+      {"num.partitions = 3", "'num.partitions'; if it is an option, put it under [options]"},
+      {"log.retention.hours = 3", "put it under [options]"},
+      {"[[plugin]]\nid = 'a'\ngroup.consumer.assignors = 'a'", "put it under [options]"},
+      {"[[plugins]]\nid = 'a'", "write [[plugin]]"},
+      {"listeners=PLAINTEXT://:1", "write text in quotes: listeners = \"PLAINTEXT://:1\""},
+      {"[listener]\nbind = 'SSL://:1'", "uses SSL, but Muster has no TLS or SASL"},
+      {"[listener]\nbind = 'a:1,b:2'", "for several, use [[listener]]"},
+      {"advertised.listeners = 'X://h:1'", "names 'X', but the listeners are PLAINTEXT"},
+      {"log.dirs = '/a,/b'", "must name one directory"},
+      {"broker.id = 1\n[options]\nnode.id = 2", "another name for 'node.id', which is 2"}};
+  for (const auto& [text, remedy] : mistakes) EXPECT_THAT(complaint(text), HasSubstr(remedy));
+}
+
+TEST_F(Layers, AServerPropertiesIsReadWithoutItsController) {
+  name_ = "server.properties";
+  const HostConfig config = load(
+      "# KRaft\r\nprocess.roles=broker,controller\r\nnode.id=1 \r\n"
+      "listeners=PLAINTEXT://:9092,\\\r\n  CONTROLLER://:9093\r\n"
+      "advertised.listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093\r\n"
+      "controller.listener.names=CONTROLLER\r\nlog.dirs=/d\r\nlog.dir=/other\r\n"
+      "listener.security.protocol.map=CONTROLLER:SSL,PLAINTEXT:PLAINTEXT,SSL:SSL\r\n");
+  EXPECT_THAT(config.listeners,
+              ElementsAre(ListenerConfig{"PLAINTEXT", {"0.0.0.0", 9092}, {"localhost", 9092}}));
+  EXPECT_EQ(config.node_id, 1);
+  EXPECT_EQ(config.data_dir, "/d");
+  EXPECT_EQ(config.origins.at("host.data_dir").line, 8);
+}
+
+TEST_F(Layers, AServerPropertiesDoesNotLoseItsSecurityOrItsDataInSilence) {
+  name_ = "server.properties";
+  EXPECT_THAT(complaint("listeners=OUT://:1\nlistener.security.protocol.map=OUT:SASL_SSL"),
+              HasSubstr(":1: listener 'OUT' uses SASL_SSL, but Muster has no TLS or SASL"));
+  EXPECT_THAT(complaint("authorizer.class.name=x"), HasSubstr("Muster has no authorizer"));
+  folder_.write("meta.properties", "");
+  EXPECT_THAT(complaint("log.dirs=" + folder_.path().string()),
+              HasSubstr("holds the data of a Kafka broker"));
+}
+
+TEST_F(Layers, AFileMayBeSavedAsOnWindows) {
+  EXPECT_EQ(load("\xEF\xBB\xBF[host]\r\ndata_dir = 'd\xC3\xA4'\r\n").data_dir, "d\xC3\xA4");
+  std::string utf16 = "\xFF\xFE";
+  for (const char16_t unit : std::u16string(u"[host]\r\ndata_dir = 'd\u00E4\u20AC\U0001F600'")) {
+    utf16 += {static_cast<char>(unit & 0xFF), static_cast<char>(unit >> 8)};
+  }
+  EXPECT_EQ(load(utf16).data_dir, "d\xC3\xA4\xE2\x82\xAC\xF0\x9F\x98\x80");
+}
+
+TEST(Properties, AreReadAsJavaReadsThem) {
+  EXPECT_THAT(parse_properties("! c\\\n a : 1\nb 2\r\rc\\ d==\\u00e4\\t\\\\\ne\nf=x\\\n  y\\"),
+              ElementsAre(FieldsAre("a", "1", 2), FieldsAre("b", "2", 3),
+                          FieldsAre("c d", "=\xC3\xA4\t\\", 5), FieldsAre("e", "", 6),
+                          FieldsAre("f", "xy", 7)));
+}
+
+}  // namespace muster::host::layers_test
