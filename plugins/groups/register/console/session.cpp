@@ -113,15 +113,30 @@ class Session {
     return topics;
   }
 
+  void warn_of_missing_topics(Connection& connection) {
+    protocol::MetadataRequest request{.allow_auto_topic_creation = false};
+    for (const std::string& name : arguments_.topics) request.topics->push_back({.name = name});
+    for (const auto& topic : connection.ask<protocol::MetadataResponse>(request, 4).topics) {
+      if (topic.error_code == 0) continue;
+      log("topic '" + std::string(topic.name.value_or("")) + "' does not exist; waiting for it");
+    }
+  }
+
   [[nodiscard]] RegisterRequest registration(std::vector<std::string> topics) const {
     return {arguments_.group, host_, arguments_.timing, std::move(topics)};
   }
 
   void register_again(Connection& connection) {
+    if (id_.empty()) warn_of_missing_topics(connection);
     topics_ = subscription(connection);
     auto response = connection.call<RegisterResponse>(arguments_.keys.register_consumer, 1,
                                                       registration(topics_), registration_timeout);
     if (is_fenced(response.error)) return;
+    if (response.error == protocol::code(protocol::Error::invalid_session_timeout)) {
+      throw std::runtime_error(
+          "INVALID_SESSION_TIMEOUT: the session timeout or the allowed silence is outside the "
+          "host's group.register.min.session.timeout.ms and group.register.max.session.timeout.ms");
+    }
     check(response.error, "cannot register in group '" + arguments_.group + "'");
     id_ = response.consumer;
     generation_ = response.generation;
