@@ -34,6 +34,7 @@ pub(crate) unsafe fn array<'a, T>(data: *const T, count: usize) -> &'a [T] {
 }
 
 impl Str {
+    #[cfg(feature = "testing")]
     pub(crate) const NULL: Self = Self { data: ptr::null(), size: 0 };
 
     pub(crate) fn of(text: &(impl AsRef<[u8]> + ?Sized)) -> Self {

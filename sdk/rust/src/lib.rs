@@ -1,8 +1,8 @@
 //! Server-side assignors for Muster in safe Rust.
 //!
 //! A plugin is a `cdylib` crate. Each assignor implements [`Assignor`] and the trait of its group
-//! type: [`PartitionAssignor`], [`ShareAssignor`] or [`TaskAssignor`]. [`export!`] lists them, and
-//! [`testing`] runs them without a server.
+//! type: [`PartitionAssignor`], [`ShareAssignor`] or [`TaskAssignor`]. [`export!`] lists them. The
+//! feature `testing` adds a module of that name, which runs them without a server.
 //!
 //! ```
 //! use muster_sdk::{Assignor, Host, PartitionAssignor, PartitionSink, PartitionView, Result};
@@ -56,6 +56,7 @@ mod host;
 mod options;
 mod partitions;
 mod tasks;
+#[cfg(feature = "testing")]
 pub mod testing;
 
 pub use abi::{Load, Uuid};
