@@ -100,7 +100,8 @@ static void put(const Header* header, const uint8_t* value) {
   if (old != NULL && is("keeps-first")) return;
   if (old != NULL && !is("keeps-both")) old->live = false;
   if (store.count % 256 == 0) {
-    store.entries = realloc(store.entries, (store.count + 256) * sizeof(Entry));
+    Entry* grown = realloc(store.entries, (store.count + 256) * sizeof(Entry));
+    store.entries = grown;
   }
   uint8_t* copy = malloc(header->value_size + 1);
   if (store.entries == NULL || copy == NULL) abort();
@@ -176,7 +177,7 @@ static void* store_create(const muster_host* host, const muster_options* options
 }
 
 static void start(void* (*run)(void*)) {
-  pthread_t thread;
+  pthread_t thread = {0};
   if (pthread_create(&thread, NULL, run, NULL) != 0) abort();
   pthread_detach(thread);
 }
