@@ -26,8 +26,9 @@ endif()
 set(package "${CMAKE_INSTALL_DATADIR}/cmake/muster_sdk")
 install(DIRECTORY include/muster testing/include/muster
   DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT sdk)
-install(DIRECTORY examples DESTINATION "${CMAKE_INSTALL_DATADIR}/muster_sdk" COMPONENT sdk)
-install(DIRECTORY rust DESTINATION "${CMAKE_INSTALL_DATADIR}/muster_sdk" COMPONENT sdk OPTIONAL
+install(DIRECTORY examples DESTINATION "${CMAKE_INSTALL_DATADIR}/muster_sdk" COMPONENT sdk
+  PATTERN target EXCLUDE)
+install(DIRECTORY rust DESTINATION "${CMAKE_INSTALL_DATADIR}/muster_sdk" COMPONENT sdk
   FILES_MATCHING PATTERN Cargo.toml PATTERN README.md PATTERN *.rs REGEX "/rust/(target|tests)$" EXCLUDE)
 install(TARGETS muster_sdk muster_sdk_testing EXPORT muster_sdk COMPONENT sdk
   INCLUDES DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}")
