@@ -84,7 +84,6 @@ set_tests_properties(abi.assigns.wrongly PROPERTIES LABELS abi
 find_program(RUSTC rustc HINTS "$ENV{HOME}/.cargo/bin")
 add_test(NAME sdk.installed.rust
   COMMAND "${CMAKE_COMMAND}" -D "RUSTC=$<$<BOOL:${RUSTC}>:${RUSTC}>" -D "NM=${CMAKE_NM}"
-    -D "SOURCE=${PROJECT_SOURCE_DIR}/sdk/examples/assignor-rust/round_robin.rs"
     -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/rust" -D "MANIFEST=$<TARGET_FILE:muster_sdk_manifest>"
     -D "ONE_SYMBOL=${CMAKE_CURRENT_SOURCE_DIR}/one_symbol.cmake"
     -D "ENTRY_IS_PURE=$<TARGET_FILE:abi_entry_is_pure>" -D "ASSIGNS=$<TARGET_FILE:abi_assigns>"
