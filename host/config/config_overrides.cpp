@@ -15,15 +15,21 @@ ConfiguredValue untyped_option(const std::string& name, const std::string& text,
   return {name, ValueKind::string, text, {}, true, origin, may_be_unknown};
 }
 
+// Java would keep them, and create a directory with quotes in its name.
+std::string_view without_quotes(std::string_view text) {
+  const bool quoted = text.size() >= 2 && text.front() == '"' && text.back() == '"';
+  return quoted ? text.substr(1, text.size() - 2) : text;
+}
+
 }  // namespace
 
 void ConfigReader::read_properties(const std::vector<Property>& properties) {
   const bool has_log_dirs = std::ranges::count(properties, "log.dirs", &Property::name) != 0;
   for (const Property& property : properties) {
     const Origin origin{config_.source, property.line};
-    const std::string value(trim_blanks(property.value));
+    const std::string value(without_quotes(trim_blanks(property.value)));
     if (property.name == "log.dir") {
-      // In Kafka it only stands in for log.dirs.
+      // In Kafka it is only the fallback for log.dirs.
       if (!has_log_dirs) assign("log.dirs", value, origin);
     } else if (property.name == "authorizer.class.name" && !value.empty()) {
       fail(origin, "Muster has no authorizer; remove this line to allow every client everything");

@@ -2,6 +2,7 @@
 #include "config/config_reader.hpp"
 #include "config/environment.hpp"
 #include "config/host_config.hpp"
+#include "config/option_value.hpp"
 #include "config/text_file.hpp"
 
 #include <algorithm>
@@ -95,7 +96,8 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   config.source = source.file ? source.file->string() : builtin_source;
   const auto text = source.file ? read_text_file(*source.file) : std::string();
   if (!text) return std::unexpected(ConfigErrors{{{{config.source, 0}, text.error(), false}}});
-  const bool is_properties = source.file && source.file->extension() == ".properties";
+  const bool is_properties =
+      source.file && upper_case_of(source.file->extension().string()) == ".PROPERTIES";
   const auto root = parse_toml(is_properties ? "" : *text, config.source);
   if (!root) return std::unexpected(root.error());
   ConfigErrors errors;

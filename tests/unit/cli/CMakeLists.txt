@@ -7,6 +7,13 @@ target_link_libraries(cli_test PRIVATE muster_host_cli muster_test_support muste
 add_dependencies(cli_test bad_plugins)
 gtest_discover_tests(cli_test TEST_PREFIX "unit." PROPERTIES LABELS unit)
 
+# serve, check and config show with the built binary and the real plugins.
+add_executable(config_commands_test config_commands_test.cpp ../../commands/command.cpp)
+target_link_libraries(config_commands_test PRIVATE
+  sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
+add_dependencies(config_commands_test bad_plugins)
+gtest_discover_tests(config_commands_test TEST_PREFIX "commands." PROPERTIES LABELS sockets TIMEOUT 120)
+
 # The shipped configurations with the real plugins, as far as `serve` goes before it listens.
 file(GLOB shipped CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/config/*.toml")
 foreach(file IN LISTS shipped)

@@ -238,6 +238,8 @@ TEST_F(Layers, AFileMayBeSavedAsOnWindows) {
     utf16 += {static_cast<char>(unit & 0xFF), static_cast<char>(unit >> 8)};
   }
   EXPECT_EQ(load(utf16).data_dir, "d\xC3\xA4\xE2\x82\xAC\xF0\x9F\x98\x80");
+  name_ = "SERVER.PROPERTIES";
+  EXPECT_EQ(load("log.dirs=\"my data\"\r\n").data_dir, "my data");
 }
 
 TEST(Properties, AreReadAsJavaReadsThem) {

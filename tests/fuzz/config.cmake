@@ -1,0 +1,1 @@
+muster_fuzz(config_fuzz 50000 muster_host_config muster_test_support)

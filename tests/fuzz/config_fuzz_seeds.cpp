@@ -1,0 +1,19 @@
+// Writes the seeds of config_fuzz: one configuration in each form that it reads.
+#include <filesystem>
+#include <fstream>
+
+int main(int argc, char** argv) {
+  if (argc != 2) return 2;
+  const std::filesystem::path folder = argv[1];
+  std::filesystem::create_directories(folder);
+  std::ofstream(folder / "short")
+      << "broker.id = 1\n[[listener]]\nbind = 'A://:1'\n[[plugin]]\npath = '~/libp.so'\n"
+         "[[plugin]]\nname = 'share'\nenabled = 'false'\n[options]\nlog.dirs = ['d']\n";
+  std::ofstream(folder / "alone")
+      << "[[plugin]]\nname = 's'\nid = 'x'\n[bind]\nstore = 's'\nbroker = 's/b'\n";
+  std::ofstream(folder / "properties")
+      << "listeners=A://:1,\\\n C://[::1]:2\nadvertised.listeners:A://\\u0068:1\n"
+         "controller.listener.names C\nlistener.security.protocol.map=A:PLAINTEXT\n"
+         "features.group.version=1\nMUSTER_LISTENERS=B://h:3\nlistener.B.bind=h:4\n";
+  return 0;
+}
