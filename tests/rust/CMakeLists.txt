@@ -1,4 +1,4 @@
-# The Rust crate, its example and its templates. Cargo builds them when a test runs. Label sdk.
+# The Rust crate, its example and plugins made with it. Cargo builds them when a test runs. Label sdk.
 muster_tests_of(muster)
 
 set(quick CARGO_PROFILE_DEV_DEBUG=0 CARGO_INCREMENTAL=0)
@@ -18,4 +18,7 @@ rust_test(abort_is_refused sdk "${here}/cargo.sh" check --locked --config "profi
 set_tests_properties(rust.abort_is_refused PROPERTIES
   PASS_REGULAR_EXPRESSION "error: muster-sdk must catch panics")
 
+foreach(source git installed)
+  rust_test(dependency.${source} "full;sdk" "${here}/dependency.sh" "${CMAKE_BINARY_DIR}" ${source})
+endforeach()
 rust_test(host_survives_a_panic "full;sdk" "${here}/panic.sh" "${CMAKE_BINARY_DIR}")
