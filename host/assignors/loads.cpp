@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "assignors/load_sum.hpp"
 #include "runtime/kafka_error.hpp"
 
 namespace muster::host {
@@ -91,18 +92,6 @@ void read_start_offsets(Bytes body, TopicLoads& topics) {
       load.committed_offset = offset_or_unknown(got.start_offset, got.error_code);
     });
   }
-}
-
-// A sum with an unknown term is unknown, except that an empty partition needs no commit.
-muster_load sum_of_loads(const muster_load& a, const muster_load& b) {
-  const auto add = [](std::int64_t x, std::int64_t y) -> std::int64_t {
-    return x < 0 || y < 0 || x > INT64_MAX - y ? -1 : x + y;
-  };
-  const auto committed = [](const muster_load& of) {
-    return of.end_offset == 0 ? 0 : of.committed_offset;
-  };
-  return {add(committed(a), committed(b)), add(a.end_offset, b.end_offset),
-          a.produce_rate < 0 || b.produce_rate < 0 ? -1 : a.produce_rate + b.produce_rate};
 }
 
 }  // namespace

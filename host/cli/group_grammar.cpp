@@ -2,6 +2,7 @@
 #include "cli/grammar.hpp"
 
 #include "cli/group_commands.hpp"
+#include "cli/group_export.hpp"
 
 namespace muster::host {
 namespace {
@@ -12,6 +13,7 @@ struct GroupArguments {
   GroupFilter filter;
   GroupConfigOptions group_config;
   RebalanceOptions rebalance;
+  std::uint32_t sample_ms = 1000;
 };
 
 void add_group_config(Grammar& grammar, CLI::App& group, GroupArguments& args) {
@@ -45,6 +47,21 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
   add_remote_options(*rebalance, args.remote);
   grammar.on(*rebalance, [&args, &options](const Streams& streams) {
     return group_rebalance_command(args.remote, args.id, options, streams);
+  });
+}
+
+void add_group_export(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  CLI::App* command = group.add_subcommand("export", "Print a group as input for `muster assign`");
+  command->add_option("ID", args.id)->required()->option_text(" ");
+  command
+      ->add_option("--sample-ms", args.sample_ms,
+                   "Time over which produce rates are measured; 0 leaves them out (default: 1000)")
+      ->check(CLI::Range(0, 600'000))
+      ->option_text("N");
+  add_remote_options(*command, args.remote);
+  grammar.on(*command, [&args](const Streams& streams) {
+    return group_export_command(args.remote, args.id, std::chrono::milliseconds(args.sample_ms),
+                                streams);
   });
 }
 
@@ -82,6 +99,7 @@ void add_group_commands(Grammar& grammar) {
   add("delete", "Delete an empty group and its offsets", group_delete_command);
   add_group_config(grammar, *group, args);
   add_group_rebalance(grammar, *group, args);
+  add_group_export(grammar, *group, args);
 }
 
 }  // namespace muster::host

@@ -1,6 +1,9 @@
 // The commands that inspect and test plugins.
 #include "cli/grammar.hpp"
 
+#include "cli/assign_command.hpp"
+#include "cli/plugin_check.hpp"
+
 namespace muster::host {
 namespace {
 
@@ -23,6 +26,82 @@ void add_scope(CLI::App& command, PluginArguments& args) {
   command.add_option("--config", args.plugin_config, "Configuration file to take the plugins from");
   command.add_option("--folder", args.folders, "Directories to search for plugins")
       ->allow_extra_args(false);
+}
+
+void add_run_options(CLI::App& command, std::vector<std::string>& sets, bool& json) {
+  command.add_option("--set", sets, "Set an option of the plugin; can be repeated")
+      ->allow_extra_args(false)
+      ->option_text("NAME=VALUE");
+  command.add_flag("--json", json, "Print JSON");
+}
+
+void add_deadline(CLI::App& command, std::uint32_t& deadline_ms, const std::string& what) {
+  command
+      .add_option("--deadline-ms", deadline_ms,
+                  what + " (default: " + std::to_string(deadline_ms) + ")")
+      ->check(CLI::Range(1, 3'600'000))
+      ->option_text("N");
+}
+
+void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
+  auto& options = grammar.arguments<PluginCheckOptions>();
+  CLI::App* check =
+      plugin.add_subcommand("check", "Check a library's assignors and stores against the contract");
+  check->add_option("FILE", options.library)->required()->option_text(" ");
+  check->add_option("--seed", options.seed, "Selects the generated inputs (default: 1)")
+      ->check(CLI::Range(std::int64_t{0}, INT64_MAX))
+      ->option_text("N");
+  add_deadline(*check, options.deadline_ms, "Time for one call of the plugin");
+  check
+      ->add_option("--failure-dir", options.failure_dir,
+                   "Directory for the input on which an assignor fails (default: the current one)")
+      ->option_text("FOLDER");
+  add_run_options(*check, options.sets, options.json);
+  grammar.on(*check,
+             [&options](const Streams& streams) { return plugin_check_command(options, streams); });
+}
+
+void add_assign(Grammar& grammar) {
+  auto& options = grammar.arguments<AssignOptions>();
+  CLI::App* assign = grammar.app().add_subcommand(
+      "assign", "Run an assignor on a group in a file, without a host");
+  const auto add = [&](const char* flag, std::string& value, const char* text, const char* what) {
+    return assign->add_option(flag, value, what)->option_text(text);
+  };
+  add("--plugin", options.library, "FILE", "Library that exports the assignor");
+  add("--input", options.input, "FILE", "The group as JSON, or - for standard input")->required();
+  add("--assignor", options.assignor, "NAME",
+      "One of the library's assignors; without --plugin, an installed one");
+  add("--against", options.against, "NAME",
+      "Installed assignor, or .so file, to show side by side");
+
+  // The steps keep the order of the command line.
+  const auto add_step = [&](offline::Change change, const char* what) {
+    const auto append = [&options, change](const std::string& id) {
+      options.steps.push_back({change, {id}});
+    };
+    assign->add_option_function<std::string>("--" + to_string(change), append, what)
+        ->trigger_on_parse()
+        ->option_text("ID")
+        ->group("Steps, in the order given");
+  };
+  add_step(offline::Change::join, "A member joins");
+  add_step(offline::Change::leave, "A member leaves");
+  add_step(offline::Change::restart, "A member restarts");
+  assign
+      ->add_flag_callback(
+          "--rolling-restart",
+          [&options] { options.steps.push_back({offline::Change::rolling_restart}); },
+          "All members restart, one after the other")
+      ->trigger_on_parse()
+      ->group("Steps, in the order given");
+
+  assign->add_flag("--repeat", options.repeat,
+                   "Repeat every run, also in new instances, and fail if a result differs");
+  add_deadline(*assign, options.deadline_ms, "Time for one run");
+  add_run_options(*assign, options.sets, options.json);
+  grammar.on(*assign,
+             [&options](const Streams& streams) { return assign_command(options, streams); });
 }
 
 }  // namespace
@@ -59,6 +138,9 @@ void add_plugin_commands(Grammar& grammar) {
   grammar.on(*probe, [&args](const Streams& streams) {
     return probe_command(args.library, args.here, streams);
   });
+
+  add_plugin_check(grammar, *plugin);
+  add_assign(grammar);
 }
 
 }  // namespace muster::host

@@ -34,15 +34,14 @@ Fault missed_deadline(const std::string& verb, std::chrono::milliseconds deadlin
 
 std::atomic<int> unreaped_children{0};
 
-// The end of the host kills its children, which may not have finished `destroy` yet.
-void await_children_at_exit() {
+}  // namespace
+
+void await_children() {
   const auto until = SteadyClock::now() + std::chrono::seconds(1);
   while (unreaped_children > 0 && SteadyClock::now() < until) {
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
   }
 }
-
-}  // namespace
 
 // What the supervisor thread shares with the calling threads.
 class SupervisedChild::Supervisor {
@@ -113,7 +112,8 @@ class SupervisedChild::Supervisor {
 
 SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on_tick)
     : settings_(spec.settings) {
-  [[maybe_unused]] static const int registered = std::atexit(await_children_at_exit);
+  // The end of the host kills its children, which may not have finished `destroy` yet.
+  [[maybe_unused]] static const int registered = std::atexit(await_children);
   auto [commands, child_commands] = socket_pair();
   auto [background, child_background] = socket_pair();
   commands_ = Channel(std::move(commands));

@@ -29,6 +29,9 @@ struct ChildSpec {
   const muster_options* options = nullptr;
 };
 
+// Waits up to a second until all children, and with them their supervisor threads, have ended.
+void await_children();
+
 // Failing system calls throw std::system_error. After a Fault, the process is dead.
 class SupervisedChild {
  public:

@@ -1,0 +1,211 @@
+#include "cli/assign_command.hpp"
+
+#include "cli/assign_report.hpp"
+#include "cli/client/failure.hpp"
+#include "config/nearest_name.hpp"
+#include "observe/valid_text.hpp"
+#include "offline/group_file.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <ostream>
+
+namespace muster::host {
+namespace {
+
+std::unexpected<Failure> assign_failure(ExitCode code, std::string why) {
+  return std::unexpected(Failure{std::move(why), code});
+}
+
+// Stops reading once the text is over the limit of the format.
+Outcome<std::string> read_input_file(const std::string& path) {
+  const auto unreadable = [&] {
+    return assign_failure(ExitCode::usage,
+                          "cannot read " + path + ": " + std::generic_category().message(errno));
+  };
+  const auto close = [](std::FILE* opened) { std::fclose(opened); };
+  const std::unique_ptr<std::FILE, decltype(close)> opened(
+      path == "-" ? nullptr : std::fopen(path.c_str(), "rb"));
+  std::FILE* const file = path == "-" ? stdin : opened.get();
+  if (file == nullptr) return unreadable();
+  std::string text;
+  std::array<char, 65536> block{};
+  for (std::size_t size = block.size();
+       size == block.size() && text.size() <= offline::max_file_bytes;) {
+    size = std::fread(block.data(), 1, block.size(), file);
+    if (std::ferror(file) != 0) return unreadable();
+    text.append(block.data(), size);
+  }
+  return text;
+}
+
+// An empty name selects all assignors of the type.
+std::vector<const muster_export*> assignors_of(const offline::PluginFile& plugin,
+                                               const std::string& name, offline::GroupType type) {
+  std::vector<const muster_export*> found;
+  for (const muster_export& exported : plugin.exports()) {
+    if (offline::type_of_interface(exported.interface_id) != type) continue;
+    if (name.empty() || name == exported.name) found.push_back(&exported);
+  }
+  return found;
+}
+
+Outcome<const muster_export*> select_assignor(const offline::PluginFile& plugin,
+                                              const std::string& name, offline::GroupType type) {
+  const auto found = assignors_of(plugin, name, type);
+  if (found.size() == 1) return found.front();
+  offline::Names names;
+  offline::Names described;
+  for (const muster_export& exported : plugin.exports()) {
+    const auto own_type = offline::type_of_interface(exported.interface_id);
+    if (!own_type) continue;
+    if (own_type == type) names.emplace_back(exported.name);
+    described.push_back(exported.name + (" (" + to_string(*own_type) + ")"));
+  }
+  const std::string kind = to_string(type) + " assignor";
+  const std::string problem = !found.empty() ? "several " + kind + "s, so name one with --assignor"
+                              : name.empty() ? "no " + kind + ", which the input needs"
+                                             : "no " + kind + " '" + name + "'";
+  return assign_failure(ExitCode::usage, plugin.path.string() + " exports " + problem +
+                                             "; its assignors are: " + offline::listed(described) +
+                                             (name.empty() ? "" : did_you_mean(name, names)));
+}
+
+class AssignCommand {
+ public:
+  AssignCommand(const AssignOptions& options, const Streams& streams)
+      : options_(options), streams_(streams) {}
+
+  Outcome<std::vector<AssignReport>> run() {
+    if (options_.library.empty() && options_.assignor.empty()) {
+      return assign_failure(
+          ExitCode::usage,
+          "name a library with --plugin, or an installed assignor with --assignor");
+    }
+    Outcome<void> ready;
+    if (!options_.library.empty()) ready = add_plugin(options_.library, options_.assignor);
+    if (ready) ready = read_groups();
+    if (ready && options_.library.empty()) ready = add_installed(options_.assignor);
+    if (ready && !options_.against.empty()) {
+      ready = options_.against.ends_with(".so") ? add_plugin(options_.against, "")
+                                                : add_installed(options_.against);
+    }
+    if (ready) ready = configure();
+    if (!ready) return std::unexpected(ready.error());
+    std::vector<AssignReport> reports(subjects_.size());
+    std::ranges::transform(subjects_, reports.begin(),
+                           [&](const offline::Subject& subject) { return try_out(subject); });
+    if (reports.size() == 2 && reports[0].name == reports[1].name) reports[1].title += " (against)";
+    return reports;
+  }
+
+ private:
+  Outcome<void> add_plugin(const std::filesystem::path& library, const std::string& assignor) {
+    auto plugin = offline::PluginFile::open(library);
+    if (!plugin) return assign_failure(ExitCode::plugin, plugin.error());
+    plugins_.push_back(std::move(*plugin));
+    names_.push_back(assignor);
+    return {};
+  }
+
+  Outcome<void> add_installed(const std::string& assignor) {
+    const auto library = offline::find_installed(groups_.front().type, assignor);
+    if (!library) return assign_failure(ExitCode::usage, library.error());
+    return add_plugin(*library, assignor);
+  }
+
+  // A group that states no type is a share group if only that suits the assignor.
+  [[nodiscard]] offline::GroupType default_type() const {
+    const auto suits = [&](offline::GroupType type) {
+      return plugins_.empty() ? offline::find_installed(type, options_.assignor).has_value()
+                              : !assignors_of(plugins_[0], options_.assignor, type).empty();
+    };
+    using enum offline::GroupType;
+    return !suits(consumer) && suits(share) ? share : consumer;
+  }
+
+  Outcome<void> read_groups() {
+    const auto text = read_input_file(options_.input);
+    if (!text) return std::unexpected(text.error());
+    auto groups = offline::read_group_file(*text, default_type());
+    const std::string source = options_.input == "-" ? "standard input" : options_.input;
+    if (!groups) return assign_failure(ExitCode::usage, source + ": " + groups.error());
+    groups_ = std::move(*groups);
+    for (offline::Group& group : groups_) {
+      group.steps.insert(group.steps.end(), options_.steps.begin(), options_.steps.end());
+    }
+    const auto possible = offline::check_steps(groups_);
+    if (!possible) return assign_failure(ExitCode::usage, possible.error());
+    return {};
+  }
+
+  Outcome<void> configure() {
+    auto values = offline::read_sets(options_.sets, plugins_);
+    if (!values) return assign_failure(ExitCode::configuration, values.error());
+    // An exported group has the options of its own assignor, which need not be one of these.
+    for (const auto& option : groups_.front().options) {
+      values->insert(option);
+      const auto declares = [&](const auto& plugin) {
+        return plugin.options().contains(option.first);
+      };
+      if (std::ranges::any_of(plugins_, declares)) continue;
+      streams_.err << "note: ignored the option '" << printable(option.first)
+                   << "' of the input, which the assignor does not declare\n";
+    }
+    for (std::size_t i = 0; i < plugins_.size(); ++i) {
+      const auto exported = select_assignor(plugins_[i], names_[i], groups_.front().type);
+      if (!exported) return std::unexpected(exported.error());
+      auto subject = offline::Subject::configure(plugins_[i], **exported, *values, groups_[0].id);
+      if (!subject) return assign_failure(ExitCode::configuration, subject.error());
+      subject->deadline = std::chrono::milliseconds(options_.deadline_ms);
+      subject->shows_log = true;
+      subjects_.push_back(std::move(*subject));
+    }
+    return {};
+  }
+
+  [[nodiscard]] AssignReport try_out(const offline::Subject& subject) const {
+    AssignReport report(subject, groups_);
+    report.failure = offline::run_trial(
+        subject, groups_, options_.repeat ? offline::Repeat::yes : offline::Repeat::no,
+        [&](const offline::Call& call, const offline::Effect& effect, std::int64_t elapsed_us) {
+          report.add(call, effect, elapsed_us);
+        });
+    return report;
+  }
+
+  const AssignOptions& options_;
+  const Streams& streams_;
+  std::vector<offline::PluginFile> plugins_;
+  offline::Names names_;  // of the assignor in each plugin, or empty
+  std::vector<offline::Group> groups_;
+  std::vector<offline::Subject> subjects_;
+};
+
+}  // namespace
+
+ExitCode assign_command(const AssignOptions& options, const Streams& streams) {
+  const auto reports = AssignCommand(options, streams).run();
+  if (!reports) {
+    streams.err << reports.error().what << "\n";
+    return reports.error().code;
+  }
+  options.json ? print_assign_json(*reports, streams.out)
+               : print_assign_text(*reports, streams.out);
+  streams.out.flush();
+  ExitCode code = ExitCode::ok;
+  for (const AssignReport& report : *reports) {
+    if (!report.failure) continue;
+    const auto& [fault, call] = *report.failure;
+    streams.err << printable("assignor '" + report.title + "' failed the " +
+                             to_string(fault.check) + " check at '" + call.event.text() +
+                             "' of group '" + call.input->group().id + "': " + fault.text)
+                << "\n";
+    code = ExitCode::failed;
+  }
+  return code;
+}
+
+}  // namespace muster::host

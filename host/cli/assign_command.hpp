@@ -1,0 +1,23 @@
+// `muster assign`: runs one or two assignors on the groups of a file.
+#pragma once
+
+#include "cli/commands.hpp"
+#include "offline/group.hpp"
+
+namespace muster::host {
+
+struct AssignOptions {
+  std::string library;  // empty for an installed assignor
+  std::string input;
+  std::string assignor;
+  std::string against;
+  std::vector<std::string> sets;     // NAME=VALUE
+  std::vector<offline::Step> steps;  // after those of the file
+  std::uint32_t deadline_ms = 30'000;
+  bool repeat = false;
+  bool json = false;
+};
+
+[[nodiscard]] ExitCode assign_command(const AssignOptions& options, const Streams& streams);
+
+}  // namespace muster::host

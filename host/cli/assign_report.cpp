@@ -1,0 +1,207 @@
+#include "cli/assign_report.hpp"
+
+#include "cli/group_report.hpp"
+#include "cli/text_table.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <ostream>
+
+namespace muster::host {
+namespace {
+
+using AssignJson = nlohmann::ordered_json;
+
+std::string moves_text(std::int64_t count) {
+  return std::to_string(count) + (count == 1 ? " move" : " moves");
+}
+
+std::string run_text(const AssignReport::Run& run) {
+  const auto [fewest, most] = run.balance;
+  return moves_text(run.move_count) + ", " + std::to_string(fewest) +
+         (fewest == most ? "" : " to " + std::to_string(most)) + " per member, " +
+         (run.unassigned == 0 ? "" : std::to_string(run.unassigned) + " unassigned, ") +
+         milliseconds_text(run.elapsed_us);
+}
+
+// Prints one group, with a column for each assignor.
+class GroupTables {
+ public:
+  GroupTables(std::span<const AssignReport> reports, std::size_t index)
+      : reports_(reports), index_(index) {
+    for (const AssignReport& report : reports) {
+      const AssignReport::Group& group = report.groups[index];
+      if (longest_ == nullptr || group.runs.size() > longest_->runs.size()) longest_ = &group;
+    }
+  }
+
+  void print(std::ostream& out) const {
+    if (longest_->runs.empty()) return;
+    out << (index_ == 0 ? "" : "\n") << to_string(reports_[0].type) << " group '"
+        << printable(longest_->id) << "'\n\n";
+    print_runs(out);
+    out << "\n";
+    print_members(out);
+    if (reports_.size() == 1 && longest_->runs.size() == 1) print_first_moves(out);
+  }
+
+ private:
+  [[nodiscard]] TextTable table_with(const char* first_title) const {
+    std::vector<Column> columns{{first_title}};
+    for (const AssignReport& report : reports_) columns.push_back({printable(report.title)});
+    return TextTable(std::move(columns));
+  }
+
+  // The cell of an assignor that has failed before `runs` runs says so.
+  template <class Cell>
+  void add_row(TextTable& table, std::string label, std::size_t runs, const Cell& cell) const {
+    std::vector<std::string> cells{std::move(label)};
+    for (const AssignReport& report : reports_) {
+      const AssignReport::Group& group = report.groups[index_];
+      cells.push_back(group.runs.size() < runs ? "(failed)" : cell(group));
+    }
+    table.add(std::move(cells));
+  }
+
+  void print_runs(std::ostream& out) const {
+    TextTable table = table_with("STEP");
+    const std::size_t runs = longest_->runs.size();
+    for (std::size_t i = 0; i < runs; ++i) {
+      add_row(table, longest_->runs[i].event.text(), i + 1,
+              [i](const AssignReport::Group& group) { return run_text(group.runs[i]); });
+    }
+    if (runs > 1) {
+      add_row(table, "total", runs,
+              [](const AssignReport::Group& group) { return moves_text(group.move_count()); });
+    }
+    table.print(out);
+  }
+
+  void print_members(std::ostream& out) const {
+    TextTable table = table_with("MEMBER");
+    for (std::size_t m = 0; m < longest_->members.size(); ++m) {
+      add_row(table, longest_->members[m], longest_->runs.size(),
+              [&](const AssignReport::Group& group) {
+                const auto& [assigned, standby, warmup] = group.holdings[m];
+                return has_tasks() ? tasks_text({assigned, standby, warmup}) : text_of(assigned);
+              });
+    }
+    table.print(out);
+  }
+
+  // The moves of a group without an assignment would only repeat the members' table.
+  void print_first_moves(std::ostream& out) const {
+    const auto& moves = longest_->first_moves;
+    if (std::ranges::all_of(moves, &std::string::empty, &offline::Move::from)) return;
+    std::map<std::vector<std::string>, PartitionsByTopic> pairs;
+    for (const auto& [topic, partition, from, to] : moves) {
+      pairs[{from.empty() ? "-" : from, to.empty() ? "-" : to}][topic].push_back(partition);
+    }
+    TextTable table({{"FROM"}, {"TO"}, {has_tasks() ? "TASKS" : "PARTITIONS"}});
+    for (const auto& [members, moved] : pairs) table.add({members[0], members[1], text_of(moved)});
+    out << "\n";
+    table.print(out);
+  }
+
+  [[nodiscard]] bool has_tasks() const { return reports_[0].type == offline::GroupType::streams; }
+
+  std::span<const AssignReport> reports_;
+  std::size_t index_;
+  const AssignReport::Group* longest_ = nullptr;
+};
+
+AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks) {
+  const auto id_or_null = [](const std::string& id) {
+    return id.empty() ? AssignJson() : AssignJson(id);
+  };
+  AssignJson runs = AssignJson::array();
+  for (const AssignReport::Run& run : group.runs) {
+    runs.push_back({{"step", to_string(run.event.change)},
+                    {"member", id_or_null(run.event.member)},
+                    {"move_count", run.move_count},
+                    {"fewest", run.balance.first},
+                    {"most", run.balance.second},
+                    {"unassigned", run.unassigned},
+                    {"elapsed_us", run.elapsed_us}});
+  }
+  AssignJson moves = AssignJson::array();
+  for (const offline::Move& move : group.first_moves) {
+    moves.push_back({{has_tasks ? "subtopology" : "topic", move.topic},
+                     {"partition", move.partition},
+                     {"from", id_or_null(move.from)},
+                     {"to", id_or_null(move.to)}});
+  }
+  AssignJson members = AssignJson::array();
+  for (std::size_t m = 0; m < group.members.size(); ++m) {
+    members.push_back({{"id", group.members[m]}, {"assigned", group.holdings[m].assigned}});
+    if (!has_tasks) continue;
+    members.back()["standby"] = group.holdings[m].standby;
+    members.back()["warmup"] = group.holdings[m].warmup;
+  }
+  return {{"id", group.id},
+          {"move_count", group.move_count()},
+          {"runs", runs},
+          {"first_moves", moves},
+          {"members", members}};
+}
+
+}  // namespace
+
+std::int64_t AssignReport::Group::move_count() const {
+  std::int64_t count = 0;
+  for (const Run& run : runs) count += run.move_count;
+  return count;
+}
+
+AssignReport::AssignReport(const offline::Subject& subject, std::span<const offline::Group> inputs)
+    : name(subject.exported->name),
+      title(name),
+      library(subject.plugin.path),
+      type(subject.type()) {
+  for (const offline::Group& input : inputs) groups.push_back({input.id});
+}
+
+void AssignReport::add(const offline::Call& call, const offline::Effect& effect,
+                       std::int64_t elapsed_us) {
+  Group& group = groups[call.group];
+  if (group.runs.empty()) group.first_moves = effect.moves;
+  group.runs.push_back(
+      {call.event, std::ssize(effect.moves), effect.balance(), effect.unassigned, elapsed_us});
+  group.holdings = effect.holdings;
+  group.members.clear();
+  for (const offline::Member& one : call.input->group().members) group.members.push_back(one.id);
+}
+
+std::string milliseconds_text(std::int64_t microseconds) {
+  const std::int64_t hundredths = (microseconds + 5) / 10;
+  return std::to_string(hundredths / 100) + "." + std::to_string(100 + hundredths % 100).substr(1) +
+         " ms";
+}
+
+void print_assign_text(std::span<const AssignReport> reports, std::ostream& out) {
+  for (std::size_t i = 0; i < reports[0].groups.size(); ++i) GroupTables(reports, i).print(out);
+}
+
+void print_assign_json(std::span<const AssignReport> reports, std::ostream& out) {
+  AssignJson assignors = AssignJson::array();
+  for (const AssignReport& report : reports) {
+    AssignJson json{{"name", report.name}, {"library", report.library}, {"failure", nullptr}};
+    if (report.failure) {
+      const auto& [fault, call] = *report.failure;
+      json["failure"] = {{"check", to_string(fault.check)},
+                         {"reason", fault.text},
+                         {"group", call.input->group().id},
+                         {"step", call.event.text()}};
+    }
+    for (const AssignReport::Group& group : report.groups) {
+      json["groups"].push_back(
+          assigned_group_json(group, report.type == offline::GroupType::streams));
+    }
+    assignors.push_back(std::move(json));
+  }
+  const AssignJson all{{"type", to_string(reports[0].type)}, {"assignors", assignors}};
+  out << all.dump(2, ' ', false, AssignJson::error_handler_t::replace) << "\n";
+}
+
+}  // namespace muster::host

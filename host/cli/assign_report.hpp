@@ -1,0 +1,47 @@
+// What `muster assign` has seen of an assignor, and how it is printed.
+#pragma once
+
+#include "offline/trial.hpp"
+
+#include <iosfwd>
+
+namespace muster::host {
+
+struct AssignReport {
+  struct Run {
+    offline::Event event;
+    std::int64_t move_count = 0;
+    std::pair<std::int32_t, std::int32_t> balance;  // the fewest and the most per member
+    std::int32_t unassigned = 0;
+    std::int64_t elapsed_us = 0;
+  };
+  struct Group {
+    std::string id;
+    std::vector<Run> runs = {};
+    std::vector<offline::Move> first_moves = {};
+    offline::Names members = {};  // after the last run, as are the holdings
+    std::vector<offline::Holdings> holdings = {};
+
+    [[nodiscard]] std::int64_t move_count() const;
+  };
+
+  AssignReport() = default;
+  AssignReport(const offline::Subject& subject, std::span<const offline::Group> inputs);
+  void add(const offline::Call& call, const offline::Effect& effect, std::int64_t elapsed_us);
+
+  std::string name;
+  std::string title;  // differs from the name if both assignors have the same
+  std::string library;
+  offline::GroupType type = offline::GroupType::consumer;
+  std::vector<Group> groups;
+  std::optional<offline::Finding> failure;
+};
+
+// "0.25 ms"
+[[nodiscard]] std::string milliseconds_text(std::int64_t microseconds);
+
+// The reports are of the same groups.
+void print_assign_text(std::span<const AssignReport> reports, std::ostream& out);
+void print_assign_json(std::span<const AssignReport> reports, std::ostream& out);
+
+}  // namespace muster::host

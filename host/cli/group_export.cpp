@@ -1,0 +1,381 @@
+#include "cli/group_export.hpp"
+
+#include "assignors/load_sum.hpp"
+#include "cli/group_assignor.hpp"
+#include "cli/group_reading.hpp"
+#include "config/option_value.hpp"
+#include "observe/valid_text.hpp"
+#include "offline/group_file.hpp"
+
+#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
+#include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/streams_group_describe_request.hpp>
+#include <muster/protocol/messages/streams_group_describe_response.hpp>
+
+#include <charconv>
+#include <cmath>
+#include <ostream>
+#include <set>
+
+namespace muster::host {
+namespace {
+
+using TopicsByName = std::map<std::string, offline::Topic>;
+
+Outcome<TopicsByName> read_cluster_topics(Client& client) {
+  protocol::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  request.topics = std::nullopt;
+  const auto reply = client.ask<protocol::MetadataResponse>(request);
+  if (!reply) return std::unexpected(reply.error());
+  std::map<std::int32_t, std::string> rack_of;
+  for (const auto& broker : reply->message.brokers) {
+    if (broker.rack) rack_of[broker.node_id] = *broker.rack;
+  }
+  TopicsByName topics;
+  for (const auto& told : reply->message.topics) {
+    if (!told.name || told.partitions.empty()) continue;
+    offline::Topic& topic = topics[std::string(*told.name)];
+    topic.size = static_cast<std::uint32_t>(told.partitions.size());
+    if (!told.topic_id.is_zero()) topic.id = told.topic_id;
+    if (rack_of.empty()) continue;
+    topic.racks.resize(topic.size);
+    for (const auto& partition : told.partitions) {
+      std::set<std::string> racks;
+      for (const std::int32_t node : partition.replica_nodes) {
+        if (rack_of.contains(node)) racks.insert(rack_of[node]);
+      }
+      const auto index = static_cast<std::uint32_t>(partition.partition_index);
+      if (index < topic.size) topic.racks[index].assign(racks.begin(), racks.end());
+    }
+    if (std::ranges::count(topic.racks, topic.racks[0]) == topic.size) topic.racks.resize(1);
+  }
+  return topics;
+}
+
+class GroupExport {
+ public:
+  GroupExport(Client& client, std::ostream& notes) : client_(client), notes_(notes) {}
+
+  Outcome<offline::Group> read(const GroupRow& row, std::chrono::milliseconds sample) {
+    const bool is_classic = row.type == "classic" || row.type.empty();
+    const auto type = offline::type_named(is_classic ? "consumer" : row.type);
+    live_.group = row;
+    read_members(client_, live_);
+    if (!type) return refusal("groups of type '" + row.type + "' cannot be exported");
+    if (!live_.members_unknown.empty()) return refusal(live_.members_unknown);
+    if (live_.members.empty()) return refusal("it has no members");
+    if (is_classic && row.protocol_type != "consumer") {
+      return refusal("its members use the protocol '" + row.protocol_type + "', not 'consumer'");
+    }
+    group_.id = row.id;
+    group_.type = *type;
+    auto topics = read_cluster_topics(client_);
+    if (!topics) return refusal(topics.error().what);
+    cluster_ = std::move(*topics);
+    auto configs = describe_configs(client_, ConfigResource::group, row.id);
+    if (configs) configs_ = std::move(*configs);
+
+    const bool has_tasks = *type == offline::GroupType::streams;
+    Outcome<void> added;
+    if (has_tasks) added = add_subtopologies();
+    for (const MemberRow& member : live_.members) add_member(member);
+    if (added && is_classic) added = add_classic_racks();
+    if (!added) return refusal(added.error().what);
+    if (!has_tasks) add_regex_matches();
+    add_options();
+    add_loads(sample);
+    return std::move(group_);
+  }
+
+ private:
+  [[nodiscard]] std::unexpected<Failure> refusal(const std::string& why) const {
+    return std::unexpected(Failure{"cannot export group '" + live_.group.id + "': " + why});
+  }
+  void note(const std::string& text) const { notes_ << "note: " << printable(text) << "\n"; }
+
+  [[nodiscard]] std::optional<std::string> config(const std::string& name) const {
+    const auto found = std::ranges::find(configs_, name, &ConfigRow::name);
+    return found == configs_.end() ? std::nullopt : found->value;
+  }
+
+  // Adds the topics that exist to the group, and returns their names.
+  offline::Names add_topics(const std::set<std::string>& names) {
+    offline::Names existing;
+    for (const std::string& name : names) {
+      if (!cluster_.contains(name)) continue;
+      group_.topics.try_emplace(name, cluster_[name]);
+      existing.push_back(name);
+    }
+    return existing;
+  }
+
+  // Leaves out what an assignor would not see either: deleted topics and former sub-topologies.
+  [[nodiscard]] offline::Units existing(const PartitionsByTopic& all) const {
+    offline::Units units;
+    for (const auto& [name, numbers] : all) {
+      for (const std::int32_t number : std::set(numbers.begin(), numbers.end())) {
+        if (exists(name, number)) units[name].push_back(number);
+      }
+    }
+    return units;
+  }
+  [[nodiscard]] bool exists(const std::string& name, std::int32_t number) const {
+    const auto topic = group_.topics.find(name);
+    return topic != group_.topics.end() && static_cast<std::uint32_t>(number) < topic->second.size;
+  }
+
+  void add_member(const MemberRow& row) {
+    offline::Member member = std::move(task_members_[row.id]);
+    member.id = row.id;
+    member.instance_id = row.instance_id;
+    member.rack = row.rack;
+    member.client_id = row.client_id;
+    member.client_host = row.client_host;
+    if (row.tasks) {
+      member.holds = {existing(row.tasks->active), existing(row.tasks->standby),
+                      existing(row.tasks->warmup)};
+    } else {
+      member.topics = add_topics({row.topics.begin(), row.topics.end()});
+      const PartitionsByTopic& target = row.target ? *row.target : row.assigned;
+      for (const auto& entry : target) add_topics({entry.first});
+      member.holds.assigned = existing(target);
+    }
+    group_.members.push_back(std::move(member));
+  }
+
+  // No API tells what a regular expression matches. The targets of the members that use it do,
+  // except for a topic that went entirely to other members.
+  void add_regex_matches() {
+    std::map<std::string, std::set<std::string>> matches;
+    for (std::size_t i = 0; i < live_.members.size(); ++i) {
+      const std::string regex = live_.members[i].regex.value_or("");
+      if (regex.empty()) continue;
+      std::set<std::string>& matched = matches[regex];
+      for (const auto& [name, partitions] : group_.members[i].holds.assigned) {
+        if (std::ranges::count(live_.members[i].topics, name) == 0) matched.insert(name);
+      }
+    }
+    for (std::size_t i = 0; i < live_.members.size(); ++i) {
+      const auto found = matches.find(live_.members[i].regex.value_or(""));
+      if (found != matches.end()) group_.members[i].matched = add_topics(found->second);
+    }
+    for (const auto& [regex, matched] : matches) {
+      note("the regular expression '" + regex + "' is taken to match the topics in its members' " +
+           "targets: " + offline::listed({matched.begin(), matched.end()}));
+    }
+  }
+
+  offline::Member* member_named(std::string_view id) {
+    const auto at = std::ranges::lower_bound(group_.members, id, {}, &offline::Member::id);
+    return at != group_.members.end() && at->id == id ? &*at : nullptr;
+  }
+
+  // A classic consumer states its rack in its subscription.
+  Outcome<void> add_classic_racks() {
+    protocol::DescribeGroupsRequest request;
+    request.groups.emplace_back(group_.id);
+    const auto reply = client_.ask<protocol::DescribeGroupsResponse>(request);
+    if (!reply) return std::unexpected(reply.error());
+    for (const auto& group : reply->message.groups) {
+      for (const auto& told : group.members) {
+        const auto subscription =
+            protocol::decode_value<protocol::ConsumerProtocolSubscription>(told.member_metadata);
+        offline::Member* member = member_named(told.member_id);
+        if (member == nullptr || !subscription || !subscription->rack_id) continue;
+        if (!subscription->rack_id->empty()) member->rack = *subscription->rack_id;
+      }
+    }
+    if (live_.group.state != "Stable")
+      note("the group is rebalancing, so its members lack details");
+    return {};
+  }
+
+  Outcome<void> add_subtopologies() {
+    protocol::StreamsGroupDescribeRequest request;
+    request.group_ids.emplace_back(group_.id);
+    const auto reply = client_.ask<protocol::StreamsGroupDescribeResponse>(request);
+    if (!reply) return std::unexpected(reply.error());
+    const auto& groups = reply->message.groups;
+    if (groups.empty() || !groups[0].topology || !groups[0].topology->subtopologies) {
+      return std::unexpected(Failure{"its topology is not ready"});
+    }
+    for (const auto& told : *groups[0].topology->subtopologies) {
+      offline::Topic& topic = group_.topics[std::string(told.subtopology_id)];
+      topic.stateful = !told.state_changelog_topics.empty();
+      topic.source_topics.assign(told.source_topics.begin(), told.source_topics.end());
+      for (const auto& one : told.repartition_source_topics) {
+        topic.source_topics.emplace_back(one.name);
+      }
+      for (const std::string& name : topic.source_topics) {
+        if (!cluster_.contains(name)) {
+          return std::unexpected(Failure{"its source topic '" + name + "' does not exist"});
+        }
+        topic.size = std::max(topic.size, cluster_[name].size);
+      }
+    }
+    for (const auto& told : groups[0].members) {
+      task_members_[std::string(told.member_id)] = task_member(told, groups[0].topology->epoch);
+    }
+    add_task_settings();
+    return {};
+  }
+
+  [[nodiscard]] offline::Member task_member(
+      const protocol::StreamsGroupDescribeResponse::Member& told,
+      std::int32_t topology_epoch) const {
+    offline::Member member;
+    member.process = told.process_id;
+    for (const auto& tag : told.client_tags) member.tags[std::string(tag.key)] = tag.value;
+    const auto add_offsets = [&](const auto& reported, offline::TaskOffsets& offsets) {
+      for (const auto& of : reported) {
+        const std::string name(of.subtopology_id);
+        if (exists(name, of.partition)) offsets[{name, of.partition}] = of.offset;
+      }
+    };
+    add_offsets(told.task_offsets, member.task_offsets);
+    add_offsets(told.task_end_offsets, member.task_end_offsets);
+    if (told.topology_epoch >= topology_epoch) return member;
+    // A former topology is not reported, so such a member runs what it has tasks of.
+    std::set<std::string> runs;
+    for (const auto* role : {&told.assignment.active_tasks, &told.assignment.standby_tasks,
+                             &told.assignment.warmup_tasks}) {
+      for (const auto& tasks : *role) {
+        const std::string name(tasks.subtopology_id);
+        if (group_.topics.contains(name)) runs.insert(name);
+      }
+    }
+    member.topics.emplace(runs.begin(), runs.end());
+    return member;
+  }
+
+  void add_task_settings() {
+    const auto read_number = [&](const char* name, auto& number) {
+      const std::string text = config(name).value_or("");
+      if (std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc()) {
+        note("the server does not report " + std::string(name) + ", so the default applies");
+      }
+    };
+    offline::TaskSettings& settings = group_.settings;
+    read_number("streams.num.standby.replicas", settings.num_standby_replicas);
+    read_number("streams.num.warmup.replicas", settings.num_warmup_replicas);
+    read_number("streams.acceptable.recovery.lag", settings.acceptable_recovery_lag);
+    settings.rack_aware_tags =
+        split_list(config("streams.rack.aware.assignment.tags").value_or(""));
+  }
+
+  // The options of the assignor that made the target come as "a=1; b=x". A value can contain the
+  // separator, so the group's config is preferred, and decides where the value ends.
+  void add_options() {
+    read_assignor(client_, live_);
+    std::string rest = live_.assignor_status ? live_.assignor_status->options : "";
+    for (std::size_t equals = 0; (equals = rest.find('=')) != std::string::npos;) {
+      const std::string name = rest.substr(0, equals);
+      rest.erase(0, equals + 1);
+      std::string value = config(name).value_or("");
+      if (!(rest + "; ").starts_with(value + "; ")) value = rest.substr(0, rest.find("; "));
+      rest.erase(0, value.size() + 2);
+      group_.options[name] = value;
+    }
+  }
+
+  [[nodiscard]] offline::Names sources_of(const TopicsByName::value_type& topic) const {
+    return group_.type == offline::GroupType::streams ? topic.second.source_topics
+                                                      : offline::Names{topic.first};
+  }
+
+  using Loads = std::map<std::pair<std::string, std::int32_t>, muster_load>;
+
+  Loads read_loads(std::chrono::milliseconds sample) {
+    TopicPartitions asked;
+    Loads loads;
+    for (const auto& topic : group_.topics) {
+      for (const std::string& name : sources_of(topic)) {
+        for (std::int32_t p = 0; std::cmp_less(p, cluster_[name].size); ++p) {
+          if (loads.try_emplace({name, p}, muster_load{-1, -1, -1}).second)
+            asked[name].push_back(p);
+        }
+      }
+    }
+    const auto began = std::chrono::steady_clock::now();
+    const auto first = list_offsets(client_, asked, latest_timestamp);
+    std::this_thread::sleep_for(sample);
+    const std::chrono::duration<double> between = std::chrono::steady_clock::now() - began;
+    const auto ends = sample.count() == 0 ? first : list_offsets(client_, asked, latest_timestamp);
+    if (!ends) note("the end offsets are unknown: " + ends.error().what);
+    for (const auto& [key, end] : ends.value_or(PartitionOffsets())) {
+      if (!end || *end < 0 || !loads.contains(key)) continue;
+      loads[key].end_offset = *end;
+      if (sample.count() == 0 || !first || !first->contains(key)) continue;
+      const std::int64_t start = first->at(key).value_or(-1);
+      if (start < 0 || start > *end) continue;
+      const double rate = static_cast<double>(*end - start) / between.count();
+      loads[key].produce_rate = std::round(rate * 100) / 100;
+    }
+    read_offsets(client_, live_);
+    if (!live_.offsets_unknown.empty()) {
+      note("the committed offsets are unknown: " + live_.offsets_unknown);
+    }
+    for (const OffsetRow& row : live_.offsets) {
+      const auto load = loads.find({row.topic, row.partition});
+      if (load == loads.end()) continue;
+      load->second.committed_offset = std::max<std::int64_t>(row.committed.value_or(-1), -1);
+    }
+    return loads;
+  }
+
+  void add_loads(std::chrono::milliseconds sample) {
+    const Loads loads = read_loads(sample);
+    for (auto& entry : group_.topics) {
+      offline::Topic& topic = entry.second;
+      for (std::int32_t p = 0; std::cmp_less(p, topic.size); ++p) {
+        std::optional<muster_load> sum;
+        for (const std::string& name : sources_of(entry)) {
+          const auto term = loads.find({name, p});
+          if (term != loads.end()) sum = sum ? sum_of_loads(*sum, term->second) : term->second;
+        }
+        const muster_load load = sum.value_or(muster_load{-1, -1, -1});
+        topic.committed_offsets.push_back(load.committed_offset);
+        topic.end_offsets.push_back(load.end_offset);
+        topic.produce_rates.push_back(load.produce_rate);
+      }
+      const auto drop_unknown = [](auto& values) {
+        if (std::ranges::count(values, -1) == std::ssize(values)) values.clear();
+      };
+      drop_unknown(topic.committed_offsets);
+      drop_unknown(topic.end_offsets);
+      drop_unknown(topic.produce_rates);
+    }
+  }
+
+  Client& client_;
+  std::ostream& notes_;
+  GroupDescription live_;
+  TopicsByName cluster_;
+  std::vector<ConfigRow> configs_;
+  std::map<std::string, offline::Member> task_members_;  // what only a streams group reports
+  offline::Group group_;
+};
+
+}  // namespace
+
+ExitCode group_export_command(const RemoteScope& scope, const std::string& id,
+                              std::chrono::milliseconds sample, const Streams& streams) {
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  const auto row = find_group(*client, id);
+  if (!row) return complain(row.error(), streams);
+  const auto group = GroupExport(*client, streams.err).read(*row, sample);
+  if (!group) return complain(group.error(), streams);
+  const std::string text = offline::write_group_file({&*group, 1});
+  streams.out << text;
+  if (const auto read = offline::read_group_file(text, group->type); !read) {
+    return complain({"`muster assign` will refuse this export: " + read.error()}, streams);
+  }
+  return ExitCode::ok;
+}
+
+}  // namespace muster::host

@@ -1,0 +1,269 @@
+#include "cli/plugin_check.hpp"
+
+#include "cli/assign_report.hpp"
+#include "observe/valid_text.hpp"
+#include "offline/assignor_check.hpp"
+#include "offline/generator.hpp"
+#include "offline/group_file.hpp"
+#include "store_check/store_check.hpp"
+
+#include <muster/abi/store.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fstream>
+#include <iomanip>
+#include <ostream>
+
+namespace muster::host {
+namespace {
+
+using CheckJson = nlohmann::ordered_json;
+
+struct CheckRow {
+  std::string name;
+  std::string result;  // passed, failed, not_applicable or not_finished
+  std::string reason = {};
+};
+
+struct ExportReport {
+  std::string name;
+  std::string kind;  // "consumer assignor", "store", or the interface id of what has no checks
+  std::string interface_id;
+  std::vector<CheckRow> checks = {};
+  std::vector<std::pair<std::string, std::string>> lines = {};  // for people, after the checks
+  CheckJson fields = CheckJson::object();                       // the same for programs
+
+  [[nodiscard]] std::string result() const {
+    if (checks.empty()) return "not_checked";
+    return std::ranges::count(checks, "failed", &CheckRow::result) == 0 ? "passed" : "failed";
+  }
+};
+
+bool is_plain_character(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-").contains(c);
+}
+
+std::string shell_word(const std::string& word) {
+  const auto is_safe = [](char c) {
+    return is_plain_character(c) || std::string_view("/=,:+@").contains(c);
+  };
+  if (!word.empty() && std::ranges::all_of(word, is_safe)) return word;
+  std::string text = "'";
+  for (const char c : word) text += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return text + "'";
+}
+
+// Rounds down, so that only all is 100%.
+std::string percent_text(std::int64_t part, std::int64_t whole) {
+  return std::to_string(whole == 0 ? 100 : 100 * part / whole) + "%";
+}
+
+void add_measures(ExportReport& report, const offline::Measures& of, offline::GroupType type) {
+  const std::string units = units_name(type);
+  report.lines = {
+      {"balance", "spread at most 1 in " + percent_text(of.balanced_runs, of.regular_runs) +
+                      " of runs; the largest is " + std::to_string(of.max_spread)},
+      {"stickiness", percent_text(of.kept, of.held) + " of " + units +
+                         " stay at a join or leave; " + std::to_string(of.moves_without_change) +
+                         " move when nothing changes"},
+      {"time", milliseconds_text(of.median_us) + " for a small group; " +
+                   milliseconds_text(of.large_group_us) + " for " +
+                   std::to_string(offline::large_group_members) + " members and " +
+                   std::to_string(offline::large_group_units) + " " + units},
+      {"inputs", std::to_string(of.runs) + " runs on " + std::to_string(of.groups) + " groups"}};
+  report.fields = {
+      {"groups", of.groups},
+      {"runs", of.runs},
+      {"balance",
+       {{"runs", of.regular_runs},
+        {"balanced_runs", of.balanced_runs},
+        {"max_spread", of.max_spread}}},
+      {"stickiness",
+       {{"held", of.held}, {"kept", of.kept}, {"moves_without_change", of.moves_without_change}}},
+      {"time", {{"median_us", of.median_us}, {"large_group_us", of.large_group_us}}}};
+}
+
+// The name includes a hash of the content, so no file with other content is overwritten. If the
+// folder cannot be written, the temporary directory is the fallback.
+std::optional<std::string> save_input(const std::string& text, std::string name,
+                                      const std::filesystem::path& folder) {
+  std::ranges::replace_if(name, std::not_fn(is_plain_character), '_');
+  name += "-failure-" + offline::hash_digits(text, 8) + ".json";
+  std::error_code ignored;
+  for (const auto& place : {folder, std::filesystem::temp_directory_path(ignored)}) {
+    std::filesystem::create_directories(place, ignored);
+    std::ofstream file(place / name);
+    if (file << text << std::flush) return (place / name).string();
+  }
+  return std::nullopt;
+}
+
+class PluginCheck {
+ public:
+  PluginCheck(const PluginCheckOptions& options, offline::PluginFile plugin,
+              offline::OptionTexts values)
+      : options_(options), plugin_(std::move(plugin)), values_(std::move(values)) {}
+
+  // The error is for options that the export refuses.
+  [[nodiscard]] std::expected<ExportReport, std::string> of(const muster_export& exported) const {
+    ExportReport report{exported.name, exported.interface_id, exported.interface_id};
+    if (report.interface_id == MUSTER_IFACE_STORE) return of_store(std::move(report));
+    const auto type = offline::type_of_interface(exported.interface_id);
+    if (!type) return report;
+    report.kind = to_string(*type) + " assignor";
+    auto subject = offline::Subject::configure(plugin_, exported, values_, offline::Group().id);
+    if (!subject) return std::unexpected(subject.error());
+    subject->deadline = std::chrono::milliseconds(options_.deadline_ms);
+    const auto checked = offline::check_assignor(*subject, options_.seed);
+    using enum offline::Check;
+    for (const offline::Check check : {completion, validity, determinism}) {
+      CheckRow& row = report.checks.emplace_back(to_string(check), "passed");
+      if (checked) continue;
+      const offline::Fault& fault = checked.error().fault;
+      if (check == fault.check) {
+        row = {row.name, "failed", fault.text};
+      } else if (fault.check != determinism) {
+        row.result = "not_finished";
+      }
+    }
+    checked ? add_measures(report, *checked, *type) : add_reproducer(report, checked.error());
+    return report;
+  }
+
+ private:
+  [[nodiscard]] std::expected<ExportReport, std::string> of_store(ExportReport report) const {
+    store_check::Request request;
+    request.library = plugin_.path;
+    request.export_name = report.name;
+    request.seed = options_.seed;
+    request.options.assign(values_.begin(), values_.end());
+    request.patience = std::max(request.patience, std::chrono::milliseconds(options_.deadline_ms));
+    const auto results = store_check::check_store(request);
+    if (!results) return std::unexpected(results.error());
+    report.kind = "store";
+    for (const store_check::Result& result : *results) {
+      const char* const word = result.verdict == store_check::Verdict::passed   ? "passed"
+                               : result.verdict == store_check::Verdict::failed ? "failed"
+                                                                                : "not_applicable";
+      report.checks.push_back({result.name, word, result.reason});
+    }
+    return report;
+  }
+
+  void add_reproducer(ExportReport& report, const offline::Reproducer& found) const {
+    const auto file =
+        save_input(offline::write_group_file(found.groups), report.name, options_.failure_dir);
+    report.fields = {{"input", nullptr}, {"reproduce", nullptr}, {"recurs", found.recurs}};
+    if (!found.recurs) {
+      report.lines.emplace_back("note", "the failure did not recur, so the input is not shrunk");
+    }
+    if (!file) {
+      report.lines.emplace_back("input", "cannot be written; name a folder with --failure-dir");
+      return;
+    }
+    std::string command = "muster assign --plugin " + shell_word(plugin_.path);
+    if (plugin_.exports().size() > 1) command += " --assignor " + shell_word(report.name);
+    command += " --input " + shell_word(*file);
+    for (const std::string& set : options_.sets) command += " --set " + shell_word(set);
+    if (found.repeat == offline::Repeat::yes) command += " --repeat";
+    if (found.fault.timed_out)
+      command += " --deadline-ms " + std::to_string(found.deadline.count());
+    report.lines.emplace_back("input", *file);
+    report.lines.emplace_back("reproduce", command);
+    report.fields["input"] = *file;
+    report.fields["reproduce"] = command;
+  }
+
+  const PluginCheckOptions& options_;
+  offline::PluginFile plugin_;
+  offline::OptionTexts values_;
+};
+
+void print_export(const ExportReport& report, std::ostream& out) {
+  std::vector<std::pair<std::string, std::string>> lines;
+  for (const CheckRow& row : report.checks) {
+    std::string text = row.result == "failed" ? "FAILED" : row.result;
+    std::ranges::replace(text, '_', ' ');
+    lines.emplace_back(row.name, row.reason.empty() ? text : text + ": " + row.reason);
+  }
+  lines.insert(lines.end(), report.lines.begin(), report.lines.end());
+  std::size_t width = 0;
+  for (const auto& [label, text] : lines) width = std::max(width, label.size());
+  out << "\n" << report.kind << " '" << printable(report.name) << "'";
+  out << (lines.empty() ? ": not checked; only assignors and stores have checks\n" : "\n");
+  for (const auto& [label, text] : lines) {
+    out << "  " << label << std::string(width + 2 - label.size(), ' ') << printable(text) << "\n";
+  }
+  out.flush();
+}
+
+CheckJson export_json(const ExportReport& report) {
+  CheckJson json{{"name", report.name},
+                 {"interface", report.interface_id},
+                 {"result", report.result()},
+                 {"checks", CheckJson::array()}};
+  for (const CheckRow& row : report.checks) {
+    json["checks"].push_back({{"name", row.name},
+                              {"result", row.result},
+                              {"reason", row.reason.empty() ? nullptr : CheckJson(row.reason)}});
+  }
+  json.update(report.fields);
+  return json;
+}
+
+// Fills `json`, or prints each export as soon as it is checked.
+ExitCode check_library(const PluginCheckOptions& options, CheckJson& json, const Streams& streams) {
+  const auto refuse = [&](const std::string& why, ExitCode code) {
+    json["error"] = why;
+    streams.err << why << "\n";
+    return code;
+  };
+  const auto plugin = offline::PluginFile::open(options.library);
+  if (!plugin) return refuse(plugin.error(), ExitCode::plugin);
+  json["id"] = plugin->descriptor->id;
+  json["version"] = plugin->descriptor->version;
+  const auto values = offline::read_sets(options.sets, {&*plugin, 1});
+  if (!values) return refuse(values.error(), ExitCode::configuration);
+  std::ostream nowhere(nullptr);
+  std::ostream& out = options.json ? nowhere : streams.out;
+  out << plugin->descriptor->id << " " << plugin->descriptor->version << ", seed " << options.seed
+      << "\n";
+
+  const PluginCheck check(options, *plugin, *values);
+  std::map<std::string, int> results;
+  for (const muster_export& exported : plugin->exports()) {
+    const auto report = check.of(exported);
+    if (!report) return refuse(report.error(), ExitCode::configuration);
+    print_export(*report, out);
+    json["exports"].push_back(export_json(*report));
+    ++results[report->result()];
+  }
+  if (results.contains("failed")) {
+    out << "\nFAILED\n";
+    return ExitCode::failed;
+  }
+  if (!results.contains("passed")) {
+    json["result"] = "not_checked";
+    out << "\nnothing was checked: the library loads, but exports no assignor and no store\n";
+    return ExitCode::failed;
+  }
+  json["result"] = "passed";
+  out << (results.size() == 1 ? "\npassed\n" : "\npassed, apart from what was not checked\n");
+  return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode plugin_check_command(const PluginCheckOptions& options, const Streams& streams) {
+  CheckJson json{{"library", options.library},   {"id", nullptr},      {"version", nullptr},
+                 {"seed", options.seed},         {"result", "failed"}, {"error", nullptr},
+                 {"exports", CheckJson::array()}};
+  const ExitCode code = check_library(options, json, streams);
+  if (options.json) {
+    streams.out << json.dump(2, ' ', false, CheckJson::error_handler_t::replace) << "\n";
+  }
+  return code;
+}
+
+}  // namespace muster::host

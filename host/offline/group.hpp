@@ -1,0 +1,122 @@
+// A group as plain data, and the membership changes that it goes through. The fields are those of
+// the file format in docs/checking-plugins.md.
+#pragma once
+
+#include <muster/protocol/types.hpp>
+
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace muster::host::offline {
+
+enum class GroupType : std::uint8_t { consumer, share, streams };
+
+[[nodiscard]] std::string to_string(GroupType type);
+[[nodiscard]] std::optional<GroupType> type_named(std::string_view name);
+[[nodiscard]] std::optional<GroupType> type_of_interface(std::string_view interface_id);
+// "partitions" or "tasks"
+[[nodiscard]] std::string units_name(GroupType type);
+
+using Names = std::vector<std::string>;
+// Ascending partitions by topic, or tasks by sub-topology. No list is empty.
+using Units = std::map<std::string, std::vector<std::int32_t>>;
+using TaskOffsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
+using OptionTexts = std::map<std::string, std::string, std::less<>>;
+
+// "a, b, c", with the rest of a long list left out.
+[[nodiscard]] std::string listed(const Names& names);
+// FNV-1a, which unlike std::hash is the same in every build.
+[[nodiscard]] std::uint64_t stable_hash(std::string_view text);
+// The same as `count` hexadecimal digits, at most 16.
+[[nodiscard]] std::string hash_digits(std::string_view text, int count);
+
+// A topic, or a sub-topology.
+struct Topic {
+  std::uint32_t size = 1;  // partitions or tasks
+  std::optional<protocol::Uuid> id = {};
+  std::vector<Names> racks = {};  // Sorted, by partition. The list repeats if it is shorter.
+  // By partition, or empty if all are unknown. An unknown value is -1.
+  std::vector<std::int64_t> committed_offsets = {};
+  std::vector<std::int64_t> end_offsets = {};
+  std::vector<double> produce_rates = {};
+  std::vector<std::int32_t> unassignable = {};
+  bool stateful = false;
+  Names source_topics = {};
+};
+
+struct Holdings {
+  Units assigned;  // partitions, or active tasks
+  Units standby;
+  Units warmup;
+
+  friend bool operator==(const Holdings&, const Holdings&) = default;
+};
+
+struct Member {
+  std::string id;
+  std::optional<std::string> instance_id = {};
+  std::optional<std::string> rack = {};
+  std::optional<std::string> client_id = {};  // The default is `id`.
+  std::optional<std::string> client_host = {};
+  // Sorted: the topics that it subscribes to by name, or the sub-topologies that it can run. The
+  // default is all of them.
+  std::optional<Names> topics = {};
+  std::optional<Names> matched = {};        // by its regular expression; sorted
+  std::optional<std::string> process = {};  // The default is `id`.
+  std::map<std::string, std::string> tags = {};
+  Holdings holds = {};
+  TaskOffsets task_offsets = {};
+  TaskOffsets task_end_offsets = {};
+};
+
+enum class Change : std::uint8_t { start, rebalance, join, leave, restart, rolling_restart };
+[[nodiscard]] std::string to_string(Change change);
+
+struct Step {
+  Change change = Change::rebalance;
+  Member member = {};  // Only a join uses more than the id.
+};
+
+// The defaults are Kafka's.
+struct TaskSettings {
+  std::uint32_t num_standby_replicas = 0;
+  std::uint32_t num_warmup_replicas = 2;
+  std::int64_t acceptable_recovery_lag = 10'000;
+  Names rack_aware_tags;
+};
+
+struct Group {
+  std::string id = "group";
+  GroupType type = GroupType::consumer;
+  std::map<std::string, Topic> topics;
+  std::vector<Member> members;
+  TaskSettings settings;
+  OptionTexts options;
+  std::vector<Step> steps;
+};
+
+// The cause of one run of the assignor.
+struct Event {
+  Change change = Change::start;
+  std::string member = {};
+
+  [[nodiscard]] std::string text() const;  // "join c"
+};
+
+// Calls `run` for the group as it is, and after each change that its steps make. `run` gets the
+// members in the order of their ids, may replace what they hold, and returns whether to go on.
+// The error describes the first step that is impossible.
+using RunStep = std::function<bool(const Event&, Group&)>;
+[[nodiscard]] std::expected<void, std::string> walk(Group group, const RunStep& run);
+
+// Gives each member its entry of `holdings`, as if the rebalance and all warm-ups had finished.
+void adopt(Group& group, const std::vector<Holdings>& holdings);
+
+}  // namespace muster::host::offline
