@@ -1,5 +1,5 @@
-// The register protocol: the input is played as a scenario with damaged requests, and is then
-// written over a stored record, which must either load or be reported as corrupt.
+// The register protocol. The input is a scenario, the body of a request, or damage to stored
+// records, which must either load or be reported as corrupt.
 #include <cstdlib>
 
 #include "unit/register/scenario.hpp"
@@ -35,13 +35,31 @@ void load_damaged(const muster_plugin& plugin, testing::Choices choices) {
   while (rig.running) rig.finish_run();
 }
 
+void send_to_every_api(const muster_plugin& plugin, Bytes body) {
+  Rig rig(plugin);
+  rig.open();
+  const auto send = [&](std::int16_t key, std::int16_t version) {
+    rig.send(rig.spec(key, {body.begin(), body.end()}, 1, version));
+  };
+  send(rig.keys.lookup, 0);
+  send(rig.keys.register_consumer, 0);
+  send(rig.keys.register_consumer, 1);
+  send(rig.keys.heartbeat, 0);
+  while (rig.running) rig.finish_run();
+  rig.fail_over();
+}
+
 }  // namespace
 }  // namespace muster::registration
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const muster_plugin& plugin = *muster_plugin_entry(MUSTER_ABI_MAJOR);
-  const muster::protocol::Bytes input(data, size);
-  muster::registration::Scenario(plugin).play(input);
-  muster::registration::load_damaged(plugin, muster::testing::Choices(input));
+  if (size == 0) return 0;
+  const muster::protocol::Bytes input(data + 1, size - 1);
+  switch (data[0] % 4) {
+    case 0: muster::registration::Scenario(plugin).play(input); break;
+    case 1: muster::registration::send_to_every_api(plugin, input); break;
+    default: muster::registration::load_damaged(plugin, muster::testing::Choices(input));
+  }
   return 0;
 }

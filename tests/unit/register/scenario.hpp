@@ -39,6 +39,7 @@ class Scenario {
   struct Actor : Client {
     std::int64_t lease_end = 0;
     bool must_register = true;
+    int stalled_rounds = 0;  // it sends nothing, but reads as long as its lease lasts
   };
 
   static void require(bool holds, const char* what) {
@@ -69,15 +70,18 @@ class Scenario {
   void step(testing::Choices& choices) {
     Actor& actor = actors_[choices.below(4)];
     const std::string topic = choices.below(2) == 0 ? "t" : "u";
-    switch (choices.below(32)) {
+    switch (choices.below(48)) {
       case 0: return enter(actor);  // on a new connection, this makes a new consumer
       case 1:
         if (actor.parked != 0) return;
         if (std::erase(actor.topics, topic) == 0) actor.topics.push_back(topic);
         return enter(actor);
       case 2: rig_.settle(rig_.on_disconnect(actor.connection)); [[fallthrough]];
-      case 3: return reconnect(actor);  // the coordinator may not notice
-      case 4: return fail_over();
+      case 3:  // the coordinator may not notice
+        reconnect(actor);
+        [[fallthrough]];
+      case 19: actor.stalled_rounds = choices.below(8); return;
+      case 4: actor.stalled_rounds = choices.below(8); return fail_over();
       case 5: return change_topic(topic, choices.below(6));
       case 6: return send_damaged(choices);
       case 7:
@@ -98,7 +102,11 @@ class Scenario {
       case 18: return behave(actor);
       default:
         for (Actor& each : actors_) {
-          if (&each != &actor || topic == "t") behave(each);
+          if (each.stalled_rounds > 0) {
+            --each.stalled_rounds;
+          } else {
+            behave(each);
+          }
         }
         if (rig_.running) rig_.finish_run(true, choices.byte());
     }

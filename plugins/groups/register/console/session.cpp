@@ -131,7 +131,6 @@ class Session {
     topics_ = subscription(connection);
     auto response = connection.call<RegisterResponse>(arguments_.keys.register_consumer, 1,
                                                       registration(topics_), registration_timeout);
-    if (is_fenced(response.error)) return;
     if (response.error == protocol::code(protocol::Error::invalid_session_timeout)) {
       throw std::runtime_error(
           "INVALID_SESSION_TIMEOUT: the session timeout or the allowed silence is outside the "
