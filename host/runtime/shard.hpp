@@ -35,6 +35,10 @@ class Shard {
   void wake();                      // the time asked for by Executor::wake_at has come
   void paused(std::int64_t by_ms);  // the process was stopped that long: sessions did not run
   void drain();                     // refuses everything that waits; new requests are refused too
+  // [control] Requires a stopped executor. Waits for the thread in the shard, releases all that
+  // belongs to plugins and ignores every later event. A store or broker may complete its work
+  // until it is destroyed, so the closed shard must outlive both.
+  void close();
   // [any] For the metrics: whether its limit of uncommitted batches holds its queue back; offloads
   // that wait for the running one of their key.
   bool stalled() const { return stalled_.load(std::memory_order_relaxed); }
@@ -220,6 +224,8 @@ class Shard {
   std::mutex mutex_;
   std::deque<Task> urgent_;
   std::deque<Task> ordinary_;
+  bool closed_ = false;                   // guarded by mutex_, like the queues
+  std::atomic<bool> turn_posted_{false};  // the turn waits in the executor
   // Whether a thread is inside, and whether it must look into the queues before it leaves.
   enum class Turn : std::uint8_t { idle, inside, queued };
   std::atomic<Turn> turn_{Turn::idle};

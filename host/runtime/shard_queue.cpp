@@ -2,6 +2,8 @@
 #include "runtime/shard.hpp"
 
 #include <algorithm>
+#include <thread>
+#include <utility>
 
 namespace muster::host {
 
@@ -30,6 +32,7 @@ void Shard::leave() {
 void Shard::enqueue(Lane lane, Task task) {
   {
     const std::lock_guard lock(mutex_);
+    if (closed_) return;
     (lane == Lane::urgent ? urgent_ : ordinary_).push_back(std::move(task));
     // Whoever is inside sees it on the way out; if nobody is, this thread goes in.
     if (turn_.exchange(Turn::queued, std::memory_order_acq_rel) != Turn::idle) return;
@@ -56,7 +59,35 @@ void Shard::run_queue() {
     task();
     task = nullptr;
   }
-  space_.executor->post([this] { run_queue(); });
+  turn_posted_ = true;
+  space_.executor->post([this] {
+    turn_posted_ = false;
+    run_queue();
+  });
+}
+
+void Shard::close() {
+  std::deque<Task> urgent;
+  std::deque<Task> ordinary;
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(closed_, true)) return;
+    urgent.swap(urgent_);
+    ordinary.swap(ordinary_);
+  }
+  // The turn is taken for good.
+  for (Turn free = Turn::idle; !turn_posted_ && !turn_.compare_exchange_strong(free, Turn::queued);
+       free = Turn::idle) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+  state_ = State::draining;
+  urgent.clear();
+  ordinary.clear();
+  held_.clear();
+  jobs_.clear();
+  awaiting_load_.clear();
+  parked_.clear();
+  life_.reset();
 }
 
 void Shard::submit(const muster_request& request, const ApiClaimants& api, ReplyTo to) {

@@ -415,8 +415,11 @@ void Host::Impl::stop() {
   watchdog.reset();
   pool.stop();
   server.reset();
-  spaces.clear();
+  for (const auto& space : spaces) {
+    for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).close();
+  }
   instances.reset();
+  spaces.clear();
 }
 
 }  // namespace muster::host

@@ -158,6 +158,29 @@ TEST(Parking, DrainRefusesWhatIsParkedAndWhatComesAfter) {
   EXPECT_EQ(rig.ask("respond ok"), "refused 15");
 }
 
+TEST(Closing, WhatTheStoreAndTheBrokerCompleteAfterwardsReachesNoPlugin) {
+  RuntimeRig rig;
+  rig.open();
+  rig.ask("note on_reply record replied 1\ncall 5 19 7 create it\nrespond ok");
+  rig.executor.run_posted();
+  ASSERT_THAT(rig.caller.calls, SizeIs(1));
+  rig.store.automatic = false;
+  const auto held = rig.send("record k v\nrespond ok");
+  ASSERT_THAT(rig.store.waiting, SizeIs(1));
+
+  rig.shard().close();
+  rig.store.acknowledge();
+  rig.caller.calls[0].second.body({});
+  rig.shard().gained(9);
+  const auto late = rig.send("record late v\nrespond ok");
+  rig.executor.settle();
+
+  EXPECT_FALSE(rig.shard().active());
+  EXPECT_EQ(rig.answers->of(held), "-");
+  EXPECT_EQ(rig.answers->of(late), "-");
+  EXPECT_THAT(rig.store.waiting, SizeIs(0));
+}
+
 TEST(Calls, GoOutWhenTheirBatchIsDurableAndTheReplyComesBackAsAnEvent) {
   RuntimeRig rig;
   rig.open();
