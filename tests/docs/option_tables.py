@@ -22,6 +22,7 @@ TITLES = {
     "org.muster.classic-group": "Classic groups",
     "org.muster.streams-group": "Streams groups",
     "org.muster.share-group": "Share groups",
+    "org.muster.register-group": "Register groups",
     "org.muster.offsets": "Offsets",
     "org.muster.assignor.": "Assignors",
     "org.muster.store.": "Stores",
