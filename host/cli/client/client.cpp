@@ -12,7 +12,6 @@ namespace {
 using protocol::ApiVersionsRequest;
 using protocol::ApiVersionsResponse;
 using protocol::Buffer;
-using protocol::Bytes;
 
 std::string api_name(std::int16_t api_key) {
   const protocol::ApiInfo* const api = protocol::find_api(api_key);
@@ -81,7 +80,7 @@ Failure Client::unreadable(std::int16_t api_key) const {
 }
 
 Outcome<Buffer> Client::exchange(const protocol::RequestHeader& header, std::int16_t first_flexible,
-                                 Bytes body) {
+                                 protocol::Bytes body) {
   const std::int16_t key = header.request_api_key;
   const std::int16_t version = header.request_api_version;
   Buffer frame;
@@ -95,7 +94,7 @@ Outcome<Buffer> Client::exchange(const protocol::RequestHeader& header, std::int
     reader.skip_tagged_fields();
   }
   if (!ours || !reader.ok()) return std::unexpected(unreadable(key));
-  const Bytes rest = reader.rest();
+  const protocol::Bytes rest = reader.rest();
   return Buffer(rest.begin(), rest.end());
 }
 

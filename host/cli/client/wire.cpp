@@ -18,9 +18,8 @@
 namespace muster::host {
 namespace {
 
-using Clock = std::chrono::steady_clock;
+using WireClock = std::chrono::steady_clock;
 using protocol::Buffer;
-using protocol::Bytes;
 
 // Beyond that it is no answer, but the first bytes of something else.
 constexpr std::int32_t frame_bytes_max = 1 << 30;
@@ -41,9 +40,10 @@ Failure closed(const Target& target) {
 }
 
 // 0: ready; otherwise the error.
-int wait_for(int socket, short events, Clock::time_point until) {
+int wait_for(int socket, short events, WireClock::time_point until) {
   for (;;) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now()).count();
+    const auto left =
+        std::chrono::ceil<std::chrono::milliseconds>(until - WireClock::now()).count();
     if (left <= 0) return ETIMEDOUT;
     pollfd entry{socket, events, 0};
     const int ready = ::poll(&entry, 1, static_cast<int>(left));
@@ -53,7 +53,7 @@ int wait_for(int socket, short events, Clock::time_point until) {
 }
 
 // 0: connected; otherwise the error.
-int connect_to(int socket, const sockaddr* address, socklen_t size, Clock::time_point until) {
+int connect_to(int socket, const sockaddr* address, socklen_t size, WireClock::time_point until) {
   if (::connect(socket, address, size) == 0) return 0;
   if (errno != EINPROGRESS) return errno;
   if (const int failed = wait_for(socket, POLLOUT, until)) return failed;
@@ -77,7 +77,7 @@ std::string no_host(const Target& target, int error) {
   }
 }
 
-Outcome<int> connect_locally(const Target& target, Clock::time_point until) {
+Outcome<int> connect_locally(const Target& target, WireClock::time_point until) {
   const std::string path = target.text();
   if (path.size() >= socket_path_bytes_max) {
     return std::unexpected(unreachable("'" + path + "' is too long for a Unix socket path, " +
@@ -96,7 +96,7 @@ Outcome<int> connect_locally(const Target& target, Clock::time_point until) {
 }
 
 // The addresses of a name, one after the other.
-Outcome<int> connect_remotely(const Target& target, Clock::time_point until) {
+Outcome<int> connect_remotely(const Target& target, WireClock::time_point until) {
   addrinfo wanted{};
   wanted.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -135,7 +135,7 @@ std::string Target::text() const {
 }
 
 Outcome<Wire> Wire::connect(const Target& target) {
-  const auto until = Clock::now() + target.patience;
+  const auto until = WireClock::now() + target.patience;
   const auto socket =
       target.server ? connect_remotely(target, until) : connect_locally(target, until);
   if (!socket) return std::unexpected(socket.error());
@@ -149,8 +149,8 @@ Wire::~Wire() {
   if (socket_ >= 0) ::close(socket_);
 }
 
-Outcome<Buffer> Wire::exchange(Bytes frame) {
-  const auto until = Clock::now() + target_.patience;
+Outcome<Buffer> Wire::exchange(protocol::Bytes frame) {
+  const auto until = WireClock::now() + target_.patience;
   Buffer all;
   {
     protocol::Writer writer(all);
@@ -170,7 +170,7 @@ Outcome<Buffer> Wire::exchange(Bytes frame) {
   return answer;
 }
 
-Outcome<void> Wire::send(Bytes bytes, Deadline until) {
+Outcome<void> Wire::send(protocol::Bytes bytes, Deadline until) {
   while (!bytes.empty()) {
     const ssize_t count = ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (count > 0) {
