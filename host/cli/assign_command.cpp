@@ -173,6 +173,11 @@ class AssignCommand {
         [&](const offline::Call& call, const offline::Effect& effect, std::int64_t elapsed_us) {
           report.add(call, effect, elapsed_us);
         });
+    // The smallest input on which a random choice shows can pass one round by chance.
+    constexpr int rounds = 5;
+    for (int round = 1; options_.repeat && round < rounds && !report.failure; ++round) {
+      report.failure = offline::run_trial(subject, groups_, offline::Repeat::yes);
+    }
     return report;
   }
 

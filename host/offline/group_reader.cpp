@@ -147,6 +147,7 @@ class GroupReader {
     for (const auto& [name, value] : in.entries()) {
       topics_.spend(1, in);
       if (name.empty()) in.fail("a " + topic_word() + " needs a name");
+      if (name.size() > max_name_bytes) in.fail("a name has at most 32767 bytes");
       const Topic& topic = group_.topics[name] = read_topic(value);
       if (topic.id && !ids.insert(*topic.id).second) value.fail("another topic has the same id");
     }

@@ -70,7 +70,8 @@ class SyntaxCheck final : public nlohmann::json_sax<nlohmann::json> {
 nlohmann::json parse_json(std::string_view text) {
   // The parser would take a zero byte for the end of the input.
   if (text.contains('\0')) throw InputError("the file is binary or UTF-16; save it as UTF-8");
-  if (text.find_first_not_of(" \t\r\n") == text.npos) throw InputError("the file is empty");
+  if (text.find_first_not_of(" \t\r\n") == std::string_view::npos)
+    throw InputError("the file is empty");
   SyntaxCheck check;
   nlohmann::json::sax_parse(text, &check, nlohmann::json::input_format_t::json, /*strict=*/true,
                             /*ignore_comments=*/true);

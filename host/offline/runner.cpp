@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 
 namespace muster::host::offline {
 namespace {
@@ -23,17 +24,36 @@ const muster_log_v1 standard_error_log{sizeof(muster_log_v1), nullptr,
 
 }  // namespace
 
-// The probe's services, but with a log and with the topics of the group that is being assigned.
+// The probe's services, but with a log, a temporary data folder, and the topics of the group that
+// is being assigned.
 class Runner::Services {
  public:
   explicit Services(bool shows_log) : shows_log_(shows_log), host_(probe_host()) {
+    std::error_code ignored;
+    folder_ = std::filesystem::temp_directory_path(ignored) / "muster-assignor-XXXXXX";
+    if (::mkdtemp(folder_.data()) == nullptr) folder_.clear();
+    node_ = *static_cast<const muster_node_v1*>(
+        host_.get_service(host_.self, to_abi(std::string_view(MUSTER_SERVICE_NODE))));
+    node_.self = &folder_;
+    node_.data_folder = [](void* self, const muster_bytes_sink* out) -> muster_code {
+      const auto& folder = *static_cast<const std::string*>(self);
+      if (folder.empty()) return MUSTER_UNAVAILABLE;
+      out->bytes(out->self, {reinterpret_cast<const std::uint8_t*>(folder.data()), folder.size()});
+      return MUSTER_OK;
+    };
     host_.self = this;
     host_.get_service = [](void* self, muster_str id) -> const void* {
       const auto& own = *static_cast<const Services*>(self);
       if (from_abi(id) == MUSTER_SERVICE_METADATA) return own.metadata_.service();
+      if (from_abi(id) == MUSTER_SERVICE_NODE) return &own.node_;
       if (from_abi(id) == MUSTER_SERVICE_LOG && own.shows_log_) return &standard_error_log;
       return probe_host().get_service(probe_host().self, id);
     };
+  }
+
+  ~Services() {
+    std::error_code ignored;
+    std::filesystem::remove_all(folder_, ignored);
   }
 
   [[nodiscard]] const muster_host& host() const { return host_; }
@@ -58,6 +78,8 @@ class Runner::Services {
  private:
   bool shows_log_;
   muster_host host_;
+  muster_node_v1 node_{};
+  std::string folder_;  // empty if it could not be made
   Metadata metadata_;
 };
 
@@ -123,7 +145,8 @@ std::expected<void, std::string> Runner::prepare(const std::string& group_id) {
 
 std::expected<void, std::string> Runner::validate_options(const std::string& group_id) {
   if (assignor_validator(subject_.exported->table) == nullptr) return {};
-  if (auto ready = prepare(group_id); !ready) return ready;
+  // The first run reports a failure of `create`.
+  if (!prepare(group_id)) return {};
   for (const std::string_view group : {std::string_view(), std::string_view(group_id)}) {
     ErrorText error;
     const muster_code code =
