@@ -1,0 +1,99 @@
+// A consumer assignor with the flaw that its option `flaw` names, and without one by default.
+#include "fixture.h"
+
+#include <muster/sdk/instance.hpp>
+
+#include <unistd.h>
+
+#include <cstdlib>
+#include <random>
+#include <set>
+
+namespace {
+
+namespace sdk = muster::sdk;
+
+constexpr muster_option declared[] = {sdk::string_option("flaw").per_group().by_default("none")};
+
+struct Flawed {
+  Flawed(const sdk::Host& services, const sdk::Options& options)
+      : host(services), flaw(options, "flaw") {}
+
+  sdk::Host host;
+  sdk::StringOption flaw;
+  std::set<std::string> groups;
+  std::uint32_t per_process = std::random_device()();
+};
+
+bool has_unknown_load(const muster_partition_assignor_view& view) {
+  for (std::uint32_t p = 0; p < view.topic_first[view.topic_count]; ++p) {
+    if (view.loads[p].end_offset > 0 && view.loads[p].committed_offset < 0) return true;
+  }
+  return false;
+}
+
+bool has_former_subscriber(const muster_partition_assignor_view& view) {
+  for (std::uint32_t t = 0; t < view.topic_count; ++t) {
+    const std::uint32_t owner = view.current_owner[view.topic_first[t]];
+    if (owner != MUSTER_NONE && fixture_subscribes(&view, owner, t) == 0) return true;
+  }
+  return false;
+}
+
+bool lacks_metadata(const Flawed& own, const muster_partition_assignor_view& view) {
+  const auto metadata = own.host.metadata();
+  for (std::uint32_t t = 0; t < view.topic_count; ++t) {
+    const auto topic = (*metadata).by_name(sdk::to_view(view.topic_names[t]));
+    if (!topic || topic->partition_count() != view.topic_first[t + 1] - view.topic_first[t]) {
+      return true;
+    }
+  }
+  return false;
+}
+
+bool crashes(std::string_view flaw, const Flawed& own, const muster_partition_assignor_view& view) {
+  const std::uint32_t partitions = view.topic_first[view.topic_count];
+  if (flaw == "no-topics") return view.topic_count == 0;
+  if (flaw == "idle-members") return partitions > 1 && view.member_count > partitions;
+  if (flaw == "no-rack") return view.rack_count > 0 && view.member_racks[0] == MUSTER_NONE;
+  if (flaw == "static") return view.instance_rank[0] != 0;
+  if (flaw == "unknown-load") return has_unknown_load(view);
+  if (flaw == "former-subscriber") return has_former_subscriber(view);
+  if (flaw == "second-group") return own.groups.size() > 1;
+  if (flaw == "large") return partitions > 1000;
+  return flaw == "metadata" && lacks_metadata(own, view);
+}
+
+muster_code assign(void* self, const muster_partition_assignor_view* view,
+                   const muster_partition_sink* out, const muster_error_sink* /*error*/) {
+  Flawed& own = sdk::Instance<Flawed>::of(self);
+  const std::string flaw(own.flaw(sdk::to_view(view->group_id)));
+  own.groups.emplace(sdk::to_view(view->group_id));
+  if (flaw == "logs") own.host.info("assigning");
+  if (flaw == "exit") std::_Exit(0);
+  if (crashes(flaw, own, *view)) std::_Exit(70);
+  while (flaw == "hang" && view->member_count > 2) ::pause();
+  const std::uint32_t shift = flaw == "random"        ? std::random_device()()
+                              : flaw == "per-process" ? own.per_process
+                              : flaw == "call-order" ? static_cast<std::uint32_t>(own.groups.size())
+                                                     : 0;
+  std::mt19937 engine(shift);
+  for (std::uint32_t t = 0; t < view->topic_count; ++t) {
+    for (std::uint32_t p = view->topic_first[t]; p < view->topic_first[t + 1]; ++p) {
+      const std::uint32_t from = shift == 0 ? p : static_cast<std::uint32_t>(engine());
+      const std::uint32_t member = fixture_subscriber(view, t, from % view->member_count);
+      out->assign(out->self, p, 1, &member);
+    }
+  }
+  return MUSTER_OK;
+}
+
+const muster_partition_assignor_v1 table{
+    sizeof table, sdk::create_instance<Flawed>, sdk::destroy_instance<Flawed>,
+    assign,       MUSTER_ASSIGNOR_WANTS_LOADS,  nullptr};
+const muster_export exports[] = {{MUSTER_IFACE_PARTITION_ASSIGNOR, FIXTURE_NAME, &table, declared,
+                                  std::size(declared), nullptr, 0}};
+
+}  // namespace
+
+FIXTURE_ENTRY(exports)
