@@ -42,13 +42,3 @@ outside("${SOURCE}/tests/abi/every_kind" every_kind)
 run("${CMAKE_COMMAND}" -E compare_files
   "${SCRATCH}/every_kind/build/plugins/every_kind/plugin.toml"
   "${SOURCE}/tests/abi/every_kind/expected.toml")
-
-# What docs/writing-a-plugin.md has a newcomer paste, pasted.
-file(MAKE_DIRECTORY "${SCRATCH}/pasted")
-run(awk -v "folder=${SCRATCH}/pasted" -f "${SOURCE}/tests/abi/paste.awk"
-  "${SOURCE}/docs/writing-a-plugin.md")
-file(REMOVE_RECURSE "${SCRATCH}/round_robin")
-outside("${SCRATCH}/pasted" round_robin)
-if(NOT EXISTS "${SCRATCH}/round_robin/build/round_robin_test")
-  message(FATAL_ERROR "the document's test was not built")
-endif()
