@@ -1,0 +1,14 @@
+# The packages of `./dev package`, unpacked outside the checkout.
+muster_tests_of(muster)
+set(packages "${CMAKE_CURRENT_BINARY_DIR}/packages")
+add_test(NAME packaging.build COMMAND "${CMAKE_CPACK_COMMAND}" --config "${CMAKE_BINARY_DIR}/CPackConfig.cmake" -B "${packages}")
+set_tests_properties(packaging.build PROPERTIES LABELS "full;sdk" FIXTURES_SETUP packages TIMEOUT 600)
+foreach(format deb tarball)
+  add_test(NAME packaging.${format} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/unpacked.sh" "${packages}" ${format})
+  set_tests_properties(packaging.${format} PROPERTIES
+    LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 900 SKIP_RETURN_CODE 77)
+endforeach()
+
+add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/packaging/muster.toml"
+  --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")
+set_tests_properties(packaging.service_config PROPERTIES LABELS unit)
