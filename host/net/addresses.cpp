@@ -100,6 +100,7 @@ std::expected<std::string, std::string> resolve_host(const std::string& host) {
 
 std::string port_conflict(const HostConfig& config) {
   std::vector<std::pair<std::string, Address>> all;
+  all.reserve(config.listeners.size() + 1);
   for (const ListenerConfig& listener : config.listeners) {
     all.emplace_back("listener '" + listener.name + "'", listener.bind);
   }
