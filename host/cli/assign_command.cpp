@@ -32,9 +32,8 @@ Outcome<std::string> read_input_file(const std::string& path) {
   if (file == nullptr) return unreadable();
   std::string text;
   std::array<char, 65536> block{};
-  for (std::size_t size = block.size();
-       size == block.size() && text.size() <= offline::max_file_bytes;) {
-    size = std::fread(block.data(), 1, block.size(), file);
+  while (std::feof(file) == 0 && text.size() <= offline::max_file_bytes) {
+    const std::size_t size = std::fread(block.data(), 1, block.size(), file);
     if (std::ferror(file) != 0) return unreadable();
     text.append(block.data(), size);
   }

@@ -29,10 +29,10 @@ std::string run_text(const AssignReport::Run& run) {
 class GroupTables {
  public:
   GroupTables(std::span<const AssignReport> reports, std::size_t index)
-      : reports_(reports), index_(index) {
+      : reports_(reports), index_(index), longest_(&reports[0].groups[index]) {
     for (const AssignReport& report : reports) {
       const AssignReport::Group& group = report.groups[index];
-      if (longest_ == nullptr || group.runs.size() > longest_->runs.size()) longest_ = &group;
+      if (group.runs.size() > longest_->runs.size()) longest_ = &group;
     }
   }
 
@@ -108,7 +108,7 @@ class GroupTables {
 
   std::span<const AssignReport> reports_;
   std::size_t index_;
-  const AssignReport::Group* longest_ = nullptr;
+  const AssignReport::Group* longest_;  // the one with the most runs
 };
 
 AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks) {
