@@ -6,11 +6,11 @@
 #include <muster/protocol/record_batch.hpp>
 
 #include <fcntl.h>
-#include <signal.h>
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <map>
 #include <set>
 #include <sstream>

@@ -157,7 +157,7 @@ TEST_F(RegisterGroup, WrongRegistrationsAreRefusedAndStoreNothing) {
 
 TEST_F(RegisterGroup, TruncatedRequestsGetInvalidRequest) {
   rig.open();
-  const auto each_prefix = [&]<class Response>(Response, std::int16_t key, Buffer body) {
+  const auto each_prefix = [&]<class Response>(const Response&, std::int16_t key, Buffer body) {
     while (!body.empty()) {
       body.pop_back();
       const Buffer response = rig.send(rig.spec(key, body)).value();
