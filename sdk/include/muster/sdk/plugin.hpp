@@ -61,9 +61,9 @@ constexpr muster_export make_export(const char* interface_id, const char* name, 
 #define MUSTER_PLUGIN_ABI_MINOR 1
 #endif
 
-// For builds without muster_add_plugin. NOASSERTION is SPDX for "not stated".
+// NOASSERTION is SPDX for "not stated". As a constant, it yields to a macro that is defined later.
 #ifndef MUSTER_PLUGIN_LICENSE
-#define MUSTER_PLUGIN_LICENSE "NOASSERTION"
+constexpr const char* MUSTER_PLUGIN_LICENSE = "NOASSERTION";
 #endif
 
 // Constant-initialised: the entry must be pure.
