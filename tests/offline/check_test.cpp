@@ -182,10 +182,12 @@ const std::vector<Flaw> one_of_each_check{
     {"assign_to_non_subscriber", "validity", "does not subscribe", 2, 1},
     {"shares_not_assignable", "validity", "is not assignable", 1, 1},
     {"tasks_to_who_cannot_run", "validity", "cannot run it", 2, 1},
-    {"flaw=random", "determinism", "in the same instance", 4, 40}};
+    {"flaw=every-call", "determinism", "in the same instance", 4, 40}};
 INSTANTIATE_TEST_SUITE_P(PluginCheck, Flaws, ::testing::ValuesIn(one_of_each_check), name_of);
 
 const std::vector<Flaw> further_flaws{
+    // Chance decides whether the same instance or another one is the first to differ.
+    {"flaw=random", "determinism", "the same input, repeated in ", 4, 40},
     {"create_fails", "completion", "the moon is not full", 1, 0},
     {"assign_fails", "completion", "no assignment today", 1, 0},
     {"assign_throws", "completion", "thrown by assign", 1, 0},

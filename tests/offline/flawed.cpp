@@ -22,6 +22,7 @@ struct Flawed {
   sdk::Host host;
   sdk::StringOption flaw;
   std::set<std::string> groups;
+  std::uint32_t calls = 0;
   std::uint32_t per_process = std::random_device()();
 };
 
@@ -74,6 +75,7 @@ muster_code assign(void* self, const muster_partition_assignor_view* view,
   if (crashes(flaw, own, *view)) std::_Exit(70);
   while (flaw == "hang" && view->member_count > 2) ::pause();
   const std::uint32_t shift = flaw == "random"        ? std::random_device()()
+                              : flaw == "every-call"  ? ++own.calls
                               : flaw == "per-process" ? own.per_process
                               : flaw == "call-order" ? static_cast<std::uint32_t>(own.groups.size())
                                                      : 0;
