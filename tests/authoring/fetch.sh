@@ -36,5 +36,7 @@ project whole ""
 project part "SOURCE_SUBDIR sdk"
 
 # The C++ macros have the same default without muster_add_plugin.
-echo '#include <muster/sdk/plugin.hpp>' | c++ -std=c++20 -I "$checkout/sdk/include" -dM -E -x c++ - >macros
-has_text macros '#define MUSTER_PLUGIN_LICENSE "NOASSERTION"'
+c++ -std=c++20 -I "$checkout/sdk/include" -fsyntax-only -x c++ - <<'END'
+#include <muster/sdk/plugin.hpp>
+static_assert(std::string_view(MUSTER_PLUGIN_LICENSE) == "NOASSERTION");
+END
