@@ -22,7 +22,6 @@ TITLES = {
     "org.muster.classic-group": "Classic groups",
     "org.muster.streams-group": "Streams groups",
     "org.muster.share-group": "Share groups",
-    "org.muster.register-group": "Register groups",
     "org.muster.offsets": "Offsets",
     "org.muster.assignor.": "Assignors",
     "org.muster.store.": "Stores",
