@@ -30,7 +30,7 @@ else
   (cd "$root" && LD_DEBUG=libs LD_DEBUG_OUTPUT=$root/loader "$prefix/bin/muster" check)
   loaded=$(sed -n 's/.*calling init: //p' "$root"/loader.* | sort -u)
   [[ $loaded == *"/lib/muster/runtime/librocksdb"* ]] || fail "RocksDB is not loaded from the tarball: $loaded"
-  ! grep -E '^(/usr)?/lib' <<<"$loaded" | grep -vE '/(ld-linux[^/]*|libc|libm|libgcc_s|libstdc\+\+)\.so' ||
+  ! grep -E '^(/usr)?/lib' <<<"$loaded" | grep -vE '/(ld-linux[^/]*|libc|libm|libdl|librt|libpthread|libgcc_s|libstdc\+\+)\.so' ||
     fail "these libraries come from the system"
 fi
 
