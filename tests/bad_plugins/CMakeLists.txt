@@ -16,7 +16,8 @@ foreach(source IN LISTS sources)
     CXX_VISIBILITY_PRESET hidden)
   target_compile_definitions(${target} PRIVATE FIXTURE_NAME="${name}")
   # Designated initialisers leave the rest NULL on purpose.
-  target_compile_options(${target} PRIVATE -Wno-missing-field-initializers)
+  # Clang lets the last flag win, and a source's flags follow those of muster_warnings.
+  set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -Wno-missing-field-initializers)
   target_link_libraries(${target} PRIVATE muster::sdk muster_warnings)
   add_dependencies(bad_plugins ${target})
 
