@@ -257,17 +257,25 @@ TEST_F(Misbehaving, AStartMayTakeLongerThanTheDeadline) {
 }
 
 TEST_F(Misbehaving, ServicesWorkOnEveryThreadAndFollowChanges) {
+  // The line of the plugin's own thread can overtake the one that the run starts with.
+  const auto report_of = [&](const std::string& group) {
+    services.log_lines.clear();
+    EXPECT_EQ(run(group).error, "");
+    std::string report;
+    for (const auto& [level, line] : services.log_lines) {
+      if (line.starts_with("text=")) report += line;
+    }
+    return report;
+  };
   for (const std::string group : {"services", "thread"}) {
     metadata.put("t", {.partitions = 2, .racks = {{"x"}, {"y", "z"}}});
-    ASSERT_EQ(run(group).error, "");
-    EXPECT_EQ(services.log_lines.back().second,
+    EXPECT_EQ(report_of(group),
               "text=plain list=b long=-7 double=0.500000 bool=1 partitions=2 racks=yz allowed=1 "
               "clock_and_random=1");
     metadata.put("t", {.partitions = 3});
     options.set("bad.text", "new", group);
     services.denied.push_back({3, 3, group});
-    ASSERT_EQ(run(group).error, "");
-    EXPECT_THAT(services.log_lines.back().second,
+    EXPECT_THAT(report_of(group),
                 ::testing::MatchesRegex("text=new .* partitions=3 racks= allowed=0 .*"));
   }
 }
