@@ -21,7 +21,7 @@ constexpr std::string_view group_resource = "32/";
 constexpr std::string_view topic_resource = "2/";
 
 // What internal calls carry. Kafka lets only this client id write to internal topics.
-constexpr std::string_view host_principal = "User:muster";
+constexpr std::string_view host_principal = MUSTER_HOST_PRINCIPAL;
 constexpr std::string_view host_client_id = "__admin_client";
 
 muster_request part_request(muster_request whole, const RoutePart& part) {
@@ -350,6 +350,8 @@ void Dispatcher::call(InternalCall call, ReplyTo to) {
   request.client_id = or_host(call.client_id, host_client_id);
   request.client_host = or_host(call.client_host, "/127.0.0.1");
   request.listener = to_abi(std::string_view());
+  request.node = call.node;
+  if (call.to_broker && parts_.broker.table != nullptr) return to_broker(request, std::move(to));
   const ApiEntry* const api = apis_.find(call.api_key);
   if (api == nullptr || call.version < api->claim.min || call.version > api->claim.max) {
     to.deliver({AnswerKind::close, {}, {}});

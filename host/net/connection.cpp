@@ -200,6 +200,7 @@ bool Connection::handle_frame(Bytes frame) {
   request.body = to_abi(Bytes(split->body));
   request.id = shared_->parts.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
   request.connection = identity_.id;
+  request.node = MUSTER_NO_NODE;
   request.principal = to_abi(std::string_view(identity_.principal));
   const auto& client_id = split->header.client_id;
   request.client_id = client_id ? to_abi(*client_id) : muster_str{nullptr, 0};

@@ -105,6 +105,9 @@ class AnswerSink {
  public:
   virtual ~AnswerSink() = default;
   virtual void deliver(std::uint64_t slot, Answer answer) = 0;
+  // Reports the login that the request in `slot` completes, before its answer is delivered.
+  virtual void authenticated(std::uint64_t /*slot*/, std::string_view /*principal*/,
+                             std::int64_t /*lifetime_ms*/) {}
   // Whether it can do with parts that lie in files.
   [[nodiscard]] virtual bool takes_files() const { return false; }
 };

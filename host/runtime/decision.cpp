@@ -116,6 +116,12 @@ void set_effects(muster_decision& table) {
     decision.calls.push_back({port(self).plugin(), token, as_host != 0, api_key, version,
                               decision.keep(from_abi(body))});
   };
+  table.call_broker = [](void* self, std::uint64_t token, std::int32_t node, std::int16_t api_key,
+                         std::int16_t version, muster_bytes body) {
+    Decision& decision = port(self).decision();
+    decision.calls.push_back({port(self).plugin(), token, true, api_key, version,
+                              decision.keep(from_abi(body)), true, node});
+  };
 }
 
 }  // namespace

@@ -55,6 +55,8 @@ class Decision {
     std::int16_t api_key;
     std::int16_t version;
     Piece body;
+    bool to_broker = false;
+    std::int32_t node = MUSTER_NO_NODE;
   };
   enum class Reply : std::uint8_t { nothing, body, shared, none, parked, handed_on };
 

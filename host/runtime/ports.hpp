@@ -60,6 +60,8 @@ struct InternalCall {
   std::string principal;
   std::string client_id;
   std::string client_host;
+  bool to_broker = false;  // straight to its `handle`
+  std::int32_t node = MUSTER_NO_NODE;
 };
 
 class Caller {

@@ -90,6 +90,8 @@ void Shard::start_calls(const muster_request* caller) {
     Call call{wanted.plugin, wanted.token, {}};
     call.request.api_key = wanted.api_key;
     call.request.version = wanted.version;
+    call.request.to_broker = wanted.to_broker;
+    call.request.node = wanted.node;
     call.request.body.assign(body.begin(), body.end());
     if (!wanted.as_host && caller != nullptr) {
       call.request.principal = from_abi(caller->principal);

@@ -4,6 +4,7 @@
 
 #include "group_protocol.h"
 #include "host.h"
+#include "storage.h"
 
 #ifdef __cplusplus
 extern "C" {
@@ -33,6 +34,10 @@ typedef struct muster_answer {
   /* As parts; what lies in files reaches the socket without a copy. */
   void (*pieces)(void* self, const muster_piece* pieces, uint32_t count, muster_release release,
                  void* owner);
+  /* Since ABI 0.4. Reports that this SaslAuthenticate request completes a login. Call it before one
+   * of the calls above; it does not end the object. `principal` ("User:alice") is copied. The
+   * session ends after `lifetime_ms`, or never if that is 0. */
+  void (*authenticated)(void* self, muster_str principal, int64_t lifetime_ms);
 } muster_answer;
 
 /* What changed, [any] but one call at a time, copied; good until destroy. topics[i] is the
@@ -45,6 +50,9 @@ typedef struct muster_metadata_events {
   void (*changed)(void* self, const muster_topic* const* topics, const muster_topic_change* changes,
                   uint32_t count);
 } muster_metadata_events;
+
+/* muster_broker_v1.flags. The broker relays to a Kafka cluster: see docs/abi-reference.md. */
+#define MUSTER_BROKER_RELAYS 1u
 
 typedef struct muster_broker_v1 {
   uint32_t struct_size;
@@ -71,6 +79,26 @@ typedef struct muster_broker_v1 {
   muster_code (*watch)(void* self, const muster_metadata_events* events);
   /* [pure] as ApiVersions v5 checks it; asked once, before watch */
   muster_code (*cluster_id)(void* self, const muster_bytes_sink* out);
+
+  /* Since ABI 0.4. Every callback below may be NULL. */
+  uint64_t flags;
+  /* [any] Returns the upstream node that coordinates `group`, or MUSTER_NO_NODE if it is unknown.
+   */
+  int32_t (*coordinator)(void* self, muster_str group);
+  /* [any] Decides for muster_authorize_v1.allowed: 1 allows, and anything else denies. The host
+   * does not ask about MUSTER_HOST_PRINCIPAL. If NULL, everything is allowed. */
+  int32_t (*allowed)(void* self, muster_str principal, muster_str client_host, int32_t operation,
+                     int32_t resource_type, muster_str resource);
+  /* [any] Returns 0 while `allowed` has no current ACLs. Clients' requests for group protocols then
+   * get a retriable error, because a denial is fatal to a client. */
+  int32_t (*acls_ready)(void* self);
+  /* [control] Reads certificates and secrets from their files again, while `handle` may run. After
+   * a failure the previous ones must stay in use. */
+  muster_code (*reload)(void* self, const muster_error_sink* error);
+  /* [control] For `muster check`; no instance exists. Tries what the broker depends on and changes
+   * nothing. A finding of kind MUSTER_FINDING_NOTE is a warning, and any other fails the check. */
+  muster_code (*check)(const muster_host* host, const muster_options* options,
+                       const muster_finding_sink* out, const muster_error_sink* error);
 } muster_broker_v1;
 
 #ifdef __cplusplus

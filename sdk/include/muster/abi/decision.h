@@ -53,8 +53,12 @@ typedef struct muster_decision {
                muster_bytes body);
   /* In decide, as an answer: the API's creator decides this request instead, as if the owner of the
    * id did not claim the API (request.owner names it). What else this decision holds is dropped.
-   * Since ABI 0.3 the creator may call it for a group that it owns: see docs/plugin-abi.md. */
+   * Since ABI 0.3 the creator may call it for a group that it owns: see docs/abi-reference.md. */
   void (*hand_on)(void* self);
+  /* Since ABI 0.4. Like `call` in the host's name, but the request goes straight to the broker's
+   * `handle`, even if a group protocol serves that API. `node` becomes muster_request.node. */
+  void (*call_broker)(void* self, uint64_t token, int32_t node, int16_t api_key, int16_t version,
+                      muster_bytes body);
 } muster_decision;
 
 #ifdef __cplusplus

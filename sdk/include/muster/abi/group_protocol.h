@@ -1,5 +1,5 @@
 /* muster.group-protocol/1: the state machine of one group type. What each slot means in full:
- * docs/plugin-abi.md.
+ * docs/abi-reference.md.
  *
  * decide reads, replay writes. Every slot that gets a muster_decision only reads the plugin's state
  * and fills the decision; memory changes in `replay`, by records (stored) and notes (not stored),
@@ -180,7 +180,7 @@ typedef struct muster_reply {
 
 /* Slots marked (optional) may be NULL; all others are required. `self` is what create returned,
  * `shard` what shard_open returned; NULL from either is a failure. What failing means slot by slot:
- * docs/plugin-abi.md. */
+ * docs/abi-reference.md. */
 typedef struct muster_group_protocol_v1 {
   uint32_t struct_size;
   const muster_api_claim* apis;

@@ -121,6 +121,8 @@ typedef struct muster_metadata_v1 {
 
 /* Who this process is. */
 #define MUSTER_SERVICE_NODE "muster.node/1"
+#define MUSTER_LISTENER_TLS 1u
+#define MUSTER_LISTENER_SASL 2u
 typedef struct muster_node_v1 {
   uint32_t struct_size;
   void* self;
@@ -136,6 +138,19 @@ typedef struct muster_node_v1 {
   /* [any] The folder that is the asking plugin's alone, as an absolute path; it is there.
    * MUSTER_UNAVAILABLE where the host keeps nothing or cannot; then it says itself why. */
   muster_code (*data_folder)(void* self, const muster_bytes_sink* out);
+
+  /* Since ABI 0.4. */
+  /* [any] The address at which clients of `listener` reach the upstream node `node`. The first call
+   * binds its port. MUSTER_UNAVAILABLE if the node has no port, for which the host logs the cause,
+   * and before the broker's `watch`. It works during the broker's `check`. */
+  muster_code (*node_address)(void* self, muster_str listener, int32_t node,
+                              const muster_bytes_sink* host, int32_t* port);
+  /* [any] The broker's `coordinator`, or MUSTER_NO_NODE (-1) if it has none. */
+  int32_t (*coordinator)(void* self, muster_str group);
+  /* [pure] Writes the name and the MUSTER_LISTENER_ flags of the listener at `index`. Returns
+   * MUSTER_UNAVAILABLE after the last one. */
+  muster_code (*listener)(void* self, uint32_t index, const muster_bytes_sink* name,
+                          uint32_t* flags);
 } muster_node_v1;
 
 #ifdef __cplusplus

@@ -31,6 +31,12 @@ typedef struct muster_type_claim {
   int16_t first, last;
 } muster_type_claim;
 
+#define MUSTER_NO_NODE (-1)
+
+/* The principal of the host's own calls and of its local socket. It has every right, and no login
+ * yields it. */
+#define MUSTER_HOST_PRINCIPAL "Muster:host"
+
 /* A request, or one part of it. The host's; everything lives until the slot returns, also where the
  * answer comes later. */
 typedef struct muster_request {
@@ -44,6 +50,9 @@ typedef struct muster_request {
   muster_str principal, client_id, client_host, listener;
   muster_str key;   /* decide and handle: what route named for this part */
   muster_str owner; /* decide: the foreign owner of the group id, or empty */
+  /* Since ABI 0.4. The upstream node whose port the client connected to, or that `call_broker`
+   * named. Otherwise MUSTER_NO_NODE. */
+  int32_t node;
 } muster_request;
 
 /* Says where a request goes. Call `key`, or `every_shard`, or `part`/`shard` once a part; parts

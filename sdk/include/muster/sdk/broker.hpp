@@ -5,6 +5,13 @@
 //   void watch(const MetadataEvents&);                         // [control]
 //   void cluster_id(BytesSink&) const;                         // [pure]
 // and, where an API is routed: route, join, refuse as a group protocol's, const. [pure]
+// It may also have
+//   static constexpr std::uint64_t broker_flags;
+//   std::int32_t upstream_coordinator(std::string_view group) const;                  // [any]
+//   bool acls_allow(const Principal&, Operation, Resource, std::string_view) const;   // [any]
+//   bool acls_ready() const;                                                          // [any]
+//   void reload_secrets();                                                            // [control]
+//   static void check_setup(const Host&, const Options&, const Findings&);            // [control]
 #pragma once
 
 #include <muster/abi/broker.h>
@@ -17,6 +24,7 @@
 #include <muster/sdk/bodies.hpp>
 #include <muster/sdk/instance.hpp>
 #include <muster/sdk/request.hpp>
+#include <muster/sdk/storage.hpp>
 #include <muster/sdk/types.hpp>
 
 namespace muster::sdk {
@@ -69,6 +77,10 @@ class Answer {
     const auto send = offered(table_, &muster_answer::parts);
     const auto* table = std::exchange(table_, nullptr);
     send(table->self, &part, 1, &Owning<Held>::release, owner.release());
+  }
+  // Reports a completed login. Call it before responding. A lifetime of 0 is unlimited.
+  void authenticated(std::string_view principal, std::int64_t lifetime_ms) {
+    offered(table_, &muster_answer::authenticated)(table_->self, to_str(principal), lifetime_ms);
   }
   void none() {
     const auto send = offered(table_, &muster_answer::none);
@@ -126,6 +138,36 @@ struct BrokerSlots {
       return std::as_const(Self::of(self)).cluster_id(sink);
     });
   }
+  static std::int32_t coordinator(void* self, muster_str group) noexcept {
+    return guarded(
+        Self::complaint(self, "coordinator"),
+        [&]() -> std::int32_t {
+          return std::as_const(Self::of(self)).upstream_coordinator(to_view(group));
+        },
+        [](muster_code) -> std::int32_t { return MUSTER_NO_NODE; });
+  }
+  // A failure denies.
+  static std::int32_t allowed(void* self, muster_str principal, muster_str client_host,
+                              std::int32_t operation, std::int32_t resource_type,
+                              muster_str resource) noexcept {
+    return guarded(
+        Self::complaint(self, "allowed"),
+        [&]() -> std::int32_t {
+          const Broker& broker = Self::of(self);
+          return broker.acls_allow({to_view(principal), to_view(client_host)}, Operation{operation},
+                                   Resource{resource_type}, to_view(resource));
+        },
+        [](muster_code) -> std::int32_t { return 0; });
+  }
+  static std::int32_t acls_ready(void* self) noexcept {
+    return guarded(
+        Self::complaint(self, "acls_ready"),
+        [&]() -> std::int32_t { return std::as_const(Self::of(self)).acls_ready(); },
+        [](muster_code) -> std::int32_t { return 0; });
+  }
+  static muster_code reload(void* self, const muster_error_sink* error) noexcept {
+    return guarded_code(Complaint{error}, [&] { Self::of(self).reload_secrets(); });
+  }
 };
 
 namespace detail {
@@ -146,6 +188,16 @@ constexpr muster_broker_v1 make_broker_table() {
   table.gone = &Slots::gone;
   table.watch = &Slots::watch;
   table.cluster_id = &Slots::cluster_id;
+  if constexpr (requires { Broker::broker_flags; }) table.flags = Broker::broker_flags;
+  if constexpr (requires { &Broker::upstream_coordinator; }) {
+    table.coordinator = &Slots::coordinator;
+  }
+  if constexpr (requires { &Broker::acls_allow; }) table.allowed = &Slots::allowed;
+  if constexpr (requires { &Broker::acls_ready; }) table.acls_ready = &Slots::acls_ready;
+  if constexpr (requires { &Broker::reload_secrets; }) table.reload = &Slots::reload;
+  if constexpr (requires { &Broker::check_setup; }) {
+    table.check = &storage_command<&Broker::check_setup>;
+  }
   return table;
 }
 

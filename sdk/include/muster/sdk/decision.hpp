@@ -87,6 +87,11 @@ class Decision {
     emit<&muster_decision::call>(call.token, call.as_host ? 1 : 0, call.api_key, call.version,
                                  to_bytes(call.body));
   }
+  // Sends the request straight to the broker, always in the host's name.
+  void call_broker(const Call& call, std::int32_t node = MUSTER_NO_NODE) {
+    emit<&muster_decision::call_broker>(call.token, node, call.api_key, call.version,
+                                        to_bytes(call.body));
+  }
 
   const muster_decision* table() const { return table_; }
 

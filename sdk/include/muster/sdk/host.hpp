@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <muster/sdk/metadata.hpp>
 #include <muster/sdk/metric.hpp>
@@ -43,6 +44,12 @@ struct Principal {
 struct Endpoint {
   std::string host;
   std::int32_t port = 0;
+};
+
+struct Listener {
+  std::string name;
+  bool tls = false;
+  bool sasl = false;
 };
 
 struct ShardOwner {
@@ -134,6 +141,14 @@ class Host {
 
   std::int32_t node_id() const { return offered(node_, &muster_node_v1::node_id)(node_->self); }
   Endpoint advertised(std::string_view listener = {}) const;
+  // Where clients of `listener` reach an upstream node, or nothing if that node has no port.
+  std::optional<Endpoint> node_address(std::string_view listener, std::int32_t node) const;
+  // The upstream node that coordinates `group`, or -1.
+  std::int32_t coordinator(std::string_view group) const {
+    return offered(node_, &muster_node_v1::coordinator)(node_->self, to_str(group));
+  }
+  // Empty on a host before ABI 0.4.
+  std::vector<Listener> listeners() const;
   ShardOwner owner(std::string_view space, std::uint32_t shard) const;
   // This plugin's own folder, an absolute path; it is there. A plugin that keeps nothing does not
   // ask, because asking makes it.
@@ -218,6 +233,28 @@ inline Endpoint Host::advertised(std::string_view listener) const {
   require_ok(ask(node_->self, to_str(listener), name.sink(), &out.port), "no such listener");
   out.host = name.take();
   return out;
+}
+
+inline std::optional<Endpoint> Host::node_address(std::string_view listener,
+                                                  std::int32_t node) const {
+  detail::Collected name;
+  Endpoint out;
+  const auto ask = offered(node_, &muster_node_v1::node_address);
+  if (ask(node_->self, to_str(listener), node, name.sink(), &out.port) != MUSTER_OK) return {};
+  out.host = name.take();
+  return out;
+}
+
+inline std::vector<Listener> Host::listeners() const {
+  std::vector<Listener> all;
+  if (node_ == nullptr || member_or(*node_, &muster_node_v1::listener) == nullptr) return all;
+  for (std::uint32_t index = 0;; ++index) {
+    detail::Collected name;
+    std::uint32_t flags = 0;
+    if (node_->listener(node_->self, index, name.sink(), &flags) != MUSTER_OK) return all;
+    all.push_back(
+        {name.take(), (flags & MUSTER_LISTENER_TLS) != 0, (flags & MUSTER_LISTENER_SASL) != 0});
+  }
 }
 
 inline ShardOwner Host::owner(std::string_view space, std::uint32_t shard) const {

@@ -29,6 +29,12 @@ class Request {
   std::string_view listener() const { return to_view(table_->listener); }
   std::string_view key() const { return to_view(member_or(*table_, &muster_request::key)); }
   std::string_view owner() const { return to_view(member_or(*table_, &muster_request::owner)); }
+  // The upstream node whose port the client connected to, or MUSTER_NO_NODE.
+  std::int32_t node() const {
+    return covers(*table_, &muster_request::node) ? table_->node : MUSTER_NO_NODE;
+  }
+  // Whether the host itself or a user of its local socket sent the request.
+  bool from_host() const { return principal() == MUSTER_HOST_PRINCIPAL; }
   const muster_request* table() const { return table_; }
 
  private:
