@@ -1,0 +1,54 @@
+// The upstream cluster as the relay and the copy of the ACLs see it.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string_view>
+
+#include <client/cluster_call.hpp>
+
+namespace muster::client {
+class TlsContext;
+}
+
+namespace muster::gateway {
+
+// Any thread may call any function, and only `call_and_wait` blocks. Callbacks run one at a time
+// on the service thread and must not block. That thread stops before the relay and the copy of the
+// ACLs are destroyed, and callbacks that have not run by then are dropped.
+class Upstream {
+ public:
+  virtual ~Upstream() = default;
+
+  // Where to connect for `node`. For client::any_node, successive calls rotate over the brokers
+  // that are up, or else over all brokers and the bootstrap servers. Returns null if the node is
+  // unknown or its name has not been resolved yet; otherwise `resolved` is not empty.
+  [[nodiscard]] virtual std::shared_ptr<const client::BrokerAddress> address_of(
+      std::int32_t node) = 0;
+  // Reports that no connection to `address` could be made. Its name is resolved again, any_node
+  // avoids it for a while, and `why` is logged, with a limit on the rate.
+  virtual void connect_failed(const client::BrokerAddress& address, std::string_view why) = 0;
+
+  // The context for clients' connections, or null if the upstream does not use TLS. It never has
+  // Muster's own certificate. Ask for each connection, since a reload replaces it.
+  [[nodiscard]] virtual std::shared_ptr<const client::TlsContext> relay_tls() const = 0;
+  [[nodiscard]] virtual bool uses_sasl() const = 0;
+
+  // Reports a broker's true address from a relayed response. This is cheap if it is known.
+  virtual void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) = 0;
+  // Reports that a relayed request created, grew or deleted topics. Calls are coalesced.
+  virtual void topics_changed() = 0;
+
+  // Calls `node`, or client::any_node, as the service principal. `done` runs once, later.
+  virtual void call(std::int32_t node, client::Call call, client::CallDone done) = 0;
+  // As `call`, for the checks at start and in `muster check`. Never use it on the service thread.
+  [[nodiscard]] virtual client::CallResult call_and_wait(std::int32_t node, client::Call call) = 0;
+  // Runs `task` after each `period`.
+  virtual void every(std::chrono::milliseconds period, std::function<void()> task) = 0;
+  // Runs `task` once, after `delay`.
+  virtual void after(std::chrono::milliseconds delay, std::move_only_function<void()> task) = 0;
+};
+
+}  // namespace muster::gateway
