@@ -50,11 +50,36 @@ struct Address {
   friend bool operator==(const Address&, const Address&) = default;
 };
 
+enum class ClientAuth { none, requested, required };
+
+// The PEM files of a listener that serves TLS.
+struct TlsConfig {
+  std::filesystem::path certificate;
+  std::filesystem::path key;  // empty: it is in the certificate's file
+  std::filesystem::path client_ca;
+  ClientAuth client_auth = ClientAuth::none;
+
+  friend bool operator==(const TlsConfig&, const TlsConfig&) = default;
+};
+
+// Upstream nodes with consecutive ids get consecutive ports.
+struct NodePortRange {
+  std::int32_t first_node = 0;
+  std::int32_t last_node = 0;
+  std::uint16_t first_port = 0;
+
+  friend bool operator==(const NodePortRange&, const NodePortRange&) = default;
+};
+
 struct ListenerConfig {
   std::string name = "PLAINTEXT";
   Address bind{"127.0.0.1", 9092};
   // An empty host means the bind host, port 0 the port that was bound.
   Address advertised;
+  bool uses_tls = false;  // these two are the security protocol
+  bool uses_sasl = false;
+  TlsConfig tls = {};
+  std::vector<NodePortRange> node_ports = {};
 
   friend bool operator==(const ListenerConfig&, const ListenerConfig&) = default;
 };
@@ -70,6 +95,8 @@ struct LimitsConfig : RequestLimits {
   std::uint32_t shard_uncommitted_ms = 5000;
   std::uint32_t max_frame_bytes = 104857600;      // option socket.request.max.bytes
   std::int64_t connections_max_idle_ms = 600000;  // option connections.max.idle.ms; < 0: never
+
+  std::uint32_t login_ms = 30000;  // for the TLS handshake and the SASL login together
 
   std::uint32_t max_connections = INT32_MAX;         // option max.connections
   std::uint32_t max_connections_per_ip = INT32_MAX;  // option max.connections.per.ip
@@ -143,6 +170,8 @@ struct HostConfig {
   std::string source;  // the file, or "(built-in)"
   std::vector<ListenerConfig> listeners{ListenerConfig{}};
   std::optional<Address> admin;  // off if empty
+  TlsConfig admin_tls;           // plain HTTP without a certificate
+  std::filesystem::path admin_token_file;
   std::filesystem::path data_dir = "data";
   std::int32_t node_id = 0;                    // option node.id
   std::uint32_t shard_count = 50;              // option offsets.topic.num.partitions
