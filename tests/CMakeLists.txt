@@ -16,6 +16,15 @@ macro(muster_tests_of)
   endforeach()
 endmacro()
 
+# muster_test_subfolders(): enters every subfolder that has a CMakeLists.txt.
+function(muster_test_subfolders)
+  file(GLOB lists CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt")
+  foreach(list IN LISTS lists)
+    cmake_path(GET list PARENT_PATH folder)
+    add_subdirectory("${folder}")
+  endforeach()
+endfunction()
+
 if(MUSTER_SANITIZE MATCHES thread)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/sanitizers/thread.cmake")
 elseif(MUSTER_SANITIZE)

@@ -1,15 +1,16 @@
 #!/bin/bash
-# Runs a command against a Muster of its own: with-muster.sh [--build DIR] [--config FILE] [--log FILE] [--set NAME=VALUE]... COMMAND ARG...
+# Runs a command against a Muster of its own: with-muster.sh [--build DIR] [--config FILE] [--upstream LIST] [--log FILE] [--set NAME=VALUE]... COMMAND ARG...
 # In ARG, {} stands for the server's HOST:PORT. The server gets any free port and an empty data folder, must outlive
 # the command and end by SIGTERM with 0; its log is shown where something failed. Ends with the command's status.
 # Classic groups have no initial rebalance delay unless --set gives one. --log keeps a copy of the server's log.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
-build=$here/../build/release config=$here/../config/embedded.toml sets=() log_copy=
+build=$here/../build/release config=$here/../config/embedded.toml sets=() log_copy= upstream=()
 while [ $# -gt 0 ]; do
   case $1 in
     --build) build=$2; shift 2 ;;
     --config) config=$2; shift 2 ;;
+    --upstream) upstream=(--upstream "$2"); shift 2 ;;
     --log) log_copy=$2; shift 2 ;;
     --set) sets+=(--set "$2"); shift 2 ;;
     *) break ;;
@@ -20,7 +21,7 @@ done
 work=$(mktemp -d)
 : >"$work/log"
 "$build/bin/muster" serve "$config" --set listener.bind=127.0.0.1:0 --set admin.bind=127.0.0.1:0 \
-  --set "host.data_dir=$work/data" "${sets[@]}" >"$work/log" 2>&1 &
+  --set "host.data_dir=$work/data" "${upstream[@]}" "${sets[@]}" >"$work/log" 2>&1 &
 server=$!
 trap 'kill -9 $server 2>/dev/null; [ -z "$log_copy" ] || cp "$work/log" "$log_copy"; rm -rf "$work"' EXIT
 

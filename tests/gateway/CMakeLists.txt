@@ -1,0 +1,2 @@
+# Muster in front of a Kafka cluster. Each subfolder registers its own tests.
+muster_test_subfolders()
