@@ -42,9 +42,10 @@ class Upstream {
   virtual void topics_changed() = 0;
 
   // Calls `node`, or client::any_node, as the service principal. `done` runs once, later.
-  virtual void call(std::int32_t node, client::Call call, client::CallDone done) = 0;
+  virtual void call(std::int32_t node, client::ClusterCall call, client::CallDone done) = 0;
   // As `call`, for the checks at start and in `muster check`. Never use it on the service thread.
-  [[nodiscard]] virtual client::CallResult call_and_wait(std::int32_t node, client::Call call) = 0;
+  [[nodiscard]] virtual client::CallResult call_and_wait(std::int32_t node,
+                                                         client::ClusterCall call) = 0;
   // Runs `task` after each `period`.
   virtual void every(std::chrono::milliseconds period, std::function<void()> task) = 0;
   // Runs `task` once, after `delay`.
