@@ -12,6 +12,7 @@ struct HostArguments {
   std::vector<std::string> sets;
   std::vector<std::string> plugins;
   std::string data_dir;
+  std::optional<std::string> upstream;
   bool json = false;
   RemoteScope remote;
 
@@ -22,6 +23,7 @@ struct HostArguments {
     out.plugins.assign(plugins.begin(), plugins.end());
     out.environment = muster_variables();
     if (!data_dir.empty()) out.sets.push_back("host.data_dir=" + data_dir);
+    if (upstream) out.sets.push_back("upstream.bootstrap.servers=" + *upstream);
     return out;
   }
 };
@@ -40,6 +42,10 @@ void add_source(CLI::App& command, HostArguments& args) {
       ->option_text("PATH");
   command.add_option("--data-dir", args.data_dir, "Short for --set host.data_dir=FOLDER")
       ->option_text("FOLDER");
+  command
+      .add_option("--upstream", args.upstream,
+                  "Coordinate for this Kafka cluster instead of the embedded broker")
+      ->option_text("HOST:PORT,...");
 }
 
 void add_serve(Grammar& grammar, HostArguments& args, const CliHooks& hooks) {

@@ -56,6 +56,45 @@ bool stands_alone(const TomlNode& root, const std::vector<std::string>& sets) {
   return binds_own("store") && binds_own("broker");
 }
 
+// Puts a plugin in the place of the one with the id `former`, if `bound` names that one.
+bool replace_bound(HostConfig& config, BoundName& bound, std::string_view former,
+                   const PluginDefinition& with) {
+  const std::string name = bound.name.substr(0, bound.name.find('/'));
+  const auto old = std::ranges::find(config.plugins, name, &PluginDefinition::name);
+  if (old == config.plugins.end() || old->id != former) return false;
+  const Origin origin = old->origin;
+  config.plugins.erase(old);
+  auto defined = std::ranges::find(config.plugins, with.id, &PluginDefinition::id);
+  if (defined == config.plugins.end()) {
+    defined = config.plugins.insert(defined, with);
+    defined->origin = origin;
+  }
+  if (defined->name.empty()) defined->name = with.name;
+  defined->named = true;
+  bound.name = defined->name;
+  return true;
+}
+
+// With an upstream, the gateway replaces the embedded broker, and offsets are kept upstream.
+void bind_gateway(HostConfig& config) {
+  constexpr std::string_view option = "upstream.bootstrap.servers";
+  const bool has_upstream = std::ranges::any_of(config.options, [&](const ConfiguredValue& value) {
+    return value.name == option || value.name == variable_of(option);
+  });
+  if (!has_upstream) return;
+  const auto plugin = [](std::string name, std::string id) {
+    return PluginDefinition{std::move(name), std::move(id), {}, true, false, {}};
+  };
+  if (!replace_bound(config, config.bind.broker, "org.muster.broker.embedded",
+                     plugin("gateway", "org.muster.broker.gateway"))) {
+    return;
+  }
+  for (BoundName& group : config.bind.groups) {
+    replace_bound(config, group, "org.muster.offsets",
+                  plugin("upstream-offsets", "org.muster.upstream-offsets"));
+  }
+}
+
 }  // namespace
 
 Layer Origin::layer() const {
@@ -111,6 +150,7 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   }
   reader.read_environment(source.environment);
   reader.read_command_line(source);
+  bind_gateway(config);
   reader.finish();
   if (errors.errors.empty()) return config;
   sort_by_line(errors, config.source);

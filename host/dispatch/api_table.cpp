@@ -1,6 +1,28 @@
 #include "dispatch/api_table.hpp"
 
+#include "dispatch/sasl.hpp"
+
+#include <algorithm>
+#include <span>
+
 namespace muster::host {
+
+bool Broker::relays() const {
+  constexpr std::size_t with_flags = offsetof(muster_broker_v1, flags) + sizeof table->flags;
+  return table != nullptr && table->struct_size >= with_flags &&
+         (table->flags & MUSTER_BROKER_RELAYS) != 0;
+}
+
+bool Broker::authenticates() const {
+  return table != nullptr &&
+         std::ranges::count(std::span(table->apis, table->api_count), Sasl::authenticate_claim.key,
+                            &muster_api_claim::key) != 0;
+}
+
+bool Broker::acls_ready() const {
+  return self == nullptr || !offers(table, &muster_broker_v1::acls_ready) ||
+         table->acls_ready(self) != 0;
+}
 
 ApiEntry& ApiTable::entry(std::int16_t key) {
   ApiEntry& made = entries_[key];
@@ -36,10 +58,26 @@ std::string ApiTable::add_space(Space& space) {
   return {};
 }
 
+// What the host or a group protocol serves stays theirs, except for FindCoordinator.
+void ApiTable::add_relayed(const muster_api_claim& claim) {
+  ApiEntry& made = entry(claim.key);
+  if (made.built_in == BuiltIn::find_coordinator) made.built_in = BuiltIn::none;
+  if (made.built_in == BuiltIn::none && made.protocols == nullptr) made.claim = claim;
+  if (made.protocols == nullptr || made.claim.scope == MUSTER_SCOPE_RESOURCE) made.broker = &claim;
+}
+
 std::string ApiTable::add_broker(const Broker& broker) {
   for (std::uint32_t i = 0; i < broker.table->api_count; ++i) {
     const muster_api_claim& claim = broker.table->apis[i];
+    if (broker.relays()) {
+      add_relayed(claim);
+      continue;
+    }
     ApiEntry& made = entry(claim.key);
+    if (made.built_in == BuiltIn::sasl) {
+      made.broker = &claim;
+      continue;
+    }
     const std::string key = "API key " + std::to_string(claim.key);
     if (made.built_in != BuiltIn::none) {
       return "'" + broker.name + "' claims " + key + ", which the host handles itself";

@@ -17,6 +17,11 @@ struct Broker {
   std::string name;
   const muster_broker_v1* table = nullptr;
   void* self = nullptr;
+
+  [[nodiscard]] bool relays() const;
+  // Whether it claims SaslAuthenticate, and so can serve a SASL listener.
+  [[nodiscard]] bool authenticates() const;
+  [[nodiscard]] bool acls_ready() const;
 };
 
 enum class BuiltIn : std::uint8_t { none, api_versions, find_coordinator, sasl, reload };
@@ -53,6 +58,7 @@ class ApiTable {
 
  private:
   ApiEntry& entry(std::int16_t key);
+  void add_relayed(const muster_api_claim& claim);
 
   std::map<std::int16_t, ApiEntry> entries_;
   std::array<const ApiEntry*, 128> near_{};  // Kafka's keys; private ones are far

@@ -4,6 +4,8 @@
 
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
+#include <muster/protocol/messages/list_groups_request.hpp>
+#include <muster/protocol/messages/txn_offset_commit_request.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -26,7 +28,63 @@ ApiVersionsResponse::ApiVersion range(const muster_api_claim& claim) {
   return {claim.key, claim.min, claim.max};
 }
 
+// The response keeps a view of the feature's name.
+void add_feature(ApiVersionsResponse& response, const FeatureLevel& feature, std::int16_t version) {
+  // Clients before v4 took a minimum of 0 for a broken range.
+  if (version >= 4 || feature.min > 0) {
+    response.supported_features.push_back({feature.name, feature.min, feature.max});
+  }
+  if (feature.level > 0) {
+    response.finalized_features.push_back({feature.name, feature.level, feature.level});
+  }
+}
+
+// Whether a client's request can reach the upstream in the client's version.
+bool reaches_upstream(const ApiEntry& api) {
+  return api.broker != nullptr || api.claim.key == protocol::ListGroupsRequest::api_key ||
+         api.claim.key == protocol::TxnOffsetCommitRequest::api_key;
+}
+
+std::vector<ApiVersionsResponse::ApiVersion> common_ranges(const ApiVersionsResponse& upstream,
+                                                           const ApiTable& apis) {
+  std::vector<ApiVersionsResponse::ApiVersion> ranges;
+  for (const auto& [key, api] : apis.entries()) {
+    if (is_muster_api(key)) continue;
+    ApiVersionsResponse::ApiVersion common = range(api.claim);
+    if (reaches_upstream(api)) {
+      const auto theirs =
+          std::ranges::find(upstream.api_keys, key, &ApiVersionsResponse::ApiVersion::api_key);
+      if (theirs == upstream.api_keys.end()) continue;
+      common.min_version = std::max(common.min_version, theirs->min_version);
+      common.max_version = std::min(common.max_version, theirs->max_version);
+    }
+    if (common.min_version <= common.max_version) ranges.push_back(common);
+  }
+  return ranges;
+}
+
 }  // namespace
+
+void ApiVersions::merge(Bytes upstream, std::int16_t version, const ApiTable& apis,
+                        const ReplyTo& to) const {
+  // An error may be in version 0, whatever the request's version was.
+  if (protocol::Reader(upstream).read_int16() != 0) return to.body(upstream);
+  auto response = protocol::decode<ApiVersionsResponse>(upstream, version);
+  if (!response) return to.deliver({AnswerKind::close, {}, {}});
+  response->api_keys = common_ranges(*response, apis);
+  const std::vector<FeatureLevel> features = features_.all();
+  for (const FeatureLevel& feature : features) {
+    // These describe the upstream's brokers. Raising the second makes transactions abort.
+    if (feature.name == metadata_version || feature.name == "transaction.version") continue;
+    const auto same_name = [&](const auto& other) { return other.name == feature.name; };
+    std::erase_if(response->supported_features, same_name);
+    std::erase_if(response->finalized_features, same_name);
+    add_feature(*response, feature, version);
+  }
+  Buffer body;
+  protocol::encode(*response, version, body);
+  to.body(body);
+}
 
 Error ApiVersions::check(const muster_request& request, bool& readable) const {
   const auto decoded =
@@ -71,15 +129,7 @@ void ApiVersions::answer(const muster_request& request, const ApiTable& apis,
       if (!is_muster_api(key)) response.api_keys.push_back(range(entry.claim));
     }
     response.finalized_features_epoch = features_.epoch();
-    for (const FeatureLevel& feature : features) {
-      // Clients before v4 took a minimum of 0 for a broken range.
-      if (request.version >= 4 || feature.min > 0) {
-        response.supported_features.push_back({feature.name, feature.min, feature.max});
-      }
-      if (feature.level > 0) {
-        response.finalized_features.push_back({feature.name, feature.level, feature.level});
-      }
-    }
+    for (const FeatureLevel& feature : features) add_feature(response, feature, request.version);
   }
   protocol::encode(response, request.version, body);
   to.body(body);

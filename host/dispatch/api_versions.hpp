@@ -19,6 +19,9 @@ class ApiVersions {
 
   // Any version: one that is unknown is answered in version 0, as Kafka does.
   void answer(const muster_request& request, const ApiTable& apis, const ReplyTo& to) const;
+  // With a relaying broker: combines the upstream's response with what the host serves. An error
+  // is passed on unchanged.
+  void merge(Bytes upstream, std::int16_t version, const ApiTable& apis, const ReplyTo& to) const;
 
  private:
   Error check(const muster_request& request, bool& readable) const;

@@ -106,9 +106,9 @@ void fail(const muster_error_sink* error, std::string_view message) {
 }
 
 muster_code route(void* self, const muster_request* request, const muster_route_sink* out) {
-  const Options& options = *static_cast<OwnProtocol*>(self)->service->options;
-  const auto shard_count = static_cast<std::uint32_t>(options.int64(shard_count_option));
-  return route_configs(*request, shard_count, *out);
+  const HostOptionsService& service = *static_cast<OwnProtocol*>(self)->service;
+  const auto shard_count = static_cast<std::uint32_t>(service.options->int64(shard_count_option));
+  return route_configs(*request, {shard_count, service.relays}, *out);
 }
 
 muster_code join(void*, const muster_request* request, const muster_bytes* parts,

@@ -37,9 +37,6 @@ inline constexpr std::int8_t static_broker_source = 4;
 inline constexpr std::int8_t default_source = 5;
 inline constexpr std::int8_t group_source = 8;
 
-// The part key of what no single resource stands behind: refused requests and duplicates.
-inline constexpr std::string_view no_resource_key = "0/";
-
 // One resource's verdict; no error by default.
 struct ResourceError {
   Error error = Error::none;

@@ -44,6 +44,12 @@ bool asks_for_groups(const ListRequest& request, std::int16_t version) {
   return asks_for(request, version, ResourceType::group);
 }
 
+ListRequest without_groups(ListRequest request) {
+  if (request.resource_types.empty()) request.resource_types = types_since_version_1;
+  std::erase(request.resource_types, static_cast<std::int8_t>(ResourceType::group));
+  return request;
+}
+
 ListResponse list_config_resources(ConfigContext& context, const ListRequest& request) {
   ListResponse response;
   const std::int16_t version = context.request->version;

@@ -15,5 +15,7 @@ namespace muster::host {
 // This shard's groups, and, in shard 0, everything that is no group.
 [[nodiscard]] protocol::ListConfigResourcesResponse list_config_resources(
     ConfigContext& context, const protocol::ListConfigResourcesRequest& request);
+[[nodiscard]] protocol::ListConfigResourcesRequest without_groups(
+    protocol::ListConfigResourcesRequest request);
 
 }  // namespace muster::host

@@ -54,15 +54,28 @@ void part(const muster_route_sink& out, std::string_view key, const Message& mes
   out.part(out.self, MUSTER_SCOPE_RESOURCE, to_abi(key), {body.data(), body.size()});
 }
 
+// The key of a request, or a part, that a relaying broker gets in one piece.
+constexpr std::string_view relayed_key = "2/";
+
+template <class Request>
+bool names_a_group(const Request& request) {
+  return std::ranges::any_of(request.resources, [](const auto& resource) {
+    return resource_type(resource.resource_type) == ResourceType::group;
+  });
+}
+
 // As Kafka: one resource of an unknown type and none is described.
-muster_code route_describe(const muster_request& request, const muster_route_sink& out) {
+muster_code route_describe(const muster_request& request, bool relays,
+                           const muster_route_sink& out) {
   const auto message =
       protocol::decode<DescribeConfigsRequest>(from_abi(request.body), request.version);
   if (!message) return MUSTER_INVALID_ARGUMENT;
   const bool unknown = std::ranges::any_of(message->resources, [](const auto& resource) {
     return resource_type(resource.resource_type) == ResourceType::unknown;
   });
-  if (unknown) {
+  if (relays && !names_a_group(*message)) {
+    out.key(out.self, to_abi(relayed_key));
+  } else if (unknown) {
     out.key(out.self, to_abi(no_resource_key));
   } else if (message->resources.size() == 1) {
     out.key(out.self, to_abi(std::string_view(part_key(message->resources.front()))));
@@ -77,9 +90,13 @@ muster_code route_describe(const muster_request& request, const muster_route_sin
 }
 
 template <class Request>
-muster_code route_alter(const muster_request& request, const muster_route_sink& out) {
+muster_code route_alter(const muster_request& request, bool relays, const muster_route_sink& out) {
   const auto message = protocol::decode<Request>(from_abi(request.body), request.version);
   if (!message) return MUSTER_INVALID_ARGUMENT;
+  if (relays && !names_a_group(*message)) {
+    out.key(out.self, to_abi(relayed_key));
+    return MUSTER_OK;
+  }
   if (message->resources.size() == 1) {
     out.key(out.self, to_abi(std::string_view(part_key(message->resources.front()))));
     return MUSTER_OK;
@@ -97,17 +114,25 @@ muster_code route_alter(const muster_request& request, const muster_route_sink& 
 }
 
 // By number and not `every_shard`: group configs are there before the coordinator's topic is.
-muster_code route_list(const muster_request& request, std::uint32_t shard_count,
+muster_code route_list(const muster_request& request, const ConfigRouting& routing,
                        const muster_route_sink& out) {
   const auto message =
       protocol::decode<ListConfigResourcesRequest>(from_abi(request.body), request.version);
   if (!message) return MUSTER_INVALID_ARGUMENT;
   if (!asks_for_groups(*message, request.version)) {
-    out.key(out.self, to_abi(no_resource_key));
+    out.key(out.self, to_abi(routing.relays ? relayed_key : no_resource_key));
     return MUSTER_OK;
   }
-  for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
-    out.shard(out.self, to_abi(std::string_view("groups")), shard, request.body);
+  protocol::Buffer for_shards(request.body.data, request.body.data + request.body.size);
+  if (routing.relays) {
+    ListConfigResourcesRequest others = without_groups(*message);
+    if (!others.resource_types.empty()) part(out, relayed_key, others, request.version);
+    others.resource_types = {static_cast<std::int8_t>(ResourceType::group)};
+    for_shards.clear();
+    protocol::encode(others, request.version, for_shards);
+  }
+  for (std::uint32_t shard = 0; shard < routing.shard_count; ++shard) {
+    out.shard(out.self, to_abi(std::string_view("groups")), shard, to_abi(Bytes(for_shards)));
   }
   return MUSTER_OK;
 }
@@ -205,14 +230,15 @@ muster_code refuse_each(const muster_request& request, std::int16_t kafka_error,
 
 }  // namespace
 
-muster_code route_configs(const muster_request& request, std::uint32_t shard_count,
+muster_code route_configs(const muster_request& request, const ConfigRouting& routing,
                           const muster_route_sink& out) {
   switch (request.api_key) {
-    case DescribeConfigsRequest::api_key: return route_describe(request, out);
+    case DescribeConfigsRequest::api_key: return route_describe(request, routing.relays, out);
     case IncrementalAlterConfigsRequest::api_key:
-      return route_alter<IncrementalAlterConfigsRequest>(request, out);
-    case AlterConfigsRequest::api_key: return route_alter<AlterConfigsRequest>(request, out);
-    default: return route_list(request, shard_count, out);
+      return route_alter<IncrementalAlterConfigsRequest>(request, routing.relays, out);
+    case AlterConfigsRequest::api_key:
+      return route_alter<AlterConfigsRequest>(request, routing.relays, out);
+    default: return route_list(request, routing, out);
   }
 }
 

@@ -1,17 +1,15 @@
 #include "dispatch/dispatcher.hpp"
 
-#include "dispatch/api_versions.hpp"
 #include "dispatch/broker_answer.hpp"
+#include "dispatch/configs_route.hpp"
 #include "dispatch/fanout.hpp"
-#include "dispatch/find_coordinator.hpp"
 #include "dispatch/paced_parts.hpp"
+#include "dispatch/permissions.hpp"
 #include "dispatch/request_limits.hpp"
-#include "dispatch/sasl.hpp"
 #include "runtime/guarded.hpp"
 #include "runtime/shard_of.hpp"
 
 #include <muster/protocol/apis.hpp>
-#include <muster/protocol/messages/reload_request.hpp>
 
 namespace muster::host {
 namespace {
@@ -23,6 +21,7 @@ constexpr std::string_view topic_resource = "2/";
 // What internal calls carry. Kafka lets only this client id write to internal topics.
 constexpr std::string_view host_principal = MUSTER_HOST_PRINCIPAL;
 constexpr std::string_view host_client_id = "__admin_client";
+constexpr std::string_view relayed_client_id = "muster";
 
 muster_request part_request(muster_request whole, const RoutePart& part) {
   whole.body = to_abi(Bytes(part.body));
@@ -37,26 +36,6 @@ std::string Dispatcher::add_space(Space& space) {
   return apis_.add_space(space);
 }
 
-std::string Dispatcher::finish() {
-  constexpr std::pair<BuiltIn, muster_api_claim> own[] = {
-      {BuiltIn::api_versions, ApiVersions::claim},
-      {BuiltIn::find_coordinator, FindCoordinator::claim},
-      {BuiltIn::sasl, Sasl::handshake_claim},
-      {BuiltIn::sasl, Sasl::authenticate_claim},
-  };
-  for (const auto& [built_in, claim] : own) {
-    if (auto why = apis_.add_built_in(built_in, claim); !why.empty()) return why;
-  }
-  if (reload_) {
-    using Request = protocol::ReloadRequest;
-    constexpr muster_api_claim claim{Request::api_key,     Request::min_version,
-                                     Request::max_version, Request::first_flexible_version,
-                                     MUSTER_SCOPE_BROKER,  1};
-    if (auto why = apis_.add_built_in(BuiltIn::reload, claim); !why.empty()) return why;
-  }
-  return parts_.broker.table == nullptr ? std::string() : apis_.add_broker(parts_.broker);
-}
-
 Space* Dispatcher::find_space(std::string_view name) const {
   for (const SpaceEntry& entry : spaces_) {
     if (entry.space->context().name == name) return entry.space;
@@ -65,6 +44,7 @@ Space* Dispatcher::find_space(std::string_view name) const {
 }
 
 bool Dispatcher::ready(const Space& space) const {
+  if (relays_) return true;
   for (const SpaceEntry& entry : spaces_) {
     if (entry.space == &space) return entry.ready->load(std::memory_order_acquire);
   }
@@ -87,13 +67,7 @@ void Dispatcher::dispatch(const muster_request& request, ReplyTo to, TouchedShar
   }
   for (MirrorHint& hint : mirror_hints_) hint.inspect(request);
   if (!admit(request, to)) return;
-  switch (api->built_in) {
-    case BuiltIn::api_versions: parts_.api_versions->answer(request, apis_, to); return;
-    case BuiltIn::find_coordinator: parts_.find_coordinator->answer(request, std::move(to)); return;
-    case BuiltIn::sasl: Sasl::answer(request, to); return;
-    case BuiltIn::reload: reload_(request, std::move(to)); return;
-    case BuiltIn::none: break;
-  }
+  if (api->built_in != BuiltIn::none) return serve_built_in(*api, request, std::move(to));
   if (api->protocols == nullptr && api->claim.scope == MUSTER_SCOPE_BROKER) {
     to_broker(request, std::move(to));
     return;
@@ -260,7 +234,8 @@ void Dispatcher::to_resource(Passing keyed) {
   const bool of_group = key.starts_with(group_resource);
   const bool of_topic = key.starts_with(topic_resource);
   const bool nobody_else = keyed.api.protocols == nullptr && !of_group;
-  if (keyed.api.broker != nullptr && (of_topic || nobody_else)) {
+  const bool relayed = relays_ && !of_group && key != no_resource_key;
+  if (keyed.api.broker != nullptr && (of_topic || nobody_else || relayed)) {
     to_broker(keyed.request, std::move(keyed.to));
     return;
   }
@@ -275,6 +250,10 @@ void Dispatcher::to_resource(Passing keyed) {
 }
 
 void Dispatcher::to_shard(Passing keyed, Space& space, std::uint32_t shard) {
+  if (!parts_.broker.acls_ready() && !is_from_host(keyed.request)) {
+    refuse(keyed, Error::coordinator_not_available, "the coordinator has no current ACLs");
+    return;
+  }
   if (keyed.touched != nullptr) {
     std::vector<bool>& shards = (*keyed.touched)[&space];
     if (shards.empty()) shards.resize(space.size());
@@ -347,7 +326,7 @@ void Dispatcher::call(InternalCall call, ReplyTo to) {
     return to_abi(given.empty() ? own : std::string_view(given));
   };
   request.principal = or_host(call.principal, host_principal);
-  request.client_id = or_host(call.client_id, host_client_id);
+  request.client_id = or_host(call.client_id, relays_ ? relayed_client_id : host_client_id);
   request.client_host = or_host(call.client_host, "/127.0.0.1");
   request.listener = to_abi(std::string_view());
   request.node = call.node;

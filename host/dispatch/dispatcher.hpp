@@ -13,6 +13,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <set>
 
 namespace muster::host {
 
@@ -29,11 +30,13 @@ struct DispatcherParts {
   const ApiVersions* api_versions = nullptr;
   FindCoordinator* find_coordinator = nullptr;
   std::function<void(std::uint64_t)> close_connection;
+  const muster_authorize_v1* authorize = nullptr;  // null: everything is allowed
 };
 
 class Dispatcher : public Caller {
  public:
-  explicit Dispatcher(DispatcherParts parts) : parts_(std::move(parts)) {}
+  explicit Dispatcher(DispatcherParts parts)
+      : parts_(std::move(parts)), relays_(parts_.broker.relays()) {}
 
   // [control] While starting. Empty: fine; otherwise one sentence why not.
   [[nodiscard]] std::string add_space(Space& space);
@@ -47,6 +50,10 @@ class Dispatcher : public Caller {
   void on_reload(Handler handler) { reload_ = std::move(handler); }
   void set_limits(const RequestLimits& limits) { limits_ = limits; }
 
+  // [control] While starting. SASL requests from this listener go to the broker.
+  void add_sasl_listener(std::string name) { sasl_listeners_.insert(std::move(name)); }
+
+  const Broker& broker() const { return parts_.broker; }
   const ApiTable& apis() const { return apis_; }
   // The version must be one that the table has (ApiVersions: any).
   void dispatch(const muster_request& request, ReplyTo to, TouchedShards* touched = nullptr);
@@ -73,6 +80,11 @@ class Dispatcher : public Caller {
   };
 
   const std::string& creator_name(const ApiEntry& api) const;
+  // dispatcher_built_in.cpp
+  void serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to);
+  void relay_api_versions(const muster_request& request, ReplyTo to);
+  void serve_reload(const muster_request& request, ReplyTo to);
+
   void to_broker(const muster_request& request, ReplyTo to);
   void route(Passing whole);
   void fan_out(const Passing& whole, std::vector<RoutePart> routed);
@@ -90,6 +102,8 @@ class Dispatcher : public Caller {
   bool ready(const Space& space) const;
 
   DispatcherParts parts_;
+  bool relays_;
+  std::set<std::string, std::less<>> sasl_listeners_;
   Handler reload_;
   RequestLimits limits_;
   LogThrottle limit_log_;

@@ -27,6 +27,7 @@ struct HostOptionsService {
   // Called in the turn of a loaded shard after the configs of one of its groups changed.
   std::function<void(std::string_view group)> group_changed{};
   StartValidation start_validation{};  // empty: no plugin validates
+  bool relays = false;                 // the broker has MUSTER_BROKER_RELAYS
 };
 
 // The `self` of such a protocol.

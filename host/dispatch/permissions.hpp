@@ -33,6 +33,11 @@ struct Permission {
   std::string_view resource;
 };
 
+// Whether the host itself or a user of its local socket sent the request.
+inline bool is_from_host(const muster_request& request) {
+  return from_abi(request.principal) == MUSTER_HOST_PRINCIPAL;
+}
+
 // Where nobody is asked, everybody may.
 inline bool is_allowed(const muster_authorize_v1* authorize, const muster_request& request,
                        const Permission& wanted) {

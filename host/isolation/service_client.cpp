@@ -226,8 +226,9 @@ muster_code ask_node(Kind kind, const std::string& request, const muster_bytes_s
   return code;
 }
 
+// The callbacks from `node_address` on are for brokers and group protocols, which run in the host.
 constexpr muster_node_v1 child_node{
-    sizeof(muster_node_v1),
+    offsetof(muster_node_v1, node_address),
     nullptr,
     [](void*) { return value_or(client->link.ask_once(Kind::node_id, {}), -1); },
     [](void*, muster_str listener, const muster_bytes_sink* out, std::int32_t* port) {
@@ -237,7 +238,10 @@ constexpr muster_node_v1 child_node{
        std::int32_t* port, std::uint64_t* epoch) {
       return ask_node(Kind::node_owner, encode(space, shard), out, *port, *epoch);
     },
-    [](void*, const muster_bytes_sink* out) { return ask_node(Kind::node_data_folder, {}, out); }};
+    [](void*, const muster_bytes_sink* out) { return ask_node(Kind::node_data_folder, {}, out); },
+    nullptr,
+    nullptr,
+    nullptr};
 
 // The index of a service is its bit in offered_services.
 constexpr std::array<std::pair<std::string_view, const void*>, 8> child_services{{

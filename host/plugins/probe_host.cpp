@@ -64,7 +64,14 @@ const muster_node_v1 node_service{
     },
     [](void*, muster_str, std::uint32_t, const muster_bytes_sink*, std::int32_t*,
        std::uint64_t*) -> muster_code { return MUSTER_UNAVAILABLE; },
-    [](void*, const muster_bytes_sink*) -> muster_code { return MUSTER_UNAVAILABLE; }};
+    [](void*, const muster_bytes_sink*) -> muster_code { return MUSTER_UNAVAILABLE; },
+    [](void*, muster_str, std::int32_t, const muster_bytes_sink*, std::int32_t*) -> muster_code {
+      return MUSTER_UNAVAILABLE;
+    },
+    [](void*, muster_str) { return -1; },
+    [](void*, std::uint32_t, const muster_bytes_sink*, std::uint32_t*) -> muster_code {
+      return MUSTER_UNAVAILABLE;
+    }};
 
 const void* find_service(void*, muster_str id) {
   const std::string_view name(id.data, id.size);

@@ -97,7 +97,7 @@ void Metadata::apply(const muster_topic* const* topics, const muster_topic_chang
     const std::lock_guard lock(mutex_);
     current_ = change->snapshot;
   }
-  if (listener_ && count != 0) listener_(std::move(change));
+  if (listener_ && (count != 0 || version_ == 1)) listener_(std::move(change));
 }
 
 }  // namespace muster::host

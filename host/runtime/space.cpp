@@ -9,19 +9,33 @@ Space::Space(SpaceContext context) : context_(std::move(context)) {
   for (std::uint32_t i = 0; i < context_.shard_count; ++i) {
     shards_.push_back(std::make_unique<Shard>(context_, i));
   }
+  if (context_.awaits_metadata) held_.emplace();
   events_.struct_size = sizeof events_;
   events_.self = this;
   events_.gained = [](void* self, muster_str space, std::uint32_t shard, std::uint64_t epoch) {
     auto& own = *static_cast<Space*>(self);
-    if (from_abi(space) == own.context_.name && shard < own.size()) own.shard(shard).gained(epoch);
+    if (from_abi(space) == own.context_.name && shard < own.size()) own.gained(shard, epoch);
   };
   events_.lost = [](void* self, muster_str space, std::uint32_t shard) {
     auto& own = *static_cast<Space*>(self);
-    if (from_abi(space) == own.context_.name && shard < own.size()) own.shard(shard).lost();
+    if (from_abi(space) == own.context_.name && shard < own.size()) own.lost(shard);
   };
 }
 
 Space::~Space() = default;
+
+void Space::gained(std::uint32_t index, std::uint64_t epoch) {
+  if (const std::lock_guard lock(held_mutex_); held_) {
+    (*held_)[index] = epoch;
+    return;
+  }
+  shard(index).gained(epoch);
+}
+
+void Space::lost(std::uint32_t index) {
+  if (const std::lock_guard lock(held_mutex_); held_) held_->erase(index);
+  shard(index).lost();
+}
 
 std::string Space::open() {
   ErrorText error;
@@ -38,6 +52,11 @@ std::string Space::open() {
 
 void Space::metadata_changed(const std::shared_ptr<const MetadataChange>& change) {
   for (auto& shard : shards_) shard->metadata_changed(change);
+  // Under the lock, so that no later event of the store overtakes these.
+  const std::lock_guard lock(held_mutex_);
+  if (!held_) return;
+  for (const auto& [index, epoch] : *held_) shard(index).gained(epoch);
+  held_.reset();
 }
 
 void Space::reconfigured(std::string_view group) {

@@ -5,7 +5,10 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,6 +50,8 @@ struct SpaceContext {
   Mirror* mirror = nullptr;    // NULL: commits are not shown anywhere
   std::atomic<std::uint64_t>* request_ids = nullptr;
   ShardLimits limits;
+  // Shards load only after the first metadata, since without it every topic would look deleted.
+  bool awaits_metadata = false;
 };
 
 class Space {
@@ -74,10 +79,15 @@ class Space {
  private:
   template <class Of>
   std::uint32_t sum(Of of) const;
+  void gained(std::uint32_t index, std::uint64_t epoch);
+  void lost(std::uint32_t index);
 
   SpaceContext context_;
   std::vector<std::unique_ptr<Shard>> shards_;
   muster_store_events events_{};
+  std::mutex held_mutex_;  // guards `held_`
+  // While the first metadata is awaited: the epochs of the shards that were gained.
+  std::optional<std::map<std::uint32_t, std::uint64_t>> held_;
 };
 
 }  // namespace muster::host

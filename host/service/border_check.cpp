@@ -227,6 +227,7 @@ CheckedShard::CheckedShard(CheckedProtocol& its_protocol, const muster_shard* it
   MUSTER_WRAP_CALL(offload)
   MUSTER_WRAP_CALL(call)
   MUSTER_WRAP_CALL(hand_on)
+  MUSTER_WRAP_CALL(call_broker)
 #undef MUSTER_WRAP_CALL
 }
 

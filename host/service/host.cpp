@@ -130,6 +130,9 @@ bool Host::stop(std::int64_t deadline_ms) {
 std::string Host::Impl::assemble() {
   if (auto why = port_conflict(config); !why.empty()) return why;
   if (auto why = create_plugins(); !why.empty()) return why;
+  if (instances->broker().relays() && composition.options->boolean("internal.topics.mirror")) {
+    return "internal.topics.mirror cannot be used with an upstream, which owns its internal topics";
+  }
   make_dispatcher();
   const auto notify_shards = [this] {
     for (const auto& space : spaces) space->reconfigured({});
@@ -154,7 +157,10 @@ std::string Host::Impl::assemble() {
 std::string Host::Impl::start() {
   log_startup(log, config, composition);
   if (auto why = assemble(); !why.empty()) return why;
-  if (rehearsal != nullptr) return start_admin();
+  if (rehearsal != nullptr) {
+    const std::string why = start_admin();
+    return why.empty() ? check_broker(*rehearsal, composition, services) : why;
+  }
 
   metadata.on_change([this](const std::shared_ptr<const MetadataChange>& change) {
     dispatcher->metadata_changed(*change->snapshot);
@@ -176,7 +182,7 @@ std::string Host::Impl::start() {
     if (auto why = space->open(); !why.empty()) return why;
   }
   if (auto why = start_admin(); !why.empty()) return why;
-  describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
+  if (!broker.relays()) describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
   server->accept();
   for (std::size_t i = 0; i < config.listeners.size(); ++i) {
     const ListenerConfig& listener = config.listeners[i];
@@ -233,13 +239,14 @@ void Host::Impl::make_dispatcher() {
   find_coordinator = std::make_unique<FindCoordinator>(find);
   dispatcher = std::make_unique<Dispatcher>(
       DispatcherParts{broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
-                      [this](std::uint64_t connection) { server->close_connection(connection); }});
+                      [this](std::uint64_t connection) { server->close_connection(connection); },
+                      services.authorize()});
   dispatcher->set_limits(config.limits);
   find_coordinator->set_caller(*dispatcher);
   if (composition.options->boolean("internal.topics.mirror")) {
     mirror = std::make_unique<MirrorTopics>(
         MirrorTopics::Parts{dispatcher.get(), &pool, &clock, &metadata, &observer, find.kinds});
-  } else {
+  } else if (!broker.relays()) {
     for (const CoordinatorKind& kind : find.kinds) dispatcher->add_unmirrored(kind.topic, observer);
   }
 }
@@ -264,6 +271,7 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.limits.uncommitted_bytes = config.limits.shard_uncommitted_bytes;
   context.limits.uncommitted_ms = config.limits.shard_uncommitted_ms;
   context.limits.assignor_deadline_ms = config.assignor_deadline_ms;
+  context.awaits_metadata = instances->broker().relays();
   return *spaces.emplace_back(std::make_unique<Space>(std::move(context)));
 }
 

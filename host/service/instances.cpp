@@ -53,6 +53,7 @@ std::string Instances::create() {
   broker_.name = broker.definition;
   broker_.table = static_cast<const muster_broker_v1*>(broker.table);
   if (auto why = make_storage(broker, broker_.self); !why.empty()) return why;
+  if (broker_.self != nullptr) services_.set_broker(broker_.table, broker_.self);
 
   auto assignors = assignor_instances_.prepare(registry_, options_.latest());
   if (!assignors) return assignors.error();
@@ -81,8 +82,11 @@ std::string Instances::create_protocols() {
   service->node_configs = &node_configs_;
   service->group_changed = group_changed_;
   service->start_validation = std::bind_front(&AssignorInstances::validate, &assignor_instances_);
-  for (Protocol own : {Protocol{"host", config_protocol(), nullptr},
-                       Protocol{"host.features", feature_protocol(), nullptr}}) {
+  service->relays = broker_.relays();
+  std::vector<Protocol> owns{{"host", config_protocol(), nullptr}};
+  // A relaying broker gets UpdateFeatures, and Muster's own levels are the configured ones.
+  if (!service->relays) owns.push_back({"host.features", feature_protocol(), nullptr});
+  for (Protocol& own : owns) {
     ErrorText error;
     own.self = own.table->create(
         services_.host_for(own.name, {{MUSTER_SERVICE_HOST_OPTIONS, service.get()}}), nullptr,

@@ -1,8 +1,10 @@
 #include "service/rehearsal.hpp"
 
 #include "config/host_settings.hpp"
+#include "dispatch/api_table.hpp"
 #include "service/data_folder.hpp"
 #include "service/host.hpp"
+#include "service/services.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -46,13 +48,36 @@ std::string redirect_log_dir(Composition& composition, const Rehearsal& rehearsa
   return {};
 }
 
+const muster_broker_v1* broker_table(const Registry& registry) {
+  return static_cast<const muster_broker_v1*>(registry.bound_broker().table);
+}
+
+struct BrokerFindings {
+  static void add(void* self, std::int32_t kind, muster_str text) {
+    auto& findings = *static_cast<BrokerFindings*>(self);
+    if (kind == MUSTER_FINDING_NOTE) {
+      findings.warnings.emplace_back(from_abi(text));
+    } else {
+      findings.add_error(from_abi(text));
+    }
+  }
+  void add_error(std::string_view text) { errors.append(errors.empty() ? "" : "\n").append(text); }
+
+  std::vector<std::string>& warnings;
+  std::string errors;
+};
+
 std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composition composition) {
   const Registry& registry = *composition.registry;
   for (const Export* bound : {&registry.bound_store(), &registry.bound_broker()}) {
     const bool built_in = std::ranges::any_of(registry.entries(), [&](const RegistryEntry& plugin) {
       return plugin.status.definition == bound->definition && plugin.status.built_in();
     });
-    if (built_in && bound == &registry.bound_broker()) {
+    const bool is_broker = bound == &registry.bound_broker();
+    if (is_broker && Broker{{}, broker_table(registry), nullptr}.relays() &&
+        offers(broker_table(registry), &muster_broker_v1::check)) {
+      rehearsal.uncreated.insert(bound->definition);
+    } else if (built_in && is_broker) {
       if (std::string why = redirect_log_dir(composition, rehearsal); !why.empty()) return why;
     } else if (const muster_option* option = outside_reference(*bound, *composition.options)) {
       rehearsal.uncreated.insert(bound->definition);
@@ -65,6 +90,20 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
 }
 
 }  // namespace
+
+std::string check_broker(Rehearsal& rehearsal, const Composition& composition, Services& services) {
+  const muster_broker_v1* const table = broker_table(*composition.registry);
+  if (!offers(table, &muster_broker_v1::check)) return {};
+  const std::string& name = composition.registry->bound_broker().definition;
+  BrokerFindings findings{rehearsal.warnings, {}};
+  const muster_finding_sink sink{sizeof sink, &findings, BrokerFindings::add};
+  ErrorText error;
+  if (table->check(services.host_for(name), composition.options->table_for(name), &sink,
+                   error.sink()) != MUSTER_OK) {
+    findings.add_error("plugin '" + name + "' failed its check: " + error.text());
+  }
+  return findings.errors;
+}
 
 std::string rehearse(const HostConfig& config, Composition composition,
                      std::vector<std::string>& warnings) {

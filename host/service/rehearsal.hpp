@@ -17,6 +17,12 @@ struct Rehearsal {
   std::vector<std::string> warnings;
 };
 
+class Services;
+
+// Runs the bound broker's own check. Returns its errors, one per line, or an empty string.
+[[nodiscard]] std::string check_broker(Rehearsal& rehearsal, const Composition& composition,
+                                       Services& services);
+
 // Returns why the host would not start, or an empty string. Appends to `warnings` in either case.
 [[nodiscard]] std::string rehearse(const HostConfig& config, Composition composition,
                                    std::vector<std::string>& warnings);

@@ -28,6 +28,7 @@ void write_text(const muster_bytes_sink* sink, std::string_view text) {
 struct Services::PluginHost {
   static PluginHost& of(void* self) { return *static_cast<PluginHost*>(self); }
   void set_node();
+  void set_upstream_nodes();
   muster_code data_folder(const muster_bytes_sink* out) const;
 
   const Services* services = nullptr;
@@ -43,10 +44,27 @@ Services::Services(ServiceParts parts) : parts_(std::move(parts)) {
   own_ = plugin_host("host");
   random_.struct_size = sizeof random_;
   random_.fill = [](void*, std::uint8_t* out, std::size_t size) { fill_random(out, size); };
-  // Everything is allowed until an authorizer plugin exists; the call sites are there.
+  set_authorize();
+}
+
+template <class Callback>
+const muster_broker_v1* Services::broker_with(Callback muster_broker_v1::* callback) const {
+  const muster_broker_v1* const table = broker_.load(std::memory_order_acquire);
+  return table != nullptr && offers(table, callback) ? table : nullptr;
+}
+
+void Services::set_authorize() {
   authorize_.struct_size = sizeof authorize_;
-  authorize_.allowed = [](void*, muster_str, muster_str, std::int32_t, std::int32_t,
-                          muster_str) -> std::int32_t { return 1; };
+  authorize_.self = this;
+  authorize_.allowed = [](void* self, muster_str principal, muster_str client_host,
+                          std::int32_t operation, std::int32_t type,
+                          muster_str resource) -> std::int32_t {
+    const auto& services = *static_cast<const Services*>(self);
+    const muster_broker_v1* const broker = services.broker_with(&muster_broker_v1::allowed);
+    return broker == nullptr || from_abi(principal) == MUSTER_HOST_PRINCIPAL ||
+           broker->allowed(services.broker_self_, principal, client_host, operation, type,
+                           resource) == 1;
+  };
 }
 
 Services::~Services() = default;
@@ -76,6 +94,31 @@ void Services::PluginHost::set_node() {
   };
   node.data_folder = [](void* self, const muster_bytes_sink* out) {
     return of(self).data_folder(out);
+  };
+  node.listener = [](void* self, std::uint32_t index, const muster_bytes_sink* name,
+                     std::uint32_t* flags) -> muster_code {
+    const auto& listeners = of(self).services->parts_.listeners;
+    if (index >= listeners.size()) return MUSTER_UNAVAILABLE;
+    write_text(name, listeners[index].name);
+    *flags = listeners[index].flags;
+    return MUSTER_OK;
+  };
+}
+
+void Services::PluginHost::set_upstream_nodes() {
+  node.node_address = [](void* self, muster_str listener, std::int32_t id,
+                         const muster_bytes_sink* out, std::int32_t* port) -> muster_code {
+    const auto& find = of(self).services->parts_.node_address;
+    const auto address = find ? find(from_abi(listener), id) : std::nullopt;
+    if (!address) return MUSTER_UNAVAILABLE;
+    write_text(out, address->host);
+    *port = address->port;
+    return MUSTER_OK;
+  };
+  node.coordinator = [](void* self, muster_str group) -> std::int32_t {
+    const Services& all = *of(self).services;
+    const muster_broker_v1* const broker = all.broker_with(&muster_broker_v1::coordinator);
+    return broker == nullptr ? MUSTER_NO_NODE : broker->coordinator(all.broker_self_, group);
   };
 }
 
@@ -138,6 +181,7 @@ std::unique_ptr<Services::PluginHost> Services::plugin_host(const std::string& d
   made->services = this;
   made->definition = definition;
   made->set_node();
+  made->set_upstream_nodes();
   return made;
 }
 

@@ -9,12 +9,15 @@
 #include "runtime/ports.hpp"
 #include "service/data_folder.hpp"
 
+#include <muster/abi/broker.h>
 #include <muster/abi/host.h>
 #include <muster/abi/timestamp_age.h>
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 
 namespace muster::host {
 
@@ -23,6 +26,11 @@ struct NodeAddress {
   std::string listener;
   std::string host;
   std::int32_t port = 0;
+};
+
+struct ListenerSecurity {
+  std::string name;
+  std::uint32_t flags = 0;  // MUSTER_LISTENER_...
 };
 
 struct ServiceParts {
@@ -36,6 +44,10 @@ struct ServiceParts {
       shard_owner;
   DataFolder* data_folder = nullptr;
   const muster_timestamp_age_v1* timestamp_age = nullptr;
+  std::vector<ListenerSecurity> listeners = {};
+  // [any] The address of an upstream node's port on a listener, or nothing if it has none.
+  std::function<std::optional<NodeAddress>(std::string_view listener, std::int32_t node)>
+      node_address = {};
 };
 
 class Services {
@@ -51,6 +63,11 @@ class Services {
                               std::map<std::string, const void*, std::less<>> extra = {});
   const muster_node_v1* node() const;
   const muster_authorize_v1* authorize() const { return &authorize_; }
+  // Before the first request. The broker decides ACLs and knows the upstream's coordinators.
+  void set_broker(const muster_broker_v1* table, void* self) {
+    broker_self_ = self;
+    broker_.store(table, std::memory_order_release);
+  }
   // Before the first request.
   void set_addresses(std::vector<NodeAddress> addresses) { addresses_ = std::move(addresses); }
 
@@ -58,6 +75,10 @@ class Services {
   struct PluginHost;
 
   void set_clock();
+  void set_authorize();
+  // The broker's table, if it has this callback.
+  template <class Callback>
+  const muster_broker_v1* broker_with(Callback muster_broker_v1::* callback) const;
   std::unique_ptr<PluginHost> plugin_host(const std::string& definition);
   muster_code advertised(std::string_view listener, const muster_bytes_sink* host,
                          std::int32_t* port) const;
@@ -72,6 +93,8 @@ class Services {
 
   ServiceParts parts_;
   std::vector<NodeAddress> addresses_;
+  std::atomic<const muster_broker_v1*> broker_{nullptr};
+  void* broker_self_ = nullptr;
   muster_clock_v1 clock_{};
   muster_random_v1 random_{};
   muster_authorize_v1 authorize_{};

@@ -44,6 +44,10 @@ std::string storage_not_ready(const Registry& registry, const Export& bound, voi
   BytesCollector reason;
   table->not_ready(self, reason.sink());
   if (reason.text().empty()) return {};
+  if (bound.interface_id == MUSTER_IFACE_BROKER &&
+      Broker{{}, static_cast<const muster_broker_v1*>(bound.table), self}.relays()) {
+    return reason.text();
+  }
   return "plugin '" + bound.definition + "' cannot store data: " + reason.text();
 }
 

@@ -1,0 +1,86 @@
+// Dispatcher: the APIs that the host serves itself, alone or together with the broker.
+#include "dispatch/dispatcher.hpp"
+
+#include "dispatch/api_versions.hpp"
+#include "dispatch/find_coordinator.hpp"
+#include "dispatch/permissions.hpp"
+#include "dispatch/sasl.hpp"
+#include "runtime/call_reply.hpp"
+
+#include <muster/protocol/messages/reload_request.hpp>
+#include <muster/protocol/messages/reload_response.hpp>
+
+namespace muster::host {
+
+std::string Dispatcher::finish() {
+  constexpr std::pair<BuiltIn, muster_api_claim> own[] = {
+      {BuiltIn::api_versions, ApiVersions::claim},
+      {BuiltIn::find_coordinator, FindCoordinator::claim},
+      {BuiltIn::sasl, Sasl::handshake_claim},
+      {BuiltIn::sasl, Sasl::authenticate_claim},
+  };
+  for (const auto& [built_in, claim] : own) {
+    if (auto why = apis_.add_built_in(built_in, claim); !why.empty()) return why;
+  }
+  if (reload_) {
+    using Request = protocol::ReloadRequest;
+    constexpr muster_api_claim claim{Request::api_key,     Request::min_version,
+                                     Request::max_version, Request::first_flexible_version,
+                                     MUSTER_SCOPE_BROKER,  1};
+    if (auto why = apis_.add_built_in(BuiltIn::reload, claim); !why.empty()) return why;
+  }
+  return parts_.broker.table == nullptr ? std::string() : apis_.add_broker(parts_.broker);
+}
+
+void Dispatcher::serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to) {
+  switch (api.built_in) {
+    case BuiltIn::api_versions:
+      if (api.broker != nullptr && request.version >= api.claim.min &&
+          request.version <= api.claim.max) {
+        return relay_api_versions(request, std::move(to));
+      }
+      return parts_.api_versions->answer(request, apis_, to);
+    case BuiltIn::find_coordinator: return parts_.find_coordinator->answer(request, std::move(to));
+    case BuiltIn::sasl:
+      if (api.broker != nullptr && !is_from_host(request) &&
+          sasl_listeners_.contains(from_abi(request.listener))) {
+        return to_broker(request, std::move(to));
+      }
+      return Sasl::answer(request, to);
+    case BuiltIn::reload: return serve_reload(request, std::move(to));
+    case BuiltIn::none: break;
+  }
+}
+
+// The local socket gets the host's own versions while the upstream is down, so that an operator can
+// still reload the host.
+void Dispatcher::relay_api_versions(const muster_request& request, ReplyTo to) {
+  const auto local = is_from_host(request) ? std::make_shared<StoredRequest>(request) : nullptr;
+  auto done = [this, local, version = request.version, client = std::move(to)](OwnedAnswer answer) {
+    answer.join();
+    if (answer.kind == AnswerKind::body) {
+      parts_.api_versions->merge(answer.body, version, apis_, client);
+    } else if (local) {
+      parts_.api_versions->answer(local->request(), apis_, client);
+    } else {
+      client.deliver({AnswerKind::close, {}, {}});
+    }
+  };
+  to_broker(request, {std::make_shared<CallReply>(std::move(done)), 0});
+}
+
+void Dispatcher::serve_reload(const muster_request& request, ReplyTo to) {
+  if (is_from_host(request) ||
+      (parts_.broker.acls_ready() &&
+       is_allowed(parts_.authorize, request, {alter_operation, cluster_acl, cluster_name}))) {
+    return reload_(request, std::move(to));
+  }
+  protocol::ReloadResponse response;
+  response.error_code = code_of(Error::cluster_authorization_failed);
+  response.error_message = "reloading requires the right ALTER on the cluster";
+  Buffer body;
+  protocol::encode(response, request.version, body);
+  to.body(body);
+}
+
+}  // namespace muster::host
