@@ -31,6 +31,10 @@ struct AnswerLog {
                         say(self, "pieces " + std::to_string(count) + " file " +
                                       std::to_string(pieces[count - 1].file));
                         release(owner);
+                      },
+                      [](void* self, muster_str principal, std::int64_t lifetime_ms) {
+                        say(self, "authenticated " + std::string{sdk::to_view(principal)} + " " +
+                                      std::to_string(lifetime_ms));
                       }};
 
   static void say(void* self, std::string what) {
@@ -49,6 +53,14 @@ TEST(BrokerAnswer, IsGivenOnce) {
     EXPECT_THROW(answer.body(sdk::as_bytes("again")), sdk::Failure);
   }
   EXPECT_EQ(log.said, Said{"body yes"});
+}
+
+TEST(BrokerAnswer, StaysOpenAfterReportingALogin) {
+  AnswerLog log;
+  sdk::Answer answer{&log.table};
+  answer.authenticated("User:alice", 5);
+  answer.body(sdk::as_bytes("yes"));
+  EXPECT_EQ(log.said, (Said{"authenticated User:alice 5", "body yes"}));
 }
 
 TEST(BrokerAnswer, ThatIsDroppedClosesTheConnection) {

@@ -63,6 +63,8 @@ struct Call {
   bool as_host;
   std::int16_t api_key, version;
   Buffer body;
+  bool to_broker = false;  // made by call_broker
+  std::int32_t node = MUSTER_NO_NODE;
 };
 
 // What one slot did. `code` other than MUSTER_OK: the rig dropped the rest.
@@ -156,6 +158,10 @@ class FakeDecision {
                    std::int16_t version, muster_bytes body) {
     out(self).calls.push_back({token, as_host != 0, api_key, version, copy_of(body)});
   }
+  static void call_broker(void* self, std::uint64_t token, std::int32_t node, std::int16_t api_key,
+                          std::int16_t version, muster_bytes body) {
+    out(self).calls.push_back({token, true, api_key, version, copy_of(body), true, node});
+  }
 
   static void hand_on(void* self) { out(self).handed_on = true; }
 
@@ -164,7 +170,7 @@ class FakeDecision {
   muster_decision table_{sizeof table_,    this,         &record,           &note,    &respond,
                          &respond_shared,  &no_response, &close_connection, &park,    &complete,
                          &complete_shared, &timer,       &cancel,           &offload, &call,
-                         &hand_on};
+                         &hand_on,         &call_broker};
 };
 
 }  // namespace muster::testing

@@ -123,6 +123,8 @@ class RigHost {
   std::int32_t port = 9092;
   std::uint64_t shard_epoch = 1;
   std::map<std::int16_t, std::int16_t> moved_api_keys;  // from the declared key
+  std::map<std::string, std::int32_t> coordinators;     // upstream nodes, by group
+  std::uint32_t listener_flags = 0;                     // of the one listener, "TEST"
 
   const muster_host* table() const { return &host_; }
 
@@ -196,6 +198,25 @@ class RigHost {
     *epoch = of(self).shard_epoch;
     return advertised(self, {}, out, at_port);
   }
+  static muster_code node_address(void* self, muster_str, std::int32_t node,
+                                  const muster_bytes_sink* out, std::int32_t* at_port) {
+    if (node < 0) return MUSTER_UNAVAILABLE;
+    const muster_code code = advertised(self, {}, out, at_port);
+    *at_port += 1 + node;
+    return code;
+  }
+  static std::int32_t coordinator(void* self, muster_str group) {
+    const auto found = of(self).coordinators.find(copy_of(group));
+    return found == of(self).coordinators.end() ? MUSTER_NO_NODE : found->second;
+  }
+  static muster_code listener(void* self, std::uint32_t index, const muster_bytes_sink* out,
+                              std::uint32_t* flags) {
+    if (index != 0) return MUSTER_UNAVAILABLE;
+    constexpr std::string_view name = "TEST";
+    out->bytes(out->self, {reinterpret_cast<const std::uint8_t*>(name.data()), name.size()});
+    *flags = of(self).listener_flags;
+    return MUSTER_OK;
+  }
   static void move_api_key(void* self, std::int16_t declared, std::int16_t key) {
     of(self).moved_api_keys[declared] = key;
   }
@@ -216,7 +237,8 @@ class RigHost {
   muster_metrics_v1 metrics_service_{sizeof metrics_service_, this, &metric, &metric, &add, &drop};
   muster_authorize_v1 authorize_{sizeof authorize_, this, &allowed};
   muster_metadata_v1 metadata_service_{sizeof metadata_service_, this, &acquire, &release};
-  muster_node_v1 node_{sizeof node_, this, &node_id, &advertised, &owner, &give_data_folder};
+  muster_node_v1 node_{sizeof node_,      this,          &node_id,     &advertised, &owner,
+                       &give_data_folder, &node_address, &coordinator, &listener};
   muster_api_keys_v1 api_keys_{sizeof api_keys_, this, &move_api_key};
 };
 

@@ -23,6 +23,7 @@ struct RequestSpec {
   std::string client_host = "/127.0.0.1";
   std::string key;
   std::string owner;
+  std::int32_t node = MUSTER_NO_NODE;
 };
 
 // The border's view of a request; borrows the spec.
@@ -41,7 +42,8 @@ class RequestTable {
                to_str(spec.client_host),
                to_str("TEST"),
                to_str(spec.key),
-               to_str(spec.owner)} {}
+               to_str(spec.owner),
+               spec.node} {}
   const muster_request* table() const { return &table_; }
 
  private:
