@@ -1,0 +1,80 @@
+// A blocking connection to one broker, with one request in flight. One thread at a time may use it.
+// After any failure but Cause::too_old the connection is unusable.
+#pragma once
+
+#include <client/setup.hpp>
+#include <client/stream.hpp>
+
+#include <muster/protocol/codec.hpp>
+
+namespace muster::client {
+
+// A response. The views in the message point into the bytes, so move it instead of copying it.
+template <class Response>
+struct Reply {
+  protocol::Buffer bytes;
+  Response message{};
+};
+
+class Connection {
+ public:
+  using Timeout = std::chrono::milliseconds;
+
+  // Tries each IP address of the host, then runs the TLS handshake and ConnectionSetup. `timeout`
+  // bounds the connect, the handshake and each later call. The TLS files are read unless `tls` is
+  // given.
+  [[nodiscard]] static Result<Connection> open(const Address& address,
+                                               const ClientSettings& settings, Timeout timeout,
+                                               const TlsContext* tls = nullptr);
+  // The same on a stream that is connected already, such as a Unix socket.
+  [[nodiscard]] static Result<Connection> open(Stream stream, std::string peer,
+                                               const ClientSettings& settings, Timeout timeout);
+
+  [[nodiscard]] const std::string& peer() const { return peer_; }
+  [[nodiscard]] const BrokerVersions& versions() const { return versions_; }
+
+  // Sends a body and returns the response's body. The connection sets the correlation id.
+  [[nodiscard]] Result<protocol::Buffer> exchange(Call call, protocol::Bytes body);
+
+  template <class Response, class Request>
+  [[nodiscard]] Result<Reply<Response>> call_in(const Request& request, std::int16_t version) {
+    protocol::Buffer body;
+    protocol::encode(request, version, body);
+    auto bytes = exchange(call_of<Request>(version), body);
+    if (!bytes) return std::unexpected(bytes.error());
+    Reply<Response> reply{std::move(*bytes)};
+    auto message = protocol::decode<Response>(reply.bytes, version);
+    if (!message) return std::unexpected(unreadable_response(Request::api_key, peer_));
+    reply.message = std::move(*message);
+    return reply;
+  }
+
+  // Uses the newest version in `ours` that the broker supports.
+  template <class Response, class Request>
+  [[nodiscard]] Result<Reply<Response>> call(const Request& request,
+                                             VersionRange ours = {Request::min_version,
+                                                                  Request::max_version}) {
+    const auto version = versions_.choose(Request::api_key, ours, peer_);
+    if (!version) return std::unexpected(version.error());
+    return call_in<Response>(request, *version);
+  }
+
+ private:
+  using Deadline = std::chrono::steady_clock::time_point;
+
+  Connection(Stream stream, std::string peer, std::string client_id, Timeout timeout);
+  // Waits for what `io` asks for, or turns it into a failure.
+  Result<void> await(Io io, Deadline until);
+  Result<void> receive(std::span<std::uint8_t> into, Deadline until);
+  Result<protocol::Buffer> round_trip(protocol::Bytes frame, std::size_t limit);
+
+  Stream stream_;
+  std::string peer_;
+  std::string client_id_;
+  Timeout timeout_;
+  BrokerVersions versions_;
+  std::int32_t last_correlation_id_ = 0;
+  bool closed_by_peer_ = false;
+};
+
+}  // namespace muster::client

@@ -1,0 +1,37 @@
+// How a client connects and logs in. Failures have Cause::settings.
+#pragma once
+
+#include <client/sasl.hpp>
+#include <client/tls.hpp>
+
+namespace muster::client {
+
+enum class SecurityProtocol { plaintext, ssl, sasl_plaintext, sasl_ssl };
+
+[[nodiscard]] std::string_view name(SecurityProtocol protocol);  // "SASL_SSL"
+// Accepts upper and lower case.
+[[nodiscard]] std::optional<SecurityProtocol> parse_security_protocol(std::string_view text);
+[[nodiscard]] constexpr bool uses_tls(SecurityProtocol protocol) {
+  return protocol == SecurityProtocol::ssl || protocol == SecurityProtocol::sasl_ssl;
+}
+[[nodiscard]] constexpr bool uses_sasl(SecurityProtocol protocol) {
+  return protocol == SecurityProtocol::sasl_plaintext || protocol == SecurityProtocol::sasl_ssl;
+}
+
+struct ClientSettings {
+  SecurityProtocol protocol = SecurityProtocol::plaintext;
+  TlsFiles tls{};
+  Mechanism mechanism = Mechanism::plain;
+  std::string user{};
+  std::string password{};
+  std::string client_id = "muster";
+};
+
+// Reads a whole file of at most 4 MiB. `what` names it in a failure: "certificate file".
+[[nodiscard]] Result<std::string> read_small_file(const std::string& path, std::string_view what);
+
+// Reads a password or token: the file's only line, without its LF or CRLF. Refuses an empty secret,
+// a second line and a NUL byte.
+[[nodiscard]] Result<std::string> read_secret(const std::string& path);
+
+}  // namespace muster::client

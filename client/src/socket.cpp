@@ -1,0 +1,137 @@
+#include <client/socket.hpp>
+
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <system_error>
+
+namespace muster::client {
+namespace {
+
+static_assert(sizeof(sockaddr_storage) <= sizeof(Endpoint::storage));
+
+std::unexpected<Failure> connect_failure(int error, const Address& address) {
+  if (error == ECONNREFUSED) {
+    return fail(Cause::unreachable, "connection refused by " + address.text());
+  }
+  return fail(Cause::unreachable, "cannot connect to " + address.text() + ": " +
+                                      std::generic_category().message(error));
+}
+
+std::string_view without_blanks(std::string_view text) {
+  const std::size_t first = text.find_first_not_of(" \t");
+  if (first == std::string_view::npos) return {};
+  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
+}
+
+}  // namespace
+
+std::string Address::text() const {
+  return (host.contains(':') ? "[" + host + "]" : host) + ":" + std::to_string(port);
+}
+
+Result<Address> parse_address(std::string_view text) {
+  const auto refuse = [text](std::string_view why) {
+    return fail(Cause::settings,
+                "'" + std::string(text) + "' is not a valid address: " + std::string(why));
+  };
+  std::string_view rest = without_blanks(text);
+  if (const std::size_t at = rest.find("://"); at != std::string_view::npos) {
+    rest.remove_prefix(at + 3);
+  }
+  const std::size_t colon = rest.rfind(':');
+  if (colon == std::string_view::npos || rest.ends_with(']')) return refuse("expected HOST:PORT");
+
+  std::string_view host = rest.substr(0, colon);
+  if (host.starts_with('[') && host.ends_with(']')) {
+    host = host.substr(1, host.size() - 2);
+  } else if (host.contains(':')) {
+    return refuse("expected HOST:PORT, with an IPv6 address in brackets");
+  }
+  const auto misplaced = [](char c) { return c <= ' ' || std::string_view("[]/,@").contains(c); };
+  if (host.empty() || std::ranges::any_of(host, misplaced)) return refuse("expected HOST:PORT");
+
+  Address address{std::string(host)};
+  const char* const end = rest.data() + rest.size();
+  const auto parsed = std::from_chars(rest.data() + colon + 1, end, address.port);
+  if (parsed.ec != std::errc() || parsed.ptr != end || address.port == 0) {
+    return refuse("the port must be between 1 and 65535");
+  }
+  return address;
+}
+
+Result<std::vector<Address>> parse_addresses(std::string_view text) {
+  std::vector<Address> addresses;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find(',', at), text.size());
+    const std::string_view item = without_blanks(text.substr(at, end - at));
+    at = end + 1;
+    if (item.empty()) continue;
+    auto address = parse_address(item);
+    if (!address) return std::unexpected(address.error());
+    addresses.push_back(std::move(*address));
+  }
+  if (addresses.empty()) return fail(Cause::settings, "expected at least one HOST:PORT");
+  return addresses;
+}
+
+Result<std::vector<Endpoint>> resolve(const Address& address) {
+  addrinfo wanted{};
+  wanted.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  const int error =
+      ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &wanted, &found);
+  if (error != 0) {
+    return fail(Cause::unreachable,
+                "'" + address.host + "' cannot be resolved: " + ::gai_strerror(error));
+  }
+  std::vector<Endpoint> endpoints;
+  for (const addrinfo* at = found; at != nullptr; at = at->ai_next) {
+    Endpoint& endpoint = endpoints.emplace_back();
+    endpoint.size = at->ai_addrlen;
+    std::memcpy(endpoint.storage.data(), at->ai_addr, at->ai_addrlen);
+  }
+  ::freeaddrinfo(found);
+  return endpoints;
+}
+
+Descriptor& Descriptor::operator=(Descriptor&& other) noexcept {
+  const Descriptor previous(std::exchange(descriptor_, other.release()));
+  return *this;
+}
+
+Descriptor::~Descriptor() {
+  if (descriptor_ >= 0) ::close(descriptor_);
+}
+
+Result<Descriptor> start_connect(const Endpoint& endpoint, const Address& address) {
+  sockaddr_storage peer{};
+  std::memcpy(&peer, endpoint.storage.data(), sizeof peer);
+  Descriptor socket(::socket(peer.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (socket.get() < 0) return connect_failure(errno, address);
+  const int on = 1;
+  ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&peer), endpoint.size) != 0 &&
+      errno != EINPROGRESS) {
+    return connect_failure(errno, address);
+  }
+  return socket;
+}
+
+Result<void> finish_connect(int descriptor, const Address& address) {
+  int error = 0;
+  socklen_t size = sizeof error;
+  if (::getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
+  if (error != 0) return connect_failure(error, address);
+  return {};
+}
+
+}  // namespace muster::client
