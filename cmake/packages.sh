@@ -3,7 +3,7 @@
 
 build_packages=(g++ cmake ninja-build ccache mold pkg-config git libboost1.81-dev libtomlplusplus-dev libspdlog-dev
   libfmt-dev libcli11-dev prometheus-cpp-dev librocksdb-dev libxxhash-dev libre2-dev libgtest-dev
-  libgmock-dev libbenchmark-dev zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev nlohmann-json3-dev)
+  libgmock-dev libbenchmark-dev zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev nlohmann-json3-dev libssl-dev)
 # shellcheck disable=SC2034  # Used by ./dev.
 clang_packages=(clang-19 libclang-rt-19-dev clang-tidy-19 clang-format-19)
 
@@ -13,7 +13,7 @@ name_requirements() {
   cat >&2 <<'H'
 dev: Muster needs GCC 12 or Clang 19 or later, CMake 3.25, Ninja, pkg-config and the development files of
   Boost 1.81 or later, toml++, spdlog, fmt, CLI11, prometheus-cpp, RocksDB, xxHash, RE2, nlohmann-json,
-  zlib, Snappy, LZ4, Zstandard and GoogleTest. Optional: jemalloc, ccache, mold, Google Benchmark.
+  OpenSSL 3, zlib, Snappy, LZ4, Zstandard and GoogleTest. Optional: jemalloc, ccache, mold, Google Benchmark.
 H
 }
 
@@ -74,6 +74,7 @@ install_for_tests() {
   has node || want+=(nodejs)
   has npm || want+=(npm)
   has dpkg-shlibdeps || want+=(dpkg-dev)
+  has openssl || want+=(openssl)
   has file || want+=(file)
   has abidiff || want+=(abigail-tools)
   has_rust || mapfile -t -O ${#want[@]} want < <(rust_packages)
