@@ -76,8 +76,8 @@ struct ConfigShard {
 
   ConfigContext context_for(const muster_request& request, const Options& options) const {
     const HostOptionsService& service = *protocol->service;
-    return {options, service.node_id,     protocol->authorize, shard, &request, groups,
-            {},      service.node_configs};
+    return {options, service.node_id,      protocol->authorize, shard, &request, groups,
+            {},      service.node_configs, service.relays};
   }
 
   auto first_parked_like(const muster_request& request) {

@@ -119,9 +119,23 @@ class Alterer {
     if (resource_.resource_name.empty()) {
       return invalid_request("Default group resources are not allowed.");
     }
+    if (!may_write_dead_letters()) {
+      return {Error::topic_authorization_failed,
+              "Naming a dead-letter topic requires the right WRITE on that topic."};
+    }
     auto good = context_.options.check_group(altered, kept);
     if (good) good = context_.validate(resource_.resource_name, altered);
     return good ? ResourceError{} : invalid_config(good.error());
+  }
+
+  // The service principal writes the dead letters, so it must not lend its rights to the caller.
+  bool may_write_dead_letters() const {
+    return !context_.relays || std::ranges::all_of(resource_.configs, [&](const Config& config) {
+      if (config.name != "errors.deadletterqueue.topic.name") return true;
+      const std::string_view topic = trim_blanks(config.value.value_or(""));
+      return operation(config) == Operation::remove || topic.empty() ||
+             is_allowed(context_.authorize, *context_.request, {write_operation, topic_acl, topic});
+    });
   }
 
   ResourceError apply(const Config& config, Overrides& altered) {

@@ -56,6 +56,7 @@ struct ConfigContext {
   // Text that answers point to until they are encoded.
   std::deque<std::string> texts;
   const NodeConfigs* node_configs = nullptr;
+  bool relays = false;  // the broker relays to an upstream
   // The last check of a group's new overrides. It must be set for an alteration.
   std::function<std::expected<void, std::string>(std::string_view group, const Overrides&)>
       validate = nullptr;

@@ -82,6 +82,7 @@ bool Network::step(Random& random) {
   request.body = host::to_abi(host::Bytes(sent.body));
   request.id = ++host_.request_ids;
   request.connection = id;
+  request.node = MUSTER_NO_NODE;
   request.principal = host::to_abi(std::string_view("User:sim"));
   request.client_id = host::to_abi(std::string_view(connection->client_id));
   request.client_host = host::to_abi(std::string_view("/127.0.0.1"));

@@ -163,6 +163,20 @@ TEST_F(AlterGroupConfigs, DenialStoresNothing) {
   EXPECT_EQ(rig_.options().int64(session, "g"), 45000);
 }
 
+TEST_F(AlterGroupConfigs, WithAnUpstreamADeadLetterTopicNeedsWriteOnIt) {
+  const auto is_denied = [&](Operation operation, const std::string& topic) {
+    return rig_.alter("g", {"errors.deadletterqueue.topic.name", operation, topic})
+        .starts_with("29 ");
+  };
+  rig_.rig().host.denied = {{4, 2, "dlq.theirs"}};
+  EXPECT_FALSE(is_denied(set, "dlq.theirs"));
+  rig_.relay();
+  EXPECT_TRUE(is_denied(set, "dlq.theirs"));
+  EXPECT_TRUE(is_denied(set, " dlq.theirs\t"));
+  EXPECT_FALSE(is_denied(set, "dlq.mine"));
+  EXPECT_FALSE(is_denied(remove, "dlq.theirs"));
+}
+
 struct Refusal {
   Resource resource;
   std::int16_t error;

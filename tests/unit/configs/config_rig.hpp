@@ -66,6 +66,7 @@ class OwnProtocolRig {
 
   Options& options() { return *options_; }
   muster::testing::ProtocolRig& rig() { return *rig_; }
+  void relay() { service_.relays = true; }
 
  private:
   static void* create(const muster_host* host, const muster_options* options,
@@ -111,6 +112,7 @@ class ConfigRig {
 
   Options& options() { return own_.options(); }
   muster::testing::ProtocolRig& rig() { return own_.rig(); }
+  void relay() { own_.relay(); }
 
  private:
   OwnProtocolRig own_;
