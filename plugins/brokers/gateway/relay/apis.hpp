@@ -4,6 +4,7 @@
 
 #include <muster/abi/request.h>
 
+#include <algorithm>
 #include <cstdint>
 
 namespace muster::gateway {
@@ -60,5 +61,11 @@ inline constexpr muster_api_claim relayed_apis[] = {
     {81, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // RemoveRaftVoter
     {94, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // UnregisterController
 };
+
+// Returns null if the API is not relayed.
+constexpr const muster_api_claim* relayed_api(std::int16_t key) {
+  const auto* const found = std::ranges::find(relayed_apis, key, &muster_api_claim::key);
+  return found == std::ranges::end(relayed_apis) ? nullptr : found;
+}
 
 }  // namespace muster::gateway

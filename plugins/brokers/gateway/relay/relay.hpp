@@ -6,6 +6,7 @@
 
 #include "relay/apis.hpp"
 
+#include <functional>
 #include <memory>
 #include <string_view>
 
@@ -18,7 +19,8 @@ class Upstream;
 class Relay {
  public:
   // Throws if the host lacks muster.io/1. `upstream` is not used before the first request.
-  Relay(const sdk::Host& host, Upstream& upstream);
+  // `acls_changed` is called, on any thread, for each response to CreateAcls or DeleteAcls.
+  Relay(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed = {});
   ~Relay();
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
@@ -32,6 +34,7 @@ class Relay {
     std::int16_t api_key = 0;
     std::int16_t version = 0;
     sdk::Bytes body;
+    bool validate_only = false;  // of a CreateTopics request, whose response then does not wait
   };
   // Passes on a response that did not come through `handle`, as for a user of the local socket:
   // rewrites its addresses, and reports brokers and topic changes to the Upstream. The body is

@@ -1,0 +1,52 @@
+// Opens a connection to an upstream node without blocking: the TCP connect, then the TLS handshake.
+// It tries each address of the node, and for client::any_node several brokers.
+//
+// Threads: the watch's own.
+#pragma once
+
+#include "upstream.hpp"
+
+#include <memory>
+#include <vector>
+
+#include <client/stream.hpp>
+#include <muster/sdk/io.hpp>
+
+namespace muster::gateway {
+
+class Dialer {
+ public:
+  enum class Progress : std::uint8_t { waiting, connected, failed };
+
+  // The dialer uses the watch's descriptor and timer until it has connected `stream` or failed.
+  Dialer(Upstream& upstream, std::int32_t node, sdk::Watch& watch, client::Stream& stream)
+      : upstream_(upstream), node_(node), watch_(watch), stream_(stream) {}
+
+  [[nodiscard]] Progress start() { return try_next(); }
+  // Call it for the watch's descriptor and timer events while the result is `waiting`.
+  [[nodiscard]] Progress advance(std::uint32_t event);
+  // The broker that was connected to.
+  [[nodiscard]] const std::shared_ptr<const client::BrokerAddress>& broker() const {
+    return tried_.back();
+  }
+
+ private:
+  enum class Phase : std::uint8_t { finding, connecting, handshaking };
+
+  Progress try_next();
+  bool pick_broker();
+  Progress handshake();
+  Progress retry_after(std::string_view why);
+
+  Upstream& upstream_;
+  std::int32_t node_;
+  sdk::Watch& watch_;
+  client::Stream& stream_;
+  Phase phase_ = Phase::finding;
+  std::vector<std::shared_ptr<const client::BrokerAddress>> tried_;
+  std::size_t next_endpoint_ = 0;  // of the last broker in `tried_`
+  int lookups_ = 0;
+  int timeouts_ = 0;
+};
+
+}  // namespace muster::gateway

@@ -1,0 +1,365 @@
+#include "relay/link.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/create_topics_request.hpp>
+#include <muster/protocol/request_header.hpp>
+
+namespace muster::gateway {
+namespace {
+
+constexpr std::int64_t link_idle_ms = 60'000;
+constexpr std::int64_t link_linger_ms = 5'000;
+// Kafka closes a connection that sends a request after its session has expired.
+constexpr std::int64_t link_session_margin_ms = 10'000;
+constexpr std::size_t link_lent_bytes_max = std::size_t{1} << 20;
+constexpr std::size_t link_copied_bytes_max = sizeof(ResponseFrames::Scratch);
+constexpr std::size_t link_keep_alive_bytes_max = 512;
+constexpr int link_reads_per_turn = 16;  // then the thread's other connections get a turn
+
+bool is_sasl_api(std::int16_t key) {
+  return key == protocol::api::sasl_handshake || key == protocol::api::sasl_authenticate;
+}
+
+bool is_config_api(std::int16_t key) {
+  return key == protocol::api::describe_configs || key == protocol::api::alter_configs ||
+         key == protocol::api::incremental_alter_configs ||
+         key == protocol::api::list_config_resources;
+}
+
+// Only a Produce request with acks=0 gets no response.
+bool gets_response(const client::Call& call, sdk::Bytes body) {
+  if (call.api_key != protocol::api::produce) return true;
+  protocol::Reader in(body);
+  if (call.version >= 3) in.read_nullable_string(call.version >= call.first_flexible);
+  return in.read_int16() != 0 || !in.ok();
+}
+
+bool only_validates(const client::Call& call, sdk::Bytes body) {
+  if (call.api_key != protocol::api::create_topics) return false;
+  const auto request = protocol::decode<protocol::CreateTopicsRequest>(body, call.version);
+  return request && request->validate_only;
+}
+
+// The frame's size and the request header.
+protocol::Buffer request_start(const client::Call& call, std::optional<std::string_view> client_id,
+                               std::size_t body_bytes) {
+  const protocol::RequestHeader header{call.api_key, call.version, call.correlation_id, client_id};
+  const std::int16_t version = protocol::request_header_version(call.first_flexible, call.version);
+  const std::size_t size = header.size(version);
+  protocol::Buffer start;
+  protocol::Writer out(start);
+  out.reserve(client::size_prefix_bytes + size);
+  out.write_uint32(static_cast<std::uint32_t>(size + body_bytes));
+  header.write(out, version);
+  out.flush();
+  return start;
+}
+
+}  // namespace
+
+Link::CopiedRequest::CopiedRequest(const Outgoing& request)
+    : numbers{request.api_key, request.version, {}, {}, request.id},
+      client_id(request.client_id),
+      body(request.body.begin(), request.body.end()) {}
+
+Link::Outgoing Link::CopiedRequest::view() const {
+  return {numbers.api_key, numbers.version, client_id, body, numbers.id};
+}
+
+Link::Link(LinkContext& context, const sdk::Request& first)
+    : context_(context),
+      connection_(first.connection()),
+      node_(first.node()),
+      listener_(first.listener()) {
+  watch_.emplace(context_.io,
+                 [this](std::uint32_t event) { run([this, event] { on_event(event); }); });
+}
+
+// Every entry on the watch's thread goes through here. The step may end the link.
+template <class Step>
+void Link::run(Step step) {
+  const auto alive = shared_from_this();
+  try {
+    step();
+    if (lingering_ && is_spent()) end();
+  } catch (const std::exception& failure) {
+    context_.host.warn("closing a relayed connection: ", failure.what());
+    end();
+  }
+}
+
+void Link::handle(const sdk::Request& request, sdk::Answer answer) {
+  const Outgoing outgoing{request.api_key(), request.version(),
+                          sdk::to_nullable_view(request.table()->client_id), request.body(),
+                          request.table()->id};
+  std::unique_lock lock(mutex_);
+  if (watch_ && !watch_->is_current()) {
+    mail_.emplace_back(CopiedRequest(outgoing), std::move(answer));
+    watch_->wake();
+    return;
+  }
+  const bool ended = !watch_;
+  lock.unlock();
+  if (ended) return answer.close();
+  run([&] { relay(outgoing, std::move(answer)); });
+}
+
+void Link::client_gone() {
+  std::unique_lock lock(mutex_);
+  gone_ = true;
+  if (watch_) return watch_->wake();
+  lock.unlock();
+  context_.forget(connection_, *this);
+}
+
+void Link::on_event(std::uint32_t event) {
+  if (event == MUSTER_IO_WOKEN) {
+    take_mail();
+  } else if (state_ == State::dialing) {
+    return on_dialed(dialer_->advance(event));
+  } else if (event == MUSTER_IO_TIMER) {
+    return on_timer();
+  }
+  // With TLS either direction can wait for either event.
+  if (state_ == State::open && !requests_.empty()) {
+    if (event != MUSTER_IO_WOKEN) active_ms_ = now_ms();
+    on_status(requests_.flush(stream_));
+  }
+  if (state_ == State::open) receive();
+}
+
+void Link::take_mail() {
+  std::unique_lock lock(mutex_);
+  auto mail = std::exchange(mail_, {});
+  const bool gone = gone_;
+  lock.unlock();
+  for (auto& [request, answer] : mail) relay(request.view(), std::move(answer));
+  if (gone && !std::exchange(lingering_, true) && state_ == State::open) {
+    watch_->set_timer(link_linger_ms);
+  }
+}
+
+void Link::relay(const Outgoing& request, sdk::Answer answer) {
+  only_configs_ = only_configs_ && is_config_api(request.api_key);
+  if (state_ == State::fresh) {
+    state_ = State::dialing;
+    dialer_ = std::make_unique<Dialer>(context_.upstream, node_, *watch_, stream_);
+    on_dialed(dialer_->start());
+  }
+  if (state_ == State::ended) return answer.close();
+  if (is_sasl_api(request.api_key)) return relay_login(request, std::move(answer));
+  // Any other ApiVersions request would replace the client's name and version in the broker's
+  // metrics.
+  if (request.api_key == protocol::api::api_versions &&
+      request.body.size() + request.client_id.value_or("").size() <= link_keep_alive_bytes_max) {
+    keep_alive_.emplace(request);
+  }
+  send(request, std::move(answer));
+}
+
+void Link::relay_login(const Outgoing& request, sdk::Answer answer) {
+  const auto forward = login_.request({request.api_key, request.version, request.body});
+  if (!forward) {
+    answer.body(forward.error());
+    return end();
+  }
+  send({request.api_key, forward->version, request.client_id, forward->body, request.id},
+       std::move(answer));
+}
+
+void Link::send(const Outgoing& request, std::optional<sdk::Answer> answer) {
+  const client::Call call{request.api_key, request.version,
+                          relayed_api(request.api_key)->first_flexible,
+                          static_cast<std::int32_t>(++correlation_id_ & INT32_MAX)};
+  const bool overtaken = answer && request.id < newest_request_;
+  newest_request_ = std::max(newest_request_, request.id);
+  if (gets_response(call, request.body)) {
+    pending_.push_back(
+        {call, std::exchange(answer, std::nullopt), only_validates(call, request.body), overtaken});
+  }
+  if (overtaken) watch_->wake();  // see pause_if_client_lags
+  const bool queued = !requests_.empty();
+  const auto status = requests_.push(state_ == State::open ? &stream_ : nullptr,
+                                     request_start(call, request.client_id, request.body.size()),
+                                     request.body, std::move(answer));
+  if (!queued) active_ms_ = now_ms();
+  on_status(status);
+}
+
+void Link::on_dialed(Dialer::Progress progress) {
+  if (progress == Dialer::Progress::waiting) return;
+  if (progress == Dialer::Progress::failed) {
+    context_.host.debug("closing a client's connection: upstream node ", node_, " is unreachable");
+    return end();
+  }
+  broker_ = dialer_->broker();
+  peer_ = broker_->address.text();
+  dialer_.reset();
+  state_ = State::open;
+  context_.connections.add(1);
+  // Attaching again ends the interest in writability, which would cost a wake-up for each response.
+  watch_->attach(stream_.descriptor());
+  watch_->set_timer(lingering_ ? link_linger_ms : link_idle_ms);
+  on_event(MUSTER_IO_WRITABLE);
+}
+
+void Link::on_status(client::IoStatus status) {
+  if (state_ != State::open) return;
+  switch (status) {
+    case client::IoStatus::ok: return;
+    case client::IoStatus::want_read: return watch_->wait(MUSTER_IO_READABLE);
+    case client::IoStatus::want_write: return watch_->wait(MUSTER_IO_WRITABLE);
+    case client::IoStatus::closed:
+      context_.host.debug("the broker ", peer_, " closed a relayed connection");
+      return end();
+    case client::IoStatus::error:
+      return fail(sdk::text("the connection to ", peer_, " failed: ", stream_.failure().what));
+  }
+}
+
+void Link::receive() {
+  ResponseFrames::Scratch scratch;
+  for (int reads = 0; reads < link_reads_per_turn; ++reads) {
+    if (pause_if_client_lags()) return;
+    const std::span<std::uint8_t> space = responses_.space(scratch);
+    const client::Io read = stream_.read(space);
+    if (read.status != client::IoStatus::ok) return on_status(read.status);
+    responses_.arrived(read.bytes);
+    for (;;) {
+      auto frame = responses_.next(peer_);
+      if (!frame) return fail(frame.error().what);
+      if (!*frame) break;
+      on_response(std::move(**frame));
+      if (state_ != State::open) return;
+    }
+    active_ms_ = now_ms();
+    if (read.bytes < space.size() && !stream_.pending()) break;
+  }
+  if (stream_.pending()) return watch_->wake();
+  watch_->wait(MUSTER_IO_READABLE);
+}
+
+// The host sends responses in the client's order. If that differs from the upstream's, the lent
+// ones wait for a response that is still to be read, and pausing would stop both forever.
+bool Link::pause_if_client_lags() {
+  const std::lock_guard lock(mutex_);
+  paused_ =
+      lent_bytes_ > link_lent_bytes_max && std::ranges::none_of(pending_, &Pending::overtaken);
+  return paused_;
+}
+
+void Link::on_response(ResponseFrames::Frame frame) {
+  if (pending_.empty()) return fail(sdk::text(peer_, " sent a response without a request"));
+  Pending pending = std::move(pending_.front());
+  pending_.pop_front();
+  const client::Call& call = pending.call;
+  const auto body = client::response_body(call, frame.bytes, peer_);
+  if (!body) return fail(body.error().what);
+  responded_ = true;
+  if (!pending.answer) return;
+  if (is_sasl_api(call.api_key)) return on_login_response(*body, std::move(*pending.answer));
+  auto lent = frame.bytes.size() > link_copied_bytes_max ? lend(std::move(frame.block)) : nullptr;
+  if (!context_.responder.respond(
+          {listener_, call.api_key, call.version, *body, pending.validate_only},
+          std::move(*pending.answer), std::move(lent))) {
+    fail(client::unreadable_response(call.api_key, peer_).what);
+  }
+}
+
+void Link::on_login_response(sdk::Bytes body, sdk::Answer answer) {
+  const auto reply = login_.response(body);
+  if (!reply) return fail(sdk::text(peer_, " sent a malformed SASL response"));
+  if (reply->session) {
+    login_ms_ = now_ms();
+    session_lifetime_ms_ = reply->session->lifetime_ms;
+    answer.authenticated(reply->session->principal, reply->session->lifetime_ms);
+  }
+  answer.body(reply->body);
+  if (reply->closes) end();
+}
+
+std::unique_ptr<LentResponse> Link::lend(client::Block block) {
+  const std::size_t size = block.size();
+  auto lent = std::make_unique<LentResponse>(std::move(block), [weak = weak_from_this(), size] {
+    const auto link = weak.lock();
+    if (!link) return;
+    const std::lock_guard lock(link->mutex_);
+    link->lent_bytes_ -= size;
+    if (std::exchange(link->paused_, false) && link->watch_) link->watch_->wake();
+  });
+  const std::lock_guard lock(mutex_);
+  lent_bytes_ += size;
+  return lent;
+}
+
+void Link::on_timer() {
+  if (lingering_) return end();
+  const std::int64_t idle_ms = now_ms() - active_ms_;
+  watch_->set_timer(idle_ms < link_idle_ms ? link_idle_ms - idle_ms : link_idle_ms);
+  if (idle_ms < link_idle_ms) return;
+  if (pending_.empty() && requests_.empty()) {
+    // The host can pass on a part of a config request after it has reported that the client is
+    // gone. Such a link has no login to lose, and nothing else would end it.
+    if (only_configs_) return end(false);
+    const Outgoing fallback{protocol::api::api_versions, 0, std::nullopt, {}};
+    if (may_keep_alive()) send(keep_alive_ ? keep_alive_->view() : fallback, std::nullopt);
+  } else if (!requests_.empty() || !pending_.front().answer) {
+    context_.host.warn("closing a relayed connection: nothing has moved to or from ", peer_,
+                       " for a minute");
+    end();
+  }
+}
+
+// Kafka closes the connection on a second ApiVersions request before a login.
+bool Link::may_keep_alive() const {
+  if (login_.in_progress()) return false;
+  if (!login_ms_) return !context_.upstream.uses_sasl();
+  return session_lifetime_ms_ == 0 ||
+         now_ms() - *login_ms_ < session_lifetime_ms_ - link_session_margin_ms;
+}
+
+// Whether nothing is left that a departed client would have expected to take effect. The host also
+// reports clients as gone when it shuts down, and they still get these responses.
+bool Link::is_spent() const {
+  return requests_.empty() && std::ranges::all_of(pending_, [](const Pending& pending) {
+           return !pending.answer || pending.call.api_key == protocol::api::fetch;
+         });
+}
+
+// Before the first response, the likely cause is a wrong security protocol or a refused
+// certificate.
+void Link::fail(std::string_view why) {
+  if (responded_) {
+    context_.host.warn("closing a relayed connection: ", why);
+  } else {
+    context_.upstream.connect_failed(*broker_, why);
+  }
+  end();
+}
+
+// Answers that are dropped here close the client's connection, after the responses before them.
+void Link::end(bool close_client) {
+  const State before = std::exchange(state_, State::ended);
+  if (before == State::ended) return;
+  std::unique_lock lock(mutex_);
+  watch_.reset();
+  const auto mail = std::exchange(mail_, {});
+  const bool gone = gone_;
+  lock.unlock();
+  if (before == State::open) {
+    stream_.shutdown();
+    context_.connections.add(-1);
+  }
+  dialer_.reset();
+  stream_ = {};
+  responses_ = {};
+  const auto pending = std::exchange(pending_, {});
+  const auto unsent = std::exchange(requests_, {});
+  if (close_client && !gone) context_.io.close_connection(connection_);
+  if (gone || only_configs_) context_.forget(connection_, *this);
+}
+
+}  // namespace muster::gateway

@@ -1,0 +1,89 @@
+#include "relay/relay.hpp"
+
+#include "relay/link.hpp"
+
+#include <unordered_map>
+#include <utility>
+
+#include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/find_coordinator_request.hpp>
+#include <muster/protocol/messages/find_coordinator_response.hpp>
+
+namespace muster::gateway {
+namespace {
+
+// Muster keeps the state of share groups itself, so the upstream's share coordinator has no part.
+std::optional<protocol::Buffer> refused_coordinator_lookup(const sdk::Request& request) {
+  using Lookup = protocol::FindCoordinatorRequest;
+  constexpr std::int8_t share_key_type = 2;
+  if (request.api_key() != Lookup::api_key) return std::nullopt;
+  const auto lookup = protocol::decode<Lookup>(request.body(), request.version());
+  if (!lookup || lookup->key_type != share_key_type) return std::nullopt;
+  const std::int16_t error = std::to_underlying(protocol::Error::invalid_request);
+  const std::string_view why = "The gateway does not offer a share coordinator.";
+  protocol::FindCoordinatorResponse response{0, error, why, -1, {}, -1};
+  for (const std::string_view key : lookup->coordinator_keys) {
+    response.coordinators.push_back({key, -1, {}, -1, error, why});
+  }
+  protocol::Buffer body;
+  protocol::encode(response, request.version(), body);
+  return body;
+}
+
+}  // namespace
+
+struct Relay::State {
+  State(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed)
+      : context{host,
+                sdk::Io(host),
+                upstream,
+                Responder(host, upstream, std::move(acls_changed)),
+                host.gauge("muster_gateway_relayed_connections",
+                           "Open upstream connections that belong to a client"),
+                std::bind_front(&State::forget, this)} {}
+
+  // The caller holds a reference, so the link is not destroyed under the lock.
+  void forget(std::uint64_t connection, const Link& link) {
+    const std::lock_guard lock(mutex);
+    const auto found = links.find(connection);
+    if (found != links.end() && found->second.get() == &link) links.erase(found);
+  }
+
+  LinkContext context;
+  std::mutex mutex;  // guards `links`
+  std::unordered_map<std::uint64_t, std::shared_ptr<Link>> links;
+};
+
+Relay::Relay(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed)
+    : state_(std::make_unique<State>(host, upstream, std::move(acls_changed))) {}
+
+Relay::~Relay() = default;
+
+void Relay::handle(const sdk::Request& request, sdk::Answer answer) {
+  if (relayed_api(request.api_key()) == nullptr) return answer.close();
+  if (const auto refusal = refused_coordinator_lookup(request)) return answer.body(*refusal);
+  std::unique_lock lock(state_->mutex);
+  auto found = state_->links.find(request.connection());
+  if (found == state_->links.end()) {
+    auto made = std::make_shared<Link>(state_->context, request);
+    found = state_->links.emplace(request.connection(), std::move(made)).first;
+  }
+  const std::shared_ptr<Link> link = found->second;
+  lock.unlock();
+  link->handle(request, std::move(answer));
+}
+
+void Relay::gone(std::uint64_t connection) {
+  std::unique_lock lock(state_->mutex);
+  const auto found = state_->links.find(connection);
+  if (found == state_->links.end()) return;
+  const std::shared_ptr<Link> link = found->second;
+  lock.unlock();
+  link->client_gone();
+}
+
+void Relay::respond(const Response& response, sdk::Answer answer) {
+  state_->context.responder.respond(response, std::move(answer));
+}
+
+}  // namespace muster::gateway

@@ -1,0 +1,42 @@
+#include "relay/request_queue.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace muster::gateway {
+
+client::IoStatus RequestQueue::push(client::Stream* stream, sdk::Bytes header, sdk::Bytes body,
+                                    std::optional<sdk::Answer> unanswered) {
+  client::Io written;
+  while (stream != nullptr && empty() && written.status == client::IoStatus::ok) {
+    written = stream->write(std::array{header, body});
+    const std::size_t of_header = std::min(written.bytes, header.size());
+    header = header.subspan(of_header);
+    body = body.subspan(written.bytes - of_header);
+    if (header.empty() && body.empty()) {
+      if (unanswered) unanswered->none();
+      return client::IoStatus::ok;
+    }
+  }
+  client::Block rest(header.size() + body.size());
+  std::ranges::copy(body, std::ranges::copy(header, rest.data()).out);
+  unsent_.push_back({std::move(rest), std::move(unanswered)});
+  return written.status;
+}
+
+client::IoStatus RequestQueue::flush(client::Stream& stream) {
+  while (!empty()) {
+    const client::Io written =
+        stream.write(sdk::Bytes{unsent_.front().bytes.bytes()}.subspan(sent_));
+    if (written.status != client::IoStatus::ok) return written.status;
+    sent_ += written.bytes;
+    if (sent_ < unsent_.front().bytes.size()) continue;
+    auto unanswered = std::move(unsent_.front().unanswered);
+    unsent_.pop_front();
+    sent_ = 0;
+    if (unanswered) unanswered->none();
+  }
+  return client::IoStatus::ok;
+}
+
+}  // namespace muster::gateway

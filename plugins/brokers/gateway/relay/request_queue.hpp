@@ -1,0 +1,35 @@
+// Writes requests to an upstream connection, and keeps a copy of whatever the socket does not take
+// at once. The host's limit on a connection's unanswered requests bounds the copies.
+#pragma once
+
+#include <list>
+#include <optional>
+
+#include <client/block.hpp>
+#include <client/stream.hpp>
+#include <muster/sdk/broker.hpp>
+
+namespace muster::gateway {
+
+class RequestQueue {
+ public:
+  // Tries to write at once, unless `stream` is null or earlier requests wait. `unanswered` belongs
+  // to a request that gets no response. It ends when the request has been written, so that the host
+  // keeps counting the request until then.
+  [[nodiscard]] client::IoStatus push(client::Stream* stream, sdk::Bytes header, sdk::Bytes body,
+                                      std::optional<sdk::Answer> unanswered);
+  // Writes until the queue is empty, for which it returns `ok`, or until the stream takes no more.
+  [[nodiscard]] client::IoStatus flush(client::Stream& stream);
+  [[nodiscard]] bool empty() const { return unsent_.empty(); }
+
+ private:
+  struct Unsent {
+    client::Block bytes;
+    std::optional<sdk::Answer> unanswered;
+  };
+
+  std::list<Unsent> unsent_;
+  std::size_t sent_ = 0;  // of the first
+};
+
+}  // namespace muster::gateway
