@@ -54,11 +54,6 @@ bool is_wildcard(const std::string& host) {
   return ip == "0.0.0.0" || ip == "::";
 }
 
-bool is_loopback(const std::string& host) {
-  const std::string ip = ip_literal(host);
-  return ip.starts_with("127.") || ip == "::1" || upper_case(host) == "LOCALHOST";
-}
-
 bool names_a_host(const Address& address) {
   return !address.host.empty() && !is_wildcard(address.host);
 }
@@ -98,23 +93,39 @@ std::expected<std::string, std::string> resolve_host(const std::string& host) {
   return look_up_ip(host, 0);
 }
 
-std::string port_conflict(const HostConfig& config) {
-  std::vector<std::pair<std::string, Address>> all;
-  all.reserve(config.listeners.size() + 1);
+bool is_loopback(const std::string& host) {
+  const std::string ip = ip_literal(host);
+  return ip.starts_with("127.") || ip == "::1" || upper_case(host) == "LOCALHOST";
+}
+
+std::vector<PortUse> configured_ports(const HostConfig& config) {
+  std::vector<PortUse> ports;
+  const auto add = [&](const std::string& user, const Address& address) {
+    ports.push_back({user + " (" + host_and_port(address) + ")",
+                     {resolve_host(address.host).value_or(""), address.port}});
+  };
   for (const ListenerConfig& listener : config.listeners) {
-    all.emplace_back("listener '" + listener.name + "'", listener.bind);
+    add("listener '" + listener.name + "'", listener.bind);
   }
-  if (config.admin) all.emplace_back("the admin listener", *config.admin);
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    for (std::size_t j = 0; j < i; ++j) {
-      const Address& first = all[j].second;
-      const Address& second = all[i].second;
-      if (first.port == 0 || first.port != second.port) continue;
-      const auto a = resolve_host(first.host);
-      const auto b = resolve_host(second.host);
-      if (!a || !b || (!covers_ip(*a, *b) && !covers_ip(*b, *a))) continue;
-      return all[j].first + " (" + host_and_port(first) + ") and " + all[i].first + " (" +
-             host_and_port(second) + ") cannot share a port";
+  if (config.admin) add("the admin listener", *config.admin);
+  return ports;
+}
+
+const PortUse* find_port_use(std::span<const PortUse> ports, const Address& address) {
+  if (address.port == 0 || address.host.empty()) return nullptr;
+  for (const PortUse& use : ports) {
+    const std::string& ip = use.address.host;
+    if (use.address.port != address.port || ip.empty()) continue;
+    if (covers_ip(ip, address.host) || covers_ip(address.host, ip)) return &use;
+  }
+  return nullptr;
+}
+
+std::string port_conflict(const HostConfig& config) {
+  const std::vector<PortUse> ports = configured_ports(config);
+  for (std::size_t i = 0; i < ports.size(); ++i) {
+    if (const PortUse* earlier = find_port_use(std::span(ports).first(i), ports[i].address)) {
+      return earlier->user + " and " + ports[i].user + " cannot share a port";
     }
   }
   return {};
@@ -157,6 +168,37 @@ Address advertised_address(const ListenerConfig& config, const Address& bound,
   if (!names_a_host(address)) address.host = is_wildcard(bound.host) ? machine() : config.bind.host;
   if (address.port == 0) address.port = bound.port;
   return address;
+}
+
+std::expected<std::uint16_t, std::string> node_port(const ListenerConfig& config,
+                                                    std::int32_t node) {
+  const std::int64_t port = std::int64_t{config.bind.port} + 1 + node;
+  bool reserved = false;
+  for (const NodePortRange& range : config.node_ports) {
+    const std::int32_t last_offset = range.last_node - range.first_node;
+    if (node >= range.first_node && node <= range.last_node) {
+      return static_cast<std::uint16_t>(range.first_port + (node - range.first_node));
+    }
+    reserved = reserved || (port >= range.first_port && port <= range.first_port + last_offset);
+  }
+  if (config.bind.port == 0) return std::uint16_t{0};
+  const std::string rule = "the listener's port + 1 + the node id is " + std::to_string(port);
+  if (port > UINT16_MAX) return std::unexpected(rule + ", which is not a valid port");
+  if (reserved) return std::unexpected(rule + ", which node_ports gives to another node");
+  return static_cast<std::uint16_t>(port);
+}
+
+std::expected<Address, std::string> advertised_node_address(const BoundListener& bootstrap,
+                                                            std::uint16_t port) {
+  // A bootstrap port that was chosen at random has no meaningful distance to another.
+  const int shift =
+      bootstrap.config.bind.port == 0 ? 0 : bootstrap.advertised.port - bootstrap.bound.port;
+  const int advertised = port + shift;
+  if (shift != 0 && (advertised < 1 || advertised > UINT16_MAX)) {
+    return std::unexpected("port " + std::to_string(port) + " would be advertised as " +
+                           std::to_string(advertised) + ", which is not a valid port");
+  }
+  return Address{bootstrap.advertised.host, static_cast<std::uint16_t>(advertised)};
 }
 
 std::vector<std::string> listener_warnings(std::span<const BoundListener> listeners) {

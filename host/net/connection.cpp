@@ -1,5 +1,6 @@
 #include "net/connection.hpp"
 
+#include "net/connection_quota.hpp"
 #include "net/io_contexts.hpp"
 
 #include <muster/protocol/request_header.hpp>
@@ -35,13 +36,19 @@ Connection::Connection(asio::io_context& context, StreamSocket socket,
       identity_(std::move(identity)),
       room_(context),
       stall_check_(context),
+      login_timer_(context),
+      login_(identity_.uses_sasl),
       frames_(shared_->parts.limits.max_frame_bytes),
-      active_ms_(shared_->parts.clock->monotonic_ms()) {}
+      active_ms_(shared_->parts.clock->monotonic_ms()) {
+  // Only the user that runs the host can open the local socket.
+  if (identity_.client_host == local_client_host) login_.identify(MUSTER_HOST_PRINCIPAL);
+}
 
 Connection::~Connection() = default;
 
 void Connection::start() {
   shared_->parts.observer->opened();
+  expect_login();
   asio::co_spawn(context_, [self = shared_from_this()]() { return self->run(); }, asio::detached);
 }
 
@@ -79,7 +86,7 @@ asio::awaitable<void> Connection::run() {
 
 bool Connection::has_room() const {
   const LimitsConfig& limits = shared_->parts.limits;
-  return !draining_ && answers_.unanswered() < limits.connection_requests &&
+  return !draining_ && !login_.blocks() && answers_.unanswered() < limits.connection_requests &&
          answers_.unanswered_bytes() < limits.connection_bytes &&
          out_.size() + answers_.held_bytes() < limits.connection_bytes &&
          reservation_ != Reservation::queued && (unsent_bytes_ == 0 || !shared_->unsent_full());
@@ -168,6 +175,12 @@ bool Connection::handle_frames() {
   }
   if (frames_.broken()) {
     shared_->parts.observer->refused_frame("invalid frame length");
+    if (frames_.begins_like_tls()) {
+      report(ClientFault::handshake,
+             "the client began a TLS handshake, but this listener does not use TLS");
+    } else if (login_.is_due()) {
+      report(ClientFault::request, "the client sent an invalid or large frame without logging in");
+    }
     return false;
   }
   return good;
@@ -200,8 +213,8 @@ bool Connection::handle_frame(Bytes frame) {
   request.body = to_abi(Bytes(split->body));
   request.id = shared_->parts.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
   request.connection = identity_.id;
-  request.node = MUSTER_NO_NODE;
-  request.principal = to_abi(std::string_view(identity_.principal));
+  request.node = identity_.node;
+  request.principal = to_abi(login_.principal());
   const auto& client_id = split->header.client_id;
   request.client_id = client_id ? to_abi(*client_id) : muster_str{nullptr, 0};
   request.client_host = to_abi(std::string_view(identity_.client_host));
@@ -209,7 +222,9 @@ bool Connection::handle_frame(Bytes frame) {
   const std::int16_t header = protocol::response_header_version(
       prefix->api_key, api->claim.first_flexible, prefix->api_version);
   const std::uint64_t slot = answers_.open({prefix->correlation_id, header == 1, frame.size()});
-  dispatcher.dispatch(request, ReplyTo{shared_from_this(), slot}, &touched_);
+  ReplyTo to{shared_from_this(), slot};
+  if (!login_.ignores(request.api_key)) return dispatch_guarded(request, std::move(to));
+  dispatcher.dispatch(request, std::move(to), &touched_);
   return true;
 }
 
@@ -242,6 +257,7 @@ void Connection::fetch_mailbox() {
 
 void Connection::take(std::uint64_t slot, Answer answer) {
   if (shut_) return;
+  if (login_.awaits(slot)) return take_login_step(slot, std::move(answer));
   if (!answers_.fill(slot, std::move(answer), out_)) closing_ = true;
   const std::size_t owed = answers_.unanswered_bytes();
   if (counted_bytes_ > owed) {
@@ -253,6 +269,8 @@ void Connection::take(std::uint64_t slot, Answer answer) {
 
 void Connection::close() {
   asio::post(context_, [self = shared_from_this()] {
+    // A relaying broker closes when its upstream does, but the client must learn why it failed.
+    if (self->delays_failure_) return;
     self->closing_ = true;
     self->flush();
   });

@@ -1,8 +1,8 @@
 // One client connection: reads frames, hands requests on, writes answers in request order.
 //
-// Threads: everything runs on the connection's own context but `deliver`, `close` and `drain`,
-// which are [any]. Answers made elsewhere lie in a mailbox and are fetched by one post for as many
-// as come meanwhile.
+// Threads: everything runs on the connection's own context but `deliver`, `authenticated`, `close`
+// and `drain`, which are [any]. Answers made elsewhere lie in a mailbox and are fetched by one post
+// for as many as come meanwhile.
 #pragma once
 
 #include "dispatch/dispatcher.hpp"
@@ -10,6 +10,7 @@
 #include "net/frame_budget.hpp"
 #include "net/frames.hpp"
 #include "net/in_flight.hpp"
+#include "net/login.hpp"
 #include "net/server.hpp"
 
 #include <boost/asio/awaitable.hpp>
@@ -42,7 +43,8 @@ struct ConnectionIdentity {
   std::uint64_t id = 0;
   std::string listener;
   std::string client_host;  // "/127.0.0.1"
-  std::string principal = "User:ANONYMOUS";
+  std::int32_t node = MUSTER_NO_NODE;
+  bool uses_sasl = false;
 };
 
 class Connection : public AnswerSink, public std::enable_shared_from_this<Connection> {
@@ -53,6 +55,8 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
 
   void start();
   void deliver(std::uint64_t slot, Answer answer) override;
+  void authenticated(std::uint64_t slot, std::string_view principal,
+                     std::int64_t lifetime_ms) override;
   [[nodiscard]] bool takes_files() const override { return true; }
   void close();
   void drain();
@@ -71,6 +75,14 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   void resume();
   // Looks whether the peer is gone, where reading would not show it.
   bool hung_up();
+
+  // Limits the size of frames, and the time, until the client has logged in.
+  void expect_login();
+  // Dispatches a request if the login allows it. False: nothing more may be read.
+  bool dispatch_guarded(const muster_request& request, ReplyTo to);
+  // As take(), for the answer that the login awaits.
+  void take_login_step(std::uint64_t slot, Answer answer);
+  void report(ClientFault fault, std::string_view why);
 
   // Where to read to. Empty if the frame must wait for the budget, or the connection was closed.
   std::span<std::uint8_t> frame_space();
@@ -99,6 +111,8 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   const ConnectionIdentity identity_;
   boost::asio::steady_timer room_;  // cancelled when there is room to read again
   boost::asio::steady_timer stall_check_;
+  boost::asio::steady_timer login_timer_;  // the time limit, or the delay after a failure
+  Login login_;
   Frames frames_;
   AnswerQueue answers_;
   TouchedShards touched_;
@@ -112,6 +126,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   Reservation reservation_ = Reservation::none;
   enum class FetchDelay : std::uint8_t { none, due, served };
   FetchDelay fetch_delay_ = FetchDelay::none;
+  bool delays_failure_ = false;  // the response to a failed login is held back
   bool watches_stall_ = false;
   bool handling_ = false;
   bool writing_ = false;
@@ -128,8 +143,9 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
     std::uint64_t slot;
     OwnedAnswer answer;
   };
-  std::mutex mailbox_mutex_;
+  std::mutex mailbox_mutex_;  // guards the two members below
   std::vector<Delivered> mailbox_;
+  std::optional<LoginGrant> grant_;
 };
 
 }  // namespace muster::host

@@ -13,6 +13,8 @@ constexpr std::uint64_t spare_local_connections = 4;
 // For the admin listener's 32 connections, the spare local ones, standard streams and locks.
 constexpr std::uint64_t fixed_descriptors = 56;
 constexpr std::uint64_t descriptors_per_thread = 3;  // epoll, eventfd and timerfd
+// The ports of a larger cluster come out of the share for storage, which a gateway hardly uses.
+constexpr std::uint64_t node_ports_per_listener = 32;
 
 }  // namespace
 
@@ -23,13 +25,14 @@ std::uint64_t raise_open_file_limit() {
   return ::setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised.rlim_cur : limit.rlim_cur;
 }
 
-std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& config) {
+std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& config, bool relays) {
   // docs/network.md lists what the built-in plugins do with this share.
   const std::uint64_t storage = std::min(open_files / 2, 1024 + open_files / 16);
-  const std::uint64_t reserved = storage + fixed_descriptors +
-                                 descriptors_per_thread * config.threads + config.listeners.size();
+  const std::uint64_t ports = config.listeners.size() * (relays ? 1 + node_ports_per_listener : 1);
+  const std::uint64_t reserved =
+      storage + fixed_descriptors + descriptors_per_thread * config.threads + ports;
   // Even a very low limit leaves room for some clients.
-  return std::max(open_files - std::min(open_files, reserved), open_files / 8);
+  return std::max(open_files - std::min(open_files, reserved), open_files / 8) / (relays ? 2 : 1);
 }
 
 std::string ConnectionQuota::add(const std::string& client_host) {

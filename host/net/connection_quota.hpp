@@ -17,8 +17,10 @@ inline constexpr std::string_view local_client_host = "/local";
 // Raises the soft limit of open files to the hard limit if it can, and returns the limit in force.
 std::uint64_t raise_open_file_limit();
 
-// How many client connections fit into a limit of `open_files`.
-[[nodiscard]] std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& config);
+// How many client connections fit into a limit of `open_files`. A broker that `relays` opens an
+// upstream connection for each.
+[[nodiscard]] std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& config,
+                                                bool relays = false);
 
 class ConnectionQuota {
  public:

@@ -131,6 +131,7 @@ void Connection::shut() {
   sending_.clear();
   answers_.discard();
   stall_check_.cancel();
+  login_timer_.cancel();
   shared_->unsent_bytes -= std::exchange(unsent_bytes_, 0);
   shared_->in_flight.remove(std::exchange(counted_bytes_, 0));
   shared_->parts.observer->closed();

@@ -41,6 +41,10 @@ std::size_t Frames::large_frame_bytes() const {
 
 void Frames::put_back(Bytes frame) { begin_ -= length_bytes + frame.size(); }
 
+bool Frames::begins_like_tls() const {
+  return buffered() >= 2 && memory_[begin_] == 0x16 && memory_[begin_ + 1] == 0x03;
+}
+
 void Frames::clear() {
   memory_ = Buffer();
   begin_ = end_ = wanted_ = 0;

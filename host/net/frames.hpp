@@ -12,6 +12,8 @@ class Frames {
  public:
   explicit Frames(std::size_t frame_bytes_max) : frame_bytes_max_(frame_bytes_max) {}
 
+  void set_limit(std::size_t frame_bytes_max) { frame_bytes_max_ = frame_bytes_max; }
+
   // Where the socket may write next; never empty.
   std::span<std::uint8_t> space();
   void arrived(std::size_t bytes) { end_ += bytes; }
@@ -27,6 +29,8 @@ class Frames {
   void clear();
   // A length that no frame may have was claimed: the connection must close.
   bool broken() const { return broken_; }
+  // Whether the claimed length is how a TLS handshake begins.
+  bool begins_like_tls() const;
   std::size_t buffered() const { return end_ - begin_; }
 
  private:

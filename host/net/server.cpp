@@ -48,10 +48,10 @@ std::string client_host_of(asio::ip::address address) {
 
 struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   struct Listener {
-    Listener(std::string its_name, asio::io_context& context)
-        : name(std::move(its_name)), acceptor(context), again(context) {}
+    Listener(PortRole its_role, asio::io_context& context)
+        : role(std::move(its_role)), acceptor(context), again(context) {}
 
-    std::string name;
+    PortRole role;
     asio::basic_socket_acceptor<Stream> acceptor;
     asio::steady_timer again;
   };
@@ -61,6 +61,8 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
         shared(std::make_shared<ConnectionShared>(its_parts)),
         sweep(its_parts.pool->contexts().all.front()) {}
 
+  asio::io_context& front() const { return parts.pool->contexts().all.front(); }
+  void start_accepting(Listener& listener);
   void accept(Listener& listener);
   void accept_later(Listener& listener);
   void admit(const Listener& listener, asio::io_context& context, Stream::socket socket);
@@ -69,13 +71,14 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
 
   ServerParts parts;
   std::shared_ptr<ConnectionShared> shared;
-  std::deque<Listener> listeners;
   std::optional<LocalSocketFile> local_file;
   asio::steady_timer sweep;
-  mutable std::mutex mutex;
+  mutable std::mutex mutex;  // guards the members below; the front context runs each Listener
+  std::deque<Listener> listeners;
   std::unordered_map<std::uint64_t, std::shared_ptr<Connection>> connections;
-  ConnectionQuota quota{parts.limits, parts.connection_capacity};  // guarded by mutex
+  ConnectionQuota quota{parts.limits, parts.connection_capacity};
   std::uint64_t last_id = 0;
+  bool accepting = false;
   bool draining = false;
 };
 
@@ -92,30 +95,33 @@ Server::Server(ServerParts parts) : impl_(std::make_shared<Impl>(parts)) {
 
 Server::~Server() = default;
 
-std::expected<Address, std::string> Server::bind(const ListenerConfig& listener) {
+std::expected<Address, std::string> Server::bind(const Address& address, PortRole role) {
   const auto failure = [&](const std::string& why) {
-    return std::unexpected("cannot listen on " + host_and_port(listener.bind) + ": " + why);
+    return std::unexpected("cannot listen on " + host_and_port(address) + ": " + why);
   };
-  const auto ip = resolve_host(listener.bind.host);
+  const auto ip = resolve_host(address.host);
   if (!ip) return failure(ip.error());
   boost::system::error_code error;
-  const auto address = asio::ip::make_address(*ip, error);
+  const tcp::endpoint endpoint(asio::ip::make_address(*ip, error), address.port);
   if (error) return failure(error.message());
-  auto& front = impl_->parts.pool->contexts().all.front();
-  Impl::Listener& made = impl_->listeners.emplace_back(listener.name, front);
-  const tcp::endpoint endpoint(address, listener.bind.port);
+  Impl::Listener made(std::move(role), impl_->front());
   made.acceptor.open(endpoint.protocol(), error);
   if (!error) made.acceptor.set_option(asio::socket_base::reuse_address(true), error);
   if (!error) made.acceptor.bind(endpoint, error);
   if (!error) made.acceptor.listen(asio::socket_base::max_listen_connections, error);
   if (error) return failure(error.message());
-  return Address{*ip, bound(impl_->listeners.size() - 1)};
+  const auto bound = tcp_endpoint(made.acceptor.local_endpoint(error));
+  if (error || !bound) return failure(error.message());
+  const std::lock_guard lock(impl_->mutex);
+  if (impl_->draining) return failure("the host is shutting down");
+  Impl::Listener& kept = impl_->listeners.emplace_back(std::move(made));
+  if (impl_->accepting) impl_->start_accepting(kept);
+  return Address{*ip, bound->port()};
 }
 
 std::string Server::bind_local(const std::filesystem::path& path, const std::string& listener) {
   boost::system::error_code error;
-  auto& front = impl_->parts.pool->contexts().all.front();
-  Impl::Listener made(listener, front);
+  Impl::Listener made({.listener = listener}, impl_->front());
   made.acceptor.open(Stream(AF_UNIX, 0), error);
   if (error) return error.message();
   auto file = LocalSocketFile::bind(made.acceptor.native_handle(), path);
@@ -123,19 +129,20 @@ std::string Server::bind_local(const std::filesystem::path& path, const std::str
   made.acceptor.listen(asio::socket_base::max_listen_connections, error);
   if (error) return "cannot listen on '" + path.string() + "': " + error.message();
   impl_->local_file.emplace(std::move(*file));
+  const std::lock_guard lock(impl_->mutex);
   impl_->listeners.push_back(std::move(made));
   return {};
 }
 
-std::uint16_t Server::bound(std::size_t listener) const {
-  boost::system::error_code error;
-  const auto endpoint = tcp_endpoint(impl_->listeners[listener].acceptor.local_endpoint(error));
-  return error || !endpoint ? std::uint16_t{0} : endpoint->port();
+void Server::accept() {
+  const std::lock_guard lock(impl_->mutex);
+  impl_->accepting = true;
+  for (Impl::Listener& listener : impl_->listeners) impl_->start_accepting(listener);
+  if (impl_->parts.limits.connections_max_idle_ms > 0) impl_->sweep_idle();
 }
 
-void Server::accept() {
-  for (Impl::Listener& listener : impl_->listeners) impl_->accept(listener);
-  if (impl_->parts.limits.connections_max_idle_ms > 0) impl_->sweep_idle();
+void Server::Impl::start_accepting(Listener& listener) {
+  asio::post(front(), [self = shared_from_this(), &listener] { self->accept(listener); });
 }
 
 // The new socket belongs to the context it will live on from the start.
@@ -169,7 +176,9 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
   const auto remote = socket.remote_endpoint(error);
   if (error) return;
   ConnectionIdentity identity;
-  identity.listener = listener.name;
+  identity.listener = listener.role.listener;
+  identity.node = listener.role.node;
+  identity.uses_sasl = listener.role.uses_sasl;
   const auto peer = tcp_endpoint(remote);
   identity.client_host = peer ? client_host_of(peer->address()) : std::string(local_client_host);
   std::shared_ptr<Connection> connection;
@@ -211,9 +220,10 @@ void Server::drain() {
     const std::lock_guard lock(impl_->mutex);
     impl_->draining = true;
   }
-  asio::post(impl_->parts.pool->contexts().all.front(), [impl = impl_] {
+  asio::post(impl_->front(), [impl = impl_] {
     // Before nobody listens on it: the next host may take over a file only after that.
     impl->local_file.reset();
+    const std::lock_guard lock(impl->mutex);
     for (Impl::Listener& listener : impl->listeners) {
       boost::system::error_code ignored;
       listener.acceptor.close(ignored);
@@ -222,6 +232,11 @@ void Server::drain() {
     impl->sweep.cancel();
   });
   for (const auto& connection : impl_->all()) connection->drain();
+}
+
+bool Server::is_draining() const {
+  const std::lock_guard lock(impl_->mutex);
+  return impl_->draining;
 }
 
 std::size_t Server::connections() const {

@@ -1,6 +1,7 @@
 // The listeners and their connections. Asio stays behind Impl.
 //
-// Threads: [control] to listen and drain; connections live each on one thread of the IoPool.
+// Threads: `bind` is [any]; [control] to accept and drain; connections live each on one thread of
+// the IoPool.
 #pragma once
 
 #include "config/host_config.hpp"
@@ -14,6 +15,20 @@
 
 namespace muster::host {
 
+enum class ClientFault : std::uint8_t {
+  handshake,  // of TLS
+  login,
+  request,  // one that needs a valid login, or no login in time
+};
+
+// A connection that is closed for a reason of security.
+struct RefusedClient {
+  ClientFault fault;
+  std::string_view listener;
+  std::string_view client_host;
+  std::string_view why;
+};
+
 class NetObserver {
  public:
   virtual ~NetObserver() = default;
@@ -25,6 +40,8 @@ class NetObserver {
   virtual void closed_by_limit(std::string_view client_host, std::string_view why) = 0;
   virtual void accept_failed(std::string_view why) = 0;
   virtual void refused_frame(std::string_view why) = 0;
+  virtual void logged_in() = 0;
+  virtual void refused_client(const RefusedClient& client) = 0;
 };
 
 struct ServerParts {
@@ -33,8 +50,15 @@ struct ServerParts {
   NetObserver* observer = nullptr;
   Clock* clock = nullptr;
   std::atomic<std::uint64_t>* request_ids = nullptr;
-  LimitsConfig limits;
+  LimitsConfig limits = {};
   std::uint64_t connection_capacity = 0;  // what the open file limit allows
+};
+
+// What the connections to one port are.
+struct PortRole {
+  std::string listener;
+  std::int32_t node = MUSTER_NO_NODE;
+  bool uses_sasl = false;
 };
 
 class Server {
@@ -45,17 +69,17 @@ class Server {
   Server& operator=(const Server&) = delete;
 
   // Returns the IP address and port that were bound, or an error message. Port 0 takes a free one.
-  [[nodiscard]] std::expected<Address, std::string> bind(const ListenerConfig& listener);
+  // After accept(), the new port accepts at once.
+  [[nodiscard]] std::expected<Address, std::string> bind(const Address& address, PortRole role);
   // Listens on a socket in the file system as well, for who may open it; after the listeners, of
   // which `listener` names the one that it counts as. Empty: fine; otherwise why not.
   [[nodiscard]] std::string bind_local(const std::filesystem::path& path,
                                        const std::string& listener);
-  // The bound port of the i-th listener.
-  std::uint16_t bound(std::size_t listener) const;
   // Starts to accept on all listeners.
   void accept();
   // Accepts and reads nothing more; connections close once what they owe is answered and sent.
   void drain();
+  bool is_draining() const;
   std::size_t connections() const;
   void close_connection(std::uint64_t connection);
   std::uint64_t in_flight_bytes() const;

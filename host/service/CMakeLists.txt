@@ -1,6 +1,6 @@
 # The wiring: services, live plugin objects, the host as a whole.
 add_library(muster_host_service STATIC allocator.cpp border_check.cpp data_folder.cpp group_overview.cpp host.cpp host_observer.cpp instances.cpp node_description.cpp services.cpp
-  crash_report.cpp state_markers.cpp watchdog.cpp)
+  crash_report.cpp listeners.cpp state_markers.cpp watchdog.cpp)
 target_link_libraries(muster_host_service
   PUBLIC muster_host_config muster_host_plugins muster_host_observe muster_host_dispatch muster_host_net
   PRIVATE muster_warnings)

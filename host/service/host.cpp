@@ -1,17 +1,15 @@
 #include "service/host.hpp"
 
-#include "config/local_socket.hpp"
 #include "dispatch/api_versions.hpp"
 #include "dispatch/find_coordinator.hpp"
 #include "dispatch/mirror_topics.hpp"
-#include "net/addresses.hpp"
-#include "net/connection_quota.hpp"
 #include "net/io_pool.hpp"
 #include "observe/admin_server.hpp"
 #include "runtime/tracked_clock.hpp"
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
+#include "service/listeners.hpp"
 #include "service/node_description.hpp"
 #include "service/rehearsal.hpp"
 #include "service/reloader.hpp"
@@ -37,6 +35,16 @@ LogSettings log_settings(const HostConfig& config, bool silent) {
   return settings;
 }
 
+std::vector<ListenerSecurity> listener_security(const HostConfig& config) {
+  std::vector<ListenerSecurity> all;
+  all.reserve(config.listeners.size());
+  for (const ListenerConfig& listener : config.listeners) {
+    all.push_back({listener.name, (listener.uses_tls ? MUSTER_LISTENER_TLS : 0U) |
+                                      (listener.uses_sasl ? MUSTER_LISTENER_SASL : 0U)});
+  }
+  return all;
+}
+
 }  // namespace
 
 struct Host::Impl {
@@ -47,11 +55,14 @@ struct Host::Impl {
         observer(log, metrics),
         data_folder(config.data_dir, rehearsal != nullptr ? rehearsal->scratch : ""),
         pool(config.threads, config.workers, clock),
+        listeners(
+            {config, log, metrics, clock, rehearsal != nullptr ? &rehearsal->warnings : nullptr}),
         services({&clock, &log, &metrics, &metadata, config.node_id,
                   [this](std::string_view space, std::uint32_t shard) {
                     return shard_owner(space, shard);
                   },
-                  &data_folder, clock.service()}),
+                  &data_folder, clock.service(), listener_security(config),
+                  std::bind_front(&Impl::node_address, this)}),
         composition(std::move(its_composition)) {}
 
   std::string start();
@@ -60,7 +71,7 @@ struct Host::Impl {
   void make_dispatcher();
   Space& add_space(const CoordinatorKind& kind, const ProtocolSet& protocols);
   std::string listen();
-  void listen_locally();
+  std::optional<NodeAddress> node_address(std::string_view listener, std::int32_t node);
   std::string start_admin();
   std::string not_ready() const;
   std::string metrics_text();
@@ -70,8 +81,6 @@ struct Host::Impl {
 
   HostConfig config;
   Rehearsal* rehearsal;  // null if the host is to serve
-  // Raised before any plugin is created, because plugins size their file caches by it.
-  const std::uint64_t open_files = raise_open_file_limit();
   SystemClock system_clock;
   TrackedClock clock{system_clock};
   Log log;
@@ -80,6 +89,7 @@ struct Host::Impl {
   DataFolder data_folder;
   IoPool pool;
   Metadata metadata;
+  Listeners listeners;
   Services services;
   std::atomic<std::uint64_t> request_ids{0};
   Composition composition;
@@ -91,7 +101,6 @@ struct Host::Impl {
   std::unique_ptr<FindCoordinator> find_coordinator;
   std::unique_ptr<Dispatcher> dispatcher;
   std::unique_ptr<MirrorTopics> mirror;
-  std::unique_ptr<Server> server;
   std::optional<Watchdog> watchdog;
   std::unique_ptr<AdminServer> admin;
   std::atomic<bool> draining{false};
@@ -105,7 +114,7 @@ Host::~Host() {
 }
 
 std::string Host::start() { return impl_->start(); }
-std::uint16_t Host::port() const { return impl_->server->bound(0); }
+std::uint16_t Host::port() const { return impl_->listeners.bound().front().bound.port; }
 std::uint16_t Host::admin_port() const { return impl_->admin ? impl_->admin->port() : 0; }
 void Host::reload() { impl_->reloader->reload(); }
 void Host::drain(std::int64_t deadline_ms) { impl_->drain(deadline_ms); }
@@ -183,13 +192,7 @@ std::string Host::Impl::start() {
   }
   if (auto why = start_admin(); !why.empty()) return why;
   if (!broker.relays()) describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
-  server->accept();
-  for (std::size_t i = 0; i < config.listeners.size(); ++i) {
-    const ListenerConfig& listener = config.listeners[i];
-    log.info(
-        "host", "listening",
-        {{"listener", listener.name}, {"host", listener.bind.host}, {"port", server->bound(i)}});
-  }
+  listeners.accept();
   return {};
 }
 
@@ -237,11 +240,14 @@ void Host::Impl::make_dispatcher() {
   find.node = services.node();
   find.authorize = services.authorize();
   find_coordinator = std::make_unique<FindCoordinator>(find);
-  dispatcher = std::make_unique<Dispatcher>(
-      DispatcherParts{broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
-                      [this](std::uint64_t connection) { server->close_connection(connection); },
-                      services.authorize()});
+  dispatcher = std::make_unique<Dispatcher>(DispatcherParts{
+      broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
+      [this](std::uint64_t connection) { listeners.server().close_connection(connection); },
+      services.authorize()});
   dispatcher->set_limits(config.limits);
+  for (const ListenerConfig& listener : config.listeners) {
+    if (listener.uses_sasl) dispatcher->add_sasl_listener(listener.name);
+  }
   find_coordinator->set_caller(*dispatcher);
   if (composition.options->boolean("internal.topics.mirror")) {
     mirror = std::make_unique<MirrorTopics>(
@@ -276,48 +282,24 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
 }
 
 std::string Host::Impl::listen() {
-  const std::uint64_t capacity = connection_capacity(open_files, config);
-  const std::uint64_t wanted = config.limits.max_connections;
-  if (wanted > capacity && wanted != LimitsConfig{}.max_connections) {
-    log.warn("net", "the open file limit lowers max.connections; raise ulimit -n",
-             {{"open_files", open_files}, {"connections", capacity}});
+  const ServerParts server{&pool, dispatcher.get(), &observer, &clock, &request_ids};
+  if (auto why = listeners.open(server, instances->broker(), *composition.options); !why.empty()) {
+    return why;
   }
-  metrics.gauge({"muster_connections_max", "Client connections that the host accepts"})
-      .set(static_cast<double>(std::min(wanted, capacity)));
-  server = std::make_unique<Server>(ServerParts{&pool, dispatcher.get(), &observer, &clock,
-                                                &request_ids, config.limits, capacity});
-  std::vector<BoundListener> listeners;
   std::vector<NodeAddress> addresses;
-  for (const ListenerConfig& listener : config.listeners) {
-    const auto bound = rehearsal != nullptr ? try_binding(listener.bind, rehearsal->warnings)
-                                            : server->bind(listener);
-    if (!bound) return bound.error();
-    const Address advertised = advertised_address(listener, *bound);
-    listeners.push_back({listener, *bound, advertised});
-    addresses.push_back({listener.name, advertised.host, advertised.port});
+  for (const BoundListener& listener : listeners.bound()) {
+    addresses.push_back({listener.config.name, listener.advertised.host, listener.advertised.port});
   }
-  for (const std::string& warning : listener_warnings(listeners)) {
-    log.warn("net", warning);
-    if (rehearsal != nullptr) rehearsal->warnings.push_back(warning);
-  }
-  describe_node(instances->node_configs(), config.node_id, listeners);
+  describe_node(instances->node_configs(), config.node_id, listeners.bound());
   services.set_addresses(std::move(addresses));
-  if (rehearsal == nullptr) listen_locally();
+  if (rehearsal == nullptr) listeners.open_local_socket(data_folder);
   return {};
 }
 
-// A host without it serves as well: only its commands need --server.
-void Host::Impl::listen_locally() {
-  const std::filesystem::path path = local_socket_in(config.data_dir);
-  // Whoever holds the folder may clear the socket of a host that is gone away; nobody else.
-  std::string why = data_folder.claim();
-  if (why.empty()) why = server->bind_local(path, config.listeners.front().name);
-  if (why.empty()) {
-    log.info("host", "listening", {{"socket", path.string()}});
-  } else {
-    log.warn("host", "no local socket: `muster topic` and `muster group` need --server",
-             {{"why", why}});
-  }
+std::optional<NodeAddress> Host::Impl::node_address(std::string_view listener, std::int32_t node) {
+  const auto address = listeners.node_address(listener, node);
+  if (!address) return std::nullopt;
+  return NodeAddress{std::string(listener), address->host, address->port};
 }
 
 std::string Host::Impl::not_ready() const {
@@ -341,12 +323,13 @@ std::string Host::Impl::not_ready() const {
 // What is only known by looking is looked at when it is asked for.
 std::string Host::Impl::metrics_text() {
   if (groups) groups->count();
+  const Server& server = listeners.server();
   metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
-      .set(static_cast<double>(server->in_flight_bytes()));
+      .set(static_cast<double>(server.in_flight_bytes()));
   metrics.gauge({"muster_receiving_bytes", "Bytes reserved for partly received requests"})
-      .set(static_cast<double>(server->receiving_bytes()));
+      .set(static_cast<double>(server.receiving_bytes()));
   metrics.gauge({"muster_unsent_bytes", "Bytes of memory held by unsent responses"})
-      .set(static_cast<double>(server->unsent_bytes()));
+      .set(static_cast<double>(server.unsent_bytes()));
   metrics.gauge({"muster_workers_written_off", "Worker threads currently past their deadline"})
       .set(static_cast<double>(pool.workers_written_off()));
   for (const auto& space : spaces) {
@@ -400,18 +383,19 @@ std::pair<std::string, std::uint64_t> Host::Impl::shard_owner(std::string_view s
 
 void Host::Impl::drain(std::int64_t deadline_ms) {
   draining = true;
-  log.info("host", "shutting down", {{"connections", server->connections()}});
+  Server& server = listeners.server();
+  log.info("host", "shutting down", {{"connections", server.connections()}});
   const std::int64_t until = clock.monotonic_ms() + deadline_ms;
-  server->drain();
+  server.drain();
   for (const auto& space : spaces) {
     for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).drain();
   }
   if (mirror) mirror->retry();
-  while ((server->connections() != 0 || (mirror && mirror->busy())) &&
+  while ((server.connections() != 0 || (mirror && mirror->busy())) &&
          clock.monotonic_ms() < until) {
     std::this_thread::sleep_for(std::chrono::milliseconds(drain_step_ms));
   }
-  const std::size_t left = server->connections();
+  const std::size_t left = server.connections();
   if (left != 0)
     log.warn("host", "closing connections that are still open at the shutdown deadline",
              {{"connections", left}});
@@ -422,7 +406,7 @@ void Host::Impl::stop() {
   admin.reset();
   watchdog.reset();
   pool.stop();
-  server.reset();
+  listeners.close();
   for (const auto& space : spaces) {
     for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).close();
   }

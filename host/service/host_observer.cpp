@@ -19,7 +19,14 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
       accept_failures_(metrics.counter(
           {"muster_accept_failures_total", "Connections that could not be accepted"})),
       refused_frames_(metrics.counter({"muster_refused_frames_total",
-                                       "Rejected frames that caused a connection to be closed"})) {}
+                                       "Rejected frames that caused a connection to be closed"})),
+      logins_(metrics.counter({"muster_logins_total", "SASL logins", "result=succeeded"})),
+      failed_logins_(metrics.counter({"muster_logins_total", "SASL logins", "result=failed"})),
+      failed_handshakes_(metrics.counter(
+          {"muster_tls_handshake_failures_total", "TLS handshakes of Kafka clients that failed"})),
+      unauthenticated_(
+          metrics.counter({"muster_connections_unauthenticated_closed_total",
+                           "Client connections closed because they had no valid login"})) {}
 
 void HostObserver::count_fault(std::string_view plugin) {
   metrics_
@@ -90,6 +97,36 @@ void HostObserver::accept_failed(std::string_view why) {
   const std::uint64_t count = accept_failures_.value();
   if ((count & (count - 1)) != 0) return;
   log_.error("net", "cannot accept a connection", {{"why", why}, {"times", count}});
+}
+
+// Clients reconnect at once, so a listener logs each reason at most once in ten seconds.
+void HostObserver::refused_client(const RefusedClient& client) {
+  constexpr std::int64_t quiet_ms = 10000;
+  constexpr std::size_t most_reasons = 1024;
+  const auto& [counter, message] = client.fault == ClientFault::handshake
+                                       ? std::pair(&failed_handshakes_, "a TLS handshake failed")
+                                   : client.fault == ClientFault::login
+                                       ? std::pair(&failed_logins_, "a login failed")
+                                       : std::pair(&unauthenticated_, "closing a connection");
+  counter->add();
+  const std::int64_t now_ms = SystemClock().monotonic_ms();
+  Severity severity = Severity::debug;
+  std::uint64_t count = 0;
+  {
+    const std::lock_guard lock(mutex_);
+    if (refusals_.size() >= most_reasons) refusals_.clear();
+    Refusals& seen = refusals_[std::string(client.listener) + "/" + std::string(client.why)];
+    count = ++seen.count;
+    if (now_ms >= seen.quiet_until_ms) {
+      severity = Severity::warn;
+      seen.quiet_until_ms = now_ms + quiet_ms;
+    }
+  }
+  log_.write(severity, "net", message,
+             {{"listener", client.listener},
+              {"client", client.client_host},
+              {"why", client.why},
+              {"times", count}});
 }
 
 void HostObserver::refused_frame(std::string_view why) {

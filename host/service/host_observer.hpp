@@ -26,6 +26,8 @@ class HostObserver : public Observer, public NetObserver {
   void closed_by_limit(std::string_view client_host, std::string_view why) override;
   void accept_failed(std::string_view why) override;
   void refused_frame(std::string_view why) override;
+  void logged_in() override { logins_.add(); }
+  void refused_client(const RefusedClient& client) override;
 
  private:
   void count_fault(std::string_view plugin);
@@ -39,11 +41,20 @@ class HostObserver : public Observer, public NetObserver {
   Counter& limited_;
   Counter& accept_failures_;
   Counter& refused_frames_;
+  Counter& logins_;
+  Counter& failed_logins_;
+  Counter& failed_handshakes_;
+  Counter& unauthenticated_;
   LogThrottle assignor_log_;
   std::mutex mutex_;
   std::map<std::string, std::uint64_t, std::less<>> faults_;  // by plugin and slot
 
   std::map<std::string, std::uint64_t> limit_closures_;  // by reason; guarded by mutex_
+  struct Refusals {
+    std::uint64_t count = 0;
+    std::int64_t quiet_until_ms = 0;
+  };
+  std::map<std::string, Refusals> refusals_;  // by listener and reason; guarded by mutex_
 };
 
 }  // namespace muster::host

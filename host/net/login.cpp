@@ -1,0 +1,143 @@
+#include "net/login.hpp"
+
+#include "runtime/kafka_error.hpp"
+
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/sasl_authenticate_response.hpp>
+#include <muster/protocol/messages/sasl_handshake_response.hpp>
+
+#include <algorithm>
+#include <cassert>
+
+namespace muster::host {
+namespace {
+
+constexpr std::int16_t api_versions_key = 18;
+constexpr std::int16_t handshake_key = protocol::SaslHandshakeResponse::api_key;
+constexpr std::int16_t authenticate_key = protocol::SaslAuthenticateResponse::api_key;
+
+bool is_sasl_api(std::int16_t key) { return key == handshake_key || key == authenticate_key; }
+
+std::string name_of_api(std::int16_t key) {
+  const protocol::ApiInfo* const api = protocol::find_api(key);
+  return api != nullptr ? std::string(api->name) : "API " + std::to_string(key);
+}
+
+// Both SASL responses begin with their error code.
+Error leading_error(const Answer& answer) {
+  Buffer head;
+  const auto add = [&](Bytes bytes) {
+    const Bytes wanted = bytes.first(std::min(bytes.size(), 2 - head.size()));
+    head.insert(head.end(), wanted.begin(), wanted.end());
+  };
+  add(answer.body);
+  for (const muster_bytes& part : answer.shared.parts()) {
+    if (part.data != nullptr) add(from_abi(part));
+  }
+  return head.size() < 2 ? Error::unknown_server_error : static_cast<Error>(head[0] << 8 | head[1]);
+}
+
+std::string failure_text(Error error) {
+  if (error == Error::sasl_authentication_failed) return "the credentials were not accepted";
+  if (error == Error::unsupported_sasl_mechanism) return "the SASL mechanism is not enabled";
+  return "the broker responded with error code " + std::to_string(code_of(error));
+}
+
+LoginFailure old_handshake_failure() {
+  protocol::SaslHandshakeResponse response;
+  response.error_code = code_of(Error::unsupported_version);
+  LoginFailure failure{"SaslHandshake v0 is not supported; use a client for Kafka 1.0 or later",
+                       {}};
+  protocol::encode(response, 0, failure.response);
+  return failure;
+}
+
+LoginFailure principal_failure(std::string why, std::int16_t version) {
+  LoginFailure failure{std::move(why), {}};
+  protocol::SaslAuthenticateResponse response;
+  response.error_code = code_of(Error::sasl_authentication_failed);
+  response.error_message = failure.why;
+  protocol::encode(response, version, failure.response);
+  return failure;
+}
+
+}  // namespace
+
+void Login::identify(std::string principal) {
+  assert(state_ == State::without_sasl);
+  principal_ = std::move(principal);
+}
+
+bool Login::ignores(std::int16_t api_key) const {
+  const bool settled =
+      state_ == State::without_sasl || (state_ == State::session && !session_end_ms_);
+  return settled && !is_sasl_api(api_key);
+}
+
+std::expected<Login::Admission, std::string> Login::admit(const muster_request& request,
+                                                          std::uint64_t slot, std::int64_t now_ms) {
+  assert(!blocks());
+  const std::int16_t key = request.api_key;
+  const auto refuse = [&](std::string_view when) {
+    state_ = State::failed;
+    return std::unexpected("the client sent " + name_of_api(key) + " " + std::string(when));
+  };
+  // As in Kafka, a session can be renewed only if it has a lifetime, but also after its end.
+  const bool renews = state_ == State::session && session_end_ms_ && key == handshake_key;
+  if ((state_ == State::without_sasl || state_ == State::session) && !renews) {
+    if (session_end_ms_ && now_ms >= *session_end_ms_) return refuse("after its session expired");
+    return is_sasl_api(key) ? Admission::illegal_sasl_state : Admission::serve;
+  }
+  if (state_ == State::start && key != api_versions_key && key != handshake_key) {
+    return refuse("without logging in; this listener requires SASL");
+  }
+  if (state_ == State::exchange && key != authenticate_key) return refuse("during its login");
+  awaited_ = {slot, key, request.version};
+  // After v0 the SASL messages would follow without request headers.
+  return key == handshake_key && request.version == 0 ? Admission::old_handshake : Admission::serve;
+}
+
+std::expected<Login::Progress, LoginFailure> Login::answered(const Answer& answer,
+                                                             std::optional<LoginGrant> grant,
+                                                             std::int64_t now_ms) {
+  assert(awaited_);
+  const Awaited request = *std::exchange(awaited_, std::nullopt);
+  if (request.api_key == api_versions_key) return Progress::continues;
+  state_ = State::failed;
+  if (request.api_key == handshake_key && request.version == 0) {
+    return std::unexpected(old_handshake_failure());
+  }
+  if (answer.kind == AnswerKind::close || answer.kind == AnswerKind::none) {
+    return std::unexpected(LoginFailure{"the broker gave no response", {}});
+  }
+  const Error error = leading_error(answer);
+  // Kafka declines a re-authentication that comes too soon, and keeps the session.
+  if (error == Error::illegal_sasl_state && request.api_key == handshake_key && !is_due()) {
+    state_ = State::session;
+    return Progress::continues;
+  }
+  if (error != Error::none) return std::unexpected(LoginFailure{failure_text(error), {}});
+  if (request.api_key == authenticate_key && grant && grant->slot == request.slot) {
+    return accept(std::move(*grant), request.version, now_ms);
+  }
+  state_ = State::exchange;
+  return Progress::continues;
+}
+
+std::expected<Login::Progress, LoginFailure> Login::accept(LoginGrant grant, std::int16_t version,
+                                                           std::int64_t now_ms) {
+  if (grant.principal.empty() || grant.principal == MUSTER_HOST_PRINCIPAL) {
+    return std::unexpected(
+        principal_failure("the broker reported a principal that no client can have", version));
+  }
+  if (!principal_.empty() && grant.principal != principal_) {
+    return std::unexpected(principal_failure("re-authentication cannot change the user", version));
+  }
+  if (principal_.empty()) principal_ = std::move(grant.principal);
+  session_end_ms_.reset();
+  if (grant.lifetime_ms != 0) session_end_ms_ = now_ms + std::min(grant.lifetime_ms, INT64_MAX / 2);
+  state_ = State::session;
+  return Progress::logged_in;
+}
+
+}  // namespace muster::host

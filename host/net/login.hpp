@@ -1,0 +1,83 @@
+// Who a connection's client is, and which requests it may send. The broker runs the SASL mechanism;
+// this class watches the exchange. It does no I/O and is not thread-safe.
+//
+// On a SASL listener a connection may send ApiVersions, then SaslHandshake, then SaslAuthenticate
+// until the broker reports a principal. If that session has a lifetime, another SaslHandshake
+// starts a re-authentication. A failure is final.
+#pragma once
+
+#include "runtime/answer.hpp"
+
+#include <expected>
+#include <optional>
+#include <string>
+
+namespace muster::host {
+
+inline constexpr std::string_view anonymous_principal = "User:ANONYMOUS";
+
+// What the broker reports through AnswerSink::authenticated.
+struct LoginGrant {
+  std::uint64_t slot = 0;
+  std::string principal;
+  std::int64_t lifetime_ms = 0;
+};
+
+struct LoginFailure {
+  std::string why;
+  Buffer response;  // if not empty, it replaces the broker's response
+};
+
+class Login {
+ public:
+  enum class Admission : std::uint8_t {
+    serve,
+    illegal_sasl_state,  // respond with that error; the connection stays open
+    old_handshake,       // the broker must not see it; pass an empty answer to answered()
+  };
+  enum class Progress : std::uint8_t { continues, logged_in };
+
+  explicit Login(bool uses_sasl) : state_(uses_sasl ? State::start : State::without_sasl) {}
+
+  // Names the client of a listener without SASL, before its first request.
+  void identify(std::string principal);
+  // The view stays valid when a login completes.
+  [[nodiscard]] std::string_view principal() const {
+    return principal_.empty() ? anonymous_principal : std::string_view(principal_);
+  }
+  // Whether the first login has yet to succeed.
+  [[nodiscard]] bool is_due() const { return state_ != State::without_sasl && principal_.empty(); }
+  [[nodiscard]] bool has_failed() const { return state_ == State::failed; }
+  // While this holds, no request may be passed to admit().
+  [[nodiscard]] bool blocks() const { return awaited_.has_value() || has_failed(); }
+  [[nodiscard]] bool awaits(std::uint64_t slot) const { return awaited_ && awaited_->slot == slot; }
+  // Whether admit() would return `serve` at any time, so that the caller can skip it.
+  [[nodiscard]] bool ignores(std::int16_t api_key) const;
+
+  // Judges the request in `slot`. An error says why the connection must close.
+  [[nodiscard]] std::expected<Admission, std::string> admit(const muster_request& request,
+                                                            std::uint64_t slot,
+                                                            std::int64_t now_ms);
+  // Takes the answer for the awaited slot. After a failure the connection must close.
+  [[nodiscard]] std::expected<Progress, LoginFailure> answered(const Answer& answer,
+                                                               std::optional<LoginGrant> grant,
+                                                               std::int64_t now_ms);
+
+ private:
+  enum class State : std::uint8_t { without_sasl, start, exchange, session, failed };
+  struct Awaited {
+    std::uint64_t slot;
+    std::int16_t api_key;
+    std::int16_t version;
+  };
+
+  std::expected<Progress, LoginFailure> accept(LoginGrant grant, std::int16_t version,
+                                               std::int64_t now_ms);
+
+  State state_;
+  std::optional<Awaited> awaited_;
+  std::string principal_;
+  std::optional<std::int64_t> session_end_ms_;
+};
+
+}  // namespace muster::host

@@ -1,0 +1,156 @@
+#include "service/listeners.hpp"
+
+#include "config/host_settings.hpp"
+#include "config/local_socket.hpp"
+
+#include <algorithm>
+
+namespace muster::host {
+namespace {
+
+constexpr std::int64_t node_port_retry_ms = 1000;
+
+// The upstream's brokers on this machine's loopback interface. A listener in the place of one that
+// is down would relay to itself.
+std::vector<PortUse> local_upstream_ports(const Options& options) {
+  constexpr std::string_view name = "upstream.bootstrap.servers";
+  const OptionInfo* const option = options.find(name);
+  if (option == nullptr) return {};
+  std::vector<PortUse> ports;
+  for (const std::string& item : split_list(options.text(*option).value_or(""))) {
+    const auto endpoint = parse_endpoint(item);
+    if (!endpoint || !is_loopback(endpoint->address.host)) continue;
+    const Address& address = endpoint->address;
+    ports.push_back({"the upstream (" + host_and_port(address) + ")",
+                     {resolve_host(address.host).value_or(""), address.port}});
+  }
+  return ports;
+}
+
+constexpr std::string_view bind_advice =
+    "; choose another port for Muster, as in --set listener.bind=127.0.0.1:19092";
+
+}  // namespace
+
+std::string Listeners::open(ServerParts server, const Broker& broker, const Options& options) {
+  const HostConfig& config = parts_.config;
+  relays_ = broker.relays();
+  server.limits = config.limits;
+  server.connection_capacity = connection_capacity(open_files_, config, relays_);
+  const std::uint64_t wanted = config.limits.max_connections;
+  if (wanted > server.connection_capacity && wanted != LimitsConfig{}.max_connections) {
+    parts_.log.warn("net", "the open file limit lowers max.connections; raise ulimit -n",
+                    {{"open_files", open_files_}, {"connections", server.connection_capacity}});
+  }
+  parts_.metrics.gauge({"muster_connections_max", "Client connections that the host accepts"})
+      .set(static_cast<double>(std::min(wanted, server.connection_capacity)));
+
+  const std::lock_guard lock(mutex_);
+  server_ = std::make_unique<Server>(server);
+  ports_ = configured_ports(config);
+  for (PortUse& upstream : local_upstream_ports(options)) {
+    const auto own = std::span(ports_).first(config.listeners.size());
+    if (const PortUse* listener = find_port_use(own, upstream.address)) {
+      return listener->user + " has the address of " + upstream.user + std::string(bind_advice);
+    }
+    ports_.push_back(std::move(upstream));
+  }
+  for (const ListenerConfig& listener : config.listeners) {
+    if (listener.uses_sasl && !broker.authenticates()) {
+      return "listener '" + listener.name + "' requires SASL, which the broker '" + broker.name +
+             "' does not serve";
+    }
+    const auto bound = bind(bound_.size(), listener.bind, MUSTER_NO_NODE);
+    if (!bound) return bound.error() + std::string(relays_ ? bind_advice : "");
+    bound_.push_back({listener, *bound, advertised_address(listener, *bound)});
+  }
+  for (const std::string& warning : listener_warnings(bound_)) warn(warning);
+  return {};
+}
+
+void Listeners::open_local_socket(DataFolder& data_folder) {
+  const std::filesystem::path path = local_socket_in(parts_.config.data_dir);
+  // Only the host that holds the folder may remove a stale socket.
+  std::string why = data_folder.claim();
+  if (why.empty()) why = server_->bind_local(path, parts_.config.listeners.front().name);
+  if (why.empty()) {
+    parts_.log.info("host", "listening", {{"socket", path.string()}});
+  } else {
+    parts_.log.warn("host", "no local socket: `muster topic` and `muster group` need --server",
+                    {{"why", why}});
+  }
+}
+
+void Listeners::accept() {
+  server_->accept();
+  for (const BoundListener& listener : bound_) {
+    parts_.log.info("host", "listening",
+                    {{"listener", listener.config.name},
+                     {"host", listener.config.bind.host},
+                     {"port", listener.bound.port}});
+  }
+}
+
+void Listeners::close() {
+  std::unique_ptr<Server> server;
+  const std::lock_guard lock(mutex_);
+  server.swap(server_);
+}
+
+std::expected<Address, std::string> Listeners::bind(std::size_t listener, const Address& address,
+                                                    std::int32_t node) {
+  if (parts_.rehearsal_warnings != nullptr) return try_binding(address, *parts_.rehearsal_warnings);
+  const ListenerConfig& config = parts_.config.listeners[listener];
+  return server_->bind(address,
+                       {.listener = config.name, .node = node, .uses_sasl = config.uses_sasl});
+}
+
+std::optional<Address> Listeners::node_address(std::string_view listener, std::int32_t node) {
+  const std::lock_guard lock(mutex_);
+  const auto found = std::ranges::find_if(bound_, [&](const BoundListener& candidate) {
+    return listener.empty() || candidate.config.name == listener;
+  });
+  if (!server_ || found == bound_.end() || node < 0) return std::nullopt;
+  const auto index = static_cast<std::size_t>(found - bound_.begin());
+  NodePort& port = nodes_[{index, node}];
+  if (port.advertised || server_->is_draining()) return port.advertised;
+  const std::int64_t now_ms = parts_.clock.monotonic_ms();
+  if (now_ms < port.retry_ms) return std::nullopt;
+
+  const auto advertised = bind_node(index, node);
+  if (advertised) return port.advertised = *advertised;
+  port.retry_ms = now_ms + node_port_retry_ms;
+  if (std::exchange(port.problem, advertised.error()) != advertised.error()) {
+    const std::string id = std::to_string(node);
+    warn("listener '" + found->config.name + "' has no port for upstream node " + id +
+         ", so its clients cannot reach that node: " + port.problem +
+         "; choose a port with node_ports = \"" + id + ":PORT\"");
+  }
+  return std::nullopt;
+}
+
+std::expected<Address, std::string> Listeners::bind_node(std::size_t listener, std::int32_t node) {
+  const BoundListener& bootstrap = bound_[listener];
+  const auto port = node_port(bootstrap.config, node);
+  if (!port) return std::unexpected(port.error());
+  // The IP address, because resolving a name could block the caller.
+  const Address wanted{bootstrap.bound.host, *port};
+  if (const PortUse* user = find_port_use(ports_, wanted)) {
+    return std::unexpected("port " + std::to_string(*port) + " belongs to " + user->user);
+  }
+  if (const auto fits = advertised_node_address(bootstrap, *port); *port != 0 && !fits) return fits;
+  const auto bound = bind(listener, wanted, node);
+  if (!bound) return bound;
+  const std::string& name = bootstrap.config.name;
+  ports_.push_back({"node " + std::to_string(node) + " of listener '" + name + "'", *bound});
+  parts_.log.info("net", "opened a port for an upstream node",
+                  {{"listener", name}, {"node", node}, {"port", bound->port}});
+  return advertised_node_address(bootstrap, bound->port);
+}
+
+void Listeners::warn(const std::string& message) {
+  parts_.log.warn("net", message);
+  if (parts_.rehearsal_warnings != nullptr) parts_.rehearsal_warnings->push_back(message);
+}
+
+}  // namespace muster::host
