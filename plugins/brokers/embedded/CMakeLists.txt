@@ -14,16 +14,19 @@ muster_add_plugin(embedded
     apis/fetch_answer.cpp apis/fetch_plan.cpp apis/fetch_session.cpp apis/fetch_sessions.cpp
     apis/fetch_waits.cpp apis/init_producer_id.cpp
     apis/list_offsets.cpp apis/metadata.cpp apis/offset_for_leader_epoch.cpp
-    apis/partition_reassignments.cpp apis/produce.cpp apis/scram_credentials.cpp
+    apis/partition_reassignments.cpp apis/produce.cpp apis/sasl.cpp apis/scram_credentials.cpp
     apis/topic_creation.cpp apis/transactions.cpp
     broker.cpp core.cpp settings.cpp plugin.cpp
     log/disk_log.cpp log/disk_storage.cpp log/file_budget.cpp log/index_entry.cpp log/memory_log.cpp
-    log/producer_snapshot.cpp
+    log/access_file.cpp log/producer_snapshot.cpp
     log/rocks_database.cpp log/rocks_keys.cpp log/segment_file.cpp log/segment_index.cpp
     log/segments.cpp log/segments_restore.cpp log/segment_reader.cpp
     log/disk_storage_check.cpp log/log_salvage.cpp log/log_survey.cpp log/log_volume.cpp
     partition/arrivals.cpp partition/partition.cpp partition/producer_states.cpp
     records/batch_check.cpp records/record_scanner.cpp
+    security/access_control.cpp security/access_state.cpp security/logins.cpp
+    security/users_file.cpp
     topics/announcer.cpp topics/retention.cpp topics/topic_config.cpp
     topics/topic_config_words.cpp topics/topic_name.cpp topics/topic_registry.cpp
-  LIBRARIES record_codecs muster::protocol plugin_database name_patterns Threads::Threads)
+  LIBRARIES record_codecs muster::protocol plugin_database name_patterns muster_acls muster_client
+    Threads::Threads)

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "log/disk_storage.hpp"
+#include "security/logins.hpp"
 
 namespace muster::embedded {
 namespace {
@@ -27,6 +28,38 @@ void Broker::handle(const sdk::Request& request, sdk::Answer answer) {
   const auto key = static_cast<std::size_t>(request.api_key());
   if (key >= handlers.size() || handlers[key] == nullptr) return answer.close();
   handlers[key](core_, request, answer);
+}
+
+void Broker::gone(std::uint64_t connection) {
+  core_.waits.gone(connection);
+  core_.logins->gone(connection);
+}
+
+bool Broker::acls_allow(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
+                        std::string_view name) const {
+  const acls::Authorizer* const authorizer = core_.access->authorizer();
+  return authorizer == nullptr || authorizer->allows(who, operation, type, name);
+}
+
+void Broker::reload_secrets() { core_.logins->reload(); }
+
+void Broker::check_setup(const sdk::Host& host, const sdk::Options& values,
+                         const sdk::Findings& out) {
+  const Settings settings(values);
+  Logins::check(host, settings, out);
+  const acls::Policy* const policy = settings.acl_policy ? &*settings.acl_policy : nullptr;
+  if (policy == nullptr && !sdk::StringOption(values, "super.users")().empty()) {
+    out.note(
+        "super.users has no effect: authorization is off, so every client may do everything; "
+        "set authorizer.class.name=standard");
+  }
+  if (policy != nullptr && policy->super_users.empty() && !policy->allow_if_no_acl) {
+    out.note(
+        "super.users is empty, so a Kafka client can manage ACLs only if a stored ACL lets it");
+  }
+  if (policy != nullptr && !settings.durable) {
+    out.note("with log.storage=memory, ACLs are lost when the process exits");
+  }
 }
 
 void Broker::verify(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out) {

@@ -20,9 +20,15 @@ class Broker {
   Broker(const sdk::Host& host, const sdk::Options& settings) : core_(host, settings) {}
 
   void handle(const sdk::Request& request, sdk::Answer answer);
-  void gone(std::uint64_t connection) { core_.waits.gone(connection); }
+  void gone(std::uint64_t connection);
   void watch(const sdk::MetadataEvents& events) { core_.topics.watch(events); }
   void cluster_id(sdk::BytesSink& out) const { out.write(core_.metadata->cluster_id()); }
+
+  bool acls_allow(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
+                  std::string_view name) const;
+  void reload_secrets();
+  static void check_setup(const sdk::Host& host, const sdk::Options& values,
+                          const sdk::Findings& out);
 
   std::string not_ready() const { return core_.logs->not_ready(); }
   static void verify(const sdk::Host& host, const sdk::Options& values, const sdk::Findings& out);

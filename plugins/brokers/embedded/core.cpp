@@ -7,6 +7,7 @@
 #include "apis/fetch_sessions.hpp"
 #include "log/disk_storage.hpp"
 #include "log/memory_log.hpp"
+#include "security/logins.hpp"
 
 namespace muster::embedded {
 
@@ -46,6 +47,8 @@ Core::Core(const sdk::Host& host_, const Settings& settings_, const Storage& sto
       settings(settings_),
       metadata(storage.metadata),
       logs(storage.logs),
+      access(std::make_unique<AccessControl>(host, settings, *metadata)),
+      logins(std::make_unique<Logins>(host, settings, *access)),
       topics({host, *metadata, *logs, settings.topic_defaults, settings.rack,
               settings.producer_expiration_ms}),
       producer_ids(*metadata),

@@ -38,7 +38,9 @@ class ProducerIds {
   std::int64_t block_end_ = 0;
 };
 
+class AccessControl;
 class FetchSessions;
+class Logins;
 
 struct Core {
   Core(const sdk::Host& host, const sdk::Options& options);
@@ -71,6 +73,8 @@ struct Core {
   const Settings settings;
   const std::shared_ptr<MetadataStorage> metadata;
   const std::shared_ptr<LogStorage> logs;
+  const std::unique_ptr<AccessControl> access;
+  const std::unique_ptr<Logins> logins;
   TopicRegistry topics;
   ProducerIds producer_ids;
   Retention retention;

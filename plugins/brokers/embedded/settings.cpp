@@ -1,6 +1,8 @@
 // See settings.hpp.
 #include "settings.hpp"
 
+#include <algorithm>
+
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -57,6 +59,24 @@ TopicDefaults read_topic_defaults(const sdk::Options& options) {
   return defaults;
 }
 
+std::vector<std::string> read_mechanisms(const sdk::Options& options) {
+  std::vector<std::string> names;
+  for (const std::string_view name : sdk::ListOption(options, "sasl.enabled.mechanisms")()) {
+    names.emplace_back(name);
+  }
+  return names;
+}
+
+std::optional<acls::Policy> read_acl_policy(const sdk::Options& options) {
+  constexpr std::string_view kafkas = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+  const std::string_view name = sdk::StringOption(options, "authorizer.class.name")();
+  if (name.empty() || name == "none") return std::nullopt;
+  if (name == "standard" || name == kafkas) return acls::Policy::read(options);
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                     sdk::text("authorizer.class.name '", name,
+                               "' is not supported; use 'standard', ", kafkas, " or 'none'"));
+}
+
 }  // namespace
 
 Settings::Settings(const sdk::Options& options)
@@ -76,6 +96,12 @@ Settings::Settings(const sdk::Options& options)
       log_folder(sdk::StringOption(options, "log.dir")()),
       retention_check_interval_ms(
           integer<std::int64_t>(options, "log.retention.check.interval.ms")),
-      topic_defaults(read_topic_defaults(options)) {}
+      topic_defaults(read_topic_defaults(options)),
+      sasl_mechanisms(read_mechanisms(options)),
+      users_file(sdk::StringOption(options, "sasl.users.file")()),
+      session_lifetime_ms(
+          std::max<std::int64_t>(0, integer<std::int64_t>(options, "connections.max.reauth.ms"))),
+      acl_policy(read_acl_policy(options)),
+      ignore_acls(sdk::StringOption(options, "authorizer.class.name")() == "none") {}
 
 }  // namespace muster::embedded

@@ -2,8 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <vector>
 
+#include <acls/authorizer.hpp>
 #include <muster/sdk/options.hpp>
 
 #include "topics/topic_config.hpp"
@@ -113,6 +116,20 @@ inline constexpr muster_option declared_options[] = {
         .range("1", "2147483647")
         .doc("Maximum number of partitions in a DescribeTopicPartitions response"),
     sdk::string_option("broker.rack").doc("Rack ID that this broker advertises"),
+    sdk::list_option("sasl.enabled.mechanisms")
+        .by_default("PLAIN,SCRAM-SHA-256,SCRAM-SHA-512")
+        .doc(
+            "Mechanisms that SASL listeners accept: any of PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512"),
+    sdk::string_option("sasl.users.file")
+        .doc("File with one NAME=PASSWORD per line, for every mechanism; read again on SIGHUP"),
+    sdk::long_option("connections.max.reauth.ms")
+        .by_default("0")
+        .doc("How long a SASL login lasts before the client must log in again, or 0 for no limit"),
+    sdk::string_option("authorizer.class.name")
+        .doc("'standard' or org.apache.kafka.metadata.authorizer.StandardAuthorizer enforces ACLs; "
+             "if empty or 'none', everything is allowed, but only 'none' starts with stored ACLs"),
+    acls::super_users_option,
+    acls::allow_everyone_option,
 };
 
 struct Settings {
@@ -133,6 +150,11 @@ struct Settings {
   std::string log_folder;  // empty: the host's
   std::int64_t retention_check_interval_ms;
   TopicDefaults topic_defaults;
+  std::vector<std::string> sasl_mechanisms;
+  std::string users_file;                  // empty: none
+  std::int64_t session_lifetime_ms;        // 0: unlimited
+  std::optional<acls::Policy> acl_policy;  // nothing: authorization is off
+  bool ignore_acls;                        // it is off on purpose, even if ACLs are stored
 };
 
 }  // namespace muster::embedded

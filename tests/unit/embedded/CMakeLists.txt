@@ -15,6 +15,11 @@ target_link_libraries(embedded_test
   PRIVATE embedded_test_kit GTest::gmock_main ${CMAKE_DL_LIBS} muster_warnings)
 target_sources(embedded_test PRIVATE older_segments_test.cpp)
 
+add_executable(embedded_security_test security_test.cpp)
+target_link_libraries(embedded_security_test
+  PRIVATE embedded_test_kit GTest::gmock_main muster_warnings)
+gtest_discover_tests(embedded_security_test TEST_PREFIX "embedded." PROPERTIES LABELS unit)
+
 # What crash_test kills.
 add_executable(embedded_appender appender.cpp)
 target_link_libraries(embedded_appender PRIVATE embedded_test_kit muster_warnings)

@@ -229,14 +229,14 @@ TEST_F(AdminApis, NoUserHasScramCredentials) {
           "91 Attempt to describe a user credential that does not exist: b"));
 }
 
-TEST_F(AdminApis, ScramCredentialsCannotBeDeletedAndUnlikeInKafkaNotMade) {
+TEST_F(AdminApis, InvalidScramAlterationsAreRefused) {
   protocol::AlterUserScramCredentialsRequest request;
   request.deletions = {{"a", 1}, {"", 1}, {"b", 9}};
   request.upsertions.emplace_back().name = "w";
   EXPECT_THAT(verdicts(ask<protocol::AlterUserScramCredentialsResponse>(request)->results),
               ElementsAre("93 Username must not be empty",
                           "91 Attempt to delete a user credential that does not exist",
-                          "33 Unknown SCRAM mechanism", "33 SASL is not enabled on this broker"));
+                          "33 Unknown SCRAM mechanism", "33 Unknown SCRAM mechanism"));
 }
 
 TEST_F(AdminApis, TheQuorumIsThisNode) {

@@ -32,7 +32,6 @@ constexpr std::int32_t alter_op = 7;
 constexpr std::int32_t describe_op = 8;
 constexpr std::int32_t cluster_action_op = 9;
 constexpr std::int32_t describe_configs_op = 10;
-constexpr std::int32_t idempotent_write_op = 12;
 
 class Authorisation : public ::testing::Test {
  protected:
@@ -191,19 +190,12 @@ TEST_F(Authorisation, DescribeTopicPartitionsNeedsDescribe) {
             topic_refused);
 }
 
-TEST_F(Authorisation, InitProducerIdNeedsIdempotentWriteOrAnyWrite) {
+TEST_F(Authorisation, InitProducerIdNeedsWriteOnItsTransactionalId) {
   protocol::InitProducerIdRequest request;
-  const auto error = [&] {
-    return rig.ask<protocol::InitProducerIdResponse>(request, 4)->error_code;
-  };
-  request.transactional_id.reset();
-  deny(idempotent_write_op, cluster_type);
-  EXPECT_EQ(error(), 0);
-  deny(write_op, topic_type);
-  EXPECT_EQ(error(), code(Error::cluster_authorization_failed));
   request.transactional_id = "tx";
   deny(write_op, transactional_type);
-  EXPECT_EQ(error(), code(Error::transactional_id_authorization_failed));
+  EXPECT_EQ(rig.ask<protocol::InitProducerIdResponse>(request, 4)->error_code,
+            code(Error::transactional_id_authorization_failed));
 }
 
 }  // namespace authorisation_test

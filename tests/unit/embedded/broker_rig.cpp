@@ -18,6 +18,12 @@ namespace {
 muster_str to_str(const std::string& text) { return {text.data(), text.size()}; }
 std::string copy_of(muster_str text) { return {text.data, text.size}; }
 
+muster_error_sink sink_into(std::string& error) {
+  return {sizeof(muster_error_sink), &error, [](void* self, muster_str message) {
+            *static_cast<std::string*>(self) = copy_of(message);
+          }};
+}
+
 }  // namespace
 
 class BrokerRig::OptionValues : public testing::RigOptions {
@@ -90,6 +96,10 @@ void Pending::on_none(void* self) { of(self).finish(Outcome::none, {}, 0); }
 
 void Pending::on_close(void* self) { of(self).finish(Outcome::closed, {}, 0); }
 
+void Pending::on_authenticated(void* self, muster_str principal, std::int64_t lifetime_ms) {
+  of(self).login_.emplace(copy_of(principal), lifetime_ms);
+}
+
 BrokerRig::BrokerRig(std::initializer_list<Options::value_type> options) {
   create(sdk::make_export<Broker>(MUSTER_IFACE_BROKER, "embedded", &sdk::broker_table<Broker>),
          options);
@@ -110,11 +120,19 @@ void BrokerRig::create(const muster_export& entry, const Options& options) {
   options_->set("log.storage", storage == nullptr ? "memory" : storage);
   if (storage != nullptr) options_->set("log.dir", folder_.emplace().path().string());
   for (const auto& [name, value] : options) options_->set(name, value);
-  const muster_error_sink sink{sizeof sink, nullptr, [](void*, muster_str message) {
-                                 std::cerr << copy_of(message) << '\n';
-                               }};
+  std::string error;
+  const muster_error_sink sink = sink_into(error);
   broker_ = table_->create(host.table(), options_->table(), &sink);
-  if (broker_ == nullptr) throw std::runtime_error("the broker could not be made");
+  if (broker_ == nullptr) throw std::runtime_error("the broker could not be made: " + error);
+  host.broker = table_;
+  host.broker_self = broker_;
+}
+
+std::string BrokerRig::reload() {
+  std::string error;
+  const muster_error_sink sink = sink_into(error);
+  table_->reload(broker_, &sink);
+  return error;
 }
 
 BrokerRig::~BrokerRig() {
@@ -135,6 +153,8 @@ std::shared_ptr<Pending> BrokerRig::send(std::int16_t api, std::int16_t version,
   request.id = next_id++;
   request.connection = caller.connection;
   request.client_id = to_str(caller.client_id);
+  request.principal = to_str(caller.principal);
+  request.client_host = sdk::to_str("/127.0.0.1");
   request.listener = to_str(caller.listener);
   table_->handle(broker_, &request, answer->table());
   return answer;

@@ -34,6 +34,7 @@ struct Caller {
   std::string client_id = "test";
   std::uint64_t connection = 1;
   std::string listener = {};
+  std::string principal = "User:ANONYMOUS";
 };
 
 // What the host was answered. Outlives the request.
@@ -49,6 +50,8 @@ class Pending {
   Outcome wait();
   const Buffer& body() const { return body_; }  // once it is there
   std::size_t parts() const { return parts_; }
+  // The principal and the lifetime, if the broker reported a login.
+  const auto& login() const { return login_; }
   const muster_answer* table() const { return &answer_; }
 
  private:
@@ -60,6 +63,7 @@ class Pending {
                         muster_release release, void* owner);
   static void on_none(void* self);
   static void on_close(void* self);
+  static void on_authenticated(void* self, muster_str principal, std::int64_t lifetime_ms);
   void finish(Outcome outcome, Buffer body, std::size_t parts);
 
   std::mutex mutex_;
@@ -67,7 +71,9 @@ class Pending {
   Outcome outcome_ = Outcome::waiting;
   Buffer body_;
   std::size_t parts_ = 0;
-  muster_answer answer_{sizeof answer_, this, &on_body, &on_parts, &on_none, &on_close, &on_pieces};
+  std::optional<std::pair<std::string, std::int64_t>> login_;
+  muster_answer answer_{sizeof answer_, this,      &on_body,   &on_parts,
+                        &on_none,       &on_close, &on_pieces, &on_authenticated};
 };
 
 using Outcome = Pending::Outcome;
@@ -134,6 +140,8 @@ class BrokerRig {
   }
 
   void gone(std::uint64_t connection) { table_->gone(broker_, connection); }
+  // Returns the error, or an empty string.
+  std::string reload();
   std::string cluster_id() const;
   // From here on changes() grows.
   void watch();

@@ -316,7 +316,7 @@ class Slots : public ::testing::Test {
   void use(std::int32_t id, std::size_t partitions, std::chrono::seconds at) {
     sessions.used(id, partitions, Time(at));
   }
-  bool is_there(std::int32_t id) const { return sessions.find(id) != nullptr; }
+  bool is_there(std::int32_t id) const { return sessions.find(id, "") != nullptr; }
 
   using Time = embedded::FetchSessions::Time;
   BrokerRig rig;

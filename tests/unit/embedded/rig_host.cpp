@@ -37,15 +37,16 @@ void RigHost::fill(void* self, std::uint8_t* out, std::size_t size) {
   }
 }
 
-std::int32_t RigHost::allowed(void* self, muster_str, muster_str, std::int32_t operation,
-                              std::int32_t type, muster_str resource) {
+std::int32_t RigHost::allowed(void* self, muster_str principal, muster_str client_host,
+                              std::int32_t operation, std::int32_t type, muster_str resource) {
   for (const Denial& denial : of(self).denials) {
     if (denial.operation == operation && denial.type == type &&
         (denial.resource == "*" || denial.resource == view(resource))) {
       return 0;
     }
   }
-  return 1;
+  const RigHost& host = of(self);
+  return host.broker->allowed(host.broker_self, principal, client_host, operation, type, resource);
 }
 
 muster_code RigHost::advertised(void*, muster_str listener, const muster_bytes_sink* host,

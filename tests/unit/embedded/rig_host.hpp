@@ -2,6 +2,7 @@
 // a seed, one listener. Any thread, but for what the test sets.
 #pragma once
 
+#include <muster/abi/broker.h>
 #include <muster/abi/host.h>
 
 #include <atomic>
@@ -26,6 +27,9 @@ class RigHost {
 
   std::atomic<std::int64_t> now_ms{1'700'000'000'000};
   std::vector<Denial> denials;
+  // Decides what `denials` do not deny.
+  const muster_broker_v1* broker = nullptr;
+  void* broker_self = nullptr;
 
   const muster_host* table() const { return &host_; }
   std::vector<std::string> log_lines();
@@ -52,7 +56,8 @@ class RigHost {
   muster_clock_v1 clock_{sizeof clock_, this, &wall_ms, &monotonic_us};
   muster_random_v1 random_{sizeof random_, this, &fill};
   muster_authorize_v1 authorize_{sizeof authorize_, this, &allowed};
-  muster_node_v1 node_{sizeof node_, this, &get_node_id, &advertised, nullptr, nullptr};
+  muster_node_v1 node_{sizeof node_, this,    &get_node_id, &advertised, nullptr,
+                       nullptr,      nullptr, nullptr,      nullptr};
   muster_host host_{sizeof host_, MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, "test", this, &get_service};
 };
 

@@ -41,6 +41,8 @@
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/remove_raft_voter_request.hpp>
 #include <muster/protocol/messages/renew_delegation_token_request.hpp>
+#include <muster/protocol/messages/sasl_authenticate_request.hpp>
+#include <muster/protocol/messages/sasl_handshake_request.hpp>
 #include <muster/protocol/messages/unregister_broker_request.hpp>
 #include <muster/protocol/messages/unregister_controller_request.hpp>
 
@@ -65,6 +67,7 @@ inline constexpr Api api_table[] = {
     {claim<protocol::FetchRequest>(), handle_fetch},
     {claim<protocol::ListOffsetsRequest>(), handle_list_offsets},
     {claim<protocol::MetadataRequest>(), handle_metadata},
+    {claim<protocol::SaslHandshakeRequest>(), handle_sasl_handshake},
     {claim<protocol::CreateTopicsRequest>(), handle_create_topics},
     {claim<protocol::DeleteTopicsRequest>(), handle_delete_topics},
     {claim<protocol::DeleteRecordsRequest>(), handle_delete_records},
@@ -79,6 +82,7 @@ inline constexpr Api api_table[] = {
     {claim<protocol::AlterConfigsRequest>(), handle_alter_configs},
     {claim<protocol::AlterReplicaLogDirsRequest>(), handle_alter_replica_log_dirs},
     {claim<protocol::DescribeLogDirsRequest>(), handle_describe_log_dirs},
+    {claim<protocol::SaslAuthenticateRequest>(), handle_sasl_authenticate},
     {claim<protocol::CreatePartitionsRequest>(), handle_create_partitions},
     {claim<protocol::CreateDelegationTokenRequest>(), handle_create_delegation_token},
     {claim<protocol::RenewDelegationTokenRequest>(), handle_renew_delegation_token},

@@ -1,4 +1,4 @@
-// Delegation tokens: as Kafka answers on a listener without authentication.
+// Delegation tokens: as Kafka answers when they are not enabled.
 #include "apis/handlers.hpp"
 
 #include <muster/protocol/messages/create_delegation_token_request.hpp>
@@ -9,19 +9,23 @@
 #include <muster/protocol/messages/expire_delegation_token_response.hpp>
 #include <muster/protocol/messages/renew_delegation_token_request.hpp>
 #include <muster/protocol/messages/renew_delegation_token_response.hpp>
+#include <muster/sdk/text.hpp>
 
 namespace muster::embedded {
 namespace {
 
-constexpr std::int16_t tokens_not_allowed =
-    protocol::code(Error::delegation_token_request_not_allowed);
+std::int16_t token_error(const sdk::Request& request) {
+  const bool logged_in = !request.from_host() && request.principal() != "User:ANONYMOUS";
+  return protocol::code(logged_in ? Error::delegation_token_auth_disabled
+                                  : Error::delegation_token_request_not_allowed);
+}
 
 // For the requests that name one token.
 template <class Request, class Response>
 void refuse(const sdk::Request& request, sdk::Answer& answer) {
   if (!protocol::decode<Request>(request.body(), request.version())) return answer.close();
   Response response;
-  response.error_code = tokens_not_allowed;
+  response.error_code = token_error(request);
   response.expiry_timestamp_ms = -1;
   reply(request, answer, response);
 }
@@ -35,16 +39,23 @@ std::pair<std::string_view, std::string_view> split_principal(std::string_view p
 
 }  // namespace
 
-void handle_create_delegation_token(Core&, const sdk::Request& request, sdk::Answer& answer) {
+void handle_create_delegation_token(Core& core, const sdk::Request& request, sdk::Answer& answer) {
   const auto body =
       protocol::decode<protocol::CreateDelegationTokenRequest>(request.body(), request.version());
   if (!body) return answer.close();
   const auto [type, name] = split_principal(request.principal());
   const bool for_another = body->owner_principal_name && !body->owner_principal_name->empty();
   protocol::CreateDelegationTokenResponse response;
-  response.error_code = tokens_not_allowed;
+  response.error_code = token_error(request);
   response.principal_type = for_another ? body->owner_principal_type.value_or(type) : type;
   response.principal_name = for_another ? *body->owner_principal_name : name;
+  const std::string owner = sdk::text(response.principal_type, ":", response.principal_name);
+  if (response.error_code == protocol::code(Error::delegation_token_auth_disabled) &&
+      owner != request.principal() &&
+      !core.allowed(request, sdk::Operation{std::to_underlying(acls::Operation::create_tokens)},
+                    sdk::Resource{std::to_underlying(acls::ResourceType::user)}, owner)) {
+    response.error_code = protocol::code(Error::delegation_token_authorization_failed);
+  }
   response.token_requester_principal_type = type;
   response.token_requester_principal_name = name;
   response.issue_timestamp_ms = -1;
@@ -68,7 +79,7 @@ void handle_describe_delegation_token(Core&, const sdk::Request& request, sdk::A
       protocol::decode<protocol::DescribeDelegationTokenRequest>(request.body(), request.version());
   if (!body) return answer.close();
   protocol::DescribeDelegationTokenResponse response;
-  response.error_code = tokens_not_allowed;
+  response.error_code = token_error(request);
   reply(request, answer, response);
 }
 

@@ -143,12 +143,15 @@ std::expected<FetchPlan, Error> plan_with_session(Core& core, const sdk::Request
                                                   const protocol::FetchRequest& body) {
   FetchSessions& sessions = *core.fetch_sessions;
   if (body.session_epoch == opens_session || body.session_epoch == without_session) {
-    if (body.session_id != 0) sessions.drop(body.session_id);
+    if (body.session_id != 0 && sessions.find(body.session_id, request.principal()) != nullptr) {
+      sessions.drop(body.session_id);
+    }
     FetchPlan plan = plan_fetch(core, request, body);
     plan.opens_session = body.session_epoch == opens_session;
+    if (plan.opens_session) plan.principal = request.principal();
     return plan;
   }
-  const auto session = sessions.find(body.session_id);
+  const auto session = sessions.find(body.session_id, request.principal());
   if (session == nullptr) return std::unexpected(Error::fetch_session_id_not_found);
   FetchSession::Next next = session->next(core, request, body);
   if (next.refusal != Error::none) return std::unexpected(next.refusal);

@@ -39,6 +39,7 @@ struct FetchPlan {
   std::shared_ptr<FetchSession> session;
   std::int32_t session_epoch = 0;
   bool opens_session = false;
+  std::string principal;  // set with opens_session
   bool read_committed = false;
   bool from_follower = false;
   std::int32_t max_wait_ms = 0;

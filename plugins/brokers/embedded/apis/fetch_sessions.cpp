@@ -17,14 +17,17 @@ std::int32_t FetchSessions::open(const FetchPlan& plan, const FetchReads& reads,
     entries_.erase(victim);
   }
   const std::int32_t id = new_id();
-  entries_[id] = {std::make_shared<FetchSession>(id, plan, reads), partitions, now, now};
+  entries_[id] = {std::make_shared<FetchSession>(id, plan, reads), partitions, now, now,
+                  plan.principal};
   return id;
 }
 
-std::shared_ptr<FetchSession> FetchSessions::find(std::int32_t id) const {
+std::shared_ptr<FetchSession> FetchSessions::find(std::int32_t id,
+                                                  std::string_view principal) const {
   const std::lock_guard lock(mutex_);
   const auto found = entries_.find(id);
-  return found == entries_.end() ? nullptr : found->second.session;
+  if (found == entries_.end() || found->second.principal != principal) return nullptr;
+  return found->second.session;
 }
 
 void FetchSessions::used(std::int32_t id, std::size_t partitions, Time now) {

@@ -24,8 +24,8 @@ class FetchSessions {
 
   // The id of a session of a full fetch that is about to be answered; 0: there is no room.
   std::int32_t open(const FetchPlan& plan, const FetchReads& reads, Time now);
-  // Null: there is no such session.
-  std::shared_ptr<FetchSession> find(std::int32_t id) const;
+  // Returns null unless `principal` opened that session, which holds the names of its topics.
+  std::shared_ptr<FetchSession> find(std::int32_t id, std::string_view principal) const;
   void used(std::int32_t id, std::size_t partitions, Time now);
   void drop(std::int32_t id);
 
@@ -35,6 +35,7 @@ class FetchSessions {
     std::size_t partitions;
     Time created;
     Time used;
+    std::string principal;
   };
   using Entries = std::unordered_map<std::int32_t, Entry>;
 

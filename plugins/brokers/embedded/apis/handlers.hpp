@@ -13,6 +13,8 @@ void handle_produce(Core& core, const sdk::Request& request, sdk::Answer& answer
 void handle_fetch(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_list_offsets(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_metadata(Core& core, const sdk::Request& request, sdk::Answer& answer);
+void handle_sasl_handshake(Core& core, const sdk::Request& request, sdk::Answer& answer);
+void handle_sasl_authenticate(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_create_topics(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_delete_records(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_delete_topics(Core& core, const sdk::Request& request, sdk::Answer& answer);

@@ -2,10 +2,10 @@
 // wants one is told at once instead of being left to look for a coordinator.
 #include "apis/handlers.hpp"
 
-#include <algorithm>
-
 #include <muster/protocol/messages/init_producer_id_request.hpp>
 #include <muster/protocol/messages/init_producer_id_response.hpp>
+
+#include "security/access_control.hpp"
 
 namespace muster::embedded {
 namespace {
@@ -19,10 +19,11 @@ bool authorised(const Core& core, const sdk::Request& request) {
                    Core::cluster_name)) {
     return true;
   }
-  const Topics topics = core.topics.current();
-  return std::ranges::any_of(topics->all(), [&](const TopicPtr& topic) {
-    return core.may(request, sdk::Operation::write, topic->name);
-  });
+  // The ACLs decide, and not the existing topics: a producer may start before its topic exists.
+  const acls::Authorizer* const authorizer = core.access->authorizer();
+  return authorizer == nullptr ||
+         authorizer->allows_any({request.principal(), request.client_host()}, sdk::Operation::write,
+                                sdk::Resource::topic);
 }
 
 InitProducerIdResponse refused(Error error) {

@@ -18,10 +18,10 @@ constexpr std::string_view states[] = {
     "CompleteCommit", "CompleteAbort", "PrepareEpochFence", "Dead"};
 
 Error judge(const Core& core, const sdk::Request& request, std::string_view id) {
-  if (id.empty()) return Error::invalid_request;
-  const bool allowed =
-      core.allowed(request, sdk::Operation::describe, sdk::Resource::transactional_id, id);
-  return allowed ? Error::not_coordinator : Error::transactional_id_authorization_failed;
+  if (!core.allowed(request, sdk::Operation::describe, sdk::Resource::transactional_id, id)) {
+    return Error::transactional_id_authorization_failed;
+  }
+  return id.empty() ? Error::invalid_request : Error::not_coordinator;
 }
 
 }  // namespace

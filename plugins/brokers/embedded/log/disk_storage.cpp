@@ -9,6 +9,7 @@
 #include <muster/protocol/writer.hpp>
 #include <muster/sdk/text.hpp>
 
+#include "log/access_file.hpp"
 #include "log/disk_log.hpp"
 
 namespace muster::embedded {
@@ -211,6 +212,18 @@ Stored<std::int64_t> DiskStorage::reserve_producer_ids(std::int64_t count) {
       database_->put(std::string(producer_ids_key), embedded::to_value(first + count), true);
   if (!done) return std::unexpected(std::move(done.error()));
   return first;
+}
+
+Stored<AccessState> DiskStorage::access() const {
+  return catch_storage_error([&] {
+    AccessFile::Contents found = AccessFile(*database_).read();
+    if (!found.damage.empty()) throw std::runtime_error(found.damage);
+    return std::move(found.state);
+  });
+}
+
+Stored<void> DiskStorage::store_access(const AccessState& state) {
+  return catch_storage_error([&] { AccessFile(*database_).write(state); });
 }
 
 }  // namespace muster::embedded

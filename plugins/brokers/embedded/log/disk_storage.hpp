@@ -39,6 +39,8 @@ class DiskStorage final : public LogStorage, public MetadataStorage {
   Stored<std::vector<StoredTopic>> topics() const override;
   Stored<void> apply(const StoredChange& change) override;
   Stored<std::int64_t> reserve_producer_ids(std::int64_t count) override;
+  Stored<AccessState> access() const override;
+  Stored<void> store_access(const AccessState& state) override;
 
  private:
   DiskStorage(std::shared_ptr<RocksDatabase> database, std::string boot_id)

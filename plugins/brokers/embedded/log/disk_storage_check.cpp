@@ -8,6 +8,7 @@
 
 #include <database/faults.hpp>
 
+#include "log/access_file.hpp"
 #include "log/disk_storage.hpp"
 #include "log/log_salvage.hpp"
 #include "log/segments.hpp"
@@ -62,6 +63,7 @@ void DiskStorage::inspect() {
   };
   database_->files().inspect();
   refuse(missing_database());
+  refuse(AccessFile(*database_).read().damage);
   if (!database_->files().exists()) return;
   value_or_throw(check_format());
   std::int64_t budget_bytes = verified_at_startup_bytes;
@@ -91,6 +93,8 @@ void DiskStorage::verify(const fs::path& folder, const sdk::Findings& out) {
   database::Database& files = storage.database_->files();
   if (!files.verify(out)) return out.note("the segments cannot be checked without the database");
   if (const std::string missing = storage.missing_database(); !missing.empty()) out.damage(missing);
+  const std::string access_damage = AccessFile(*storage.database_).read().damage;
+  if (!access_damage.empty()) out.damage(access_damage);
   if (!files.exists()) return;
   value_or_throw(storage.check_format());
   for (const auto& id : storage.orphans()) out.note(about_orphan(storage.segments_of(id)));
@@ -113,6 +117,7 @@ void DiskStorage::repair(const fs::path& folder, const protocol::Uuid& new_clust
   // Skips the producer ids whose reservation may have been lost.
   if (damaged || !missing.empty())
     value_or_throw(storage.reserve_producer_ids(std::int64_t{1} << 40));
+  AccessFile(*storage.database_).repair(out);
   storage.adopt_orphans(out);
   storage.check_logs(out, true);
 }

@@ -1,5 +1,6 @@
-// The port between the broker and whatever keeps its metadata: cluster id, topics, producer ids.
-// Any thread: topics change one change at a time, ids may be reserved beside that.
+// The port between the broker and whatever keeps its metadata: cluster id, topics, producer ids,
+// ACLs and credentials. Any thread: topics change one change at a time, and so do ACLs and
+// credentials; ids may be reserved beside that.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <muster/protocol/types.hpp>
 
 #include "log/log.hpp"
+#include "security/access_state.hpp"
 #include "topics/topic_config.hpp"
 
 namespace muster::embedded {
@@ -36,6 +38,9 @@ class MetadataStorage {
   virtual Stored<void> apply(const StoredChange& change) = 0;
   // The first of `count` producer ids that were never given out before.
   virtual Stored<std::int64_t> reserve_producer_ids(std::int64_t count) = 0;
+  virtual Stored<AccessState> access() const = 0;
+  // Replaces all ACLs and credentials atomically.
+  virtual Stored<void> store_access(const AccessState& state) = 0;
 };
 
 // For a broker whose topics end with the process.
@@ -51,6 +56,8 @@ class MemoryMetadata final : public MetadataStorage {
     next_producer_id_ += count;
     return first;
   }
+  Stored<AccessState> access() const override { return {}; }
+  Stored<void> store_access(const AccessState&) override { return {}; }
 
  private:
   protocol::Uuid cluster_id_;

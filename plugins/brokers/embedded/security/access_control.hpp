@@ -1,0 +1,75 @@
+// The current ACLs and stored credentials. Decisions and logins read them on any thread. Requests
+// that list or change them take time in proportion to their number and wait for the disk, so they
+// run in order on one thread of this class.
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <thread>
+
+#include <acls/authorizer.hpp>
+
+#include "apis/topic_creation.hpp"
+#include "core.hpp"
+#include "security/access_state.hpp"
+#include "topics/published.hpp"
+
+namespace muster::embedded {
+
+class AccessControl {
+ public:
+  // Throws if the stored state cannot be read, or has ACLs that the settings would ignore.
+  AccessControl(const sdk::Host& host, const Settings& settings, MetadataStorage& storage);
+  // Drops the requests that have not started.
+  ~AccessControl();
+  AccessControl(const AccessControl&) = delete;
+  AccessControl& operator=(const AccessControl&) = delete;
+
+  // Null if authorization is off.
+  const acls::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
+  sdk::Snapshot<Credentials> credentials() const { return credentials_.get(); }
+  const std::string& salt_key() const { return salt_key_; }
+
+  // Calls `serve(body, send)` on this class's thread, where `send(response)` responds.
+  // Precondition: the request's body decodes.
+  template <class Request, class Serve>
+  void serve_later(const sdk::Request& request, sdk::Answer& answer, Serve serve) {
+    post([bytes = protocol::Buffer(request.body().begin(), request.body().end()),
+          version = request.version(), answer = std::move(answer),
+          serve = std::move(serve)]() mutable {
+      serve(protocol::decode<Request>(bytes, version).value(), [&](const auto& response) {
+        protocol::Buffer body;
+        protocol::encode(response, version, body);
+        answer.owned(std::move(body));
+      });
+    });
+  }
+
+  // These three are only for `serve`. A change is durable and in force unless it returns an error.
+  const AccessState& state() const { return state_; }
+  TopicFault set_acls(std::vector<acls::Binding> acls);
+  TopicFault set_credentials(Credentials credentials);
+
+ private:
+  void post(std::move_only_function<void()> job);
+  void run();
+  TopicFault commit(AccessState next);
+
+  const sdk::Host host_;
+  MetadataStorage& storage_;
+  AccessState state_;  // its ACLs are sorted and distinct
+  const std::string salt_key_;
+  std::optional<acls::Authorizer> authorizer_;
+  Published<Credentials> credentials_;
+
+  std::mutex mutex_;  // guards the next three
+  std::deque<std::move_only_function<void()>> jobs_;
+  bool stopping_ = false;
+  std::thread thread_;  // starts with the first job
+  std::condition_variable woken_;
+};
+
+}  // namespace muster::embedded
