@@ -1,6 +1,13 @@
+# Routing, checks and responses, shared with the plugin in upstream/.
+add_library(offsets_common STATIC answers.cpp bodies.cpp checks.cpp commit_check.cpp refusals.cpp)
+target_link_libraries(offsets_common PUBLIC muster::sdk muster::protocol PRIVATE muster_warnings)
+target_include_directories(offsets_common PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
+set_target_properties(offsets_common PROPERTIES
+  POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+target_compile_options(offsets_common PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
+
 muster_add_plugin(offsets ID org.muster.offsets VERSION 0.1.0 LICENSE Apache-2.0
   SOURCES
-    answers.cpp bodies.cpp committed_offsets.cpp delete_groups.cpp describe_groups.cpp
-    list_groups.cpp offset_commit.cpp offset_delete.cpp offset_fetch.cpp offsets_shard.cpp
-    plugin.cpp records.cpp refusals.cpp sweep.cpp
-  LIBRARIES muster::protocol)
+    committed_offsets.cpp delete_groups.cpp describe_groups.cpp list_groups.cpp offset_commit.cpp
+    offset_delete.cpp offset_fetch.cpp offsets_shard.cpp plugin.cpp records.cpp sweep.cpp
+  LIBRARIES offsets_common)

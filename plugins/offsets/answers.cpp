@@ -9,6 +9,8 @@ namespace {
 constexpr std::int16_t first_version_with_groups = 8;
 constexpr std::int16_t first_version_with_top_level_error = 2;
 
+}  // namespace
+
 FetchedPartition no_offset(std::int32_t partition, std::int16_t error) {
   FetchedPartition out;
   out.partition_index = partition;
@@ -17,7 +19,13 @@ FetchedPartition no_offset(std::int32_t partition, std::int16_t error) {
   return out;
 }
 
-}  // namespace
+FetchedTopic no_offsets(const FetchTopic& topic, std::int16_t error) {
+  FetchedTopic out{topic.name, topic.topic_id, {}};
+  for (const std::int32_t partition : topic.partition_indexes) {
+    out.partitions.push_back(no_offset(partition, error));
+  }
+  return out;
+}
 
 std::vector<FetchGroup> groups_of(protocol::OffsetFetchRequest& message, std::int16_t version) {
   if (version >= first_version_with_groups) return std::move(message.groups);
@@ -64,13 +72,7 @@ FetchedGroup fetch_error(const FetchGroup& group, std::int16_t error, std::int16
     out.error_code = error;
     return out;
   }
-  for (const FetchTopic& topic : *group.topics) {
-    FetchedTopic& into = out.topics.emplace_back();
-    into.name = topic.name;
-    for (const std::int32_t partition : topic.partition_indexes) {
-      into.partitions.push_back(no_offset(partition, error));
-    }
-  }
+  for (const FetchTopic& topic : *group.topics) out.topics.push_back(no_offsets(topic, error));
   return out;
 }
 

@@ -50,6 +50,9 @@ void respond(const Message& message, const sdk::Request& request, sdk::Decision&
   out.respond_owned(std::move(body));
 }
 
+FetchedPartition no_offset(std::int32_t partition, std::int16_t error = 0);
+FetchedTopic no_offsets(const FetchTopic& topic, std::int16_t error);
+
 // The request's groups, as version 8 has them, whatever version it is.
 std::vector<FetchGroup> groups_of(protocol::OffsetFetchRequest& message, std::int16_t version);
 // The answer to them in that version.

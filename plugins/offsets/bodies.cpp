@@ -1,9 +1,10 @@
 // Where each request goes, and how the parts' answers become one. [pure]
+#include <muster/protocol/messages/delete_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 
-#include "answers.hpp"
-#include "offsets_protocol.hpp"
-#include "shard_view.hpp"
+#include "checks.hpp"
+#include "offset_apis.hpp"
 
 namespace muster::offsets {
 
@@ -81,7 +82,7 @@ void join_lists(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& o
 
 }  // namespace
 
-void OffsetsProtocol::route(const sdk::Request& request, sdk::RouteSink& out) const {
+void OffsetApis::route(const sdk::Request& request, sdk::RouteSink& out) const {
   switch (request.api_key()) {
     case protocol::OffsetCommitRequest::api_key:
       return route_by_first_field<protocol::OffsetCommitRequest>(request, out);
@@ -107,8 +108,7 @@ void OffsetsProtocol::route(const sdk::Request& request, sdk::RouteSink& out) co
   }
 }
 
-void OffsetsProtocol::join(const sdk::Request& request, sdk::Parts parts,
-                           sdk::BytesSink& out) const {
+void OffsetApis::join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
   using namespace protocol;
   switch (request.api_key()) {
     case OffsetFetchRequest::api_key:

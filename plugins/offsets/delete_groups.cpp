@@ -32,7 +32,7 @@ std::int16_t delete_group(const ShardView& view, std::string_view group, sdk::De
 
 void delete_groups(const ShardView& view, const sdk::Request& request,
                    protocol::DeleteGroupsRequest& message, sdk::Decision& out) {
-  const Caller caller{view, request};
+  const Caller caller = view.caller(request);
   protocol::DeleteGroupsResponse answer;
   for (const std::string_view group : distinct(message.groups_names)) {
     const bool may = caller.may(sdk::Operation::remove, sdk::Resource::group, group);

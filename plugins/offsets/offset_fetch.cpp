@@ -13,16 +13,6 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int16_t first_fetch_with_topic_ids = 10;
-
-FetchedPartition nothing(std::int32_t partition, Error error = Error::none) {
-  FetchedPartition out;
-  out.partition_index = partition;
-  out.committed_offset = -1;
-  out.error_code = code(error);
-  return out;
-}
-
 FetchedPartition found(const CommittedOffset& offset) {
   FetchedPartition out;
   out.partition_index = offset.partition;
@@ -40,18 +30,12 @@ bool of_another_topic(const CommittedOffset& offset, const protocol::Uuid& asked
 class GroupFetch {
  public:
   GroupFetch(const ShardView& view, const sdk::Request& request, FetchGroup& group)
-      : view_(view), version_(request.version()), caller_(view, request), group_(group) {}
+      : view_(view), version_(request.version()), caller_(view.caller(request)), group_(group) {}
 
   FetchedGroup run();
 
  private:
-  bool by_id() const { return version_ >= first_fetch_with_topic_ids; }
-  bool may_see(std::string_view topic) const {
-    return caller_.may(sdk::Operation::describe, sdk::Resource::topic, topic);
-  }
-  std::optional<Error> refusal(FetchTopic& topic) const;
   std::vector<FetchedTopic> all(const TopicOffsets& offsets) const;
-  std::vector<FetchedTopic> asked(const TopicOffsets* offsets);
   FetchedTopic read(const FetchTopic& topic, const TopicOffsets* offsets);
 
   const ShardView& view_;
@@ -62,26 +46,16 @@ class GroupFetch {
 };
 
 FetchedGroup GroupFetch::run() {
-  if (!caller_.may(sdk::Operation::describe, sdk::Resource::group, group_.group_id)) {
-    return fetch_error(group_, code(Error::group_authorization_failed), version_);
+  const std::int16_t error = check_fetch(caller_, group_);
+  if (error != 0 && error != code(Error::group_id_not_found)) {
+    return fetch_error(group_, error, version_);
   }
-  const TopicOffsets* offsets = view_.offsets.find_group(group_.group_id);
-  if (const auto owner = view_.shard.find_group(group_.group_id)) {
-    const std::int16_t error =
-        owner->has_facet()
-            ? owner->check_fetch({group_.group_id, group_.member_id, group_.member_epoch})
-            : code(Error::group_id_not_found);
-    // A group that keeps no offsets here answers as an unknown one: none, and no error.
-    if (error == code(Error::group_id_not_found)) {
-      offsets = nullptr;
-    } else if (error != 0) {
-      return fetch_error(group_, error, version_);
-    }
-  }
+  const TopicOffsets* offsets = error == 0 ? view_.offsets.find_group(group_.group_id) : nullptr;
   FetchedGroup out;
   out.group_id = group_.group_id;
   if (group_.topics) {
-    out.topics = asked(offsets);
+    out.topics = fetch_named(caller_, *group_.topics,
+                             [&](const FetchTopic& topic) { return read(topic, offsets); });
     if (budget_.exhausted()) {
       view_.protocol.host.warn("refused OffsetFetch: ", protocol::ResponseBudget::message);
       return fetch_error(group_, code(Error::invalid_request), version_);
@@ -95,49 +69,12 @@ FetchedGroup GroupFetch::run() {
 std::vector<FetchedTopic> GroupFetch::all(const TopicOffsets& offsets) const {
   std::vector<FetchedTopic> out;
   for (const auto& [name, partitions] : offsets) {
-    if (!may_see(name)) continue;
-    FetchedTopic topic;
-    topic.name = name;
-    if (by_id()) {
-      const auto known = view_.shard.metadata().by_name(name);
-      if (!known) continue;  // no id, and no other way to name it in this version
-      topic.topic_id = to_protocol(known->id());
-    }
-    for (const CommittedOffset& offset : partitions) topic.partitions.push_back(found(offset));
-    out.push_back(std::move(topic));
+    std::optional<FetchedTopic> topic = visible_topic(caller_, name);
+    if (!topic) continue;
+    for (const CommittedOffset& offset : partitions) topic->partitions.push_back(found(offset));
+    out.push_back(*std::move(topic));
   }
   return out;
-}
-
-// Refused topics come last, as in Kafka.
-std::vector<FetchedTopic> GroupFetch::asked(const TopicOffsets* offsets) {
-  std::vector<FetchedTopic> out;
-  std::vector<FetchedTopic> refused;
-  for (FetchTopic& topic : *group_.topics) {
-    const auto error = refusal(topic);
-    if (!error) {
-      out.push_back(read(topic, offsets));
-      continue;
-    }
-    FetchedTopic& into = refused.emplace_back();
-    into.name = topic.name;
-    into.topic_id = topic.topic_id;
-    for (const std::int32_t partition : topic.partition_indexes) {
-      into.partitions.push_back(nothing(partition, *error));
-    }
-  }
-  std::ranges::move(refused, std::back_inserter(out));
-  return out;
-}
-
-std::optional<Error> GroupFetch::refusal(FetchTopic& topic) const {
-  if (by_id()) {
-    const auto known = view_.shard.metadata().by_id(to_sdk(topic.topic_id));
-    if (!known) return Error::unknown_topic_id;
-    topic.name = known->name();
-  }
-  if (!may_see(topic.name)) return Error::topic_authorization_failed;
-  return std::nullopt;
 }
 
 FetchedTopic GroupFetch::read(const FetchTopic& topic, const TopicOffsets* offsets) {
@@ -154,7 +91,7 @@ FetchedTopic GroupFetch::read(const FetchTopic& topic, const TopicOffsets* offse
     const CommittedOffset* offset =
         partitions == nullptr ? nullptr : find_partition(*partitions, partition);
     const bool usable = offset != nullptr && !of_another_topic(*offset, topic.topic_id);
-    out.partitions.push_back(usable ? found(*offset) : nothing(partition));
+    out.partitions.push_back(usable ? found(*offset) : no_offset(partition));
     if (usable) budget_.spend(offset->metadata_text().size());
   }
   return out;

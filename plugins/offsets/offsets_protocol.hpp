@@ -17,19 +17,13 @@
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/options.hpp>
 
+#include "offset_apis.hpp"
+
 namespace muster::offsets {
 
 class OffsetsShard;
 
-// Creator of each of its APIs: it answers for ids that no protocol owns, and routes for the others.
-template <class Request>
-constexpr muster_api_claim claim() {
-  return {Request::api_key,     Request::min_version,
-          Request::max_version, Request::first_flexible_version,
-          MUSTER_SCOPE_GROUP,   1};
-}
-
-class OffsetsProtocol {
+class OffsetsProtocol : public OffsetApis {
  public:
   using Shard = OffsetsShard;
 
@@ -49,10 +43,7 @@ class OffsetsProtocol {
           .by_default("10080")
           .range("1", "2147483647")
           .doc("How long unused committed offsets are retained."),
-      sdk::long_option("offsets.retention.check.interval.ms")
-          .by_default("600000")
-          .range("1", nullptr)
-          .doc("Interval between checks for expired offsets and groups."),
+      retention_check_option,
   };
 
   OffsetsProtocol(const sdk::Host& services, const sdk::Options& values)
@@ -65,11 +56,6 @@ class OffsetsProtocol {
         deletions(sdk::coordinator_counter(host, "offset_deletion_count",
                                            "Offsets deleted by OffsetDelete")),
         count(sdk::coordinator_gauge(host, "offset_count", "Offsets currently stored")) {}
-
-  void route(const sdk::Request& request, sdk::RouteSink& out) const;
-  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
-  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view why,
-              sdk::BytesSink& out) const;
 
   sdk::Host host;
   sdk::Int64Option metadata_max_bytes;

@@ -1,8 +1,5 @@
 #include "offsets_shard.hpp"
 
-#include <algorithm>
-#include <limits>
-
 #include "answers.hpp"
 #include "records.hpp"
 #include "shard_view.hpp"
@@ -17,8 +14,7 @@ constexpr std::string_view deleted_topics_timer = "deleted topics";
 constexpr std::uint32_t next_step_ms = 1;
 
 std::uint32_t retention_check_ms(const OffsetsProtocol& protocol) {
-  constexpr std::int64_t longest = std::numeric_limits<std::uint32_t>::max();
-  return static_cast<std::uint32_t>(std::min(protocol.retention_check_interval_ms(), longest));
+  return timer_ms(protocol.retention_check_interval_ms());
 }
 
 template <class Message>

@@ -1,10 +1,11 @@
 // The "no" of each API, in the place that its version has for it. [pure]
+#include <muster/protocol/messages/delete_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/offset_delete_response.hpp>
 
-#include "answers.hpp"
-#include "offsets_protocol.hpp"
-#include "shard_view.hpp"
+#include "checks.hpp"
+#include "offset_apis.hpp"
 
 namespace muster::offsets {
 
@@ -58,8 +59,8 @@ void refuse_whole(const sdk::Request& request, std::int16_t error, sdk::BytesSin
 
 }  // namespace
 
-void OffsetsProtocol::refuse(const sdk::Request& request, std::int16_t kafka_error,
-                             std::string_view, sdk::BytesSink& out) const {
+void OffsetApis::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
+                        sdk::BytesSink& out) const {
   using namespace protocol;
   switch (request.api_key()) {
     case OffsetCommitRequest::api_key: {

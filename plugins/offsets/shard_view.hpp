@@ -12,6 +12,7 @@
 #include <muster/sdk/request.hpp>
 #include <muster/sdk/shard.hpp>
 
+#include "checks.hpp"
 #include "committed_offsets.hpp"
 #include "offsets_protocol.hpp"
 
@@ -21,26 +22,15 @@ struct ShardView {
   const OffsetsProtocol& protocol;
   const sdk::ShardHost& shard;
   const CommittedOffsets& offsets;
-};
 
-// Who sent the request, for the authoriser.
-class Caller {
- public:
-  Caller(const ShardView& view, const sdk::Request& request)
-      : host_(view.protocol.host), who_{request.principal(), request.client_host()} {}
-
-  [[nodiscard]] bool may(sdk::Operation operation, sdk::Resource type,
-                         std::string_view resource) const {
-    return host_.allowed(who_, operation, type, resource);
+  [[nodiscard]] Caller caller(const sdk::Request& request) const {
+    return {protocol.host,
+            shard,
+            {request.principal(), request.client_host()},
+            request.api_key(),
+            request.version()};
   }
-
- private:
-  const sdk::Host& host_;
-  sdk::Principal who_;
 };
-
-inline sdk::Uuid to_sdk(const protocol::Uuid& id) { return {id.bytes}; }
-inline protocol::Uuid to_protocol(const sdk::Uuid& id) { return {id.bytes}; }
 
 // One function an API; each answers. `message` is theirs to take apart.
 void commit_offsets(const ShardView& view, const sdk::Request& request,

@@ -1,0 +1,164 @@
+#include "group_turn.hpp"
+
+#include <algorithm>
+#include <unordered_set>
+
+#include "responses.hpp"
+
+namespace muster::upstream_offsets {
+
+namespace {
+
+// More would only wait for a connection, where a timeout makes a commit's outcome unknown.
+constexpr std::ptrdiff_t max_in_flight = 64;
+// Added to the pause after a failure if no request waits.
+constexpr std::int64_t idle_retry_ms = 4500;
+
+const Group& group_or_blank(const State& state, std::string_view group) {
+  static const Group blank;
+  const auto found = state.groups.find(group);
+  return found == state.groups.end() ? blank : found->second;
+}
+
+// The partitions of the writes that precede a request in the queue.
+class EarlierWrites {
+ public:
+  void add(const Pending& request) {
+    if (request.action == Action::fetch) return;
+    any_ = true;
+    all_ = all_ || request.partitions.empty();
+    partitions_.insert(request.partitions.begin(), request.partitions.end());
+  }
+  [[nodiscard]] bool block(const Pending& request) const {
+    if (all_ || request.partitions.empty()) return any_;
+    return std::ranges::any_of(request.partitions,
+                               [&](std::uint64_t one) { return partitions_.contains(one); });
+  }
+
+ private:
+  bool any_ = false;
+  bool all_ = false;
+  std::unordered_set<std::uint64_t> partitions_;
+};
+
+template <class Message>
+protocol::Buffer as_member(const Pending& request, const Membership& membership) {
+  auto message = protocol::decode<Message>(request.upstream_body, request.upstream_version).value();
+  message.generation_id_or_member_epoch = membership.generation;
+  message.member_id = membership.member_id;
+  message.group_instance_id = placeholder_instance;
+  return offsets::encode_body(message, request.upstream_version);
+}
+
+}  // namespace
+
+GroupTurn::GroupTurn(Turn& turn, std::string_view group)
+    : GroupTurn(turn, group, group_or_blank(turn.state, group)) {}
+
+GroupTurn::GroupTurn(Turn& turn, std::string_view group, const Group& current)
+    : turn_(turn),
+      group_(group),
+      has_members_(has_members(turn.shard, group)),
+      placeholder_(turn, group, current.placeholder),
+      queue_(current.queue) {}
+
+bool GroupTurn::expire(const Pending& request) {
+  if (std::ranges::find(queue_, &request, &Queued::request)->sent) return false;
+  turn_.plugin.metrics.expirations.add(1);
+  turn_.complete(request, retry_response(request));
+  remove(request);
+  return true;
+}
+
+void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
+  if (call.purpose != Purpose::request) {
+    if (placeholder_.on_reply(call, reply)) return;
+    // The upstream group has other members, so there is no placeholder left to remove.
+    if (placeholder_.progress().refusal != 0 && !wants_placeholder()) return placeholder_.drop();
+    return refuse_unsent(protocol::Error::coordinator_not_available, false);
+  }
+  const Pending& request = turn_.state.requests.at(call.request);
+  const Completed completed = complete_response(turn_, request, reply, !call.member_id.empty());
+  turn_.complete(request, completed.response);
+  remove(request);
+  const Metrics& metrics = turn_.plugin.metrics;
+  if (completed.member_rejected) placeholder_.give_up(call.member_id, metrics.fenced);
+  if (completed.outcome_unknown) placeholder_.give_up(call.member_id, metrics.unknown_outcomes);
+}
+
+void GroupTurn::advance(bool is_tick) {
+  if (has_members_) refuse_unsent(protocol::Error::non_empty_group, true);
+  const bool any_unsent = !std::ranges::all_of(queue_, &Queued::sent);
+  if (!placeholder_.exists() && any_unsent && wants_placeholder()) placeholder_.create();
+  if (placeholder_.is(Phase::stale)) return recover();
+  if (placeholder_.exists() && !placeholder_.is(Phase::ready)) return;
+
+  const bool deletion_waits = any_unsent && send_unblocked();
+  if (!placeholder_.exists()) return;
+  if ((is_tick || deletion_waits) && !wants_placeholder()) return placeholder_.leave();
+  if (is_tick && turn_.now_ms >= placeholder_.progress().due_ms) placeholder_.heartbeat();
+}
+
+bool GroupTurn::wants_placeholder() const {
+  return has_members_ || std::ranges::any_of(queue_, [&](const Queued& queued) {
+           const bool commit_in_flight = queued.sent && queued.request->action == Action::commit;
+           return queued.request->needs_placeholder || (commit_in_flight && placeholder_.exists());
+         });
+}
+
+void GroupTurn::recover() {
+  const std::int64_t due_ms = placeholder_.progress().due_ms;
+  const bool is_idle = queue_.empty();
+  if (due_ms != 0 && turn_.now_ms < due_ms + (is_idle ? idle_retry_ms : 0)) return;
+  if (!wants_placeholder() && !placeholder_.membership().member_id.empty()) {
+    return placeholder_.leave();
+  }
+  // Half of the joins are kept free for groups with waiting requests.
+  if (turn_.joins < (is_idle ? max_joins / 2 : max_joins)) placeholder_.join();
+}
+
+// Returns true if a deletion waits for nothing but the placeholder's leave.
+bool GroupTurn::send_unblocked() {
+  std::ptrdiff_t in_flight = std::ranges::count(queue_, true, &Queued::sent);
+  EarlierWrites earlier;
+  for (Queued& queued : queue_) {
+    if (in_flight >= max_in_flight) break;
+    if (!queued.sent && !earlier.block(*queued.request)) {
+      if (queued.request->is_deletion() && placeholder_.exists()) return true;
+      send(queued);
+      ++in_flight;
+    }
+    if (&queued != &queue_.back()) earlier.add(*queued.request);
+  }
+  return false;
+}
+
+void GroupTurn::send(Queued& queued) {
+  const Pending& request = *queued.request;
+  queued.sent = true;
+  OpenCall call{Purpose::request, request.group, request.id, {}};
+  if (request.action != Action::commit || !placeholder_.exists()) {
+    return turn_.call(call, request.api_key, request.upstream_version, request.upstream_body);
+  }
+  const Membership& membership = placeholder_.membership();
+  call.member_id = membership.member_id;
+  turn_.call(call, request.api_key, request.upstream_version,
+             request.api_key == protocol::OffsetCommitRequest::api_key
+                 ? as_member<protocol::OffsetCommitRequest>(request, membership)
+                 : as_member<protocol::TxnOffsetCommitRequest>(request, membership));
+}
+
+void GroupTurn::refuse_unsent(protocol::Error error, bool only_deletions) {
+  std::erase_if(queue_, [&](const Queued& queued) {
+    const Pending& request = *queued.request;
+    if (queued.sent || (only_deletions && !request.is_deletion())) return false;
+    turn_.complete(request, error_response(request, code(error)));
+    return true;
+  });
+}
+
+void GroupTurn::remove(const Pending& request) {
+  std::erase_if(queue_, [&](const Queued& queued) { return queued.request == &request; });
+}
+
+}  // namespace muster::upstream_offsets

@@ -1,0 +1,50 @@
+// One group during a turn: its queue of requests, and when its placeholder joins and leaves.
+//
+// A request waits for the replies to all earlier writes that share a partition with it. Sending in
+// order would not do, because the upstream may finish them in another order. A commit is sent once.
+// If its outcome is unknown, nothing more is sent until its member id is fenced. [shard]
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "placeholder.hpp"
+#include "turn.hpp"
+
+namespace muster::upstream_offsets {
+
+// Per shard. The upstream holds a group's first join for 3 s, on a connection of its own.
+inline constexpr std::size_t max_joins = 8;
+
+// Each event is followed by one call of `advance`.
+class GroupTurn {
+ public:
+  GroupTurn(Turn& turn, std::string_view group);
+
+  // `request` is already noted, and outlives this object.
+  void add(const Pending& request) { queue_.push_back({&request}); }
+  // Returns false if the request is in flight, and so has not expired.
+  bool expire(const Pending& request);
+  void on_reply(const OpenCall& call, const Reply& reply);
+
+  // Sends what may be sent now. On a tick, it also renews or removes an idle placeholder.
+  void advance(bool is_tick = false);
+
+ private:
+  GroupTurn(Turn& turn, std::string_view group, const Group& current);
+
+  [[nodiscard]] bool wants_placeholder() const;
+  void recover();
+  bool send_unblocked();
+  void send(Queued& queued);
+  void refuse_unsent(protocol::Error error, bool only_deletions);
+  void remove(const Pending& request);
+
+  Turn& turn_;
+  std::string_view group_;
+  bool has_members_;
+  PlaceholderDraft placeholder_;
+  std::vector<Queued> queue_;
+};
+
+}  // namespace muster::upstream_offsets

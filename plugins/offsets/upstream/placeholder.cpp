@@ -1,0 +1,204 @@
+#include "placeholder.hpp"
+
+#include <algorithm>
+
+#include <muster/protocol/messages/consumer_protocol_assignment.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/heartbeat_response.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/join_group_response.hpp>
+#include <muster/protocol/messages/leave_group_request.hpp>
+#include <muster/protocol/messages/leave_group_response.hpp>
+#include <muster/protocol/messages/sync_group_request.hpp>
+#include <muster/protocol/messages/sync_group_response.hpp>
+
+namespace muster::upstream_offsets {
+
+namespace {
+
+using protocol::Error;
+
+constexpr std::int16_t join_version = 7;
+constexpr std::int16_t sync_version = 5;
+constexpr std::int16_t heartbeat_version = 4;
+constexpr std::int16_t leave_version = 4;
+constexpr std::string_view consumer_type = "consumer";
+constexpr std::int32_t rebalance_timeout_ms = 30'000;
+constexpr std::int64_t heartbeats_per_session = 5;
+constexpr std::int64_t retry_ms = 500;
+constexpr std::int64_t heartbeat_retry_ms = 5000;
+
+template <class Response>
+std::int16_t error_of(const std::optional<Response>& response) {
+  return response ? response->error_code : code(Error::network_exception);
+}
+
+std::string_view remedy(std::int16_t error) {
+  switch (static_cast<Error>(error)) {
+    case Error::group_authorization_failed: return "give Muster's principal READ on the group";
+    case Error::invalid_session_timeout:
+      return "set upstream.offsets.session.timeout.ms to a value that the upstream allows";
+    default:
+      return "stop the group's members that connect to the upstream directly or through another "
+             "Muster deployment";
+  }
+}
+
+}  // namespace
+
+void PlaceholderDraft::create() {
+  // The record precedes the first join, so that no crash leaves a member that nobody removes.
+  value_.emplace();
+  store_membership(group_, &value_->membership, turn_.out);
+}
+
+void PlaceholderDraft::drop() {
+  value_.reset();
+  store_membership(group_, nullptr, turn_.out);
+}
+
+void PlaceholderDraft::join() {
+  store({});
+  set({Phase::joining, 0, progress().refusal});
+  protocol::JoinGroupRequest request;
+  request.group_id = group_;
+  request.session_timeout_ms = static_cast<std::int32_t>(turn_.plugin.session_timeout_ms());
+  request.rebalance_timeout_ms = rebalance_timeout_ms;
+  request.group_instance_id = placeholder_instance;
+  request.protocol_type = consumer_type;
+  // The upstream cannot read empty metadata as a subscription, so it expires no topic's offsets.
+  request.protocols.push_back({turn_.plugin.protocol_name, {}});
+  turn_.call(open(Purpose::join), request, join_version);
+  ++turn_.joins;
+  turn_.plugin.metrics.joins.add(1);
+}
+
+void PlaceholderDraft::heartbeat() {
+  set({Phase::ready, next_heartbeat_ms()});
+  const protocol::HeartbeatRequest request{group_, membership().generation, membership().member_id,
+                                           placeholder_instance};
+  turn_.call(open(Purpose::heartbeat), request, heartbeat_version);
+}
+
+void PlaceholderDraft::leave() {
+  set({Phase::leaving});
+  protocol::LeaveGroupRequest request;
+  request.group_id = group_;
+  // With the member id, a late copy of this request cannot remove a later placeholder.
+  request.members.push_back({membership().member_id, placeholder_instance});
+  turn_.call(open(Purpose::leave), request, leave_version);
+}
+
+void PlaceholderDraft::give_up(std::string_view member_id, const sdk::Metric& reason) {
+  if (!is(Phase::ready) || member_id != membership().member_id) return;
+  set({Phase::stale});
+  reason.add(1);
+}
+
+bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply) {
+  switch (call.purpose) {
+    case Purpose::join: return on_joined(reply);
+    case Purpose::sync: return on_synced(reply);
+    case Purpose::leave: return on_left(reply);
+    default: on_heartbeat(call, reply); return true;
+  }
+}
+
+bool PlaceholderDraft::on_joined(const Reply& reply) {
+  const auto joined = reply.decode<protocol::JoinGroupResponse>(join_version);
+  if (error_of(joined) != 0) {
+    fail_join(error_of(joined));
+    return false;
+  }
+  // Nothing is sent with this id until it is durable. A deposed owner of the shard stops here.
+  store({std::string{joined->member_id}, joined->generation_id});
+  // Kafka's tools read the assignment of every member of a consumer group.
+  protocol::ConsumerProtocolAssignment nothing;
+  nothing.user_data = sdk::as_bytes(turn_.plugin.protocol_name);
+  const protocol::Buffer assignment = protocol::encode_value(nothing, 0);
+  protocol::SyncGroupRequest request;
+  request.group_id = group_;
+  request.generation_id = joined->generation_id;
+  request.member_id = joined->member_id;
+  request.group_instance_id = placeholder_instance;
+  request.protocol_type = consumer_type;
+  request.protocol_name = turn_.plugin.protocol_name;
+  request.assignments.push_back({joined->member_id, assignment});
+  turn_.call(open(Purpose::sync), request, sync_version);
+  return true;
+}
+
+bool PlaceholderDraft::on_synced(const Reply& reply) {
+  if (error_of(reply.decode<protocol::SyncGroupResponse>(sync_version)) != 0) {
+    set({Phase::stale, turn_.now_ms + retry_ms});
+    return false;
+  }
+  if (progress().refusal != 0) {
+    turn_.plugin.host.info("the upstream accepted the placeholder member of group '", group_, "'");
+  }
+  set({Phase::ready, next_heartbeat_ms()});
+  return true;
+}
+
+bool PlaceholderDraft::on_left(const Reply& reply) {
+  const auto left = reply.decode<protocol::LeaveGroupResponse>(leave_version);
+  std::int16_t error = error_of(left);
+  if (error == 0 && !left->members.empty()) error = left->members.front().error_code;
+  if (is_transient(error)) {
+    set({Phase::stale, turn_.now_ms + retry_ms});
+    return false;
+  }
+  if (error == code(Error::fenced_instance_id)) {
+    // A late join has replaced the member. Only another join yields an id to leave with.
+    store({});
+    set({Phase::stale});
+    return true;
+  }
+  if (error != 0 && !rejects_member(error)) {
+    turn_.plugin.host.warn("cannot remove the placeholder member of group '", group_,
+                           "': ", name(static_cast<Error>(error)), "; its session will time out");
+  }
+  drop();
+  return true;
+}
+
+void PlaceholderDraft::on_heartbeat(const OpenCall& call, const Reply& reply) {
+  const std::int16_t error = error_of(reply.decode<protocol::HeartbeatResponse>(heartbeat_version));
+  if (rejects_member(error)) return give_up(call.member_id, turn_.plugin.metrics.fenced);
+  if (error == 0 || !is(Phase::ready)) return;
+  set({Phase::ready, std::min(progress().due_ms, turn_.now_ms + heartbeat_retry_ms)});
+}
+
+void PlaceholderDraft::fail_join(std::int16_t error) {
+  // Another join of the same instance, such as a late one of ours, fences a join that still waits.
+  const bool is_refusal = !is_transient(error) && error != code(Error::fenced_instance_id) &&
+                          error != code(Error::unknown_member_id) &&
+                          error != code(Error::rebalance_in_progress);
+  if (is_refusal && error != progress().refusal) {
+    turn_.plugin.host.warn("group '", group_, "' cannot use its offsets, because the upstream ",
+                           "refuses its placeholder member with ", name(static_cast<Error>(error)),
+                           "; ", remedy(error));
+  }
+  set({Phase::stale, turn_.now_ms + retry_ms, is_refusal ? error : std::int16_t{0}});
+}
+
+void PlaceholderDraft::store(const Membership& membership) {
+  if (membership == value_->membership) return;
+  value_->membership = membership;
+  store_membership(group_, &membership, turn_.out);
+}
+
+void PlaceholderDraft::set(const Progress& progress) {
+  value_->progress = progress;
+  note_progress(group_, progress, turn_.out);
+}
+
+OpenCall PlaceholderDraft::open(Purpose purpose) const {
+  return {purpose, std::string{group_}, 0, membership().member_id};
+}
+
+std::int64_t PlaceholderDraft::next_heartbeat_ms() const {
+  return turn_.now_ms + turn_.plugin.session_timeout_ms() / heartbeats_per_session;
+}
+
+}  // namespace muster::upstream_offsets

@@ -1,0 +1,55 @@
+// One group's placeholder member during a turn: its JoinGroup, SyncGroup, Heartbeat and LeaveGroup
+// calls, and what their replies mean. GroupTurn decides when to make them. [shard]
+//
+//   absent -> stale -> joining -> ready -> leaving -> absent
+//
+// Any failure leads back to stale. From there, both a join and a leave make the upstream refuse the
+// earlier member id, which fences the commits that may still be on their way.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "turn.hpp"
+
+namespace muster::upstream_offsets {
+
+class PlaceholderDraft {
+ public:
+  PlaceholderDraft(Turn& turn, std::string_view group, std::optional<Placeholder> current)
+      : turn_(turn), group_(group), value_(std::move(current)) {}
+
+  [[nodiscard]] bool exists() const { return value_.has_value(); }
+  [[nodiscard]] bool is(Phase phase) const { return value_ && value_->progress.phase == phase; }
+  // The rest require exists(), except for `create`.
+  [[nodiscard]] const Membership& membership() const { return value_->membership; }
+  [[nodiscard]] const Progress& progress() const { return value_->progress; }
+
+  void create();
+  void drop();
+  void join();
+  void heartbeat();
+  void leave();
+  // Makes it stale if `member_id` is the current one, and counts that in `reason`.
+  void give_up(std::string_view member_id, const sdk::Metric& reason);
+
+  // Returns false if an attempt to join or leave failed. The placeholder is then stale.
+  bool on_reply(const OpenCall& call, const Reply& reply);
+
+ private:
+  bool on_joined(const Reply& reply);
+  bool on_synced(const Reply& reply);
+  bool on_left(const Reply& reply);
+  void on_heartbeat(const OpenCall& call, const Reply& reply);
+  void fail_join(std::int16_t error);
+  void store(const Membership& membership);
+  void set(const Progress& progress);
+  [[nodiscard]] OpenCall open(Purpose purpose) const;
+  [[nodiscard]] std::int64_t next_heartbeat_ms() const;
+
+  Turn& turn_;
+  std::string_view group_;
+  std::optional<Placeholder> value_;
+};
+
+}  // namespace muster::upstream_offsets

@@ -1,0 +1,183 @@
+#include "shard.hpp"
+
+#include <algorithm>
+
+#include <muster/protocol/messages/metadata_request.hpp>
+
+#include "admission.hpp"
+#include "group_turn.hpp"
+#include "responses.hpp"
+
+namespace muster::upstream_offsets {
+
+namespace {
+
+constexpr std::string_view sweep_timer = "sweep";
+// Half of the clients' default request timeout.
+constexpr std::uint32_t queue_timeout_ms = 15'000;
+constexpr std::size_t max_group_requests = 2000;
+constexpr std::size_t max_shard_requests = 10'000;
+constexpr std::size_t max_shard_bytes = std::size_t{8} << 20;
+
+// A request of any size is admitted while there is room, so that large ones do not starve.
+bool has_room(const State& state, const Pending& request) {
+  if (state.requests.size() >= max_shard_requests || state.request_bytes >= max_shard_bytes) {
+    return false;
+  }
+  const auto group = state.groups.find(request.group);
+  return !request.is_queued() || group == state.groups.end() ||
+         group->second.queue.size() < max_group_requests;
+}
+
+void start(Turn& turn, const Pending& request) {
+  note_request(request.id, &request, turn.out);
+  if (!request.is_queued()) {
+    const bool is_lookup = request.action == Action::find_topics;
+    return turn.call({Purpose::request, request.group, request.id, {}},
+                     is_lookup ? protocol::MetadataRequest::api_key : request.api_key,
+                     request.upstream_version, request.upstream_body,
+                     request.action == Action::list ? request.node : MUSTER_NO_NODE);
+  }
+  // The timer runs while any group has a placeholder or a queue.
+  if (turn.state.groups.empty()) turn.out.timer(tick_timer, tick_ms);
+  GroupTurn group{turn, request.group};
+  group.add(request);
+  group.advance();
+}
+
+// A fetch changes nothing, so it may arrive a second time.
+void admit_again(Turn& turn, const Pending& first) {
+  Pending request = first;
+  request.topic_ids.clear();
+  request.original.clear();
+  if (const auto response = admit(turn, {first.original, false, true}, request)) {
+    return turn.complete(first, *response);
+  }
+  start(turn, request);
+}
+
+// Groups with waiting requests go first. `done` has already been changed in this turn.
+void advance_groups(Turn& turn, bool is_tick, std::optional<std::string_view> done) {
+  for (const bool has_queue : {true, false}) {
+    for (const auto& [id, group] : turn.state.groups) {
+      if (!is_tick && turn.joins >= max_joins) return;
+      if (group.queue.empty() == has_queue || !group.placeholder || id == done) continue;
+      if (is_tick || group.placeholder->progress.phase == Phase::stale) {
+        GroupTurn{turn, id}.advance(is_tick);
+      }
+    }
+  }
+}
+
+// The upstream expires offsets. Empty groups are deleted here once it has none left for them.
+bool may_sweep(const Turn& turn, std::string_view group, const sdk::GroupOwner& owner) {
+  return owner.has_facet() && !turn.state.groups.contains(group) &&
+         owner.expires(group).when != sdk::Expiry::When::never && !has_members(turn.shard, group);
+}
+
+void ask_for_offsets(Turn& turn, std::string_view group) {
+  protocol::OffsetFetchRequest request;
+  request.groups.push_back({.group_id = group, .topics = std::nullopt});
+  turn.call({Purpose::sweep, std::string{group}, 0, {}}, request, by_name_version);
+}
+
+void start_sweep(Turn& turn) {
+  if (!turn.state.to_sweep.empty()) return;
+  bool is_first = true;
+  turn.shard.each_group([&](std::string_view group, const sdk::GroupOwner& owner) {
+    if (!may_sweep(turn, group, owner)) return;
+    note_sweep(group, true, turn.out);
+    if (std::exchange(is_first, false)) ask_for_offsets(turn, group);
+  });
+}
+
+void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
+  const auto response = reply.decode<protocol::OffsetFetchResponse>(by_name_version);
+  const bool has_none = response && response->groups.size() == 1 &&
+                        response->groups.front().error_code == 0 &&
+                        response->groups.front().topics.empty();
+  const auto owner = turn.shard.find_group(group);
+  if (has_none && owner && may_sweep(turn, group, *owner)) owner->remove(group);
+  note_sweep(group, false, turn.out);
+  const auto next = turn.state.to_sweep.upper_bound(group);
+  if (next != turn.state.to_sweep.end()) ask_for_offsets(turn, *next);
+}
+
+}  // namespace
+
+void Shard::on_loaded(sdk::Decision& out) const {
+  if (!state_.groups.empty()) out.timer(tick_timer, 0);
+  out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
+}
+
+void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
+  Turn turn{plugin_, host_, state_, out};
+  Pending pending;
+  pending.id = request.id();
+  pending.api_key = request.api_key();
+  pending.version = request.version();
+  pending.node = request.node();
+  pending.principal = request.principal();
+  pending.client_host = request.client_host();
+  const bool is_for_lag = request.from_host() && request.connection() == 0;
+  try {
+    if (const auto response = admit(turn, {request.body(), is_for_lag}, pending)) {
+      return out.respond(*response);
+    }
+  } catch (const Malformed&) {
+    return out.close_connection(request.connection());
+  }
+  if (!has_room(state_, pending)) {
+    plugin_.metrics.overflows.add(1);
+    return out.respond(retry_response(pending));
+  }
+  out.park(pending.id, queue_timeout_ms);
+  start(turn, pending);
+}
+
+void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const {
+  const OpenCall& call = state_.calls.at(token);
+  protocol::Buffer body;
+  for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
+  const Reply result{reply.kafka_error(), body};
+  Turn turn{plugin_, host_, state_, out};
+  note_call(token, nullptr, out);
+  if (call.purpose == Purpose::sweep) return continue_sweep(turn, call.group, result);
+  if (call.purpose == Purpose::request) {
+    const Pending& request = state_.requests.at(call.request);
+    if (request.action == Action::find_topics && lacks_all_topics(result)) {
+      return admit_again(turn, request);
+    }
+    if (!request.is_queued()) {
+      return turn.complete(request, complete_response(turn, request, result, false).response);
+    }
+  }
+  if (call.purpose == Purpose::join) --turn.joins;
+  GroupTurn group{turn, call.group};
+  group.on_reply(call, result);
+  group.advance();
+  if (call.purpose == Purpose::join) advance_groups(turn, false, call.group);
+}
+
+void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
+  const Pending& request = state_.requests.at(token);
+  if (request.is_queued()) {
+    Turn turn{plugin_, host_, state_, out};
+    GroupTurn group{turn, request.group};
+    if (group.expire(request)) return group.advance();
+  }
+  // It is in flight, and every call ends with a reply or a timeout.
+  out.park(token, queue_timeout_ms);
+}
+
+void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
+  Turn turn{plugin_, host_, state_, out};
+  if (key == sweep_timer) {
+    out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
+    return start_sweep(turn);
+  }
+  if (!state_.groups.empty()) out.timer(tick_timer, tick_ms);
+  advance_groups(turn, true, std::nullopt);
+}
+
+}  // namespace muster::upstream_offsets

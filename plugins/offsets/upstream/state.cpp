@@ -1,0 +1,264 @@
+// The record's key is int16 0x3050 and the group id as a Kafka string. Its value is int16 version
+// 0, the member id as a Kafka string, and the int32 generation.
+#include "state.hpp"
+
+#include <algorithm>
+#include <concepts>
+#include <type_traits>
+
+#include "upstream_offsets.hpp"
+
+namespace muster::upstream_offsets {
+
+namespace {
+
+using protocol::Buffer;
+
+constexpr std::int16_t membership_version = 0;
+
+enum class NoteType : std::int8_t { progress, request, call, sweep };
+
+// Each of these lists the fields of a note once, for writing and for reading.
+template <class Value, class Of>
+concept Is = std::same_as<std::remove_const_t<Value>, Of>;
+
+void each_field(Is<Progress> auto& of, auto&& visit) { visit(of.phase, of.due_ms, of.refusal); }
+void each_field(Is<OpenCall> auto& of, auto&& visit) {
+  visit(of.purpose, of.group, of.request, of.member_id);
+}
+void each_field(Is<Pending> auto& of, auto&& visit) {
+  visit(of.id, of.action, of.api_key, of.version, of.node, of.group, of.principal, of.client_host,
+        of.needs_placeholder, of.partitions, of.upstream_version, of.upstream_body, of.draft,
+        of.topic_ids, of.original);
+}
+
+// Notes never leave the process, so their fields are copied as they lie in memory.
+template <class Field>
+void put_field(Buffer& out, const Field& field) {
+  const auto append = [&](const void* data, std::size_t size) {
+    const std::size_t at = out.size();
+    out.resize(at + size);
+    std::copy_n(static_cast<const std::uint8_t*>(data), size, out.data() + at);
+  };
+  if constexpr (std::is_scalar_v<Field>) {
+    append(&field, sizeof field);
+  } else {
+    put_field(out, field.size());
+    append(field.data(), field.size() * sizeof(typename Field::value_type));
+  }
+}
+
+template <class Field>
+void take_field(sdk::Bytes& in, Field& field) {
+  const auto check = [&](std::size_t count, std::size_t size) {
+    if (count > in.size() / size) throw sdk::Failure(MUSTER_CORRUPT, "a note is cut short");
+  };
+  const auto copy = [&](void* data, std::size_t size) {
+    std::copy_n(in.data(), size, static_cast<std::uint8_t*>(data));
+    in = in.subspan(size);
+  };
+  if constexpr (std::is_scalar_v<Field>) {
+    check(1, sizeof field);
+    copy(&field, sizeof field);
+  } else {
+    std::size_t count = 0;
+    take_field(in, count);
+    check(count, sizeof(typename Field::value_type));
+    field.resize(count);
+    copy(field.data(), count * sizeof(typename Field::value_type));
+  }
+}
+
+template <class Value>
+Value take(sdk::Bytes& in) {
+  Value value{};
+  take_field(in, value);
+  return value;
+}
+
+void put_note(Buffer& out, const auto& value) {
+  each_field(value, [&](const auto&... fields) { (put_field(out, fields), ...); });
+}
+
+template <class Value>
+Value read_note(sdk::Bytes in) {
+  Value value;
+  each_field(value, [&](auto&... fields) { (take_field(in, fields), ...); });
+  return value;
+}
+
+Buffer note_key(NoteType type, const auto& id) {
+  Buffer key;
+  put_field(key, type);
+  put_field(key, id);
+  return key;
+}
+
+void emit_note(const Buffer& key, const auto* value, sdk::Decision& out) {
+  if (value == nullptr) return out.erase_note(key);
+  Buffer bytes;
+  put_note(bytes, *value);
+  out.note(key, bytes);
+}
+
+}  // namespace
+
+std::size_t Pending::bytes() const {
+  return sizeof(Pending) + group.size() + principal.size() + partitions.size() * 8 +
+         upstream_body.size() + draft.size() + topic_ids.size() * 16 + original.size();
+}
+
+void store_membership(std::string_view group, const Membership* membership, sdk::Decision& out) {
+  Buffer key;
+  {
+    protocol::Writer writer{key};
+    writer.write_int16(placeholder_type);
+    writer.write_string(group, false);
+  }
+  if (membership == nullptr) return out.tombstone(key);
+  Buffer value;
+  {
+    protocol::Writer writer{value};
+    writer.write_int16(membership_version);
+    writer.write_string(membership->member_id, false);
+    writer.write_int32(membership->generation);
+  }
+  out.record(key, value);
+}
+
+void note_progress(std::string_view group, const Progress& progress, sdk::Decision& out) {
+  emit_note(note_key(NoteType::progress, group), &progress, out);
+}
+
+void note_request(std::uint64_t id, const Pending* request, sdk::Decision& out) {
+  emit_note(note_key(NoteType::request, id), request, out);
+}
+
+void note_call(std::uint64_t token, const OpenCall* call, sdk::Decision& out) {
+  emit_note(note_key(NoteType::call, token), call, out);
+}
+
+void note_sweep(std::string_view group, bool wanted, sdk::Decision& out) {
+  out.note(note_key(NoteType::sweep, group), wanted ? std::optional{sdk::Bytes{}} : std::nullopt);
+}
+
+State::~State() {
+  for (const auto& [id, group] : groups) count(group.placeholder, -1);
+  metrics_.requests.add(-static_cast<double>(requests.size()));
+}
+
+void State::replay(const sdk::Replayed& replayed) {
+  if (replayed.kind == sdk::Kind::record) return replay_membership(replayed.key, replayed.value);
+  sdk::Bytes key = replayed.key;
+  switch (take<NoteType>(key)) {
+    case NoteType::request: return replay_request(take<std::uint64_t>(key), replayed.value);
+    case NoteType::call: return replay_call(take<std::uint64_t>(key), replayed.value);
+    case NoteType::progress: {
+      const auto group = take<std::string>(key);
+      Placeholder placeholder = groups.at(group).placeholder.value();
+      placeholder.progress = read_note<Progress>(replayed.value.value());
+      return set_placeholder(group, std::move(placeholder));
+    }
+    case NoteType::sweep:
+      if (replayed.value) {
+        to_sweep.insert(take<std::string>(key));
+      } else {
+        to_sweep.erase(take<std::string>(key));
+      }
+      return;
+  }
+  throw sdk::Failure(MUSTER_CORRUPT, "unknown type of note");
+}
+
+void State::replay_membership(sdk::Bytes key, std::optional<sdk::Bytes> value) {
+  protocol::Reader key_reader{key};
+  const bool is_placeholder = key_reader.read_int16() == placeholder_type;
+  const std::string group{key_reader.read_string(false)};
+  if (!is_placeholder || !key_reader.ok()) {
+    throw sdk::Failure(MUSTER_CORRUPT, "a placeholder record has an unreadable key");
+  }
+  if (!value) return set_placeholder(group, std::nullopt);
+  Placeholder placeholder;
+  if (const auto found = groups.find(group); found != groups.end() && found->second.placeholder) {
+    placeholder = *found->second.placeholder;
+  }
+  protocol::Reader in{*value};
+  const std::int16_t version = in.read_int16();
+  placeholder.membership.member_id = in.read_string(false);
+  placeholder.membership.generation = in.read_int32();
+  if (version != membership_version || !in.ok()) {
+    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("cannot read the placeholder record of group '",
+                                                 group, "', version ", version));
+  }
+  set_placeholder(group, std::move(placeholder));
+}
+
+void State::replay_request(std::uint64_t id, std::optional<sdk::Bytes> value) {
+  if (const auto found = requests.find(id); found != requests.end()) {
+    const Pending& old = found->second;
+    if (old.is_queued()) {
+      Group& group = groups.at(old.group);
+      std::erase_if(group.queue, [&](const Queued& queued) { return queued.request == &old; });
+      if (group.queue.empty() && !group.placeholder) groups.erase(old.group);
+    }
+    request_bytes -= old.bytes();
+    metrics_.requests.add(-1);
+    requests.erase(found);
+  }
+  if (!value) return;
+  const Pending& added = requests[id] = read_note<Pending>(*value);
+  if (added.is_queued()) groups[added.group].queue.push_back({&added});
+  request_bytes += added.bytes();
+  metrics_.requests.add(1);
+}
+
+void State::replay_call(std::uint64_t token, std::optional<sdk::Bytes> value) {
+  if (!value) {
+    if (calls.at(token).purpose == Purpose::join) --joins;
+    calls.erase(token);
+    return;
+  }
+  const OpenCall& call = calls[token] = read_note<OpenCall>(*value);
+  next_token = std::max(next_token, token + 1);
+  if (call.purpose == Purpose::join) ++joins;
+  if (call.purpose != Purpose::request || !requests.at(call.request).is_queued()) return;
+  for (Queued& queued : groups.at(call.group).queue) {
+    if (queued.request->id == call.request) queued.sent = true;
+  }
+}
+
+void State::set_placeholder(const std::string& group, std::optional<Placeholder> placeholder) {
+  Group& entry = groups[group];
+  count(entry.placeholder, -1);
+  entry.placeholder = std::move(placeholder);
+  count(entry.placeholder, 1);
+  if (entry.queue.empty() && !entry.placeholder) groups.erase(group);
+}
+
+void State::count(const std::optional<Placeholder>& placeholder, double by) const {
+  if (!placeholder) return;
+  const Progress& progress = placeholder->progress;
+  if (progress.phase == Phase::ready) return metrics_.ready.add(by);
+  (progress.refusal != 0 ? metrics_.blocked : metrics_.waiting).add(by);
+}
+
+Buffer State::digest(sdk::Digest part) const {
+  Buffer out;
+  for (const auto& [id, group] : groups) {
+    if (!group.placeholder) continue;
+    put_field(out, id);
+    if (part == sdk::Digest::noted) {
+      put_note(out, group.placeholder->progress);
+    } else {
+      put_field(out, group.placeholder->membership.member_id);
+      put_field(out, group.placeholder->membership.generation);
+    }
+  }
+  if (part == sdk::Digest::durable) return out;
+  for (const auto& [id, request] : requests) put_field(out, id);
+  for (const auto& [token, call] : calls) put_note(out, call);
+  for (const std::string& group : to_sweep) put_field(out, group);
+  return out;
+}
+
+}  // namespace muster::upstream_offsets

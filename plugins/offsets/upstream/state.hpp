@@ -1,0 +1,145 @@
+// What a shard remembers, and the records and notes that change it. Only a placeholder's member id
+// is stored; requests and calls end with the load. [shard]
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <muster/protocol/types.hpp>
+#include <muster/sdk/decision.hpp>
+#include <muster/sdk/protocol_slots.hpp>
+
+namespace muster::upstream_offsets {
+
+struct Metrics;
+
+// The stored part of a placeholder. The id is empty from just before a join until it succeeds.
+struct Membership {
+  std::string member_id;
+  std::int32_t generation = -1;
+
+  friend bool operator==(const Membership&, const Membership&) = default;
+};
+
+enum class Phase : std::int8_t {
+  stale,    // It must join or leave before anything is sent. Every placeholder loads as stale.
+  joining,  // JoinGroup or SyncGroup is in flight.
+  ready,
+  leaving,
+};
+
+// The noted part of a placeholder.
+struct Progress {
+  Phase phase = Phase::stale;
+  std::int64_t due_ms = 0;   // on the monotonic clock: the next heartbeat or attempt
+  std::int16_t refusal = 0;  // the error with which the upstream refused the last join
+
+  friend bool operator==(const Progress&, const Progress&) = default;
+};
+
+struct Placeholder {
+  Membership membership;
+  Progress progress;
+};
+
+enum class Action : std::int8_t {
+  // These wait in their group's queue.
+  commit,
+  fetch,
+  delete_offsets,
+  delete_group,
+  // These are sent at once.
+  fetch_for_lag,
+  describe,
+  list,
+  find_topics,  // for a fetch by topic ids that the metadata does not have
+};
+
+// A parked request that has passed its checks.
+struct Pending {
+  std::uint64_t id = 0;
+  Action action = Action::commit;
+  std::int16_t api_key = 0;
+  std::int16_t version = 0;
+  std::int32_t node = MUSTER_NO_NODE;
+  std::string group, principal, client_host;
+  bool needs_placeholder = false;  // a commit that arrived while the group had members
+  // Hashes of its partitions. A collision only makes a request wait. Empty stands for all.
+  std::vector<std::uint64_t> partitions;
+  std::int16_t upstream_version = 0;
+  protocol::Buffer upstream_body;
+  // The response as far as the checks decided it; see responses.hpp.
+  protocol::Buffer draft;
+  std::vector<protocol::Uuid> topic_ids;  // of the draft's topics
+  protocol::Buffer original;              // the client's request, if the response depends on it
+
+  [[nodiscard]] bool is_queued() const { return action <= Action::delete_group; }
+  [[nodiscard]] bool is_deletion() const {
+    return action == Action::delete_offsets || action == Action::delete_group;
+  }
+  [[nodiscard]] std::size_t bytes() const;
+};
+
+enum class Purpose : std::int8_t { request, join, sync, heartbeat, leave, sweep };
+
+// A call to the upstream that has no reply yet.
+struct OpenCall {
+  Purpose purpose = Purpose::request;
+  std::string group;
+  std::uint64_t request = 0;
+  std::string member_id;  // the placeholder's id that it carried, if any
+};
+
+struct Queued {
+  const Pending* request;
+  bool sent = false;
+};
+
+struct Group {
+  std::optional<Placeholder> placeholder;
+  std::vector<Queued> queue;  // in order of arrival
+};
+
+class State {
+ public:
+  explicit State(const Metrics& metrics) : metrics_(metrics) {}
+  State(const State&) = delete;
+  State& operator=(const State&) = delete;
+  ~State();
+
+  // Throws sdk::Failure(MUSTER_CORRUPT) for what it cannot read.
+  void replay(const sdk::Replayed& replayed);
+  [[nodiscard]] protocol::Buffer digest(sdk::Digest part) const;
+
+  // Only groups that have a placeholder or a queue.
+  std::map<std::string, Group, std::less<>> groups;
+  std::map<std::uint64_t, Pending> requests;
+  std::map<std::uint64_t, OpenCall> calls;
+  std::set<std::string, std::less<>> to_sweep;  // The first one's call is in flight.
+  std::uint64_t next_token = 1;
+  std::size_t request_bytes = 0;
+  std::size_t joins = 0;  // in flight
+
+ private:
+  void replay_membership(sdk::Bytes key, std::optional<sdk::Bytes> value);
+  void replay_request(std::uint64_t id, std::optional<sdk::Bytes> value);
+  void replay_call(std::uint64_t token, std::optional<sdk::Bytes> value);
+  void set_placeholder(const std::string& group, std::optional<Placeholder> placeholder);
+  void count(const std::optional<Placeholder>& placeholder, double by) const;
+
+  const Metrics& metrics_;
+};
+
+// A null pointer erases the entry. A placeholder's progress is erased with its membership.
+void store_membership(std::string_view group, const Membership* membership, sdk::Decision& out);
+void note_progress(std::string_view group, const Progress& progress, sdk::Decision& out);
+void note_request(std::uint64_t id, const Pending* request, sdk::Decision& out);
+void note_call(std::uint64_t token, const OpenCall* call, sdk::Decision& out);
+void note_sweep(std::string_view group, bool wanted, sdk::Decision& out);
+
+}  // namespace muster::upstream_offsets

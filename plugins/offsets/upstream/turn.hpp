@@ -1,0 +1,86 @@
+// One event of a shard: the state that it reads and the decision that it fills. [shard]
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "state.hpp"
+#include "upstream_offsets.hpp"
+
+namespace muster::upstream_offsets {
+
+// Whether the group needs a placeholder: it has members, and its type keeps offsets.
+inline bool has_members(const sdk::ShardHost& shard, std::string_view group) {
+  const auto owner = shard.find_group(group);
+  if (!owner || !offsets::keeps_offsets(*owner, group)) return false;
+  const auto listed = owner->describe_listed(group);
+  return listed && listed->state != "Empty";
+}
+
+// The result of a call: the upstream's response, or the reason why there is none.
+struct Reply {
+  std::int16_t error = 0;
+  sdk::Bytes body;
+
+  template <class Response>
+  [[nodiscard]] std::optional<Response> decode(std::int16_t version) const {
+    if (error != 0) return std::nullopt;
+    auto decoded = protocol::decode<Response>(body, version);
+    return decoded ? std::optional{*std::move(decoded)} : std::nullopt;
+  }
+};
+
+// True for the errors of a coordinator that moves, loads or cannot be reached. A write that ends
+// with one of them may have taken effect, or may still do so.
+constexpr bool is_transient(std::int16_t error) {
+  using enum protocol::Error;
+  return error == code(coordinator_not_available) || error == code(not_coordinator) ||
+         error == code(coordinator_load_in_progress) || error == code(request_timed_out) ||
+         error == code(network_exception);
+}
+
+// True for the errors with which the upstream rejects a member id or generation.
+constexpr bool rejects_member(std::int16_t error) {
+  using enum protocol::Error;
+  return error == code(fenced_instance_id) || error == code(unknown_member_id) ||
+         error == code(illegal_generation) || error == code(rebalance_in_progress) ||
+         error == code(group_id_not_found) || error == code(stale_member_epoch);
+}
+
+inline constexpr std::string_view placeholder_instance = "muster";
+inline constexpr std::string_view tick_timer = "tick";
+inline constexpr std::uint32_t tick_ms = 1000;
+
+// `state` does not show what the turn has emitted, so a turn changes each group at most once.
+struct Turn {
+  const UpstreamOffsets& plugin;
+  const sdk::ShardHost& shard;
+  const State& state;
+  sdk::Decision& out;
+  std::int64_t now_ms = plugin.host.monotonic_us() / 1000;
+  std::uint64_t next_token = state.next_token;
+  std::size_t joins = state.joins;
+
+  // The call starts when this turn's records are durable.
+  void call(const OpenCall& open, std::int16_t api_key, std::int16_t version, sdk::Bytes body,
+            std::int32_t node = MUSTER_NO_NODE) {
+    note_call(next_token, &open, out);
+    out.call_broker({next_token++, true, api_key, version, body}, node);
+  }
+  template <class Message>
+  void call(const OpenCall& open, const Message& message, std::int16_t version) {
+    call(open, Message::api_key, version, offsets::encode_body(message, version));
+  }
+
+  void complete(const Pending& request, sdk::Bytes response) {
+    note_request(request.id, nullptr, out);
+    out.complete(request.id, response);
+  }
+
+  [[nodiscard]] offsets::Caller caller(const Pending& request) const {
+    return {plugin.host,     shard,           {request.principal, request.client_host},
+            request.api_key, request.version, false};
+  }
+};
+
+}  // namespace muster::upstream_offsets

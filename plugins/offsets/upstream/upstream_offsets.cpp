@@ -1,0 +1,136 @@
+#include "upstream_offsets.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+
+#include <muster/sdk/coordinator_metrics.hpp>
+
+#include "responses.hpp"
+
+namespace muster::upstream_offsets {
+
+namespace {
+
+using protocol::TxnOffsetCommitRequest;
+
+constexpr std::string_view name_rule = "1 to 200 ASCII letters, digits, '.', '_' or '-'";
+
+bool is_valid_name(std::string_view name) {
+  const auto allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
+           c == '_' || c == '-';
+  };
+  return !name.empty() && name.size() <= 200 && std::ranges::all_of(name, allowed);
+}
+
+// A power loss can leave the file empty. A new name then costs one session timeout, but no data.
+std::string kept_name(const std::filesystem::path& file, const std::string& fresh) {
+  std::string name;
+  std::ifstream in{file};
+  if (!in && std::filesystem::exists(file)) {
+    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("cannot read '", file.string(), "'"));
+  }
+  std::getline(in, name);
+  if (is_valid_name(name)) return name;
+  if (!name.empty()) {
+    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("'", file.string(), "' must hold ", name_rule,
+                                                 "; delete it, or set upstream.offsets.name"));
+  }
+  std::ofstream out{file};
+  out << fresh << '\n';
+  out.close();
+  if (!out) throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("cannot write '", file.string(), "'"));
+  return fresh;
+}
+
+std::string deployment_name(const sdk::Host& host, const sdk::Options& values) {
+  const std::string_view given = sdk::StringOption{values, "upstream.offsets.name"}();
+  if (is_valid_name(given)) return std::string{given};
+  if (!given.empty()) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                       sdk::text("upstream.offsets.name must be ", name_rule));
+  }
+  std::string fresh = offsets::to_protocol(host.random_uuid()).to_string();
+  std::filesystem::path folder;
+  try {
+    folder = host.data_folder();
+  } catch (const sdk::Failure&) {
+    host.warn(
+        "without a data directory, set upstream.offsets.name: otherwise groups must wait for "
+        "the previous placeholder members to time out after every restart");
+    return fresh;
+  }
+  return kept_name(folder / "name", fresh);
+}
+
+sdk::Metric placeholders(const sdk::Host& host, std::string_view state) {
+  return host.gauge("muster_upstream_placeholders", "Placeholder members by state",
+                    sdk::label("state", state));
+}
+
+sdk::Metric fences(const sdk::Host& host, std::string_view reason) {
+  return host.counter("muster_upstream_placeholder_fences_total",
+                      "Times that a placeholder's member id was given up",
+                      sdk::label("reason", reason));
+}
+
+sdk::Metric unsent(const sdk::Host& host, std::string_view reason) {
+  return host.counter("muster_upstream_offset_requests_unsent_total",
+                      "Offset requests that were refused instead of being sent upstream",
+                      sdk::label("reason", reason));
+}
+
+}  // namespace
+
+Metrics::Metrics(const sdk::Host& host)
+    : ready(placeholders(host, "ready")),
+      waiting(placeholders(host, "waiting")),
+      blocked(placeholders(host, "blocked")),
+      joins(host.counter("muster_upstream_placeholder_joins_total",
+                         "JoinGroup requests sent for placeholder members")),
+      unknown_outcomes(fences(host, "unknown_outcome")),
+      fenced(fences(host, "refused")),
+      requests(host.gauge("muster_upstream_offset_requests",
+                          "Offset requests that are queued or in flight")),
+      overflows(unsent(host, "queue_full")),
+      expirations(unsent(host, "expired")),
+      commits(sdk::coordinator_counter(host, "offset_commit_count", "Committed offsets")) {}
+
+UpstreamOffsets::UpstreamOffsets(const sdk::Host& services, const sdk::Options& values)
+    : host(services),
+      protocol_name("muster-" + deployment_name(host, values)),
+      session_timeout_ms(values, "upstream.offsets.session.timeout.ms"),
+      retention_check_interval_ms(values, "offsets.retention.check.interval.ms"),
+      metrics(host) {}
+
+void UpstreamOffsets::route(const sdk::Request& request, sdk::RouteSink& out) const {
+  if (request.api_key() != TxnOffsetCommitRequest::api_key) return OffsetApis::route(request, out);
+  const bool compact = request.version() >= TxnOffsetCommitRequest::first_flexible_version;
+  protocol::Reader in{request.body()};
+  in.read_string(compact);  // the transactional id
+  const std::string_view group = in.read_string(compact);
+  if (!in.ok()) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, std::string{in.error()});
+  out.key(group);
+}
+
+void UpstreamOffsets::join(const sdk::Request& request, sdk::Parts parts,
+                           sdk::BytesSink& out) const {
+  if (request.api_key() != protocol::ListGroupsRequest::api_key) {
+    return OffsetApis::join(request, parts, out);
+  }
+  const std::vector<sdk::Bytes> lists(parts.begin(), parts.end());
+  out.write(merge_lists(host, {request.body(), request.version(), request.node()}, lists));
+}
+
+void UpstreamOffsets::refuse(const sdk::Request& request, std::int16_t kafka_error,
+                             std::string_view why, sdk::BytesSink& out) const {
+  if (request.api_key() != TxnOffsetCommitRequest::api_key) {
+    return OffsetApis::refuse(request, kafka_error, why, out);
+  }
+  const auto message = plain_commit(offsets::decode_body<TxnOffsetCommitRequest>(request));
+  out.write(encode_commit_response(offsets::commit_error(message, kafka_error), request.api_key(),
+                                   request.version()));
+}
+
+}  // namespace muster::upstream_offsets

@@ -1,0 +1,80 @@
+// The upstream-offsets plugin serves the APIs of the offsets plugin, and TxnOffsetCommit, with the
+// offsets kept on the upstream cluster. See docs/decisions/offsets-upstream.md.
+//
+// A request is checked when it arrives (admission.hpp), waits in its group's queue (group_turn.hpp)
+// for the placeholder member (placeholder.hpp) and for earlier commits, and is sent upstream once.
+// The reply then completes the response that the checks began (responses.hpp).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include <muster/protocol/messages/delete_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/txn_offset_commit_request.hpp>
+#include <muster/sdk/host.hpp>
+
+#include "checks.hpp"
+#include "offset_apis.hpp"
+
+namespace muster::upstream_offsets {
+
+class Shard;
+
+inline constexpr std::int16_t placeholder_type = 0x3050;
+
+struct Metrics {
+  explicit Metrics(const sdk::Host& host);
+
+  sdk::Metric ready, waiting, blocked;  // placeholders by state
+  sdk::Metric joins;
+  sdk::Metric unknown_outcomes, fenced;  // why a ready placeholder joins again
+  sdk::Metric requests;
+  sdk::Metric overflows, expirations;  // why a request was not sent
+  sdk::Metric commits;
+};
+
+class UpstreamOffsets : public offsets::OffsetApis {
+ public:
+  using Shard = upstream_offsets::Shard;
+
+  static constexpr muster_api_claim apis[] = {
+      offsets::claim<protocol::OffsetCommitRequest>(),
+      offsets::claim<protocol::OffsetFetchRequest>(),
+      offsets::claim<protocol::DescribeGroupsRequest>(),
+      offsets::claim<protocol::ListGroupsRequest>(),
+      offsets::claim<protocol::TxnOffsetCommitRequest>(),
+      offsets::claim<protocol::DeleteGroupsRequest>(),
+      offsets::claim<protocol::OffsetDeleteRequest>(),
+  };
+  static constexpr muster_type_claim types[] = {{placeholder_type, placeholder_type}};
+  static constexpr const char* shard_space = "groups";
+  static constexpr muster_option options[] = {
+      offsets::retention_check_option,
+      sdk::string_option("upstream.offsets.name")
+          .by_default("")
+          .doc("Name of this deployment in its placeholder members. If empty, a name is generated "
+               "once and kept in the data directory."),
+      sdk::int_option("upstream.offsets.session.timeout.ms")
+          .by_default("300000")
+          .range("6000", "2147483647")
+          .doc("Session timeout of placeholder members. It must be within the upstream's "
+               "group.min.session.timeout.ms and group.max.session.timeout.ms."),
+  };
+
+  UpstreamOffsets(const sdk::Host& services, const sdk::Options& values);
+
+  void route(const sdk::Request& request, sdk::RouteSink& out) const;
+  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
+  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view why,
+              sdk::BytesSink& out) const;
+
+  sdk::Host host;
+  std::string protocol_name;  // of the placeholders: muster-NAME
+  sdk::Int64Option session_timeout_ms;
+  sdk::Int64Option retention_check_interval_ms;
+  Metrics metrics;
+};
+
+}  // namespace muster::upstream_offsets
