@@ -4,6 +4,7 @@
 #include "dispatch/find_coordinator.hpp"
 #include "dispatch/mirror_topics.hpp"
 #include "net/io_pool.hpp"
+#include "net/io_service.hpp"
 #include "observe/admin_server.hpp"
 #include "runtime/tracked_clock.hpp"
 #include "service/group_overview.hpp"
@@ -62,7 +63,7 @@ struct Host::Impl {
                     return shard_owner(space, shard);
                   },
                   &data_folder, clock.service(), listener_security(config),
-                  std::bind_front(&Impl::node_address, this)}),
+                  std::bind_front(&Impl::node_address, this), io.service()}),
         composition(std::move(its_composition)) {}
 
   std::string start();
@@ -90,6 +91,7 @@ struct Host::Impl {
   IoPool pool;
   Metadata metadata;
   Listeners listeners;
+  IoService io{pool, [this](std::uint64_t id) { listeners.server().close_connection(id); }};
   Services services;
   std::atomic<std::uint64_t> request_ids{0};
   Composition composition;

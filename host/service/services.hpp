@@ -11,6 +11,7 @@
 
 #include <muster/abi/broker.h>
 #include <muster/abi/host.h>
+#include <muster/abi/io.h>
 #include <muster/abi/timestamp_age.h>
 
 #include <atomic>
@@ -48,6 +49,7 @@ struct ServiceParts {
   // [any] The address of an upstream node's port on a listener, or nothing if it has none.
   std::function<std::optional<NodeAddress>(std::string_view listener, std::int32_t node)>
       node_address = {};
+  const muster_io_v1* io = nullptr;
 };
 
 class Services {
