@@ -81,7 +81,8 @@ struct Verdict {
 
 // The patterns of one resource type.
 struct Patterns {
-  Rules everything;
+  Rules everything;  // Of the wildcard.
+  Rules unknown;     // Of unknown pattern types, which may apply to any name.
   std::unordered_map<std::string_view, Rules> literal;
   std::unordered_map<std::string_view, Rules> prefixed;
   std::vector<std::size_t> prefix_lengths;  // Ascending and distinct.
@@ -95,13 +96,13 @@ struct Patterns {
       }
       return prefixed[name];
     }
-    return binding.pattern_type == PatternType::literal && name != wildcard ? literal[name]
-                                                                            : everything;
+    if (binding.pattern_type != PatternType::literal) return unknown;
+    return name == wildcard ? everything : literal[name];
   }
 
-  // Adds the patterns that cover every name that starts with `name`.
+  // Adds the patterns, other than the wildcard, that cover every name that starts with `name`.
   void add_covering(std::string_view name, Verdict& verdict) const {
-    verdict.add(everything);
+    verdict.add(unknown);
     for (const std::size_t length : prefix_lengths) {
       if (length > name.size()) break;
       const auto found = prefixed.find(name.substr(0, length));
@@ -178,7 +179,10 @@ bool AclSet::allows(const Policy& policy, const sdk::Principal& who, Operation o
   if (policy.is_super_user(who.name)) return true;
   if (!is_indexed(type) || !is_single(operation)) return false;
   Verdict verdict{who, bit_of(operation)};
-  index_->by_type[static_cast<std::size_t>(type)].add_matching(name, verdict);
+  const Patterns& patterns = index_->by_type[static_cast<std::size_t>(type)];
+  // Kafka's search passes over the wildcard for a longer name that starts with an asterisk.
+  if (name == wildcard || !name.starts_with(wildcard)) verdict.add(patterns.everything);
+  patterns.add_matching(name, verdict);
   return verdict.has_acls ? verdict.allowed && !verdict.denied : policy.allow_if_no_acl;
 }
 
@@ -197,10 +201,11 @@ bool AclSet::allows_any(const Policy& policy, const sdk::Principal& who, Operati
       return false;
     }
     Verdict verdict{who, bit_of(operation)};
+    verdict.add(patterns.everything);
     if (binding.pattern_type == PatternType::prefixed) {
       patterns.add_covering(binding.resource_name, verdict);
     } else if (binding.resource_name == wildcard) {
-      verdict.add(patterns.everything);
+      verdict.add(patterns.unknown);
     } else {
       patterns.add_matching(binding.resource_name, verdict);
     }

@@ -1,0 +1,184 @@
+#include "acls/survey.hpp"
+
+#include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/describe_acls_request.hpp>
+#include <muster/protocol/messages/describe_acls_response.hpp>
+#include <muster/protocol/messages/describe_configs_request.hpp>
+#include <muster/protocol/messages/describe_configs_response.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/sdk/text.hpp>
+
+#include <algorithm>
+#include <array>
+#include <memory>
+
+#include "upstream.hpp"
+
+namespace muster::gateway {
+namespace {
+
+using BrokerConfig = protocol::DescribeConfigsResponse::DescribeConfigsResourceResult;
+
+constexpr std::int8_t broker_config_resource = 4;
+// KRaft's authorizer, ZooKeeper's, and the short name that Muster's embedded broker accepts.
+constexpr std::array<std::string_view, 3> standard_authorizers{
+    "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "kafka.security.authorizer.AclAuthorizer", "standard"};
+constexpr std::string_view standard_principal_builder =
+    "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder";
+constexpr std::string_view unverified_remedy =
+    "; set upstream.acls.verify.configs=false if the ACLs and user names alone decide access";
+
+// The mapping rules for certificates and Kerberos do not matter, since the gateway takes user names
+// from PLAIN and SCRAM only.
+bool is_custom(const BrokerConfig& config) {
+  const bool is_authorizer = config.name == "authorizer.class.name";
+  // A listener can have a builder of its own, under a prefixed name.
+  if (!is_authorizer && !config.name.ends_with("principal.builder.class")) return false;
+  if (!config.value) return config.is_sensitive;
+  if (config.value->empty()) return false;
+  return is_authorizer ? std::ranges::count(standard_authorizers, *config.value) == 0
+                       : *config.value != standard_principal_builder;
+}
+
+// Kafka lists this config only if it is set, and hides its value.
+bool may_allow_everyone(const BrokerConfig& config) {
+  return config.name == "allow.everyone.if.no.acl.found" && config.value != "false";
+}
+
+// One survey. The callbacks of its calls own it.
+class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
+ public:
+  SurveyRun(Upstream& upstream, SurveyScope scope, SurveyDone done)
+      : upstream_(upstream), scope_(scope), done_(std::move(done)) {}
+
+  void ask_for_acls() {
+    protocol::DescribeAclsRequest request;
+    request.resource_type_filter = std::to_underlying(acls::ResourceType::any);
+    request.resource_name_filter = std::nullopt;
+    request.pattern_type_filter = std::to_underlying(acls::PatternType::any);
+    request.principal_filter = std::nullopt;
+    request.host_filter = std::nullopt;
+    request.operation = std::to_underlying(acls::Operation::any);
+    request.permission_type = std::to_underlying(acls::Permission::any);
+    ask(client::any_node, client::cluster_call(request, 1, 3), "DescribeAcls", &SurveyRun::on_acls);
+  }
+
+ private:
+  // The survey ends when no call is outstanding.
+  template <class Response>
+  void ask(std::int32_t node, client::ClusterCall call, const char* api,
+           void (SurveyRun::*on_response)(const Response&)) {
+    ++outstanding_;
+    upstream_.call(node, std::move(call),
+                   [self = shared_from_this(), api, on_response](client::CallResult result) {
+                     self->receive(result, api, on_response);
+                     if (--self->outstanding_ == 0) self->done_(std::move(self->survey_));
+                   });
+  }
+
+  template <class Response>
+  void receive(const client::CallResult& result, const char* api,
+               void (SurveyRun::*on_response)(const Response&)) {
+    if (!result) {
+      survey_.failure = sdk::text(api, " failed: ", result.error().what);
+    } else if (const auto response = protocol::decode<Response>(result->body(), result->version)) {
+      (this->*on_response)(*response);
+    } else {
+      survey_.failure = sdk::text("the upstream's ", api, " response is malformed");
+    }
+  }
+
+  // Returns whether the response has no error.
+  bool accept(std::int16_t error, std::string_view api, std::string_view right) {
+    if (error == protocol::code(protocol::Error::cluster_authorization_failed)) {
+      add_problem(sdk::text("the service principal lacks the right ", right,
+                            " on the cluster, which ", api, " needs; grant it with kafka-acls"));
+    } else if (error != 0) {
+      survey_.failure = sdk::text(api, " failed with Kafka error ", error);
+    }
+    return error == 0;
+  }
+
+  // Brokers with the same problem make one entry.
+  void add_problem(std::string problem) {
+    if (std::ranges::count(survey_.problems, problem) == 0) {
+      survey_.problems.push_back(std::move(problem));
+    }
+  }
+
+  void on_acls(const protocol::DescribeAclsResponse& response) {
+    if (response.error_code == protocol::code(protocol::Error::security_disabled)) {
+      survey_.outcome = Survey::Outcome::unsecured;
+      return;
+    }
+    if (!accept(response.error_code, "DescribeAcls", "DESCRIBE")) return;
+    survey_.outcome = Survey::Outcome::copied;
+    for (const auto& resource : response.resources) {
+      for (const auto& acl : resource.acls) {
+        survey_.bindings.push_back(
+            {acls::ResourceType{resource.resource_type}, std::string(resource.resource_name),
+             acls::PatternType{resource.pattern_type}, std::string(acl.principal),
+             std::string(acl.host), acls::Operation{acl.operation},
+             acls::Permission{acl.permission_type}});
+      }
+    }
+    if (!scope_.configs) return;
+    protocol::MetadataRequest request;
+    request.topics.emplace();
+    ask(client::any_node, client::cluster_call(request, 1, 12), "Metadata", &SurveyRun::on_brokers);
+  }
+
+  void on_brokers(const protocol::MetadataResponse& response) {
+    if (response.brokers.empty()) survey_.failure = "the upstream lists no brokers";
+    for (const auto& broker : response.brokers) {
+      client::ClusterCall call{
+          .api_key = protocol::DescribeConfigsRequest::api_key,
+          .min_version = 1,
+          .max_version = 4,
+          .write = [name = sdk::text(broker.node_id)](std::int16_t version, protocol::Buffer& out) {
+            protocol::DescribeConfigsRequest request;
+            auto& resource = request.resources.emplace_back();
+            resource.resource_type = broker_config_resource;
+            resource.resource_name = name;
+            resource.configuration_keys = std::nullopt;
+            protocol::encode(request, version, out);
+          }};
+      ask(broker.node_id, std::move(call), "DescribeConfigs", &SurveyRun::on_configs);
+    }
+  }
+
+  void on_configs(const protocol::DescribeConfigsResponse& response) {
+    if (response.results.empty()) survey_.failure = "the DescribeConfigs response has no result";
+    for (const auto& result : response.results) {
+      if (!accept(result.error_code, "DescribeConfigs", "DESCRIBE_CONFIGS")) continue;
+      survey_.saw_configs = true;
+      for (const BrokerConfig& config : result.configs) {
+        if (!is_custom(config)) continue;
+        add_problem(sdk::text("the upstream sets ", config.name, '=',
+                              config.value.value_or("(hidden)"),
+                              ", whose decisions Muster cannot reproduce", unverified_remedy));
+      }
+      if (scope_.allow_if_no_acl && std::ranges::none_of(result.configs, may_allow_everyone)) {
+        add_problem(
+            "allow.everyone.if.no.acl.found is true here but not on the upstream, so Muster would "
+            "allow what the upstream denies; set it to false");
+      }
+    }
+  }
+
+  Upstream& upstream_;
+  SurveyScope scope_;
+  SurveyDone done_;
+  Survey survey_;
+  int outstanding_ = 0;
+};
+
+}  // namespace
+
+void survey_upstream(Upstream& upstream, SurveyScope scope, SurveyDone done) {
+  std::make_shared<SurveyRun>(upstream, scope, std::move(done))->ask_for_acls();
+}
+
+}  // namespace muster::gateway

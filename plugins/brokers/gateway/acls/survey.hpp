@@ -1,0 +1,38 @@
+// Asks the upstream for its ACLs, and for the configs that determine how its brokers apply them.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <acls/binding.hpp>
+
+namespace muster::gateway {
+
+class Upstream;
+
+struct Survey {
+  enum class Outcome : std::uint8_t { failed, unsecured, copied };
+
+  Outcome outcome = Outcome::failed;
+  std::vector<acls::Binding> bindings{};
+  // Why the ACLs or the configs could not be read, if trying again may help.
+  std::string failure{};
+  // What an operator has to change: a missing right, or a config that Muster cannot reproduce.
+  std::vector<std::string> problems{};
+  // Whether at least one broker showed its configs.
+  bool saw_configs = false;
+};
+
+struct SurveyScope {
+  bool configs = false;          // Reads every broker's configs, if the upstream has an authorizer.
+  bool allow_if_no_acl = false;  // Muster's own setting, which must not exceed the upstream's.
+};
+
+using SurveyDone = std::move_only_function<void(Survey)>;
+
+// `done` runs once, on the service thread.
+void survey_upstream(Upstream& upstream, SurveyScope scope, SurveyDone done);
+
+}  // namespace muster::gateway

@@ -1,0 +1,115 @@
+// The gateway's copy of the upstream's ACLs, which decides the requests that Muster serves itself.
+//
+// The copy is renewed every 5 seconds. It is usable only while the upstream's configs show that its
+// brokers would reach the same verdicts, and for 60 seconds after the last renewal. An upstream
+// without an authorizer allows everything, and that does not expire.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <limits>
+#include <set>
+#include <shared_mutex>
+#include <string>
+#include <vector>
+
+#include <acls/authorizer.hpp>
+
+#include "acls/survey.hpp"
+
+namespace muster::gateway {
+
+// The gateway declares these two, acls::super_users_option and acls::allow_everyone_option.
+inline constexpr sdk::DeclaredOption verify_configs_option =
+    sdk::bool_option("upstream.acls.verify.configs")
+        .by_default("true")
+        .doc("Refuses an upstream whose authorizer or principal builder Muster cannot reproduce.")
+        .since("0.1.0");
+inline constexpr sdk::DeclaredOption allow_hosts_option =
+    sdk::bool_option("upstream.acls.allow.hosts")
+        .by_default("false")
+        .doc("Accepts ACLs that name a host, although the upstream sees only Muster's address.")
+        .since("0.1.0");
+
+struct AclSettings {
+  acls::Policy policy;
+  bool verify_configs = true;
+  bool allow_hosts = false;
+
+  // Throws sdk::Failure if super.users is malformed.
+  [[nodiscard]] static AclSettings read(const sdk::Options& options);
+};
+
+// Any thread may call any function.
+class UpstreamAcls {
+ public:
+  UpstreamAcls(const sdk::Host& host, AclSettings settings, Upstream& upstream);
+
+  // Takes the first copy, and blocks until the upstream has responded or the calls have failed.
+  // Returns the reasons to refuse the start, or to fail `muster check`. An unreachable upstream is
+  // no reason: the same checks then run before the first copy is used. Call it at most once, before
+  // `start` and never on the service thread.
+  [[nodiscard]] std::vector<std::string> check();
+  // Starts the renewals.
+  void start();
+  // Reports the response to a relayed CreateAcls or DeleteAcls request.
+  void changed();
+
+  // For the broker's `acls_ready` and `acls_allow`.
+  [[nodiscard]] bool ready() const;
+  [[nodiscard]] bool allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
+                            std::string_view name) const;
+  // Whether a request of this principal, other than ApiVersions or SASL, may be relayed. False
+  // before the upstream's ACLs are known, and while an ACL that names a host applies to it.
+  [[nodiscard]] bool admits(std::string_view principal) const;
+
+ private:
+  using Principals = std::set<std::string, std::less<>>;
+  static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::min();
+
+  // A gauge that is set instead of added to.
+  struct Level {
+    sdk::Metric metric;
+    double value = 0;
+    void set(double to);
+  };
+
+  [[nodiscard]] std::int64_t now_ms() const { return host_.monotonic_us() / 1000; }
+  [[nodiscard]] bool is_refused(std::string_view principal) const;
+
+  // These run on the service thread.
+  void tick();
+  void renew();
+  void send_survey(SurveyDone done);
+  void apply(Survey survey, std::int64_t asked_ms);
+  void adopt(std::vector<acls::Binding> bindings);
+  void report(const std::string& trouble);
+  void publish();
+
+  sdk::Host host_;
+  Upstream& upstream_;
+  const bool verify_configs_;
+  const bool allow_hosts_;
+  acls::Authorizer authorizer_;
+
+  std::atomic<bool> unsecured_ = false;  // The upstream has no authorizer.
+  std::atomic<bool> known_ = false;      // The upstream has told its ACLs, or that it has none.
+  std::atomic<std::int64_t> usable_until_ms_ = never;
+  std::atomic<bool> change_pending_ = false;
+  std::atomic<bool> refuses_some_ = false;
+  mutable std::shared_mutex mutex_;  // Guards refused_.
+  Principals refused_;
+
+  // Only the service thread uses the rest.
+  bool in_flight_ = false;
+  std::int64_t next_renewal_ms_ = never;
+  std::int64_t copied_ms_ = never;
+  std::int64_t verify_at_ms_ = never;
+  std::int64_t eager_until_ms_ = never;
+  bool verified_ = false;
+  std::string trouble_;  // As last logged.
+  sdk::Metric failures_;
+  Level ready_level_, count_level_, age_level_, refused_level_;
+};
+
+}  // namespace muster::gateway
