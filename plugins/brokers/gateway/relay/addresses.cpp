@@ -64,9 +64,10 @@ class AddressRewriter {
     protocol::Buffer out;
     if (!in_.ok()) return out;
     readdress_all(listed, &Node::node_id);
-    protocol::Writer writer(out);
-    protocol::write_array(writer, listed, layout);
-    writer.flush();
+    {
+      protocol::Writer writer(out);
+      protocol::write_array(writer, listed, layout);
+    }
     return out;
   }
 
@@ -83,11 +84,12 @@ class AddressRewriter {
     if (!in_.ok()) return std::nullopt;
     if (!endpoints) return Splice{};
     Splice splice{begin, body_.size()};
-    protocol::Writer writer(splice.with);
-    writer.write_uvarint(1);
-    writer.write_tag(0, endpoints->size());
-    writer.write_raw(*endpoints);
-    writer.flush();
+    {
+      protocol::Writer writer(splice.with);
+      writer.write_uvarint(1);
+      writer.write_tag(0, endpoints->size());
+      writer.write_raw(*endpoints);
+    }
     return splice;
   }
 
@@ -225,12 +227,13 @@ std::optional<Splice> AddressRewriter::describe_configs() {
 
 protocol::Buffer Splice::applied_to(protocol::Bytes body) const {
   protocol::Buffer out;
-  protocol::Writer writer(out);
-  writer.reserve(body.size() - (end - begin) + with.size());
-  writer.write_raw(body.first(begin));
-  writer.write_raw(with);
-  writer.write_raw(body.subspan(end));
-  writer.flush();
+  {
+    protocol::Writer writer(out);
+    writer.reserve(body.size() - (end - begin) + with.size());
+    writer.write_raw(body.first(begin));
+    writer.write_raw(with);
+    writer.write_raw(body.subspan(end));
+  }
   return out;
 }
 

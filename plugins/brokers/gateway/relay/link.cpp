@@ -50,11 +50,12 @@ protocol::Buffer request_start(const client::Call& call, std::optional<std::stri
   const std::int16_t version = protocol::request_header_version(call.first_flexible, call.version);
   const std::size_t size = header.size(version);
   protocol::Buffer start;
-  protocol::Writer out(start);
-  out.reserve(client::size_prefix_bytes + size);
-  out.write_uint32(static_cast<std::uint32_t>(size + body_bytes));
-  header.write(out, version);
-  out.flush();
+  {
+    protocol::Writer out(start);
+    out.reserve(client::size_prefix_bytes + size);
+    out.write_uint32(static_cast<std::uint32_t>(size + body_bytes));
+    header.write(out, version);
+  }
   return start;
 }
 
