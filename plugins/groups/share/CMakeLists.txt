@@ -33,6 +33,7 @@ muster_add_plugin(share
 
     state/alter_offsets.cpp state/coordinator_requests.cpp state/delete_offsets.cpp
     state/describe_offsets.cpp state/merge_batches.cpp state/mirrored_state.cpp
+    state/missing_topics.cpp
     state/offsets_admin.cpp state/requests.cpp state/state_records.cpp state/state_writes.cpp
     state/stored_state.cpp state/stored_states.cpp state/topic_deletion.cpp
     state/waiting_descriptions.cpp

@@ -58,7 +58,10 @@ Error error_of(const sdk::Request& request, const No& no, Error error) {
   }
   const auto message = groups::parse<Message>(request);
   const Error wrong = check_request(message, request, no.host, no.settings);
-  if (wrong != Error::none) return wrong;
+  // The host sends this error while it has no current ACLs, and every check denies then.
+  const bool is_undecided =
+      error == Error::coordinator_not_available && wrong == Error::group_authorization_failed;
+  if (wrong != Error::none && !is_undecided) return wrong;
   const Error of_session = check_session(message, nullptr);
   return of_session == Error::none ? Error::share_session_not_found : of_session;
 }

@@ -106,6 +106,7 @@ void State::replay_note(const sdk::Replayed& in) {
   const protocol::Bytes value = in.value.value_or(sdk::Bytes{});
   if (is_delivery_note(in.key)) return delivery_.replay(in.key, value, stored_);
   if (is_letter_note(in.key)) return outboxes_.replay(in.key, value);
+  if (MissingTopics::claims(in.key)) return missing_topics_.replay(in.key, value);
   if (!in.key.empty() && in.key.front() == waiting_description_note) {
     return descriptions_.replay(in.key, in.value);
   }

@@ -51,14 +51,30 @@ void Shard::on_loaded(sdk::Decision& decision) const {
   for (const auto& [id, group] : state_.groups()) {
     Draft draft(context, id, *group);
     for (const auto& [member_id, member] : group->members()) draft.start_session(member_id);
-    forget_deleted_topics(draft);
     if (group->state_partitions() && !group->state_partitions()->initializing.empty()) {
       draft.start_timer(Timer::initialize, {}, 0);
     }
     draft.emit(decision);
   }
-  delete_missing_topics(context.stored(), decision);
+  MissingTopics::watch(topics_with_state(), context.metadata(), decision);
   resume_letters(state_.stored(), decision);
+}
+
+std::set<protocol::Uuid> Shard::topics_with_state() const {
+  std::set<protocol::Uuid> topics;
+  state_.stored().each([&](std::string_view, const TopicPartition& at, const StoredState&) {
+    topics.insert(at.topic_id);
+  });
+  const auto add = [&](const auto& named) {
+    for (const auto& entry : named) topics.insert(entry.first.template as<protocol::Uuid>());
+  };
+  for (const auto& [id, group] : state_.groups()) {
+    if (!group->state_partitions()) continue;
+    add(group->state_partitions()->initializing);
+    add(group->state_partitions()->initialized);
+    add(group->state_partitions()->deleting);
+  }
+  return topics;
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
@@ -89,6 +105,7 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
   if (const auto timer = parse_letters_timer(text)) {
     return on_letter_timer(delivery(), *timer, decision);
   }
+  if (text == MissingTopics::timer_key) return state_.missing_topics().on_timer(decision);
   ShardCore::on_timer(text, decision);
 }
 
@@ -115,22 +132,31 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {
   if (is_delivery_call(token)) return on_delivery_reply(delivery(), token, reply, decision);
   if (is_letter_call(token)) return on_letter_reply(delivery(), token, reply, decision);
+  if (token == MissingTopics::call_token) {
+    const auto deleted = state_.missing_topics().on_reply(reply, shard_.metadata(),
+                                                          context().monotonic_ms(), decision);
+    return refresh({}, deleted, decision);
+  }
   if ((token & description_token) != 0) answer_description(context(), token, reply, decision);
 }
 
 void Shard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
                         sdk::Decision& decision) const {
-  std::set<std::string_view> stale = groups_reading(changes);
   std::vector<groups::TopicId> deleted;
   for (const sdk::TopicChange& change : changes) {
     if (change.what == sdk::Change::deleted) deleted.push_back(groups::TopicId::of(change.id));
   }
+  refresh(groups_reading(changes), deleted, decision);
+}
+
+void Shard::refresh(std::set<std::string_view> stale, std::span<const groups::TopicId> deleted,
+                    sdk::Decision& decision) const {
   for (const groups::TopicId& topic : deleted) {
     const auto id = topic.as<protocol::Uuid>();
     const auto& groups = state_.groups_by_state_topic().of(id);
     stale.insert(groups.begin(), groups.end());
   }
-  drop_gone_topics(delivery(), changes, decision);
+  drop_gone_topics(delivery(), deleted, decision);
   const Context context = this->context();
   for (const std::string_view id : stale) {
     Draft draft(context, id, existing(id));

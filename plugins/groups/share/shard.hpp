@@ -6,6 +6,7 @@
 #include <muster/sdk/group_protocol.hpp>
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string_view>
 
@@ -50,6 +51,10 @@ class Shard : public groups::ShardCore<Shard, Draft> {
     return {{host_, shard_, rebalances_}, state_, settings_};
   }
   [[nodiscard]] DeliveryContext delivery() const;
+  [[nodiscard]] std::set<protocol::Uuid> topics_with_state() const;
+  // The groups in `stale` look at their topics again, and `deleted` topics lose all their state.
+  void refresh(std::set<std::string_view> stale, std::span<const groups::TopicId> deleted,
+               sdk::Decision& decision) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
 
   const Settings& settings_;

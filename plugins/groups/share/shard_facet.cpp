@@ -64,6 +64,7 @@ void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {
     state_.descriptions().add_to(digest);
     state_.delivery().add_to(digest);
     state_.outboxes().add_to(digest);
+    state_.missing_topics().add_to(digest);
   }
   digest.write(out);
 }

@@ -14,6 +14,7 @@
 #include "fetching/delivery.hpp"
 #include "membership/group.hpp"
 #include "record_batch.hpp"
+#include "state/missing_topics.hpp"
 #include "state/stored_states.hpp"
 #include "state/waiting_descriptions.hpp"
 
@@ -30,6 +31,7 @@ class State : public groups::GroupTable<Group, RecordTypes> {
   [[nodiscard]] const Deliveries& delivery() const { return delivery_; }
   [[nodiscard]] const Outboxes& outboxes() const { return outboxes_; }
   [[nodiscard]] const WaitingDescriptions& descriptions() const { return descriptions_; }
+  [[nodiscard]] const MissingTopics& missing_topics() const { return missing_topics_; }
 
  private:
   void replay_record(std::int16_t type, const sdk::Replayed& in,
@@ -43,6 +45,7 @@ class State : public groups::GroupTable<Group, RecordTypes> {
   Deliveries delivery_;
   Outboxes outboxes_;
   WaitingDescriptions descriptions_;
+  MissingTopics missing_topics_;
 };
 
 }  // namespace muster::share

@@ -123,6 +123,9 @@ TEST_P(StreamsGroupTools, GroupsThatCannotBeDescribedSayWhy) {
   EXPECT_EQ(hidden.groups[0].error_code, 29);
   EXPECT_THAT(hidden.groups[0].members, IsEmpty());
   EXPECT_FALSE(hidden.groups[0].topology);
+  EXPECT_EQ(hidden.groups[0].group_state, "");
+  EXPECT_EQ(hidden.groups[0].group_epoch, 0);
+  EXPECT_EQ(describe({"g"}, true).groups[0].topology_description_status, 0);
 }
 
 TEST_P(StreamsGroupTools, OnlyVersionOneTellsOfDescriptionAndAssignor) {

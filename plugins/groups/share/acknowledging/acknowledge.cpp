@@ -40,7 +40,7 @@ std::vector<PartitionResult> acknowledge(DeliveryStep& step, const Acknowledging
     Error error = check(one, who.rules, topics);
     if (error == Error::none && !one.batches.empty()) {
       any_applied = true;
-      error = apply_acknowledgements(step, one.id, who.member, one.batches);
+      error = apply_acknowledgements(step, one.id, who.session, one.batches);
       step.context.count(Meter::acknowledgement, one.id);
       if (error != Error::none) step.context.count(Meter::failed_acknowledgement, one.id);
     }

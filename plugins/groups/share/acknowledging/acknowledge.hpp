@@ -5,7 +5,6 @@
 #include <muster/protocol/errors.hpp>
 
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "acknowledging/check_batches.hpp"
@@ -22,7 +21,7 @@ struct Acknowledgements {
 };
 
 struct AcknowledgingMember {
-  std::string_view member;
+  const SessionId& session;
   AcknowledgeRules rules;
 };
 

@@ -62,23 +62,23 @@ void share_acknowledge(const DeliveryContext& context, const sdk::Request& reque
   if (error != Error::none) return refuse(error);
 
   DeliveryStep step(context, *message.group_id, decision);
-  const std::string_view member = *message.member_id;
+  const SessionId id{std::string(*message.member_id), request.node()};
   const std::int32_t epoch = message.share_session_epoch;
-  const Session* session = step.group.find_session(member);
+  const Session* session = step.group.find_session(id);
   if (const Error wrong = check_session(message, session); wrong != Error::none)
     return refuse(wrong);
 
   if (epoch == closing_epoch) {
     step.see_own_changes();
   } else {
-    end_overtaken_fetches(step, member, request.connection());
-    step.note(SessionMoved{std::string(member), next_session_epoch(epoch), {}, {}});
+    end_overtaken_fetches(step, id, request.connection());
+    step.note(SessionMoved{id, next_session_epoch(epoch), {}, {}});
   }
   TopicChecks topics(request, context.host, context.metadata());
   const bool knows_renew = request.version() >= first_acknowledge_with_renew;
-  const AcknowledgingMember who{member, {knows_renew, knows_renew && message.is_renew_ack}};
+  const AcknowledgingMember who{id, {knows_renew, knows_renew && message.is_renew_ack}};
   const auto results = acknowledge(step, who, acknowledgements_of(message.topics), topics);
-  if (epoch == closing_epoch) close_session(step, member, request.connection());
+  if (epoch == closing_epoch) close_session(step, id, request.connection());
   step.finish();
   decision.respond(protocol::Bytes(
       body_of(results, context.settings.lock_duration_ms(step.group_id), request.version())));

@@ -68,20 +68,15 @@ class Courier {
       return end_all(sdk::text("dead-letter topic ", topic_, " does not begin with ",
                                settings.dead_letter_prefix()));
     }
-    if (step_.context.metadata().by_name(topic_)) {
-      return call(LetterCall::configs, box_.record_count(), describe_letter_topic(topic_));
-    }
-    if (!settings.creates_dead_letter_topics()) {
-      return end_all(sdk::text("there is no dead-letter topic ", topic_,
-                               ", and automatic creation is disabled"));
-    }
-    call(LetterCall::creation, box_.record_count(), create_letter_topic(topic_));
+    // The broker is asked even if the snapshot lacks the topic, because the snapshot may lag.
+    call(LetterCall::configs, box_.record_count(), describe_letter_topic(topic_));
   }
 
   void go_on(const sdk::Reply& reply) {
     switch (box_.sending.call) {
       case LetterCall::configs: return take_configs(reply);
-      case LetterCall::creation: return take_creation(read_creation(reply));
+      case LetterCall::creation:
+      case LetterCall::plain_creation: return take_creation(read_creation(reply));
       case LetterCall::records: return take_records(reply);
       case LetterCall::letters: return take_production(read_production(reply));
       case LetterCall::none: return;
@@ -90,9 +85,16 @@ class Courier {
 
  private:
   void take_configs(const sdk::Reply& reply) {
+    // While the broker cannot be reached, letters wait without using up their attempts.
+    if (reply.kafka_error() != 0) {
+      failures_ = std::max(failures_, 1);
+      return pause();
+    }
     const auto topic = read_letter_topic(reply);
+    if (!topic && topic.error() == Error::unknown_topic_or_partition) return create();
     if (!topic) return fail(topic.error());
-    if (!topic->takes_letters) {
+    if (!topic->takes_letters && !has_prefix()) return end_unguarded();
+    if (topic->takes_letters == false) {
       return end(
           box_.sending.records,
           sdk::text("topic ", topic_, " does not set errors.deadletterqueue.group.enable=true"));
@@ -108,7 +110,33 @@ class Courier {
          {protocol::FetchRequest::api_key, fetch_version, fetch_body(reads, limits)});
   }
 
+  // Without the topic config, only the prefix keeps a group from writing to any topic.
+  [[nodiscard]] bool has_prefix() const {
+    return !step_.context.settings.dead_letter_prefix().empty();
+  }
+
+  void end_unguarded() {
+    end_all(
+        "the broker does not know errors.deadletterqueue.group.enable, so "
+        "errors.deadletterqueue.topic.name.prefix must not be empty");
+  }
+
+  void create() {
+    if (!step_.context.settings.creates_dead_letter_topics()) {
+      // An upstream broker may not know a new topic yet that another one has reported.
+      if (step_.context.metadata().by_name(topic_)) return fail(Error::leader_not_available);
+      return end_all(sdk::text("there is no dead-letter topic ", topic_,
+                               ", and automatic creation is disabled"));
+    }
+    call(LetterCall::creation, box_.record_count(), create_letter_topic(topic_, true));
+  }
+
   void take_creation(Error error) {
+    if (error == Error::invalid_config && box_.sending.call == LetterCall::creation) {
+      if (!has_prefix()) return end_unguarded();
+      return call(LetterCall::plain_creation, box_.record_count(),
+                  create_letter_topic(topic_, false));
+    }
     // The next look at the topic finds it; a retry is for metadata that lags behind.
     const bool is_known = step_.context.metadata().by_name(topic_).has_value();
     if (error == Error::none && !is_known) error = Error::topic_already_exists;
@@ -120,6 +148,10 @@ class Courier {
   void take_records(const sdk::Reply& reply) {
     max_batch_bytes_ = box_.sending.max_batch_bytes;
     const FetchReply read(reply);
+    // The last attempt goes without copies.
+    const Error error = reply.kafka_error() != 0 ? static_cast<Error>(reply.kafka_error())
+                                                 : read.of(at_.second).error;
+    if (is_worth_another_try(error) && failures_ + 1 < most_tries) return fail(error);
     const std::vector<DeadLetters> wanted = ascending(box_, INT64_MAX);
     const SourceRecords copies(read.of(at_.second).records, wanted,
                                static_cast<std::size_t>(std::max(max_batch_bytes_, 0)));
@@ -129,14 +161,15 @@ class Courier {
   void produce(const std::vector<DeadLetters>& letters, const SourceRecords* copies) {
     const sdk::Metadata metadata = step_.context.metadata();
     const auto to = metadata.by_name(topic_);
-    if (!to || to->partition_count() == 0) return fail(Error::unknown_topic_or_partition);
+    // The broker has the topic, so the snapshot will soon.
+    if (!to || to->partition_count() == 0) return fail(Error::leader_not_available);
     const LetterOrigin from{at_.first, source_topic(), at_.second.partition};
     const LetterBatch batch =
         write_letters(from, letters, copies, {max_batch_bytes_, step_.context.now_ms()});
     const auto count = static_cast<std::int32_t>(to->partition_count());
-    const TopicPartition into{protocol::Uuid{to->id().bytes}, at_.second.partition % count};
     count_letter_request(step_.context.host, at_.first);
-    call(LetterCall::letters, batch.records, produce_letters(into, topic_, batch.bytes));
+    call(LetterCall::letters, batch.records,
+         produce_letters(topic_, at_.second.partition % count, batch.bytes));
   }
 
   void take_production(Error error) {
@@ -152,12 +185,14 @@ class Courier {
         {token, true, request.api_key, request.version, protocol::Bytes(request.body)});
   }
 
+  void pause() {
+    note(LettersMoved{{.failures = failures_}});
+    step_.decision.timer(letters_key(at_.first, at_.second), pause_ms(failures_));
+  }
+
   void fail(Error error) {
     const Sending& last = box_.sending;
-    if (++failures_ < most_tries && is_worth_another_try(error)) {
-      note(LettersMoved{{.failures = failures_}});
-      return step_.decision.timer(letters_key(at_.first, at_.second), pause_ms(failures_));
-    }
+    if (++failures_ < most_tries && is_worth_another_try(error)) return pause();
     const bool is_produce = last.call == LetterCall::letters;
     if (is_produce) count_failed_letter_request(step_.context.host, at_.first);
     end(is_produce ? box_.rounded_up(last.records) : last.records,

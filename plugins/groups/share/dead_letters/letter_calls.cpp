@@ -27,9 +27,18 @@ constexpr std::int8_t topic_resource = 2;
 constexpr std::int16_t all_replicas = -1;
 constexpr std::int32_t produce_timeout_ms = 30'000;
 
+// Versions that Kafka 3.2 and later all have.
+constexpr std::int16_t version_of(std::int16_t api_key) {
+  switch (api_key) {
+    case ProduceRequest::api_key: return 9;
+    case CreateTopicsRequest::api_key: return 7;
+    default: return 4;  // DescribeConfigs
+  }
+}
+
 template <class Message>
 LetterRequest to_request(const Message& message) {
-  LetterRequest request{Message::api_key, Message::max_version, {}};
+  LetterRequest request{Message::api_key, version_of(Message::api_key), {}};
   protocol::encode(message, request.version, request.body);
   return request;
 }
@@ -42,7 +51,7 @@ class Answer {
     for (const sdk::Bytes part : reply.parts())
       bytes_.insert(bytes_.end(), part.begin(), part.end());
     if (error_ != Error::none) return;
-    auto message = protocol::decode<Message>(bytes_, Message::max_version);
+    auto message = protocol::decode<Message>(bytes_, version_of(Message::api_key));
     if (message) message_ = *std::move(message);
     if (!message) error_ = Error::unknown_server_error;
   }
@@ -88,13 +97,13 @@ std::expected<LetterTopic, Error> read_letter_topic(const sdk::Reply& reply) {
   return topic;
 }
 
-LetterRequest create_letter_topic(std::string_view name) {
+LetterRequest create_letter_topic(std::string_view name, bool enables) {
   CreateTopicsRequest request;
   auto& topic = request.topics.emplace_back();
   topic.name = name;
   topic.num_partitions = -1;
   topic.replication_factor = -1;
-  topic.configs.push_back({takes_letters, "true"});
+  if (enables) topic.configs.push_back({takes_letters, "true"});
   topic.configs.push_back({"message.timestamp.type", "CreateTime"});
   return to_request(request);
 }
@@ -106,15 +115,14 @@ Error read_creation(const sdk::Reply& reply) {
   return static_cast<Error>(answer->topics.front().error_code);
 }
 
-LetterRequest produce_letters(const TopicPartition& to, std::string_view topic,
+LetterRequest produce_letters(std::string_view topic, std::int32_t partition,
                               protocol::Bytes batch) {
   ProduceRequest request;
   request.acks = all_replicas;
   request.timeout_ms = produce_timeout_ms;
   auto& data = request.topic_data.emplace_back();
   data.name = topic;
-  data.topic_id = to.topic_id;
-  data.partition_data.push_back({to.partition, batch});
+  data.partition_data.push_back({partition, batch});
   return to_request(request);
 }
 
@@ -132,6 +140,9 @@ bool is_worth_another_try(Error error) {
     case Error::topic_already_exists:  // and will be known soon
     case Error::throttling_quota_exceeded:
     case Error::not_leader_or_follower:
+    case Error::leader_not_available:
+    case Error::not_enough_replicas:
+    case Error::not_enough_replicas_after_append:
     case Error::network_exception:
     case Error::request_timed_out: return true;
     default: return false;

@@ -8,9 +8,8 @@
 
 #include <cstdint>
 #include <expected>
+#include <optional>
 #include <string_view>
-
-#include "topic_partition.hpp"
 
 namespace muster::share {
 
@@ -22,18 +21,17 @@ struct LetterRequest {
 
 // What its configs say.
 struct LetterTopic {
-  bool takes_letters = false;
+  std::optional<bool> takes_letters;  // nothing: the broker has no such config, as before 4.4
   std::int32_t max_batch_bytes = 0;
 };
 LetterRequest describe_letter_topic(std::string_view topic);
 std::expected<LetterTopic, protocol::Error> read_letter_topic(const sdk::Reply& reply);
 
-// With the config that lets dead letters in.
-LetterRequest create_letter_topic(std::string_view topic);
+// enables: with the config that lets dead letters in.
+LetterRequest create_letter_topic(std::string_view topic, bool enables);
 protocol::Error read_creation(const sdk::Reply& reply);
 
-// to: the dead-letter topic's partition; its name is for brokers that go by names.
-LetterRequest produce_letters(const TopicPartition& to, std::string_view topic,
+LetterRequest produce_letters(std::string_view topic, std::int32_t partition,
                               protocol::Bytes batch);
 protocol::Error read_production(const sdk::Reply& reply);
 

@@ -15,11 +15,12 @@ namespace muster::share {
 
 // What is asked of the broker for them, in this order; only what is needed.
 enum class LetterCall : std::int8_t {
-  none = 0,      // a timer brings the next one
-  configs = 1,   // DescribeConfigs: whether the topic takes dead letters, and how large
-  creation = 2,  // CreateTopics
-  records = 3,   // Fetch: what the records say, for groups that want copies
-  letters = 4,   // Produce
+  none = 0,            // a timer brings the next one
+  configs = 1,         // DescribeConfigs: whether the topic takes dead letters, and how large
+  creation = 2,        // CreateTopics
+  records = 3,         // Fetch: what the records say, for groups that want copies
+  letters = 4,         // Produce
+  plain_creation = 5,  // CreateTopics again, for a broker without the dead-letter config
 };
 
 struct Sending {

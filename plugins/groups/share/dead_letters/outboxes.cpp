@@ -23,7 +23,8 @@ using LetterCodec = groups::NoteCodec<
 
 bool is_in_range(const LetterChange& change) {
   if (const auto* moved = std::get_if<LettersMoved>(&change)) {
-    return moved->sending.call >= LetterCall::none && moved->sending.call <= LetterCall::letters;
+    return moved->sending.call >= LetterCall::none &&
+           moved->sending.call <= LetterCall::plain_creation;
   }
   const auto* given_up = std::get_if<LettersGivenUp>(&change);
   return given_up == nullptr || std::ranges::all_of(given_up->letters, [](const DeadLetters& one) {

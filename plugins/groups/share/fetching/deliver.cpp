@@ -16,10 +16,39 @@ namespace {
 
 using protocol::Error;
 
-// The partition is not here any more.
-bool is_fencing(Error error) {
-  return error == Error::unknown_topic_or_partition || error == Error::unknown_topic_id ||
-         error == Error::not_leader_or_follower || error == Error::fenced_leader_epoch;
+// A read of the upstream that returns nothing sooner than this has not waited for records.
+constexpr std::int64_t shortest_poll_ms = 100;
+
+// What a share client is told of a broker's error. Every node serves every partition, so a change
+// of leader does not concern it, and Java's consumer throws on any error that it does not expect.
+Error told_to(const WaitingFetch& fetch, Error error) {
+  if (!fetch.session.is_at_upstream_node()) return error;
+  switch (error) {
+    case Error::none:
+    case Error::offset_out_of_range:
+    case Error::not_leader_or_follower:
+    case Error::fenced_leader_epoch:
+    case Error::unknown_leader_epoch: return Error::none;
+    case Error::unknown_topic_or_partition:
+    case Error::unknown_topic_id:
+    case Error::offset_not_available:
+    case Error::topic_authorization_failed:
+    case Error::corrupt_message: return error;
+    default: return Error::kafka_storage_error;
+  }
+}
+
+// The fetch no longer reads these partitions. Returns its deadline, which at an upstream node is
+// brought forward so that the client's next fetch tries them again soon.
+std::int64_t leave_out(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch,
+                       std::vector<PartitionResult> failed) {
+  std::int64_t deadline_ms = fetch.limits.deadline_ms;
+  if (failed.empty()) return deadline_ms;
+  if (fetch.session.is_at_upstream_node()) {
+    deadline_ms = std::min(deadline_ms, step.context.monotonic_ms() + retry_pause_ms);
+  }
+  step.note(FetchFailed{token, std::move(failed), deadline_ms});
+  return deadline_ms;
 }
 
 bool still_reads(const DeliveryStep& step, std::uint64_t token, const TopicPartition& id) {
@@ -36,18 +65,19 @@ class Delivered {
 
   void deliver(const sdk::Reply& reply) {
     const FetchReply read(reply);
-    if (has_ended_early(read)) return wait_on();
+    if (fetch_.session.is_at_upstream_node() && waits_for_upstream(read)) return;
+    if (has_ended_early(read)) return wait_on(fetch_.limits.deadline_ms);
     for (const PartitionRead& asked : call_.reads) {
       if (still_reads(step_, token_, asked.id)) add(asked, read.of(asked.id));
     }
     // All that it read is read by a later call by now.
-    if (results_.empty()) return wait_on();
+    if (results_.empty()) return wait_on(fetch_.limits.deadline_ms);
     if (!lost_start_.empty()) ask_for_log_start();
     for (const PartitionResult& failed : fetch_.failed) {
       results_.push_back({.id = failed.id, .error = failed.error});
     }
-    const Session* session = step_.group.find_session(fetch_.member);
-    const AnsweredFetch of{fetch_.member, fetch_.version, fetch_.session_epoch, session,
+    const Session* session = step_.group.find_session(fetch_.session);
+    const AnsweredFetch of{fetch_.session, fetch_.version, fetch_.session_epoch, session,
                            fetch_.acknowledged};
     const FetchAnswer answer = to_answer(step_, of, std::move(results_));
     send(answer, call_.fetch, RecordsOwner{reply, read.memory()}, step_.decision);
@@ -69,6 +99,34 @@ class Delivered {
     return bytes < fetch_.limits.min_bytes;
   }
 
+  // The gateway ends a poll early, and fails a read at once while a leader is unknown or down.
+  // Returns true if the fetch goes on waiting instead of sending the client an empty response.
+  bool waits_for_upstream(const FetchReply& read) {
+    const std::int64_t now_ms = step_.context.monotonic_ms();
+    if (now_ms >= fetch_.limits.deadline_ms) return false;
+    std::int64_t bytes = 0;
+    bool any_failed = false;
+    for (const PartitionRead& asked : call_.reads) {
+      bytes += std::ssize(read.of(asked.id).records);
+      any_failed |= read.of(asked.id).error != Error::none;
+    }
+    const bool has_polled = now_ms - call_.since_ms >= shortest_poll_ms;
+    const bool is_enough = bytes >= fetch_.limits.min_bytes;
+    if (bytes > 0 ? is_enough || any_failed || !has_polled : is_enough && !any_failed) return false;
+
+    std::vector<PartitionResult> failed;
+    for (const PartitionRead& asked : call_.reads) {
+      if (!still_reads(step_, token_, asked.id)) continue;
+      const Error error = read.of(asked.id).error;
+      if (error == Error::offset_out_of_range) lost_start_.push_back(asked.id);
+      const bool would_spin = any_failed ? error != Error::none : !has_polled;
+      if (would_spin) failed.push_back({asked.id, told_to(fetch_, error)});
+    }
+    if (!lost_start_.empty()) ask_for_log_start();
+    wait_on(leave_out(step_, call_.fetch, fetch_, std::move(failed)));
+    return true;
+  }
+
   void add(const PartitionRead& asked, const ReadResult& read) {
     PartitionAnswer& result = results_.emplace_back();
     result.id = asked.id;
@@ -77,15 +135,14 @@ class Delivered {
     if (read.error == Error::offset_out_of_range) {
       lost_start_.push_back(asked.id);
     } else if (read.error != Error::none) {
-      result.error = read.error;
-      if (is_fencing(read.error)) step_.note(LeaderDropped{asked.id});
+      result.error = told_to(fetch_, read.error);
     } else if (!read.records.empty()) {
       take_records(asked, read, result);
     }
   }
 
   void take_records(const PartitionRead& asked, const ReadResult& read, PartitionAnswer& result) {
-    const AcquireFor for_whom{fetch_.member, asked.offset, left_, fetch_.limits.batch_size,
+    const AcquireFor for_whom{fetch_.session, asked.offset, left_, fetch_.limits.batch_size,
                               fetch_.limits.exact};
     AcquiredFromRead acquired = acquire(step_, asked.id, for_whom, read);
     left_ -= acquired.count;
@@ -102,9 +159,9 @@ class Delivered {
                 list_offsets_body(lost_start_, log_start_timestamp, step_.context.metadata())});
   }
 
-  void wait_on() {
+  void wait_on(std::int64_t deadline_ms) {
     step_.note(CallDone{token_});
-    const std::int64_t left = fetch_.limits.deadline_ms - step_.context.monotonic_ms();
+    const std::int64_t left = deadline_ms - step_.context.monotonic_ms();
     const auto others = std::ranges::count_if(step_.group.calls, [&](const auto& entry) {
       return entry.first != token_ && entry.second.fetch == call_.fetch;
     });
@@ -127,7 +184,8 @@ class Delivered {
 void fail_start(DeliveryStep& step, const TopicPartition& id, Error error) {
   for (const auto& [token, fetch] : step.group.waiting) {
     if (std::ranges::find(fetch.partitions, id) == fetch.partitions.end()) continue;
-    step.note(FetchFailed{token, {{id, error}}});
+    const std::int64_t deadline_ms = leave_out(step, token, fetch, {{id, told_to(fetch, error)}});
+    if (deadline_ms < fetch.limits.deadline_ms) step.decision.park(token, retry_pause_ms);
   }
 }
 
@@ -139,7 +197,6 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
     const auto offset = offsets.of(asked.id);
     if (call.kind == CallKind::log_start) {
       if (offset) move_log_start(step, asked.id, *offset);
-      if (!offset && is_fencing(offset.error())) step.note(LeaderDropped{asked.id});
     } else if (!offset) {
       fail_start(step, asked.id, offset.error());
     } else if (const StoredState* stored = step.stored(asked.id)) {

@@ -32,8 +32,8 @@ const Leader* GroupDelivery::find_leader(const TopicPartition& id) const {
   return found == leaders.end() ? nullptr : &found->second;
 }
 
-const Session* GroupDelivery::find_session(std::string_view member) const {
-  const auto found = sessions.find(member);
+const Session* GroupDelivery::find_session(const SessionId& id) const {
+  const auto found = sessions.find(id);
   return found == sessions.end() ? nullptr : &found->second;
 }
 
@@ -45,7 +45,7 @@ bool GroupDelivery::reads_for(std::uint64_t fetch) const {
 
 Deliveries::~Deliveries() {
   for (const auto& [id, group] : groups_) {
-    for (std::size_t i = 0; i < group.sessions.size(); ++i) session_count_.closed();
+    for (const auto& entry : group.sessions) session_count_.closed(entry.first.node);
   }
 }
 
@@ -68,19 +68,18 @@ const Deliveries::Members* Deliveries::sessions_of(std::uint64_t connection) con
   return found == by_connection_.end() ? nullptr : &found->second;
 }
 
-void Deliveries::close_session(std::string_view group, GroupDelivery& of,
-                               const std::string& member) {
-  const auto found = of.sessions.find(member);
+void Deliveries::close_session(std::string_view group, GroupDelivery& of, const SessionId& id) {
+  const auto found = of.sessions.find(id);
   if (found == of.sessions.end()) return;
   const auto connection = by_connection_.find(found->second.connection);
   if (connection != by_connection_.end()) {
     const auto members = connection->second.find(group);
-    if (members != connection->second.end()) members->second.erase(member);
+    if (members != connection->second.end()) members->second.erase(id);
   }
   metrics_.sessions.add(-1);
   metrics_.session_partitions.add(-std::ssize(found->second.partitions));
   of.sessions.erase(found);
-  session_count_.closed();
+  session_count_.closed(id.node);
 }
 
 void Deliveries::forget_empty(std::string_view group) {
@@ -102,25 +101,25 @@ class Deliveries::Replay {
       : delivery_(delivery), id_(group), stored_(stored), group_(find_or_make()) {}
 
   void operator()(SessionOpened& change) {
-    delivery_.close_session(id_, group_, change.member);
-    Session& session = group_.sessions[change.member];
+    delivery_.close_session(id_, group_, change.id);
+    Session& session = group_.sessions[change.id];
     session.connection = change.connection;
     session.add(change.partitions, false);
-    delivery_.by_connection_[change.connection][std::string(id_)].insert(change.member);
-    delivery_.session_count_.opened();
+    delivery_.by_connection_[change.connection][std::string(id_)].insert(change.id);
+    delivery_.session_count_.opened(change.id.node);
     delivery_.metrics_.sessions.add(1);
     delivery_.metrics_.session_partitions.add(std::ssize(session.partitions));
   }
   void operator()(SessionMoved& change) {
-    Session& session = session_of(change.member);
+    Session& session = session_of(change.id);
     const std::int64_t before = std::ssize(session.partitions);
     session.epoch = change.epoch;
     session.add(change.added, true);
     session.forget(change.forgotten);
     delivery_.metrics_.session_partitions.add(std::ssize(session.partitions) - before);
   }
-  void operator()(SessionNoted& change) { session_of(change.member).note(change.answered); }
-  void operator()(SessionClosed& change) { delivery_.close_session(id_, group_, change.member); }
+  void operator()(SessionNoted& change) { session_of(change.id).note(change.answered); }
+  void operator()(SessionClosed& change) { delivery_.close_session(id_, group_, change.id); }
   void operator()(ConnectionGone& change) {
     const auto found = delivery_.by_connection_.find(change.connection);
     if (found == delivery_.by_connection_.end()) return;
@@ -138,6 +137,8 @@ class Deliveries::Replay {
     if (found == group_.waiting.end()) return;
     auto& failed = found->second.failed;
     failed.insert(failed.end(), change.failed.begin(), change.failed.end());
+    std::int64_t& deadline_ms = found->second.limits.deadline_ms;
+    deadline_ms = std::min(deadline_ms, change.deadline_ms);
   }
   void operator()(FetchDone& change) {
     for (auto call = group_.calls.begin(); call != group_.calls.end();) {
@@ -203,8 +204,8 @@ class Deliveries::Replay {
     made.metrics.emplace(delivery_.host_, sdk::label("group", id_));
     return made;
   }
-  Session& session_of(const std::string& member) {
-    const auto found = group_.sessions.find(member);
+  Session& session_of(const SessionId& id) {
+    const auto found = group_.sessions.find(id);
     if (found == group_.sessions.end()) throw sdk::Failure(MUSTER_CORRUPT, "no such share session");
     return found->second;
   }
@@ -237,14 +238,14 @@ class Deliveries::Replay {
 void Deliveries::add_to(groups::Digest& digest) const {
   for (const auto& [id, group] : groups_) {
     digest.add(id);
-    for (const auto& [member, session] : group.sessions) {
+    for (const auto& [session_id, session] : group.sessions) {
       std::vector<TopicPartition> all;
-      SessionMoved rest{member, session.epoch, {}, {}};
+      SessionMoved rest{session_id, session.epoch, {}, {}};
       for (const SessionPartition& one : session.partitions) {
         all.push_back(one.id);
         if (one.is_owed) rest.added.push_back(one.id);
       }
-      digest.add(to_bytes(id, SessionOpened{member, session.connection, std::move(all)}));
+      digest.add(to_bytes(id, SessionOpened{session_id, session.connection, std::move(all)}));
       digest.add(to_bytes(id, rest));
     }
     for (const auto& [token, fetch] : group.waiting) {

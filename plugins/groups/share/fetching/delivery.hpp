@@ -37,14 +37,14 @@ struct Leader {
 std::optional<SharePartition> load_partition(const StoredState& stored, std::int64_t start_offset);
 
 struct GroupDelivery {
-  std::map<std::string, Session, std::less<>> sessions;
+  std::map<SessionId, Session> sessions;
   std::map<TopicPartition, Leader> leaders;
   std::map<std::uint64_t, WaitingFetch> waiting;  // by token, which is as old as the request
   std::map<std::uint64_t, DeliveryCall> calls;
   std::optional<GroupMetrics> metrics;  // with the first of any of these
 
   [[nodiscard]] const Leader* find_leader(const TopicPartition& id) const;
-  [[nodiscard]] const Session* find_session(std::string_view member) const;
+  [[nodiscard]] const Session* find_session(const SessionId& id) const;
   // Whether a call for that fetch is under way.
   [[nodiscard]] bool reads_for(std::uint64_t fetch) const;
   [[nodiscard]] bool empty() const {
@@ -55,8 +55,8 @@ struct GroupDelivery {
 class Deliveries {
  public:
   using Groups = std::map<std::string, GroupDelivery, std::less<>>;
-  // By group: its members whose sessions a connection opened, and groups that had such before.
-  using Members = std::map<std::string, std::set<std::string>, std::less<>>;
+  // By group: the sessions that a connection opened, and groups that had such before.
+  using Members = std::map<std::string, std::set<SessionId>, std::less<>>;
 
   Deliveries(const sdk::Host& host, SessionCount& sessions)
       : host_(host), metrics_(host), session_count_(sessions) {}
@@ -87,7 +87,7 @@ class Deliveries {
  private:
   class Replay;
 
-  void close_session(std::string_view group, GroupDelivery& of, const std::string& member);
+  void close_session(std::string_view group, GroupDelivery& of, const SessionId& id);
   void forget_empty(std::string_view group);
 
   const sdk::Host& host_;

@@ -19,31 +19,31 @@
 
 namespace muster::share {
 
-// Replaces the member's session if it has one.
+// Replaces the session if it exists.
 struct SessionOpened {
-  std::string member;
+  SessionId id;
   std::uint64_t connection = 0;
   std::vector<TopicPartition> partitions;
-  static auto fields(auto& self) { return std::tie(self.member, self.connection, self.partitions); }
+  static auto fields(auto& self) { return std::tie(self.id, self.connection, self.partitions); }
 };
 // A request with the session's epoch has come.
 struct SessionMoved {
-  std::string member;
+  SessionId id;
   std::int32_t epoch = 0;  // of the next request
   std::vector<TopicPartition> added;
   std::vector<TopicPartition> forgotten;
   static auto fields(auto& self) {
-    return std::tie(self.member, self.epoch, self.added, self.forgotten);
+    return std::tie(self.id, self.epoch, self.added, self.forgotten);
   }
 };
 struct SessionNoted {
-  std::string member;
+  SessionId id;
   SessionAnswered answered;
-  static auto fields(auto& self) { return std::tie(self.member, self.answered); }
+  static auto fields(auto& self) { return std::tie(self.id, self.answered); }
 };
 struct SessionClosed {
-  std::string member;
-  static auto fields(auto& self) { return std::tie(self.member); }
+  SessionId id;
+  static auto fields(auto& self) { return std::tie(self.id); }
 };
 
 // All sessions of the group that it opened are closed.
@@ -60,7 +60,8 @@ struct FetchWaits {
 struct FetchFailed {
   std::uint64_t token = 0;
   std::vector<PartitionResult> failed;
-  static auto fields(auto& self) { return std::tie(self.token, self.failed); }
+  std::int64_t deadline_ms = INT64_MAX;  // the fetch ends no later
+  static auto fields(auto& self) { return std::tie(self.token, self.failed, self.deadline_ms); }
 };
 // With all that it asked for.
 struct FetchDone {

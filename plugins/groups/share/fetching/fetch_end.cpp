@@ -32,7 +32,7 @@ void note_answered(DeliveryStep& step, const AnsweredFetch& of, const FetchAnswe
   }
   // Where one partition is all there is its turn needs no change.
   if (of.session->partitions.size() == 1) answered.delivered.clear();
-  if (!answered.empty()) step.note(SessionNoted{std::string(of.member), std::move(answered)});
+  if (!answered.empty()) step.note(SessionNoted{of.id, std::move(answered)});
 }
 
 void add_acknowledged(FetchAnswer& answer, std::span<const PartitionResult> acknowledged) {
@@ -90,14 +90,15 @@ void count_ended(const DeliveryStep& step, const WaitingFetch& fetch, const Deli
   const std::int64_t now_ms = step.context.monotonic_ms();
   const GroupMetrics& metrics = *step.group.metrics;
   const std::int64_t read = call == nullptr ? 0 : std::ssize(call->reads);
-  metrics.fetch_ratio_percent.add(100 * read / std::ssize(fetch.partitions));
+  metrics.fetch_ratio_percent.add(100 * read /
+                                  std::max<std::int64_t>(std::ssize(fetch.partitions), 1));
   metrics.acquire_time_ms.add((call == nullptr ? now_ms : call->since_ms) - fetch.since_ms);
   if (now_ms >= fetch.limits.deadline_ms) step.context.metrics().expired_fetches.add(1);
 }
 
 void end_empty(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch) {
-  const Session* session = step.group.find_session(fetch.member);
-  const AnsweredFetch of{fetch.member, fetch.version, fetch.session_epoch, session,
+  const Session* session = step.group.find_session(fetch.session);
+  const AnsweredFetch of{fetch.session, fetch.version, fetch.session_epoch, session,
                          fetch.acknowledged};
   send(to_answer(step, of, to_answers(fetch.failed)), token, step.decision);
   end(step, token);
@@ -109,9 +110,9 @@ void end_with_error(DeliveryStep& step, std::uint64_t token, const WaitingFetch&
   end(step, token);
 }
 
-void end_overtaken_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection) {
+void end_overtaken_fetches(DeliveryStep& step, const SessionId& id, std::uint64_t connection) {
   for (const auto& [token, fetch] : step.group.waiting) {
-    if (fetch.member != member || fetch.connection == connection) continue;
+    if (fetch.session != id || fetch.connection == connection) continue;
     if (fetch.session_epoch == opening_epoch) continue;
     // What it read may be read by the request that is being decided.
     step.set_freed();
@@ -119,9 +120,9 @@ void end_overtaken_fetches(DeliveryStep& step, std::string_view member, std::uin
   }
 }
 
-void end_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection) {
+void end_fetches(DeliveryStep& step, const SessionId& id, std::uint64_t connection) {
   for (const auto& [token, fetch] : step.group.waiting) {
-    if (fetch.member != member || fetch.is_refused) continue;
+    if (fetch.session != id || fetch.is_refused) continue;
     step.set_freed();
     if (fetch.connection == connection) {
       end_empty(step, token, fetch);

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "fetching/delivery_step.hpp"
@@ -14,7 +13,7 @@ namespace muster::share {
 
 // Who asked, and what is answered besides records.
 struct AnsweredFetch {
-  std::string_view member;
+  const SessionId& id;
   std::int16_t version = 0;
   std::int32_t session_epoch = 0;
   const Session* session = nullptr;  // as it will be; NULL: there is none any more
@@ -37,9 +36,9 @@ void end_with_error(DeliveryStep& step, std::uint64_t token, const WaitingFetch&
 // A request over this connection has moved the session on: nobody waits for the answers to its
 // earlier ones over others. Those of the same connection go on, as Kafka would have served them
 // first.
-void end_overtaken_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection);
+void end_overtaken_fetches(DeliveryStep& step, const SessionId& id, std::uint64_t connection);
 // It has closed the session, or opened it anew: those of the same connection end without records.
-void end_fetches(DeliveryStep& step, std::string_view member, std::uint64_t connection);
+void end_fetches(DeliveryStep& step, const SessionId& id, std::uint64_t connection);
 
 std::vector<PartitionAnswer> to_answers(std::span<const PartitionResult> results);
 

@@ -13,7 +13,7 @@ namespace {
 
 using protocol::Error;
 
-DeliveryRules rules_of(const DeliveryStep& step) {
+DeliveryRules rules_of(const DeliveryStep& step, std::int32_t node = MUSTER_NO_NODE) {
   const Settings& settings = step.context.settings;
   DeliveryRules rules;
   rules.locked_until_ms = step.context.monotonic_ms() + settings.lock_duration_ms(step.group_id);
@@ -21,6 +21,7 @@ DeliveryRules rules_of(const DeliveryStep& step) {
   rules.renew_enabled = settings.renew_enabled(step.group_id);
   rules.has_dead_letter_queue =
       settings.has_dead_letters() && !settings.dead_letter_topic(step.group_id).empty();
+  rules.node = node;
   return rules;
 }
 
@@ -105,7 +106,8 @@ AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const Acq
   limits.locked_until_ms = rules_of(step).locked_until_ms;
   limits.delivery_count_limit = settings.delivery_count_limit(step.group_id);
   limits.max_record_locks = settings.max_record_locks(step.group_id);
-  partition.acquire(for_whom.member, limits, fetched, acquisition);
+  limits.node = for_whom.session.node;
+  partition.acquire(for_whom.session.member, limits, fetched, acquisition);
   if (!acquisition.changes.empty()) step.change(id, acquisition.changes);
   AcquiredFromRead acquired;
   if (acquisition.records.empty()) return acquired;
@@ -119,13 +121,13 @@ AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const Acq
   return acquired;
 }
 
-Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id, std::string_view member,
+Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id, const SessionId& session,
                              std::span<const AcknowledgeBatch> batches) {
   const SharePartition* partition = step.partition(id);
   if (partition == nullptr) return Error::unknown_topic_or_partition;
-  const DeliveryRules rules = rules_of(step);
+  const DeliveryRules rules = rules_of(step, session.node);
   Outcome& outcome = step.context.scratch.outcome;
-  const Error error = partition->acknowledge(member, batches, rules, outcome);
+  const Error error = partition->acknowledge(session.member, batches, rules, outcome);
   if (error != Error::none) return error;
   if (has_type(batches, acknowledge_renew)) watch_lock(step, id, *partition, rules.locked_until_ms);
   // What was released is read again from where it lies: that is seen only once it holds.
@@ -137,11 +139,11 @@ Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id, std::
   return Error::none;
 }
 
-void release_all(DeliveryStep& step, const TopicPartition& id, std::string_view member) {
+void release_all(DeliveryStep& step, const TopicPartition& id, const SessionId& session) {
   const SharePartition* partition = step.partition(id);
   if (partition == nullptr) return;
   Outcome& outcome = step.context.scratch.outcome;
-  partition->release(member, rules_of(step), outcome);
+  partition->release(session.member, rules_of(step, session.node), outcome);
   if (outcome.frees) step.set_freed();
   put(step, id, outcome);
 }

@@ -7,7 +7,6 @@
 
 #include <cstdint>
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "acknowledging/check_batches.hpp"
@@ -24,7 +23,7 @@ void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offse
 bool has_room(const DeliveryStep& step, const SharePartition& partition);
 
 struct AcquireFor {
-  std::string_view member;
+  const SessionId& session;
   std::int64_t fetch_offset = 0;  // that was asked for
   std::int32_t max_records = 0;
   std::int32_t batch_size = 0;
@@ -41,11 +40,11 @@ AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const Acq
 
 // All of them, or none and Kafka's error.
 protocol::Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id,
-                                       std::string_view member,
+                                       const SessionId& session,
                                        std::span<const AcknowledgeBatch> batches);
 
-// What the member holds of it. Nothing if the share partition is not held here.
-void release_all(DeliveryStep& step, const TopicPartition& id, std::string_view member);
+// What the session holds of it. Nothing if the share partition is not held here.
+void release_all(DeliveryStep& step, const TopicPartition& id, const SessionId& session);
 
 // Locks that have run out.
 void expire_locks(DeliveryStep& step, const TopicPartition& id);

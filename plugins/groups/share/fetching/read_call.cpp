@@ -28,6 +28,12 @@ class MaxBytes {
   std::size_t partitions_;
 };
 
+// An upstream before Kafka 4.0 may still hold message sets, which have no batch headers.
+bool has_legacy_format(protocol::Bytes records) {
+  constexpr std::size_t magic_position = 16;
+  return records.size() > magic_position && records[magic_position] < 2;
+}
+
 }  // namespace
 
 std::int32_t useful_bytes(const FetchLimits& limits, std::int32_t record_bytes) {
@@ -82,6 +88,7 @@ FetchReply::FetchReply(const sdk::Reply& reply) {
       ReadResult& result = results_[{topic.topic_id, partition.partition_index}];
       result.error = static_cast<Error>(partition.error_code);
       if (partition.records) result.records = *partition.records;
+      if (has_legacy_format(result.records)) result = {Error::corrupt_message, {}, {}};
       if (partition.aborted_transactions) {
         result.aborted = *std::move(partition.aborted_transactions);
       }

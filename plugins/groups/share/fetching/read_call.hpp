@@ -21,6 +21,9 @@ namespace muster::share {
 inline constexpr std::int16_t fetch_version = 13;
 // Less than the host gives a call. A fetch that may wait longer reads again.
 inline constexpr std::int64_t longest_read_ms = 25'000;
+// At an upstream node's port a failure is reported after this pause, because share clients fetch
+// again without one.
+inline constexpr std::int64_t retry_pause_ms = 250;
 
 struct ReadLimits {
   std::int32_t max_wait_ms = 0;

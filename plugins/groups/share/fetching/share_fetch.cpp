@@ -10,6 +10,7 @@
 #include "fetching/delivery_step.hpp"
 #include "fetching/fetch_end.hpp"
 #include "fetching/fetch_plan.hpp"
+#include "fetching/read_call.hpp"
 #include "list_index.hpp"
 #include "sessions/close_session.hpp"
 #include "sessions/topic_checks.hpp"
@@ -32,7 +33,7 @@ class ShareFetch {
         message_(message),
         step_(context, *message.group_id, decision),
         topics_(request, context.host, context.metadata()),
-        member_(*message.member_id) {}
+        id_{std::string(*message.member_id), request.node()} {}
 
   void finish() { step_.finish(); }
   void decide() {
@@ -41,7 +42,7 @@ class ShareFetch {
     acknowledge_all();
     if (message_.share_session_epoch == closing_epoch) {
       answer({});
-      return close_session(step_, member_, request_.connection());
+      return close_session(step_, id_, request_.connection());
     }
     if (renews()) return answer({});
     fetch();
@@ -58,7 +59,7 @@ class ShareFetch {
   }
 
   Entered enter_session() {
-    const Session* known = step_.group.find_session(member_);
+    const Session* known = step_.group.find_session(id_);
     const std::int32_t epoch = message_.share_session_epoch;
     if (const Error wrong = check_session(message_, known); wrong != Error::none) {
       return std::unexpected(wrong);
@@ -76,21 +77,21 @@ class ShareFetch {
       step_.see_own_changes();
       return {};
     }
-    end_overtaken_fetches(step_, member_, request_.connection());
+    end_overtaken_fetches(step_, id_, request_.connection());
     move_session(*known);
     return {};
   }
 
   Entered open_session(const Session* known) {
-    end_fetches(step_, member_, request_.connection());
-    const std::int64_t others = context_.sessions.now() - (known == nullptr ? 0 : 1);
+    end_fetches(step_, id_, request_.connection());
+    const std::int64_t others = context_.sessions.at(id_.node) - (known == nullptr ? 0 : 1);
     if (others >= context_.settings.max_share_sessions()) {
-      if (known != nullptr) step_.note(SessionClosed{std::string(member_)});
+      if (known != nullptr) step_.note(SessionClosed{id_});
       return wait_to_be_refused();
     }
     session_.connection = request_.connection();
     session_.add(named(), false);
-    SessionOpened opened{std::string(member_), request_.connection(), {}};
+    SessionOpened opened{id_, request_.connection(), {}};
     for (const SessionPartition& one : session_.partitions) opened.partitions.push_back(one.id);
     step_.note(opened);
     return {};
@@ -108,7 +109,7 @@ class ShareFetch {
   }
 
   void move_session(const Session& known) {
-    SessionMoved moved{std::string(member_), next_session_epoch(known.epoch), {}, {}};
+    SessionMoved moved{id_, next_session_epoch(known.epoch), {}, {}};
     ListIndex partitions(known.partitions, &SessionPartition::id);
     for (const TopicPartition& id : named()) {
       if (!partitions.contains(id)) moved.added.push_back(id);
@@ -138,7 +139,7 @@ class ShareFetch {
   void acknowledge_all() {
     if (!acknowledges(message_)) return;
     const bool knows_renew = request_.version() >= first_fetch_with_renew;
-    acknowledged_ = acknowledge(step_, {member_, {knows_renew, renews()}},
+    acknowledged_ = acknowledge(step_, {id_, {knows_renew, renews()}},
                                 acknowledgements_of(message_.topics), topics_);
   }
 
@@ -152,12 +153,20 @@ class ShareFetch {
       if (error == Error::none) wanted.push_back(one.id);
       if (error != Error::none) failed.push_back({one.id, error});
     }
-    if (wanted.empty()) return answer(std::move(failed));
+    // A topic that the upstream has just created may be missing from the snapshot for a moment.
+    const bool awaits_metadata =
+        wanted.empty() && id_.is_at_upstream_node() &&
+        std::ranges::any_of(failed, protocol::retriable, &PartitionResult::error);
+    if (wanted.empty() && !awaits_metadata) return answer(std::move(failed));
     const std::int8_t mode = message_.share_acquire_mode;
     if (mode < 0 || mode > exact_mode) return refuse(Error::unknown_server_error);
     if (message_.max_bytes <= 0 || message_.max_records <= 0) return answer(std::move(failed));
 
     WaitingFetch waiting = to_waiting();
+    if (awaits_metadata) {
+      waiting.limits.deadline_ms =
+          std::min(waiting.limits.deadline_ms, waiting.since_ms + retry_pause_ms);
+    }
     waiting.partitions = in_turn(std::move(wanted), message_.share_session_epoch);
     waiting.failed = std::move(failed);
     waiting.acknowledged = std::move(acknowledged_);
@@ -166,7 +175,7 @@ class ShareFetch {
 
   [[nodiscard]] WaitingFetch to_waiting() const {
     WaitingFetch waiting;
-    waiting.member = member_;
+    waiting.session = id_;
     waiting.connection = request_.connection();
     waiting.version = request_.version();
     waiting.session_epoch = message_.share_session_epoch;
@@ -183,7 +192,7 @@ class ShareFetch {
 
   // Without records.
   void answer(std::vector<PartitionResult> failed) {
-    const AnsweredFetch of{member_, request_.version(), message_.share_session_epoch, &session_,
+    const AnsweredFetch of{id_, request_.version(), message_.share_session_epoch, &session_,
                            acknowledged_};
     send(to_answer(step_, of, to_answers(failed)), std::nullopt, step_.decision);
   }
@@ -193,7 +202,7 @@ class ShareFetch {
   const ShareFetchRequest& message_;
   DeliveryStep step_;
   TopicChecks topics_;
-  std::string_view member_;
+  const SessionId id_;
   Session session_;  // as it will be
   bool is_refused_ = false;
   std::vector<PartitionResult> acknowledged_;

@@ -5,10 +5,10 @@
 #include <muster/protocol/errors.hpp>
 
 #include <cstdint>
-#include <string>
 #include <tuple>
 #include <vector>
 
+#include "sessions/session.hpp"
 #include "topic_partition.hpp"
 
 namespace muster::share {
@@ -39,7 +39,7 @@ struct FetchLimits {
 };
 
 struct WaitingFetch {
-  std::string member;
+  SessionId session;
   std::uint64_t connection = 0;
   std::int16_t version = 0;
   std::int32_t session_epoch = 0;  // that the request carried
@@ -51,8 +51,9 @@ struct WaitingFetch {
   std::vector<PartitionResult> acknowledged;
 
   static auto fields(auto& self) {
-    return std::tie(self.member, self.connection, self.version, self.session_epoch, self.is_refused,
-                    self.since_ms, self.limits, self.partitions, self.failed, self.acknowledged);
+    return std::tie(self.session, self.connection, self.version, self.session_epoch,
+                    self.is_refused, self.since_ms, self.limits, self.partitions, self.failed,
+                    self.acknowledged);
   }
   friend bool operator==(const WaitingFetch&, const WaitingFetch&) = default;
 };

@@ -118,20 +118,4 @@ void forget_topics(Draft& draft, std::span<const TopicId> topics) {
   draft.records.state_partitions(state);
 }
 
-void forget_deleted_topics(Draft& draft) {
-  if (!draft.group.state_partitions()) return;
-  const StatePartitions& state = *draft.group.state_partitions();
-  const sdk::Metadata metadata = draft.context.metadata();
-  std::vector<TopicId> gone;
-  const auto look = [&](const auto& topics) {
-    for (const auto& [id, topic] : topics) {
-      if (!metadata.by_id(id.template as<sdk::Uuid>())) gone.push_back(id);
-    }
-  };
-  look(state.initializing);
-  look(state.initialized);
-  look(state.deleting);
-  forget_topics(draft, gone);
-}
-
 }  // namespace muster::share

@@ -24,7 +24,5 @@ void give_state(Draft& draft, sdk::Decision& decision);
 // Topics that are gone take what is known of their state along.
 bool knows_any(const Group& group, std::span<const groups::TopicId> topics);
 void forget_topics(Draft& draft, std::span<const groups::TopicId> topics);
-// Those that went while nobody looked.
-void forget_deleted_topics(Draft& draft);
 
 }  // namespace muster::share

@@ -27,7 +27,6 @@ void append(std::vector<StateBatch>& batches, const StateBatch& one) {
 
 struct SharePartition::Acknowledging {
   std::string_view member;
-  std::int32_t place;  // nobody: it holds nothing
   const DeliveryRules& rules;
   Outcome& out;
   std::int64_t settled_to = -1;  // two batches may meet in one offset
@@ -69,7 +68,7 @@ Error SharePartition::acknowledge(std::string_view member,
   if (!are_well_formed(batches, {.knows_renew = true, .says_renew = true})) {
     return Error::invalid_request;
   }
-  Acknowledging state{member, find_member(member), rules, out};
+  Acknowledging state{member, rules, out};
   for (const AcknowledgeBatch& batch : batches) {
     const Error error = acknowledge(batch, state);
     if (error == Error::none) continue;
@@ -114,7 +113,8 @@ Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
                                   Acknowledging& state) const {
   const DeliveryRules& rules = state.rules;
   const bool holds = run.delivery.state == DeliveryState::acquired &&
-                     run.delivery.member == state.place && run.first_offset > state.settled_to;
+                     members_[static_cast<std::size_t>(run.delivery.member)].id == state.member &&
+                     run.first_offset > state.settled_to;
   if (!holds) return Error::invalid_record_state;
   const auto type_at = [&](std::int64_t offset) {
     return batch.types.size() == 1
@@ -132,6 +132,7 @@ Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
     if (type == acknowledge_renew) {
       if (!rules.renew_enabled) return Error::invalid_record_state;
       state.out.changes.member = state.member;
+      state.out.changes.node = rules.node;
       state.out.changes.runs.push_back({RunChange::Kind::set, DeliveryState::acquired,
                                         part.delivery.count, part.first_offset, part.last_offset,
                                         rules.locked_until_ms});
@@ -156,7 +157,7 @@ Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
 void SharePartition::release(std::string_view member, const DeliveryRules& rules,
                              Outcome& out) const {
   begin_write(out);
-  const std::int32_t place = find_member(member);
+  const std::int32_t place = find_member(member, rules.node);
   if (place == Delivery::nobody) return;
   for (const InFlightBatch& batch : batches_) {
     for_each_run(batch, [&](const Run& run) {

@@ -59,7 +59,9 @@ void SharePartition::acquire(std::string_view member, const AcquireLimits& limit
   if (fetched.empty() || limits.max_records <= 0) return;
   if (fetched.back().last_offset < start_offset_) return;
   Acquiring(*this, limits, fetched, out).run();
-  if (!out.changes.runs.empty()) out.changes.member = member;
+  if (out.changes.runs.empty()) return;
+  out.changes.member = member;
+  out.changes.node = limits.node;
 }
 
 void SharePartition::Acquiring::run() {

@@ -11,7 +11,7 @@ namespace {
 using protocol::Reader;
 using protocol::Writer;
 
-enum Flag : std::uint8_t { has_log_start = 1, checked_locks = 2 };
+enum Flag : std::uint8_t { has_log_start = 1, checked_locks = 2, has_node = 4 };
 
 // The least a run takes: kind and state, first offset, size, count.
 constexpr std::size_t least_run_size = 4;
@@ -53,6 +53,7 @@ void read(Reader& in, std::int64_t before, RunChange& run) {
 
 void PartitionChanges::clear() {
   member.clear();
+  node = -1;
   runs.clear();
   log_start.reset();
   locks_checked = false;
@@ -61,8 +62,10 @@ void PartitionChanges::clear() {
 void write(const PartitionChanges& changes, protocol::Buffer& to) {
   Writer out(to);
   out.write_int8(static_cast<std::int8_t>((changes.log_start ? has_log_start : 0) |
-                                          (changes.locks_checked ? checked_locks : 0)));
+                                          (changes.locks_checked ? checked_locks : 0) |
+                                          (changes.node != -1 ? has_node : 0)));
   out.write_string(changes.member, true);
+  if (changes.node != -1) out.write_varint(changes.node);
   if (changes.log_start) out.write_varlong(*changes.log_start);
   out.write_count(changes.runs.size(), true);
   std::int64_t before = 0;
@@ -87,9 +90,10 @@ std::optional<PartitionChanges> read_changes(protocol::Bytes bytes) {
   Reader in(bytes);
   PartitionChanges changes;
   const auto flags = static_cast<std::uint8_t>(in.read_int8());
-  if (flags > (has_log_start | checked_locks)) return std::nullopt;
+  if (flags > (has_log_start | checked_locks | has_node)) return std::nullopt;
   changes.locks_checked = (flags & checked_locks) != 0;
   changes.member = in.read_string(true);
+  if ((flags & has_node) != 0) changes.node = in.read_varint();
   if ((flags & has_log_start) != 0) {
     changes.log_start = in.read_varlong();
     if (*changes.log_start < 0) return std::nullopt;

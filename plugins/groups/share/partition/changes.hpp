@@ -31,6 +31,7 @@ struct RunChange {
 
 struct PartitionChanges {
   std::string member;           // who holds what the runs acquire; empty: they acquire nothing
+  std::int32_t node = -1;       // of the member's session
   std::vector<RunChange> runs;  // carried out in order
   std::optional<std::int64_t> log_start;
   bool locks_checked = false;  // every lock was looked at, so the next to expire is known

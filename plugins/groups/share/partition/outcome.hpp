@@ -25,6 +25,7 @@ struct AcquireLimits {
   std::int64_t locked_until_ms = 0;
   std::int32_t delivery_count_limit = 0;
   std::int32_t max_record_locks = 0;
+  std::int32_t node = -1;  // of the session that gets the locks
 };
 
 struct AcquiredRecords {
@@ -49,6 +50,7 @@ struct DeliveryRules {
   std::int32_t delivery_count_limit = 0;
   bool renew_enabled = true;
   bool has_dead_letter_queue = false;
+  std::int32_t node = -1;  // of the session that renews or releases locks
 };
 
 // Records that are ARCHIVING: they go to the dead-letter queue, then letters_sent() archives them.

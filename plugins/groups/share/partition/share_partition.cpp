@@ -79,26 +79,29 @@ bool SharePartition::can_acquire(std::int32_t max_record_locks) const {
 }
 
 std::int64_t SharePartition::held_by(std::string_view member) const {
-  const std::int32_t place = find_member(member);
-  return place == Delivery::nobody ? 0 : members_[static_cast<std::size_t>(place)].held;
+  std::int64_t held = 0;
+  for (const Member& one : members_) held += one.id == member ? one.held : 0;
+  return held;
 }
 
 std::optional<std::int64_t> SharePartition::next_lock_expiry_ms() const {
   return next_lock_ms_ == no_lock ? std::nullopt : std::optional(next_lock_ms_);
 }
 
-std::int32_t SharePartition::find_member(std::string_view member) const {
-  const auto at = std::ranges::find_if(
-      members_, [member](const Member& one) { return one.held > 0 && one.id == member; });
+std::int32_t SharePartition::find_member(std::string_view member, std::int32_t node) const {
+  const auto at = std::ranges::find_if(members_, [&](const Member& one) {
+    return one.held > 0 && one.node == node && one.id == member;
+  });
   return at == members_.end() ? Delivery::nobody : static_cast<std::int32_t>(at - members_.begin());
 }
 
-std::int32_t SharePartition::place_of(std::string_view member) {
-  const std::int32_t known = find_member(member);
+std::int32_t SharePartition::place_of(std::string_view member, std::int32_t node) {
+  const std::int32_t known = find_member(member, node);
   if (known != Delivery::nobody) return known;
   auto free = std::ranges::find_if(members_, [](const Member& one) { return one.held == 0; });
   if (free == members_.end()) free = members_.insert(free, Member{});
   free->id = member;
+  free->node = node;
   return static_cast<std::int32_t>(free - members_.begin());
 }
 
@@ -113,7 +116,7 @@ bool SharePartition::apply(const PartitionChanges& changes) {
       if (changes.member.empty()) return false;
       // Again each time: its place is free while it holds nothing.
       if (member == Delivery::nobody || members_[static_cast<std::size_t>(member)].held == 0) {
-        member = place_of(changes.member);
+        member = place_of(changes.member, changes.node);
       }
       delivery.member = member;
       delivery.locked_until_ms = change.locked_until_ms;
@@ -248,7 +251,9 @@ void SharePartition::write(protocol::Writer& out) const {
       out.write_int16(run.delivery.count);
       if (run.delivery.state != DeliveryState::acquired) return;
       out.write_int64(run.delivery.locked_until_ms);
-      out.write_string(members_[static_cast<std::size_t>(run.delivery.member)].id, true);
+      const Member& holder = members_[static_cast<std::size_t>(run.delivery.member)];
+      out.write_string(holder.id, true);
+      out.write_int32(holder.node);
     });
   }
 }

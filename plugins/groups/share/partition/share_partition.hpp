@@ -48,10 +48,11 @@ class SharePartition {
   // From what the log gave for limits.fetch_offset, ascending.
   void acquire(std::string_view member, const AcquireLimits& limits,
                std::span<const FetchedBatch> fetched, Acquisition& out) const;
+  // A member may acknowledge at any node what it acquired at another.
   // All of it or, with an error, nothing. [errors: INVALID_REQUEST, INVALID_RECORD_STATE]
   protocol::Error acknowledge(std::string_view member, std::span<const AcknowledgeBatch> batches,
                               const DeliveryRules& rules, Outcome& out) const;
-  // All that the member holds, as its session is closed.
+  // All that the member's session at rules.node holds, as that session is closed.
   void release(std::string_view member, const DeliveryRules& rules, Outcome& out) const;
   // The locks that are due.
   void expire(std::int64_t now_ms, const DeliveryRules& rules, Outcome& out) const;
@@ -72,7 +73,8 @@ class SharePartition {
  private:
   struct Member {
     std::string id;
-    std::int64_t held = 0;  // 0: the place is free
+    std::int32_t node = -1;  // a member has one place for each session that holds locks
+    std::int64_t held = 0;   // 0: the place is free
   };
   struct Acknowledging;
   class Acquiring;
@@ -80,7 +82,7 @@ class SharePartition {
   explicit SharePartition(std::int64_t start_offset)
       : start_offset_(start_offset), end_offset_(start_offset), available_from_(start_offset) {}
 
-  [[nodiscard]] std::int32_t find_member(std::string_view member) const;
+  [[nodiscard]] std::int32_t find_member(std::string_view member, std::int32_t node) const;
   [[nodiscard]] InFlight::const_iterator find(std::int64_t offset) const {
     return find_batch(batches_, offset);
   }
@@ -91,7 +93,7 @@ class SharePartition {
   void settle(const Run& run, DeliveryState to, Outcome& out) const;
   void begin_write(Outcome& out) const;
 
-  std::int32_t place_of(std::string_view member);
+  std::int32_t place_of(std::string_view member, std::int32_t node);
   [[nodiscard]] bool add(const RunChange& change, const Delivery& delivery);
   [[nodiscard]] bool set(const RunChange& change, const Delivery& delivery);
   void count(const Run& run, std::int64_t sign);

@@ -1,17 +1,15 @@
 #include "sessions/close_session.hpp"
 
-#include <string>
-
 #include "fetching/fetch_end.hpp"
 #include "fetching/leader_changes.hpp"
 
 namespace muster::share {
 
-void close_session(DeliveryStep& step, std::string_view member, std::uint64_t connection) {
-  const Session& session = *step.group.find_session(member);
-  for (const SessionPartition& one : session.partitions) release_all(step, one.id, member);
-  end_fetches(step, member, connection);
-  step.note(SessionClosed{std::string(member)});
+void close_session(DeliveryStep& step, const SessionId& id, std::uint64_t connection) {
+  const Session& session = *step.group.find_session(id);
+  for (const SessionPartition& one : session.partitions) release_all(step, one.id, id);
+  end_fetches(step, id, connection);
+  step.note(SessionClosed{id});
 }
 
 void drop_sessions(const DeliveryContext& context, std::string_view group,
@@ -20,7 +18,7 @@ void drop_sessions(const DeliveryContext& context, std::string_view group,
   for (const auto& [token, fetch] : step.group.waiting) {
     end_with_error(step, token, fetch, protocol::Error::unsupported_version);
   }
-  for (const auto& [member, session] : step.group.sessions) step.note(SessionClosed{member});
+  for (const auto& [id, session] : step.group.sessions) step.note(SessionClosed{id});
   for (const auto& [id, leader] : step.group.leaders) step.note(LeaderDropped{id});
 }
 
@@ -28,15 +26,15 @@ void close_sessions_of(const DeliveryContext& context, std::uint64_t connection,
                        sdk::Decision& decision) {
   const auto* groups = context.delivery.sessions_of(connection);
   if (groups == nullptr) return;
-  for (const auto& [group_id, members] : *groups) {
+  for (const auto& [group_id, sessions] : *groups) {
     DeliveryStep step(context, group_id, decision);
     step.see_own_changes();
-    for (const std::string& member : members) {
-      close_session(step, member, connection);
+    for (const SessionId& id : sessions) {
+      close_session(step, id, connection);
       context.metrics().evictions.add(1);
     }
     step.note(ConnectionGone{connection});
-    if (step.group.sessions.size() == members.size()) {
+    if (step.group.sessions.size() == sessions.size()) {
       for (const auto& [id, leader] : step.group.leaders) step.note(LeaderDropped{id});
     }
     step.finish();

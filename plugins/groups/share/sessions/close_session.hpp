@@ -1,4 +1,4 @@
-// The end of a share session: what its member holds of the session's partitions is let go. [shard]
+// The end of a share session: the locks that it holds on its partitions are released. [shard]
 #pragma once
 
 #include <cstdint>
@@ -8,8 +8,8 @@
 
 namespace muster::share {
 
-// The member has one. connection: over which it is closed.
-void close_session(DeliveryStep& step, std::string_view member, std::uint64_t connection);
+// The session exists. connection: over which it is closed.
+void close_session(DeliveryStep& step, const SessionId& id, std::uint64_t connection);
 
 // The feature is off: the group's sessions and share partitions go, and nothing is stored of it.
 void drop_sessions(const DeliveryContext& context, std::string_view group, sdk::Decision& decision);

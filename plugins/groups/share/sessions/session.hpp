@@ -1,10 +1,11 @@
-// A share session: the partitions that one member fetches, over one connection, until it closes it
-// or the connection ends. Owner: the shard's sessions; values. Any thread.
+// A share session: the partitions that one member fetches at one node, over one connection, until
+// it closes it or the connection ends. Owner: the shard's sessions; values. Any thread.
 #pragma once
 
 #include <cstdint>
 #include <limits>
 #include <span>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -20,6 +21,17 @@ constexpr std::int32_t next_session_epoch(std::int32_t epoch) {
   if (epoch == closing_epoch) return closing_epoch;
   return epoch == std::numeric_limits<std::int32_t>::max() ? opening_epoch + 1 : epoch + 1;
 }
+
+// A client keeps one session with each node that it takes for a leader.
+struct SessionId {
+  std::string member;
+  std::int32_t node = -1;  // the upstream node whose port the client uses; -1: none
+
+  [[nodiscard]] bool is_at_upstream_node() const { return node >= 0; }
+
+  static auto fields(auto& self) { return std::tie(self.member, self.node); }
+  friend auto operator<=>(const SessionId&, const SessionId&) = default;
+};
 
 struct SessionPartition {
   TopicPartition id;

@@ -8,17 +8,6 @@
 
 namespace muster::share {
 
-void delete_missing_topics(const StateContext& context, sdk::Decision& decision) {
-  std::set<protocol::Uuid> seen;
-  std::vector<groups::TopicId> missing;
-  context.states.each([&](std::string_view, const TopicPartition& at, const StoredState&) {
-    if (seen.insert(at.topic_id).second && !context.metadata.by_id(sdk::Uuid{at.topic_id.bytes})) {
-      missing.push_back(groups::TopicId::of(at.topic_id));
-    }
-  });
-  delete_topics(context, missing, decision);
-}
-
 void delete_topics(const StateContext& context, std::span<const groups::TopicId> topics,
                    sdk::Decision& decision) {
   std::map<std::string_view, std::set<TopicPartition>> gone;

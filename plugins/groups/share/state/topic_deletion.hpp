@@ -11,8 +11,6 @@
 namespace muster::share {
 
 // All of them go, whatever group they are of: a topic's id never comes again.
-void delete_missing_topics(const StateContext& context, sdk::Decision& decision);
-// The same for these topics only, without visiting the state of others.
 void delete_topics(const StateContext& context, std::span<const groups::TopicId> topics,
                    sdk::Decision& decision);
 

@@ -41,13 +41,10 @@ class Description {
     if (id.empty()) return error_of(id, Error::invalid_group_id);
     const Group* group = context_.state.find(id);
     if (group == nullptr) return not_found(id);
-    Described out = describe_group(id, *group);
-    if (may_see_topics(*group)) return out;
-    out.error_code = static_cast<std::int16_t>(Error::topic_authorization_failed);
+    if (may_see_topics(*group)) return describe_group(id, *group);
+    Described out = error_of(id, Error::topic_authorization_failed);
     out.error_message =
         "The described group uses topics that the client is not authorized to describe.";
-    out.members.clear();
-    out.topology.reset();
     return out;
   }
 

@@ -3,6 +3,8 @@
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
 #include <muster/protocol/messages/list_offsets_response.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/record_batch.hpp>
 #include <muster/sdk/metadata.hpp>
 
@@ -85,7 +87,10 @@ std::string FakeBroker::name_of(const protocol::Uuid& id) const {
 
 void FakeBroker::take(const testing::Call& call, std::int64_t now_ms) {
   std::int64_t due = now_ms;
-  if (call.api_key == FetchRequest::api_key) due += decoded<FetchRequest>(call).max_wait_ms;
+  if (call.api_key == FetchRequest::api_key) {
+    ++fetches;
+    due += std::min(decoded<FetchRequest>(call).max_wait_ms, longest_poll_ms);
+  }
   pending.push_back({call, due});
 }
 
@@ -153,6 +158,7 @@ Buffer FakeBroker::list_offsets(const testing::Call& call) {
         continue;
       }
       const FakeLog& from = found->second;
+      out.error_code = from.offsets_error;
       if (asked.timestamp == -1) out.offset = from.end;
       if (asked.timestamp == -2) out.offset = from.start;
       if (asked.timestamp < 0) continue;
@@ -167,11 +173,25 @@ Buffer FakeBroker::list_offsets(const testing::Call& call) {
   return body;
 }
 
+Buffer FakeBroker::describe_topics(const testing::Call& call) {
+  const auto request = decoded<protocol::MetadataRequest>(call);
+  protocol::MetadataResponse response;
+  for (const auto& asked : request.topics.value()) {
+    auto& topic = response.topics.emplace_back();
+    topic.topic_id = asked.topic_id;
+    if (name_of(asked.topic_id).empty()) topic.error_code = missing_topic_error;
+  }
+  Buffer body;
+  protocol::encode(response, call.version, body);
+  return body;
+}
+
 std::optional<std::pair<std::uint64_t, Buffer>> FakeBroker::answer(std::int64_t now_ms) {
   for (auto at = pending.begin(); at != pending.end(); ++at) {
     std::optional<Buffer> body = letters.answer(at->call);
     if (at->call.api_key == FetchRequest::api_key) body = fetch(*at, now_ms);
     if (at->call.api_key == ListOffsetsRequest::api_key) body = list_offsets(at->call);
+    if (at->call.api_key == protocol::MetadataRequest::api_key) body = describe_topics(at->call);
     if (!body) continue;
     const std::uint64_t token = at->call.token;
     pending.erase(at);

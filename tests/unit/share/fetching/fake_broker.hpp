@@ -31,7 +31,8 @@ struct FakeLog {
   std::int64_t end = 0;
   std::vector<Batch> batches;
   std::vector<protocol::FetchResponse::AbortedTransaction> aborted;
-  std::int16_t error = 0;  // of every Fetch
+  std::int16_t error = 0;          // of every Fetch
+  std::int16_t offsets_error = 0;  // of every ListOffsets
 };
 
 class FakeBroker {
@@ -54,7 +55,10 @@ class FakeBroker {
   void compact(std::string_view topic, std::int32_t partition, std::int64_t offset);
 
   LetterTopics letters;
-  std::size_t fetched_bytes = 0;  // of records in the newest answer to a Fetch
+  std::size_t fetched_bytes = 0;             // of records in the newest answer to a Fetch
+  int fetches = 0;                           // Fetch calls so far
+  std::int32_t longest_poll_ms = INT32_MAX;  // the gateway ends a poll early
+  std::int16_t missing_topic_error = 100;    // of Metadata, for an id that the snapshot lacks
 
   struct Pending {
     testing::Call call;
@@ -72,6 +76,7 @@ class FakeBroker {
  private:
   std::optional<protocol::Buffer> fetch(const Pending& asked, std::int64_t now_ms);
   protocol::Buffer list_offsets(const testing::Call& call);
+  protocol::Buffer describe_topics(const testing::Call& call);
   [[nodiscard]] std::string name_of(const protocol::Uuid& id) const;
 
   testing::FakeMetadata& metadata_;

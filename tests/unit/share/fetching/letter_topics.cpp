@@ -19,6 +19,8 @@ namespace {
 using protocol::Buffer;
 
 constexpr std::int16_t unknown_topic_or_partition = 3;
+constexpr std::int16_t invalid_config = 40;
+constexpr std::string_view enabling_config = "errors.deadletterqueue.group.enable";
 
 template <class Message>
 Message decoded(const testing::Call& call) {
@@ -73,7 +75,8 @@ std::int16_t LetterTopics::next_error() {
 
 std::optional<Buffer> LetterTopics::answer(const testing::Call& call) {
   switch (call.api_key) {
-    case protocol::DescribeConfigsRequest::api_key: return describe(call);
+    case protocol::DescribeConfigsRequest::api_key:
+      return is_down ? std::nullopt : std::optional(describe(call));
     case protocol::CreateTopicsRequest::api_key: return create(call);
     case protocol::ProduceRequest::api_key:
       return is_silent ? std::nullopt : std::optional(produce(call));
@@ -92,9 +95,10 @@ Buffer LetterTopics::describe(const testing::Call& call) {
   }
   const std::string size = std::to_string(found->second.max_message_bytes);
   for (const std::string_view key : request.resources[0].configuration_keys.value()) {
+    if (is_kafka_3 && key == enabling_config) continue;
     auto& config = result.configs.emplace_back();
     config.name = key;
-    if (key == "errors.deadletterqueue.group.enable") config.value = found->second.enabled;
+    if (key == enabling_config) config.value = found->second.enabled;
     if (key == "max.message.bytes") config.value = size;
   }
   return encoded(response, call);
@@ -107,6 +111,9 @@ Buffer LetterTopics::create(const testing::Call& call) {
   auto& result = response.topics.emplace_back();
   result.name = topic.name;
   result.error_code = next_error();
+  for (const auto& config : topic.configs) {
+    if (is_kafka_3 && config.name == enabling_config) result.error_code = invalid_config;
+  }
   if (result.error_code != 0) return encoded(response, call);
   std::string& text = created.emplace_back(topic.name);
   text +=
@@ -119,12 +126,13 @@ Buffer LetterTopics::create(const testing::Call& call) {
 }
 
 Buffer LetterTopics::produce(const testing::Call& call) {
+  if (is_kafka_3 && call.version > 11) throw std::logic_error("unsupported Produce version");
   const auto request = decoded<protocol::ProduceRequest>(call);
   const auto& data = request.topic_data.at(0);
-  const auto topic = sdk::Metadata(metadata_.view()).by_id(sdk::Uuid{data.topic_id.bytes});
+  const auto topic = sdk::Metadata(metadata_.view()).by_name(data.name);
   protocol::ProduceResponse response;
   auto& answered = response.responses.emplace_back();
-  answered.topic_id = data.topic_id;
+  answered.name = data.name;
   auto& result = answered.partition_responses.emplace_back();
   result.index = data.partition_data.at(0).index;
   result.error_code = topic && request.acks == -1 ? next_error() : unknown_topic_or_partition;

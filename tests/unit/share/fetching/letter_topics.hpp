@@ -33,6 +33,8 @@ class LetterTopics {
   std::deque<std::int16_t> errors;  // of the next Produce, or CreateTopics, requests; 0: none
   bool is_silent = false;           // Produce is not answered
   bool hides_new_topics = false;    // metadata does not know them yet
+  bool is_kafka_3 = false;          // has no dead-letter config, and no Produce after v11
+  bool is_down = false;             // DescribeConfigs is not answered
 
   std::optional<testing::Buffer> answer(const testing::Call& call);
 

@@ -21,7 +21,7 @@ TopicPartition at(std::int32_t partition) {
 
 WaitingFetch some_fetch() {
   WaitingFetch fetch;
-  fetch.member = "m";
+  fetch.session = {"m", 1001};
   fetch.connection = 3;
   fetch.version = 2;
   fetch.session_epoch = 9;
@@ -34,10 +34,10 @@ WaitingFetch some_fetch() {
 
 std::vector<DeliveryChange> one_of_each() {
   static const Buffer changes{1, 2, 3};
-  return {SessionOpened{"m", 5, {at(0), at(1)}},
-          SessionMoved{"m", 2, {at(0)}, {at(1), at(2)}},
-          SessionNoted{"m", {{at(0)}, {at(1)}, {at(2)}}},
-          SessionClosed{"m"},
+  return {SessionOpened{{"m", 2}, 5, {at(0), at(1)}},
+          SessionMoved{{"m", 2}, 2, {at(0)}, {at(1), at(2)}},
+          SessionNoted{{"m", 2}, {{at(0)}, {at(1)}, {at(2)}}},
+          SessionClosed{{"m", 2}},
           ConnectionGone{5},
           FetchWaits{17, some_fetch()},
           FetchFailed{17, {{at(0), Error::offset_not_available}}},

@@ -144,6 +144,7 @@ testing::RequestSpec ShareRig::spec_of(const Fetching& what) {
   }
   testing::RequestSpec out =
       spec(ShareFetchRequest::api_key, what.version, what.group, what.connection);
+  out.node = what.node;
   protocol::encode(request, what.version, out.body);
   return out;
 }
@@ -161,6 +162,7 @@ testing::RequestSpec ShareRig::spec_of(const Acknowledging& what) {
   }
   testing::RequestSpec out =
       spec(ShareAcknowledgeRequest::api_key, what.version, what.group, what.connection);
+  out.node = what.node;
   protocol::encode(request, what.version, out.body);
   return out;
 }

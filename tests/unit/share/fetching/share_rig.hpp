@@ -39,6 +39,7 @@ struct Fetching {
   std::int16_t version = 2;
   std::uint64_t connection = 1;
   std::string group = "g";
+  std::int32_t node = MUSTER_NO_NODE;
 };
 
 // A ShareAcknowledge.
@@ -50,6 +51,7 @@ struct Acknowledging {
   std::int16_t version = 2;
   std::uint64_t connection = 1;
   std::string group = "g";
+  std::int32_t node = MUSTER_NO_NODE;
 };
 
 class ShareRig : public testing::ProtocolRig {

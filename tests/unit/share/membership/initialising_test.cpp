@@ -1,7 +1,9 @@
 // Partitions get their share-partition state.
 #include <gtest/gtest.h>
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/records/share_snapshot_value.hpp>
+#include <muster/sdk/metadata.hpp>
 
 #include "share_rig.hpp"
 
@@ -85,13 +87,30 @@ TEST_P(ShareGroupInitialising, PartitionsThatAreBeingInitializedAreAskedForAgain
   EXPECT_EQ(rig.timers.count("initialize 1 g "), 1U);
 }
 
-TEST_P(ShareGroupInitialising, TopicsThatWentWhileNobodyLookedAreForgotten) {
+TEST_P(ShareGroupInitialising, TopicsThatAreMissingAtALoadAreForgottenOnceTheyCountAsDeleted) {
   rig.topic("a", 1);
   rig.topic("b", 1);
   rig.beat(joins("m1", {"a", "b"}));
+  protocol::MetadataResponse response;
+  auto& unknown = response.topics.emplace_back();
+  unknown.topic_id.bytes = sdk::Metadata(rig.metadata.view()).by_name("a")->id().bytes;
+  unknown.error_code = 100;
+  testing::Buffer body;
+  protocol::encode(response, 12, body);
+  const muster_bytes part = testing::to_bytes(body);
+  muster_reply reply{};
+  reply.struct_size = sizeof reply;
+  reply.parts = &part;
+  reply.part_count = 1;
+
   rig.metadata.remove("a");
   rig.reload();
   rig.take(rig.loaded);
+  for (int seconds = 0; seconds <= 30; seconds += 5) {
+    rig.pass(seconds == 0 ? 0 : 5'000);
+    EXPECT_EQ(rig.state_partitions(), "initialized a:0 b:0");
+    rig.take(rig.on_reply(rig.last.calls.at(0).token, reply));
+  }
   EXPECT_EQ(rig.state_partitions(), "initialized b:0");
 }
 

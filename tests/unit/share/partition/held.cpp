@@ -127,6 +127,7 @@ std::string Held::text() const {
       if (state == DeliveryState::acquired) {
         in.read_int64();
         of += join(" ", in.read_string(true));
+        in.read_int32();  // the node of its session
       }
       before = of + join(" x", count);
       first_before = first;

@@ -120,13 +120,6 @@ TEST_P(ShareStateRequests, ADeletedTopicTakesItsStateAlong) {
   EXPECT_TRUE(rig.shard.stored.empty());
 }
 
-TEST_P(ShareStateRequests, ATopicDeletedWhileTheShardWasClosedTakesItsStateAlong) {
-  rig.initialize(0, 0, 5);
-  rig.metadata.remove("a");
-  rig.reload();
-  EXPECT_TRUE(rig.shard.stored.empty());
-}
-
 TEST_P(ShareStateRequests, AMembersPartitionsGetTheirState) {
   rig.beat("m", 0);
   rig.advance(1);
