@@ -3,6 +3,7 @@
 #include "cli/config_loading.hpp"
 #include "cli/text_table.hpp"
 #include "config/host_settings.hpp"
+#include "config/listener_settings.hpp"
 #include "net/addresses.hpp"
 
 #include <nlohmann/json.hpp>
@@ -32,6 +33,9 @@ Origin origin_of_setting(const HostConfig& config, std::string_view name) {
 // Where the text that was given is not yet the value, this is what the host makes of it.
 Shown setting_value(const HostConfig& config, const Setting& setting) {
   if (setting.name == "admin.bind") return config.admin ? host_and_port(*config.admin) : "";
+  if (setting.name == "admin.certificate") return config.admin_tls.certificate.string();
+  if (setting.name == "admin.key") return config.admin_tls.key.string();
+  if (setting.name == "admin.token_file") return config.admin_token_file.string();
   if (setting.name == "host.data_dir") return config.data_dir.string();
   if (setting.name == "host.threads") return config.threads;
   if (setting.name == "host.check_border") return config.check_border ? "on" : "off";
@@ -53,12 +57,14 @@ void show_listeners(const HostConfig& config, Shown& settings) {
   for (std::size_t i = 0; i < config.listeners.size(); ++i) {
     const ListenerConfig& listener = config.listeners[i];
     const std::string prefix = i == 0 ? "listener." : "listener." + listener.name + ".";
-    const auto add = [&](const char* key, const std::string& value) {
-      settings[prefix + key] = shown(value, origin_of_setting(config, listener_setting(i, key)));
-    };
-    add("name", listener.name);
-    add("bind", host_and_port(listener.bind));
-    add("advertised", host_and_port(advertised_address(listener, listener.bind)));
+    for (const std::string_view key : listener_keys) {
+      const std::string value = key == "bind" ? host_and_port(listener.bind)
+                                : key == "advertised"
+                                    ? host_and_port(advertised_address(listener, listener.bind))
+                                    : listener_text(listener, key);
+      settings[prefix + std::string(key)] =
+          shown(value, origin_of_setting(config, listener_setting(i, key)));
+    }
   }
 }
 

@@ -10,6 +10,7 @@ configure_file(builtin_config.cpp.in builtin_config.cpp @ONLY)
 add_library(muster_host_config STATIC
   config_kafka.cpp config_overrides.cpp config_plugins.cpp environment.cpp properties.cpp text_file.cpp
   config_finish.cpp config_reader.cpp feature_levels.cpp group_values.cpp host_options.cpp host_settings.cpp
+  config_security.cpp listener_settings.cpp
   load_config.cpp nearest_name.cpp option_value.cpp options.cpp options_builder.cpp
   options_group.cpp toml_document.cpp toml_nesting.cpp "${CMAKE_CURRENT_BINARY_DIR}/builtin_config.cpp")
 target_include_directories(muster_host_config PUBLIC

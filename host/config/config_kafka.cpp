@@ -38,13 +38,6 @@ void ConfigReader::apply_kafka_listeners(const std::string& text, const Origin& 
     auto endpoint = parse_endpoint(item);
     if (is_controller(item.substr(0, item.find(':')))) continue;
     if (!endpoint) return fail(origin, "each of 'listeners' " + endpoint.error());
-    for (const std::string& entry : kafka_list("listener.security.protocol.map")) {
-      const std::size_t colon = entry.find(':');
-      const std::string protocol(trim_blanks(std::string_view(entry).substr(colon + 1)));
-      if (entry.substr(0, colon) == upper_case_of(endpoint->listener) && protocol != "PLAINTEXT") {
-        return fail(origin, "listener '" + endpoint->listener + "' " + not_plaintext(protocol));
-      }
-    }
     endpoints.push_back(std::move(*endpoint));
   }
   if (endpoints.empty()) return fail(origin, "'listeners' must name a listener for clients");
@@ -57,14 +50,27 @@ void ConfigReader::apply_kafka_listeners(const std::string& text, const Origin& 
     if (!endpoint.listener.empty()) apply_listener(index, "name", endpoint.listener, origin);
     listener.bind = endpoint.bind_address();
     config_.origins[listener_setting(index, "bind")] = origin;
-    // As in Kafka, what is advertised for a name is independent of where that name is bound.
-    const auto former = std::ranges::find(before, listener.name, &ListenerConfig::name);
-    const auto advertised = origins.find(
-        listener_setting(static_cast<std::size_t>(former - before.begin()), "advertised"));
-    if (advertised == origins.end()) continue;
-    listener.advertised = former->advertised;
-    config_.origins[listener_setting(index, "advertised")] = advertised->second;
+    // As in Kafka, the other settings of a name are independent of where that name is bound.
+    // The keys of [listener] stay with the first listener, so that it cannot lose its security.
+    auto former = std::ranges::find(before, listener.name, &ListenerConfig::name);
+    const bool same_name = former != before.end();
+    if (!same_name && index == 0) former = before.begin();
+    if (former != before.end()) {
+      if (same_name) listener.advertised = former->advertised;
+      listener.uses_tls = former->uses_tls;
+      listener.uses_sasl = former->uses_sasl;
+      listener.tls = former->tls;
+      listener.node_ports = former->node_ports;
+      for (const std::string_view key : listener_keys) {
+        const auto given =
+            origins.find(listener_setting(static_cast<std::size_t>(former - before.begin()), key));
+        if (given == origins.end() || (key == "advertised" && !same_name)) continue;
+        config_.origins.emplace(listener_setting(index, key), given->second);
+      }
+    }
+    add_security_of_scheme(listener, endpoint.listener);
   }
+  apply_late_listener_settings();
 }
 
 void ConfigReader::apply_advertised_listeners(const std::string& text, const Origin& origin) {

@@ -32,7 +32,8 @@ void ConfigReader::read_properties(const std::vector<Property>& properties) {
       // In Kafka it is only the fallback for log.dirs.
       if (!has_log_dirs) assign("log.dirs", value, origin);
     } else if (property.name == "authorizer.class.name" && !value.empty()) {
-      fail(origin, "Muster has no authorizer; remove this line to allow every client everything");
+      // A broker without this option must refuse it, or every client could do everything.
+      config_.options.push_back(untyped_option(property.name, value, origin, false));
     } else if (property.name.starts_with('[')) {
       fail(origin, "a .properties file has no tables; if this is TOML, rename the file");
     } else if (!assign(property.name, value, origin)) {
@@ -116,6 +117,16 @@ bool ConfigReader::assign(const std::string& name, const std::string& text, cons
     fail(origin, "the level of feature '" + feature + "' must be an integer");
   }
   return true;
+}
+
+// A listener.NAME.KEY is taken for an option until `listeners` of its layer has created NAME.
+void ConfigReader::apply_late_listener_settings() {
+  const std::vector<std::string> named = named_listener_settings();
+  std::erase_if(config_.options, [&](const ConfiguredValue& value) {
+    const bool is_variable = value.name.starts_with(variable_prefix);
+    const std::string name = is_variable ? name_of_variable(value.name, named) : value.name;
+    return std::ranges::count(named, name) != 0 && assign(name, value.text, value.origin);
+  });
 }
 
 // listener.NAME.KEY, by listener and then by key.

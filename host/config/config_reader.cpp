@@ -160,7 +160,8 @@ void ConfigReader::apply(const Setting& setting, SettingValue value) {
 void ConfigReader::apply_listener(std::size_t index, std::string_view key, const std::string& text,
                                   const Origin& origin) {
   config_.origins[listener_setting(index, key)] = origin;
-  if (auto good = set_listener(config_.listeners[index], key, text); !good) {
+  const SettingValue value{text, 0, {}, origin.layer() == Layer::file ? folder_ : "", origin};
+  if (auto good = set_listener(config_.listeners[index], key, value); !good) {
     fail(origin, "'listener." + std::string(key) + "' " + good.error());
   }
 }
@@ -191,6 +192,8 @@ void ConfigReader::read_listener(std::size_t index, const TomlNode& node) {
     const bool is_key = std::ranges::count(keys, key) != 0;
     if (is_key && value.kind == Kind::string) {
       apply_listener(index, key, value.text, value.origin);
+    } else if (key == "node_ports" && is_string_list(value)) {
+      apply_listener(index, key, join_list(texts_of(value)), value.origin);
     } else if (is_key && value.kind != Kind::table) {
       fail(value.origin,
            quoted + " must be a string, but is " + std::string(to_string(value.kind)));

@@ -4,9 +4,11 @@
 
 #include "config/host_config.hpp"
 #include "config/host_settings.hpp"
+#include "config/listener_settings.hpp"
 #include "config/properties.hpp"
 #include "config/toml_document.hpp"
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -54,11 +56,19 @@ class ConfigReader {
 
   void apply_kafka_settings();
   void apply_kafka_listeners(const std::string& text, const Origin& origin);
+  void apply_late_listener_settings();
   void apply_advertised_listeners(const std::string& text, const Origin& origin);
   void apply_log_dirs(const std::string& text, const Origin& origin);
   void apply_broker_id(const std::string& text, const Origin& origin);
   [[nodiscard]] std::vector<std::string> kafka_list(std::string_view name) const;
   [[nodiscard]] bool is_controller(const std::string& listener) const;
+
+  void finish_security();
+  void apply_listener_fallback(std::size_t index, std::string_view key, const std::string& text,
+                               const Origin& origin);
+  void apply_protocol_map(std::size_t index);
+  void apply_kafka_security(std::size_t index, std::set<std::string>& used);
+  void check_listener_security(std::size_t index);
 
   void finish_listeners();
   void finish_plugins();

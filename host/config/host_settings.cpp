@@ -2,6 +2,7 @@
 #include "config/host_settings.hpp"
 
 #include "config/environment.hpp"
+#include "config/listener_settings.hpp"
 #include "config/option_value.hpp"
 
 #include <algorithm>
@@ -77,10 +78,24 @@ SettingResult set_admin(HostConfig& config, const SettingValue& value) {
   return {};
 }
 
-template <char Which>
+template <auto Member>
+SettingResult set_admin_tls(HostConfig& config, const SettingValue& value) {
+  config.admin_tls.*Member = path_of_setting(value);
+  return {};
+}
+
+SettingResult set_admin_token_file(HostConfig& config, const SettingValue& value) {
+  config.admin_token_file = path_of_setting(value);
+  return {};
+}
+
+consteval std::size_t listener_key(std::string_view key) {
+  return static_cast<std::size_t>(std::ranges::find(listener_keys, key) - listener_keys.begin());
+}
+
+template <std::size_t Key>
 SettingResult set_first_listener(HostConfig& config, const SettingValue& value) {
-  constexpr std::string_view key = Which == 'n' ? "name" : Which == 'b' ? "bind" : "advertised";
-  return set_listener(config.listeners.front(), key, value.text);
+  return set_listener(config.listeners.front(), std::get<Key>(listener_keys), value);
 }
 
 SettingResult set_data_dir(HostConfig& config, const SettingValue& value) {
@@ -123,6 +138,16 @@ constexpr Setting settings[] = {
      "Address of the admin listener (/healthz, /readyz, /metrics, /api/v1/plugins, "
      "/api/v1/groups/ID). An empty value disables it.",
      set_admin},
+    {"admin.certificate", string, 0, 0, "",
+     "PEM file with a certificate and its intermediates. If set, the admin listener serves HTTPS.",
+     set_admin_tls<&TlsConfig::certificate>},
+    {"admin.key", string, 0, 0, "",
+     "PEM file with the certificate's private key. If empty, it is in the certificate's file.",
+     set_admin_tls<&TlsConfig::key>},
+    {"admin.token_file", string, 0, 0, "",
+     "File with the bearer token that the admin listener requires, except for /healthz and "
+     "/readyz.",
+     set_admin_token_file},
     {"bind.broker", string, 0, 0, "", "The broker plugin, which provides the data plane.",
      set_bound_broker},
     {"bind.groups", list, 0, 0, "", "The enabled group protocol plugins.", set_bound_groups},
@@ -161,6 +186,9 @@ constexpr Setting settings[] = {
      "Host-wide limit on in-flight requests and, separately, on partly received requests. Half of "
      "it applies to unsent responses.",
      set_limit<&Limits::in_flight_bytes>},
+    {"limits.login_ms", integer, 100, 3600000, "30000",
+     "A connection that has not completed its TLS handshake and SASL login in this time is closed.",
+     set_limit<&Limits::login_ms>},
     {"limits.request_bytes", integer, 1048576, most, "33554432",
      "Maximum size of a request, not counting the record batches of Produce.",
      set_limit<&Limits::request_bytes>},
@@ -183,11 +211,32 @@ constexpr Setting settings[] = {
     {"listener.advertised", string, 0, 0, "",
      "Address advertised to clients. If empty, the bound address is used, or the machine's host "
      "name for a wildcard address.",
-     set_first_listener<'a'>},
+     set_first_listener<listener_key("advertised")>},
     {"listener.bind", string, 0, 0, "127.0.0.1:9092",
      "Address to listen on for Kafka clients. Port 0 selects a free port.",
-     set_first_listener<'b'>},
-    {"listener.name", string, 0, 0, "PLAINTEXT", "Name of the listener.", set_first_listener<'n'>},
+     set_first_listener<listener_key("bind")>},
+    {"listener.certificate", string, 0, 0, "",
+     "PEM file with the listener's TLS certificate, followed by its intermediate certificates.",
+     set_first_listener<listener_key("certificate")>},
+    {"listener.client_auth", string, 0, 0, "none",
+     "Whether TLS clients must present a certificate: none, requested or required. With a "
+     "client_ca the default is required.",
+     set_first_listener<listener_key("client_auth")>},
+    {"listener.client_ca", string, 0, 0, "",
+     "PEM file with the CAs that client certificates must chain to.",
+     set_first_listener<listener_key("client_ca")>},
+    {"listener.key", string, 0, 0, "",
+     "PEM file with the certificate's private key. If empty, it is in the certificate's file.",
+     set_first_listener<listener_key("key")>},
+    {"listener.name", string, 0, 0, "PLAINTEXT", "Name of the listener.",
+     set_first_listener<listener_key("name")>},
+    {"listener.node_ports", string, 0, 0, "",
+     "Ports for upstream nodes, as in 1001-1010:9101,2000:9200. Any other node gets the listener's "
+     "port + 1 + its id.",
+     set_first_listener<listener_key("node_ports")>},
+    {"listener.security", string, 0, 0, "PLAINTEXT",
+     "Security protocol of the listener: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.",
+     set_first_listener<listener_key("security")>},
     {"log.format", string, 0, 0, "text", "Log format: text or json.", set_log_format},
     {"log.level", string, 0, 0, "info", "Minimum log level: debug, info, warn or error.",
      set_log_level, true},
@@ -245,10 +294,6 @@ std::string equivalent_setting(std::string_view name) {
     found += (found.empty() ? "" : " or ") + with_table(setting.name);
   }
   return found.empty() ? found : "; did you mean " + found + "?";
-}
-
-std::string listener_setting(std::size_t index, std::string_view key) {
-  return "listener." + (index == 0 ? "" : std::to_string(index) + ".") + std::string(key);
 }
 
 std::string setting_text(const HostConfig& config, const Setting& setting) {
@@ -323,10 +368,6 @@ Address Endpoint::bind_address() const {
   return {address.host.empty() ? "0.0.0.0" : address.host, address.port};
 }
 
-std::string not_plaintext(std::string_view protocol) {
-  return "uses " + std::string(protocol) + ", but Muster has no TLS or SASL; use PLAINTEXT";
-}
-
 std::expected<Endpoint, std::string> parse_endpoint(std::string_view text) {
   Endpoint endpoint;
   std::string_view rest = trim_blanks(text);
@@ -334,37 +375,11 @@ std::expected<Endpoint, std::string> parse_endpoint(std::string_view text) {
     endpoint.listener = rest.substr(0, end);
     rest.remove_prefix(end + 3);
   }
-  const std::string protocol = upper_case_of(endpoint.listener);
-  if (protocol == "SSL" || protocol == "HTTPS" || protocol.starts_with("SASL_")) {
-    return std::unexpected(not_plaintext(protocol));
-  }
   const bool has_host = !rest.starts_with(':');
   const auto address = parse_address((has_host ? "" : "*") + std::string(rest));
   if (!address) return std::unexpected("must be HOST:PORT, but is '" + std::string(text) + "'");
   endpoint.address = {has_host ? address->host : "", address->port};
   return endpoint;
-}
-
-SettingResult set_listener(ListenerConfig& listener, std::string_view key,
-                           const std::string& text) {
-  if (key == "name") {
-    if (text.empty()) return std::unexpected("must not be empty");
-    listener.name = text;
-    return {};
-  }
-  Address& target = key == "bind" ? listener.bind : listener.advertised;
-  if (key == "advertised" && text.empty()) {
-    target = {};
-    return {};
-  }
-  if (text.contains(',')) {
-    return std::unexpected("takes one address; for several, use [[listener]] or 'listeners'");
-  }
-  const auto endpoint = parse_endpoint(text);
-  if (!endpoint) return std::unexpected(endpoint.error());
-  target = key == "bind" ? endpoint->bind_address() : endpoint->address;
-  if (key == "bind" && !endpoint->listener.empty()) listener.name = endpoint->listener;
-  return {};
 }
 
 }  // namespace muster::host

@@ -4,7 +4,6 @@
 
 #include "config/host_config.hpp"
 
-#include <array>
 #include <cstdint>
 #include <expected>
 #include <span>
@@ -62,10 +61,7 @@ struct Endpoint {
   // With all interfaces in place of an empty host.
   [[nodiscard]] Address bind_address() const;
 };
-// Refuses the names of the security protocols that Muster lacks.
 [[nodiscard]] std::expected<Endpoint, std::string> parse_endpoint(std::string_view text);
-// "uses SSL, but ...".
-[[nodiscard]] std::string not_plaintext(std::string_view protocol);
 
 // The option by which the embedded broker keeps its data outside the data directory.
 inline constexpr std::string_view log_dir_option = "log.dir";
@@ -76,13 +72,5 @@ inline constexpr std::string_view log_dir_option = "log.dir";
 // "; did you mean ...?" with the settings that `name` stands for in Kafka or in another table.
 // Empty if there are none.
 [[nodiscard]] std::string equivalent_setting(std::string_view name);
-
-inline constexpr std::array<std::string_view, 3> listener_keys{"name", "bind", "advertised"};
-// The key in HostConfig::origins: "listener.KEY" for the first listener, else "listener.INDEX.KEY".
-[[nodiscard]] std::string listener_setting(std::size_t index, std::string_view key);
-
-// The three keys of a listener, for [listener], each [[listener]] and `--set listener.NAME.KEY`.
-[[nodiscard]] SettingResult set_listener(ListenerConfig& listener, std::string_view key,
-                                         const std::string& text);
 
 }  // namespace muster::host

@@ -15,5 +15,13 @@ int main(int argc, char** argv) {
       << "listeners=A://:1,\\\n C://[::1]:2\nadvertised.listeners:A://\\u0068:1\n"
          "controller.listener.names C\nlistener.security.protocol.map=A:PLAINTEXT\n"
          "features.group.version=1\nMUSTER_LISTENERS=B://h:3\nlistener.B.bind=h:4\n";
+  std::ofstream(folder / "secured")
+      << "[listener]\nsecurity = 'SSL'\ncertificate = 'c'\nclient_ca = 'a'\n"
+         "node_ports = ['1-3:9101', '7:9200']\n[admin]\nbind = 'https://:1'\ncertificate = 'c'\n";
+  std::ofstream(folder / "secured_properties")
+      << "listeners=A://:1,SSL://:2\nlistener.security.protocol.map=A:SASL_SSL\n"
+         "ssl.keystore.type=PEM\nssl.keystore.location=k\nlistener.name.a.ssl.client.auth="
+         "required\n"
+         "listener.name.a.plain.sasl.jaas.config=user_a\nlistener.A.node_ports=0-9:1\n";
   return 0;
 }

@@ -1,6 +1,7 @@
 // How the defaults, a file, the environment and the command line combine, and Kafka's spellings.
 #include "config/environment.hpp"
 #include "config/host_config.hpp"
+#include "config/listener_settings.hpp"
 #include "config/option_value.hpp"
 #include "config/properties.hpp"
 #include "config/text_file.hpp"
@@ -198,7 +199,7 @@ TEST_F(Layers, AMistakeNamesTheRemedy) {
       {"[[plugin]]\nid = 'a'\ngroup.consumer.assignors = 'a'", "put it under [options]"},
       {"[[plugins]]\nid = 'a'", "write [[plugin]]"},
       {"listeners=PLAINTEXT://:1", "write text in quotes: listeners = \"PLAINTEXT://:1\""},
-      {"[listener]\nbind = 'SSL://:1'", "uses SSL, but Muster has no TLS or SASL"},
+      {"[listener]\nbind = 'SSL://:1'", "uses SSL, which needs its 'certificate'"},
       {"[listener]\nbind = 'a:1,b:2'", "for several, use [[listener]]"},
       {"advertised.listeners = 'X://h:1'", "names 'X', but the listeners are PLAINTEXT"},
       {"log.dirs = '/a,/b'", "must name one directory"},
@@ -221,11 +222,93 @@ TEST_F(Layers, AServerPropertiesIsReadWithoutItsController) {
   EXPECT_EQ(config.origins.at("host.data_dir").line, 8);
 }
 
+// The keys from `security` on, with file names relative to `folder`.
+std::string security_of(ListenerConfig listener, const std::filesystem::path& folder) {
+  for (auto* file : {&listener.tls.certificate, &listener.tls.key, &listener.tls.client_ca}) {
+    if (file->is_absolute()) *file = "./" / file->lexically_relative(folder);
+  }
+  std::vector<std::string> texts;
+  for (const std::string_view key : std::span(listener_keys).subspan(3)) {
+    texts.push_back(listener_text(listener, key));
+  }
+  return join_list(texts);
+}
+
+TEST_F(Layers, TheSecurityOfAListenerComesFromEveryLayer) {
+  source_.environment = {"MUSTER_LISTENER_B_KEY=b.key", "MUSTER_ADMIN_TOKEN_FILE=token"};
+  source_.sets = {"listener.B.security=sasl_ssl", "listener.B.node_ports=7:1"};
+  const HostConfig config = load(
+      "[[listener]]\nbind = 'SSL://:1'\ncertificate = 'a.pem'\nclient_ca = 'ca.pem'\n"
+      "node_ports = ['1-3:100', ' 1001 : 103']\n"
+      "[[listener]]\nname = 'B'\ncertificate = 'b.pem'\n[admin]\ncertificate = 'a.pem'");
+  EXPECT_EQ(security_of(config.listeners.at(0), folder_.path()),
+            "SSL,./a.pem,,./ca.pem,required,1-3:100,1001:103");
+  EXPECT_EQ(security_of(config.listeners.at(1), folder_.path()),
+            "SASL_SSL,./b.pem,b.key,,none,7:1");
+  EXPECT_EQ(config.admin_tls.certificate, folder_.path() / "a.pem");
+  EXPECT_EQ(config.admin_token_file, "token");
+}
+
+TEST_F(Layers, KafkasListenersKeepTheSecurityOfEarlierLayers) {
+  source_.sets = {"listeners=A://:1,B://:2", "listener.B.security=SASL_PLAINTEXT",
+                  "listener.security.protocol.map=PLAINTEXT:PLAINTEXT"};
+  const HostConfig config = load("[listener]\nsecurity = 'SSL'\ncertificate = 'a.pem'");
+  EXPECT_EQ(security_of(config.listeners.at(0), folder_.path()), "SSL,./a.pem,,,none,");
+  EXPECT_EQ(security_of(config.listeners.at(1), folder_.path()), "SASL_PLAINTEXT,,,,none,");
+}
+
+TEST_F(Layers, AMistakeInAListenersSecurityIsNamed) {
+  const std::pair<std::string, std::string> mistakes[] = {
+      {"security = 'TLS'", "must be one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL"},
+      {"certificate = 'a'", "has 'certificate', but uses PLAINTEXT"},
+      {"security = 'SSL'\ncertificate = 'a'\nclient_auth = 'required'", "needs its 'client_ca'"},
+      {"key = '-----BEGIN PRIVATE KEY'", "must name a file"},
+      {"node_ports = '9100'", "FIRST_ID-LAST_ID:FIRST_PORT"},
+      {"node_ports = '3-1:9100'", "FIRST_ID-LAST_ID:FIRST_PORT"},
+      {"node_ports = '0-10:65530'", "between 1 and 65535"},
+      {"node_ports = '1-3:100,3:200'", "node ids overlap"},
+      {"node_ports = '1-3:100,4:102'", "ports overlap"},
+      {"[admin]\nbind = 'https://h:1'", "needs 'admin.certificate'"}};
+  for (const auto& [text, remedy] : mistakes) {
+    EXPECT_THAT(complaint("[listener]\n" + text), HasSubstr(remedy));
+  }
+}
+
+constexpr const char* secured_properties =
+    "listeners=IN://:1,SASL_SSL://:2\nlistener.security.protocol.map=IN:SSL,SASL_SSL:SASL_SSL\n"
+    "ssl.keystore.type=PEM\nssl.keystore.location=all.pem\nssl.client.auth=required\n"
+    "ssl.truststore.type=PEM\nssl.truststore.location=ca.pem\n";
+
+TEST_F(Layers, AServerPropertiesKeepsItsPemStores) {
+  name_ = "server.properties";
+  source_.environment = {"MUSTER_LISTENER_NAME_IN_SSL_KEYSTORE_LOCATION=in.pem"};
+  const HostConfig config = load(secured_properties);
+  EXPECT_EQ(security_of(config.listeners.at(0), folder_.path()), "SSL,in.pem,,./ca.pem,required,");
+  EXPECT_EQ(security_of(config.listeners.at(1), folder_.path()), "SASL_SSL,./all.pem,,,none,");
+  EXPECT_TRUE(config.options.empty());
+}
+
+TEST_F(Layers, SecurityThatMusterCannotHonourIsRefusedWithoutItsValue) {
+  name_ = "server.properties";
+  for (const std::string name :
+       {"ssl.key.password", "ssl.keystore.key", "ssl.cipher.suites", "ssl.enabled.protocols",
+        "ssl.principal.mapping.rules", "principal.builder.class",
+        "listener.name.sasl_ssl.sasl.enabled.mechanisms",
+        "listener.name.sasl_ssl.plain.connections.max.reauth.ms",
+        "listener.name.sasl_ssl.plain.sasl.jaas.config"}) {
+    const std::string text = complaint(secured_properties + name + "=user_secret");
+    EXPECT_THAT(text, HasSubstr(":8: '" + name + "' is not supported"));
+    EXPECT_FALSE(text.contains("user_secret"));
+  }
+  EXPECT_THAT(complaint(secured_properties + std::string("ssl.keystore.type=JKS")),
+              HasSubstr("must be a PEM file"));
+}
+
 TEST_F(Layers, AServerPropertiesDoesNotLoseItsSecurityOrItsDataInSilence) {
   name_ = "server.properties";
   EXPECT_THAT(complaint("listeners=OUT://:1\nlistener.security.protocol.map=OUT:SASL_SSL"),
-              HasSubstr(":1: listener 'OUT' uses SASL_SSL, but Muster has no TLS or SASL"));
-  EXPECT_THAT(complaint("authorizer.class.name=x"), HasSubstr("Muster has no authorizer"));
+              HasSubstr(":2: listener 'OUT' uses SASL_SSL, which needs"));
+  EXPECT_FALSE(load("authorizer.class.name=x").options.at(0).may_be_unknown);
   folder_.write("meta.properties", "");
   EXPECT_THAT(complaint("log.dirs=" + folder_.path().string()),
               HasSubstr("holds the data of a Kafka broker"));
