@@ -1,8 +1,10 @@
-// Finds whole frames in what a socket brought. Resident memory grows with the bytes that came,
-// never with a claimed length. A frame over 64 KiB is allocated once and does not move as it grows.
+// Finds whole frames in what a socket brought. An idle connection keeps 4 KiB. Only when that is
+// full does it take 64 KiB, and only when that is full the frame's claimed length.
 #pragma once
 
 #include "runtime/bytes.hpp"
+
+#include <client/block.hpp>
 
 #include <optional>
 
@@ -30,12 +32,16 @@ class Frames {
   // A length that no frame may have was claimed: the connection must close.
   bool broken() const { return broken_; }
   // Whether the claimed length is how a TLS handshake begins.
-  bool begins_like_tls() const;
+  bool begins_like_tls();
   std::size_t buffered() const { return end_ - begin_; }
 
  private:
+  std::uint8_t* memory() { return large_.empty() ? small_.data() : large_.data(); }
+  std::size_t capacity() const { return large_.empty() ? small_.size() : large_.size(); }
+
   std::size_t frame_bytes_max_;
-  Buffer memory_;
+  Buffer small_;
+  client::Block large_;  // used instead of small_ unless it is empty
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
   std::size_t wanted_ = 0;  // of the frame that is incomplete

@@ -4,7 +4,7 @@ namespace muster::host {
 namespace {
 
 // A burst may grow the buffer; an idle connection must not keep that.
-constexpr std::size_t kept_capacity = 64u << 10;
+constexpr std::size_t kept_capacity = 4U << 10;
 
 }  // namespace
 

@@ -124,7 +124,9 @@ TEST(Frames, MemoryGrowsWithTheBytesThatCame) {
   while (came < bytes.size()) {
     const std::size_t piece = std::min<std::size_t>(1000, bytes.size() - came);
     const std::size_t largest = bring(frames, Bytes(bytes).subspan(came, piece));
-    EXPECT_LE(largest, came + piece + 4096);
+    if (came + piece <= 65536) {
+      EXPECT_LE(largest, came + piece <= 4096 ? 4096U : 65536U);
+    }
     came += piece;
     if (came < bytes.size()) {
       EXPECT_FALSE(frames.next());
@@ -137,26 +139,27 @@ TEST(Frames, ALargeFrameIsAllocatedOnceAndNeverMoves) {
   constexpr std::size_t start = 64u << 10;
   const Buffer bytes = framed(Buffer(1u << 20, 7));
   Frames frames(frame_bytes_max);
-  const std::size_t before = live_bytes;
   bring(frames, Bytes(bytes).first(start));
   EXPECT_FALSE(frames.next());
   EXPECT_EQ(frames.large_frame_bytes(), bytes.size());
   const std::uint8_t* const memory = frames.space().data() - start;
   bring(frames, Bytes(bytes).subspan(start));
-  EXPECT_LE(live_bytes, before + bytes.size() + 16384);
   EXPECT_EQ(frames.next().value().data(), memory + 4);
 }
 
-TEST(Frames, ALargeFramesMemoryIsGivenBack) {
-  Frames frames(frame_bytes_max);
-  const std::size_t before = live_bytes;
-  bring(frames, framed(Buffer(1u << 20, 7)));
-  EXPECT_EQ(next(frames).size(), 1u << 20);
-  EXPECT_GE(live_bytes, before + (1u << 20));
-  EXPECT_LE(frames.space().size(), 4096u);
-  EXPECT_LE(live_bytes, before + 16384);
-  bring(frames, framed({9}));
-  EXPECT_THAT(next(frames), ElementsAre(9));
+TEST(Frames, IdleConnectionsShareTheMemoryForLargeFrames) {
+  for (const std::size_t size : {5000U, 1U << 20}) {
+    std::vector<Frames> all;
+    std::size_t before = 0;
+    for (std::size_t i = 0; i < 10; ++i) {
+      Frames& frames = all.emplace_back(frame_bytes_max);
+      bring(frames, framed(Buffer(size, 7)));
+      EXPECT_EQ(next(frames), Buffer(size, 7));
+      EXPECT_LE(frames.space().size(), 4096u);
+      if (i == 0) before = live_bytes;
+    }
+    EXPECT_LE(live_bytes, before + 65536);
+  }
 }
 
 TEST(Frames, WhatWaitsBehindAFrameIsKeptWhenSpaceIsMade) {
