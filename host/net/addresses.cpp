@@ -1,5 +1,7 @@
 #include "net/addresses.hpp"
 
+#include "config/listener_settings.hpp"
+
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
@@ -209,8 +211,15 @@ std::vector<std::string> listener_warnings(std::span<const BoundListener> listen
       warnings.push_back("listener '" + config.name + "' " + text);
     };
     const std::string name = upper_case(config.name);
-    if (name.contains("SSL") || name.contains("TLS") || name.contains("SASL")) {
-      warn("serves plaintext without authentication despite its name: Muster has no TLS or SASL");
+    const bool names_tls = name.contains("SSL") || name.contains("TLS");
+    if ((names_tls && !config.uses_tls) || (name.contains("SASL") && !config.uses_sasl)) {
+      const std::string what = config.uses_tls || config.uses_sasl
+                                   ? "only " + listener_text(config, "security")
+                                   : "plaintext without authentication";
+      warn("serves " + what + " despite its name; set its 'security'");
+    }
+    if (config.uses_sasl && !config.uses_tls && !is_loopback(listener.bound.host)) {
+      warn("uses SASL without TLS, so the network can read PLAIN passwords and all data");
     }
     const std::string advertises = "advertises " + host_and_port(listener.advertised);
     const bool any_interface = is_wildcard(listener.bound.host);

@@ -37,7 +37,7 @@ Connection::Connection(asio::io_context& context, StreamSocket socket,
       room_(context),
       stall_check_(context),
       login_timer_(context),
-      login_(identity_.uses_sasl),
+      login_(identity_.role.uses_sasl),
       frames_(shared_->parts.limits.max_frame_bytes),
       active_ms_(shared_->parts.clock->monotonic_ms()) {
   // Only the user that runs the host can open the local socket.
@@ -57,6 +57,10 @@ asio::awaitable<void> Connection::run() {
   socket_.non_blocking(true, error);
   socket_.set_option(asio::ip::tcp::no_delay(true), error);
   socket_.set_option(asio::socket_base::keep_alive(true), error);
+  if (shakes_hands_) {
+    const bool secured = co_await shake_hands();
+    if (!secured) shut();
+  }
   while (!closing_) {
     if (!may_read()) {
       co_await wait_for_room();
@@ -65,10 +69,14 @@ asio::awaitable<void> Connection::run() {
     } else if (!stalled_frames_) {
       const auto space = frame_space();
       if (space.empty()) continue;
-      const std::size_t count =
-          co_await socket_.async_read_some(asio::buffer(space.data(), space.size()),
-                                           asio::redirect_error(asio::use_awaitable, error));
-      if (error) break;
+      std::size_t count = 0;
+      if (tls_) {
+        count = co_await read_tls(space);
+      } else {
+        count = co_await socket_.async_read_some(asio::buffer(space.data(), space.size()),
+                                                 asio::redirect_error(asio::use_awaitable, error));
+      }
+      if (count == 0) break;
       frames_.arrived(count);
       moved_bytes_ += count;
     }
@@ -143,7 +151,8 @@ bool Connection::hung_up() {
   if ((peer.revents & (POLLERR | POLLHUP)) != 0) return true;
   if (deaf_) return false;
   boost::system::error_code ignored;
-  return draining_ || (frames_.buffered() == 0 && socket_.available(ignored) == 0);
+  return draining_ ||
+         (frames_.buffered() == 0 && socket_.available(ignored) == 0 && !(tls_ && tls_->pending()));
 }
 
 bool Connection::handle_frames() {
@@ -175,7 +184,7 @@ bool Connection::handle_frames() {
   }
   if (frames_.broken()) {
     shared_->parts.observer->refused_frame("invalid frame length");
-    if (frames_.begins_like_tls()) {
+    if (!tls_ && frames_.begins_like_tls()) {
       report(ClientFault::handshake,
              "the client began a TLS handshake, but this listener does not use TLS");
     } else if (login_.is_due()) {
@@ -213,12 +222,12 @@ bool Connection::handle_frame(Bytes frame) {
   request.body = to_abi(Bytes(split->body));
   request.id = shared_->parts.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
   request.connection = identity_.id;
-  request.node = identity_.node;
+  request.node = identity_.role.node;
   request.principal = to_abi(login_.principal());
   const auto& client_id = split->header.client_id;
   request.client_id = client_id ? to_abi(*client_id) : muster_str{nullptr, 0};
   request.client_host = to_abi(std::string_view(identity_.client_host));
-  request.listener = to_abi(std::string_view(identity_.listener));
+  request.listener = to_abi(std::string_view(identity_.role.listener));
   const std::int16_t header = protocol::response_header_version(
       prefix->api_key, api->claim.first_flexible, prefix->api_version);
   const std::uint64_t slot = answers_.open({prefix->correlation_id, header == 1, frame.size()});

@@ -13,6 +13,8 @@
 #include "net/login.hpp"
 #include "net/server.hpp"
 
+#include <client/stream.hpp>
+
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -41,10 +43,8 @@ struct ConnectionShared {
 
 struct ConnectionIdentity {
   std::uint64_t id = 0;
-  std::string listener;
+  PortRole role;
   std::string client_host;  // "/127.0.0.1"
-  std::int32_t node = MUSTER_NO_NODE;
-  bool uses_sasl = false;
 };
 
 class Connection : public AnswerSink, public std::enable_shared_from_this<Connection> {
@@ -76,13 +76,19 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   // Looks whether the peer is gone, where reading would not show it.
   bool hung_up();
 
-  // Limits the size of frames, and the time, until the client has logged in.
+  // Limits the size of frames, and the time, until the client has shaken hands and logged in.
   void expect_login();
   // Dispatches a request if the login allows it. False: nothing more may be read.
   bool dispatch_guarded(const muster_request& request, ReplyTo to);
   // As take(), for the answer that the login awaits.
   void take_login_step(std::uint64_t slot, Answer answer);
   void report(ClientFault fault, std::string_view why);
+
+  // These return false or 0 if nothing more can be read.
+  boost::asio::awaitable<bool> shake_hands();
+  boost::asio::awaitable<bool> await_socket(client::IoStatus status);
+  boost::asio::awaitable<std::size_t> read_tls(std::span<std::uint8_t> into);
+  std::size_t send_tls(boost::system::error_code& error);
 
   // Where to read to. Empty if the frame must wait for the budget, or the connection was closed.
   std::span<std::uint8_t> frame_space();
@@ -113,6 +119,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   boost::asio::steady_timer stall_check_;
   boost::asio::steady_timer login_timer_;  // the time limit, or the delay after a failure
   Login login_;
+  std::unique_ptr<client::Stream> tls_;  // null without TLS
   Frames frames_;
   AnswerQueue answers_;
   TouchedShards touched_;
@@ -126,6 +133,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   Reservation reservation_ = Reservation::none;
   enum class FetchDelay : std::uint8_t { none, due, served };
   FetchDelay fetch_delay_ = FetchDelay::none;
+  bool shakes_hands_ = false;
   bool delays_failure_ = false;  // the response to a failed login is held back
   bool watches_stall_ = false;
   bool handling_ = false;

@@ -16,13 +16,18 @@ constexpr std::uint32_t login_frame_bytes = (64U << 10) - 4;
 }  // namespace
 
 void Connection::expect_login() {
-  if (!login_.is_due()) return;
+  shakes_hands_ = identity_.role.tls != nullptr;
+  if (!shakes_hands_ && !login_.is_due()) return;
   const LimitsConfig& limits = shared_->parts.limits;
-  frames_.set_limit(std::min(limits.max_frame_bytes, login_frame_bytes));
+  if (login_.is_due()) frames_.set_limit(std::min(limits.max_frame_bytes, login_frame_bytes));
   login_timer_.expires_after(std::chrono::milliseconds(limits.login_ms));
   login_timer_.async_wait([this, self = shared_from_this()](const boost::system::error_code&) {
-    if (shut_ || !login_.is_due() || login_.has_failed()) return;
-    report(ClientFault::request, "the client did not log in within limits.login_ms");
+    if (shut_ || login_.has_failed() || (!shakes_hands_ && !login_.is_due())) return;
+    if (shakes_hands_) {
+      report(ClientFault::handshake, "the client did not complete it within limits.login_ms");
+    } else {
+      report(ClientFault::request, "the client did not log in within limits.login_ms");
+    }
     shut();
   });
 }
@@ -80,7 +85,8 @@ void Connection::take_login_step(std::uint64_t slot, Answer answer) {
 }
 
 void Connection::report(ClientFault fault, std::string_view why) {
-  shared_->parts.observer->refused_client({fault, identity_.listener, identity_.client_host, why});
+  shared_->parts.observer->refused_client(
+      {fault, identity_.role.listener, identity_.client_host, why});
 }
 
 }  // namespace muster::host

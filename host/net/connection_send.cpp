@@ -76,6 +76,7 @@ void Connection::flush() {
 }
 
 std::size_t Connection::send_some(boost::system::error_code& error) {
+  if (tls_) return send_tls(error);
   const Next next = next_of(sending_, sent_);
   if (next.in_file) return send_file(socket_.native_handle(), *next.in_file, error);
   return socket_.send(next.in_memory, next.more ? MSG_MORE : 0, error);
@@ -124,6 +125,7 @@ void Connection::shut() {
   shut_ = true;
   closing_ = true;
   boost::system::error_code ignored;
+  if (tls_) tls_->shutdown();
   socket_.shutdown(asio::socket_base::shutdown_both, ignored);
   socket_.close(ignored);
   room_.cancel();

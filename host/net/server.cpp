@@ -176,9 +176,7 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
   const auto remote = socket.remote_endpoint(error);
   if (error) return;
   ConnectionIdentity identity;
-  identity.listener = listener.role.listener;
-  identity.node = listener.role.node;
-  identity.uses_sasl = listener.role.uses_sasl;
+  identity.role = listener.role;
   const auto peer = tcp_endpoint(remote);
   identity.client_host = peer ? client_host_of(peer->address()) : std::string(local_client_host);
   std::shared_ptr<Connection> connection;

@@ -8,6 +8,8 @@
 #include "dispatch/dispatcher.hpp"
 #include "net/io_pool.hpp"
 
+#include <client/tls.hpp>
+
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -59,6 +61,9 @@ struct PortRole {
   std::string listener;
   std::int32_t node = MUSTER_NO_NODE;
   bool uses_sasl = false;
+  // [any] The context for a new connection. Empty if the port does not use TLS.
+  std::function<client::TlsContext()> tls = {};
+  bool certificate_names_client = false;
 };
 
 class Server {

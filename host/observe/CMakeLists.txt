@@ -8,6 +8,6 @@ find_library(PROMETHEUS_CORE_LIBRARY prometheus-cpp-core REQUIRED)
 add_library(muster_host_observe STATIC admin_server.cpp json_text.cpp log.cpp metrics.cpp valid_text.cpp)
 target_include_directories(muster_host_observe PUBLIC
   "${PROJECT_SOURCE_DIR}/host" "${PROJECT_SOURCE_DIR}/sdk/include")
-target_link_libraries(muster_host_observe PRIVATE
+target_link_libraries(muster_host_observe PUBLIC muster_client PRIVATE
   muster_warnings Boost::headers spdlog::spdlog nlohmann_json::nlohmann_json
   "${PROMETHEUS_CORE_LIBRARY}" Threads::Threads)

@@ -1,13 +1,15 @@
-// AdminServer: Asio moves the bytes, Beast's parser reads them (its own stream operations would
-// take this file a quarter of a minute to compile).
+// AdminServer: Asio waits, client::Stream moves the bytes and Beast's parser reads them (its own
+// stream operations would take this file a quarter of a minute to compile).
 #include "observe/admin_server.hpp"
 
 #include "observe/valid_text.hpp"
 
+#include <client/stream.hpp>
+
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/write.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
 
@@ -66,11 +68,31 @@ Answer group_answer(std::string_view path, const AdminHandlers& handlers) {
   return {.type = "application/json", .body = *std::move(json)};
 }
 
-Answer route(http::verb method, std::string_view path, const AdminHandlers& handlers) {
-  if (method != http::verb::get && method != http::verb::head) {
-    return {.status = http::status::method_not_allowed,
-            .body = "only GET and HEAD are supported\n"};
+Answer only_reads() {
+  return {.status = http::status::method_not_allowed, .body = "only GET and HEAD are supported\n"};
+}
+
+// Every request passes here before it is routed. Without a token only GET and HEAD do, so a route
+// that changes state must use another method.
+std::optional<Answer> refusal(bool reads, std::string_view path, std::string_view authorization,
+                              const AdminHandlers& handlers) {
+  constexpr std::string_view scheme = "Bearer ";
+  const bool is_open =
+      reads && (!handlers.accepts_token || path == "/healthz" || path == "/readyz");
+  if (is_open) return std::nullopt;
+  if (!handlers.accepts_token) return only_reads();
+  if (boost::beast::iequals({authorization.data(), std::min(scheme.size(), authorization.size())},
+                            {scheme.data(), scheme.size()})) {
+    const std::size_t token = authorization.find_first_not_of(' ', scheme.size());
+    if (handlers.accepts_token(authorization.substr(std::min(token, authorization.size()))))
+      return std::nullopt;
   }
+  return Answer{.status = http::status::unauthorized,
+                .body = "send the token of admin.token_file as 'Authorization: Bearer TOKEN'\n"};
+}
+
+Answer route(bool reads, std::string_view path, const AdminHandlers& handlers) {
+  if (!reads) return only_reads();
   if (path == "/healthz") {
     const std::string why = handlers.unhealthy();
     if (why.empty()) return {.body = "ok\n"};
@@ -96,10 +118,9 @@ Answer route(http::verb method, std::string_view path, const AdminHandlers& hand
 
 // Removes the query, and the scheme and authority of a target in absolute form.
 std::string_view path_of(std::string_view target) {
-  constexpr std::string_view scheme = "http://";
   target = target.substr(0, target.find('?'));
-  if (!target.starts_with(scheme)) return target;
-  return target.substr(std::min(target.find('/', scheme.size()), target.size()));
+  if (!target.starts_with("http://") && !target.starts_with("https://")) return target;
+  return target.substr(std::min(target.find('/', target.find("//") + 2), target.size()));
 }
 
 Answer rejection(error_code error) {
@@ -120,6 +141,7 @@ std::string serialize(Answer answer, bool keep_alive, bool head) {
   text += "\r\nContent-Type: " + std::string(answer.type);
   text += "\r\nContent-Length: " + std::to_string(answer.body.size());
   if (answer.status == http::status::method_not_allowed) text += "\r\nAllow: GET, HEAD";
+  if (answer.status == http::status::unauthorized) text += "\r\nWWW-Authenticate: Bearer";
   text += keep_alive ? "\r\nConnection: keep-alive\r\n\r\n" : "\r\nConnection: close\r\n\r\n";
   return head ? text : text + answer.body;
 }
@@ -128,7 +150,18 @@ std::string serialize(Answer answer, bool keep_alive, bool head) {
 class Session : public std::enable_shared_from_this<Session> {
  public:
   Session(tcp::socket socket, const AdminHandlers& handlers)
-      : socket_(std::move(socket)), timer_(socket_.get_executor()), handlers_(handlers) {}
+      : socket_(std::move(socket)),
+        stream_(socket_.native_handle()),
+        timer_(socket_.get_executor()),
+        handlers_(handlers) {}
+
+  // The first read performs the TLS handshake.
+  void open() {
+    error_code error;
+    socket_.non_blocking(true, error);
+    if (error || (handlers_.tls && !stream_.start_tls(handlers_.tls()))) return close();
+    start();
+  }
 
   // The time is for the whole request: a client that sends a byte now and then gets no more.
   void start() {
@@ -149,13 +182,37 @@ class Session : public std::enable_shared_from_this<Session> {
   void evict() { close(); }
 
  private:
+  // Takes `step` once the socket is ready for what the stream wants; `ok` only yields the thread.
+  void resume(client::IoStatus status, void (Session::*step)()) {
+    const auto go_on = [self = shared_from_this(), step](error_code error = {}) {
+      if (error || !self->is_open()) return self->close();
+      ((*self).*step)();
+    };
+    switch (status) {
+      case client::IoStatus::ok: asio::post(socket_.get_executor(), go_on); break;
+      case client::IoStatus::want_read: socket_.async_wait(tcp::socket::wait_read, go_on); break;
+      case client::IoStatus::want_write: socket_.async_wait(tcp::socket::wait_write, go_on); break;
+      default: close();
+    }
+  }
+
   void read() {
-    socket_.async_read_some(asio::buffer(buffer_.data() + filled_, buffer_.size() - filled_),
-                            [self = shared_from_this()](error_code error, std::size_t size) {
-                              if (error) return self->close();
-                              self->filled_ += size;
-                              self->parse();
-                            });
+    auto* const bytes = reinterpret_cast<std::uint8_t*>(buffer_.data());
+    const client::Io io = stream_.read(std::span(bytes, buffer_.size()).subspan(filled_));
+    filled_ += io.bytes;
+    if (io.status == client::IoStatus::error &&
+        stream_.failure().cause == client::Cause::protocol && !has_read_) {
+      return refuse_plaintext();
+    }
+    has_read_ = has_read_ || io.bytes != 0;
+    resume(io.status, io.status == client::IoStatus::ok ? &Session::parse : &Session::read);
+  }
+
+  // Someone who forgot the s of https:// can read this, and a TLS client has failed anyway.
+  void refuse_plaintext() {
+    stream_ = client::Stream(socket_.native_handle());
+    send({.status = http::status::bad_request, .body = "this port uses TLS; use https://\n"},
+         false);
   }
 
   void parse() {
@@ -182,7 +239,12 @@ class Session : public std::enable_shared_from_this<Session> {
     const std::string_view target(request.target().data(), request.target().size());
     Answer answer;
     try {
-      answer = route(request.method(), path_of(target), handlers_);
+      const bool reads =
+          request.method() == http::verb::get || request.method() == http::verb::head;
+      const auto field = request[http::field::authorization];
+      const std::string_view path = path_of(target);
+      auto refused = refusal(reads, path, {field.data(), field.size()}, handlers_);
+      answer = refused ? std::move(*refused) : route(reads, path, handlers_);
     } catch (const std::exception& error) {
       answer = {.status = http::status::internal_server_error,
                 .body = std::string(error.what()) + "\n"};
@@ -193,13 +255,21 @@ class Session : public std::enable_shared_from_this<Session> {
 
   void send(Answer answer, bool keep_alive) {
     out_ = serialize(std::move(answer), keep_alive, head_);
-    asio::async_write(socket_, asio::buffer(out_),
-                      [self = shared_from_this(), keep_alive](error_code error, std::size_t) {
-                        if (error) return self->close();
-                        if (keep_alive) return self->start();
-                        self->socket_.shutdown(tcp::socket::shutdown_send, error);
-                        self->discard_input();
-                      });
+    written_ = 0;
+    keep_alive_ = keep_alive;
+    write();
+  }
+
+  void write() {
+    const auto* const bytes = reinterpret_cast<const std::uint8_t*>(out_.data());
+    const client::Io io = stream_.write(std::span(bytes, out_.size()).subspan(written_));
+    written_ += io.bytes;
+    if (written_ < out_.size()) return resume(io.status, &Session::write);
+    if (keep_alive_) return resume(io.status, &Session::start);
+    stream_.shutdown();
+    error_code ignored;
+    socket_.shutdown(tcp::socket::shutdown_send, ignored);
+    discard_input();
   }
 
   // Closing with unread input resets the connection, and the client could lose the response.
@@ -219,6 +289,7 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
   tcp::socket socket_;
+  client::Stream stream_;
   asio::steady_timer timer_;
   const AdminHandlers& handlers_;
   std::optional<http::request_parser<http::empty_body>> parser_;
@@ -226,7 +297,10 @@ class Session : public std::enable_shared_from_this<Session> {
   std::size_t filled_ = 0;
   std::size_t header_bytes_ = 0;  // of the current request, consumed by the parser
   bool head_ = false;
+  bool has_read_ = false;
+  bool keep_alive_ = false;
   std::string out_;
+  std::size_t written_ = 0;
 };
 
 }  // namespace
@@ -251,7 +325,7 @@ struct AdminServer::Impl {
     }
     const auto session = std::make_shared<Session>(std::move(socket), handlers);
     sessions.push_back(session);
-    session->start();
+    session->open();
   }
 
   void accept() {

@@ -4,6 +4,8 @@
 // Threads: one of its own, small; the callbacks run on it. Answers one connection at a time.
 #pragma once
 
+#include <client/tls.hpp>
+
 #include <cstdint>
 #include <expected>
 #include <functional>
@@ -23,6 +25,10 @@ struct AdminHandlers {
   std::function<std::optional<std::string>(std::string_view id)> group_json;
   // Why /healthz fails; empty if the host is healthy.
   std::function<std::string()> unhealthy = [] { return std::string(); };
+  // The context for a new connection. Empty: the listener serves plain HTTP.
+  std::function<client::TlsContext()> tls = {};
+  // Whether a bearer token is the right one. Empty: none is configured.
+  std::function<bool(std::string_view token)> accepts_token = {};
 };
 
 class AdminServer {

@@ -5,7 +5,6 @@
 #include "dispatch/mirror_topics.hpp"
 #include "net/io_pool.hpp"
 #include "net/io_service.hpp"
-#include "observe/admin_server.hpp"
 #include "runtime/tracked_clock.hpp"
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
@@ -148,7 +147,8 @@ std::string Host::Impl::assemble() {
   const auto notify_shards = [this] {
     for (const auto& space : spaces) space->reconfigured({});
   };
-  reloader.emplace(Reloader::Parts{config, composition, *instances, log, metrics, notify_shards});
+  reloader.emplace(
+      Reloader::Parts{config, composition, *instances, listeners, log, metrics, notify_shards});
   dispatcher->on_reload(std::bind_front(&Reloader::serve, &*reloader));
   const std::pair<const ProtocolSet&, CoordinatorKind> kinds[] = {
       {instances->groups(), group_coordinator(config.shard_count)},
@@ -351,15 +351,7 @@ std::string Host::Impl::metrics_text() {
 }
 
 std::string Host::Impl::start_admin() {
-  if (!config.admin) return {};
-  if (rehearsal != nullptr) {
-    const auto bound = try_binding(*config.admin, rehearsal->warnings);
-    return bound ? "" : "the admin listener " + bound.error();
-  }
-  const auto ip = resolve_host(config.admin->host);
-  if (!ip) return "the admin listener " + ip.error();
-  auto started = AdminServer::start(
-      *ip, config.admin->port,
+  auto started = listeners.open_admin(
       {[this] { return not_ready(); }, [this] { return metrics_text(); },
        [this] { return reloader->registry()->statuses_json(); },
        [this](std::string_view id) { return groups ? groups->json_of(id) : std::nullopt; },

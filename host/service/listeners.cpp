@@ -10,14 +10,17 @@ namespace {
 
 constexpr std::int64_t node_port_retry_ms = 1000;
 
+std::string text_of_option(const Options& options, std::string_view name) {
+  const OptionInfo* const option = options.find(name);
+  return option == nullptr ? "" : options.text(*option).value_or("");
+}
+
 // The upstream's brokers on this machine's loopback interface. A listener in the place of one that
 // is down would relay to itself.
 std::vector<PortUse> local_upstream_ports(const Options& options) {
-  constexpr std::string_view name = "upstream.bootstrap.servers";
-  const OptionInfo* const option = options.find(name);
-  if (option == nullptr) return {};
   std::vector<PortUse> ports;
-  for (const std::string& item : split_list(options.text(*option).value_or(""))) {
+  for (const std::string& item :
+       split_list(text_of_option(options, "upstream.bootstrap.servers"))) {
     const auto endpoint = parse_endpoint(item);
     if (!endpoint || !is_loopback(endpoint->address.host)) continue;
     const Address& address = endpoint->address;
@@ -45,6 +48,8 @@ std::string Listeners::open(ServerParts server, const Broker& broker, const Opti
   parts_.metrics.gauge({"muster_connections_max", "Client connections that the host accepts"})
       .set(static_cast<double>(std::min(wanted, server.connection_capacity)));
 
+  auto credentials = read_credentials();
+  if (!credentials) return credentials.error();
   const std::lock_guard lock(mutex_);
   server_ = std::make_unique<Server>(server);
   ports_ = configured_ports(config);
@@ -65,7 +70,79 @@ std::string Listeners::open(ServerParts server, const Broker& broker, const Opti
     bound_.push_back({listener, *bound, advertised_address(listener, *bound)});
   }
   for (const std::string& warning : listener_warnings(bound_)) warn(warning);
+  use_credentials(std::move(*credentials));
+  warn_of_open_admin(options);
   return {};
+}
+
+std::expected<Credentials, std::string> Listeners::read_credentials() const {
+  return host::read_credentials(parts_.config, parts_.clock.wall_ms());
+}
+
+void Listeners::use_credentials(Credentials credentials) {
+  for (const std::string& warning : credentials.warnings) warn(warning);
+  const auto set_expiry = [&](const std::string& listener, const ServerCertificate& certificate) {
+    parts_.metrics
+        .gauge({"muster_tls_certificate_expiry_seconds",
+                "Unix time at which a listener's certificate expires",
+                metric_label("listener", listener)})
+        .set(static_cast<double>(certificate.expiry_s));
+  };
+  for (std::size_t i = 0; i < bound_.size(); ++i) {
+    const std::optional<ServerCertificate>& certificate = credentials.listeners[i];
+    if (!certificate) continue;
+    const BoundListener& listener = bound_[i];
+    set_expiry(listener.config.name, *certificate);
+    if (certificate->covers(listener.advertised.host)) continue;
+    warn("listener '" + listener.config.name + "' advertises the host " + listener.advertised.host +
+         ", which its certificate does not name, so clients that verify host names fail; set "
+         "listener.advertised to a name in the certificate");
+  }
+  if (credentials.admin) set_expiry("admin", *credentials.admin);
+  auto shared = std::make_shared<const Credentials>(std::move(credentials));
+  const std::lock_guard lock(credentials_mutex_);
+  credentials_.swap(shared);
+}
+
+std::shared_ptr<const Credentials> Listeners::credentials() const {
+  const std::lock_guard lock(credentials_mutex_);
+  return credentials_;
+}
+
+void Listeners::warn_of_open_admin(const Options& options) {
+  const HostConfig& config = parts_.config;
+  if (!config.admin) return;
+  if (!config.admin_token_file.empty()) {
+    if (!config.admin_tls.certificate.empty() || is_loopback(config.admin->host)) return;
+    return warn("the admin token crosses the network unencrypted; set admin.certificate");
+  }
+  const bool identifies = std::ranges::any_of(config.listeners, [](const ListenerConfig& listener) {
+    return listener.uses_sasl || listener.tls.client_auth != ClientAuth::none;
+  });
+  if (!identifies && text_of_option(options, "authorizer.class.name").empty()) return;
+  warn("the admin listener on " + host_and_port(*config.admin) +
+       " shows every group to anyone who can connect, regardless of logins and ACLs; set "
+       "admin.token_file");
+}
+
+std::expected<std::unique_ptr<AdminServer>, std::string> Listeners::open_admin(
+    AdminHandlers handlers) {
+  const std::optional<Address>& address = parts_.config.admin;
+  if (!address) return nullptr;
+  if (parts_.rehearsal_warnings != nullptr) {
+    const auto bound = try_binding(*address, *parts_.rehearsal_warnings);
+    if (!bound) return std::unexpected("the admin listener " + bound.error());
+    return nullptr;
+  }
+  const auto ip = resolve_host(address->host);
+  if (!ip) return std::unexpected("the admin listener " + ip.error());
+  if (credentials()->admin) handlers.tls = [this] { return credentials()->admin->context; };
+  if (credentials()->admin_token) {
+    handlers.accepts_token = [this](std::string_view token) {
+      return credentials()->admin_token->matches(token);
+    };
+  }
+  return AdminServer::start(*ip, address->port, std::move(handlers));
 }
 
 void Listeners::open_local_socket(DataFolder& data_folder) {
@@ -101,8 +178,13 @@ std::expected<Address, std::string> Listeners::bind(std::size_t listener, const 
                                                     std::int32_t node) {
   if (parts_.rehearsal_warnings != nullptr) return try_binding(address, *parts_.rehearsal_warnings);
   const ListenerConfig& config = parts_.config.listeners[listener];
-  return server_->bind(address,
-                       {.listener = config.name, .node = node, .uses_sasl = config.uses_sasl});
+  PortRole role{config.name, node, config.uses_sasl};
+  if (config.uses_tls) {
+    role.tls = [this, listener] { return credentials()->listeners[listener]->context; };
+    // An upstream never sees the certificate, so it would take the client for someone else.
+    role.certificate_names_client = !config.uses_sasl && !relays_;
+  }
+  return server_->bind(address, std::move(role));
 }
 
 std::optional<Address> Listeners::node_address(std::string_view listener, std::int32_t node) {

@@ -1,4 +1,5 @@
-// The host's Kafka listeners: their ports, the ports of upstream nodes and the local socket.
+// The host's listeners: their ports and credentials, the ports of upstream nodes, the local socket
+// and the admin listener.
 //
 // Threads: [control], except where a method says [any].
 #pragma once
@@ -6,7 +7,9 @@
 #include "config/options.hpp"
 #include "net/addresses.hpp"
 #include "net/connection_quota.hpp"
+#include "net/credentials.hpp"
 #include "net/server.hpp"
+#include "observe/admin_server.hpp"
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
 #include "service/data_folder.hpp"
@@ -33,6 +36,9 @@ class Listeners {
   [[nodiscard]] std::string open(ServerParts server, const Broker& broker, const Options& options);
   // Adds the local socket. A host also serves without it, so a failure is only logged.
   void open_local_socket(DataFolder& data_folder);
+  // Starts the admin listener if there is one; `handlers` needs no credentials. Null if none runs.
+  [[nodiscard]] std::expected<std::unique_ptr<AdminServer>, std::string> open_admin(
+      AdminHandlers handlers);
   void accept();
   // Destroys the server. The threads of the IoPool must have stopped.
   void close();
@@ -40,6 +46,11 @@ class Listeners {
   // These two are valid between open() and close().
   [[nodiscard]] Server& server() { return *server_; }
   [[nodiscard]] std::span<const BoundListener> bound() const { return bound_; }
+
+  // [any] Reads the files of the configuration with which the host started.
+  [[nodiscard]] std::expected<Credentials, std::string> read_credentials() const;
+  // [any] Presents them to new connections.
+  void use_credentials(Credentials credentials);
 
   // [any] The address that clients of `listener` are given for an upstream node. The first call
   // binds its port. An empty name means the first listener.
@@ -55,12 +66,16 @@ class Listeners {
   std::expected<Address, std::string> bind(std::size_t listener, const Address& address,
                                            std::int32_t node);
   std::expected<Address, std::string> bind_node(std::size_t listener, std::int32_t node);
+  void warn_of_open_admin(const Options& options);
+  std::shared_ptr<const Credentials> credentials() const;
   void warn(const std::string& message);
 
   Parts parts_;
   // Constructed before any plugin, because plugins size their file caches by the raised limit.
   const std::uint64_t open_files_ = raise_open_file_limit();
   bool relays_ = false;
+  mutable std::mutex credentials_mutex_;  // guards credentials_
+  std::shared_ptr<const Credentials> credentials_;
   std::mutex mutex_;  // guards the changes of server_ and bound_, and all of what follows them
   std::unique_ptr<Server> server_;
   std::vector<BoundListener> bound_;

@@ -1,5 +1,6 @@
 #include "service/node_description.hpp"
 
+#include "config/listener_settings.hpp"
 #include "runtime/call_reply.hpp"
 
 #include <muster/protocol/messages/describe_log_dirs_request.hpp>
@@ -30,7 +31,7 @@ void describe_node(NodeConfigs& configs, std::int32_t node_id,
     append_to_list(bound,
                    name + "://" + host_and_port({listener.config.bind.host, listener.bound.port}));
     append_to_list(advertised, name + "://" + host_and_port(listener.advertised));
-    append_to_list(protocols, name + ":PLAINTEXT");
+    append_to_list(protocols, name + ":" + listener_text(listener.config, "security"));
   }
   using Type = NodeConfig::Type;
   configs.set("broker.id", {std::to_string(node_id), Type::int32, "The same as node.id."});

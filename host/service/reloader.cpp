@@ -149,6 +149,13 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
   }
 }
 
+std::expected<void, std::string> reload_broker(const Broker& broker) {
+  if (!offers(broker.table, &muster_broker_v1::reload)) return {};
+  ErrorText error;
+  if (broker.table->reload(broker.self, error.sink()) == MUSTER_OK) return {};
+  return std::unexpected("plugin '" + broker.name + "': " + error.text());
+}
+
 }  // namespace
 
 Reloader::Reloader(Parts parts)
@@ -218,7 +225,12 @@ ReloadResult Reloader::attempt() {
   auto assignors = instances.prepare(**plugins, *options);
   if (!assignors) return std::unexpected(assignors.error());
   report_assignors(instances.in_force(), *assignors, report);
+  auto credentials = parts_.listeners.read_credentials();
+  if (!credentials) return std::unexpected(credentials.error());
+  if (auto good = reload_broker(parts_.instances.broker()); !good)
+    return std::unexpected(good.error());
 
+  parts_.listeners.use_credentials(std::move(*credentials));
   parts_.log.set_level(static_cast<Severity>(wanted->log_level));
   parts_.instances.assignors().set_reassignments_per_second(wanted->reassignments_per_second);
   parts_.instances.switch_to(std::move(*assignors), *options);

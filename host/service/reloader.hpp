@@ -1,8 +1,9 @@
 // Rereads the configuration of a running host (docs/operations.md, "Reloading").
 //
-// A reload first builds a new registry, options and list of assignors beside those in force. Any
-// error ends it there. It then publishes all three, which cannot fail, and notifies the shards.
-// Reloads run one at a time on a thread of their own. All methods are [any].
+// A reload first builds a new registry, options, list of assignors and credentials beside those in
+// force, and last has the broker reread its secrets. Any error ends it there. It then publishes
+// what it built, which cannot fail, and notifies the shards. Reloads run one at a time on a thread
+// of their own. All methods are [any].
 #pragma once
 
 #include "observe/log.hpp"
@@ -10,6 +11,7 @@
 #include "runtime/answer.hpp"
 #include "service/control_threads.hpp"
 #include "service/instances.hpp"
+#include "service/listeners.hpp"
 
 #include <atomic>
 #include <expected>
@@ -33,6 +35,7 @@ class Reloader {
     const HostConfig& config;  // these two as of the start
     Composition& composition;
     Instances& instances;
+    Listeners& listeners;
     Log& log;
     Metrics& metrics;
     std::function<void()> notify_shards;

@@ -40,4 +40,23 @@ TEST(Addresses, MisleadingSettingsGetAWarning) {
   EXPECT_THAT(listener_warnings(std::vector{listener({}), listener({})}), one_with("and so does"));
 }
 
+TEST(Addresses, ANodeGetsThePortOfItsRangeOrOneAboveTheListeners) {
+  ListenerConfig config;
+  config.node_ports = {{1001, 1010, 9101}};
+  EXPECT_EQ(node_port(config, 0), 9093);
+  EXPECT_EQ(node_port(config, 1001), 9101);
+  EXPECT_EQ(node_port(config, 1010), 9110);
+  EXPECT_EQ(node_port(config, 1011), 10104);
+  EXPECT_THAT(node_port(config, 8).error(), ::testing::HasSubstr("gives to another node"));
+  EXPECT_THAT(node_port(config, INT32_MAX).error(), ::testing::HasSubstr("not a valid port"));
+  config.bind.port = 0;
+  EXPECT_EQ(node_port(config, 8), 0);
+}
+
+TEST(Addresses, AnAdvertisedNodePortMustBeAPort) {
+  const BoundListener bootstrap = listener({"A", {"::1", 9092}, {"h", 65534}});
+  EXPECT_EQ(advertised_node_address(bootstrap, 9093), (Address{"h", 65535}));
+  EXPECT_FALSE(advertised_node_address(bootstrap, 9094));
+}
+
 }  // namespace muster::host::addresses_test

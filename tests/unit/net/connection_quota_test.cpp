@@ -27,6 +27,7 @@ TEST(ConnectionQuota, CapacityLeavesDescriptorsForStorage) {
   EXPECT_EQ(connection_capacity(64, config), 8U);
   EXPECT_EQ(connection_capacity(1024, config), 443U);
   EXPECT_EQ(connection_capacity(65536, config), 60347U);
+  EXPECT_EQ(connection_capacity(65536, config, true), 30157U);
 }
 
 }  // namespace
