@@ -40,6 +40,12 @@ static muster_code watch(void* self, const muster_metadata_events* events) {
   return MUSTER_OK;
 }
 
+static muster_code cluster_id(void* self, const muster_bytes_sink* out) {
+  (void)self;
+  out->bytes(out->self, (muster_bytes){(const uint8_t*)"scripted", 8});
+  return MUSTER_OK;
+}
+
 static void authenticate(const char* command, const muster_answer* answer) {
   uint8_t response[] = {0, 0, 0xff, 0xff, 0, 0, 0, 0};
   if (strncmp(command, "grant ", 6) == 0) {
@@ -133,7 +139,7 @@ static const muster_api_claim apis[] = {{metadata, 0, 0, 32767, MUSTER_SCOPE_BRO
   &(const muster_broker_v1) {                                                                      \
     .struct_size = sizeof(muster_broker_v1), .apis = apis, .api_count = (count), .create = create, \
     .destroy = destroy, .handle = handle, .watch = watch, .flags = (its_flags), .reload = reload,  \
-    .check = check                                                                                 \
+    .check = check, .cluster_id = cluster_id                                                       \
   }
 
 static const muster_export exports[] = {
