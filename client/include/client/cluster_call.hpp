@@ -17,8 +17,9 @@ namespace muster::client {
 // In place of a node id: whichever broker can be reached.
 inline constexpr std::int32_t any_node = -1;
 
-// A broker serves one connection serially, so calls that it holds back get pools of their own.
-enum class Pool : std::uint8_t { quick, joins, polls };
+// A broker serves one connection serially, so each call in flight takes a connection. Each pool
+// limits its calls to one broker, and slow calls therefore cannot hold up quick ones.
+enum class Pool : std::uint8_t { quick, records, joins, polls };
 
 struct ClusterCall {
   std::int16_t api_key = 0;
@@ -32,6 +33,8 @@ struct ClusterCall {
   std::chrono::milliseconds timeout{10'000};
   // False for a Produce with acks=0, which ends with an empty response once it is written.
   bool has_response = true;
+  // Optional. If it returns false when the call's turn comes, the call fails without being sent.
+  std::function<bool()> still_wanted{};
 };
 
 // A call that sends `request`, whose strings and bytes must stay valid until the call has ended.

@@ -1,0 +1,240 @@
+#include <client/cluster.hpp>
+
+#include <algorithm>
+#include <future>
+#include <set>
+#include <thread>
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
+
+#include "cluster/broker_pools.hpp"
+
+namespace muster::client {
+
+struct Cluster::Impl {
+  using Work = boost::asio::executor_work_guard<boost::asio::io_context::executor_type>;
+
+  // A call for any_node on its way through the candidates.
+  struct Search {
+    ClusterCall call;
+    CallDone done;
+    SteadyTime deadline;
+    std::vector<BrokerPools*> candidates;
+    std::size_t tried = 0;
+    std::optional<CallFailure> failure{};
+  };
+
+  explicit Impl(ClusterConfig its_config) : config(std::move(its_config)) {}
+
+  void run(boost::asio::io_context& context) const;
+  void learn(std::int32_t node, const Address& address);
+  BrokerPools* find(std::int32_t node);
+  std::vector<BrokerPools*> candidates();
+  std::vector<BrokerPools*> all();
+  void try_next(std::unique_ptr<Search> search);
+
+  ClusterConfig config;
+  boost::asio::io_context io{1};
+  boost::asio::io_context resolver;
+  Work io_work{io.get_executor()};
+  Work resolver_work{resolver.get_executor()};
+  std::vector<std::unique_ptr<BrokerPools>> bootstrap;
+  std::mutex mutex;                                              // guards the next three
+  std::map<std::int32_t, std::unique_ptr<BrokerPools>> brokers;  // never erased
+  std::set<std::int32_t> live;
+  std::size_t turn = 0;
+  std::atomic<bool> stopped{false};
+  std::vector<std::thread> threads;
+};
+
+void Cluster::Impl::run(boost::asio::io_context& context) const {
+  while (!context.stopped()) {
+    try {
+      context.run();
+    } catch (const std::exception& fault) {
+      if (config.on_exception) config.on_exception(fault.what());
+    }
+  }
+}
+
+BrokerPools* Cluster::Impl::find(std::int32_t node) {
+  const std::lock_guard lock(mutex);
+  const auto found = brokers.find(node);
+  return found == brokers.end() ? nullptr : found->second.get();
+}
+
+void Cluster::Impl::learn(std::int32_t node, const Address& address) {
+  if (BrokerPools* const known = find(node)) return known->move_to(address);
+  auto added =
+      std::make_unique<BrokerPools>(BrokerPools::Shared{io, resolver, config}, node, address);
+  added->resolve();
+  const std::lock_guard lock(mutex);
+  brokers.emplace(node, std::move(added));
+}
+
+// The live brokers and then the bootstrap servers, each in rotation. Those that failed go last.
+std::vector<BrokerPools*> Cluster::Impl::candidates() {
+  std::vector<BrokerPools*> order;
+  const std::lock_guard lock(mutex);
+  ++turn;
+  const auto rotate_from = [&](std::size_t first) {
+    if (order.size() == first) return;
+    const auto part = std::span(order).subspan(first);
+    std::ranges::rotate(part, part.begin() + static_cast<std::ptrdiff_t>(turn % part.size()));
+  };
+  order.reserve(live.size() + bootstrap.size());
+  for (const std::int32_t node : live) order.push_back(brokers.at(node).get());
+  rotate_from(0);
+  for (const auto& server : bootstrap) order.push_back(server.get());
+  rotate_from(live.size());
+  std::ranges::stable_partition(order, [](const BrokerPools* each) { return !each->avoided(); });
+  return order;
+}
+
+std::vector<BrokerPools*> Cluster::Impl::all() {
+  std::vector<BrokerPools*> every;
+  const std::lock_guard lock(mutex);
+  every.reserve(bootstrap.size() + brokers.size());
+  for (const auto& server : bootstrap) every.push_back(server.get());
+  for (const auto& [node, broker] : brokers) every.push_back(broker.get());
+  return every;
+}
+
+void Cluster::Impl::try_next(std::unique_ptr<Search> search) {
+  const bool late = search->failure && steady_now() >= search->deadline;
+  if (late || search->tried == search->candidates.size()) {
+    return search->done(std::unexpected(
+        search->failure.value_or(CallFailure{{Cause::settings, "there is no bootstrap server"}})));
+  }
+  Search& current = *search;
+  current.candidates[current.tried++]->call(
+      current.call, current.deadline,
+      [this, search = std::move(search)](CallResult&& result) mutable {
+        if (result || result.error().sent) return search->done(std::move(result));
+        // A refused login or certificate says more than a broker that is down.
+        const bool says_more = search->failure && search->failure->cause == Cause::unreachable &&
+                               result.error().cause != Cause::unreachable;
+        if (!search->failure || says_more) search->failure = std::move(result.error());
+        boost::asio::post(
+            io, [this, search = std::move(search)]() mutable { try_next(std::move(search)); });
+      });
+}
+
+Cluster::Cluster(ClusterConfig config) : impl_(std::make_unique<Impl>(std::move(config))) {
+  Impl& self = *impl_;
+  const BrokerPools::Shared shared{self.io, self.resolver, self.config};
+  for (const Address& server : self.config.bootstrap) {
+    self.bootstrap.push_back(std::make_unique<BrokerPools>(shared, any_node, server));
+    self.bootstrap.back()->resolve();
+  }
+  every(std::chrono::seconds(5), [&self] {
+    for (BrokerPools* const broker : self.all()) broker->sweep();
+  });
+  try {
+    // With two resolver threads, one name that does not resolve leaves the others a turn.
+    for (auto* const context : {&self.io, &self.resolver, &self.resolver}) {
+      self.threads.emplace_back([&self, context] { self.run(*context); });
+    }
+  } catch (...) {
+    stop();
+    throw;
+  }
+}
+
+Cluster::~Cluster() { stop(); }
+
+void Cluster::stop() {
+  impl_->stopped = true;
+  impl_->io.stop();
+  impl_->resolver.stop();
+  for (std::thread& thread : std::exchange(impl_->threads, {})) thread.join();
+}
+
+void Cluster::call(std::int32_t node, ClusterCall call, CallDone done) {
+  const SteadyTime deadline = steady_now() + call.timeout;
+  post([&self = *impl_, node, deadline, call = std::move(call), done = std::move(done)]() mutable {
+    if (node == any_node) {
+      return self.try_next(std::make_unique<Impl::Search>(
+          Impl::Search{std::move(call), std::move(done), deadline, self.candidates()}));
+    }
+    if (BrokerPools* const broker = self.find(node)) {
+      return broker->call(std::move(call), deadline, std::move(done));
+    }
+    done(unsent({Cause::unreachable, "the cluster has no broker " + std::to_string(node)}));
+  });
+}
+
+CallResult Cluster::call_and_wait(std::int32_t node, ClusterCall request) {
+  const auto promise = std::make_shared<std::promise<CallResult>>();
+  auto future = promise->get_future();
+  call(node, std::move(request),
+       [promise](CallResult&& result) { promise->set_value(std::move(result)); });
+  while (future.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) {
+    if (impl_->stopped) {
+      return std::unexpected(CallFailure{{Cause::unreachable, "the client was stopped"}, true});
+    }
+  }
+  return future.get();
+}
+
+void Cluster::post(Task task) { boost::asio::post(impl_->io, std::move(task)); }
+
+void Cluster::after(std::chrono::milliseconds delay, Task task) {
+  auto timer = std::make_unique<boost::asio::steady_timer>(impl_->io, delay);
+  boost::asio::steady_timer& waiting = *timer;
+  // Posted, so that the handler cannot destroy the timer while another thread is still inside it.
+  post([&waiting, timer = std::move(timer), task = std::move(task)]() mutable {
+    waiting.async_wait([timer = std::move(timer), task = std::move(task)](auto cancelled) mutable {
+      if (!cancelled) task();
+    });
+  });
+}
+
+void Cluster::every(std::chrono::milliseconds period, std::function<void()> task) {
+  after(period, [this, period, task = std::move(task)] {
+    every(period, task);
+    task();
+  });
+}
+
+void Cluster::set_brokers(std::map<std::int32_t, Address> live) {
+  post([&self = *impl_, live = std::move(live)] {
+    for (const auto& [node, address] : live) self.learn(node, address);
+    const std::lock_guard lock(self.mutex);
+    self.live.clear();
+    for (const auto& [node, address] : live) self.live.insert(node);
+  });
+}
+
+void Cluster::learn_broker(std::int32_t node, const Address& address) {
+  const BrokerPools* const known = impl_->find(node);
+  if (node < 0 || (known != nullptr && known->address()->address == address)) return;
+  post([&self = *impl_, node, address] { self.learn(node, address); });
+}
+
+void Cluster::set_credentials(Credentials credentials) {
+  post([&self = *impl_, credentials = std::move(credentials)]() mutable {
+    self.config.credentials = std::move(credentials);
+    for (BrokerPools* const broker : self.all()) broker->start_afresh();
+  });
+}
+
+std::shared_ptr<const BrokerAddress> Cluster::address_of(std::int32_t node) {
+  for (const BrokerPools* const broker :
+       node == any_node ? impl_->candidates() : std::vector{impl_->find(node)}) {
+    if (broker == nullptr) break;
+    if (auto address = broker->address(); !address->resolved.empty()) return address;
+  }
+  return nullptr;
+}
+
+void Cluster::avoid(const BrokerAddress& address) {
+  post([&self = *impl_, name = address.address] {
+    for (BrokerPools* const broker : self.all()) {
+      if (broker->address()->address == name) broker->avoid();
+    }
+  });
+}
+
+}  // namespace muster::client
