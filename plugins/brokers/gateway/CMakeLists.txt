@@ -1,0 +1,9 @@
+find_package(Threads REQUIRED)
+
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
+muster_add_plugin(gateway
+  ID org.muster.broker.gateway
+  VERSION 0.1.0
+  LICENSE Apache-2.0
+  SOURCES ${sources}
+  LIBRARIES muster_client muster_acls muster::protocol Threads::Threads)

@@ -1,0 +1,231 @@
+#include "gateway.hpp"
+
+#include <fstream>
+
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/find_coordinator_request.hpp>
+
+#include "service/host_calls.hpp"
+#include "service/setup_check.hpp"
+
+namespace muster::gateway {
+namespace {
+
+constexpr std::chrono::milliseconds outage_retry{500};
+constexpr std::int64_t trouble_log_pause_us = 30'000'000;
+
+std::filesystem::path cluster_id_path(const sdk::Host& host) {
+  return std::filesystem::path(host.data_folder()) / "cluster.id";
+}
+
+// Returns an empty string if no cluster has been served yet.
+std::string stored_cluster_id(const std::filesystem::path& file) {
+  if (!std::filesystem::exists(file)) return {};
+  const auto text = client::read_small_file(file.string(), "cluster id file");
+  if (!text) throw sdk::Failure(MUSTER_UNAVAILABLE, text.error().what);
+  return text->substr(0, text->find('\n'));
+}
+
+bool store_cluster_id(const std::filesystem::path& file, std::string_view id) {
+  const std::filesystem::path draft = file.string() + ".new";
+  std::ofstream out(draft);
+  out << id << '\n';
+  out.close();
+  std::error_code error;
+  if (out) std::filesystem::rename(draft, file, error);
+  return out && !error;
+}
+
+Settings checked_settings(const sdk::Host& host, const sdk::Options& values) {
+  Settings settings = Settings::read(values);
+  settings.check_listeners(host.listeners());
+  return settings;
+}
+
+}  // namespace
+
+Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
+    : host_(host),
+      settings_(checked_settings(host, values)),
+      listeners_(host.listeners()),
+      cluster_id_file_(cluster_id_path(host)),
+      up_(host.gauge("muster_gateway_upstream_up",
+                     "1 if the upstream responded to the latest request for metadata")),
+      brokers_(host.gauge("muster_gateway_upstream_brokers",
+                          "Brokers that the upstream lists as up, or 0 while it is down")),
+      cluster_id_(stored_cluster_id(cluster_id_file_)),
+      upstream_(host, settings_,
+                {[this](const client::Topology& topology) { return vet_cluster(topology); },
+                 [this](const client::Routes::Refresh& result) { refreshed(result); }}),
+      acls_(host, AclSettings::read(values), upstream_),
+      relay_(host, upstream_, [this] { acls_.changed(); }) {
+  try {
+    try_upstream();
+  } catch (...) {
+    upstream_.stop();
+    throw;
+  }
+}
+
+void Gateway::try_upstream() {
+  const auto topology = first_contact(upstream_, settings_);
+  if (!topology && topology.error().cause == client::Cause::unreachable) return;
+  const std::vector<std::string> problems =
+      topology ? acls_.check() : std::vector{topology.error().what};
+  if (problems.empty()) return;
+  std::string all;
+  for (const std::string& problem : problems) all.append(all.empty() ? "" : "; ").append(problem);
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "cannot use the upstream: " + all);
+}
+
+void Gateway::watch(const sdk::MetadataEvents& events) {
+  if (!serving_) {
+    if (auto loop = own_address(host_, settings_))
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, *loop);
+  }
+  upstream_.start_logging();
+  upstream_.after({}, [this, events] {
+    topics_.emplace(host_, settings_, upstream_, events);
+    const auto topology = upstream_.routes().topology();
+    if (!topology) return upstream_.routes().refresh();
+    host_.info("coordinating for upstream cluster id=", topology->cluster_id,
+               " brokers=", topology->brokers.size());
+    announce(*topology);
+  });
+  upstream_.every(settings_.metadata_interval, [this] { upstream_.routes().refresh(); });
+  acls_.start();
+}
+
+client::Result<void> Gateway::vet_cluster(const client::Topology& topology) {
+  const std::lock_guard lock(mutex_);
+  if (cluster_id_.empty()) {
+    if (!store_cluster_id(cluster_id_file_, topology.cluster_id)) {
+      return client::fail(client::Cause::settings, "cannot write " + cluster_id_file_.string());
+    }
+    cluster_id_ = topology.cluster_id;
+  }
+  if (topology.cluster_id == cluster_id_) return {};
+  serving_ = false;
+  return client::fail(
+      client::Cause::settings,
+      sdk::text("the upstream is cluster ", topology.cluster_id,
+                ", but the groups in this data directory belong to cluster ", cluster_id_, " (",
+                cluster_id_file_.string(),
+                "); set upstream.bootstrap.servers to that cluster, or use a new data directory"));
+}
+
+void Gateway::refreshed(const client::Routes::Refresh& result) {
+  const std::size_t brokers = result ? (*result)->brokers.size() : 0;
+  up_.add((brokers != 0 ? 1 : 0) - (brokers_shown_ != 0 ? 1 : 0));
+  brokers_.add(static_cast<double>(brokers) - static_cast<double>(brokers_shown_));
+  brokers_shown_ = brokers;
+  if (result) serving_ = true;
+  report(result ? "" : result.error().what);
+  if (!topics_) return;
+  if (result) return announce(**result);
+  topics_->interrupt();
+  // A refused login is not repeated at this pace, since the brokers log each one.
+  if (result.error().cause != client::Cause::unreachable || std::exchange(retry_due_, true)) return;
+  upstream_.after(outage_retry, [this] {
+    retry_due_ = false;
+    upstream_.routes().refresh();
+  });
+}
+
+void Gateway::announce(const client::Topology& topology) {
+  // This binds the nodes' ports. Clients return to them without asking for metadata first.
+  for (const sdk::Listener& listener : listeners_) {
+    for (const auto& [node, broker] : topology.brokers)
+      (void)host_.node_address(listener.name, node);
+  }
+  topics_->update(topology);
+}
+
+void Gateway::report(const std::string& trouble) {
+  {
+    const std::lock_guard lock(mutex_);
+    trouble_ = trouble;
+  }
+  if (!topics_) return;
+  if (trouble.empty()) {
+    if (std::exchange(recovery_due_, false)) host_.info("the upstream is available");
+    return;
+  }
+  const std::int64_t now_us = host_.monotonic_us();
+  if (trouble_logged_us_ && now_us - *trouble_logged_us_ < trouble_log_pause_us) return;
+  trouble_logged_us_ = now_us;
+  recovery_due_ = true;
+  host_.error("the upstream is not available, and Muster keeps trying: ", trouble);
+}
+
+void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
+  const std::int16_t api_key = request.api_key();
+  const bool asks_versions = api_key == protocol::api::api_versions;
+  const bool from_gateway = request.client_id() == service_client_id;
+  if (asks_versions && (from_gateway || (request.from_host() && !serving_))) {
+    return answer.body(own_api_versions(request.version(), from_gateway));
+  }
+  if (!serving_) return answer.close();
+  if (request.from_host() || (request.connection() == 0 && may_call_for_client(request))) {
+    return serve_host(upstream_, relay_, request, std::move(answer));
+  }
+  const bool logs_in = asks_versions || api_key == protocol::api::sasl_handshake ||
+                       api_key == protocol::api::sasl_authenticate;
+  if (request.connection() == 0 || !(logs_in || acls_.admits(request.principal()))) {
+    return answer.close();
+  }
+  relay_.handle(request, std::move(answer));
+}
+
+// A plugin's call in a client's name would get the service principal's rights. Only the search for
+// a group's coordinator is served, with the check that the upstream would make.
+bool Gateway::may_call_for_client(const sdk::Request& request) const {
+  if (request.api_key() != protocol::api::find_coordinator || !acls_.ready()) return false;
+  auto find = protocol::decode<protocol::FindCoordinatorRequest>(request.body(), request.version());
+  if (!find || find->key_type != 0) return false;
+  constexpr std::int16_t first_batched = 4;
+  if (request.version() < first_batched) find->coordinator_keys = {find->key};
+  return std::ranges::all_of(find->coordinator_keys, [&](std::string_view group) {
+    return acls_.allows({request.principal(), request.client_host()}, sdk::Operation::describe,
+                        sdk::Resource::group, group);
+  });
+}
+
+void Gateway::cluster_id(sdk::BytesSink& out) const {
+  const std::lock_guard lock(mutex_);
+  out.write(std::string_view(cluster_id_));
+}
+
+std::int32_t Gateway::upstream_coordinator(std::string_view group) const {
+  const auto topology = upstream_.routes().topology();
+  return topology ? topology->coordinator_of(group) : MUSTER_NO_NODE;
+}
+
+void Gateway::reload_secrets() {
+  upstream_.replace(settings_.read_secrets());
+  upstream_.routes().refresh();
+}
+
+std::string Gateway::not_ready() const {
+  const std::lock_guard lock(mutex_);
+  if (!trouble_.empty()) return "the upstream is not available: " + trouble_;
+  return acls_.ready() ? "" : "there is no usable copy of the upstream's ACLs; see the log";
+}
+
+void Gateway::check_setup(const sdk::Host& host, const sdk::Options& values,
+                          const sdk::Findings& findings) {
+  try {
+    check_upstream(host, checked_settings(host, values), AclSettings::read(values), findings);
+  } catch (const sdk::Failure& failure) {
+    findings.damage(failure.what());
+  }
+}
+
+void Gateway::verify(const sdk::Host& host, const sdk::Options& /*values*/,
+                     const sdk::Findings& findings) {
+  const std::filesystem::path file = cluster_id_path(host);
+  const std::string id = stored_cluster_id(file);
+  if (!id.empty()) findings.note(sdk::text(file.string(), " names the upstream cluster ", id));
+}
+
+}  // namespace muster::gateway

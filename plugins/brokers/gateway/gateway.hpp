@@ -1,0 +1,91 @@
+// The broker that stands in front of a Kafka cluster, the upstream.
+//
+// Creating it tries the upstream once. A fault that waiting does not cure, such as a wrong login,
+// refuses the start. If the upstream is merely down, the gateway starts, is not ready and closes
+// its clients' connections until the upstream appears and passes the same checks. From then on it
+// relays clients' requests on their own connections (relay/), makes the host's calls as the service
+// principal (service/), and authorizes with a copy of the upstream's ACLs (acls/).
+#pragma once
+
+#include <atomic>
+#include <filesystem>
+#include <mutex>
+#include <optional>
+
+#include <muster/sdk/broker.hpp>
+
+#include "acls/upstream_acls.hpp"
+#include "relay/relay.hpp"
+#include "service/service_client.hpp"
+#include "service/topic_watch.hpp"
+#include "settings.hpp"
+
+namespace muster::gateway {
+
+class Gateway {
+ public:
+  static constexpr const auto& apis = relayed_apis;
+  static constexpr const auto& options = gateway_options;
+  static constexpr std::uint64_t broker_flags = MUSTER_BROKER_RELAYS;
+
+  Gateway(const sdk::Host& host, const sdk::Options& values);
+  ~Gateway() { upstream_.stop(); }
+
+  void handle(const sdk::Request& request, sdk::Answer answer);
+  void gone(std::uint64_t connection) { relay_.gone(connection); }
+  void watch(const sdk::MetadataEvents& events);
+  void cluster_id(sdk::BytesSink& out) const;
+  [[nodiscard]] std::int32_t upstream_coordinator(std::string_view group) const;
+  [[nodiscard]] bool acls_allow(const sdk::Principal& who, sdk::Operation operation,
+                                sdk::Resource type, std::string_view name) const {
+    return acls_.allows(who, operation, type, name);
+  }
+  [[nodiscard]] bool acls_ready() const { return serving_ && acls_.ready(); }
+  void reload_secrets();
+  static void check_setup(const sdk::Host& host, const sdk::Options& values,
+                          const sdk::Findings& findings);
+
+  [[nodiscard]] std::string not_ready() const;
+  // The gateway keeps only the upstream's cluster id, which these two report.
+  static void verify(const sdk::Host& host, const sdk::Options& values,
+                     const sdk::Findings& findings);
+  static void repair(const sdk::Host& host, const sdk::Options& values,
+                     const sdk::Findings& findings) {
+    verify(host, values, findings);
+  }
+
+ private:
+  void try_upstream();
+  [[nodiscard]] bool may_call_for_client(const sdk::Request& request) const;
+
+  // These run on the service thread.
+  client::Result<void> vet_cluster(const client::Topology& topology);
+  void refreshed(const client::Routes::Refresh& result);
+  void announce(const client::Topology& topology);
+  void report(const std::string& trouble);
+
+  const sdk::Host host_;
+  const Settings settings_;
+  const std::vector<sdk::Listener> listeners_;
+  const std::filesystem::path cluster_id_file_;
+  const sdk::Metric up_, brokers_;
+
+  // Whether the upstream has been reached, and is the cluster that the data directory belongs to.
+  std::atomic<bool> serving_{false};
+  mutable std::mutex mutex_;  // guards the next two
+  std::string cluster_id_;
+  std::string trouble_;  // why the latest request for metadata failed
+
+  // Only the service thread uses the next five.
+  std::optional<TopicWatch> topics_;  // set by `watch`
+  std::size_t brokers_shown_ = 0;
+  bool retry_due_ = false;
+  std::optional<std::int64_t> trouble_logged_us_;
+  bool recovery_due_ = false;
+
+  mutable ServiceClient upstream_;
+  UpstreamAcls acls_;
+  Relay relay_;
+};
+
+}  // namespace muster::gateway

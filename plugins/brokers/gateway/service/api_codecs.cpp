@@ -1,0 +1,126 @@
+#include "service/api_codecs.hpp"
+
+#include <algorithm>
+
+#include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/api_versions_request.hpp>
+#include <muster/protocol/messages/api_versions_response.hpp>
+#include <muster/protocol/messages/delete_groups_request.hpp>
+#include <muster/protocol/messages/delete_groups_response.hpp>
+#include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/find_coordinator_request.hpp>
+#include <muster/protocol/messages/find_coordinator_response.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/heartbeat_response.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/join_group_response.hpp>
+#include <muster/protocol/messages/leave_group_request.hpp>
+#include <muster/protocol/messages/leave_group_response.hpp>
+#include <muster/protocol/messages/list_groups_request.hpp>
+#include <muster/protocol/messages/list_groups_response.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/offset_commit_request.hpp>
+#include <muster/protocol/messages/offset_commit_response.hpp>
+#include <muster/protocol/messages/offset_delete_request.hpp>
+#include <muster/protocol/messages/offset_delete_response.hpp>
+#include <muster/protocol/messages/offset_fetch_request.hpp>
+#include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/sync_group_request.hpp>
+#include <muster/protocol/messages/sync_group_response.hpp>
+#include <muster/protocol/messages/txn_offset_commit_request.hpp>
+#include <muster/protocol/messages/txn_offset_commit_response.hpp>
+
+namespace muster::gateway {
+namespace {
+
+template <class Message>
+bool recode_message(protocol::Bytes body, std::int16_t from, std::int16_t to,
+                    protocol::Buffer& out) {
+  const auto message = protocol::decode<Message>(body, from);
+  if (message) protocol::encode(*message, to, out);
+  return message.has_value();
+}
+
+template <class Request>
+std::optional<std::string> only_group(protocol::Bytes body, std::int16_t version) {
+  const auto request = protocol::decode<Request>(body, version);
+  if (!request) return std::nullopt;
+  std::vector<std::string_view> groups;
+  if constexpr (std::same_as<Request, protocol::DeleteGroupsRequest>) {
+    groups = request->groups_names;
+  } else if constexpr (std::same_as<Request, protocol::DescribeGroupsRequest>) {
+    groups = request->groups;
+  } else if constexpr (std::same_as<Request, protocol::OffsetFetchRequest>) {
+    constexpr std::int16_t first_batched = 8;
+    if (version < first_batched) groups.push_back(request->group_id);
+    for (const auto& group : request->groups) groups.push_back(group.group_id);
+  } else {
+    groups.push_back(request->group_id);
+  }
+  return groups.size() == 1 ? std::optional<std::string>(groups.front()) : std::nullopt;
+}
+
+// Looks at every level of a response at which the group APIs report errors.
+template <class Part>
+bool has_coordinator_error(const Part& part) {
+  const auto in_any = [](const auto& list) {
+    return std::ranges::any_of(list, [](const auto& each) { return has_coordinator_error(each); });
+  };
+  bool found = false;
+  if constexpr (requires { part.error_code; }) {
+    found = part.error_code == protocol::code(protocol::Error::not_coordinator) ||
+            part.error_code == protocol::code(protocol::Error::coordinator_not_available);
+  }
+  if constexpr (requires { part.groups; }) found = found || in_any(part.groups);
+  if constexpr (requires { part.results; }) found = found || in_any(part.results);
+  if constexpr (requires { part.topics; }) found = found || in_any(part.topics);
+  if constexpr (requires { part.partitions; }) found = found || in_any(part.partitions);
+  return found;
+}
+
+template <class Request, class Response>
+constexpr ApiCodec broker_codec(std::int16_t oldest, std::int16_t newest) {
+  return {Request::api_key, oldest, newest, recode_message<Request>, recode_message<Response>};
+}
+
+template <class Request, class Response>
+constexpr ApiCodec group_codec(std::int16_t oldest, std::int16_t newest) {
+  ApiCodec codec = broker_codec<Request, Response>(oldest, newest);
+  codec.group = only_group<Request>;
+  codec.coordinator_moved = [](protocol::Bytes body, std::int16_t version) {
+    const auto response = protocol::decode<Response>(body, version);
+    return response && has_coordinator_error(*response);
+  };
+  return codec;
+}
+
+// Each range starts at a version that Kafka 3.1 has. OffsetCommit and OffsetFetch 10 name topics by
+// id, and the version of TxnOffsetCommit selects the transaction protocol, so those stay as they
+// are.
+constexpr ApiCodec api_codecs[] = {
+    broker_codec<protocol::ApiVersionsRequest, protocol::ApiVersionsResponse>(3, 5),
+    broker_codec<protocol::FindCoordinatorRequest, protocol::FindCoordinatorResponse>(4, 6),
+    broker_codec<protocol::ListGroupsRequest, protocol::ListGroupsResponse>(4, 5),
+    broker_codec<protocol::MetadataRequest, protocol::MetadataResponse>(12, 13),
+    group_codec<protocol::DeleteGroupsRequest, protocol::DeleteGroupsResponse>(2, 3),
+    group_codec<protocol::DescribeGroupsRequest, protocol::DescribeGroupsResponse>(5, 6),
+    group_codec<protocol::HeartbeatRequest, protocol::HeartbeatResponse>(4, 4),
+    group_codec<protocol::JoinGroupRequest, protocol::JoinGroupResponse>(7, 9),
+    group_codec<protocol::LeaveGroupRequest, protocol::LeaveGroupResponse>(4, 5),
+    group_codec<protocol::OffsetCommitRequest, protocol::OffsetCommitResponse>(8, 9),
+    group_codec<protocol::OffsetDeleteRequest, protocol::OffsetDeleteResponse>(0, 0),
+    group_codec<protocol::OffsetFetchRequest, protocol::OffsetFetchResponse>(8, 9),
+    group_codec<protocol::SyncGroupRequest, protocol::SyncGroupResponse>(5, 5),
+    group_codec<protocol::TxnOffsetCommitRequest, protocol::TxnOffsetCommitResponse>(3, 3),
+};
+
+}  // namespace
+
+const ApiCodec* find_codec(std::int16_t api_key) {
+  const auto* const found = std::ranges::find(api_codecs, api_key, &ApiCodec::api_key);
+  return found == std::end(api_codecs) ? nullptr : found;
+}
+
+}  // namespace muster::gateway

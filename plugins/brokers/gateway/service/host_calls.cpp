@@ -1,0 +1,179 @@
+#include "service/host_calls.hpp"
+
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/list_groups_response.hpp>
+
+#include "service/api_codecs.hpp"
+#include "service/leader_calls.hpp"
+
+namespace muster::gateway {
+namespace {
+
+// Below the 30 s that the host waits for a call, so that no request is sent after it has given up.
+constexpr std::chrono::milliseconds host_call_timeout{15'000};
+constexpr std::chrono::milliseconds host_join_timeout{28'000};
+// The command line starts with ApiVersions, and many of its commands need no upstream.
+constexpr std::chrono::milliseconds host_versions_timeout{1'000};
+
+bool changes_topics(std::int16_t api_key) {
+  return api_key == protocol::api::create_topics || api_key == protocol::api::delete_topics ||
+         api_key == protocol::api::create_partitions;
+}
+
+// One request on its way to the upstream and back.
+class HostCall : public std::enable_shared_from_this<HostCall> {
+ public:
+  HostCall(ServiceClient& upstream, Relay& relay, const sdk::Request& request, sdk::Answer answer)
+      : upstream_(upstream),
+        relay_(relay),
+        api_key_(request.api_key()),
+        version_(request.version()),
+        codec_(find_codec(api_key_)),
+        body_(request.body().begin(), request.body().end()),
+        answer_(std::move(answer)) {
+    if (request.connection() != 0) listener_.emplace(request.listener());
+  }
+
+  void start(std::int32_t node) {
+    if (node != MUSTER_NO_NODE) return to_node(node);
+    if (codec_ != nullptr && codec_->group != nullptr) return to_coordinator();
+    if (api_key_ == protocol::api::list_groups) return to_every_broker();
+    if (changes_topics(api_key_)) return to_controller();
+    to_node(client::any_node);
+  }
+
+ private:
+  client::ClusterCall upstream_call() {
+    const bool lowers =
+        codec_ != nullptr && codec_->oldest <= version_ && version_ <= codec_->newest;
+    client::ClusterCall call{
+        .api_key = api_key_,
+        .min_version = lowers ? codec_->oldest : version_,
+        .max_version = version_,
+        .write =
+            [self = shared_from_this()](std::int16_t version, protocol::Buffer& out) {
+              // The broker rejects a malformed request, so that is passed on as it is.
+              const protocol::Buffer& body = self->body_;
+              if (version == self->version_ ||
+                  !self->codec_->request(body, self->version_, version, out)) {
+                out.insert(out.end(), body.begin(), body.end());
+              }
+            },
+        .timeout = host_call_timeout};
+    if (api_key_ == protocol::api::join_group || api_key_ == protocol::api::sync_group) {
+      call.pool = client::Pool::joins;
+      call.timeout = host_join_timeout;
+    }
+    if (api_key_ == protocol::api::fetch) call.pool = client::Pool::polls;
+    if (api_key_ == protocol::api::api_versions) call.timeout = host_versions_timeout;
+    return call;
+  }
+
+  void to_node(std::int32_t node) {
+    upstream_.call(node, upstream_call(), [self = shared_from_this()](client::CallResult&& result) {
+      self->finish(std::move(result));
+    });
+  }
+
+  // With ZooKeeper only the controller changes topics. With KRaft any broker will do.
+  void to_controller() {
+    upstream_.call(upstream_.routes().topology()->controller, upstream_call(),
+                   [self = shared_from_this()](client::CallResult&& result) {
+                     if (!result && !result.error().sent) return self->to_node(client::any_node);
+                     self->finish(std::move(result));
+                   });
+  }
+
+  void to_coordinator() {
+    const auto group = codec_->group(body_, version_);
+    if (!group) {
+      throw sdk::Failure(
+          MUSTER_INVALID_ARGUMENT,
+          client::api_name(api_key_) + " to the upstream must name exactly one group");
+    }
+    upstream_.routes().call_coordinator(
+        *group, upstream_call(), [self = shared_from_this(), group](client::CallResult&& result) {
+          self->upstream_.count(result);
+          if (result && self->codec_->coordinator_moved(result->body(), result->version)) {
+            self->upstream_.routes().coordinator_moved(*group);
+          }
+          self->finish(std::move(result));
+        });
+  }
+
+  void to_every_broker() {
+    const auto topology = upstream_.routes().topology();
+    const auto results = std::make_shared<std::map<std::int32_t, client::CallResult>>();
+    for (const auto& broker : topology->brokers) {
+      upstream_.call(broker.first, upstream_call(),
+                     [self = shared_from_this(), results, node = broker.first,
+                      expected = topology->brokers.size()](client::CallResult&& result) {
+                       results->emplace(node, std::move(result));
+                       if (results->size() == expected) self->merge_groups(*results);
+                     });
+    }
+  }
+
+  // The list has the groups of the brokers that responded, and an error unless all of them did.
+  void merge_groups(const std::map<std::int32_t, client::CallResult>& results) {
+    using protocol::ListGroupsResponse;
+    const ListGroupsResponse missing{
+        .error_code = protocol::code(protocol::Error::coordinator_not_available)};
+    ListGroupsResponse merged;
+    for (const auto& [node, result] : results) {
+      const ListGroupsResponse part =
+          result ? protocol::decode<ListGroupsResponse>(result->body(), result->version)
+                       .value_or(missing)
+                 : missing;
+      if (merged.error_code == 0) merged.error_code = part.error_code;
+      merged.groups.insert(merged.groups.end(), part.groups.begin(), part.groups.end());
+    }
+    client::CallResponse response{.version = version_};
+    protocol::encode(merged, version_, response.frame);
+    finish(std::move(response));
+  }
+
+  void finish(client::CallResult&& result) {
+    if (!result && api_key_ == protocol::api::api_versions) {
+      return answer_.body(own_api_versions(version_, false));
+    }
+    if (changes_topics(api_key_)) upstream_.topics_changed();
+    if (!result) return answer_.close();
+    if (result->version != version_) {
+      client::CallResponse recoded{.version = version_};
+      if (!codec_->response(result->body(), result->version, version_, recoded.frame)) {
+        return answer_.close();
+      }
+      *result = std::move(recoded);
+    }
+    if (!listener_) return pass_on(std::move(*result), answer_);
+    relay_.respond({*listener_, api_key_, version_, result->body()}, std::move(answer_));
+  }
+
+  ServiceClient& upstream_;
+  Relay& relay_;
+  const std::int16_t api_key_;
+  const std::int16_t version_;
+  const ApiCodec* const codec_;
+  const protocol::Buffer body_;
+  std::optional<std::string> listener_;  // set for the local socket, whose users get our addresses
+  sdk::Answer answer_;
+};
+
+}  // namespace
+
+void serve_host(ServiceClient& upstream, Relay& relay, const sdk::Request& request,
+                sdk::Answer answer) {
+  const std::int16_t api_key = request.api_key();
+  // A login would change the principal of a pooled connection.
+  if (api_key == protocol::api::sasl_handshake || api_key == protocol::api::sasl_authenticate) {
+    return answer.close();
+  }
+  if (goes_to_leaders(api_key) && request.node() == MUSTER_NO_NODE) {
+    return call_leaders(upstream, request, std::move(answer));
+  }
+  std::make_shared<HostCall>(upstream, relay, request, std::move(answer))->start(request.node());
+}
+
+}  // namespace muster::gateway

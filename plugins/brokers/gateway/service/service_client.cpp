@@ -1,0 +1,190 @@
+#include "service/service_client.hpp"
+
+#include <future>
+
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/api_versions_response.hpp>
+
+#include "relay/apis.hpp"
+
+namespace muster::gateway {
+namespace {
+
+// A broker learns of a change a little after the controller has acknowledged it.
+constexpr std::chrono::milliseconds topic_follow_up{500};
+constexpr std::chrono::milliseconds stale_routes_pause{500};
+constexpr std::int64_t outage_log_pause_us = 30'000'000;
+
+struct NeededApi {
+  std::int16_t key, version;
+};
+
+// The newest things that the gateway cannot do without: fetching and describing by topic id, and
+// the batched OffsetFetch. Kafka has them all since 3.1.
+constexpr NeededApi needed_apis[] = {
+    {protocol::api::metadata, 12}, {protocol::api::fetch, 13}, {protocol::api::offset_fetch, 8}};
+
+client::Result<void> vet_broker(const client::BrokerVersions& versions, std::string_view peer) {
+  if (versions.features.contains(gateway_feature)) {
+    return client::fail(client::Cause::settings,
+                        sdk::text(peer,
+                                  " is this Muster or another Muster gateway; set "
+                                  "upstream.bootstrap.servers to the Kafka brokers"));
+  }
+  for (const NeededApi& needed : needed_apis) {
+    const auto found = versions.apis.find(needed.key);
+    const std::string api = client::api_name(needed.key);
+    if (found == versions.apis.end()) {
+      return client::fail(client::Cause::protocol,
+                          sdk::text(peer, " does not offer ", api,
+                                    "; check that it is a broker's listener, not a controller's"));
+    }
+    if (found->second.max >= needed.version) continue;
+    return client::fail(
+        client::Cause::too_old,
+        sdk::text(peer, " is too old: it offers ", api, " up to version ", found->second.max,
+                  ", and Muster needs version ", needed.version, " of Kafka 3.1 or later"));
+  }
+  return {};
+}
+
+}  // namespace
+
+protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_feature) {
+  protocol::ApiVersionsResponse response;
+  for (const muster_api_claim& api : relayed_apis) {
+    response.api_keys.push_back({api.key, api.min, api.max});
+  }
+  if (with_gateway_feature) response.finalized_features.push_back({gateway_feature, 1, 1});
+  protocol::Buffer body;
+  protocol::encode(response, version, body);
+  return body;
+}
+
+ServiceClient::ServiceClient(const sdk::Host& host, const Settings& settings,
+                             client::Routes::Hooks hooks)
+    : ServiceClient(host, settings, std::move(hooks), settings.read_secrets()) {}
+
+ServiceClient::ServiceClient(const sdk::Host& host, const Settings& settings,
+                             client::Routes::Hooks hooks, Secrets secrets)
+    : host_(host),
+      uses_sasl_(client::uses_sasl(settings.service.protocol)),
+      calls_(host.counter("muster_gateway_calls_total",
+                          "Calls to the upstream as the service principal")),
+      call_failures_(host.counter("muster_gateway_call_failures_total",
+                                  "Calls as the service principal that got no response")),
+      connect_failures_(host.counter("muster_gateway_connect_failures_total",
+                                     "Failed attempts to connect or log in to the upstream")),
+      relay_tls_(std::move(secrets.relay_tls)),
+      cluster_(cluster_config(settings, std::move(secrets.service))),
+      routes_(cluster_, std::move(hooks)) {}
+
+client::ClusterConfig ServiceClient::cluster_config(const Settings& settings,
+                                                    client::Credentials credentials) {
+  return {.bootstrap = settings.bootstrap,
+          .credentials = std::move(credentials),
+          .vet = vet_broker,
+          .on_connect =
+              [this](const client::BrokerAddress& address, const client::Failure* failure) {
+                if (failure == nullptr) return report_connect(address, std::nullopt);
+                report_connect(address, failure->what);
+              },
+          .on_exception =
+              [this](std::string_view what) { host_.error("an upstream call failed: ", what); }};
+}
+
+void ServiceClient::report_connect(const client::BrokerAddress& address,
+                                   std::optional<std::string_view> why) {
+  if (why) connect_failures_.add(1);
+  // The gateway itself reports a failure of all bootstrap servers.
+  if (!logging_ || address.node == client::any_node) return;
+  Outage& outage = outages_[address.address];
+  if (!why) {
+    if (!std::exchange(outage.recovery_due, false)) return;
+    return host_.info("upstream broker ", address.node, " is reachable again");
+  }
+  const std::int64_t now_us = host_.monotonic_us();
+  if (outage.logged_us && now_us - *outage.logged_us < outage_log_pause_us) return;
+  outage = {now_us, true};
+  host_.warn("upstream broker ", address.node, ": ", *why);
+}
+
+client::Routes::Refresh ServiceClient::refresh_and_wait() {
+  std::promise<client::Routes::Refresh> promise;
+  auto refreshed = promise.get_future();
+  routes_.refresh([promise = std::move(promise)](const client::Routes::Refresh& result) mutable {
+    promise.set_value(result);
+  });
+  return refreshed.get();
+}
+
+void ServiceClient::replace(Secrets secrets) {
+  cluster_.set_credentials(std::move(secrets.service));
+  const std::lock_guard lock(mutex_);
+  relay_tls_ = std::move(secrets.relay_tls);
+}
+
+void ServiceClient::routes_are_stale() {
+  if (routes_stale_.exchange(true)) return;
+  routes_.refresh();
+  cluster_.after(stale_routes_pause, [this] { routes_stale_ = false; });
+}
+
+void ServiceClient::count(const client::CallResult& result) const {
+  calls_.add(1);
+  if (!result) call_failures_.add(1);
+}
+
+std::shared_ptr<const client::BrokerAddress> ServiceClient::address_of(std::int32_t node) {
+  return cluster_.address_of(node);
+}
+
+void ServiceClient::connect_failed(const client::BrokerAddress& address, std::string_view why) {
+  cluster_.avoid(address);
+  cluster_.post([this, address, why = std::string(why)] { report_connect(address, why); });
+  routes_are_stale();
+}
+
+std::shared_ptr<const client::TlsContext> ServiceClient::relay_tls() const {
+  const std::lock_guard lock(mutex_);
+  return relay_tls_;
+}
+
+void ServiceClient::saw_broker(std::int32_t node, std::string_view host, std::int32_t port) {
+  if (host.empty() || port <= 0 || port > UINT16_MAX) return;
+  cluster_.learn_broker(node, {std::string(host), static_cast<std::uint16_t>(port)});
+}
+
+void ServiceClient::topics_changed() {
+  routes_.refresh();
+  if (follow_up_due_.exchange(true)) return;
+  cluster_.after(topic_follow_up, [this] {
+    follow_up_due_ = false;
+    routes_.refresh();
+  });
+}
+
+void ServiceClient::call(std::int32_t node, client::ClusterCall call, client::CallDone done) {
+  auto wanted = call.still_wanted;
+  cluster_.call(node, std::move(call),
+                [this, wanted = std::move(wanted),
+                 done = std::move(done)](client::CallResult&& result) mutable {
+                  if (result || !wanted || wanted()) count(result);
+                  done(std::move(result));
+                });
+}
+
+client::CallResult ServiceClient::call_and_wait(std::int32_t node, client::ClusterCall call) {
+  return cluster_.call_and_wait(node, std::move(call));
+}
+
+void ServiceClient::every(std::chrono::milliseconds period, std::function<void()> task) {
+  cluster_.every(period, std::move(task));
+}
+
+void ServiceClient::after(std::chrono::milliseconds delay, std::move_only_function<void()> task) {
+  if (delay.count() <= 0) return cluster_.post(std::move(task));
+  cluster_.after(delay, std::move(task));
+}
+
+}  // namespace muster::gateway

@@ -1,0 +1,75 @@
+// The upstream as the service principal reaches it: connections, routes, and their logs and
+// metrics.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <mutex>
+
+#include <client/cluster_routes.hpp>
+
+#include "settings.hpp"
+#include "upstream.hpp"
+
+namespace muster::gateway {
+
+// A gateway lists this feature only to the service principal of a gateway, which then refuses it.
+inline constexpr std::string_view gateway_feature = "muster.gateway";
+
+// The body of an ApiVersions response with all that a gateway may relay.
+[[nodiscard]] protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_feature);
+
+// Any thread may call any function.
+class ServiceClient final : public Upstream {
+ public:
+  ServiceClient(const sdk::Host& host, const Settings& settings, client::Routes::Hooks hooks);
+  ~ServiceClient() override { stop(); }
+
+  void stop() { cluster_.stop(); }
+  [[nodiscard]] client::Routes& routes() { return routes_; }
+  // Blocks until the upstream has listed its brokers and topics, or has failed to.
+  [[nodiscard]] client::Routes::Refresh refresh_and_wait();
+  // Until this is called, failures are only returned to the callers.
+  void start_logging() { logging_ = true; }
+  void replace(Secrets secrets);
+  // Reports that a call went to the wrong leader or coordinator. The rate of refreshes is limited.
+  void routes_are_stale();
+  // Adds a call's result to the metrics.
+  void count(const client::CallResult& result) const;
+
+  [[nodiscard]] std::shared_ptr<const client::BrokerAddress> address_of(std::int32_t node) override;
+  void connect_failed(const client::BrokerAddress& address, std::string_view why) override;
+  [[nodiscard]] std::shared_ptr<const client::TlsContext> relay_tls() const override;
+  [[nodiscard]] bool uses_sasl() const override { return uses_sasl_; }
+  void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override;
+  void topics_changed() override;
+  void call(std::int32_t node, client::ClusterCall call, client::CallDone done) override;
+  [[nodiscard]] client::CallResult call_and_wait(std::int32_t node,
+                                                 client::ClusterCall call) override;
+  void every(std::chrono::milliseconds period, std::function<void()> task) override;
+  void after(std::chrono::milliseconds delay, std::move_only_function<void()> task) override;
+
+ private:
+  ServiceClient(const sdk::Host& host, const Settings& settings, client::Routes::Hooks hooks,
+                Secrets secrets);
+  client::ClusterConfig cluster_config(const Settings& settings, client::Credentials credentials);
+  void report_connect(const client::BrokerAddress& address, std::optional<std::string_view> why);
+
+  const sdk::Host host_;
+  const bool uses_sasl_;
+  const sdk::Metric calls_, call_failures_, connect_failures_;
+  mutable std::mutex mutex_;  // guards relay_tls_
+  std::shared_ptr<const client::TlsContext> relay_tls_;
+  std::atomic<bool> logging_{false};
+  std::atomic<bool> follow_up_due_{false};
+  std::atomic<bool> routes_stale_{false};
+  struct Outage {
+    std::optional<std::int64_t> logged_us;
+    bool recovery_due = false;  // the latest line about this address reported a failure
+  };
+  std::map<client::Address, Outage> outages_;  // only the service thread uses it
+  client::Cluster cluster_;
+  client::Routes routes_;
+};
+
+}  // namespace muster::gateway

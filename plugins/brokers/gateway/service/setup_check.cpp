@@ -1,0 +1,161 @@
+#include "service/setup_check.hpp"
+
+#include <algorithm>
+#include <future>
+
+#include <client/connection.hpp>
+#include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/api_versions_request.hpp>
+#include <muster/protocol/messages/sasl_handshake_request.hpp>
+#include <muster/protocol/messages/sasl_handshake_response.hpp>
+
+#include "service/rights_check.hpp"
+
+namespace muster::gateway {
+namespace {
+
+constexpr std::chrono::milliseconds probe_timeout{5'000};
+
+// Connects as the relay does for a client: without Muster's certificate or login.
+client::Result<client::Connection> connect_as_client(const ServiceClient& upstream,
+                                                     const client::Address& address) {
+  const auto tls = upstream.relay_tls();
+  client::ClientSettings settings;
+  settings.client_id = service_client_id;
+  if (tls) settings.protocol = client::SecurityProtocol::ssl;
+  return client::Connection::open(address, settings, probe_timeout, tls.get());
+}
+
+// A SASL listener closes the connection at a request without a login, and gives no reason.
+std::optional<std::string> login_demand(const ServiceClient& upstream, const Settings& settings) {
+  for (const client::Address& server : settings.bootstrap) {
+    auto connection = connect_as_client(upstream, server);
+    if (!connection) continue;
+    const auto reply =
+        connection->call<protocol::SaslHandshakeResponse>(protocol::SaslHandshakeRequest{}, {1, 1});
+    constexpr auto on_sasl_listener = protocol::code(protocol::Error::unsupported_sasl_mechanism);
+    if (!reply || reply->message.error_code != on_sasl_listener) return std::nullopt;
+    std::string offered;
+    for (const std::string_view mechanism : reply->message.mechanisms) {
+      offered.append(offered.empty() ? "" : ", ").append(mechanism);
+    }
+    return sdk::text(server.text(), " requires a SASL login (", offered,
+                     "), but upstream.security.protocol is ",
+                     client::name(settings.service.protocol));
+  }
+  return std::nullopt;
+}
+
+// Returns a message if a broker that accepts Muster's certificate refuses clients without one.
+std::optional<std::string> certificate_demand(const ServiceClient& upstream,
+                                              const Settings& settings,
+                                              const client::Topology& topology) {
+  if (settings.service.tls.certificate.empty()) return std::nullopt;
+  const client::Address& broker = topology.brokers.begin()->second.address;
+  const auto connection = connect_as_client(upstream, broker);
+  if (connection || connection.error().cause != client::Cause::certificate) return std::nullopt;
+  return sdk::text(
+      "relayed clients cannot present a certificate, so the upstream's listener must "
+      "not require one (use ssl.client.auth=requested): ",
+      connection.error().what);
+}
+
+bool share_an_ip_address(const client::Address& one, const client::Address& other) {
+  const auto first = client::resolve(one);
+  const auto second = client::resolve(other);
+  return first && second &&
+         std::ranges::find_first_of(*first, *second, {}, &client::Endpoint::storage,
+                                    &client::Endpoint::storage) != first->end();
+}
+
+// All brokers are tried at once, since each may take the whole timeout.
+void check_brokers(ServiceClient& upstream, const client::Topology& topology,
+                   const sdk::Findings& findings) {
+  std::map<std::int32_t, std::future<client::CallResult>> results;
+  for (const auto& [node, broker] : topology.brokers) {
+    std::promise<client::CallResult> promise;
+    results.emplace(node, promise.get_future());
+    upstream.call(node, client::cluster_call(protocol::ApiVersionsRequest{}, 0, 2),
+                  [promise = std::move(promise)](client::CallResult&& result) mutable {
+                    promise.set_value(std::move(result));
+                  });
+  }
+  for (auto& [node, future] : results) {
+    const client::CallResult result = future.get();
+    if (!result) findings.damage(sdk::text("upstream broker ", node, ": ", result.error().what));
+  }
+}
+
+// Names each bootstrap server that does not work. That fails the check only if none does.
+void check_bootstrap(const Settings& settings, const client::Routes::Refresh& contact,
+                     const sdk::Findings& findings) {
+  if (!contact) findings.damage("cannot use the upstream: " + contact.error().what);
+  if (settings.bootstrap.size() == 1) return;
+  const client::Credentials service = settings.read_secrets().service;
+  for (const client::Address& server : settings.bootstrap) {
+    const auto connection = client::Connection::open(server, service.settings, probe_timeout,
+                                                     service.tls ? &*service.tls : nullptr);
+    if (connection || (!contact && connection.error().what == contact.error().what)) continue;
+    const std::string finding = "upstream bootstrap server: " + connection.error().what;
+    contact ? findings.note(finding) : findings.damage(finding);
+  }
+}
+
+void check_node_ports(const sdk::Host& host, const client::Topology& topology,
+                      const sdk::Findings& findings) {
+  for (const sdk::Listener& listener : host.listeners()) {
+    for (const auto& [node, broker] : topology.brokers) {
+      if (host.node_address(listener.name, node)) continue;
+      findings.damage(sdk::text("listener '", listener.name, "' has no port for upstream broker ",
+                                node, ", so clients could not reach it; set its node_ports"));
+    }
+  }
+}
+
+}  // namespace
+
+client::Routes::Refresh first_contact(ServiceClient& upstream, const Settings& settings) {
+  client::Routes::Refresh contact = upstream.refresh_and_wait();
+  std::optional<std::string> demand;
+  if (contact) {
+    demand = certificate_demand(upstream, settings, **contact);
+  } else if (contact.error().sent && !upstream.uses_sasl()) {
+    demand = login_demand(upstream, settings);
+  }
+  if (!demand) return contact;
+  return std::unexpected(client::CallFailure{{client::Cause::settings, std::move(*demand)}});
+}
+
+std::optional<std::string> own_address(const sdk::Host& host, const Settings& settings) {
+  for (const sdk::Listener& listener : host.listeners()) {
+    const sdk::Endpoint own = host.advertised(listener.name);
+    for (const client::Address& server : settings.bootstrap) {
+      if (own.port != server.port || !share_an_ip_address(server, {own.host, server.port}))
+        continue;
+      return sdk::text("the upstream ", server.text(), " is this Muster's own listener '",
+                       listener.name,
+                       "'; name the Kafka brokers, or give the listener another port");
+    }
+  }
+  return std::nullopt;
+}
+
+void check_upstream(const sdk::Host& host, const Settings& settings, AclSettings acl_settings,
+                    const sdk::Findings& findings) {
+  ServiceClient upstream(host, settings, {});
+  const client::Routes::Refresh contact = first_contact(upstream, settings);
+  if (!contact) {
+    if (const auto loop = own_address(host, settings)) return findings.damage(*loop);
+  }
+  check_bootstrap(settings, contact, findings);
+  if (!contact) return;
+  check_brokers(upstream, **contact, findings);
+  check_node_ports(host, **contact, findings);
+  UpstreamAcls acls(host, std::move(acl_settings), upstream);
+  // It names the missing rights on the cluster.
+  for (const std::string& problem : acls.check()) findings.damage(problem);
+  check_rights(upstream, **contact, findings);
+  upstream.stop();
+}
+
+}  // namespace muster::gateway
