@@ -7,3 +7,4 @@ target_link_libraries(offsets_test PRIVATE
   muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
 muster_doors_of(offsets_test offsets)
 gtest_discover_tests(offsets_test TEST_PREFIX "unit." PROPERTIES LABELS unit)
+add_subdirectory(upstream)
