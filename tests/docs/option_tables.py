@@ -26,7 +26,12 @@ TITLES = {
     "org.muster.assignor.": "Assignors",
     "org.muster.store.": "Stores",
     "org.muster.broker.embedded": "Embedded broker",
+    "org.muster.broker.gateway": "Gateway",
+    "org.muster.upstream-offsets": "Upstream offsets",
 }
+
+# The plugins that an upstream adds to the built-in configuration.
+GATEWAY_PLUGINS = ["org.muster.broker.gateway", "org.muster.upstream-offsets"]
 
 INTRODUCTION = """\
 # Options
@@ -125,13 +130,13 @@ def render(host: Table, manifests: list[Table]) -> str:
 
 
 def read_manifests(build: Path) -> list[Table]:
-    """Returns the manifests of the plugins in the built-in configuration."""
+    """Returns the manifests of the plugins that need no [[plugin]] table."""
     built = {}
     for path in build.glob("plugins/*/plugin.toml"):
         manifest = tomllib.loads(path.read_text("utf-8"))
         built[manifest["id"]] = manifest
     config = tomllib.loads((ROOT / "config/embedded.toml").read_text("utf-8"))
-    ids = [plugin["id"] for plugin in config["plugin"]]
+    ids = [plugin["id"] for plugin in config["plugin"]] + GATEWAY_PLUGINS
     if missing := [plugin_id for plugin_id in ids if plugin_id not in built]:
         raise ValueError(f"plugins not built in {build}: {', '.join(missing)}")
     return [built[plugin_id] for plugin_id in ids]

@@ -1,0 +1,12 @@
+# The scenarios of tests/clients through the gateway, on real Kafka.
+set(tests "${PROJECT_SOURCE_DIR}/tests")
+set(through_muster "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream} "${tests}/clients/kit.sh" {})
+
+add_test(NAME gateway.short COMMAND "${tests}/gateway/with-kafka.sh" 3.9.1 1 ${through_muster} librdkafka)
+set_tests_properties(gateway.short PROPERTIES LABELS gateway TIMEOUT 1200 SKIP_RETURN_CODE 77 COST 40)
+
+foreach(version 3.9.1 4.4.0)
+  add_test(NAME gateway.scenarios.${version} COMMAND "${tests}/gateway/with-kafka.sh" ${version} 3 ${through_muster} all)
+  set_tests_properties(gateway.scenarios.${version} PROPERTIES
+    LABELS "full;gateway" TIMEOUT 2400 SKIP_RETURN_CODE 77 RUN_SERIAL ON ENVIRONMENT KIT_TOPOLOGY_DESCRIPTION=required)
+endforeach()
