@@ -3,6 +3,7 @@
 #   with-kafka.sh [--secured] [--config KEY=VALUE]... VERSION BROKERS COMMAND ARG...
 # In ARG, {upstream} stands for the plain bootstrap list. The command gets these variables:
 #   KAFKA_UPSTREAM  the plain bootstrap list
+#   KAFKA_VERSION   the version
 #   KAFKA_BASE      the base port, for `cluster.sh kill|restart|pid`
 # --secured adds StandardAuthorizer and a SASL_SSL listener with PLAIN and SCRAM. The users admin, muster, alice
 # and bob have the password NAME-secret. The super users are admin and, on the plain listener, ANONYMOUS.
@@ -25,6 +26,7 @@ done
 [ $# -ge 3 ] || { sed -n '3s/^# *//p' "$0" >&2; exit 2; }
 version=$1 brokers=$2
 shift 2
+export KAFKA_VERSION=$version
 
 # Sets KAFKA_BASE to a block of 30 free ports below the ephemeral range, and holds a lock on it.
 reserve_ports() {

@@ -32,10 +32,19 @@ final class ShareDeadLetters {
         return List.of("accepted", "rejected", "released").get(record % 9 / 3);
     }
 
+    /** A broker before Kafka 4.4 refuses the topic config, so there the name's prefix is the only guard. */
+    private static void createLetterTopic(Admin admin, String name) throws Exception {
+        Map<String, String> configs = Map.of("errors.deadletterqueue.group.enable", "true");
+        if (System.getenv().getOrDefault("KAFKA_VERSION", "").startsWith("3.")) {
+            say("left out on Kafka 3: the topic config errors.deadletterqueue.group.enable");
+            configs = Map.of();
+        }
+        get(admin.createTopics(List.of(new NewTopic(name, LETTER_PARTITIONS, (short) 1).configs(configs))).all());
+    }
+
     private static void letters(Admin admin, boolean copies) throws Exception {
         String topic = topic(admin, fresh("t"), PARTITIONS), letters = "dlq." + topic;
-        get(admin.createTopics(List.of(new NewTopic(letters, LETTER_PARTITIONS, (short) 1)
-            .configs(Map.of("errors.deadletterqueue.group.enable", "true")))).all());
+        createLetterTopic(admin, letters);
         String group = Share.group(admin, "share.delivery.count.limit", "" + LIMIT, "errors.deadletterqueue.topic.name",
             letters, "errors.deadletterqueue.copy.record.enable", "" + copies);
         produce(topic, PARTITIONS, 0, RECORDS);
