@@ -4,6 +4,7 @@
 
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
+#include <muster/protocol/messages/list_config_resources_request.hpp>
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
 
@@ -41,6 +42,9 @@ void add_feature(ApiVersionsResponse& response, const FeatureLevel& feature, std
 
 // Whether a client's request can reach the upstream in the client's version.
 bool reaches_upstream(const ApiEntry& api) {
+  // The broker must serve every version of this one, or older clusters could not list group
+  // configs.
+  if (api.claim.key == protocol::ListConfigResourcesRequest::api_key) return false;
   return api.broker != nullptr || api.claim.key == protocol::ListGroupsRequest::api_key ||
          api.claim.key == protocol::TxnOffsetCommitRequest::api_key;
 }
