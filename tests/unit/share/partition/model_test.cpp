@@ -286,6 +286,7 @@ void Walk::check() {
       if (of.state != DeliveryState::acquired) continue;
       of.until_ms = in.read_int64();
       of.member = in.read_string(true);
+      in.read_int32();  // the node of its session
       ASSERT_LE(next_lock_ms, of.until_ms);
     }
     for (; from <= last; ++from) mine[from] = of;
