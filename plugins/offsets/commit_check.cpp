@@ -94,8 +94,8 @@ void CommitCheck::sort_topic(RequestTopic& topic) {
 
 void CommitCheck::refuse(const RequestTopic& topic, std::span<const RequestPartition> partitions,
                          Error error) {
-  const ResponseTopic empty{topic.name, topic.topic_id, {}};
-  ResponseTopic& into = refused_.at(identity(empty), [&] { return empty; });
+  const auto empty = [&] { return ResponseTopic{topic.name, topic.topic_id, {}}; };
+  ResponseTopic& into = refused_.at(identity(empty()), empty);
   for (const RequestPartition& partition : partitions) {
     into.partitions.push_back({partition.partition_index, code(error)});
   }
@@ -134,6 +134,7 @@ void CommitCheck::ask_group() {
 
 void CommitCheck::ask_owner(const sdk::GroupOwner& owner, const std::vector<Wanted*>& asked) {
   std::vector<muster_topic_partition> partitions;
+  partitions.reserve(asked.size());
   for (const Wanted* wanted : asked) {
     partitions.push_back({sdk::to_uuid(to_sdk(wanted->topic->topic_id)),
                           sdk::to_str(wanted->topic->name), wanted->partition->partition_index});
