@@ -135,9 +135,7 @@ void BrokerPools::dispatch() {
     while (!queue.waiting.empty() && queue.in_flight < size) {
       auto link = take_idle();
       if (!link) break;
-      const auto pending = std::move(queue.waiting.front());
-      queue.waiting.pop_front();
-      send(pending, std::move(link));
+      send(queue.pop(), std::move(link));
     }
     lacking += std::min(queue.waiting.size(), size - queue.in_flight);
   }
@@ -145,7 +143,7 @@ void BrokerPools::dispatch() {
   if (steady_now() < retry_at_) {
     if (has_links()) return;
     for (Queue& queue : queues_) {
-      for (const auto& pending : std::exchange(queue.waiting, {})) pending->end(unsent(*failure_));
+      while (!queue.waiting.empty()) queue.pop()->end(unsent(*failure_));
     }
     return;
   }

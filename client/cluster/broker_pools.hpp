@@ -41,6 +41,12 @@ class BrokerPools {
   struct Queue {
     std::list<std::shared_ptr<Pending>> waiting;
     std::size_t in_flight = 0;
+
+    std::shared_ptr<Pending> pop() {
+      auto first = std::move(waiting.front());
+      waiting.pop_front();
+      return first;
+    }
   };
 
   void publish(BrokerAddress address);

@@ -35,7 +35,8 @@ struct Cluster::Impl {
   void try_next(std::unique_ptr<Search> search);
 
   ClusterConfig config;
-  boost::asio::io_context io{1};
+  // With a concurrency hint of 1, Asio would let other threads' tasks overtake this thread's.
+  boost::asio::io_context io;
   boost::asio::io_context resolver;
   Work io_work{io.get_executor()};
   Work resolver_work{resolver.get_executor()};

@@ -37,7 +37,7 @@ struct ClusterConfig {
 };
 
 // Any thread may call any function. Callbacks run later, one at a time, on the cluster's thread,
-// and must not block.
+// and must not block. Calls and changes take effect in the order in which they were made.
 class Cluster {
  public:
   using Task = std::move_only_function<void()>;

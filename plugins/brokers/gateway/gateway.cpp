@@ -120,7 +120,9 @@ void Gateway::refreshed(const client::Routes::Refresh& result) {
   brokers_.add(static_cast<double>(brokers) - static_cast<double>(brokers_shown_));
   brokers_shown_ = brokers;
   if (result) serving_ = true;
-  report(result ? "" : result.error().what);
+  // A SASL listener closes the connection at a request without a login, and gives no reason.
+  const bool may_need_login = !result && result.error().sent && !upstream_.uses_sasl() && !serving_;
+  report(result ? "" : result.error().what + (may_need_login ? "; does it require SASL?" : ""));
   if (!topics_) return;
   if (result) return announce(**result);
   topics_->interrupt();
@@ -202,7 +204,9 @@ std::int32_t Gateway::upstream_coordinator(std::string_view group) const {
 }
 
 void Gateway::reload_secrets() {
-  upstream_.replace(settings_.read_secrets());
+  Secrets secrets = settings_.read_secrets();
+  try_secrets(upstream_, secrets);
+  upstream_.replace(std::move(secrets));
   upstream_.routes().refresh();
 }
 

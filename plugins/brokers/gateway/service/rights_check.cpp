@@ -109,7 +109,10 @@ constexpr Right needed[] = {
      "commit offsets in transactions"},
 };
 
-using Names = std::map<Resource, std::set<std::string>>;
+struct Names {
+  std::map<Resource, std::set<std::string>> by_type;
+  bool readable = false;  // whether the upstream showed its ACLs
+};
 
 // The names and prefixes in the ACLs, or nothing if the upstream has no authorizer.
 std::optional<Names> names_in_acls(Upstream& upstream) {
@@ -123,9 +126,9 @@ std::optional<Names> names_in_acls(Upstream& upstream) {
                                               .permission_type = any};
   const auto read = [](const protocol::DescribeAclsResponse& response) -> std::optional<Names> {
     if (error_of(response) == Error::security_disabled) return std::nullopt;
-    Names names;
+    Names names{{}, response.error_code == 0};
     for (const auto& resource : response.resources) {
-      std::set<std::string>& of_type = names[Resource{resource.resource_type}];
+      std::set<std::string>& of_type = names.by_type[Resource{resource.resource_type}];
       if (resource.resource_name != "*") of_type.emplace(resource.resource_name);
     }
     return names;
@@ -133,20 +136,21 @@ std::optional<Names> names_in_acls(Upstream& upstream) {
   return ask<protocol::DescribeAclsResponse>(upstream, request, 2, read);
 }
 
-void check(Upstream& upstream, const Right& right, const std::set<std::string>& names,
-           const sdk::Findings& findings) {
+void check(Upstream& upstream, const Right& right, Names& names, const sdk::Findings& findings) {
   if (right.granted(upstream, any_name)) return;
   std::size_t tried = 0;
-  for (const std::string& name : names) {
+  for (const std::string& name : names.by_type[right.type]) {
     if (++tried > names_tried_max) break;
     if (!right.granted(upstream, name)) continue;
     return findings.note(sdk::text("the service principal has ", right.text,
                                    " only for some names, such as '", name,
                                    "'; for the others Muster cannot ", right.purpose));
   }
-  const std::string lack = sdk::text(right.text, ", which Muster needs to ", right.purpose);
-  if (tried <= names_tried_max) return findings.damage("the service principal lacks " + lack);
-  findings.note("the service principal has at most for some names " + lack);
+  const bool tried_all = names.readable && tried <= names_tried_max;
+  const std::string lack =
+      sdk::text("the service principal lacks ", right.text, tried_all ? "" : ", at least on some",
+                "; Muster needs it to ", right.purpose);
+  tried_all ? findings.damage(lack) : findings.note(lack);
 }
 
 }  // namespace
@@ -159,7 +163,7 @@ void check_rights(Upstream& upstream, const client::Topology& topology,
   auto names = rights::names_in_acls(upstream);
   if (!names) return;
   for (const rights::Right& right : rights::needed) {
-    rights::check(upstream, right, (*names)[right.type], findings);
+    rights::check(upstream, right, *names, findings);
   }
   constexpr std::string_view offsets = "__consumer_offsets";
   if (topology.find(offsets) == nullptr &&

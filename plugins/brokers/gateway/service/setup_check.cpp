@@ -16,6 +16,12 @@ namespace {
 
 constexpr std::chrono::milliseconds probe_timeout{5'000};
 
+client::Result<client::Connection> connect_with(const client::Credentials& credentials,
+                                                const client::Address& address) {
+  return client::Connection::open(address, credentials.settings, probe_timeout,
+                                  credentials.tls ? &*credentials.tls : nullptr);
+}
+
 // Connects as the relay does for a client: without Muster's certificate or login.
 client::Result<client::Connection> connect_as_client(const ServiceClient& upstream,
                                                      const client::Address& address) {
@@ -93,8 +99,7 @@ void check_bootstrap(const Settings& settings, const client::Routes::Refresh& co
   if (settings.bootstrap.size() == 1) return;
   const client::Credentials service = settings.read_secrets().service;
   for (const client::Address& server : settings.bootstrap) {
-    const auto connection = client::Connection::open(server, service.settings, probe_timeout,
-                                                     service.tls ? &*service.tls : nullptr);
+    const auto connection = connect_with(service, server);
     if (connection || (!contact && connection.error().what == contact.error().what)) continue;
     const std::string finding = "upstream bootstrap server: " + connection.error().what;
     contact ? findings.note(finding) : findings.damage(finding);
@@ -124,6 +129,17 @@ client::Routes::Refresh first_contact(ServiceClient& upstream, const Settings& s
   }
   if (!demand) return contact;
   return std::unexpected(client::CallFailure{{client::Cause::settings, std::move(*demand)}});
+}
+
+void try_secrets(Upstream& upstream, const Secrets& secrets) {
+  const auto broker = upstream.address_of(client::any_node);
+  if (!broker || secrets.service.settings.protocol == client::SecurityProtocol::plaintext) return;
+  const auto connection = connect_with(secrets.service, broker->address);
+  if (connection) return;
+  const client::Failure& failure = connection.error();
+  if (failure.cause != client::Cause::login && failure.cause != client::Cause::certificate) return;
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                     "the new secrets for the upstream do not work: " + failure.what);
 }
 
 std::optional<std::string> own_address(const sdk::Host& host, const Settings& settings) {

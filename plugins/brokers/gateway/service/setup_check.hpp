@@ -16,6 +16,10 @@ namespace muster::gateway {
 [[nodiscard]] client::Routes::Refresh first_contact(ServiceClient& upstream,
                                                     const Settings& settings);
 
+// Throws sdk::Failure if a broker refuses `secrets`, or they do not trust its certificate. A broker
+// that cannot be reached is no reason.
+void try_secrets(Upstream& upstream, const Secrets& secrets);
+
 // Returns a message if a bootstrap server is the address of one of this host's listeners.
 [[nodiscard]] std::optional<std::string> own_address(const sdk::Host& host,
                                                      const Settings& settings);
