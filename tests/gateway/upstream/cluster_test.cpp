@@ -1,0 +1,174 @@
+// The cluster client against a fake cluster: pools, deadlines, lost connections and addresses.
+#include <client/cluster_routes.hpp>
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+
+#include "fake_cluster.hpp"
+#include "hosted_gateway.hpp"
+
+namespace muster::testing::cluster_test {
+namespace {
+
+using client::CallResult;
+using State = FakeCluster::State;
+using ::testing::HasSubstr;
+using namespace std::chrono_literals;
+namespace api = protocol::api;
+
+client::ClusterCall heartbeat(std::chrono::milliseconds timeout = 10s) {
+  client::ClusterCall call = client::cluster_call(protocol::HeartbeatRequest{}, 0, 4);
+  call.timeout = timeout;
+  return call;
+}
+
+client::ClusterCall join() {
+  client::ClusterCall call = client::cluster_call(protocol::JoinGroupRequest{}, 5, 9);
+  call.pool = client::Pool::joins;
+  return call;
+}
+
+class ClusterClient : public ::testing::Test {
+ protected:
+  void start() {
+    config.bootstrap.push_back(fake.address(1));
+    cluster.emplace(config);
+    for (const std::int32_t node : {1, 2, 3}) cluster->learn_broker(node, fake.address(node));
+  }
+  std::future<CallResult> send(std::int32_t node, client::ClusterCall call) {
+    std::promise<CallResult> promise;
+    auto future = promise.get_future();
+    cluster->call(node, std::move(call), [promise = std::move(promise)](CallResult result) mutable {
+      promise.set_value(std::move(result));
+    });
+    return future;
+  }
+  void hold(std::int16_t api_key) {
+    fake.change([&](State& state) { state.held.emplace(1, api_key); });
+  }
+  void release() {
+    fake.change([](State& state) { state.held.clear(); });
+  }
+
+  FakeCluster fake;
+  client::ClusterConfig config;
+  std::optional<client::Cluster> cluster;
+};
+
+TEST_F(ClusterClient, AFullPoolQueuesItsCallsAndDoesNotHoldUpTheOthers) {
+  config.pool_sizes = {1, 1, 3, 1};
+  start();
+  hold(api::join_group);
+  std::vector<std::future<CallResult>> joins(10);
+  for (auto& one : joins) one = send(1, join());
+  ASSERT_TRUE(fake.await([](const State& state) { return state.count(api::join_group) == 3; }));
+  EXPECT_TRUE(send(1, heartbeat()).get());
+  EXPECT_EQ(fake.state().count(api::join_group), 3);
+  release();
+  for (auto& one : joins) EXPECT_TRUE(one.get());
+  EXPECT_LE(fake.state().count(api::api_versions), 4) << "one for each connection";
+}
+
+TEST_F(ClusterClient, ACallThatExpiresInTheQueueIsNeverSent) {
+  config.pool_sizes = {1, 1, 1, 1};
+  start();
+  hold(api::heartbeat);
+  auto first = send(1, heartbeat());
+  const CallResult expired = send(1, heartbeat(50ms)).get();
+  ASSERT_FALSE(expired);
+  EXPECT_FALSE(expired.error().sent);
+  release();
+  EXPECT_TRUE(first.get());
+  EXPECT_TRUE(send(1, heartbeat()).get());
+  EXPECT_EQ(fake.state().count(api::heartbeat), 2);
+}
+
+TEST_F(ClusterClient, ALateResponseIsNotTakenForThatOfTheNextCall) {
+  start();
+  ASSERT_TRUE(send(1, join()).get());
+  hold(api::heartbeat);
+  const CallResult late = send(1, heartbeat(300ms)).get();
+  ASSERT_FALSE(late);
+  EXPECT_TRUE(late.error().sent);
+  EXPECT_THAT(late.error().what, HasSubstr("did not respond to Heartbeat within 300 ms"));
+  release();
+  EXPECT_TRUE(send(1, join()).get());
+  EXPECT_EQ(fake.state().count(api::api_versions), 2);
+}
+
+TEST_F(ClusterClient, AWrittenRequestIsNotSentToAnotherBroker) {
+  start();
+  cluster->set_brokers({{1, fake.address(1)}, {2, fake.address(2)}});
+  fake.change([](State& state) { state.dropped = {{1, api::heartbeat}, {2, api::heartbeat}}; });
+  const CallResult lost = send(client::any_node, heartbeat()).get();
+  ASSERT_FALSE(lost);
+  EXPECT_TRUE(lost.error().sent);
+  EXPECT_EQ(fake.state().count(api::heartbeat), 1);
+}
+
+TEST_F(ClusterClient, AConnectionThatTheBrokerClosedIsNotUsed) {
+  start();
+  ASSERT_TRUE(send(2, heartbeat()).get());
+  fake.stop(2);
+  fake.start(2);
+  EXPECT_TRUE(send(2, heartbeat()).get());
+}
+
+TEST_F(ClusterClient, ConnectionsAreReplacedBeforeTheirSessionEnds) {
+  fake.change([](State& state) {
+    state.password = "secret";
+    state.session_ms = 200;
+  });
+  config.credentials.settings = {
+      .protocol = client::SecurityProtocol::sasl_plaintext, .user = "u", .password = "secret"};
+  start();
+  ASSERT_TRUE(send(1, heartbeat()).get());
+  fake.change([](State& state) { state.session_ms = 60'000; });
+  // The session's end is the subject, and the client takes it from the real clock.
+  std::this_thread::sleep_for(200ms);
+  EXPECT_TRUE(send(1, heartbeat()).get());
+  EXPECT_TRUE(send(1, heartbeat()).get());
+  EXPECT_EQ(fake.state().count(api::sasl_authenticate), 2);
+}
+
+TEST_F(ClusterClient, TheBootstrapServersServeWhenAllKnownBrokersAreGone) {
+  start();
+  cluster->set_brokers({{2, fake.address(2)}, {3, fake.address(3)}});
+  fake.stop(2);
+  fake.stop(3);
+  EXPECT_TRUE(send(client::any_node, heartbeat()).get());
+  EXPECT_EQ(cluster->address_of(client::any_node)->address, fake.address(1));
+  const CallResult refused = send(2, heartbeat()).get();
+  ASSERT_FALSE(refused);
+  EXPECT_FALSE(refused.error().sent);
+  EXPECT_THAT(refused.error().what, HasSubstr(fake.address(2).text()));
+}
+
+TEST_F(ClusterClient, ABrokerIsFollowedToItsNewAddress) {
+  start();
+  ASSERT_TRUE(send(2, heartbeat()).get());
+  cluster->learn_broker(2, {"localhost", fake.address(3).port});
+  EXPECT_TRUE(send(2, heartbeat()).get());
+  EXPECT_EQ(fake.state().count(api::heartbeat, 3), 1);
+}
+
+TEST_F(ClusterClient, ALeaderIsNotTakenBackByABrokerThatLags) {
+  start();
+  client::Routes routes(*cluster, {});
+  const auto leader_after = [&](std::int32_t leader, std::int32_t epoch) {
+    fake.change([&](State& state) {
+      state.topics["t"] = {fake_topic_id(1), {{.leader = leader, .epoch = epoch}}};
+    });
+    const auto refreshed = std::make_shared<std::promise<void>>();
+    routes.refresh([refreshed](const client::Routes::Refresh&) { refreshed->set_value(); });
+    refreshed->get_future().get();
+    return routes.topology()->find("t")->partitions.front().leader;
+  };
+  EXPECT_EQ(leader_after(2, 5), 2);
+  EXPECT_EQ(leader_after(1, 4), 2);
+  EXPECT_EQ(leader_after(3, 6), 3);
+  cluster->stop();
+}
+
+}  // namespace
+}  // namespace muster::testing::cluster_test
