@@ -76,6 +76,11 @@ bool ServerCertificate::covers(const std::string& host) const {
          X509_check_host(certificate, host.data(), host.size(), 0, nullptr) == 1;
 }
 
+bool ServerCertificate::operator==(const ServerCertificate& other) const {
+  return X509_cmp(SSL_CTX_get0_certificate(context.native_handle()),
+                  SSL_CTX_get0_certificate(other.context.native_handle())) == 0;
+}
+
 AdminToken::AdminToken(std::string_view token) {
   SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(), digest_.data());
 }

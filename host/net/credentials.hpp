@@ -16,6 +16,8 @@ struct ServerCertificate {
 
   // Whether a client that verifies host names accepts it for this name or IP address.
   [[nodiscard]] bool covers(const std::string& host) const;
+  // Compares only the certificates, without their chains and the client CAs.
+  bool operator==(const ServerCertificate& other) const;
 };
 
 // Keeps only a digest of the token.
@@ -24,6 +26,7 @@ class AdminToken {
   explicit AdminToken(std::string_view token);
   // The time that this takes does not depend on the token.
   [[nodiscard]] bool matches(std::string_view candidate) const;
+  bool operator==(const AdminToken&) const = default;
 
  private:
   std::array<unsigned char, 32> digest_{};

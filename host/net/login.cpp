@@ -13,6 +13,8 @@ namespace muster::host {
 namespace {
 
 constexpr std::int16_t api_versions_key = 18;
+// A client needs two at most. Responses that it never reads must not pile up before a login.
+constexpr std::uint8_t most_api_versions_requests = 8;
 constexpr std::int16_t handshake_key = protocol::SaslHandshakeResponse::api_key;
 constexpr std::int16_t authenticate_key = protocol::SaslAuthenticateResponse::api_key;
 
@@ -92,6 +94,9 @@ std::expected<Login::Admission, std::string> Login::admit(const muster_request& 
     return refuse("without logging in; this listener requires SASL");
   }
   if (state_ == State::exchange && key != authenticate_key) return refuse("during its login");
+  if (key == api_versions_key && ++api_versions_requests_ > most_api_versions_requests) {
+    return refuse("too often without logging in");
+  }
   awaited_ = {slot, key, request.version};
   // After v0 the SASL messages would follow without request headers.
   return key == handshake_key && request.version == 0 ? Admission::old_handshake : Admission::serve;

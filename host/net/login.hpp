@@ -75,6 +75,7 @@ class Login {
                                                std::int64_t now_ms);
 
   State state_;
+  std::uint8_t api_versions_requests_ = 0;  // before the login
   std::optional<Awaited> awaited_;
   std::string principal_;
   std::optional<std::int64_t> session_end_ms_;

@@ -79,6 +79,18 @@ std::expected<Credentials, std::string> Listeners::read_credentials() const {
   return host::read_credentials(parts_.config, parts_.clock.wall_ms());
 }
 
+std::vector<std::string> Listeners::changes_in(const Credentials& wanted) const {
+  const auto in_use = credentials();
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < bound_.size(); ++i) {
+    if (wanted.listeners[i] == in_use->listeners[i]) continue;
+    lines.push_back("replaced the certificate of listener '" + bound_[i].config.name + "'");
+  }
+  if (wanted.admin != in_use->admin) lines.emplace_back("replaced the admin listener's certificate");
+  if (wanted.admin_token != in_use->admin_token) lines.emplace_back("replaced the admin token");
+  return lines;
+}
+
 void Listeners::use_credentials(Credentials credentials) {
   for (const std::string& warning : credentials.warnings) warn(warning);
   const auto set_expiry = [&](const std::string& listener, const ServerCertificate& certificate) {

@@ -49,6 +49,8 @@ class Listeners {
 
   // [any] Reads the files of the configuration with which the host started.
   [[nodiscard]] std::expected<Credentials, std::string> read_credentials() const;
+  // [any] One line for each certificate or token that differs from the one in use.
+  [[nodiscard]] std::vector<std::string> changes_in(const Credentials& wanted) const;
   // [any] Presents them to new connections.
   void use_credentials(Credentials credentials);
 

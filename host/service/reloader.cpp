@@ -230,11 +230,12 @@ ReloadResult Reloader::attempt() {
   if (auto good = reload_broker(parts_.instances.broker()); !good)
     return std::unexpected(good.error());
 
-  parts_.listeners.use_credentials(std::move(*credentials));
   parts_.log.set_level(static_cast<Severity>(wanted->log_level));
   parts_.instances.assignors().set_reassignments_per_second(wanted->reassignments_per_second);
   parts_.instances.switch_to(std::move(*assignors), *options);
   if (!report.changes.empty()) parts_.notify_shards();
+  std::ranges::move(parts_.listeners.changes_in(*credentials), std::back_inserter(report.changes));
+  parts_.listeners.use_credentials(std::move(*credentials));
   for (const PluginStatus& status : (*plugins)->statuses()) {
     if (status.state != LoadState::refused) continue;
     report.changes.push_back("skipped optional plugin '" + status.definition + "': " + status.why);

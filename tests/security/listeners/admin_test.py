@@ -46,7 +46,7 @@ class Admin(HostTest):
             self.assertIn("admin token file 'token' must hold one line", output)
             self.assertEqual(self.status("GET /metrics", bearer(TOKEN)), 200)
         file.write_text(TOKEN[::-1])
-        self.assertEqual(self.reload()[0], 0)
+        self.assertIn("replaced the admin token", self.reload()[1])
         self.assertEqual([self.status("GET /metrics", bearer(t)) for t in (TOKEN, TOKEN[::-1])], [401, 200])
 
     def test_it_serves_https_and_tells_a_plain_client_so(self) -> None:

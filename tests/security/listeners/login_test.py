@@ -64,10 +64,12 @@ class Logins(HostTest):
         self.assertIsNone(client.tell("who"))
 
     def test_a_login_is_limited_in_time_and_size(self) -> None:
-        self.serve("direct", SASL, "limits.login_ms=1000")
+        self.serve("direct", SASL, "limits.login_ms=2000")
         logged_in, silent, large = self.connect(), self.connect(), self.connect()
         self.assertEqual(logged_in.log_in("User:alice"), 0)
         self.assertIsNone(large.ask(struct.pack(">i", 70_000)))
+        chatty = self.connect()
+        self.assertEqual([error_of(chatty.ask(frame(API_VERSIONS, 0))) for _ in range(9)], [0] * 8 + [None])
         self.assertIsNone(silent.receive())
         self.assertIn("large frame without logging in", self.log())
         self.assertIn("did not log in within limits.login_ms", self.log())
