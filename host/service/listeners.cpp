@@ -86,7 +86,8 @@ std::vector<std::string> Listeners::changes_in(const Credentials& wanted) const 
     if (wanted.listeners[i] == in_use->listeners[i]) continue;
     lines.push_back("replaced the certificate of listener '" + bound_[i].config.name + "'");
   }
-  if (wanted.admin != in_use->admin) lines.emplace_back("replaced the admin listener's certificate");
+  if (wanted.admin != in_use->admin)
+    lines.emplace_back("replaced the admin listener's certificate");
   if (wanted.admin_token != in_use->admin_token) lines.emplace_back("replaced the admin token");
   return lines;
 }
@@ -132,9 +133,9 @@ void Listeners::warn_of_open_admin(const Options& options) {
     return listener.uses_sasl || listener.tls.client_auth != ClientAuth::none;
   });
   if (!identifies && text_of_option(options, "authorizer.class.name").empty()) return;
-  warn("the admin listener on " + host_and_port(*config.admin) +
-       " shows every group to anyone who can connect, regardless of logins and ACLs; set "
-       "admin.token_file");
+  warn(
+      "the admin listener shows every group to anyone who can connect, regardless of logins and "
+      "ACLs; set admin.token_file");
 }
 
 std::expected<std::unique_ptr<AdminServer>, std::string> Listeners::open_admin(
