@@ -19,7 +19,8 @@ client::IoStatus RequestQueue::push(client::Stream* stream, sdk::Bytes header, s
     }
   }
   client::Block rest(header.size() + body.size());
-  std::ranges::copy(body, std::ranges::copy(header, rest.data()).out);
+  // GCC 12's ranges::copy would move single bytes.
+  std::copy(body.begin(), body.end(), std::copy(header.begin(), header.end(), rest.data()));
   unsent_.push_back({std::move(rest), std::move(unanswered)});
   return written.status;
 }

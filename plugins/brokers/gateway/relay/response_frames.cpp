@@ -44,7 +44,7 @@ client::Result<std::optional<ResponseFrames::Frame>> ResponseFrames::next(std::s
     return Frame{rest.first(*size), {}};
   }
   partial_ = client::Block(*size);
-  std::ranges::copy(rest, partial_.data());
+  std::copy(rest.begin(), rest.end(), partial_.data());  // GCC 12's ranges::copy moves single bytes
   filled_ = rest.size();
   return std::nullopt;
 }
