@@ -2,6 +2,7 @@
 
 #include "net/io_contexts.hpp"
 #include "net/io_pool.hpp"
+#include "runtime/plugin_call.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
@@ -21,7 +22,9 @@ struct muster_io_watch : std::enable_shared_from_this<muster_io_watch> {
         context(its_context) {}
 
   void report(std::uint32_t event) const {
-    if (held) callback(context, event);
+    if (!held) return;
+    const muster::host::PluginCall running({plugin, "I/O callback"});
+    callback(context, event);
   }
 
   muster_code attach(int new_descriptor) {
@@ -63,6 +66,8 @@ struct muster_io_watch : std::enable_shared_from_this<muster_io_watch> {
   boost::asio::steady_timer timer;
   muster_io_callback callback;
   void* context;
+  // For the watchdog and crash reports. It is null if the plugin's own thread opened the watch.
+  const char* plugin = muster::host::current_plugin_call().plugin;
   std::shared_ptr<muster_io_watch> held;  // the plugin's reference; null once it is closed
   std::uint32_t awaited = 0;
   // Asio cannot cancel a handler that is already due, so handlers compare these counts.
