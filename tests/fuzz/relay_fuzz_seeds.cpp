@@ -1,0 +1,64 @@
+// Writes the seeds of relay_fuzz: responses with addresses in every version, frames, and logins.
+#include <filesystem>
+#include <fstream>
+
+#include <muster/protocol/messages/describe_cluster_response.hpp>
+#include <muster/protocol/messages/describe_configs_response.hpp>
+#include <muster/protocol/messages/describe_quorum_response.hpp>
+#include <muster/protocol/messages/fetch_response.hpp>
+#include <muster/protocol/messages/find_coordinator_response.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/produce_response.hpp>
+
+namespace muster::protocol::relay_fuzz_seeds {
+
+using namespace std::string_literals;
+
+template <class Response>
+void write_versions(const std::filesystem::path& folder, const Response& response) {
+  for (std::int16_t version = Response::min_version; version <= Response::max_version; ++version) {
+    Buffer seed{0, Response::api_key, static_cast<std::uint8_t>(version)};
+    encode(response, version, seed);
+    std::ofstream(folder / (std::to_string(Response::api_key) + "-" + std::to_string(version)))
+        << as_text(seed);
+  }
+}
+
+// One SASL request that the broker accepts.
+std::string step(bool handshake, const std::string& text, const std::string& reply = "") {
+  return std::string{handshake ? '\0' : '\1', static_cast<char>(text.size())} + text + '\0' +
+         static_cast<char>(reply.size()) + reply;
+}
+
+void write_all(const std::filesystem::path& folder) {
+  std::filesystem::create_directories(folder);
+  ProduceResponse produce{.node_endpoints = {{1, "a", 1, "r"}, {2, "b", 1, {}}}};
+  produce.responses.emplace_back().partition_responses.push_back(
+      {.record_errors = {{1, "bad"}}, .current_leader = {2, 4}});
+  write_versions(folder, produce);
+  FetchResponse fetch{.node_endpoints = {{1, "a", 1, "r"}, {2, "b", 1, {}}}};
+  fetch.responses.emplace_back().partitions.push_back({.current_leader = {2, 4},
+                                                       .aborted_transactions = {{{1, 2}}},
+                                                       .records = as_bytes("records")});
+  write_versions(folder, fetch);
+  write_versions(folder, MetadataResponse{.brokers = {{1, "a", 1, "r"}, {2, "b", 1, {}}},
+                                          .topics = {{.name = "t"}}});
+  write_versions(folder, DescribeClusterResponse{.brokers = {{1, "a", 1, "r"}, {2, "b", 1, {}}}});
+  write_versions(folder, FindCoordinatorResponse{0, 0, {}, 2, "b", 1, {{"g", 2, "b", 1}}});
+  write_versions(folder, DescribeQuorumResponse{.nodes = {{1, {{"CONTROLLER", "a", 1}}}}});
+  write_versions(folder, DescribeConfigsResponse{0, {{0, {}, 4, "1", {{"listeners", "a:1"}}}}});
+  std::ofstream(folder / "frames") << "\1\2\0\0\0\0\5abcde\0\0\0\4abcd\0\0\0\6abc"s;
+  const std::string plain = step(true, "PLAIN") + step(false, "alice\0alice\0secret"s);
+  std::ofstream(folder / "plain") << "\2.." << plain << plain;
+  std::ofstream(folder / "scram") << "\2.." << step(true, "SCRAM-SHA-256")
+                                  << step(false, "n,a=a=2Cb,n=a=2Cb,r=abc,tokenauth=false")
+                                  << step(false, "c=biws,r=abc,p=cHJvb2Y=", "v=c2lnbmVk");
+}
+
+}  // namespace muster::protocol::relay_fuzz_seeds
+
+int main(int argc, char** argv) {
+  if (argc != 2) return 2;
+  muster::protocol::relay_fuzz_seeds::write_all(argv[1]);
+  return 0;
+}
