@@ -1,6 +1,7 @@
 // Appends to a topic of a durable broker, one record after the other, and writes the offset of each
 // that was acknowledged to its standard output, until somebody kills it.
 //   embedded_appender FOLDER        for ever
+//   embedded_appender acls FOLDER   for ever, but DENY ACLs on the topics 0, 1, 2 and so on
 //   embedded_appender full FOLDER   to a log on a small disk until that is full, and once there is
 //                                   room again; what was said, a line
 #include <sched.h>
@@ -12,6 +13,9 @@
 #include <fstream>
 #include <string>
 #include <thread>
+
+#include <muster/protocol/messages/create_acls_request.hpp>
+#include <muster/protocol/messages/create_acls_response.hpp>
 
 #include "filled_batch.hpp"
 #include "kit.hpp"
@@ -30,6 +34,20 @@ void append_for_ever(const std::string& folder) {
     if (produced.error_code != 0) _exit(1);
     const std::string line = std::to_string(produced.base_offset) + '\n';
     if (write(1, line.data(), line.size()) < 0) _exit(1);
+  }
+}
+
+void deny_for_ever(const std::string& folder) {
+  const auto first = (*DiskStorage::open(folder, id_of(1)))->access().value().acls.size();
+  BrokerRig rig({{"log.storage", "disk"},
+                 {"log.dir", folder},
+                 {"authorizer.class.name", "standard"},
+                 {"super.users", "User:ANONYMOUS"}});
+  for (auto number = first;; ++number) {
+    const std::string topic = std::to_string(number);
+    const protocol::CreateAclsRequest request{{{2, topic, 3, "User:bob", "*", 2, 2}}};
+    if (rig.ask<protocol::CreateAclsResponse>(request, 3)->results.at(0).error_code != 0) _exit(1);
+    if (write(1, (topic + '\n').data(), topic.size() + 1) < 0) _exit(1);
   }
 }
 
@@ -83,6 +101,7 @@ int main(int argc, char** argv) {
   if (argc == 3 && std::string(argv[1]) == "full") {
     return muster::embedded::test::fill_a_disk(argv[2]);
   }
+  if (argc == 3 && std::string(argv[1]) == "acls") muster::embedded::test::deny_for_ever(argv[2]);
   if (argc != 2) return 2;
   muster::embedded::test::append_for_ever(argv[1]);
 }

@@ -12,6 +12,8 @@
 #include <stdexcept>
 #include <string>
 
+#include <muster/sdk/host.hpp>
+
 #include "kit.hpp"
 #include "support/paths.hpp"
 
@@ -21,7 +23,8 @@ namespace muster::embedded::test {
 namespace {
 
 // Another process that appends; dead once this returns. Gives the last offset it was acknowledged.
-std::int64_t append_and_die(const std::string& folder, int acknowledgements) {
+std::int64_t append_and_die(const std::string& folder, int acknowledgements,
+                            std::string mode = {}) {
   std::array<int, 2> ends{};
   if (pipe(ends.data()) != 0) throw std::runtime_error("no pipe");
   posix_spawn_file_actions_t actions;
@@ -30,7 +33,8 @@ std::int64_t append_and_die(const std::string& folder, int acknowledgements) {
   posix_spawn_file_actions_addclose(&actions, ends[0]);
   std::string program = muster::testing::program_path("embedded_appender");
   std::string argument = folder;
-  std::array<char*, 3> arguments{program.data(), argument.data(), nullptr};
+  std::vector<char*> arguments{program.data(), argument.data(), nullptr};
+  if (!mode.empty()) arguments.insert(arguments.begin() + 1, mode.data());
   pid_t child = -1;
   if (posix_spawn(&child, program.c_str(), &actions, nullptr, arguments.data(), environ) != 0) {
     throw std::runtime_error("no child");
@@ -94,6 +98,27 @@ TEST(Crash, LosesNothingThatWasAcknowledged) {
   EXPECT_EQ(of_sequence(end - 1).base_offset, end - 1);
   EXPECT_EQ(of_sequence(end + 1).error_code, protocol::code(Error::out_of_order_sequence_number));
   EXPECT_EQ(of_sequence(end).base_offset, end);
+}
+
+TEST(Crash, LosesNoAclThatWasAcknowledged) {
+  const ScratchFolder folder;
+  std::int64_t acknowledged = -1;
+  for (const int more : {1, 30, 2, 60, 5}) {
+    const std::int64_t last = append_and_die(folder.path(), more, "acls");
+    ASSERT_GE(last, acknowledged + more);
+    acknowledged = last;
+  }
+
+  BrokerRig rig({{"log.storage", "disk"},
+                 {"log.dir", folder.path()},
+                 {"authorizer.class.name", "standard"},
+                 {"allow.everyone.if.no.acl.found", "true"}});
+  const auto allowed = [host = sdk::Host(rig.host.table())](const std::string& topic) {
+    return host.allowed({"User:bob", "/127.0.0.1"}, sdk::Operation::read, sdk::Resource::topic,
+                        topic);
+  };
+  for (std::int64_t i = 0; i <= acknowledged; ++i) EXPECT_FALSE(allowed(std::to_string(i))) << i;
+  EXPECT_TRUE(allowed("other"));
 }
 
 TEST(FullDisk, TakesMoreOnceThereIsRoomAndLosesNothing) {

@@ -26,6 +26,7 @@ class RigHost {
   static constexpr std::int32_t port = 9092;
 
   std::atomic<std::int64_t> now_ms{1'700'000'000'000};
+  bool logs = true;
   std::vector<Denial> denials;
   // Decides what `denials` do not deny.
   const muster_broker_v1* broker = nullptr;
@@ -38,7 +39,7 @@ class RigHost {
   static RigHost& of(void* self) { return *static_cast<RigHost*>(self); }
   static const void* get_service(void* self, muster_str id);
   static void write(void* self, std::int32_t level, muster_str message);
-  static std::int32_t enabled(void*, std::int32_t) { return 1; }
+  static std::int32_t enabled(void* self, std::int32_t) { return of(self).logs ? 1 : 0; }
   static std::int64_t wall_ms(void* self) { return of(self).now_ms; }
   static std::int64_t monotonic_us(void* self) { return of(self).now_ms * 1000; }
   static void fill(void* self, std::uint8_t* out, std::size_t size);
