@@ -127,12 +127,25 @@ class KafkaListenerKeys {
   ConfigErrors& errors_;
 };
 
+// The default name, PLAINTEXT, would mislead in logs and metrics if the listener is secured.
+void name_after_protocol(HostConfig& config) {
+  ListenerConfig& first = config.listeners.front();
+  const auto origin = config.origins.find("listener.name");
+  if (origin != config.origins.end() && origin->second.layer() != Layer::defaults) return;
+  const std::string protocol = listener_text(first, "security");
+  if (first.name == ListenerConfig{}.name &&
+      std::ranges::count(config.listeners, protocol, &ListenerConfig::name) == 0) {
+    first.name = protocol;
+  }
+}
+
 }  // namespace
 
 void ConfigReader::finish_security() {
   std::set<std::string> used;
   for (std::size_t i = 0; i < config_.listeners.size(); ++i) {
     apply_protocol_map(i);
+    if (i == 0) name_after_protocol(config_);
     apply_kafka_security(i, used);
     check_listener_security(i);
   }

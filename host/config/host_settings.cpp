@@ -228,7 +228,8 @@ constexpr Setting settings[] = {
     {"listener.key", string, 0, 0, "",
      "PEM file with the certificate's private key. If empty, it is in the certificate's file.",
      set_first_listener<listener_key("key")>},
-    {"listener.name", string, 0, 0, "PLAINTEXT", "Name of the listener.",
+    {"listener.name", string, 0, 0, "PLAINTEXT",
+     "Name of the listener. The default is its security protocol.",
      set_first_listener<listener_key("name")>},
     {"listener.node_ports", string, 0, 0, "",
      "Ports for upstream nodes, as in 1001-1010:9101,2000:9200. Any other node gets the listener's "

@@ -1,5 +1,5 @@
 # Node ports, TLS, logins and the admin token, on a real host with a broker that does as it is told.
-muster_tests_of(muster embedded memory)
+muster_tests_of(muster embedded gateway memory)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 set(folder "${CMAKE_BINARY_DIR}/scripted_broker")

@@ -64,6 +64,18 @@ class NodePorts(HostTest):
         _, output = self.check("relay", f"listener.node_ports=1:{port}", f"admin.bind=127.0.0.1:{port}")
         self.assertIn(f"port {port} belongs to the admin listener", output)
 
+    def test_a_listener_cannot_take_the_address_of_its_upstream(self) -> None:
+        port = self.reserve_port()
+        code, output = self.run_muster(
+            [
+                *self.command("check", "embedded", (f"listener.bind=127.0.0.1:{port}",)),
+                "--upstream",
+                f"localhost:{port}",
+            ]
+        )
+        self.assertNotEqual(code, 0)
+        self.assertIn("has the address of the upstream", output)
+
 
 if __name__ == "__main__":
     unittest.main()

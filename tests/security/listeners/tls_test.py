@@ -103,7 +103,7 @@ class Tls(HostTest):
             self.assertEqual(self.connect(tls=self.tls()).tell("who"), ANONYMOUS)
         (self.folder / "bad-secret").unlink()
         self.process.send_signal(signal.SIGHUP)
-        self.await_log("replaced the certificate of listener 'PLAINTEXT'")
+        self.await_log("replaced the certificate of listener 'SSL'")
         self.assertEqual(self.connect(tls=self.tls("other-ca")).tell("who"), ANONYMOUS)
         self.assertEqual(earlier.tell("who"), ANONYMOUS)
 
