@@ -5,6 +5,7 @@
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 
+#include "service/config_resources.hpp"
 #include "service/host_calls.hpp"
 #include "service/setup_check.hpp"
 
@@ -168,6 +169,14 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
     return answer.body(own_api_versions(request.version(), from_gateway));
   }
   if (!serving_) return answer.close();
+  if (api_key == protocol::api::list_config_resources) {
+    if (!request.from_host() && !acls_.ready()) return answer.close();
+    const bool allowed =
+        request.from_host() ||
+        acls_.allows({request.principal(), request.client_host()}, sdk::Operation::describe_configs,
+                     sdk::Resource::cluster, acls::cluster_name);
+    return list_config_resources(upstream_, request, allowed, std::move(answer));
+  }
   if (request.from_host() || (request.connection() == 0 && may_call_for_client(request))) {
     return serve_host(upstream_, relay_, request, std::move(answer));
   }

@@ -11,6 +11,8 @@
 #include <muster/protocol/messages/find_coordinator_response.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
+#include <muster/protocol/messages/list_config_resources_request.hpp>
+#include <muster/protocol/messages/list_config_resources_response.hpp>
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
@@ -194,6 +196,17 @@ TEST_F(HostCalls, AFetchReportsALeaderThatIsDownWithoutSpinning) {
   EXPECT_EQ(fake.state().count(api::fetch, 1), 2);
   put(2, "c");
   EXPECT_THAT(fetched(fetch(20'000)), ElementsAre("", "NOT_LEADER_OR_FOLLOWER", "c"));
+}
+
+TEST_F(HostCalls, ConfigResourcesAreListedForAnUpstreamThatLacksTheApi) {
+  using Response = protocol::ListConfigResourcesResponse;
+  const auto list = [&](const std::vector<std::int8_t>& types, std::int16_t version) {
+    return gateway.call<Response>(protocol::ListConfigResourcesRequest{types}, version);
+  };
+  EXPECT_EQ(list({2, 4}, 1), (Response{0, 0, {{"1", 4}, {"2", 4}, {"3", 4}, {"t", 2}}}));
+  EXPECT_EQ(list({}, 1).config_resources.size(), 7U);
+  EXPECT_EQ(list({}, 0), Response{});
+  EXPECT_EQ(list({2, 64}, 1), (Response{0, code(Error::unsupported_version)}));
 }
 
 TEST_F(HostCalls, TheLocalSocketGetsMustersAddresses) {

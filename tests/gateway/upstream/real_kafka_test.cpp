@@ -15,6 +15,8 @@
 #include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
+#include <muster/protocol/messages/list_config_resources_request.hpp>
+#include <muster/protocol/messages/list_config_resources_response.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
 #include <muster/protocol/messages/list_offsets_response.hpp>
 #include <muster/protocol/messages/offset_commit_request.hpp>
@@ -125,6 +127,16 @@ TEST_F(RealCluster, OffsetsReachTheCoordinatorThatFindCoordinatorNames) {
   EXPECT_THAT(gateway.check(), IsEmpty());
 }
 
+TEST_F(RealCluster, ConfigResourcesIncludeTheTopics) {
+  using Response = protocol::ListConfigResourcesResponse;
+  const std::string topic = unique("listed");
+  create(topic, 1);
+  EXPECT_TRUE(eventually([&] {
+    const auto response = gateway.call<Response>(protocol::ListConfigResourcesRequest{{2, 16}}, 1);
+    return std::ranges::count(response.config_resources, Response::ConfigResource{topic, 2}) == 1;
+  }));
+}
+
 class RealSecuredCluster : public ::testing::Test {
  protected:
   RealSecuredCluster() {
@@ -225,7 +237,17 @@ TEST_F(RealRights, EachMissingRightIsNamedUntilAllAreGranted) {
                         Not(Contains(HasSubstr("error: ")))));
   grant_all_on("*");
   expect_findings(IsEmpty());
-  EXPECT_EQ(secured.start(), "");
+  ASSERT_EQ(secured.start(), "");
+
+  // Muster lists config resources with its own rights, so it must check those of the client.
+  const auto list_as = [&](std::string_view principal) {
+    auto answer = secured.send(protocol::ListConfigResourcesRequest{{2}}, 1,
+                               {.connection = 7, .principal = principal});
+    return protocol::Error{
+        secured.read<protocol::ListConfigResourcesResponse>(std::move(answer), 1).error_code};
+  };
+  EXPECT_EQ(list_as("User:" + user), protocol::Error::none);
+  EXPECT_EQ(list_as("User:nobody"), protocol::Error::cluster_authorization_failed);
 }
 
 }  // namespace

@@ -61,7 +61,8 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
               }
             },
         .timeout = host_call_timeout};
-    if (api_key_ == protocol::api::join_group || api_key_ == protocol::api::sync_group) {
+    // A broker holds back the SyncGroup of a follower only, and Muster's member leads its group.
+    if (api_key_ == protocol::api::join_group) {
       call.pool = client::Pool::joins;
       call.timeout = host_join_timeout;
     }
