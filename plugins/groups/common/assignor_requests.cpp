@@ -85,9 +85,12 @@ void AssignorRequests::decide(const sdk::Request& request) {
 std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
   const std::string_view group = group_of_assignor_request(request);
   const bool rebalances = request.api_key() == RebalanceGroupRequest::api_key;
-  const auto operation = rebalances ? sdk::Operation::alter_configs : sdk::Operation::describe;
-  if (!context_.host.allowed({request.principal(), request.client_host()}, operation,
-                             sdk::Resource::group, group)) {
+  const sdk::Principal who{request.principal(), request.client_host()};
+  const auto may = [&](sdk::Operation operation) {
+    return context_.host.allowed(who, operation, sdk::Resource::group, group);
+  };
+  // A rebalance's response shows members and topics, so it needs the rights of a description too.
+  if (!may(sdk::Operation::describe) || (rebalances && !may(sdk::Operation::alter_configs))) {
     return Refusal{Error::group_authorization_failed, "Group authorization failed."};
   }
   if (draft_ == nullptr) {
@@ -97,9 +100,15 @@ std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
                                        "consumers, set the group config consumer.assignor.name.";
     return Refusal{Error::group_id_not_found, sdk::text("Group ", group, why)};
   }
-  if (rebalances) return rebalance(request);
-  describe();
-  return std::nullopt;
+  if (!rebalances) {
+    describe();
+    return std::nullopt;
+  }
+  if (!draft_->may_describe_topics(who)) {
+    return Refusal{Error::topic_authorization_failed,
+                   "A rebalance requires the right DESCRIBE on every topic of the group."};
+  }
+  return rebalance(request);
 }
 
 void AssignorRequests::describe() {

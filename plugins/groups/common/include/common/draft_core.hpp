@@ -69,6 +69,8 @@ class DraftCore {
   [[nodiscard]] virtual std::string_view wanted_assignor() const = 0;
   // Whether the group, as replayed, has all that an assignor needs.
   [[nodiscard]] virtual bool is_assignable() const = 0;
+  // Whether `who` may describe every topic that an assignment of this group can name.
+  [[nodiscard]] virtual bool may_describe_topics(const sdk::Principal& who) const = 0;
 
  protected:
   DraftCore(const CallbackContext& context, const GroupSettings& settings, std::string_view id,

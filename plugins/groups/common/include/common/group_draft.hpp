@@ -35,6 +35,17 @@ class GroupDraft : public DraftCore {
   Records records;
 
   [[nodiscard]] bool is_assignable() const override { return !group.members().empty(); }
+  [[nodiscard]] bool may_describe_topics(
+      [[maybe_unused]] const sdk::Principal& who) const override {
+    if constexpr (requires { group.subscribed_topics(); }) {
+      return std::ranges::all_of(group.subscribed_topics().counts(), [&](const auto& topic) {
+        return context.host.allowed(who, sdk::Operation::describe, sdk::Resource::topic,
+                                    topic.first);
+      });
+    } else {
+      return true;  // Tasks are named after sub-topologies.
+    }
+  }
   // The member's target, including an assignment that this decision stores.
   [[nodiscard]] const Target& target_of(std::string_view member_id) const {
     const auto changed = new_targets_.find(member_id);
