@@ -39,9 +39,11 @@ public final class Verdicts {
   private static final List<String> USERS =
       List.of("User:alice", "User:alice", "User:bob", "User:Alice", "User:CN=a,O=b:c");
   private static final List<String> PRINCIPALS =
-      Stream.concat(USERS.stream(), Stream.of("User:*", "User:*", "Group:alice", "Group:*")).toList();
+      Stream.concat(USERS.stream(), Stream.of("User:*", "User:*", "Group:alice", "Group:*"))
+          .toList();
   private static final List<String> SUPER_USERS =
-      List.of("", "", "", "User:bob", " User:root ;;User:CN=a,O=b:c ;", "User:*", "User:a,User:bob");
+      List.of("", "", "", "User:bob", " User:root ;;User:CN=a,O=b:c ;", "User:*",
+          "User:a,User:bob");
   private static final List<String> CLIENTS =
       List.of("127.0.0.1", "10.0.0.0", "10.1.2.3", "10.255.255.255", "11.0.0.0", "::1",
           "2001:db8::a", "2001:db8:8000::", "::ffff:10.1.2.3", "fe80::1%7");
@@ -142,14 +144,16 @@ public final class Verdicts {
     AclBindingFilter filter = new AclBindingFilter(pattern, entry);
     print("filter", pattern.resourceType().code(), pattern.name(), pattern.patternType().code(),
         entry.principal(), entry.host(), entry.operation().code(), entry.permissionType().code(),
-        bindings.stream().map(one -> filter.matches(one) ? "1" : "0").collect(Collectors.joining()));
+        bindings.stream().map(one -> filter.matches(one) ? "1" : "0")
+            .collect(Collectors.joining()));
   }
 
   private void set() throws Exception {
     String superUsers = pick(SUPER_USERS);
     boolean allowEveryone = random.nextInt(3) == 0;
     print("set", superUsers, allowEveryone);
-    try (Metrics metrics = new Metrics(); StandardAuthorizer authorizer = new StandardAuthorizer()) {
+    try (Metrics metrics = new Metrics();
+        StandardAuthorizer authorizer = new StandardAuthorizer()) {
       authorizer.configure(
           Map.of("super.users", superUsers, "allow.everyone.if.no.acl.found", allowEveryone));
       authorizer.withPluginMetrics(new PluginMetricsImpl(metrics, Map.of()));

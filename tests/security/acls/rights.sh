@@ -1,0 +1,54 @@
+#!/bin/bash
+# Runs rights.py, which compares the rights that each API needs with a recording of Kafka 4.4.
+#   rights.sh embedded BUILD   on Muster with the embedded broker
+#   rights.sh gateway BUILD    on Muster in front of Kafka
+#   rights.sh kafka            on Kafka, to show that the recording is current
+#   rights.sh record           on Kafka, to write the recording
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+root=$here/../../..
+mode=${1:?usage: rights.sh embedded|gateway|kafka|record [BUILD]}
+rights=(python3 -B "$here/rights.py")
+[ "$mode" = embedded ] || [ -n "${KAFKA_SECURED:-}" ] ||
+  exec "$root/tests/gateway/with-kafka.sh" --secured \
+    --config share.coordinator.state.topic.num.partitions=1 4.4.0 1 "$0" "$@"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+muster=("$root/tests/with-muster.sh" --build "${2:-}" --config "$root/config/register.toml"
+  --set super.users=User:admin)
+
+# Runs the commands of docs/authorization.md, so that the gateway has just the documented rights.
+grant_documented_rights() {
+  # shellcheck source=tests/clients/jvm.sh
+  . "$root/tests/clients/jvm.sh"
+  local libs commands command line
+  libs=$("$root/tests/peers/kafka/kafka.sh" libs)
+  mapfile -t commands < <(sed -n "s/^[$]acls //p" "$root/docs/authorization.md" | tr -d "'")
+  [ ${#commands[@]} -gt 0 ] || { echo "docs/authorization.md has no kafka-acls commands" >&2; exit 1; }
+  for line in "${commands[@]}"; do
+    read -ra command <<<"$line"
+    java "${jvm_flags[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" \
+      org.apache.kafka.tools.AclCommand --bootstrap-server "$KAFKA_UPSTREAM" --add \
+      --allow-principal User:muster "${command[@]}" >/dev/null
+  done
+}
+
+case $mode in
+  embedded)
+    (umask 077 && echo admin=admin-secret >"$work/users")
+    "${muster[@]}" --set listener.security=SASL_PLAINTEXT --set "sasl.users.file=$work/users" \
+      --set authorizer.class.name=standard --set bind.store=memory "${rights[@]}" embedded {}
+    ;;
+  gateway)
+    grant_documented_rights
+    "${muster[@]}" --upstream "$KAFKA_SECURED" --set listener.security=SASL_SSL \
+      --set "listener.certificate=$KAFKA_CERTS/server.pem" --set "listener.key=$KAFKA_CERTS/server.key" \
+      --set upstream.security.protocol=SASL_SSL --set "upstream.ssl.ca.location=$KAFKA_CERTS/ca.pem" \
+      --set upstream.sasl.mechanism=PLAIN --set upstream.sasl.username=muster \
+      --set "upstream.sasl.password.file=$KAFKA_CERTS/muster.password" \
+      "${rights[@]}" gateway {} --ca "$KAFKA_CERTS/ca.pem"
+    ;;
+  kafka) "${rights[@]}" kafka "$KAFKA_SECURED" --ca "$KAFKA_CERTS/ca.pem" ;;
+  record) "${rights[@]}" kafka "$KAFKA_SECURED" --ca "$KAFKA_CERTS/ca.pem" --record ;;
+  *) sed -n '3,6s/^# *//p' "$0" >&2; exit 2 ;;
+esac
