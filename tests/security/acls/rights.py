@@ -147,6 +147,21 @@ def check_regex(world: World) -> list[str]:
     return [] if assigned == [world.ids['open']] else ['a pattern matched a hidden topic']
 
 
+def check_internal_topics(world: World) -> list[str]:
+    """A streams group's topics are created only for a member that may create them."""
+    def is_created_for(user: str) -> bool:
+        topic = {'Name': world.name('changelog-' + user)}
+        request = world.heartbeat('Streams', 'streams-' + user, 'member')
+        request['Topology']['Subtopologies'][0]['StateChangelogTopics'] = [topic]
+        if any(error_codes(world.connection(user).call('StreamsGroupHeartbeat', request))):
+            raise RuntimeError(f'{user} cannot join a streams group')
+        return not any(error_codes(world.admin.call(
+            'Metadata', {'Topics': [topic], 'AllowAutoTopicCreation': False})))
+    is_created_for('sees-topics')
+    wait_for('internal topic', lambda: is_created_for('all'))
+    return ['a topic was created without the right'] if is_created_for('sees-topics') else []
+
+
 def check_random_sets(world: World, count: int) -> list[str]:
     """Compares Muster's rights on groups with the upstream's rights on topics of the same names."""
     seeded = random.Random(1)
@@ -191,7 +206,8 @@ def main() -> None:
         outcomes = run_table(world, arguments.server != 'kafka')
         if arguments.record:
             RECORDING.write_text(''.join(line + '\n' for line in lines_of(outcomes)))
-        differences = compare(outcomes, KNOWN_DIFFERENCES[arguments.server]) + check_regex(world)
+        differences = compare(outcomes, KNOWN_DIFFERENCES[arguments.server])
+        differences += check_regex(world) + check_internal_topics(world)
         if arguments.server == 'gateway':
             differences += check_random_sets(world, 30)
     finally:

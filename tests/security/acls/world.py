@@ -202,4 +202,5 @@ class World:
         self.admin.call('DeleteAcls', {'Filters': self.acls})
         self.admin.call('AlterUserScramCredentials', {'Deletions': [
             {'Name': self.name(user), 'Mechanism': 1} for user in [*USERS, 'probe']]})
-        self.admin.call('DeleteTopics', {'TopicNames': [self.name('open'), self.name('hidden')]}, 5)
+        topics = [self.name(short) for short in ('open', 'hidden', 'changelog-all')]
+        self.admin.call('DeleteTopics', {'TopicNames': topics, 'TimeoutMs': 30_000}, 5)
