@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include <muster/sdk/host.hpp>
 #include <muster/sdk/options.hpp>
 #include <muster/sdk/request.hpp>
 
@@ -31,10 +32,19 @@ constexpr std::uint32_t timer_ms(std::int64_t interval_ms) {
 
 class OffsetApis {
  public:
+  explicit OffsetApis(const sdk::Host& services) : host(services) {}
+
   void route(const sdk::Request& request, sdk::RouteSink& out) const;
   void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
   void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view why,
               sdk::BytesSink& out) const;
+  // Returns the error to report for a resource when the host refuses `request`. Kafka checks the
+  // right before it looks for the coordinator.
+  [[nodiscard]] std::int16_t checked(const sdk::Request& request, std::int16_t kafka_error,
+                                     sdk::Operation operation, std::string_view resource,
+                                     sdk::Resource type = sdk::Resource::group) const;
+
+  sdk::Host host;
 };
 
 }  // namespace muster::offsets

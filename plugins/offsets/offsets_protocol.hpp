@@ -47,7 +47,7 @@ class OffsetsProtocol : public OffsetApis {
   };
 
   OffsetsProtocol(const sdk::Host& services, const sdk::Options& values)
-      : host(services),
+      : OffsetApis(services),
         metadata_max_bytes(values, "offset.metadata.max.bytes"),
         retention_minutes(values, "offsets.retention.minutes"),
         retention_check_interval_ms(values, "offsets.retention.check.interval.ms"),
@@ -57,7 +57,6 @@ class OffsetsProtocol : public OffsetApis {
                                            "Offsets deleted by OffsetDelete")),
         count(sdk::coordinator_gauge(host, "offset_count", "Offsets currently stored")) {}
 
-  sdk::Host host;
   sdk::Int64Option metadata_max_bytes;
   sdk::Int64Option retention_minutes;
   sdk::Int64Option retention_check_interval_ms;

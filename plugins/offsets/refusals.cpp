@@ -1,4 +1,5 @@
 // The "no" of each API, in the place that its version has for it. [pure]
+#include <muster/protocol/coordinator_errors.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
@@ -21,30 +22,36 @@ std::int16_t for_fetch(std::int16_t error) {
   return unknown_to_old_consumers ? code(Error::not_coordinator) : error;
 }
 
-void refuse_fetch(const sdk::Request& request, std::int16_t error, sdk::BytesSink& out) {
+void refuse_fetch(const OffsetApis& apis, const sdk::Request& request, std::int16_t error,
+                  sdk::BytesSink& out) {
   auto message = decode_body<protocol::OffsetFetchRequest>(request);
   std::vector<FetchedGroup> answers;
   const std::vector<FetchGroup> groups = groups_of(message, request.version());
   for (const FetchGroup& group : groups) {
-    answers.push_back(fetch_error(group, for_fetch(error), request.version()));
+    const std::int16_t its = apis.checked(request, error, sdk::Operation::describe, group.group_id);
+    answers.push_back(fetch_error(group, for_fetch(its), request.version()));
   }
   out.write(encode_body(fetched(std::move(answers), request.version()), request.version()));
 }
 
-void refuse_describe(const sdk::Request& request, std::int16_t error, sdk::BytesSink& out) {
+void refuse_describe(const OffsetApis& apis, const sdk::Request& request, std::int16_t error,
+                     sdk::BytesSink& out) {
   const auto message = decode_body<protocol::DescribeGroupsRequest>(request);
   protocol::DescribeGroupsResponse answer;
   for (const std::string_view id : message.groups) {
-    answer.groups.push_back(describe_error(id, error));
+    answer.groups.push_back(
+        describe_error(id, apis.checked(request, error, sdk::Operation::describe, id)));
   }
   out.write(encode_body(answer, request.version()));
 }
 
-void refuse_delete(const sdk::Request& request, std::int16_t error, sdk::BytesSink& out) {
+void refuse_delete(const OffsetApis& apis, const sdk::Request& request, std::int16_t error,
+                   sdk::BytesSink& out) {
   const auto message = decode_body<protocol::DeleteGroupsRequest>(request);
   protocol::DeleteGroupsResponse answer;
   for (const std::string_view id : distinct(message.groups_names)) {
-    answer.results.push_back(delete_result(id, error));
+    answer.results.push_back(
+        delete_result(id, apis.checked(request, error, sdk::Operation::remove, id)));
   }
   out.write(encode_body(answer, request.version()));
 }
@@ -59,21 +66,37 @@ void refuse_whole(const sdk::Request& request, std::int16_t error, sdk::BytesSin
 
 }  // namespace
 
+std::int16_t OffsetApis::checked(const sdk::Request& request, std::int16_t kafka_error,
+                                 sdk::Operation operation, std::string_view resource,
+                                 sdk::Resource type) const {
+  if (!protocol::comes_after_checks(static_cast<Error>(kafka_error)) ||
+      host.allowed({request.principal(), request.client_host()}, operation, type, resource)) {
+    return kafka_error;
+  }
+  return code(type == sdk::Resource::group ? Error::group_authorization_failed
+                                           : Error::transactional_id_authorization_failed);
+}
+
 void OffsetApis::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
                         sdk::BytesSink& out) const {
   using namespace protocol;
   switch (request.api_key()) {
     case OffsetCommitRequest::api_key: {
       const auto message = decode_body<OffsetCommitRequest>(request);
-      return out.write(encode_body(commit_error(message, kafka_error), request.version()));
+      const std::int16_t error =
+          checked(request, kafka_error, sdk::Operation::read, message.group_id);
+      return out.write(encode_body(commit_error(message, error), request.version()));
     }
-    case OffsetFetchRequest::api_key: return refuse_fetch(request, kafka_error, out);
-    case DescribeGroupsRequest::api_key: return refuse_describe(request, kafka_error, out);
-    case DeleteGroupsRequest::api_key: return refuse_delete(request, kafka_error, out);
+    case OffsetFetchRequest::api_key: return refuse_fetch(*this, request, kafka_error, out);
+    case DescribeGroupsRequest::api_key: return refuse_describe(*this, request, kafka_error, out);
+    case DeleteGroupsRequest::api_key: return refuse_delete(*this, request, kafka_error, out);
     case ListGroupsRequest::api_key:
       return refuse_whole<ListGroupsRequest, ListGroupsResponse>(request, kafka_error, out);
-    case OffsetDeleteRequest::api_key:
-      return refuse_whole<OffsetDeleteRequest, OffsetDeleteResponse>(request, kafka_error, out);
+    case OffsetDeleteRequest::api_key: {
+      const std::string_view group = decode_body<OffsetDeleteRequest>(request).group_id;
+      return refuse_whole<OffsetDeleteRequest, OffsetDeleteResponse>(
+          request, checked(request, kafka_error, sdk::Operation::remove, group), out);
+    }
     default:
       throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }

@@ -98,7 +98,7 @@ Metrics::Metrics(const sdk::Host& host)
       commits(sdk::coordinator_counter(host, "offset_commit_count", "Committed offsets")) {}
 
 UpstreamOffsets::UpstreamOffsets(const sdk::Host& services, const sdk::Options& values)
-    : host(services),
+    : OffsetApis(services),
       protocol_name("muster-" + deployment_name(host, values)),
       session_timeout_ms(values, "upstream.offsets.session.timeout.ms"),
       retention_check_interval_ms(values, "offsets.retention.check.interval.ms"),
@@ -128,9 +128,12 @@ void UpstreamOffsets::refuse(const sdk::Request& request, std::int16_t kafka_err
   if (request.api_key() != TxnOffsetCommitRequest::api_key) {
     return OffsetApis::refuse(request, kafka_error, why, out);
   }
-  const auto message = plain_commit(offsets::decode_body<TxnOffsetCommitRequest>(request));
-  out.write(encode_commit_response(offsets::commit_error(message, kafka_error), request.api_key(),
-                                   request.version()));
+  const auto message = offsets::decode_body<TxnOffsetCommitRequest>(request);
+  std::int16_t error = checked(request, kafka_error, sdk::Operation::write,
+                               message.transactional_id, sdk::Resource::transactional_id);
+  error = checked(request, error, sdk::Operation::read, message.group_id);
+  out.write(encode_commit_response(offsets::commit_error(plain_commit(message), error),
+                                   request.api_key(), request.version()));
 }
 
 }  // namespace muster::upstream_offsets

@@ -70,7 +70,6 @@ class UpstreamOffsets : public offsets::OffsetApis {
   void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view why,
               sdk::BytesSink& out) const;
 
-  sdk::Host host;
   std::string protocol_name;  // of the placeholders: muster-NAME
   sdk::Int64Option session_timeout_ms;
   sdk::Int64Option retention_check_interval_ms;

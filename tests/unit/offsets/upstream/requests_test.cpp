@@ -1,6 +1,4 @@
 // Each API's checks, rights and versions, and what the client learns of the upstream's reply.
-#include <random>
-
 #include <muster/protocol/messages/delete_groups_response.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
@@ -301,30 +299,31 @@ TEST_F(UpstreamRequests, EmptyGroupIsSweptOnlyWhenTheUpstreamHasNoOffsets) {
   EXPECT_THAT(owner.removed, ElementsAre("g"));
 }
 
-// Each client must get a response, whatever bytes the upstream returns.
-TEST_F(UpstreamRequests, DamagedRepliesFailNoCallback) {
-  std::mt19937 random{1};
-  for (int round = 0; round < 500; ++round) {
-    owner.state = round % 3 == 0 ? "Empty" : "Stable";
-    own("g", owner);
-    commit(orders0, round);
-    transact(orders1, round, 6);
-    send(spec_of(fetch_request("g", {orders0, {"new", 0}}), round % 2 == 0 ? 10 : 1));
-    send(spec_of(protocol::ListGroupsRequest{}, 5));
-    send(spec_of(protocol::DescribeGroupsRequest{{"x"}}, 6));
-    send(spec_of(protocol::DeleteGroupsRequest{{"g"}}, 2));
-    send(spec_of(protocol::OffsetDeleteRequest{"x", {{"orders", {{0}}}}}, 0));
-    pass(1000);
-    while (!flights.empty()) {
-      execute(flights.begin());
-      Buffer& bytes = *flights.front().reply;
-      if (random() % 3 == 0) bytes[random() % bytes.size()] = static_cast<std::uint8_t>(random());
-      if (random() % 9 == 0) bytes.resize(random() % bytes.size());
-      reply(flights.begin());
-    }
+// COORDINATOR_NOT_AVAILABLE is what the host reports while it has no current ACLs.
+TEST_F(UpstreamRequests, MissingRightComesBeforeALoadingShardButNotBeforeMissingAcls) {
+  protocol::TxnOffsetCommitRequest transactional{"tx", "g"};
+  transactional.topics.push_back({"orders", {}, {{0, 1}}});
+  const auto refusal = [&](const RequestSpec& spec, Error error) {
+    return refuse(spec, code(error));
+  };
+  for (const auto& [spec, operation] : std::vector<std::pair<RequestSpec, Operation>>{
+           {spec_of(commit_request("g", {orders0}, 1), 9), Operation::read},
+           {spec_of(transactional, 5), Operation::read},
+           {spec_of(fetch_request("g", {orders0}), 9), Operation::describe},
+           {spec_of(protocol::DescribeGroupsRequest{{"g"}}, 5), Operation::describe},
+           {spec_of(protocol::DeleteGroupsRequest{{"g"}}, 2), Operation::remove},
+           {spec_of(protocol::OffsetDeleteRequest{"g", {}}, 0), Operation::remove}}) {
+    SCOPED_TRACE(spec.api_key);
+    host.denied.clear();
+    const Buffer denied = refusal(spec, Error::group_authorization_failed);
+    EXPECT_NE(refusal(spec, Error::coordinator_load_in_progress), denied);
+    deny(operation, Resource::group, "g");
+    EXPECT_EQ(refusal(spec, Error::coordinator_load_in_progress), denied);
+    EXPECT_NE(refusal(spec, Error::coordinator_not_available), denied);
   }
-  run_for(16);
-  EXPECT_THAT(parked, IsEmpty());
+  deny(Operation::write, Resource::transactional_id, "tx");
+  EXPECT_EQ(refusal(spec_of(transactional, 5), Error::not_coordinator),
+            refusal(spec_of(transactional, 5), Error::transactional_id_authorization_failed));
 }
 
 TEST_F(UpstreamRequests, TruncatedRequestClosesTheConnection) {

@@ -228,8 +228,8 @@ Buffer ModelCoordinator::serve(const testing::Call& call) {
   }
 }
 
-UpstreamFixture::UpstreamFixture()
-    : ProtocolRig(testing::plugin_behind(testing::Door::built), "upstream-offsets") {
+UpstreamFixture::UpstreamFixture(testing::Door door)
+    : ProtocolRig(testing::plugin_behind(door), "upstream-offsets") {
   metadata.put("orders", {.partitions = 3, .id = 1});
   metadata.put("payments", {.partitions = 2, .id = 2});
   upstream.topics = {{topic_id(1), "orders"}, {topic_id(2), "payments"}};

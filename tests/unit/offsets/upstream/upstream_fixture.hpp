@@ -75,7 +75,7 @@ class UpstreamFixture : public testing::ProtocolRig {
  public:
   using Flights = std::list<Flight>;
 
-  UpstreamFixture();
+  explicit UpstreamFixture(testing::Door door = testing::Door::built);
   ~UpstreamFixture();
 
   // Each returns the id under which `responses` gets the response.
