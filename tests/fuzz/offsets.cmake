@@ -1,0 +1,2 @@
+muster_fuzz(upstream_offsets_fuzz 3000 upstream_offsets_fixture)
+muster_doors_of(upstream_offsets_fuzz upstream-offsets)
