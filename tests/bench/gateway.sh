@@ -15,6 +15,7 @@ trap 'kill "${others[@]}" 2>/dev/null || true; stop_muster; wait; finish' EXIT
 
 broker=${BENCH_BROKER_PORT:-}
 if [ -z "$broker" ]; then
+  # shellcheck disable=SC2119
   start_muster
   broker=$own
 fi

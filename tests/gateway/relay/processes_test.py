@@ -1,0 +1,335 @@
+"""The relay in a real host, in front of a second Muster (Traffic) or a secured Kafka (Logins)."""
+
+import base64
+import hashlib
+import hmac
+import io
+import os
+import signal
+import socket
+import ssl
+import struct
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from kafka_wire import Codec, api_key, skip_tags
+
+MUSTER = Path(os.environ["BUILD_DIR"]) / "bin/muster"
+PATIENCE = 60
+GROUP_AUTHORIZATION_FAILED, ILLEGAL_SASL_STATE, SASL_AUTHENTICATION_FAILED = 30, 34, 58
+
+
+def crc32c(data):
+    crc = 0xFFFFFFFF
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = (crc >> 1) ^ (0x82F63B78 * (crc & 1))
+    return crc ^ 0xFFFFFFFF
+
+
+def batch():
+    """One record with a value of 4,096 bytes. Its two long lengths are zigzag varints."""
+    record = b"\x8e\x40" + b"\0\0\0\x01" + b"\x80\x40" + b"v" * 4096 + b"\0"
+    signed = struct.pack(">hiqqqhii", 0, 0, 0, 0, -1, -1, -1, 1) + record
+    return struct.pack(">qiibI", 0, 9 + len(signed), -1, 2, crc32c(signed)) + signed
+
+
+BATCH = batch()
+
+
+class Client:
+    """Pipelines requests. `receive` returns None if the connection was closed."""
+
+    def __init__(self, connection):
+        self.socket = connection
+        self.input = connection.makefile("rb")
+        self.sent = 0
+        self.awaited = []
+
+    def close(self):
+        self.input.close()
+        self.socket.close()
+
+    def send(self, api, version, request):
+        codec = Codec(api + "Request", version)
+        self.sent += 1
+        frame = struct.pack(">hhih", api_key(api), version, self.sent, -1)
+        frame += b"\0" * codec.flexible + codec.encode(request)
+        self.socket.sendall(struct.pack(">i", len(frame)) + frame)
+        if request.get("Acks") != 0:
+            self.awaited.append((api, version, self.sent))
+
+    def receive(self):
+        try:
+            size = self.input.read(4)
+        except ConnectionResetError:
+            return None
+        if not size:
+            return None
+        api, version, correlation_id = self.awaited.pop(0)
+        source = io.BytesIO(self.input.read(int.from_bytes(size)))
+        assert int.from_bytes(source.read(4)) == correlation_id
+        codec = Codec(api + "Response", version)
+        if codec.flexible:
+            skip_tags(source)
+        return codec.decode(source)
+
+    def call(self, api, version, request):
+        self.send(api, version, request)
+        return self.receive()
+
+
+class ProcessTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def serve(self, name, *arguments, port=0):
+        """Returns the process and its port."""
+        command = [MUSTER, "serve", *arguments]
+        for item in (f"listener.bind=127.0.0.1:{port}", "admin.bind=127.0.0.1:0", f"host.data_dir={self.folder / name}"):
+            command += ["--set", item]
+        log = self.folder / f"{name}.log"
+        with log.open("a") as errors:
+            process = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=errors, text=True)
+        self.addCleanup(self.stop, process, log)
+        line = process.stdout.readline()
+        self.assertTrue(line, log.read_text())
+        return process, int(line.split()[2].rpartition(":")[2])
+
+    def stop(self, process, log):
+        with process:
+            if process.returncode is None:
+                process.terminate()
+                try:
+                    self.assertEqual(process.wait(PATIENCE), 0, log.read_text())
+                finally:
+                    process.kill()
+
+    def connect(self, port, tls=None):
+        connection = socket.create_connection(("127.0.0.1", port), PATIENCE)
+        client = Client(tls.wrap_socket(connection, server_hostname="localhost") if tls else connection)
+        self.addCleanup(client.close)
+        return client
+
+    def await_that(self, condition):
+        deadline = time.monotonic() + PATIENCE
+        while not condition():
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(0.02)
+
+
+class Traffic(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.broker, self.broker_port = self.serve("broker")
+        self.gateway, self.port = self.serve("gateway", "--upstream", f"127.0.0.1:{self.broker_port}")
+        topic = {"Name": "t", "NumPartitions": 1, "ReplicationFactor": 1}
+        created = self.connect(self.port).call("CreateTopics", 7, {"Topics": [topic], "timeoutMs": 10_000})
+        self.assertEqual(created["Topics"][0]["ErrorCode"], 0)
+        self.node_port = self.connect(self.port).call("Metadata", 12, {})["Brokers"][0]["Port"]
+
+    def produce(self, client, acks):
+        client.send("Produce", 9, {"Acks": acks, "TopicData": [{"Name": "t", "PartitionData": [{"Records": BATCH}]}]})
+
+    def produced_offset(self, client):
+        return client.receive()["Responses"][0]["PartitionResponses"][0]["BaseOffset"]
+
+    def fetch(self, client, offset=0, wait_ms=0):
+        partition = {"FetchOffset": offset, "PartitionMaxBytes": 4 << 20}
+        client.send("Fetch", 12, {"MaxWaitMs": wait_ms, "MinBytes": 1, "Topics": [{"Topic": "t", "Partitions": [partition]}]})
+
+    def gateway_status(self, field):
+        return int(Path(f"/proc/{self.gateway.pid}/status").read_text().split(field + ":")[1].split()[0])
+
+    def test_relayed_and_local_requests_keep_their_order_around_acks_0(self):
+        self.assertNotIn(self.node_port, (self.port, self.broker_port))
+        client = self.connect(self.node_port)
+        for _ in range(100):
+            self.produce(client, 0)
+            client.send("ShareGroupDescribe", 1, {"GroupIds": ["absent"]})
+            self.produce(client, 1)
+            client.send("DescribeConfigs", 4, {"Resources": [{"ResourceType": kind, "ResourceName": "t", "ConfigurationKeys": ["retention.ms"]} for kind in (32, 2)]})
+        for turn in range(100):
+            self.assertEqual(client.receive()["Groups"][0]["GroupId"], "absent")
+            self.assertEqual(self.produced_offset(client), 2 * turn + 1)
+            self.assertEqual(sorted(one["ResourceType"] for one in client.receive()["Results"]), [2, 32])
+
+    def test_a_slow_reader_holds_little_memory_and_then_gets_every_response(self):
+        client = self.connect(self.node_port)
+        for offset in range(500):
+            self.produce(client, 1)
+            self.assertEqual(self.produced_offset(client), offset)
+        peak_kib = self.gateway_status("VmHWM")
+        for _ in range(100):
+            self.fetch(client)
+        for _ in range(100):
+            time.sleep(0.01)
+            self.assertEqual(len(client.receive()["Responses"][0]["Partitions"][0]["Records"]), 500 * len(BATCH))
+        # Without back-pressure the host's 64 requests in flight would hold 128 MB.
+        self.assertLess(self.gateway_status("VmHWM") - peak_kib, 48 << 10)
+
+    def test_a_paused_broker_stops_the_producer_and_loses_nothing(self):
+        client = self.connect(self.node_port)
+        self.produce(client, 1)
+        self.assertEqual(self.produced_offset(client), 0)
+        self.broker.send_signal(signal.SIGSTOP)
+        client.socket.settimeout(0.5)
+        try:
+            with self.assertRaises(TimeoutError):
+                while client.sent < 25_000:
+                    self.produce(client, 0)
+        finally:
+            self.broker.send_signal(signal.SIGCONT)
+        whole = client.sent - 1
+        latest = {"ReplicaId": -1, "Topics": [{"Name": "t", "Partitions": [{"Timestamp": -1}]}]}
+        other = self.connect(self.node_port)
+        self.await_that(lambda: other.call("ListOffsets", 1, latest)["Topics"][0]["Partitions"][0]["Offset"] == whole)
+
+    def test_clients_are_closed_with_the_broker_and_served_when_it_returns(self):
+        idle, polling = self.connect(self.node_port), self.connect(self.node_port)
+        self.produce(idle, 1)
+        self.assertEqual(self.produced_offset(idle), 0)
+        self.fetch(polling, 1, 600_000)
+        self.broker.kill()
+        self.broker.wait()
+        self.assertIsNone(idle.receive())
+        self.assertIsNone(polling.receive())
+        self.assertIsNone(self.connect(self.port).call("ApiVersions", 0, {}))
+        self.serve("broker", port=self.broker_port)
+        client = self.connect(self.node_port)
+        self.produce(client, 1)
+        self.assertEqual(self.produced_offset(client), 1)
+
+    def test_clients_that_leave_take_their_upstream_connections_along(self):
+        def descriptors():
+            return len(os.listdir(f"/proc/{self.gateway.pid}/fd"))
+
+        before = descriptors()
+        clients = [self.connect(self.node_port) for _ in range(100)]
+        for client in clients:
+            self.assertEqual(client.call("ApiVersions", 0, {})["ErrorCode"], 0)
+            self.fetch(client, 0, 600_000)
+        self.assertGreaterEqual(descriptors(), before + 200)
+        for client in clients[1:]:
+            client.close()
+        # The gateway's own pools may have grown. The last long poll stays open through the shutdown.
+        self.await_that(lambda: descriptors() < before + 20)
+        self.gateway.terminate()
+        self.assertEqual(self.gateway.wait(PATIENCE), 0)
+
+
+class Logins(ProcessTest):
+    """Each user may describe only the group of its own name, which shows whom Muster takes it for."""
+
+    def setUp(self):
+        super().setUp()
+        certificates = Path(os.environ["KAFKA_CERTS"])
+        self.tls = ssl.create_default_context(cafile=certificates / "ca.pem")
+        self.tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        self.kafka_port = int(os.environ["KAFKA_SECURED"].rpartition(":")[2])
+        self.admin = self.connect(self.kafka_port, self.tls)
+        self.assertEqual(self.plain(self.admin, "\0admin\0admin-secret")["ErrorCode"], 0)
+        self.prefix = f"relay-{os.urandom(4).hex()}-"
+        self.users = [self.prefix + name for name in ("a,b=c", "a=2Cb=3Dc")]
+        salted = hashlib.pbkdf2_hmac("sha256", b"secret", b"salt", 4096)
+        credential = {"Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": salted}
+        self.admin.call("AlterUserScramCredentials", 0, {"Upsertions": [credential | {"Name": user} for user in self.users]})
+        describe_group = {"ResourceType": 3, "Host": "*", "Operation": 8, "PermissionType": 3}
+        self.groups = {user: user for user in self.users} | {"alice": self.prefix + "alice"}
+        acls = [describe_group | {"Principal": f"User:{user}", "ResourceName": group} for user, group in self.groups.items()]
+        self.admin.call("CreateAcls", 1, {"Creations": acls})
+        self.await_that(lambda: self.identities(self.logged_in(self.kafka_port)) == ["alice"])
+        options = {
+            "listener.security": "SASL_PLAINTEXT",
+            "upstream.security.protocol": "SASL_SSL",
+            "upstream.ssl.ca.location": certificates / "ca.pem",
+            "upstream.sasl.mechanism": "PLAIN",
+            "upstream.sasl.username": "admin",
+            "upstream.sasl.password.file": certificates / "admin.password",
+        }
+        sets = [word for name, value in options.items() for word in ("--set", f"{name}={value}")]
+        _, self.port = self.serve("gateway", "--upstream", os.environ["KAFKA_SECURED"], *sets)
+        self.await_that(lambda: self.identities(self.logged_in(self.port)) == ["alice"])
+
+    def open(self, port):
+        return self.connect(port, self.tls if port == self.kafka_port else None)
+
+    def logged_in(self, port):
+        client = self.open(port)
+        self.assertEqual(self.plain(client, "\0alice\0alice-secret")["ErrorCode"], 0)
+        return client
+
+    def identities(self, client):
+        """Returns None if the connection has no login."""
+        try:
+            response = client.call("DescribeGroups", 5, {"Groups": list(self.groups.values())})
+        except ConnectionError:
+            return None
+        if response is None or response["Groups"][0]["ErrorCode"] == ILLEGAL_SASL_STATE:
+            return None
+        errors = {group["GroupId"]: group["ErrorCode"] for group in response["Groups"]}
+        return [user for user, group in self.groups.items() if errors[group] != GROUP_AUTHORIZATION_FAILED]
+
+    def plain(self, client, message, version=2):
+        self.assertEqual(client.call("SaslHandshake", 1, {"Mechanism": "PLAIN"})["ErrorCode"], 0)
+        return client.call("SaslAuthenticate", version, {"AuthBytes": message})
+
+    def scram(self, client, user, password, extensions=""):
+        """Returns the error code of the last step that was reached."""
+        self.assertEqual(client.call("SaslHandshake", 1, {"Mechanism": "SCRAM-SHA-256"})["ErrorCode"], 0)
+        first = f"n={user.replace('=', '=3D').replace(',', '=2C')},r=nonce{extensions}"
+        response = client.call("SaslAuthenticate", 2, {"AuthBytes": "n,," + first})
+        if response["ErrorCode"] != 0 or password is None:
+            return response["ErrorCode"]
+        challenge = response["AuthBytes"].decode()
+        values = {part[0]: part[2:] for part in challenge.split(",")}
+        final = f"c=biws,r={values['r']}"
+        salted = hashlib.pbkdf2_hmac("sha256", password.encode(), base64.b64decode(values["s"]), int(values["i"]))
+        key = hmac.digest(salted, b"Client Key", "sha256")
+        signature = hmac.digest(hashlib.sha256(key).digest(), f"{first},{challenge},{final}".encode(), "sha256")
+        proof = base64.b64encode(bytes(a ^ b for a, b in zip(key, signature, strict=True))).decode()
+        return client.call("SaslAuthenticate", 2, {"AuthBytes": f"{final},p={proof}"})["ErrorCode"]
+
+    def test_muster_and_kafka_derive_the_same_principal(self):
+        for port in (self.kafka_port, self.port):
+            for user in self.users:
+                client = self.open(port)
+                self.assertEqual(self.scram(client, user, "secret"), 0)
+                self.assertEqual(self.identities(client), [user])
+            for user, password, error in (("alice", "wrong", SASL_AUTHENTICATION_FAILED), ("alice", None, 0)):
+                client = self.open(port)
+                self.assertEqual(self.scram(client, user, password), error)
+                self.assertIsNone(self.identities(client))
+            for message in ("admin\0alice\0alice-secret", "\0alice\0wrong"):
+                client = self.open(port)
+                self.assertEqual(self.plain(client, message)["ErrorCode"], SASL_AUTHENTICATION_FAILED)
+                self.assertIsNone(self.identities(client))
+
+    def test_a_delegation_token_that_kafka_accepts_is_refused(self):
+        token = self.logged_in(self.port).call("CreateDelegationToken", 2, {"MaxLifetimeMs": -1})
+        self.assertEqual(token["ErrorCode"], 0)
+        login = (token["TokenId"], base64.b64encode(token["Hmac"]).decode(), ",tokenauth=true")
+        self.await_that(lambda: self.scram(self.open(self.kafka_port), *login) == 0)
+        self.assertEqual(self.scram(self.open(self.port), *login), SASL_AUTHENTICATION_FAILED)
+
+    def test_a_session_ends_unless_the_same_user_renews_it(self):
+        renewed, changed, old = self.logged_in(self.port), self.logged_in(self.port), self.open(self.port)
+        self.assertEqual(self.plain(old, "\0alice\0alice-secret", version=0)["ErrorCode"], 0)
+        self.assertEqual(self.identities(old), ["alice"])
+        # The cluster's connections.max.reauth.ms is 10 s.
+        time.sleep(6)
+        self.assertEqual(self.plain(renewed, "\0alice\0alice-secret")["SessionLifetimeMs"], 10_000)
+        self.assertEqual(self.plain(changed, "\0admin\0admin-secret")["ErrorCode"], SASL_AUTHENTICATION_FAILED)
+        self.assertIsNone(self.identities(changed))
+        time.sleep(4.5)
+        self.assertEqual(self.identities(renewed), ["alice"])
+        self.assertIsNotNone(renewed.call("Metadata", 12, {"Topics": []}))
+        self.assertIsNone(self.identities(old))
+
+
+if __name__ == "__main__":
+    unittest.main()
