@@ -2,6 +2,7 @@
 
 #include "cli/assign_report.hpp"
 #include "cli/client/failure.hpp"
+#include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
 #include "offline/group_file.hpp"
@@ -68,7 +69,7 @@ Outcome<const muster_export*> select_assignor(const offline::PluginFile& plugin,
                               : name.empty() ? "no " + kind + ", which the input needs"
                                              : "no " + kind + " '" + name + "'";
   return assign_failure(ExitCode::usage, plugin.path.string() + " exports " + problem +
-                                             "; its assignors are: " + offline::listed(described) +
+                                             "; its assignors are: " + listed(described) +
                                              (name.empty() ? "" : did_you_mean(name, names)));
 }
 

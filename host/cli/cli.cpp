@@ -3,6 +3,7 @@
 
 #include "cli/completion.hpp"
 #include "cli/grammar.hpp"
+#include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "isolation/isolation.hpp"
 #include "observe/valid_text.hpp"
@@ -45,7 +46,7 @@ std::optional<std::string> missing_command(const CLI::App& root) {
       : rest.front().starts_with('-')
           ? "a command is required before '" + rest.front() + "'"
           : "unknown command '" + rest.front() + "'" + did_you_mean(rest.front(), valid);
-  return problem + "\nThe commands of '" + path + "' are: " + CLI::detail::join(valid, ", ") + "\n";
+  return problem + "\nThe commands of '" + path + "' are: " + listed(valid) + "\n";
 }
 
 int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {

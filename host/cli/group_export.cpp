@@ -3,6 +3,7 @@
 #include "assignors/load_sum.hpp"
 #include "cli/group_assignor.hpp"
 #include "cli/group_reading.hpp"
+#include "config/name_list.hpp"
 #include "config/option_value.hpp"
 #include "observe/valid_text.hpp"
 #include "offline/group_file.hpp"
@@ -165,7 +166,7 @@ class GroupExport {
     }
     for (const auto& [regex, matched] : matches) {
       note("the regular expression '" + regex + "' is taken to match the topics in its members' " +
-           "targets: " + offline::listed({matched.begin(), matched.end()}));
+           "targets: " + listed({matched.begin(), matched.end()}));
     }
   }
 

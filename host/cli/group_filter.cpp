@@ -1,10 +1,11 @@
 #include "cli/group_filter.hpp"
 
 #include "cli/group_reading.hpp"
+#include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
+#include "config/option_value.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 namespace muster::host {
 namespace {
@@ -16,12 +17,7 @@ struct FilterNames {
 };
 
 // The host ignores case and surrounding blanks in a filter.
-std::string filter_form(std::string name) {
-  name.erase(0, name.find_first_not_of(' '));
-  name.erase(name.find_last_not_of(' ') + 1);
-  std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
-  return name;
-}
+std::string filter_form(const std::string& name) { return upper_case_of(trim_blanks(name)); }
 
 bool is_filter_name(const std::vector<std::string>& valid, const std::string& name) {
   return std::ranges::find(valid, filter_form(name), filter_form) != valid.end();
@@ -33,9 +29,8 @@ std::optional<std::string> first_unknown(const std::string& what,
   const auto unknown =
       std::ranges::find_if(given, [&](const auto& name) { return !is_filter_name(valid, name); });
   if (unknown == given.end()) return std::nullopt;
-  std::string message = "unknown group " + what + " '" + *unknown + "' (the " + what + "s are ";
-  for (const std::string& name : valid) message += name + (&name == &valid.back() ? ")" : ", ");
-  return message + did_you_mean(*unknown, valid);
+  return "unknown group " + what + " '" + *unknown + "' (the " + what + "s are " + listed(valid) +
+         ")" + did_you_mean(*unknown, valid);
 }
 
 std::optional<std::string> first_unknown(const GroupFilter& filter, const FilterNames& valid) {

@@ -1,5 +1,7 @@
 #include "offline/group.hpp"
 
+#include "config/name_list.hpp"
+
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/task_assignor.h>
 
@@ -134,15 +136,6 @@ std::optional<GroupType> type_of_interface(std::string_view interface_id) {
 
 std::string units_name(GroupType type) {
   return type == GroupType::streams ? "tasks" : "partitions";
-}
-
-std::string listed(const Names& names) {
-  constexpr std::size_t most = 24;
-  std::string text = names.empty() ? "none" : "";
-  for (std::size_t i = 0; i < std::min(names.size(), most); ++i) {
-    text += (i == 0 ? "" : ", ") + names[i];
-  }
-  return names.size() > most ? text + ", ..." : text;
 }
 
 std::uint64_t stable_hash(std::string_view text) {

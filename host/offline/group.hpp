@@ -30,8 +30,6 @@ using Units = std::map<std::string, std::vector<std::int32_t>>;
 using TaskOffsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
 using OptionTexts = std::map<std::string, std::string, std::less<>>;
 
-// "a, b, c", with the rest of a long list left out.
-[[nodiscard]] std::string listed(const Names& names);
 // FNV-1a, which unlike std::hash is the same in every build.
 [[nodiscard]] std::uint64_t stable_hash(std::string_view text);
 // The same as `count` hexadecimal digits, at most 16.

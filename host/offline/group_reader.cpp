@@ -3,6 +3,8 @@
 #include "offline/group_file.hpp"
 #include "offline/json_input.hpp"
 
+#include "config/name_list.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <set>

@@ -1,5 +1,6 @@
 #include "offline/json_input.hpp"
 
+#include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "offline/group.hpp"
 

@@ -1,5 +1,6 @@
 #include "offline/plugin_file.hpp"
 
+#include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "isolation/supervised_child.hpp"
 #include "plugins/inspect.hpp"

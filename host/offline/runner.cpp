@@ -1,6 +1,7 @@
 #include "offline/runner.hpp"
 
 #include "config/options.hpp"
+#include "config/temporary_directory.hpp"
 #include "isolation/supervised_child.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/probe_host.hpp"
@@ -22,6 +23,15 @@ const muster_log_v1 standard_error_log{sizeof(muster_log_v1), nullptr,
                                        },
                                        [](void*, std::int32_t) { return 1; }};
 
+// Returns null if it cannot be created, since most assignors never ask for it.
+std::unique_ptr<TemporaryDirectory> assignor_folder() {
+  try {
+    return std::make_unique<TemporaryDirectory>("muster-assignor");
+  } catch (const std::system_error&) {
+    return nullptr;
+  }
+}
+
 }  // namespace
 
 // The probe's services, but with a log, a temporary data folder, and the topics of the group that
@@ -29,15 +39,13 @@ const muster_log_v1 standard_error_log{sizeof(muster_log_v1), nullptr,
 class Runner::Services {
  public:
   explicit Services(bool shows_log) : shows_log_(shows_log), host_(probe_host()) {
-    std::error_code ignored;
-    folder_ = std::filesystem::temp_directory_path(ignored) / "muster-assignor-XXXXXX";
-    if (::mkdtemp(folder_.data()) == nullptr) folder_.clear();
     node_ = *static_cast<const muster_node_v1*>(
         host_.get_service(host_.self, to_abi(std::string_view(MUSTER_SERVICE_NODE))));
-    node_.self = &folder_;
+    node_.self = this;
     node_.data_folder = [](void* self, const muster_bytes_sink* out) -> muster_code {
-      const auto& folder = *static_cast<const std::string*>(self);
-      if (folder.empty()) return MUSTER_UNAVAILABLE;
+      const auto& directory = static_cast<const Services*>(self)->folder_;
+      if (!directory) return MUSTER_UNAVAILABLE;
+      const std::string& folder = directory->path().native();
       out->bytes(out->self, {reinterpret_cast<const std::uint8_t*>(folder.data()), folder.size()});
       return MUSTER_OK;
     };
@@ -49,11 +57,6 @@ class Runner::Services {
       if (from_abi(id) == MUSTER_SERVICE_LOG && own.shows_log_) return &standard_error_log;
       return probe_host().get_service(probe_host().self, id);
     };
-  }
-
-  ~Services() {
-    std::error_code ignored;
-    std::filesystem::remove_all(folder_, ignored);
   }
 
   [[nodiscard]] const muster_host& host() const { return host_; }
@@ -79,7 +82,7 @@ class Runner::Services {
   bool shows_log_;
   muster_host host_;
   muster_node_v1 node_{};
-  std::string folder_;  // empty if it could not be made
+  std::unique_ptr<TemporaryDirectory> folder_ = assignor_folder();
   Metadata metadata_;
 };
 

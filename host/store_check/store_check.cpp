@@ -1,10 +1,10 @@
 #include "store_check/store_check.hpp"
 
+#include "config/temporary_directory.hpp"
 #include "store_check/checks.hpp"
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <random>
 
 namespace muster::host::store_check {
@@ -45,28 +45,6 @@ constexpr std::array all_checks{
     Check{"model", check_model},
 };
 
-class DataFolder {
- public:
-  DataFolder() {
-    std::string name = std::filesystem::temp_directory_path() / "muster-check-XXXXXX";
-    if (::mkdtemp(name.data()) == nullptr) {
-      throw std::system_error(errno, std::generic_category(), "cannot create " + name);
-    }
-    path_ = std::filesystem::absolute(name);
-  }
-  ~DataFolder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  DataFolder(const DataFolder&) = delete;
-  DataFolder& operator=(const DataFolder&) = delete;
-
-  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
-
- private:
-  std::filesystem::path path_;
-};
-
 // It does not come from the seed, because a remote store still has the spaces of earlier runs.
 std::string new_space_name() {
   std::random_device device;
@@ -78,7 +56,7 @@ Result run_check(const Check& check, const Request& request, std::optional<bool>
   const auto start = steady_clock::now();
   Conclusion conclusion;
   try {
-    const DataFolder folder;
+    const TemporaryDirectory folder("muster-check");
     check.run({request, folder.path(), new_space_name(), durable});
   } catch (const Conclusion& early) {
     conclusion = early;
