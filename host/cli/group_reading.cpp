@@ -33,6 +33,7 @@ constexpr std::int16_t types_filter_version = 5;
 constexpr std::int16_t groups_version = 8;  // from which OffsetFetch takes groups
 constexpr std::int16_t newest_by_name = 9;  // the last one that names topics instead of their ids
 constexpr std::int64_t no_offset = -1;
+constexpr auto group_not_permitted = protocol::code(protocol::Error::group_authorization_failed);
 
 template <class Text>
 std::optional<std::string> copy(const std::optional<Text>& text) {
@@ -255,6 +256,15 @@ Outcome<OffsetRows> start_offsets(Client& client, const std::string& id) {
   return rows;
 }
 
+// ListGroups leaves out the groups that the user may not describe.
+bool is_hidden_group(Client& client, const std::string& id) {
+  if (client.is_local()) return false;
+  protocol::DescribeGroupsRequest request;
+  request.groups.emplace_back(id);
+  const auto reply = client.ask<DescribeGroupsResponse>(request);
+  return reply && error_of_group(reply->message) == group_not_permitted;
+}
+
 }  // namespace
 
 Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& filter) {
@@ -286,6 +296,10 @@ Outcome<GroupRow> find_group(Client& client, const std::string& id) {
   if (!groups) return std::unexpected(groups.error());
   const auto at = std::ranges::find(*groups, id, &GroupRow::id);
   if (at != groups->end()) return *at;
+  if (is_hidden_group(client, id)) {
+    return std::unexpected(
+        kafka_failure("cannot describe group '" + id + "'", group_not_permitted));
+  }
   std::vector<std::string> ids;
   for (const GroupRow& group : *groups) ids.push_back(group.id);
   return std::unexpected(Failure{"there is no group '" + id + "'" + did_you_mean(id, ids)});

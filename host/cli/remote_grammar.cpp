@@ -20,6 +20,11 @@ void add_remote_options(CLI::App& command, RemoteScope& remote) {
       add(command.add_option("--config-file", remote.config_file,
                              "Configuration file that names the host's data directory"),
           "FILE");
+  add(command.add_option("--command-config", remote.command_config,
+                         "Kafka client properties with the TLS and SASL settings for --server"),
+      "FILE")
+      ->excludes(folder)
+      ->excludes(file);
   add(command
           .add_option("--timeout", remote.timeout_s, "Time to wait for a response (default: 15)")
           ->check(CLI::Range(1, 3600)),

@@ -1,34 +1,124 @@
 #include "cli/remote_scope.hpp"
 
+#include "cli/client/command_config.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"
 #include "config/host_settings.hpp"
 #include "config/option_value.hpp"
+#include "config/text_file.hpp"
 
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
 #include <muster/protocol/messages/list_offsets_response.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
 
 #include <ostream>
+#include <set>
 
 namespace muster::host {
 
 namespace {
 
 // A bootstrap list as Kafka's tools take it. Never empty.
-Outcome<std::vector<Address>> servers_of(const std::string& list) {
+std::expected<std::vector<client::Address>, std::string> servers_of(const std::string& list) {
   std::vector<std::string> items = split_list(list);
   std::erase(items, "");
   if (items.empty()) items.push_back(list);
-  std::vector<Address> servers;
+  std::vector<client::Address> servers;
   for (const std::string& item : items) {
-    auto endpoint = parse_endpoint(item);
-    if (!endpoint) return std::unexpected(Failure{"--server " + endpoint.error(), ExitCode::usage});
-    if (endpoint->address.host.empty()) endpoint->address.host = "localhost";
-    servers.push_back(std::move(endpoint->address));
+    const auto endpoint = parse_endpoint(item);
+    if (!endpoint) return std::unexpected(endpoint.error());
+    const auto& [host, port] = endpoint->address;
+    servers.push_back({host.empty() ? "localhost" : host, port});
   }
   return servers;
+}
+
+// Sets the target's settings, and its servers unless --server has.
+Outcome<void> apply_command_config(const std::string& file, Target& target) {
+  const auto invalid = [](std::string what) {
+    return std::unexpected(Failure{std::move(what), ExitCode::configuration});
+  };
+  const std::filesystem::path path = expand_home(file);
+  std::error_code ignored;
+  if (std::filesystem::is_directory(path, ignored)) return invalid(file + ": this is a directory");
+  const auto text = read_text_file(path);
+  if (!text) return invalid(file + ": " + text.error());
+  auto config = parse_command_config(*text, file);
+  if (!config) return invalid(config.error());
+  target.settings = std::move(config->settings);
+  if (!target.servers.empty()) return {};
+  if (config->bootstrap_servers.empty()) {
+    return std::unexpected(Failure{
+        "--command-config requires --server, or bootstrap.servers in the file", ExitCode::usage});
+  }
+  auto servers = servers_of(config->bootstrap_servers);
+  if (!servers) return invalid(file + ": bootstrap.servers " + servers.error());
+  target.servers = std::move(*servers);
+  return {};
+}
+
+// Stores the results in `offsets`. Returns the partitions that another broker leads.
+Outcome<TopicPartitions> ask_for_offsets(Client& client, const TopicPartitions& partitions,
+                                         std::int64_t timestamp, PartitionOffsets& offsets) {
+  protocol::ListOffsetsRequest request;
+  request.replica_id = -1;
+  request.timeout_ms = 5000;
+  for (const auto& [name, indexes] : partitions) {
+    auto& topic = request.topics.emplace_back();
+    topic.name = name;
+    for (const std::int32_t index : indexes) {
+      auto& partition = topic.partitions.emplace_back();
+      partition.partition_index = index;
+      partition.timestamp = timestamp;
+    }
+  }
+  TopicPartitions elsewhere;
+  if (request.topics.empty()) return elsewhere;
+  const auto reply = client.ask<protocol::ListOffsetsResponse>(request);
+  if (!reply) return std::unexpected(reply.error());
+  for (const auto& topic : reply->message.topics) {
+    for (const auto& partition : topic.partitions) {
+      auto& offset = offsets[{std::string(topic.name), partition.partition_index}];
+      if (partition.error_code == 0) {
+        offset = partition.offset;
+      } else {
+        offset = std::unexpected(error_name(partition.error_code));
+      }
+      if (partition.error_code == protocol::code(protocol::Error::not_leader_or_follower)) {
+        elsewhere[std::string(topic.name)].push_back(partition.partition_index);
+      }
+    }
+  }
+  return elsewhere;
+}
+
+// Leaves out the partitions that have no leader.
+Outcome<std::map<client::Address, TopicPartitions>> split_by_leader(
+    Client& client, const TopicPartitions& partitions) {
+  protocol::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  for (const auto& [name, indexes] : partitions) request.topics->emplace_back().name = name;
+  const auto reply = client.ask<protocol::MetadataResponse>(request);
+  if (!reply) return std::unexpected(reply.error());
+  std::map<std::int32_t, client::Address> brokers;
+  for (const auto& broker : reply->message.brokers) {
+    brokers[broker.node_id] = {std::string(broker.host), static_cast<std::uint16_t>(broker.port)};
+  }
+  std::map<client::Address, TopicPartitions> split;
+  for (const auto& topic : reply->message.topics) {
+    const auto wanted = partitions.find(std::string(topic.name.value_or("")));
+    if (wanted == partitions.end()) continue;
+    const std::set indexes(wanted->second.begin(), wanted->second.end());
+    for (const auto& partition : topic.partitions) {
+      const auto leader = brokers.find(partition.leader_id);
+      if (leader == brokers.end() || !indexes.contains(partition.partition_index)) continue;
+      split[leader->second][wanted->first].push_back(partition.partition_index);
+    }
+  }
+  return split;
 }
 
 }  // namespace
@@ -37,11 +127,15 @@ Outcome<Target> target_of(const RemoteScope& scope) {
   Target target;
   target.patience = std::chrono::seconds(scope.timeout_s);
   if (!scope.server.empty()) {
-    const auto servers = servers_of(scope.server);
-    if (!servers) return std::unexpected(servers.error());
-    target.server = servers->front();
-    return target;
+    auto servers = servers_of(scope.server);
+    if (!servers) return std::unexpected(Failure{"--server " + servers.error(), ExitCode::usage});
+    target.servers = std::move(*servers);
   }
+  if (!scope.command_config.empty()) {
+    const auto applied = apply_command_config(scope.command_config, target);
+    if (!applied) return std::unexpected(applied.error());
+  }
+  if (!target.servers.empty()) return target;
   if (!scope.data_dir.empty()) {
     target.data_dir = expand_home(scope.data_dir);
     return target;
@@ -60,16 +154,7 @@ Outcome<Target> target_of(const RemoteScope& scope) {
 Outcome<Client> connect(const RemoteScope& scope) {
   auto target = target_of(scope);
   if (!target) return std::unexpected(target.error());
-  if (!target->server) return Client::connect(*target);
-  Failure all{"", ExitCode::unreachable};
-  const auto servers = servers_of(scope.server);
-  for (const Address& server : *servers) {
-    target->server = server;
-    auto client = Client::connect(*target);
-    if (client || client.error().code != ExitCode::unreachable) return client;
-    all.what += (all.what.empty() ? "" : "; ") + client.error().what;
-  }
-  return std::unexpected(std::move(all));
+  return Client::connect(*target);
 }
 
 ExitCode complain(const Failure& failure, const Streams& streams) {
@@ -84,29 +169,17 @@ ExitCode complain(const Failure& failure, const Streams& streams) {
 Outcome<PartitionOffsets> list_offsets(Client& client, const TopicPartitions& partitions,
                                        std::int64_t timestamp) {
   PartitionOffsets offsets;
-  protocol::ListOffsetsRequest request;
-  request.replica_id = -1;
-  request.timeout_ms = 5000;
-  for (const auto& [name, indexes] : partitions) {
-    auto& topic = request.topics.emplace_back();
-    topic.name = name;
-    for (const std::int32_t index : indexes) {
-      auto& partition = topic.partitions.emplace_back();
-      partition.partition_index = index;
-      partition.timestamp = timestamp;
-    }
-  }
-  if (request.topics.empty()) return offsets;
-  const auto reply = client.ask<protocol::ListOffsetsResponse>(request);
-  if (!reply) return std::unexpected(reply.error());
-  for (const auto& topic : reply->message.topics) {
-    for (const auto& partition : topic.partitions) {
-      auto& offset = offsets[{std::string(topic.name), partition.partition_index}];
-      if (partition.error_code == 0) {
-        offset = partition.offset;
-      } else {
-        offset = std::unexpected(error_name(partition.error_code));
-      }
+  const auto elsewhere = ask_for_offsets(client, partitions, timestamp, offsets);
+  if (!elsewhere) return std::unexpected(elsewhere.error());
+  if (elsewhere->empty() || client.is_local()) return offsets;
+  const auto leaders = split_by_leader(client, *elsewhere);
+  if (!leaders) return std::unexpected(leaders.error());
+  for (const auto& [address, led] : *leaders) {
+    const auto leader = client.broker(address);
+    if (leader && ask_for_offsets(**leader, led, timestamp, offsets)) continue;
+    const std::string error = error_name(protocol::code(protocol::Error::broker_not_available));
+    for (const auto& [topic, indexes] : led) {
+      for (const std::int32_t index : indexes) offsets[{topic, index}] = std::unexpected(error);
     }
   }
   return offsets;

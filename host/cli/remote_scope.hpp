@@ -11,14 +11,15 @@
 namespace muster::host {
 
 struct RemoteScope {
-  std::string server;       // HOST:PORT,...; otherwise the socket in the data folder:
-  std::string data_dir;     // this one,
-  std::string config_file;  // or this file's, or else the built-in configuration's
+  std::string server;          // HOST:PORT,...; otherwise the socket in the data folder:
+  std::string data_dir;        // this one,
+  std::string config_file;     // or this file's, or else the built-in configuration's
+  std::string command_config;  // a file with TLS and SASL settings for `server`
   std::uint32_t timeout_s = 15;
   bool json = false;
 };
 
-// Where to look first, from what the command line says.
+// Where to look, from what the command line says.
 [[nodiscard]] Outcome<Target> target_of(const RemoteScope& scope);
 [[nodiscard]] Outcome<Client> connect(const RemoteScope& scope);
 
@@ -32,6 +33,7 @@ using PartitionOffsets =
 
 inline constexpr std::int64_t earliest_timestamp = -2;
 inline constexpr std::int64_t latest_timestamp = -1;
+// Asks the leaders of the partitions that the connected broker does not lead.
 [[nodiscard]] Outcome<PartitionOffsets> list_offsets(Client& client,
                                                      const TopicPartitions& partitions,
                                                      std::int64_t timestamp);

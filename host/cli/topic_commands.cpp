@@ -121,6 +121,27 @@ Outcome<TopicDescription> describe(Client& client, const std::string& name) {
   return description;
 }
 
+// A cluster that uses ZooKeeper changes topics only on its controller.
+template <class Response, class Request, class Results>
+Outcome<Reply<Response>> ask_controller(Client& client, const Request& request,
+                                        Results Response::* results) {
+  auto reply = client.ask<Response>(request);
+  if (!reply || client.is_local() || (reply->message.*results).empty() ||
+      (reply->message.*results).front().error_code != protocol::code(Error::not_controller)) {
+    return reply;
+  }
+  const auto cluster = client.ask<MetadataResponse>(protocol::MetadataRequest{});
+  if (!cluster) return std::unexpected(cluster.error());
+  for (const auto& broker : cluster->message.brokers) {
+    if (broker.node_id != cluster->message.controller_id) continue;
+    const Outcome<Client*> controller =
+        client.broker({std::string(broker.host), static_cast<std::uint16_t>(broker.port)});
+    if (!controller) return std::unexpected(controller.error());
+    return (*controller)->ask<Response>(request);
+  }
+  return reply;
+}
+
 Outcome<TopicRow> create(Client& client, const NewTopic& topic) {
   protocol::CreateTopicsRequest request;
   request.timeout_ms = request_timeout_ms;
@@ -133,11 +154,11 @@ Outcome<TopicRow> create(Client& client, const NewTopic& topic) {
     wanted.configs.push_back(
         {std::string_view(config).substr(0, sign), std::string_view(config).substr(sign + 1)});
   }
-  const auto reply = client.ask<protocol::CreateTopicsResponse>(request);
+  const auto reply = ask_controller(client, request, &protocol::CreateTopicsResponse::topics);
   if (!reply) return std::unexpected(reply.error());
   const std::string what = "cannot create topic '" + topic.name + "'";
   if (reply->message.topics.empty())
-    return std::unexpected(Failure{what + ": the response has no result for this group"});
+    return std::unexpected(Failure{what + ": the response has no result for this topic"});
   const auto& result = reply->message.topics.front();
   if (result.error_code != 0) {
     return std::unexpected(kafka_failure(what, result.error_code, result.error_message));
@@ -151,11 +172,11 @@ Outcome<void> remove_topic(Client& client, const std::string& name) {
   request.timeout_ms = request_timeout_ms;
   request.topics.emplace_back().name = name;
   request.topic_names.push_back(name);  // where versions before 6 have it
-  const auto reply = client.ask<protocol::DeleteTopicsResponse>(request);
+  const auto reply = ask_controller(client, request, &protocol::DeleteTopicsResponse::responses);
   if (!reply) return std::unexpected(reply.error());
   const std::string what = "cannot delete topic '" + name + "'";
   if (reply->message.responses.empty()) {
-    return std::unexpected(Failure{what + ": the response has no result for this group"});
+    return std::unexpected(Failure{what + ": the response has no result for this topic"});
   }
   const auto& result = reply->message.responses.front();
   if (result.error_code == 0) return {};

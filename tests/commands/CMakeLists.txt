@@ -8,3 +8,9 @@ target_link_libraries(commands_test PRIVATE
   sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
 add_dependencies(commands_test bad_plugin_assign_fails)
 gtest_discover_tests(commands_test TEST_PREFIX "commands." PROPERTIES LABELS sockets TIMEOUT 120)
+
+add_test(NAME gateway.commands.leaders
+  COMMAND "${PROJECT_SOURCE_DIR}/tests/gateway/with-kafka.sh" 3.9.1 3
+    "${PROJECT_SOURCE_DIR}/tests/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream}
+    "${CMAKE_CURRENT_SOURCE_DIR}/leaders.sh" "$<TARGET_FILE:muster>" {})
+set_tests_properties(gateway.commands.leaders PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)

@@ -32,6 +32,8 @@ class Connection {
 
   [[nodiscard]] const std::string& peer() const { return peer_; }
   [[nodiscard]] const BrokerVersions& versions() const { return versions_; }
+  // Whether the last failure was that the broker closed the connection.
+  [[nodiscard]] bool closed_by_peer() const { return closed_by_peer_; }
 
   // Sends a body and returns the response's body. The connection sets the correlation id.
   [[nodiscard]] Result<protocol::Buffer> exchange(Call call, protocol::Bytes body);

@@ -1,101 +1,129 @@
 #include "cli/client/client.hpp"
 
+#include "config/local_socket.hpp"
 #include "config/muster_apis.hpp"
 
 #include <muster/protocol/apis.hpp>
-#include <muster/protocol/messages/api_versions_request.hpp>
-#include <muster/protocol/messages/api_versions_response.hpp>
+
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include <cerrno>
+#include <system_error>
 
 namespace muster::host {
 namespace {
 
-using protocol::ApiVersionsRequest;
-using protocol::ApiVersionsResponse;
-using protocol::Buffer;
+using client::Cause;
 
-std::string api_name(std::int16_t api_key) {
-  const protocol::ApiInfo* const api = protocol::find_api(api_key);
-  return api == nullptr ? "API " + std::to_string(api_key) : std::string(api->name);
+Failure connect_failure(const client::Failure& failure) {
+  switch (failure.cause) {
+    case Cause::settings: return {failure.what, ExitCode::configuration};
+    case Cause::login:
+    case Cause::too_old: return {failure.what, ExitCode::failed};
+    default: return {failure.what, ExitCode::unreachable};
+  }
+}
+
+std::string no_host(const Target& target, int error) {
+  const std::string folder = "'" + target.data_dir.string() + "'";
+  switch (error) {
+    case ENOENT:
+      return "no host is running in " + folder +
+             "; start one there with `muster serve`, or select another with --data-dir or --server";
+    case ECONNREFUSED:
+      return "no host is running in " + folder + " any more; start one there with `muster serve`";
+    case EAGAIN: return "the host in " + folder + " is not accepting connections";
+    default:
+      return "'" + target.text() + "' cannot be opened: " + std::generic_category().message(error);
+  }
+}
+
+client::Result<client::Connection> connect_locally(const Target& target) {
+  const std::string path = target.text();
+  if (path.size() >= socket_path_bytes_max) {
+    return fail(Cause::unreachable, "'" + path + "' is too long for a Unix socket path, " +
+                                        "so no host can listen there; use --server");
+  }
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  path.copy(address.sun_path, path.size());
+  client::Descriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  // A Unix socket connects at once or not at all.
+  if (socket.get() < 0 ||
+      ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+    return fail(Cause::unreachable, no_host(target, errno));
+  }
+  return client::Connection::open(client::Stream(std::move(socket)), path, {}, target.patience);
 }
 
 }  // namespace
 
+std::string Target::text() const {
+  return servers.empty() ? local_socket_in(data_dir).string() : servers.front().text();
+}
+
 Outcome<Client> Client::connect(const Target& target) {
-  auto wire = Wire::connect(target);
-  if (!wire) return std::unexpected(wire.error());
-  Client client(std::move(*wire));
-  if (auto learnt = client.learn_versions(); !learnt) return std::unexpected(learnt.error());
-  return client;
+  if (target.servers.empty()) {
+    auto connection = connect_locally(target);
+    if (!connection) return std::unexpected(connect_failure(connection.error()));
+    return Client(std::move(*connection), target);
+  }
+  Failure all{"", ExitCode::unreachable};
+  for (const client::Address& server : target.servers) {
+    auto connection = client::Connection::open(server, target.settings, target.patience);
+    if (connection) return Client(std::move(*connection), target);
+    const Failure failure = connect_failure(connection.error());
+    if (failure.code != ExitCode::unreachable) return std::unexpected(failure);
+    all.what += (all.what.empty() ? "" : "; ") + failure.what;
+  }
+  return std::unexpected(std::move(all));
 }
 
-// Who does not know our version of ApiVersions refuses it in the form of version 0. Whatever came
-// of that, version 0 is what everybody knows.
+Outcome<Client*> Client::broker(const client::Address& address) {
+  const auto [at, is_new] = brokers_.try_emplace(address);
+  Outcome<std::unique_ptr<Client>>& known = at->second;
+  if (is_new) {
+    Target other = target_;
+    other.servers = {address};
+    if (auto connected = connect(other)) {
+      known = std::make_unique<Client>(std::move(*connected));
+    } else {
+      known = std::unexpected(connected.error());
+    }
+  }
+  if (!known) return std::unexpected(known.error());
+  return known->get();
+}
+
 bool Client::has_third_party_apis() const {
-  return std::ranges::any_of(
-      theirs_, [](const auto& api) { return protocol::find_api(api.first) == nullptr; });
+  return std::ranges::any_of(connection_.versions().apis, [](const auto& api) {
+    return protocol::find_api(api.first) == nullptr;
+  });
 }
 
-Outcome<void> Client::learn_versions() {
-  ApiVersionsRequest request;
-  request.client_software_name = "muster";
-  request.client_software_version = MUSTER_VERSION;
-  std::int16_t version = ApiVersionsRequest::max_version;
-  for (;;) {
-    auto reply = ask_in<ApiVersionsResponse>(request, version);
-    if (reply && reply->message.error_code == 0) {
-      for (const auto& api : reply->message.api_keys) {
-        theirs_[api.api_key] = {api.min_version, api.max_version};
-      }
-      return {};
-    }
-    if (!reply && reply.error().code == ExitCode::unreachable) {
-      return std::unexpected(reply.error());
-    }
-    if (version == 0) {
-      return std::unexpected(Failure{wire_.target().text() + " does not speak Kafka's protocol",
-                                     ExitCode::unreachable});
-    }
-    version = 0;
-  }
-}
-
-std::optional<std::int16_t> Client::common_version(std::int16_t api_key, Versions ours) const {
+Outcome<std::int16_t> Client::common_version(std::int16_t api_key,
+                                             client::VersionRange ours) const {
   // These are not advertised. A server that lacks one closes the connection.
-  if (is_muster_api(api_key)) return ours.first;
-  const auto at = theirs_.find(api_key);
-  if (at == theirs_.end()) return std::nullopt;
-  const std::int16_t newest = std::min(at->second.second, ours.second);
-  if (newest < std::max(at->second.first, ours.first)) return std::nullopt;
-  return newest;
+  if (is_muster_api(api_key)) return ours.min;
+  const client::BrokerVersions& theirs = connection_.versions();
+  if (const auto version = theirs.choose(api_key, ours, connection_.peer())) return *version;
+  return std::unexpected(Failure{
+      "the host at " + connection_.peer() + " does not support " + client::api_name(api_key) +
+      (theirs.apis.contains(api_key) ? " in any version that this command supports" : "")});
 }
 
-Failure Client::not_offered(std::int16_t api_key) const {
-  return {"the host at " + wire_.target().text() + " does not support " + api_name(api_key) +
-          (theirs_.contains(api_key) ? " in any version that this command supports" : "")};
-}
-
-Failure Client::unreadable(std::int16_t api_key) const {
-  return {"the response from " + wire_.target().text() + " to " + api_name(api_key) +
-          " cannot be parsed"};
-}
-
-Outcome<Buffer> Client::exchange(const protocol::RequestHeader& header, std::int16_t first_flexible,
-                                 protocol::Bytes body) {
-  const std::int16_t key = header.request_api_key;
-  const std::int16_t version = header.request_api_version;
-  Buffer frame;
-  protocol::encode(header, protocol::request_header_version(first_flexible, version), frame);
-  frame.insert(frame.end(), body.begin(), body.end());
-  auto answer = wire_.exchange(frame);
-  if (!answer) return answer;
-  protocol::Reader reader(*answer);
-  const bool ours = reader.read_int32() == header.correlation_id;
-  if (protocol::response_header_version(key, first_flexible, version) == 1) {
-    reader.skip_tagged_fields();
+Failure Client::call_failure(const client::Failure& failure) const {
+  if (failure.cause == Cause::protocol) return {failure.what};
+  std::string what = failure.what;
+  if (connection_.closed_by_peer()) {
+    what += "; check that it is a Kafka listener";
+    // A SASL listener responds to ApiVersions and closes the connection at the next request.
+    if (!is_local() && !uses_sasl(target_.settings.protocol)) {
+      what += " and whether it requires a login (see --command-config)";
+    }
   }
-  if (!ours || !reader.ok()) return std::unexpected(unreadable(key));
-  const protocol::Bytes rest = reader.rest();
-  return Buffer(rest.begin(), rest.end());
+  return {what, ExitCode::unreachable};
 }
 
 }  // namespace muster::host

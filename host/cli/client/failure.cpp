@@ -23,8 +23,11 @@ std::string_view meaning(Error error) {
     case Error::not_coordinator: return "another host coordinates this group";
     case Error::not_leader_or_follower: return "another host leads this partition";
     case Error::topic_authorization_failed:
+      return "the user is not permitted to do this to the topic";
     case Error::group_authorization_failed:
-    case Error::cluster_authorization_failed: return "the operation is not permitted";
+      return "the user is not permitted to do this to the group";
+    case Error::cluster_authorization_failed:
+      return "the user is not permitted to do this to the cluster";
     case Error::unsupported_version: return "the host rejected the request";
     case Error::request_timed_out: return "the request timed out";
     case Error::not_controller: return "another host is the controller";
@@ -42,8 +45,9 @@ std::string error_name(std::int16_t code) {
 Failure kafka_failure(const std::string& what, std::int16_t code,
                       std::optional<std::string_view> message) {
   std::string text = what + ": " + error_name(code);
-  const std::string_view why =
-      message && !message->empty() ? *message : meaning(static_cast<Error>(code));
+  // Kafka's "Authorization failed." and its variants only repeat the name.
+  const bool informative = message && !message->empty() && !message->ends_with("ization failed.");
+  const std::string_view why = informative ? *message : meaning(static_cast<Error>(code));
   if (!why.empty()) text += ": " + std::string(why);
   return {text};
 }

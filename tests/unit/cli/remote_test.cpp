@@ -34,7 +34,7 @@ class Remote : public ::testing::Test {
 TEST_F(Remote, TheDataFolderOfTheBuiltInConfigurationIsTheDefault) {
   const auto target = target_of({});
   ASSERT_TRUE(target);
-  EXPECT_FALSE(target->server);
+  EXPECT_THAT(target->servers, IsEmpty());
   EXPECT_EQ(target->text(), "data/muster.sock");
 }
 
