@@ -126,7 +126,8 @@ Stream::Piece next_record(std::span<const Stream::Piece> pieces, std::size_t ski
   std::size_t size = 0;
   for (const Stream::Piece piece : pieces) {
     const std::size_t count = std::min(piece.size() - skip, joined.size() - size);
-    std::ranges::copy(piece.subspan(std::exchange(skip, 0), count), joined.subspan(size).begin());
+    // GCC 12 compiles std::ranges::copy from const bytes to a loop over single bytes.
+    std::copy_n(piece.data() + std::exchange(skip, 0), count, joined.data() + size);
     size += count;
     if (size == joined.size()) break;
   }
