@@ -1,0 +1,62 @@
+// Gives each input to the parsers of the client library and of --command-config. What a parser
+// accepts must survive being written and parsed again.
+#include "cli/client/command_config.hpp"
+
+#include <client/setup.hpp>
+#include <client/socket.hpp>
+
+#include <cstdlib>
+
+namespace muster::client {
+namespace {
+
+void require(bool holds) {
+  if (!holds) std::abort();
+}
+
+void parse_sasl(std::string_view text) {
+  if (const auto plain = parse_plain(text)) {
+    require(plain->authzid +
+                SaslLogin(Mechanism::plain, plain->user, plain->password, "").message() ==
+            text);
+  }
+  if (const auto first = parse_client_first(text)) {
+    require(first->gs2_header + first->bare == text);
+    const SaslLogin again(Mechanism::scram_sha_256, first->user, "p", first->nonce);
+    require(parse_client_first(again.message()).value().user == first->user);
+  }
+  if (const auto first = parse_server_first(text)) {
+    require(parse_server_first(first->text()).value().salt == first->salt);
+  }
+  if (const auto last = parse_client_final(text)) {
+    require(last->without_proof + ",p=" + to_base64(last->proof) == text);
+  }
+  if (const auto last = parse_server_final(text)) require(text.starts_with(last->text()));
+}
+
+// The input is a sequence of responses, each after one byte with its size.
+void set_up(protocol::Bytes input) {
+  ConnectionSetup setup({.protocol = SecurityProtocol::sasl_ssl, .user = "u", .password = "p"}, "");
+  while (!setup.done() && !input.empty() && input[0] < input.size()) {
+    if (!setup.receive(input.subspan(1, input[0]))) return;
+    input = input.subspan(input[0] + 1U);
+  }
+}
+
+}  // namespace
+}  // namespace muster::client
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  namespace client = muster::client;
+  const muster::protocol::Bytes input(data, size);
+  const std::string_view text = muster::protocol::as_text(input);
+  client::parse_sasl(text);
+  client::set_up(input);
+  if (const auto addresses = client::parse_addresses(text)) {
+    client::require(client::parse_address(addresses->front().text()).value() == addresses->front());
+  }
+  if (const auto config = muster::host::parse_command_config(text, "file")) {
+    client::require(!uses_sasl(config->settings.protocol) || !config->settings.password.empty());
+  }
+  return 0;
+}

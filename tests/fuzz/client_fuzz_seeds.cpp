@@ -1,0 +1,29 @@
+// Writes the seeds of client_fuzz: one valid input for each parser.
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+int main(int argc, char** argv) {
+  using std::string_literals::operator""s;
+  if (argc != 2) return 2;
+  const std::filesystem::path folder = argv[1];
+  std::filesystem::create_directories(folder);
+  std::ofstream(folder / "plain") << "z\0user\0password"s;
+  std::ofstream(folder / "client-first") << "n,a=z,n=a=2Cb=3D,r=nonce,tokenauth=true";
+  std::ofstream(folder / "server-first") << "r=nonce,s=c2FsdA==,i=4096,x=y";
+  std::ofstream(folder / "client-final") << "c=biws,r=nonce,x=y,p=cHJvb2Y=";
+  std::ofstream(folder / "server-final") << "v=c2lnbmVk,x=y";
+  std::ofstream(folder / "addresses") << "a:1, SSL://b:2,[::1]:3";
+  // The responses to ApiVersions, SaslHandshake and SaslAuthenticate.
+  std::ofstream(folder / "setup") << "\x1a\0\0\0\1\0\0\3\0\x11\0\0\0\1\0\0\x24\0\0\0\0\0\0\0\0\0\0"s
+                                  << "\x0a\0\0\0\2\0\0\0\0\0\0"s
+                                  << "\x0c\0\0\0\3\0\0\xff\xff\0\0\0\0"s;
+  std::ofstream(folder / "java")
+      << "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n"
+         "sasl.jaas.config=M required username=u \\\n password=\"p\\\\101\\\\\"\";\n"
+         "ssl.truststore.certificates=-----BEGIN CERTIFICATE----- AAAA -----END CERTIFICATE-----\n";
+  std::ofstream(folder / "librdkafka")
+      << "security.protocol=sasl_ssl\nsasl.mechanisms=SCRAM-SHA-512\nsasl.username=u\n"
+         "sasl.password=p\nssl.ca.location=ca\nssl.endpoint.identification.algorithm=none\n";
+  return 0;
+}
