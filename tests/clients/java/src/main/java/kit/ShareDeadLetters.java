@@ -91,7 +91,7 @@ final class ShareDeadLetters {
         Set<String> got = new TreeSet<>();
         int records = 0;
         long end = System.nanoTime() + 20_000_000_000L;
-        try (var c = new KafkaConsumer<>(Map.<String, Object>of("bootstrap.servers", boot),
+        try (var c = new KafkaConsumer<>(connection(Map.of()),
                 new StringDeserializer(), new StringDeserializer())) {
             var partitions = List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1));
             c.assign(partitions);
