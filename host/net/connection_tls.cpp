@@ -2,7 +2,7 @@
 // bytes.
 #include "net/connection.hpp"
 
-#include <boost/asio/post.hpp>
+#include <boost/asio/buffer.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/container/static_vector.hpp>
@@ -20,6 +20,8 @@ constexpr std::size_t tls_file_chunk_bytes = 64U << 10;
 
 }  // namespace
 
+// The analyzer does not model coroutine frames, and reports a null pointer inside Asio.
+// NOLINTBEGIN(clang-analyzer-core.NullDereference)
 boost::asio::awaitable<bool> Connection::await_socket(client::IoStatus status) {
   using client::IoStatus;
   if (status != IoStatus::want_read && status != IoStatus::want_write) co_return false;
@@ -74,8 +76,11 @@ boost::asio::awaitable<bool> Connection::shake_hands() {
 boost::asio::awaitable<std::size_t> Connection::read_tls(std::span<std::uint8_t> into) {
   client::Io io{client::IoStatus::want_read};
   if (tls_->pending()) {
-    // Lets the other connections of this thread run, as a wait for the socket does.
-    co_await boost::asio::post(context_, boost::asio::use_awaitable);
+    // An empty read makes no system call, but lets the other connections of this thread run.
+    boost::system::error_code ignored;
+    co_await socket_.async_read_some(
+        boost::asio::mutable_buffer(),
+        boost::asio::redirect_error(boost::asio::use_awaitable, ignored));
     if (shut_ || deaf_) co_return 0;
     io = tls_->read(into);
   }
@@ -86,6 +91,7 @@ boost::asio::awaitable<std::size_t> Connection::read_tls(std::span<std::uint8_t>
   }
   co_return io.bytes;
 }
+// NOLINTEND(clang-analyzer-core.NullDereference)
 
 std::size_t Connection::send_tls(boost::system::error_code& error) {
   boost::container::static_vector<client::Stream::Piece, tls_pieces_max> pieces;
@@ -93,7 +99,7 @@ std::size_t Connection::send_tls(boost::system::error_code& error) {
   sending_.each_from(sent_, [&](const OutPiece& piece) {
     if (piece.data != nullptr) {
       pieces.emplace_back(piece.data, piece.size);
-      return pieces.size() < pieces.capacity();
+      return pieces.size() < tls_pieces_max;
     }
     const std::size_t wanted = std::min(piece.size, chunk.size());
     const ssize_t count = ::pread(piece.in.file, chunk.data(), wanted, piece.in.offset);
