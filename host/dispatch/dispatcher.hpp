@@ -30,7 +30,6 @@ struct DispatcherParts {
   const ApiVersions* api_versions = nullptr;
   FindCoordinator* find_coordinator = nullptr;
   std::function<void(std::uint64_t)> close_connection;
-  const muster_authorize_v1* authorize = nullptr;  // null: everything is allowed
 };
 
 class Dispatcher : public Caller {
@@ -83,7 +82,6 @@ class Dispatcher : public Caller {
   // dispatcher_built_in.cpp
   void serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to);
   void relay_api_versions(const muster_request& request, ReplyTo to);
-  void serve_reload(const muster_request& request, ReplyTo to);
 
   void to_broker(const muster_request& request, ReplyTo to);
   void route(Passing whole);

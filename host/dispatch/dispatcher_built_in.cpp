@@ -8,7 +8,6 @@
 #include "runtime/call_reply.hpp"
 
 #include <muster/protocol/messages/reload_request.hpp>
-#include <muster/protocol/messages/reload_response.hpp>
 
 namespace muster::host {
 
@@ -47,7 +46,7 @@ void Dispatcher::serve_built_in(const ApiEntry& api, const muster_request& reque
         return to_broker(request, std::move(to));
       }
       return Sasl::answer(request, to);
-    case BuiltIn::reload: return serve_reload(request, std::move(to));
+    case BuiltIn::reload: return reload_(request, std::move(to));
     case BuiltIn::none: break;
   }
 }
@@ -67,20 +66,6 @@ void Dispatcher::relay_api_versions(const muster_request& request, ReplyTo to) {
     }
   };
   to_broker(request, {std::make_shared<CallReply>(std::move(done)), 0});
-}
-
-void Dispatcher::serve_reload(const muster_request& request, ReplyTo to) {
-  if (is_from_host(request) ||
-      (parts_.broker.acls_ready() &&
-       is_allowed(parts_.authorize, request, {alter_operation, cluster_acl, cluster_name}))) {
-    return reload_(request, std::move(to));
-  }
-  protocol::ReloadResponse response;
-  response.error_code = code_of(Error::cluster_authorization_failed);
-  response.error_message = "reloading requires the right ALTER on the cluster";
-  Buffer body;
-  protocol::encode(response, request.version, body);
-  to.body(body);
 }
 
 }  // namespace muster::host

@@ -244,8 +244,7 @@ void Host::Impl::make_dispatcher() {
   find_coordinator = std::make_unique<FindCoordinator>(find);
   dispatcher = std::make_unique<Dispatcher>(DispatcherParts{
       broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
-      [this](std::uint64_t connection) { listeners.server().close_connection(connection); },
-      services.authorize()});
+      [this](std::uint64_t connection) { listeners.server().close_connection(connection); }});
   dispatcher->set_limits(config.limits);
   for (const ListenerConfig& listener : config.listeners) {
     if (listener.uses_sasl) dispatcher->add_sasl_listener(listener.name);

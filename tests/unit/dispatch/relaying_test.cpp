@@ -12,8 +12,6 @@
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/list_config_resources_request.hpp>
-#include <muster/protocol/messages/reload_request.hpp>
-#include <muster/protocol/messages/reload_response.hpp>
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
 
 #include <gmock/gmock.h>
@@ -63,18 +61,13 @@ class Relaying : public ::testing::Test {
     table.acls_ready = [](void* self) -> std::int32_t {
       return static_cast<Relaying*>(self)->has_acls ? 1 : 0;
     };
-    authorize.allowed = [](void*, muster_str principal, muster_str, std::int32_t, std::int32_t,
-                           muster_str) -> std::int32_t {
-      return from_abi(principal) == "User:admin" ? 1 : 0;
-    };
     EXPECT_EQ(protocols.add({"a", script.table(), &script}), "");
     SpaceContext context = testing::space_context(*this);
     context.store = store.table();
     context.awaits_metadata = true;
     space = std::make_unique<Space>(std::move(context));
-    dispatcher.emplace(DispatcherParts{
-        {"gateway", &table, this}, &metadata, &ids, &versions, nullptr, {}, &authorize});
-    dispatcher->on_reload([](const muster_request&, const ReplyTo& to) { to.body({}); });
+    dispatcher.emplace(
+        DispatcherParts{{"gateway", &table, this}, &metadata, &ids, &versions, nullptr, {}});
     dispatcher->add_sasl_listener("SECURED");
     EXPECT_EQ(dispatcher->add_space(*space), "");
     EXPECT_EQ(dispatcher->finish(), "");
@@ -117,7 +110,6 @@ class Relaying : public ::testing::Test {
                                        {only_ours, 0, 1, 0, MUSTER_SCOPE_BROKER, 0},
                                        {group_api, 0, 7, 0, MUSTER_SCOPE_BROKER, 0}};
   muster_broker_v1 table{};
-  muster_authorize_v1 authorize{};
   std::optional<std::string> upstream = "relayed";  // nothing: it is down
   std::vector<std::string> relayed;
   bool has_acls = true;
@@ -224,23 +216,6 @@ TEST_F(Relaying, StaleAclsGiveClientsARetriableErrorAndSpareTheHost) {
               HasSubstr(std::to_string(code_of(Error::coordinator_not_available))));
   principal = MUSTER_HOST_PRINCIPAL;
   EXPECT_EQ(ask(group_api, 0, "g\nrespond ours"), "ours");
-}
-
-TEST_F(Relaying, ReloadNeedsARightAndCurrentAcls) {
-  const auto reloads = [this] {
-    const std::string body = ask(protocol::ReloadRequest::api_key, 0, "");
-    if (body.empty()) return true;
-    EXPECT_EQ(protocol::decode<protocol::ReloadResponse>(bytes_of(body), 0).value().error_code,
-              code_of(Error::cluster_authorization_failed));
-    return false;
-  };
-  EXPECT_FALSE(reloads());
-  principal = "User:admin";
-  EXPECT_TRUE(reloads());
-  has_acls = false;
-  EXPECT_FALSE(reloads());
-  principal = MUSTER_HOST_PRINCIPAL;
-  EXPECT_TRUE(reloads());
 }
 
 // Each part as "KEY:BODY". A request that stays whole has only its key.
