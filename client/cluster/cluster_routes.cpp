@@ -172,7 +172,11 @@ void Routes::look_up(const std::shared_ptr<GroupCall>& call) {
   ClusterCall find = cluster_call(protocol::FindCoordinatorRequest{.key = call->group}, 1, 3);
   find.timeout = call->time_left();
   cluster_.call(any_node, std::move(find), [this, call](const CallResult& result) {
-    if (!result) return call->done(std::unexpected(CallFailure{Failure(result.error()), false}));
+    if (!result) {
+      CallFailure failure = result.error();
+      failure.sent = false;  // only the lookup was
+      return call->done(std::unexpected(std::move(failure)));
+    }
     const auto found =
         protocol::decode<protocol::FindCoordinatorResponse>(result->body(), result->version);
     if (found && found->error_code == 0 && found->node_id >= 0) {
