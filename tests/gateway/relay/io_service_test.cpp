@@ -25,7 +25,7 @@ class HostIo : public ::testing::Test {
     };
     pool.start();
   }
-  ~HostIo() override {
+  void TearDown() override {
     pool.stop();
     watch.reset();
     for (const int socket : sockets) EXPECT_EQ(::close(socket), 0);

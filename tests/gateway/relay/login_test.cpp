@@ -23,7 +23,7 @@ class RelayedLogin : public RelayFixture {
  protected:
   RelayedLogin() { upstream.sasl = true; }
 
-  const Outcome& exchange(const Outcome& outcome, const protocol::Buffer& response) {
+  const Outcome& exchange(Outcome& outcome, const protocol::Buffer& response) {
     if (!end) end.emplace(host, broker);
     end->respond(last_request = end->receive(), response);
     finished(outcome);
@@ -33,7 +33,7 @@ class RelayedLogin : public RelayFixture {
     return exchange(send(protocol::SaslHandshakeRequest{mechanism}, 1),
                     encoded(SaslHandshakeResponse{error, {"GSSAPI", "PLAIN", "OAUTHBEARER"}}, 1));
   }
-  const Outcome& offer(std::string_view message, std::int16_t version = 2) {
+  Outcome& offer(std::string_view message, std::int16_t version = 2) {
     return send(protocol::SaslAuthenticateRequest{protocol::as_bytes(message)}, version);
   }
   const Outcome& step(std::string_view message, std::string_view reply = "",
