@@ -10,3 +10,7 @@ foreach(version 3.9.1 4.4.0)
   set_tests_properties(gateway.scenarios.${version} PROPERTIES
     LABELS "full;gateway" TIMEOUT 2400 SKIP_RETURN_CODE 77 RUN_SERIAL ON ENVIRONMENT KIT_TOPOLOGY_DESCRIPTION=required)
 endforeach()
+
+add_test(NAME gateway.example COMMAND "${tests}/gateway/with-kafka.sh" --secured 3.9.1 1
+  "${CMAKE_CURRENT_SOURCE_DIR}/example.sh" "$<TARGET_FILE:muster>")
+set_tests_properties(gateway.example PROPERTIES LABELS "full;gateway;security" TIMEOUT 1200 SKIP_RETURN_CODE 77)

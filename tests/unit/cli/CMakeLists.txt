@@ -18,6 +18,11 @@ gtest_discover_tests(config_commands_test TEST_PREFIX "commands." PROPERTIES LAB
 file(GLOB shipped CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/config/*.toml")
 foreach(file IN LISTS shipped)
   cmake_path(GET file STEM name)
-  add_test(NAME unit.muster_check_${name} COMMAND muster check "${file}")
+  set(command check)
+  # It needs certificates and a cluster, so the test gateway.example checks it with those.
+  if(name STREQUAL gateway)
+    set(command config show)
+  endif()
+  add_test(NAME unit.muster_check_${name} COMMAND muster ${command} "${file}")
   set_tests_properties(unit.muster_check_${name} PROPERTIES LABELS unit)
 endforeach()
