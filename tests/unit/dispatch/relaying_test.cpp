@@ -168,6 +168,7 @@ TEST_F(Relaying, VersionsAreIntersectedAndOnlyGroupFeaturesAreOurs) {
   const auto merged = protocol::decode<ApiVersionsResponse>(bytes_of(body), 4).value();
 
   std::vector<std::array<int, 3>> ranges;
+  ranges.reserve(merged.api_keys.size());
   for (const auto& api : merged.api_keys) {
     ranges.push_back({api.api_key, api.min_version, api.max_version});
   }
@@ -175,6 +176,7 @@ TEST_F(Relaying, VersionsAreIntersectedAndOnlyGroupFeaturesAreOurs) {
   EXPECT_EQ(ranges, (std::vector<std::array<int, 3>>{
                         {produce, 3, 11}, {api_versions, 0, 4}, {36, 0, 2}, {group_api, 0, 1}}));
   std::vector<std::string> levels;
+  levels.reserve(merged.finalized_features.size());
   for (const auto& feature : merged.finalized_features) {
     levels.push_back(std::string(feature.name) + "=" + std::to_string(feature.max_version_level));
   }
