@@ -6,14 +6,14 @@ add_executable(upstream_test
 target_link_libraries(upstream_test PRIVATE muster::sdk_testing muster_warnings GTest::gmock_main)
 muster_doors_of(upstream_test gateway)
 gtest_discover_tests(upstream_test TEST_PREFIX "gateway.upstream." TEST_FILTER "-Real*"
-  PROPERTIES LABELS gateway TIMEOUT 60)
+  PROPERTIES LABELS unit TIMEOUT 60)
 
 # The upstream of the gateway that runs is an embedded broker.
 set(with_muster "${PROJECT_SOURCE_DIR}/tests/with-muster.sh" --build "${CMAKE_BINARY_DIR}")
 add_test(NAME gateway.upstream.loops COMMAND ${with_muster} "${CMAKE_CURRENT_SOURCE_DIR}/loops.sh" "${CMAKE_BINARY_DIR}" {})
 add_test(NAME gateway.upstream.certificates COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/certificates.sh" "${CMAKE_BINARY_DIR}")
 set_tests_properties(gateway.upstream.certificates PROPERTIES LABELS "full;gateway;security" TIMEOUT 120)
-set_tests_properties(gateway.upstream.loops PROPERTIES LABELS gateway TIMEOUT 120)
+set_tests_properties(gateway.upstream.loops PROPERTIES LABELS "sockets;gateway" TIMEOUT 120)
 
 set(with_kafka "${PROJECT_SOURCE_DIR}/tests/gateway/with-kafka.sh")
 add_test(NAME gateway.upstream.kafka-3.9
