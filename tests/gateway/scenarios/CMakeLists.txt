@@ -15,3 +15,8 @@ endforeach()
 add_test(NAME gateway.example COMMAND "${tests}/gateway/with-kafka.sh" --secured 3.9.1 1
   "${CMAKE_CURRENT_SOURCE_DIR}/example.sh" "$<TARGET_FILE:muster>")
 set_tests_properties(gateway.example PROPERTIES LABELS "full;gateway;security" TIMEOUT 1200 SKIP_RETURN_CODE 77)
+
+add_test(NAME gateway.assignor-inputs COMMAND "${tests}/gateway/with-kafka.sh" 3.9.1 3
+  "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream} --set group.consumer.assignor.rack.aware=true
+  --set group.consumer.assignors=uniform,lag-aware "${tests}/clients/kit.sh" {} assignor-inputs)
+set_tests_properties(gateway.assignor-inputs PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
