@@ -41,6 +41,8 @@ final class AdminMembers {
 
     /** Runs it and waits until each member has lost its partitions and is back. */
     private void awaitRejoin(String what, String group, List<Member> members, Part removal) throws Exception {
+        // If a member is removed before its first OffsetFetch, poll throws the UNKNOWN_MEMBER_ID of that request.
+        for (Member m : members) m.run(c -> c.assignment().forEach(c::position));
         List<Integer> lost = members.stream().map(m -> m.lostPartitions.get()).toList();
         List<Integer> calls = members.stream().map(m -> m.assignedCalls.get()).toList();
         removal.run();
