@@ -180,8 +180,7 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
   if (request.from_host() || (request.connection() == 0 && may_call_for_client(request))) {
     return serve_host(upstream_, relay_, request, std::move(answer));
   }
-  const bool logs_in = asks_versions || api_key == protocol::api::sasl_handshake ||
-                       api_key == protocol::api::sasl_authenticate;
+  const bool logs_in = asks_versions || is_sasl_api(api_key);
   if (request.connection() == 0 || !(logs_in || acls_.admits(request.principal()))) {
     return answer.close();
   }

@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include <muster/protocol/apis.hpp>
+
 namespace muster::gateway {
 
 // Key, oldest version, newest version, first flexible version. Ascending by key.
@@ -66,6 +68,10 @@ inline constexpr muster_api_claim relayed_apis[] = {
 constexpr const muster_api_claim* relayed_api(std::int16_t key) {
   const auto* const found = std::ranges::find(relayed_apis, key, &muster_api_claim::key);
   return found == std::ranges::end(relayed_apis) ? nullptr : found;
+}
+
+constexpr bool is_sasl_api(std::int16_t key) {
+  return key == protocol::api::sasl_handshake || key == protocol::api::sasl_authenticate;
 }
 
 }  // namespace muster::gateway

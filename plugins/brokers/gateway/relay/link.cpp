@@ -19,10 +19,6 @@ constexpr std::size_t link_copied_bytes_max = sizeof(ResponseFrames::Scratch);
 constexpr std::size_t link_keep_alive_bytes_max = 512;
 constexpr int link_reads_per_turn = 16;  // then the thread's other connections get a turn
 
-bool is_sasl_api(std::int16_t key) {
-  return key == protocol::api::sasl_handshake || key == protocol::api::sasl_authenticate;
-}
-
 bool is_config_api(std::int16_t key) {
   return key == protocol::api::describe_configs || key == protocol::api::alter_configs ||
          key == protocol::api::incremental_alter_configs ||

@@ -168,9 +168,7 @@ void serve_host(ServiceClient& upstream, Relay& relay, const sdk::Request& reque
                 sdk::Answer answer) {
   const std::int16_t api_key = request.api_key();
   // A login would change the principal of a pooled connection.
-  if (api_key == protocol::api::sasl_handshake || api_key == protocol::api::sasl_authenticate) {
-    return answer.close();
-  }
+  if (is_sasl_api(api_key)) return answer.close();
   if (goes_to_leaders(api_key) && request.node() == MUSTER_NO_NODE) {
     return call_leaders(upstream, request, std::move(answer));
   }
