@@ -7,7 +7,7 @@
 
 namespace muster::host {
 
-bool Broker::relays() const {
+bool is_relaying(const muster_broker_v1* table) {
   constexpr std::size_t with_flags = offsetof(muster_broker_v1, flags) + sizeof table->flags;
   return table != nullptr && table->struct_size >= with_flags &&
          (table->flags & MUSTER_BROKER_RELAYS) != 0;

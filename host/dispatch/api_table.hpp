@@ -12,13 +12,16 @@
 
 namespace muster::host {
 
+// Whether the table has MUSTER_BROKER_RELAYS. It may be null.
+[[nodiscard]] bool is_relaying(const muster_broker_v1* table);
+
 // The broker plugin as the host uses it.
 struct Broker {
   std::string name;
   const muster_broker_v1* table = nullptr;
   void* self = nullptr;
 
-  [[nodiscard]] bool relays() const;
+  [[nodiscard]] bool relays() const { return is_relaying(table); }
   // Whether it claims SaslAuthenticate, and so can serve a SASL listener.
   [[nodiscard]] bool authenticates() const;
   [[nodiscard]] bool acls_ready() const;

@@ -52,7 +52,6 @@ class Dispatcher : public Caller {
   // [control] While starting. SASL requests from this listener go to the broker.
   void add_sasl_listener(std::string name) { sasl_listeners_.insert(std::move(name)); }
 
-  const Broker& broker() const { return parts_.broker; }
   const ApiTable& apis() const { return apis_; }
   // The version must be one that the table has (ApiVersions: any).
   void dispatch(const muster_request& request, ReplyTo to, TouchedShards* touched = nullptr);

@@ -74,7 +74,7 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
       return plugin.status.definition == bound->definition && plugin.status.built_in();
     });
     const bool is_broker = bound == &registry.bound_broker();
-    if (is_broker && Broker{{}, broker_table(registry), nullptr}.relays() &&
+    if (is_broker && is_relaying(broker_table(registry)) &&
         offers(broker_table(registry), &muster_broker_v1::check)) {
       rehearsal.uncreated.insert(bound->definition);
     } else if (built_in && is_broker) {

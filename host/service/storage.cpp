@@ -45,7 +45,7 @@ std::string storage_not_ready(const Registry& registry, const Export& bound, voi
   table->not_ready(self, reason.sink());
   if (reason.text().empty()) return {};
   if (bound.interface_id == MUSTER_IFACE_BROKER &&
-      Broker{{}, static_cast<const muster_broker_v1*>(bound.table), self}.relays()) {
+      is_relaying(static_cast<const muster_broker_v1*>(bound.table))) {
     return reason.text();
   }
   return "plugin '" + bound.definition + "' cannot store data: " + reason.text();
