@@ -1,4 +1,4 @@
-// The API keys 32700 to 32702 belong to Muster's own requests (protocol/schemas/extensions).
+// The API keys 32700 to 32703 belong to Muster's own requests (protocol/schemas/extensions).
 // ApiVersions does not list them, because Kafka's clients and tools do not know them.
 #pragma once
 
@@ -8,7 +8,7 @@
 namespace muster::host {
 
 [[nodiscard]] constexpr bool is_muster_api(std::int16_t key) {
-  return key >= 32700 && key <= 32702;
+  return key >= 32700 && key <= 32703;
 }
 
 // The size limit of such a request's body, which holds a few strings and no arrays.

@@ -1,0 +1,76 @@
+/* muster.shared_store/1: a store whose shards several hosts share. The export is optional, and has
+ * the same name as the muster.store/1 export that it extends. Since ABI 0.5. */
+#ifndef MUSTER_ABI_SHARED_STORE_H
+#define MUSTER_ABI_SHARED_STORE_H
+
+#include "store.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+#define MUSTER_IFACE_SHARED_STORE "muster.shared_store/1"
+
+#define MUSTER_PEER_LEAVING 1u /* it gets shards only if all hosts are leaving */
+
+/* One host of a deployment. */
+typedef struct muster_peer {
+  uint32_t struct_size;
+  uint32_t flags;
+  muster_str id;      /* unique for each start of a process */
+  muster_str address; /* "host:port" of its peer listener */
+  /* Lines of the form NAME=VALUE. A host is refused if they differ from those of running hosts. */
+  muster_str requirements;
+  muster_bytes details; /* passed on to all hosts unchanged; at most 64 KiB */
+} muster_peer;
+
+#define MUSTER_NO_OWNER (-1)
+
+/* Which host is to own each shard of a space. A host serves a shard only after `gained`. */
+typedef struct muster_ownership {
+  uint32_t struct_size;
+  muster_str space;
+  /* Equal on all hosts for the same table. It rises, but may start again after an outage. */
+  uint64_t generation;
+  const muster_peer* const* peers; /* the admitted hosts, this one included */
+  uint32_t peer_count;
+  const int32_t* owners; /* for each shard: an index into `peers`, or MUSTER_NO_OWNER */
+  uint32_t shard_count;
+} muster_ownership;
+
+/* [any] Valid until the store's `destroy`. The store makes one call at a time. */
+typedef struct muster_sharing_events {
+  uint32_t struct_size;
+  void* self;
+  /* Replaces the space's table, and precedes the `gained` and `lost` that follow from it. The table
+   * is borrowed. */
+  void (*assigned)(void* self, const muster_ownership* table);
+  /* Reports that this host cannot take part. The host logs `why` and exits with a failure. */
+  void (*refused)(void* self, muster_str why);
+} muster_sharing_events;
+
+/* `self` is the instance of the extended export. All arguments are borrowed. */
+typedef struct muster_shared_store_v1 {
+  uint32_t struct_size;
+  /* [control] Called once, before any `open`: the spaces are shared with other hosts. Without it,
+   * `open` gains all shards, and must fail while hosts share the space. */
+  muster_code (*share)(void* self, const muster_peer* own, const muster_sharing_events* events,
+                       const muster_error_sink* error);
+  /* [any] After `share`. Publishes new flags or details of this host. */
+  void (*update)(void* self, const muster_peer* own);
+  /* [any] After `share`. The process with this id has ended, as far as this host can tell. The
+   * store may move its shards without waiting for a timeout. */
+  void (*unreachable)(void* self, muster_str id);
+  /* [control] The space is not open in this instance. Writes what `load` would, as of one moment
+   * during the call, and does not disturb the shard's owner. */
+  muster_code (*read)(void* self, muster_str space, uint32_t shards, uint32_t shard,
+                      const muster_record_sink* out, const muster_error_sink* error);
+  /* [control] May be NULL. Reads certificates and secrets from their files again. After a failure
+   * the previous ones must stay in use. */
+  muster_code (*reload)(void* self, const muster_error_sink* error);
+} muster_shared_store_v1;
+
+#ifdef __cplusplus
+}
+#endif
+#endif

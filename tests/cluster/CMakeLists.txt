@@ -1,0 +1,2 @@
+# Several hosts that share the Kafka store.
+muster_test_subfolders()
