@@ -28,22 +28,6 @@ version=$1 brokers=$2
 shift 2
 export KAFKA_VERSION=$version
 
-# Sets KAFKA_BASE to a block of 30 free ports below the ephemeral range, and holds a lock on it.
-reserve_ports() {
-  local locks=${MUSTER_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/muster}/ports port
-  mkdir -p "$locks"
-  for ((KAFKA_BASE = 30000; KAFKA_BASE < 32000; KAFKA_BASE += 30)); do
-    exec 5>"$locks/cluster-$KAFKA_BASE"
-    flock -n 5 || continue
-    for ((port = KAFKA_BASE; port < KAFKA_BASE + 30; ++port)); do
-      ! (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || continue 2
-    done
-    return
-  done
-  echo "with-kafka.sh: no 30 free ports between 30000 and 32000" >&2
-  exit 1
-}
-
 # addresses HOST FIRST-PORT
 addresses() { seq -s , -f "$1:%.0f" "$2" $(($2 + brokers - 1)); }
 
@@ -78,6 +62,8 @@ if [ -z "${KAFKA_UPSTREAM:-}" ]; then
   . "$here/../clients/jvm.sh"
   why=$(missing_java)
   [ -z "$why" ] || exec "$here/../skip.sh" "$why"
+  # shellcheck source=tests/peers/kafka/ports.sh
+  . "$here/../peers/kafka/ports.sh"
   reserve_ports
   work=$(mktemp -d)
   trap '"$cluster" remove "$KAFKA_BASE"; rm -rf "$work"' EXIT
