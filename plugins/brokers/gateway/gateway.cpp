@@ -164,7 +164,8 @@ void Gateway::report(const std::string& trouble) {
 void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
   const std::int16_t api_key = request.api_key();
   const bool asks_versions = api_key == protocol::api::api_versions;
-  const bool from_gateway = request.client_id() == service_client_id;
+  const bool from_gateway =
+      request.client_id() == service_client_id || request.client_id() == upstream::store_client_id;
   if (asks_versions && (from_gateway || (request.from_host() && !serving_))) {
     return answer.body(own_api_versions(request.version(), from_gateway));
   }

@@ -38,7 +38,10 @@ class Gateway {
   [[nodiscard]] std::int32_t upstream_coordinator(std::string_view group) const;
   [[nodiscard]] bool acls_allow(const sdk::Principal& who, sdk::Operation operation,
                                 sdk::Resource type, std::string_view name) const {
-    return acls_.allows(who, operation, type, name);
+    // A client in the hosts' group could take shards, and a placeholder there would keep hosts out.
+    const bool is_reserved =
+        settings_.has_cluster_name && type == sdk::Resource::group && upstream::is_state_name(name);
+    return !is_reserved && acls_.allows(who, operation, type, name);
   }
   [[nodiscard]] bool acls_ready() const { return serving_ && acls_.ready(); }
   void reload_secrets();

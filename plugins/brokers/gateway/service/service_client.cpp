@@ -2,7 +2,6 @@
 
 #include <future>
 
-#include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
 
 #include "relay/apis.hpp"
@@ -15,39 +14,6 @@ constexpr std::chrono::milliseconds topic_follow_up{500};
 constexpr std::chrono::milliseconds stale_routes_pause{500};
 constexpr std::int64_t outage_log_pause_us = 30'000'000;
 
-struct NeededApi {
-  std::int16_t key, version;
-};
-
-// The newest things that the gateway cannot do without: fetching and describing by topic id, and
-// the batched OffsetFetch. Kafka has them all since 3.1.
-constexpr NeededApi needed_apis[] = {
-    {protocol::api::metadata, 12}, {protocol::api::fetch, 13}, {protocol::api::offset_fetch, 8}};
-
-client::Result<void> vet_broker(const client::BrokerVersions& versions, std::string_view peer) {
-  if (versions.features.contains(gateway_feature)) {
-    return client::fail(client::Cause::settings,
-                        sdk::text(peer,
-                                  " is this Muster or another Muster gateway; set "
-                                  "upstream.bootstrap.servers to the Kafka brokers"));
-  }
-  for (const NeededApi& needed : needed_apis) {
-    const auto found = versions.apis.find(needed.key);
-    const std::string api = client::api_name(needed.key);
-    if (found == versions.apis.end()) {
-      return client::fail(client::Cause::protocol,
-                          sdk::text(peer, " does not offer ", api,
-                                    "; check that it is a broker's listener, not a controller's"));
-    }
-    if (found->second.max >= needed.version) continue;
-    return client::fail(
-        client::Cause::too_old,
-        sdk::text(peer, " is too old: it offers ", api, " up to version ", found->second.max,
-                  ", and Muster needs version ", needed.version, " of Kafka 3.1 or later"));
-  }
-  return {};
-}
-
 }  // namespace
 
 protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_feature) {
@@ -55,7 +21,8 @@ protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_featur
   for (const muster_api_claim& api : relayed_apis) {
     response.api_keys.push_back({api.key, api.min, api.max});
   }
-  if (with_gateway_feature) response.finalized_features.push_back({gateway_feature, 1, 1});
+  if (with_gateway_feature)
+    response.finalized_features.push_back({upstream::gateway_feature, 1, 1});
   protocol::Buffer body;
   protocol::encode(response, version, body);
   return body;
@@ -83,7 +50,7 @@ client::ClusterConfig ServiceClient::cluster_config(const Settings& settings,
                                                     client::Credentials credentials) {
   return {.bootstrap = settings.bootstrap,
           .credentials = std::move(credentials),
-          .vet = vet_broker,
+          .vet = upstream::vet_broker,
           .on_connect =
               [this](const client::BrokerAddress& address, const client::Failure* failure) {
                 if (failure == nullptr) return report_connect(address, std::nullopt);

@@ -13,9 +13,6 @@
 
 namespace muster::gateway {
 
-// A gateway lists this feature only to the service principal of a gateway, which then refuses it.
-inline constexpr std::string_view gateway_feature = "muster.gateway";
-
 // The body of an ApiVersions response with all that a gateway may relay.
 [[nodiscard]] protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_feature);
 

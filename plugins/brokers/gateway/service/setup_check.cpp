@@ -133,13 +133,7 @@ client::Routes::Refresh first_contact(ServiceClient& upstream, const Settings& s
 
 void try_secrets(Upstream& upstream, const Secrets& secrets) {
   const auto broker = upstream.address_of(client::any_node);
-  if (!broker || secrets.service.settings.protocol == client::SecurityProtocol::plaintext) return;
-  const auto connection = connect_with(secrets.service, broker->address);
-  if (connection) return;
-  const client::Failure& failure = connection.error();
-  if (failure.cause != client::Cause::login && failure.cause != client::Cause::certificate) return;
-  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
-                     "the new secrets for the upstream do not work: " + failure.what);
+  if (broker) muster::upstream::try_credentials(secrets.service, broker->address);
 }
 
 std::optional<std::string> own_address(const sdk::Host& host, const Settings& settings) {

@@ -1,0 +1,135 @@
+#include <upstream/access.hpp>
+
+#include <cctype>
+
+#include <client/connection.hpp>
+#include <muster/protocol/apis.hpp>
+
+namespace muster::upstream {
+namespace {
+
+template <class... Pieces>
+[[noreturn]] void refuse_setting(const Pieces&... pieces) {
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT, sdk::text(pieces...));
+}
+
+template <class Value>
+Value setting_value(client::Result<Value> result, std::string_view option) {
+  if (!result) refuse_setting(option, ": ", result.error().what);
+  return std::move(*result);
+}
+
+// An option that the security protocol ignores would leave the connections less secure than meant.
+void check_security(const Access& settings) {
+  const client::ClientSettings& service = settings.service;
+  const std::string_view protocol = client::name(service.protocol);
+  const client::TlsFiles& tls = service.tls;
+  if (!client::uses_tls(service.protocol) &&
+      !(tls.ca.empty() && tls.certificate.empty() && tls.key.empty())) {
+    refuse_setting("an upstream.ssl option is set, but upstream.security.protocol is ", protocol,
+                   "; set it to SSL or SASL_SSL");
+  }
+  if (tls.certificate.empty() && !tls.key.empty()) {
+    refuse_setting("upstream.ssl.key.location needs upstream.ssl.certificate.location");
+  }
+  if (client::uses_sasl(service.protocol)) {
+    if (!service.user.empty() && !settings.password_file.empty()) return;
+    refuse_setting("upstream.security.protocol ", protocol,
+                   " needs upstream.sasl.username and upstream.sasl.password.file");
+  }
+  if (!service.user.empty() || !settings.password_file.empty()) {
+    refuse_setting("an upstream.sasl option is set, but upstream.security.protocol is ", protocol,
+                   "; set it to SASL_SSL or SASL_PLAINTEXT");
+  }
+}
+
+struct NeededApi {
+  std::int16_t key, version;
+};
+
+// The newest things that Muster cannot do without: fetching and describing by topic id, and
+// the batched OffsetFetch. Kafka has them all since 3.1.
+constexpr NeededApi needed_apis[] = {
+    {protocol::api::metadata, 12}, {protocol::api::fetch, 13}, {protocol::api::offset_fetch, 8}};
+
+}  // namespace
+
+Access Access::read(const sdk::Options& options, std::string_view client_id) {
+  const auto text_of = [&](std::string_view name) {
+    return std::string(sdk::StringOption(options, name)());
+  };
+  Access settings;
+  constexpr std::string_view servers = "upstream.bootstrap.servers";
+  for (const std::string_view server : sdk::ListOption(options, servers)()) {
+    settings.bootstrap.push_back(setting_value(client::parse_address(server), servers));
+  }
+  if (settings.bootstrap.empty()) {
+    refuse_setting(servers, " is empty; name the Kafka cluster with --upstream HOST:PORT");
+  }
+  client::ClientSettings& service = settings.service;
+  service.client_id = client_id;
+  // The host has checked both against their declared values, without regard to case.
+  service.protocol = client::parse_security_protocol(text_of("upstream.security.protocol")).value();
+  std::string mechanism = text_of("upstream.sasl.mechanism");
+  std::ranges::transform(mechanism, mechanism.begin(),
+                         [](unsigned char letter) { return std::toupper(letter); });
+  service.mechanism = client::parse_mechanism(mechanism).value();
+  service.tls.ca = text_of("upstream.ssl.ca.location");
+  service.tls.certificate = text_of("upstream.ssl.certificate.location");
+  service.tls.key = text_of("upstream.ssl.key.location");
+  service.user = text_of("upstream.sasl.username");
+  settings.password_file = text_of("upstream.sasl.password.file");
+  check_security(settings);
+  return settings;
+}
+
+client::Credentials Access::read_credentials() const {
+  client::Credentials credentials{service, std::nullopt};
+  if (client::uses_sasl(service.protocol)) {
+    credentials.settings.password =
+        setting_value(client::read_secret(password_file), "upstream.sasl.password.file");
+  }
+  if (client::uses_tls(service.protocol)) credentials.tls = load_tls(service.tls);
+  return credentials;
+}
+
+client::TlsContext load_tls(const client::TlsFiles& files) {
+  return setting_value(client::TlsContext::load(client::TlsRole::client, files), "upstream.ssl");
+}
+
+void try_credentials(const client::Credentials& credentials, const client::Address& broker) {
+  if (credentials.settings.protocol == client::SecurityProtocol::plaintext) return;
+  const auto connection =
+      client::Connection::open(broker, credentials.settings, std::chrono::seconds(5),
+                               credentials.tls ? &*credentials.tls : nullptr);
+  if (connection) return;
+  const client::Failure& failure = connection.error();
+  if (failure.cause != client::Cause::login && failure.cause != client::Cause::certificate) return;
+  refuse_setting("the new secrets for the upstream do not work: ", failure.what);
+}
+
+client::Result<void> vet_broker(const client::BrokerVersions& versions, std::string_view peer) {
+  if (versions.features.contains(gateway_feature)) {
+    return client::fail(client::Cause::settings,
+                        sdk::text(peer,
+                                  " is this Muster or another Muster gateway; set "
+                                  "upstream.bootstrap.servers to the Kafka brokers"));
+  }
+  for (const NeededApi& needed : needed_apis) {
+    const auto found = versions.apis.find(needed.key);
+    const std::string api = client::api_name(needed.key);
+    if (found == versions.apis.end()) {
+      return client::fail(client::Cause::protocol,
+                          sdk::text(peer, " does not offer ", api,
+                                    "; check that it is a broker's listener, not a controller's"));
+    }
+    if (found->second.max >= needed.version) continue;
+    return client::fail(
+        client::Cause::too_old,
+        sdk::text(peer, " is too old: it offers ", api, " up to version ", found->second.max,
+                  ", and Muster needs version ", needed.version, " of Kafka 3.1 or later"));
+  }
+  return {};
+}
+
+}  // namespace muster::upstream

@@ -1,0 +1,80 @@
+// How Muster reaches the upstream as the service principal: the options, and the files that they
+// name.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <vector>
+
+#include <client/cluster.hpp>
+#include <muster/sdk/options.hpp>
+
+namespace muster::upstream {
+
+inline constexpr muster_option access_options[] = {
+    sdk::list_option("upstream.bootstrap.servers")
+        .doc("Brokers of the Kafka cluster that Muster coordinates for, as HOST:PORT.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.security.protocol")
+        .by_default("PLAINTEXT")
+        .one_of("PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL")
+        .doc("The security protocol of the upstream's listener.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.ssl.ca.location")
+        .doc("PEM file with the CAs of the upstream's certificates. Without it, the system's.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.ssl.certificate.location")
+        .doc("PEM file with the certificate for Muster's own calls. Relayed clients never use it.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.ssl.key.location")
+        .doc("PEM file with the private key of that certificate.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.mechanism")
+        .by_default("PLAIN")
+        .one_of("PLAIN,SCRAM-SHA-256,SCRAM-SHA-512")
+        .doc("How the service principal logs in.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.username")
+        .doc("The user name of the service principal, which makes Muster's own calls.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.password.file")
+        .doc("File whose only line is the service principal's password.")
+        .since("0.1.0"),
+};
+
+// The options of a plugin that reads an Access.
+template <std::size_t Size>
+constexpr auto access_options_and(const muster_option (&own)[Size]) {
+  std::array<muster_option, std::size(access_options) + Size> all{};
+  std::ranges::copy(own, std::ranges::copy(access_options, all.begin()).out);
+  return all;
+}
+
+// The functions throw sdk::Failure with a message that names the option or the file.
+struct Access {
+  [[nodiscard]] static Access read(const sdk::Options& options, std::string_view client_id);
+  [[nodiscard]] client::Credentials read_credentials() const;
+
+  std::vector<client::Address> bootstrap;
+  client::ClientSettings service;  // without the password
+  std::string password_file;
+};
+
+// Loads a client's TLS files. Throws sdk::Failure.
+[[nodiscard]] client::TlsContext load_tls(const client::TlsFiles& files);
+
+// Connects to `broker` with new credentials, and throws sdk::Failure if it refuses them. A broker
+// that cannot be reached is no reason to.
+void try_credentials(const client::Credentials& credentials, const client::Address& broker);
+
+// A gateway lists this feature only to a service principal, which then refuses it.
+inline constexpr std::string_view gateway_feature = "muster.gateway";
+inline constexpr std::string_view gateway_client_id = "muster-gateway";
+inline constexpr std::string_view store_client_id = "muster-store";
+
+// For ClusterConfig::vet. Refuses a gateway, a controller and a broker that is too old.
+[[nodiscard]] client::Result<void> vet_broker(const client::BrokerVersions& versions,
+                                              std::string_view peer);
+
+}  // namespace muster::upstream

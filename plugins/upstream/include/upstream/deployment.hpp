@@ -1,0 +1,62 @@
+// The name of a deployment of several hosts, and the names on the upstream that follow from it.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include <muster/sdk/options.hpp>
+
+namespace muster::upstream {
+
+inline constexpr sdk::DeclaredOption cluster_name_option =
+    sdk::string_option("cluster.name")
+        .doc(
+            "Hosts with the same name share their groups, and keep them in the upstream's topic "
+            "__muster_NAME.")
+        .since("0.1.0");
+
+inline constexpr std::size_t cluster_name_size_max = 100;
+
+constexpr bool is_letter_or_digit(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+}
+
+// Returns an empty string if the option is not set. Throws sdk::Failure if the name cannot be part
+// of a topic's name.
+inline std::string cluster_name(const sdk::Options& options) {
+  const std::string_view name = sdk::StringOption(options, "cluster.name")();
+  const auto is_legal = [](char c) {
+    return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
+  };
+  if (name.size() <= cluster_name_size_max && std::ranges::all_of(name, is_legal)) {
+    return std::string(name);
+  }
+  throw sdk::Failure(
+      MUSTER_INVALID_ARGUMENT,
+      sdk::text("cluster.name '", name, "' cannot be part of a topic's name; use up to ",
+                cluster_name_size_max, " ASCII letters, digits, '.', '_' and '-'"));
+}
+
+// The name of both the topic and the hosts' group of a space: __muster_NAME for `groups`, and
+// __muster-SPACE_NAME for any other. SPACE is escaped, so no two pairs have the same name.
+inline std::string state_name(std::string_view cluster, std::string_view space) {
+  std::string name = "__muster";
+  if (space != "groups") {
+    name += '-';
+    for (const char c : space) {
+      constexpr std::string_view digits = "0123456789abcdef";
+      const auto byte = static_cast<unsigned char>(c);
+      name += is_letter_or_digit(c) ? sdk::text(c)
+                                    : sdk::text('-', digits[byte / 16], digits[byte % 16]);
+    }
+  }
+  return sdk::text(name, '_', cluster);
+}
+
+// Whether `name` has the form of the state topic or the hosts' group of any deployment.
+constexpr bool is_state_name(std::string_view name) {
+  return name.starts_with("__muster_") || name.starts_with("__muster-");
+}
+
+}  // namespace muster::upstream
