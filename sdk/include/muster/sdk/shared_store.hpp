@@ -1,0 +1,128 @@
+// muster.shared_store/1 in C++. The class of the store also has
+//   void share(const Peer& own, const SharingEvents&);                        // [control]
+//   void update(const Peer& own);                                             // [any]
+//   void unreachable(std::string_view id);                                    // [any]
+//   void read(const ShardId&, std::uint32_t shards, RecordSink&);             // [control]
+//   void reload();                                                            // [control] optional
+// and is exported a second time: MUSTER_SHARED_STORE(Class, "name"). The plugin defines
+// MUSTER_PLUGIN_ABI_MINOR as 5 or more, since an older host would not share the store.
+#pragma once
+
+#include <muster/abi/shared_store.h>
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <muster/sdk/store.hpp>
+
+namespace muster::sdk {
+
+// A copy of a muster_peer.
+struct Peer {
+  std::string id;
+  std::string address;
+  std::string requirements;
+  std::vector<std::uint8_t> details;
+  std::uint32_t flags = 0;
+
+  friend bool operator==(const Peer&, const Peer&) = default;
+};
+
+inline Peer to_peer(const muster_peer& peer) {
+  const Bytes details = to_span(peer.details);
+  return {std::string(to_view(peer.id)),
+          std::string(to_view(peer.address)),
+          std::string(to_view(peer.requirements)),
+          {details.begin(), details.end()},
+          peer.flags};
+}
+
+// Valid until the store is destroyed. Any thread may use it, but only one at a time.
+class SharingEvents {
+ public:
+  explicit SharingEvents(const muster_sharing_events* table) : table_(table) {}
+
+  // `owners` has, for each shard, an index into `peers` or MUSTER_NO_OWNER.
+  void assigned(std::string_view space, std::uint64_t generation, std::span<const Peer> peers,
+                std::span<const std::int32_t> owners) const {
+    std::vector<muster_peer> views;
+    std::vector<const muster_peer*> pointers;
+    views.reserve(peers.size());
+    pointers.reserve(peers.size());
+    for (const Peer& peer : peers) {
+      pointers.push_back(&views.emplace_back(
+          muster_peer{sizeof(muster_peer), peer.flags, to_str(peer.id), to_str(peer.address),
+                      to_str(peer.requirements), to_bytes(peer.details)}));
+    }
+    const muster_ownership ownership{sizeof(muster_ownership),
+                                     to_str(space),
+                                     generation,
+                                     pointers.data(),
+                                     static_cast<std::uint32_t>(pointers.size()),
+                                     owners.data(),
+                                     static_cast<std::uint32_t>(owners.size())};
+    offered(table_, &muster_sharing_events::assigned)(table_->self, &ownership);
+  }
+  void refused(std::string_view why) const {
+    offered(table_, &muster_sharing_events::refused)(table_->self, to_str(why));
+  }
+
+ private:
+  const muster_sharing_events* table_;
+};
+
+template <class Store>
+struct SharedStoreSlots {
+  using Self = Instance<Store>;
+
+  static muster_code share(void* self, const muster_peer* own, const muster_sharing_events* events,
+                           const muster_error_sink* error) noexcept {
+    return guarded_code(Complaint{error},
+                        [&] { return Self::of(self).share(to_peer(*own), SharingEvents{events}); });
+  }
+
+  static void update(void* self, const muster_peer* own) noexcept {
+    guarded_void(Self::complaint(self, "update"), [&] { Self::of(self).update(to_peer(*own)); });
+  }
+
+  static void unreachable(void* self, muster_str id) noexcept {
+    guarded_void(Self::complaint(self, "unreachable"),
+                 [&] { Self::of(self).unreachable(to_view(id)); });
+  }
+
+  static muster_code read(void* self, muster_str space, std::uint32_t shards, std::uint32_t shard,
+                          const muster_record_sink* out, const muster_error_sink* error) noexcept {
+    return guarded_code(Complaint{error}, [&] {
+      RecordSink sink{out};
+      return Self::of(self).read(ShardId{to_view(space), shard}, shards, sink);
+    });
+  }
+
+  static constexpr decltype(muster_shared_store_v1::reload) reload() {
+    if constexpr (requires(Store& store) { store.reload(); }) {
+      return [](void* self, const muster_error_sink* error) noexcept {
+        return guarded_code(Complaint{error}, [&] { return Self::of(self).reload(); });
+      };
+    } else {
+      return nullptr;
+    }
+  }
+};
+
+template <class Store>
+inline constexpr muster_shared_store_v1 shared_store_table = {
+    .struct_size = sizeof(muster_shared_store_v1),
+    .share = &SharedStoreSlots<Store>::share,
+    .update = &SharedStoreSlots<Store>::update,
+    .unreachable = &SharedStoreSlots<Store>::unreachable,
+    .read = &SharedStoreSlots<Store>::read,
+    .reload = SharedStoreSlots<Store>::reload(),
+};
+
+}  // namespace muster::sdk
+
+#define MUSTER_SHARED_STORE(Class, name)                                                     \
+  (muster_export{MUSTER_IFACE_SHARED_STORE, name, &::muster::sdk::shared_store_table<Class>, \
+                 nullptr, 0, nullptr, 0})
