@@ -1,0 +1,42 @@
+// Reading the responses of the coordinator of the hosts' group.
+#pragma once
+
+#include <client/cluster_call.hpp>
+#include <client/framing.hpp>
+#include <muster/protocol/errors.hpp>
+
+namespace muster::kafka_store {
+
+inline constexpr std::chrono::milliseconds group_retry_pause{100};
+
+// Decodes the response, or says why there is none.
+template <class Response>
+client::Result<Response> group_response(const client::CallResult& result) {
+  if (!result) return std::unexpected<client::Failure>(result.error());
+  auto response = protocol::decode<Response>(result->body(), result->version);
+  if (response) return std::move(*response);
+  return std::unexpected(client::unreadable_response(Response::api_key, "the coordinator"));
+}
+
+inline bool coordinator_is_elsewhere(protocol::Error error) {
+  return error == protocol::Error::not_coordinator ||
+         error == protocol::Error::coordinator_not_available;
+}
+
+inline std::string explain_group_error(protocol::Error error,
+                                       std::chrono::milliseconds session = {}) {
+  using enum protocol::Error;
+  const std::string text(protocol::name(error));
+  switch (error) {
+    case group_authorization_failed: return text + ": the service principal needs READ on it";
+    case inconsistent_group_protocol:
+      return text + ": its members are not Muster hosts of a compatible release";
+    case invalid_session_timeout:
+      return text + ": the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms" +
+             " must allow " + std::to_string(session.count()) + " ms";
+    case group_max_size_reached: return text + ": raise the brokers' group.max.size";
+    default: return text.empty() ? "error " + std::to_string(protocol::code(error)) : text;
+  }
+}
+
+}  // namespace muster::kafka_store

@@ -1,0 +1,53 @@
+// Asks the coordinator who is in the hosts' group, without joining it.
+#include <algorithm>
+
+#include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_response.hpp>
+
+#include "hosts/group_format.hpp"
+#include "hosts/group_responses.hpp"
+#include "hosts/membership.hpp"
+
+namespace muster::kafka_store {
+
+void list_members(client::Cluster& cluster, client::Routes& routes, std::string group,
+                  std::chrono::milliseconds timeout, MembersListed done) {
+  const auto id = std::make_shared<const std::string>(std::move(group));
+  client::ClusterCall call =
+      client::cluster_call(protocol::DescribeGroupsRequest{.groups = {*id}}, 0, 5);
+  call.timeout = timeout;
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  routes.call_coordinator(
+      *id, std::move(call),
+      [&cluster, &routes, id, deadline,
+       done = std::move(done)](const client::CallResult& result) mutable {
+        const auto response = group_response<protocol::DescribeGroupsResponse>(result);
+        if (!response) return done(std::unexpected(response.error()));
+        const protocol::Error error = response->groups.size() == 1
+                                          ? protocol::Error{response->groups[0].error_code}
+                                          : protocol::Error::unknown_server_error;
+        if (error == protocol::Error::none) {
+          std::vector<std::string> names;
+          for (const auto& member : response->groups[0].members) {
+            const auto metadata = decode_metadata(member.member_metadata);
+            names.emplace_back(metadata ? metadata->host.address : member.client_host);
+          }
+          std::ranges::sort(names);
+          return done(std::move(names));
+        }
+        if (coordinator_is_elsewhere(error)) routes.coordinator_moved(*id);
+        const auto left = std::chrono::floor<std::chrono::milliseconds>(
+            deadline - std::chrono::steady_clock::now() - group_retry_pause);
+        if (!protocol::retriable(error) || left < group_retry_pause) {
+          return done(client::fail(
+              protocol::retriable(error) ? client::Cause::unreachable : client::Cause::settings,
+              "cannot describe the group '" + *id + "': " + explain_group_error(error)));
+        }
+        cluster.after(group_retry_pause,
+                      [&cluster, &routes, id, left, done = std::move(done)]() mutable {
+                        list_members(cluster, routes, *id, left, std::move(done));
+                      });
+      });
+}
+
+}  // namespace muster::kafka_store

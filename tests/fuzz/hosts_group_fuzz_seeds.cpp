@@ -1,0 +1,15 @@
+// Writes the seeds of hosts_group_fuzz: one message of each kind.
+#include <filesystem>
+#include <fstream>
+
+#include "cluster/membership/released_messages.hpp"
+
+int main(int argc, char** argv) {
+  if (argc != 2) return 2;
+  const std::filesystem::path folder = argv[1];
+  std::filesystem::create_directories(folder);
+  std::ofstream(folder / "metadata") << muster::testing::released_metadata;
+  std::ofstream(folder / "table") << muster::testing::released_table;
+  std::ofstream(folder / "refusal") << muster::testing::released_refusal;
+  return 0;
+}
