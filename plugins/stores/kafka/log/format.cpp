@@ -1,0 +1,146 @@
+#include "log/format.hpp"
+
+#include <muster/protocol/record_batch.hpp>
+#include <muster/sdk/text.hpp>
+
+namespace muster::kafka_store {
+namespace {
+
+// The first byte cannot begin UTF-8 text, so a message typed into the topic never looks like ours.
+constexpr std::uint32_t state_magic = 0x894D5354;
+constexpr std::int16_t state_version = 1;
+constexpr std::int8_t claim_kind = 0;
+constexpr std::int8_t write_kind = 1;
+
+// An empty value has a type of its own, so that a full commit of two-byte keys takes 24 MiB. With
+// a size byte it would take 32 MiB, and exceed max_record_batch_bytes.
+constexpr std::uint32_t tombstone_type = 0;
+constexpr std::uint32_t empty_value_type = 1;
+constexpr std::uint32_t value_type = 2;
+
+protocol::Buffer encode_state_record(const std::optional<WriteHeader>& header,
+                                     protocol::Bytes body) {
+  protocol::Buffer value;
+  {
+    protocol::Writer out(value);
+    out.write_uint32(state_magic);
+    out.write_int16(state_version);
+    out.write_int8(header ? write_kind : claim_kind);
+    if (header) {
+      out.write_int64(header->expected_offset);
+      out.write_int64(header->previous);
+      out.write_int64(header->floor);
+    }
+    out.write_raw(body);
+  }
+  protocol::BatchBuilder builder({});
+  builder.add({.value = value});
+  protocol::Buffer batch;
+  builder.finish(batch);
+  return batch;
+}
+
+// Returns no bytes unless the batch has the shape of those that the log writes.
+protocol::Bytes sole_value(const protocol::RecordBatchView& batch) {
+  if (batch.compression() != protocol::Compression::none || batch.is_control() ||
+      batch.has_producer_id() || batch.record_count() != 1 || batch.last_offset_delta() != 0) {
+    return {};
+  }
+  protocol::Record record;
+  if (!protocol::RecordReader(batch.records(), 1).next(record) || record.key) return {};
+  return record.value.value_or(protocol::Bytes{});
+}
+
+std::expected<LogRecord, Loss> parse_state_record(const protocol::RecordBatchView& batch) {
+  LogRecord record{.offset = batch.base_offset(), .batch_bytes = batch.size()};
+  protocol::Reader in(sole_value(batch));
+  if (in.read_uint32() != state_magic) return record;
+  const std::int16_t version = in.read_int16();
+  if (version > state_version) {
+    return std::unexpected(
+        Loss{LossCause::newer_format,
+             sdk::text("the record at offset ", record.offset, " has format version ", version,
+                       ", but this host reads version ", state_version, "; upgrade Muster")});
+  }
+  const std::int8_t kind = in.read_int8();
+  if (kind == write_kind) record.header = {in.read_int64(), in.read_int64(), in.read_int64()};
+  if (!in.ok() || version != state_version) return record;
+  if (kind == claim_kind) record.kind = LogRecord::Kind::claim;
+  if (kind == write_kind) record.kind = LogRecord::Kind::write;
+  record.body = in.rest();
+  return record;
+}
+
+std::unexpected<Loss> unreadable_batch(std::int64_t offset, protocol::BatchFault fault) {
+  return std::unexpected(Loss{
+      LossCause::corrupt, sdk::text("cannot read offset ", offset, ": ", protocol::name(fault))});
+}
+
+}  // namespace
+
+protocol::Buffer encode_claim(std::string_view claimant) {
+  return encode_state_record(std::nullopt, protocol::as_bytes(claimant));
+}
+
+protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs) {
+  return encode_state_record(header, runs);
+}
+
+void write_run_start(protocol::Writer& out, std::uint64_t sequence, std::uint32_t count) {
+  out.write_varlong(static_cast<std::int64_t>(sequence));
+  out.write_uvarint(count);
+}
+
+void write_run_entry(protocol::Writer& out, sdk::Bytes key, std::optional<sdk::Bytes> value) {
+  std::uint32_t type = tombstone_type;
+  if (value) type = value->empty() ? empty_value_type : value_type;
+  out.write_uvarint(4 * static_cast<std::uint32_t>(key.size()) + type);
+  out.write_raw(key);
+  if (type != value_type) return;
+  out.write_uvarint(static_cast<std::uint32_t>(value->size()));
+  out.write_raw(*value);
+}
+
+bool apply_runs(protocol::Bytes runs, StateMap& map) {
+  protocol::Reader in(runs);
+  while (in.remaining() > 0) {
+    auto sequence = static_cast<std::uint64_t>(in.read_varlong());
+    for (std::uint32_t left = in.read_uvarint(); left > 0; --left) {
+      const std::uint32_t tag = in.read_uvarint();
+      StateEntry entry{.sequence = sequence++, .key = in.read_raw(tag / 4)};
+      switch (tag % 4) {
+        case tombstone_type: break;
+        case empty_value_type: entry.value.emplace(); break;
+        case value_type: entry.value = in.read_raw(in.read_uvarint()); break;
+        default: return false;
+      }
+      if (!in.ok()) return false;
+      map.apply(entry);
+    }
+  }
+  return in.ok();
+}
+
+std::expected<std::int64_t, Loss> visit_batches(protocol::Bytes fetched, std::int64_t from,
+                                                std::int64_t until, const LogVisitor& visit) {
+  while (from < until) {
+    const auto batch = protocol::RecordBatchView::first(fetched);
+    if (!batch && batch.error() == protocol::BatchFault::truncated) break;
+    if (!batch) return unreadable_batch(from, batch.error());
+    if (const auto valid = batch->validate(); !valid) return unreadable_batch(from, valid.error());
+    fetched = fetched.subspan(batch->size());
+    if (batch->next_offset() <= from) continue;
+    if (batch->base_offset() > from) {
+      return std::unexpected(
+          Loss{LossCause::corrupt, sdk::text("offsets ", from, " to ", batch->base_offset() - 1,
+                                             " are missing; the topic must never be compacted")});
+    }
+    const auto record = parse_state_record(*batch);
+    if (!record) return std::unexpected(record.error());
+    if (const auto visited = visit(*record); !visited) return std::unexpected(visited.error());
+    from = batch->next_offset();
+  }
+  return from;
+}
+
+}  // namespace muster::kafka_store

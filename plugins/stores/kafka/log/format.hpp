@@ -1,0 +1,53 @@
+// Version 1 of the records in a state topic, as docs/state-topic.md specifies it.
+#pragma once
+
+#include <expected>
+#include <functional>
+
+#include <muster/protocol/reader.hpp>
+#include <muster/protocol/writer.hpp>
+
+#include "log/settings.hpp"
+#include "log/state_map.hpp"
+
+namespace muster::kafka_store {
+
+// The runs of one write may take this many bytes, which leaves room for all headers.
+inline constexpr std::uint64_t max_runs_bytes = max_record_batch_bytes - 1024;
+// An entry in a run of its own takes at most this many bytes beside its key and value.
+inline constexpr std::uint64_t max_entry_overhead = 20;
+
+struct WriteHeader {
+  std::int64_t expected_offset = 0;
+  std::int64_t previous = -1;
+  std::int64_t floor = 0;
+};
+
+// Both return one complete Kafka record batch.
+protocol::Buffer encode_claim(std::string_view claimant);
+protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs);
+
+// A run is its start, followed by `count` entries.
+void write_run_start(protocol::Writer& out, std::uint64_t sequence, std::uint32_t count);
+void write_run_entry(protocol::Writer& out, sdk::Bytes key, std::optional<sdk::Bytes> value);
+// Returns false if the runs are malformed. Some entries may have been applied then.
+[[nodiscard]] bool apply_runs(protocol::Bytes runs, StateMap& map);
+
+// What one Kafka record batch means to the log.
+struct LogRecord {
+  enum class Kind : std::uint8_t { foreign, claim, write };
+  Kind kind = Kind::foreign;
+  std::int64_t offset = 0;
+  std::uint64_t batch_bytes = 0;
+  WriteHeader header{};
+  protocol::Bytes body{};  // a claim's text or a write's runs
+};
+
+using LogVisitor = std::function<std::expected<void, Loss>(const LogRecord&)>;
+
+// Visits the whole batches of a Fetch response that hold the offsets from `from` to below `until`,
+// and returns the first offset that is still unread. It stops at the visitor's first error.
+std::expected<std::int64_t, Loss> visit_batches(protocol::Bytes fetched, std::int64_t from,
+                                                std::int64_t until, const LogVisitor& visit);
+
+}  // namespace muster::kafka_store

@@ -1,0 +1,153 @@
+#include "log/log_task.hpp"
+
+#include <algorithm>
+
+#include <muster/sdk/text.hpp>
+
+#include "log/shard_log.hpp"
+
+namespace muster::kafka_store {
+
+LogTask::LogTask(std::shared_ptr<Partition> partition, LogSettings settings)
+    : partition(std::move(partition)), settings(std::move(settings)) {
+  note_progress();
+}
+
+void LogTask::watch() {
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(last_progress_ + settings.timeout -
+                                                                 partition->now());
+  if (left.count() <= 0) {
+    return fail({LossCause::timeout,
+                 sdk::text("no progress for ", settings.timeout.count(),
+                           " ms: ", last_error_.empty() ? "no response from Kafka" : last_error_)});
+  }
+  partition->after(left, [task = shared_from_this()] {
+    if (!task->ended_) task->watch();
+  });
+}
+
+void LogTask::note_progress() {
+  last_progress_ = partition->now();
+  pause_ = settings.retry_pause;
+  last_error_.clear();
+}
+
+void LogTask::fail(const Loss& loss) {
+  if (!std::exchange(ended_, true)) on_failure(loss);
+}
+
+void LogTask::retry(const PartitionError& error, Step again) {
+  if (error.kind == PartitionError::Kind::refused) return fail({LossCause::refused, error.message});
+  last_error_ = error.message;
+  partition->after(pause_, while_running(std::move(again)));
+  pause_ = std::min(2 * pause_, 10 * settings.retry_pause);
+}
+
+void LogTask::append(const std::shared_ptr<const protocol::Buffer>& batch,
+                     const std::function<void(std::int64_t)>& done) {
+  partition->append(batch, while_running([this, batch, done](const auto& offset) {
+                      if (offset) return done(*offset);
+                      retry(offset.error(), [this, batch, done] { append(batch, done); });
+                    }));
+}
+
+void LogTask::list_offset(Partition::Edge edge, const std::function<void(std::int64_t)>& done) {
+  partition->list_offset(edge, while_running([this, edge, done](const auto& offset) {
+                           if (offset) return done(*offset);
+                           retry(offset.error(), [this, edge, done] { list_offset(edge, done); });
+                         }));
+}
+
+void LogTask::scan(Scan range) {
+  if (range.from >= range.until) return range.done();
+  const std::int64_t from = range.from;
+  partition->fetch(from, while_running([this, range = std::move(range)](auto fetched) mutable {
+                     continue_scan(std::move(range), std::move(fetched));
+                   }));
+}
+
+void LogTask::continue_scan(Scan range, std::expected<protocol::Bytes, PartitionError> fetched) {
+  if (fetched) {
+    const auto next = visit_batches(*fetched, range.from, range.until, range.visit);
+    if (!next) return fail(next.error());
+    if (std::exchange(range.from, *next) < *next) return scan(std::move(range));
+    // A new leader's high watermark may be behind for a moment.
+    return retry({.message = sdk::text("the leader returns no record at offset ", range.from)},
+                 [this, range] { scan(range); });
+  }
+  if (fetched.error().kind != PartitionError::Kind::out_of_range) {
+    return retry(fetched.error(), [this, range] { scan(range); });
+  }
+  list_offset(Partition::Edge::start, [this, range, error = fetched.error()](std::int64_t start) {
+    if (start > range.from) return range.deleted(start);
+    retry(error, [this, range] { scan(range); });
+  });
+}
+
+void LogTask::replay(std::int64_t start, std::int64_t until, std::function<void(Replay&)> done,
+                     std::function<void(std::int64_t)> deleted) {
+  const auto replayed = std::make_shared<Replay>(start, settings.expected_offset_rule);
+  scan({.from = start,
+        .until = until,
+        .visit =
+            [this, replayed](const LogRecord& record) {
+              note_progress();
+              return replayed->add(record);
+            },
+        .done = [replayed, done = std::move(done)] { done(*replayed); },
+        .deleted = std::move(deleted)});
+}
+
+namespace {
+
+// Reads without a claim. It asks for the end after the start: a trim deletes records only after its
+// floor has counted, so the range then includes the write with that floor.
+class StateReader final : public LogTask {
+ public:
+  StateReader(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done)
+      : LogTask(std::move(partition), std::move(settings)), done_(std::move(done)) {}
+
+  void start() {
+    watch();
+    list_offset(Partition::Edge::start, [this](std::int64_t start) { read_from(start); });
+  }
+
+ private:
+  static constexpr int max_attempts = 20;
+
+  void read_from(std::int64_t start) {
+    if (++attempts_ > max_attempts) {
+      return fail(
+          {LossCause::timeout, sdk::text("the owner's trims overtook the read ", max_attempts,
+                                         " times; try again under less load")});
+    }
+    list_offset(Partition::Edge::end, [this, start](std::int64_t until) {
+      replay(
+          start, until, [this](Replay& replayed) { finish(replayed); },
+          [this](std::int64_t later) { read_from(later); });
+    });
+  }
+
+  void finish(Replay& replayed) {
+    auto state = std::move(replayed).finish();
+    if (!state) return fail(state.error());
+    end();
+    std::exchange(done_, nullptr)(StateSnapshot(std::move(state->map)));
+  }
+
+  void on_failure(const Loss& loss) override {
+    std::exchange(done_, nullptr)(std::unexpected(loss));
+  }
+
+  StateCallback done_;
+  int attempts_ = 0;
+};
+
+}  // namespace
+
+void read_state(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done) {
+  std::make_shared<StateReader>(std::move(partition), std::move(settings), std::move(done))
+      ->start();
+}
+
+}  // namespace muster::kafka_store

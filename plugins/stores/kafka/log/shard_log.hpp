@@ -1,0 +1,93 @@
+// One shard's log in a Kafka partition. docs/state-topic.md describes the format and the protocol.
+//
+// A ShardLog is one attempt to own the shard. It appends a claim, reads the log into memory and
+// reports `gained`. It then commits and trims until it reports `lost`, which is final: to take the
+// shard again, make another ShardLog. It has no thread, socket or clock. Unless a comment says
+// otherwise, calls and callbacks run on the thread of the Partition, and a callback may call or
+// destroy the log.
+#pragma once
+
+#include <muster/sdk/record.hpp>
+
+#include "log/partition.hpp"
+#include "log/settings.hpp"
+#include "log/state_map.hpp"
+
+namespace muster::kafka_store {
+
+// A copy of one commit's records, in the log's format.
+struct EncodedCommit {
+  // Any thread may call this. Record i has `sequence` + i.
+  static EncodedCommit of(std::uint64_t sequence, const sdk::Records& records);
+
+  protocol::Buffer bytes{};
+  bool too_large = false;  // such a commit fails, in its turn, with MUSTER_INVALID_ARGUMENT
+};
+
+// All callbacks are optional.
+struct LogEvents {
+  using Duration = Partition::Clock::duration;
+
+  // The shard is owned at `epoch`. Claiming and reading took `elapsed`.
+  std::function<void(std::uint64_t epoch, Duration elapsed)> gained{};
+  // The last event, also if `gained` never came. Unfinished commits and loads fail right after it.
+  std::function<void(const Loss&)> lost{};
+  // A commit is durable, `latency` after the call to `commit`.
+  std::function<void(Duration latency)> committed{};
+  // A write of this many bytes has counted.
+  std::function<void(std::uint64_t bytes)> wrote{};
+  // A trim has raised the floor.
+  std::function<void()> trimmed{};
+  // DeleteRecords keeps failing, so the partition grows. Reported once for each floor.
+  std::function<void(std::string_view message)> warning{};
+};
+
+struct LogSizes {
+  std::uint64_t keys = 0;
+  std::uint64_t state_bytes = 0;  // of live keys and values
+  std::uint64_t log_bytes = 0;    // of the record batches since the last trim began
+};
+
+using CommitCallback = std::move_only_function<void(muster_code)>;
+using StateCallback = std::move_only_function<void(std::expected<StateSnapshot, Loss>)>;
+
+class ShardLog {
+ public:
+  // Starts to take the shard. No event is reported before the constructor returns.
+  ShardLog(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events);
+  // Fails unfinished commits and loads with MUSTER_FENCED, and reports no event.
+  ~ShardLog();
+  ShardLog(const ShardLog&) = delete;
+  ShardLog& operator=(const ShardLog&) = delete;
+
+  // As muster_store_v1.commit. `done` runs exactly once, perhaps before this returns. It gets
+  // MUSTER_FENCED unless the shard is owned at `epoch`. A commit that is interrupted by a loss may
+  // or may not be in the log, but it is never there in part, and never without those before it.
+  void commit(std::uint64_t epoch, EncodedCommit commit, CommitCallback done);
+
+  // For muster_store_v1.load, any number of times. `done` runs exactly once, after all earlier
+  // commits have finished, perhaps before this returns. Hand the snapshot to the loading thread.
+  void load(std::uint64_t epoch, StateCallback done);
+
+  // Reports the partition's latest offset. The store must call this about once a second: an idle
+  // owner learns of a later claim in this way, and times out without it. A stale value is harmless.
+  void observe_end(std::int64_t offset);
+
+  // Accepts no more commits, finishes those that are queued, and then reports `lost` with the cause
+  // `released`, perhaps before this returns. Destroy the log to stop waiting.
+  void release();
+
+  // The epoch between `gained` and `lost`, and otherwise 0.
+  [[nodiscard]] std::uint64_t epoch() const;
+  [[nodiscard]] LogSizes sizes() const;
+
+ private:
+  class Owner;
+  std::shared_ptr<Owner> owner_;
+};
+
+// Reads the state as of one moment during the call, and writes nothing. `done` runs once, after
+// this returns, unless the partition drops its timers first.
+void read_state(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done);
+
+}  // namespace muster::kafka_store
