@@ -14,7 +14,7 @@ namespace {
 void read_exactly(int socket, std::uint8_t* into, std::size_t size) {
   while (size != 0) {
     const ssize_t got = ::recv(socket, into, size, 0);
-    if (got <= 0) throw std::runtime_error("the server closed the connection");
+    if (got <= 0) throw ConnectionError("the server closed the connection");
     into += got;
     size -= static_cast<std::size_t>(got);
   }
@@ -30,7 +30,7 @@ KafkaConnection::KafkaConnection(const std::string& host, std::uint16_t port)
   ::inet_pton(AF_INET, host.c_str(), &address.sin_addr);
   if (::connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     ::close(socket_);
-    throw std::runtime_error("cannot connect to " + host + ":" + std::to_string(port));
+    throw ConnectionError("cannot connect to " + host + ":" + std::to_string(port));
   }
   const int on = 1;
   ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -46,7 +46,7 @@ KafkaConnection::KafkaConnection(KafkaConnection&& other) noexcept
 void KafkaConnection::send_all(const protocol::Buffer& bytes) {
   for (std::size_t done = 0; done < bytes.size();) {
     const ssize_t sent = ::send(socket_, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL);
-    if (sent <= 0) throw std::runtime_error("the server closed the connection");
+    if (sent <= 0) throw ConnectionError("the server closed the connection");
     done += static_cast<std::size_t>(sent);
   }
 }

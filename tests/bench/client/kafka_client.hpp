@@ -11,6 +11,11 @@
 
 namespace muster::bench {
 
+// The server refused or closed the connection.
+struct ConnectionError : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 // The message in an answer's body, which it may view.
 template <class Response>
 Response read_answer(protocol::Bytes body, std::int16_t version) {

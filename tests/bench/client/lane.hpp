@@ -34,7 +34,7 @@ class Lane {
   template <class Take>
   int receive(Take take) {
     const ssize_t got = ::recv(connection_.socket(), in_.data() + have_, in_.size() - have_, 0);
-    if (got <= 0) throw std::runtime_error("the server closed the connection");
+    if (got <= 0) throw ConnectionError("the server closed the connection");
     have_ += static_cast<std::size_t>(got);
     std::size_t at = 0;
     int answers = 0;
