@@ -72,7 +72,7 @@ bool GroupTurn::expire(const Pending& request) {
 
 void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
   if (call.purpose != Purpose::request) {
-    if (placeholder_.on_reply(call, reply)) return;
+    if (placeholder_.on_reply(call, reply, wants_placeholder())) return;
     // The upstream group has other members, so there is no placeholder left to remove.
     if (placeholder_.progress().refusal != 0 && !wants_placeholder()) return placeholder_.drop();
     return refuse_unsent(protocol::Error::coordinator_not_available, false);
@@ -137,6 +137,9 @@ void GroupTurn::send(Queued& queued) {
   const Pending& request = *queued.request;
   queued.sent = true;
   OpenCall call{Purpose::request, request.group, request.id, {}};
+  // No member id fences a deletion, and the group may have members on the shard's next owner. The
+  // call waits for this write, which a deposed owner cannot commit.
+  if (request.is_deletion()) store_membership(group_, nullptr, turn_.out);
   if (request.action != Action::commit || !placeholder_.exists()) {
     return turn_.call(call, request.api_key, request.upstream_version, request.upstream_body);
   }

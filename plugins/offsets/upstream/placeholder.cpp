@@ -58,7 +58,9 @@ void PlaceholderDraft::drop() {
 }
 
 void PlaceholderDraft::join() {
-  store({});
+  // A join replaces the placeholder of whichever host owns the shard now. The call waits for this
+  // write, which a deposed owner cannot commit.
+  store_membership(group_, &membership(), turn_.out);
   set({Phase::joining, 0, progress().refusal});
   protocol::JoinGroupRequest request;
   request.group_id = group_;
@@ -95,17 +97,24 @@ void PlaceholderDraft::give_up(std::string_view member_id, const sdk::Metric& re
   reason.add(1);
 }
 
-bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply) {
+bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool is_wanted) {
   switch (call.purpose) {
     case Purpose::join: return on_joined(reply);
     case Purpose::sync: return on_synced(reply);
-    case Purpose::leave: return on_left(reply);
+    case Purpose::leave: return on_left(reply, is_wanted);
     default: on_heartbeat(call, reply); return true;
   }
 }
 
 bool PlaceholderDraft::on_joined(const Reply& reply) {
   const auto joined = reply.decode<protocol::JoinGroupResponse>(join_version);
+  if (error_of(joined) == code(Error::inconsistent_group_protocol) &&
+      !membership().member_id.empty()) {
+    // Our own member may be in the way, under the name that this state had on another host or
+    // deployment. A leave with its id removes that member and no other.
+    leave();
+    return true;
+  }
   if (error_of(joined) != 0) {
     fail_join(error_of(joined));
     return false;
@@ -140,7 +149,7 @@ bool PlaceholderDraft::on_synced(const Reply& reply) {
   return true;
 }
 
-bool PlaceholderDraft::on_left(const Reply& reply) {
+bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
   const auto left = reply.decode<protocol::LeaveGroupResponse>(leave_version);
   std::int16_t error = error_of(left);
   if (error == 0 && !left->members.empty()) error = left->members.front().error_code;
@@ -148,8 +157,8 @@ bool PlaceholderDraft::on_left(const Reply& reply) {
     set({Phase::stale, turn_.now_ms + retry_ms});
     return false;
   }
-  if (error == code(Error::fenced_instance_id)) {
-    // A late join has replaced the member. Only another join yields an id to leave with.
+  // If a late join has replaced the member, only another join yields an id to leave with.
+  if (is_wanted || error == code(Error::fenced_instance_id)) {
     store({});
     set({Phase::stale});
     return true;

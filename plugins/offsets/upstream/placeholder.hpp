@@ -34,12 +34,13 @@ class PlaceholderDraft {
   void give_up(std::string_view member_id, const sdk::Metric& reason);
 
   // Returns false if an attempt to join or leave failed. The placeholder is then stale.
-  bool on_reply(const OpenCall& call, const Reply& reply);
+  // A placeholder that has left but `is_wanted` becomes stale too, so that it joins again.
+  bool on_reply(const OpenCall& call, const Reply& reply, bool is_wanted);
 
  private:
   bool on_joined(const Reply& reply);
   bool on_synced(const Reply& reply);
-  bool on_left(const Reply& reply);
+  bool on_left(const Reply& reply, bool is_wanted);
   void on_heartbeat(const OpenCall& call, const Reply& reply);
   void fail_join(std::int16_t error);
   void store(const Membership& membership);

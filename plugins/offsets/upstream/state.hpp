@@ -18,7 +18,8 @@ namespace muster::upstream_offsets {
 
 struct Metrics;
 
-// The stored part of a placeholder. The id is empty from just before a join until it succeeds.
+// The stored part of a placeholder. The id is that of the last join that is known to have
+// succeeded, or empty if there is none or it is known to be invalid.
 struct Membership {
   std::string member_id;
   std::int32_t generation = -1;

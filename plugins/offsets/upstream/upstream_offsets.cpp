@@ -24,7 +24,7 @@ bool is_valid_name(std::string_view name) {
   return !name.empty() && name.size() <= 200 && std::ranges::all_of(name, allowed);
 }
 
-// A power loss can leave the file empty. A new name then costs one session timeout, but no data.
+// A power loss can leave the file empty. Under a new name, the placeholders leave and join again.
 std::string kept_name(const std::filesystem::path& file, const std::string& fresh) {
   std::string name;
   std::ifstream in{file};
@@ -51,6 +51,7 @@ std::string deployment_name(const sdk::Host& host, const sdk::Options& values) {
     throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
                        sdk::text("upstream.offsets.name must be ", name_rule));
   }
+  if (std::string shared = upstream::cluster_name(values); !shared.empty()) return shared;
   std::string fresh = offsets::to_protocol(host.random_uuid()).to_string();
   std::filesystem::path folder;
   try {

@@ -14,6 +14,7 @@
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
 #include <muster/sdk/host.hpp>
+#include <upstream/deployment.hpp>
 
 #include "checks.hpp"
 #include "offset_apis.hpp"
@@ -52,10 +53,11 @@ class UpstreamOffsets : public offsets::OffsetApis {
   static constexpr const char* shard_space = "groups";
   static constexpr muster_option options[] = {
       offsets::retention_check_option,
+      upstream::cluster_name_option,
       sdk::string_option("upstream.offsets.name")
           .by_default("")
-          .doc("Name of this deployment in its placeholder members. If empty, a name is generated "
-               "once and kept in the data directory."),
+          .doc("Name of this deployment in its placeholder members. If empty, it is cluster.name, "
+               "or else a name that is generated once and kept in the data directory."),
       sdk::int_option("upstream.offsets.session.timeout.ms")
           .by_default("300000")
           .range("6000", "2147483647")

@@ -182,6 +182,76 @@ TEST_F(Placeholder, NameIsGeneratedOnceAndKept) {
   std::filesystem::remove_all(folder);
 }
 
+TEST_F(Placeholder, IsNamedAfterTheDeploymentUnlessItHasANameOfItsOwn) {
+  options.set("cluster.name", "prod");
+  for (const auto& [own_name, protocol] : {std::pair{"", "muster-prod"}, {"own", "muster-own"}}) {
+    options.set("upstream.offsets.name", own_name);
+    upstream.groups.clear();
+    close();
+    open();
+    make_ready();
+    EXPECT_EQ(group().protocol, protocol);
+  }
+}
+
+TEST_F(Placeholder, ReplacesItsOwnMemberOfAnEarlierName) {
+  make_ready();
+  group().protocol = "muster-earlier";
+  restart();
+  const auto id = commit(orders0, 2);
+  settle();
+  EXPECT_EQ(commit_errors(id), accepted);
+  EXPECT_EQ(group().protocol, "muster-test");
+  EXPECT_THAT(host.log_lines, IsEmpty());
+}
+
+TEST_F(Placeholder, OfAnIdleGroupReplacesItsEarlierMemberDespiteACrashAtAnyStep) {
+  for (int steps = 0; steps < 3; ++steps) {
+    make_ready();
+    group().protocol = "muster-earlier";
+    restart();
+    pass(0);
+    for (int step = 0; step < steps; ++step) reply(first_awaited());
+    execute(first_awaited());
+    restart();
+    run_for(1);
+    EXPECT_EQ(group().protocol, "muster-test") << steps;
+    EXPECT_EQ(metric("placeholders{state=ready}"), 1) << steps;
+  }
+}
+
+TEST_F(Placeholder, DoesNotRemoveTheMemberOfAnotherDeployment) {
+  make_ready();
+  group().member = "theirs";
+  group().protocol = "muster-other";
+  restart();
+  const auto id = commit(orders0, 2);
+  run_for(10);
+  EXPECT_EQ(commit_errors(id), unavailable);
+  EXPECT_EQ(group().member, "theirs");
+  EXPECT_EQ(metric("placeholders{state=blocked}"), 1);
+}
+
+// Calls start when their decision's records are durable, which those of a deposed owner never are.
+TEST_F(Placeholder, EveryJoinAndDeletionWaitsForAWrite) {
+  group().has_direct_members = true;
+  fetch(orders0);
+  settle();
+  const std::vector<testing::Outcome> ticks = advance(5000);
+  const auto retry = std::ranges::find_if(ticks, [](const auto& t) { return !t.calls.empty(); });
+  ASSERT_NE(retry, ticks.end());
+  EXPECT_EQ(retry->records().size(), 1U);
+
+  protocol::OffsetDeleteRequest offsets{.group_id = "manual", .topics = {{"orders", {{0}}}}};
+  for (RequestSpec spec :
+       {spec_of(protocol::DeleteGroupsRequest{.groups_names = {"gone"}}, 2), spec_of(offsets, 0)}) {
+    spec.id = 100 + static_cast<std::uint64_t>(spec.api_key);
+    const testing::Outcome deletion = decide(spec);
+    EXPECT_EQ(deletion.calls.size(), 1U);
+    EXPECT_EQ(deletion.records().size(), 1U);
+  }
+}
+
 using OffsetOrder = Placeholder;
 
 TEST_F(OffsetOrder, RequestWaitsOnlyForEarlierCommitsOfItsPartitions) {

@@ -95,7 +95,8 @@ Buffer ModelCoordinator::join(const testing::Call& call) {
   EXPECT_THAT(request.protocols.at(0).metadata, ::testing::IsEmpty());
   Group& group = groups[std::string{request.group_id}];
   protocol::JoinGroupResponse response;
-  if (group.has_direct_members) {
+  if (group.has_direct_members ||
+      (!group.member.empty() && group.protocol != request.protocols.at(0).name)) {
     response.error_code = code(Error::inconsistent_group_protocol);
     return reply_to(call, response);
   }
