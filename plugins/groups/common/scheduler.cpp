@@ -2,6 +2,7 @@
 
 #include <common/comparison.hpp>
 #include <common/run_lost.hpp>
+#include <muster/sdk/rollout.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -44,7 +45,10 @@ std::optional<Provenance> finished_assignor(const CallbackContext& context) {
 }  // namespace
 
 AssignorChoice& Scheduler::choice() {
-  if (!choice_ && choice_.emplace(context_, settings_, draft_, schedule_.fallback).has_changed()) {
+  if (choice_) return *choice_;
+  const bool is_first = schedule_.fallback.wanted.name.empty();
+  if (choice_.emplace(context_, settings_, draft_, schedule_.fallback).has_changed()) {
+    if (!is_first) schedule_.wanted_change = WantedChange::unexplained;
     // The previous assignor may hang, so nothing waits for its runs.
     has_abandoned_assignment_ = abandon(schedule_.assignment);
     abandon(schedule_.trial);
@@ -129,6 +133,16 @@ void Scheduler::on_loaded() {
   draft_.start_timer(Timer::adopt, {}, 0);
 }
 
+// Another event may have come between the change and this callback, and seen the change first.
+void Scheduler::on_reconfigured(bool is_group_config) {
+  if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
+  choice();
+  if (schedule_.wanted_change == WantedChange::unexplained) {
+    schedule_.wanted_change = is_group_config ? WantedChange::group_config : WantedChange::none;
+  }
+  review();
+}
+
 void Scheduler::on_timer(Timer timer) {
   if (!draft_.is_assignable()) return;
   if (timer == Timer::adopt) {
@@ -156,6 +170,11 @@ void Scheduler::review() {
   }
 }
 
+bool Scheduler::awaits_rollout() const {
+  return state_.made_by && schedule_.wanted_change != WantedChange::group_config &&
+         sdk::assignors_differ(context_.host);
+}
+
 std::optional<Scheduler::Plan> Scheduler::plan() {
   const auto* usable = choice().usable();
   if (is_running(schedule_.trial)) return std::nullopt;
@@ -173,7 +192,8 @@ std::optional<Scheduler::Plan> Scheduler::plan() {
 
 std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candidate& usable) {
   // A group that waits for its first target has nothing to swap.
-  if (state_.made_by ? *state_.made_by != usable.identity : !is_behind()) {
+  const bool swaps = state_.made_by ? *state_.made_by != usable.identity : !is_behind();
+  if (swaps && !awaits_rollout()) {
     if (schedule_.swap_at_ms == 0) {
       schedule_.swap_at_ms = context_.monotonic_ms() + context_.shard.reserve_reassignment();
     }
@@ -182,10 +202,13 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
                 is_wanted ? Cause::assignor_change : Cause::fallback};
   }
   schedule_.swap_at_ms = 0;
+  if (!swaps && schedule_.wanted_change == WantedChange::group_config)
+    schedule_.wanted_change = WantedChange::none;
   if (is_behind()) return std::nullopt;
   if (schedule_.wants_recheck) return Plan{0, usable.name, Cause::member_change};
   const std::int64_t period_ms = settings_.assignor_period_ms(draft_.group_id);
-  if (!usable.wants_loads || period_ms == 0) return std::nullopt;
+  // A periodic run would apply the swap that is being held back.
+  if (swaps || !usable.wants_loads || period_ms == 0) return std::nullopt;
   return Plan{schedule_.period_start_ms + period_ms, usable.name, Cause::load};
 }
 

@@ -28,7 +28,7 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Err
     refusal = check_permission(message, request, no.host, no.settings);
     if (!refusal) refusal = check_request(message, request.version());
     if (!refusal && message.member_epoch == join_epoch) {
-      refusal = check_assignor(message, no.settings);
+      refusal = check_assignor(message, no.host, no.settings);
     }
   }
   protocol::Buffer body;

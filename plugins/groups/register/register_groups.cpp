@@ -3,6 +3,7 @@
 #include <muster/protocol/coordinator_errors.hpp>
 #include <muster/sdk/api_keys.hpp>
 #include <muster/sdk/coordinator_metrics.hpp>
+#include <muster/sdk/rollout.hpp>
 
 #include "assignment.hpp"
 #include "requests.hpp"
@@ -58,7 +59,7 @@ void RegisterGroups::Shard::on_loaded(sdk::Decision& out) const {
     if (is_outdated) {
       change.rebalance("metadata");
     } else {
-      follow_selection(group, out);
+      follow_selection(group, !sdk::assignors_differ(context_.host), out);
     }
   }
 }
@@ -136,16 +137,18 @@ void RegisterGroups::Shard::on_disconnect(std::uint64_t connection, sdk::Decisio
 
 void RegisterGroups::Shard::on_reconfigured(std::string_view group, sdk::Decision& out) const {
   if (group.empty()) {
-    for (const auto& [id, each] : state_.groups()) follow_selection(each, out);
+    const bool may_swap = !sdk::assignors_differ(context_.host);
+    for (const auto& [id, each] : state_.groups()) follow_selection(each, may_swap, out);
   } else if (const Group* found = state_.find(group)) {
-    follow_selection(*found, out);
+    follow_selection(*found, true, out);
   }
 }
 
-void RegisterGroups::Shard::follow_selection(const Group& group, sdk::Decision& out) const {
+void RegisterGroups::Shard::follow_selection(const Group& group, bool may_swap,
+                                             sdk::Decision& out) const {
   if (group.is_assigning()) {
     start_assignor(context_, group, out);
-  } else if (!group.is_rebalancing() && selection_changed(context_, group)) {
+  } else if (may_swap && !group.is_rebalancing() && selection_changed(context_, group)) {
     out.timer(sdk::text(selection_timer, group.id), context_.shard.reserve_reassignment());
   }
 }

@@ -77,7 +77,7 @@ class RegisterGroups::Shard {
   // The host asks only about groups that this plugin owns.
   [[nodiscard]] const Group& owned(std::string_view group) const;
   void describe(const sdk::Request& request, sdk::Decision& out) const;
-  void follow_selection(const Group& group, sdk::Decision& out) const;
+  void follow_selection(const Group& group, bool may_swap, sdk::Decision& out) const;
 
   State state_;
   Context context_;

@@ -100,6 +100,14 @@ TEST_P(ConsumerGroupValidation, AnUnknownAssignorIsUnsupported) {
                  "ServerAssignor fancy is not supported. Supported assignors: uniform, range.");
 }
 
+TEST_P(ConsumerGroupValidation, DuringARollOutAnUnknownAssignorGetsTheDefault) {
+  rig.host.assignors_differ = true;
+  rig.open();
+  rig.topic("foo", 1);
+  rig.send(joins("m1", {"foo"}).with_assignor("fancy"));
+  EXPECT_EQ(rig.last.offloads.at(0).kind, "muster.consumer.partition-assignor/1 uniform");
+}
+
 TEST_P(ConsumerGroupValidation, KafkasClassNamesStandForTheShortOnes) {
   rig.options.set("group.consumer.assignors",
                   "org.apache.kafka.coordinator.group.assignor.RangeAssignor,"

@@ -355,6 +355,22 @@ TEST_F(RegisterGroup, SelectingAnotherAssignorStartsARebalance) {
   EXPECT_EQ(rig.heartbeat(a), Error::rebalance_in_progress);
 }
 
+TEST_F(RegisterGroup, DuringARollOutAGroupKeepsItsAssignorUntilTheHostsAgree) {
+  start_one();
+  rig.host.assignors_differ = true;
+  rig.options.set("group.register.assignors", "range");
+  rig.settle(rig.on_reconfigured());
+  rig.pass(0);
+  EXPECT_EQ(rig.heartbeat(a), Error::none);
+  rig.reload();
+  rig.pass(0);
+  EXPECT_EQ(rig.heartbeat(a), Error::none);
+  rig.host.assignors_differ = false;
+  rig.settle(rig.on_reconfigured());
+  rig.pass(0);
+  EXPECT_EQ(rig.heartbeat(a), Error::rebalance_in_progress);
+}
+
 TEST_F(RegisterGroup, StoredFormatOpensAndALaterVersionIsCorrupt) {
   using std::string_view_literals::operator""sv;
   const Buffer header = bytes("\x30\x40\0\1g\0\0"sv);

@@ -3,6 +3,7 @@
 #include <common/descriptions.hpp>
 #include <common/scheduler.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/sdk/rollout.hpp>
 
 #include <algorithm>
 #include <deque>
@@ -100,6 +101,7 @@ void schedule_conversions(const Context& context, std::string_view group_id,
                    context.shard.reserve_reassignment());
   };
   if (!group_id.empty()) return schedule(group_id);
+  if (sdk::assignors_differ(context.host)) return;
   context.shard.each_group([&](std::string_view id, const sdk::GroupOwner&) { schedule(id); });
 }
 

@@ -64,7 +64,7 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
   }
   if (auto refusal = check_request(message_, request_.version())) return refusal;
   if (message_.server_assignor && !repeats_assignor(message_, context_.state)) {
-    if (auto refusal = check_assignor(message_, context_.settings)) return refusal;
+    if (auto refusal = check_assignor(message_, context_.host, context_.settings)) return refusal;
   }
   const bool leaves =
       message_.member_epoch == leave_epoch || message_.member_epoch == static_leave_epoch;

@@ -1,6 +1,7 @@
 // Checks of a heartbeat that need no group. Pure, any thread.
 #include "membership/validate.hpp"
 
+#include <muster/sdk/rollout.hpp>
 #include <muster/sdk/text.hpp>
 
 #include <algorithm>
@@ -59,7 +60,8 @@ std::optional<Refusal> check_epoch(const HeartbeatRequest& heartbeat) {
 
 }  // namespace
 
-std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const Settings& settings) {
+std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const sdk::Host& host,
+                                      const Settings& settings) {
   if (!heartbeat.server_assignor) return std::nullopt;
   std::string known;
   for (const std::string_view listed : settings.assignors()) {
@@ -67,6 +69,8 @@ std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const S
     if (!known.empty()) known += ", ";
     known += groups::short_name(listed);
   }
+  // Another host may have the assignor, and clients treat the refusal as fatal.
+  if (sdk::assignors_differ(host)) return std::nullopt;
   return Refusal{Error::unsupported_assignor,
                  sdk::text("ServerAssignor ", *heartbeat.server_assignor,
                            " is not supported. Supported assignors: ", known, ".")};

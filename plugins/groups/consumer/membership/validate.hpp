@@ -23,6 +23,7 @@ std::optional<Refusal> check_permission(const HeartbeatRequest& heartbeat,
 std::optional<Refusal> check_request(const HeartbeatRequest& heartbeat, std::int16_t version);
 // The last of them. It does not apply to a member that repeats its choice, because a reload may
 // have retired that assignor.
-std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const Settings& settings);
+std::optional<Refusal> check_assignor(const HeartbeatRequest& heartbeat, const sdk::Host& host,
+                                      const Settings& settings);
 
 }  // namespace muster::consumer

@@ -71,6 +71,13 @@ struct RunInFlight {
   friend bool operator==(const RunInFlight&, const RunInFlight&) = default;
 };
 
+// Why the wanted assignor has changed since the shard was loaded. It is reset by the swap.
+enum class WantedChange : std::uint8_t {
+  none,  // or by a reload of the host's configuration
+  unexplained,
+  group_config,
+};
+
 // It is a note, so a load resets it.
 struct Schedule {
   RunInFlight assignment;
@@ -81,10 +88,11 @@ struct Schedule {
   std::int64_t failed_at_ms = 0;  // when a run last left the group without a usable result
   std::int64_t swap_at_ms = 0;    // reserved within the host's rate of reassignments
   std::int64_t period_start_ms = 0;
+  WantedChange wanted_change = WantedChange::none;
 
   static auto fields(auto& self) {
     return std::tie(self.assignment, self.trial, self.fallback, self.pending, self.wants_recheck,
-                    self.failed_at_ms, self.swap_at_ms, self.period_start_ms);
+                    self.failed_at_ms, self.swap_at_ms, self.period_start_ms, self.wanted_change);
   }
   friend bool operator==(const Schedule&, const Schedule&) = default;
 };

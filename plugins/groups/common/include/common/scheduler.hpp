@@ -17,7 +17,8 @@ namespace muster::groups {
 //   that uses loads, and to probe one that has failed. Its result is stored together with a new
 //   epoch, so a trial that fails or is overtaken by another epoch disturbs no member.
 // After each event, review() derives the next trial from the state and sets the group's one timer.
-// A host that does not describe assignors gets assignments only, and no fallback.
+// While the hosts of a deployment have different assignors, only a group's own configs cause a
+// swap. A host that does not describe assignors gets assignments only, and no fallback.
 //
 // The object lives for one callback. Its state is the Schedule in the draft.
 class Scheduler {
@@ -41,6 +42,7 @@ class Scheduler {
   }
 
   void on_loaded();
+  void on_reconfigured(bool is_group_config);
   void on_timer(Timer timer);
   void on_result(const OffloadKey& key, const sdk::Task& task, const sdk::TaskResult& result);
   void review();
@@ -61,6 +63,7 @@ class Scheduler {
 
   [[nodiscard]] bool is_behind() const { return state_.assignment_epoch < draft_.epoch(); }
   [[nodiscard]] bool is_running(const RunInFlight& run) const;
+  [[nodiscard]] bool awaits_rollout() const;
   std::optional<Plan> plan();
   std::optional<Plan> plan_for(const AssignorChoice::Candidate& usable);
   void carry_out(const Plan& due);

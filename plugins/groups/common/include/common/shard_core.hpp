@@ -58,13 +58,13 @@ class ShardCore {
   void on_reconfigured(std::string_view id, sdk::Decision& decision) const {
     if (id.empty()) {
       for (const auto& entry : table().groups()) {
-        edit(entry.first, decision, [](Draft& draft) { Scheduler(draft).review(); });
+        edit(entry.first, decision, [](Draft& draft) { Scheduler(draft).on_reconfigured(false); });
       }
       return;
     }
     edit(id, decision, [&](Draft& draft) {
       Scheduler scheduler(draft);
-      scheduler.review();
+      scheduler.on_reconfigured(true);
       if (draft.context.settings.shadow_assignor(id).empty()) return measurements.forget(id);
       if (draft.is_assignable()) scheduler.run_shadow(draft.wanted_assignor());
     });

@@ -6,6 +6,7 @@
 #include <muster/abi/api_keys.h>
 #include <muster/abi/host.h>
 #include <muster/abi/plugin.h>
+#include <muster/abi/rollout.h>
 
 #include <cstdint>
 #include <map>
@@ -125,6 +126,7 @@ class RigHost {
   std::map<std::int16_t, std::int16_t> moved_api_keys;  // from the declared key
   std::map<std::string, std::int32_t> coordinators;     // upstream nodes, by group
   std::uint32_t listener_flags = 0;                     // of the one listener, "TEST"
+  bool assignors_differ = false;                        // between the hosts of a deployment
 
   const muster_host* table() const { return &host_; }
 
@@ -141,6 +143,7 @@ class RigHost {
     if (name == MUSTER_SERVICE_METADATA) return &of(self).metadata_service_;
     if (name == MUSTER_SERVICE_NODE) return &of(self).node_;
     if (name == MUSTER_SERVICE_API_KEYS) return &of(self).api_keys_;
+    if (name == MUSTER_SERVICE_ROLLOUT) return &of(self).rollout_;
     return nullptr;
   }
   static void write(void* self, std::int32_t level, muster_str message) {
@@ -220,6 +223,7 @@ class RigHost {
   static void move_api_key(void* self, std::int16_t declared, std::int16_t key) {
     of(self).moved_api_keys[declared] = key;
   }
+  static std::int32_t differ(void* self) { return of(self).assignors_differ ? 1 : 0; }
   static muster_code give_data_folder(void* self, const muster_bytes_sink* out) {
     const std::string& folder = of(self).data_folder;
     if (folder.empty()) return MUSTER_UNAVAILABLE;
@@ -240,6 +244,7 @@ class RigHost {
   muster_node_v1 node_{sizeof node_,      this,          &node_id,     &advertised, &owner,
                        &give_data_folder, &node_address, &coordinator, &listener};
   muster_api_keys_v1 api_keys_{sizeof api_keys_, this, &move_api_key};
+  muster_rollout_v1 rollout_{sizeof rollout_, this, &differ};
 };
 
 }  // namespace muster::testing
