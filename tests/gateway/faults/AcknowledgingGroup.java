@@ -1,6 +1,7 @@
 package kit;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,26 +35,32 @@ final class AcknowledgingGroup implements Workload {
 
     @Override public void start(Admin admin) throws Exception {
         Kit.groupConfig(admin, GROUP, "share.auto.offset.reset", "earliest", "share.record.lock.duration.ms", "5000");
-        for (int member = 0; member < 2; member++) traffic.spawn(GROUP + "-" + member, this::consume);
+        for (String member : List.of(GROUP + "-0", GROUP + "-1")) traffic.spawn(member, () -> consume(member));
     }
 
-    private void consume() {
+    private void consume(String member) {
         var consumer = new KafkaShareConsumer<>(Traffic.config("group.id", GROUP, "share.acknowledgement.mode",
             "explicit"), new StringDeserializer(), new StringDeserializer());
-        consumer.setAcknowledgementCommitCallback(this::onAcknowledged);
-        consumer.subscribe(List.of(GatewayFaults.EVENTS));
+        consumer.setAcknowledgementCommitCallback((offsets, error) -> onAcknowledged(member, offsets, error));
+        consumer.subscribe(List.of(Topics.EVENTS));
         for (int round = 0;; round++) {
+            double start = Traffic.now();
+            Map<Integer, List<Long>> polled = new HashMap<>();
             for (var record : consumer.poll(Duration.ofMillis(200))) {
                 delivered.add(new Position(record.partition(), record.offset()));
+                polled.computeIfAbsent(record.partition(), partition -> new ArrayList<>()).add(record.offset());
                 consumer.acknowledge(record, AcknowledgeType.ACCEPT);
             }
+            if (!polled.isEmpty()) traffic.record("delivered", "member", member, "start", start, "records", polled);
             // In the other rounds the next ShareFetch carries the acknowledgements.
             if (round % 2 == 0) consumer.commitAsync();
         }
     }
 
-    private void onAcknowledged(Map<TopicIdPartition, Set<Long>> offsets, Exception error) {
+    private void onAcknowledged(String member, Map<TopicIdPartition, Set<Long>> offsets, Exception error) {
         offsets.forEach((partition, ofPartition) -> {
+            traffic.record("accepted", "member", member, "ok", error == null, "records",
+                Map.of(partition.partition(), ofPartition));
             for (long offset : ofPartition) {
                 Position position = new Position(partition.partition(), offset);
                 if (error != null) refused.incrementAndGet();

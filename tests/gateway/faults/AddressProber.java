@@ -88,7 +88,7 @@ final class AddressProber {
         traffic.check();
         Kit.eq(Set.of("DescribeCluster", "Fetch", "FindCoordinator", "Metadata", "Produce"), addressesByApi.keySet(),
             "APIs whose addresses were checked");
-        Kit.check(connectedPorts.containsAll(GatewayFaults.NODES.stream().map(this::portOf).toList()),
+        Kit.check(connectedPorts.containsAll(Topics.NODES.stream().map(this::portOf).toList()),
             "clients connected to " + connectedPorts + " and were told only Muster's addresses: " + addressesByApi);
     }
 
@@ -98,7 +98,8 @@ final class AddressProber {
         addressesByApi.merge(api, 1, Integer::sum);
     }
 
-    private static <T extends AbstractResponse> T ask(Socket socket, AbstractRequest request, Class<T> type)
+    /** Sends a request once, without the retries of a client, and returns its response. */
+    static <T extends AbstractResponse> T ask(Socket socket, AbstractRequest request, Class<T> type)
             throws IOException {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "prober", 0);
         ByteBuffer bytes = request.serializeWithHeader(header);
@@ -112,7 +113,7 @@ final class AddressProber {
     }
 
     private void probe(Socket socket) throws IOException {
-        ask(socket, new MetadataRequest.Builder(List.of(GatewayFaults.PROBE), false).build((short) 12),
+        ask(socket, new MetadataRequest.Builder(List.of(Topics.PROBE), false).build((short) 12),
             MetadataResponse.class).brokers().forEach(node -> told("Metadata", node.id(), node.port()));
         ask(socket, new DescribeClusterRequest(new DescribeClusterRequestData(), (short) 1),
             DescribeClusterResponse.class).nodes().forEach((id, node) -> told("DescribeCluster", id, node.port()));
@@ -123,7 +124,7 @@ final class AddressProber {
         }
 
         // A broker that does not lead the partition names its leader.
-        ProduceRequestData produce = ((ProduceRequest) Wire.produceRequest(GatewayFaults.PROBE, new byte[1])).data();
+        ProduceRequestData produce = ((ProduceRequest) Wire.produceRequest(Topics.PROBE, new byte[1])).data();
         ask(socket, new ProduceRequest(produce.setAcks((short) 1), (short) 11), ProduceResponse.class).data()
             .nodeEndpoints().forEach(node -> told("Produce", node.nodeId(), node.port()));
         var partition = new FetchRequestData.FetchPartition().setCurrentLeaderEpoch(0).setPartitionMaxBytes(1);
@@ -151,7 +152,7 @@ final class AddressProber {
                 if (!ownSockets.contains("socket:[" + columns[9] + "]")) continue;
                 int port = Integer.parseInt(columns[2].substring(columns[2].indexOf(':') + 1), 16);
                 connectedPorts.add(port);
-                if (GatewayFaults.NODES.contains(port - firstUpstreamPort + 1)) {
+                if (Topics.NODES.contains(port - firstUpstreamPort + 1)) {
                     traffic.violated("a client connected to the upstream at port " + port);
                 }
             }

@@ -1,6 +1,7 @@
 package kit;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -22,16 +25,20 @@ final class CommittingGroup implements Workload {
     private final Traffic traffic;
     /** The group's id, which is also its protocol. */
     private final String group;
+    private final Map<String, Object> settings;
     private final Map<TopicPartition, Long> acknowledged = new ConcurrentHashMap<>();
     private final AtomicLong commits = new AtomicLong(), failedCommits = new AtomicLong(), audits = new AtomicLong();
 
-    CommittingGroup(Traffic traffic, String protocol) {
+    CommittingGroup(Traffic traffic, String protocol, Map<String, Object> settings) {
         this.traffic = traffic;
         this.group = protocol;
+        this.settings = settings;
     }
 
     @Override public void start(Admin admin) {
-        for (int member = 0; member < 2; member++) traffic.spawn(group + "-" + member, this::consume);
+        for (String member : List.of(group + "-0", group + "-1")) {
+            traffic.spawn(member, () -> consume(member, () -> true));
+        }
         traffic.spawn(group + "-audit", () -> {
             for (;;) {
                 Thread.sleep(300);
@@ -44,13 +51,15 @@ final class CommittingGroup implements Workload {
         });
     }
 
-    private void consume() {
-        var consumer = new KafkaConsumer<>(Traffic.config("group.id", group, "group.protocol", group,
-            "enable.auto.commit", false, "auto.offset.reset", "earliest"), new StringDeserializer(),
-            new StringDeserializer());
-        consumer.subscribe(List.of(GatewayFaults.EVENTS));
+    /** Runs one member, which leaves the group once `stays` is false. */
+    void consume(String member, BooleanSupplier stays) {
+        Map<String, Object> config = Traffic.config("group.id", group, "group.protocol", group, "client.id", member,
+            "enable.auto.commit", false, "auto.offset.reset", "earliest");
+        config.putAll(settings);
+        var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(List.of(Topics.EVENTS), listener(member));
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
-        for (;;) {
+        while (stays.getAsBoolean()) {
             try {
                 var records = consumer.poll(Duration.ofMillis(200));
                 next.putAll(records.nextOffsets());
@@ -58,14 +67,50 @@ final class CommittingGroup implements Workload {
                 // Another member may have owned the partition since a commit failed.
                 next.entrySet().removeIf(one -> one.getValue().offset() <= acknowledged.getOrDefault(one.getKey(), 0L));
                 if (next.isEmpty()) continue;
-                consumer.commitSync(next, Duration.ofSeconds(10));
-                next.forEach((partition, offset) -> acknowledged.merge(partition, offset.offset(), Math::max));
-                commits.incrementAndGet();
+                commit(consumer, member, next);
                 next.clear();
             } catch (RetriableException | CommitFailedException | RebalanceInProgressException notCommitted) {
                 failedCommits.incrementAndGet();
             }
         }
+        consumer.close();
+    }
+
+    private void commit(KafkaConsumer<?, ?> consumer, String member, Map<TopicPartition, OffsetAndMetadata> next) {
+        Map<Integer, Long> offsets = new HashMap<>();
+        next.forEach((partition, offset) -> offsets.put(partition.partition(), offset.offset()));
+        double start = Traffic.now();
+        boolean ok = false;
+        try {
+            consumer.commitSync(next, Duration.ofSeconds(10));
+            ok = true;
+        } finally {
+            traffic.record("commit", "group", group, "member", member, "start", start, "ok", ok, "offsets", offsets,
+                "epoch", consumer.groupMetadata().generationId());
+        }
+        next.forEach((partition, offset) -> acknowledged.merge(partition, offset.offset(), Math::max));
+        commits.incrementAndGet();
+    }
+
+    private ConsumerRebalanceListener listener(String member) {
+        return new ConsumerRebalanceListener() {
+            @Override public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                record("assigned", partitions);
+            }
+
+            @Override public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+                record("revoked", partitions);
+            }
+
+            @Override public void onPartitionsLost(Collection<TopicPartition> partitions) {
+                record("lost", partitions);
+            }
+
+            private void record(String type, Collection<TopicPartition> partitions) {
+                traffic.record(type, "group", group, "member", member, "partitions",
+                    partitions.stream().map(TopicPartition::partition).toList());
+            }
+        };
     }
 
     /** Returns the group's committed offsets. */
@@ -81,7 +126,9 @@ final class CommittingGroup implements Workload {
     }
 
     @Override public void audit(Admin admin) throws Exception {
+        double start = Traffic.now();
         Map<TopicPartition, Long> before = Map.copyOf(acknowledged), stored = committed(admin, group);
+        traffic.record("offsets", "group", group, "start", start, "offsets", Topics.byNumber(stored));
         before.forEach((partition, offset) -> {
             if (stored.getOrDefault(partition, -1L) >= offset) return;
             traffic.violated(this + " has " + stored.get(partition) + " for " + partition + " after " + offset);

@@ -40,10 +40,10 @@ final class ExactCount implements Workload {
 
     @Override public void start(Admin admin) throws Exception {
         StreamsBuilder builder = new StreamsBuilder();
-        builder.stream(GatewayFaults.EVENTS, Consumed.with(Serdes.String(), Serdes.String()))
+        builder.stream(Topics.EVENTS, Consumed.with(Serdes.String(), Serdes.String()))
             .groupBy((key, value) -> value, Grouped.with("values", Serdes.String(), Serdes.String()))
             .count(Materialized.<String, Long>as(Stores.inMemoryKeyValueStore("totals")))
-            .toStream().to(GatewayFaults.COUNTS, Produced.with(Serdes.String(), Serdes.Long()));
+            .toStream().to(Topics.COUNTS, Produced.with(Serdes.String(), Serdes.Long()));
         KafkaStreams streams = new KafkaStreams(builder.build(), new StreamsConfig(Traffic.config(
             "application.id", GROUP, "group.protocol", "streams", "processing.guarantee", "exactly_once_v2",
             "state.dir", Files.createTempDirectory("count").toString(), "num.stream.threads", 2,
@@ -54,6 +54,7 @@ final class ExactCount implements Workload {
             Kit.say("a stream thread is replaced after " + error + ", caused by " + error.getCause());
             return StreamThreadExceptionResponse.REPLACE_THREAD;
         });
+        streams.setStateListener((state, before) -> traffic.record("streams", "state", state.name()));
         streams.start();
         traffic.spawn("count-reader", this::readOutput);
     }
@@ -61,9 +62,10 @@ final class ExactCount implements Workload {
     private void readOutput() {
         var consumer = new KafkaConsumer<>(Traffic.config("isolation.level", "read_committed", "auto.offset.reset",
             "earliest"), new StringDeserializer(), new LongDeserializer());
-        consumer.assign(List.of(new TopicPartition(GatewayFaults.COUNTS, 0)));
+        consumer.assign(List.of(new TopicPartition(Topics.COUNTS, 0)));
         for (;;) {
             for (var record : consumer.poll(Duration.ofMillis(200))) {
+                traffic.record("count", "key", record.key(), "value", record.value());
                 long expected = counts.merge(record.key(), 1L, Long::sum);
                 if (record.value() == expected) continue;
                 traffic.violated("the output for " + record.key() + " is " + record.value() + ", not " + expected);

@@ -4,6 +4,8 @@ import static kit.Kit.await;
 import static kit.Kit.awaitEq;
 import static kit.Kit.get;
 import static kit.Kit.say;
+import static kit.Topics.NODES;
+import static kit.Topics.PROBE;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,31 +15,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
  * Moves leaders and kills brokers and Muster under traffic: GatewayFaults MUSTER PORT FOLDER CLUSTER-SCRIPT. After each
  * fault every workload must go on by itself. Each workload checks its own guarantee, and the prober checks addresses.
  */
 public final class GatewayFaults {
-    static final String EVENTS = "events", COUNTS = "counts", PROBE = "probe";
-    static final int PARTITIONS = 6;
-    static final List<Integer> NODES = List.of(1, 2, 3);
     private static final long RECOVERY_MS = 120_000;
 
     private final String upstream = System.getenv("KAFKA_UPSTREAM"), base = System.getenv("KAFKA_BASE");
     private final String clusterScript;
     private final CrashHost muster;
-    private final Traffic traffic = new Traffic();
-    private final EventProducer producer = new EventProducer(traffic);
-    private final List<Workload> workloads = List.of(new CommittingGroup(traffic, "consumer"),
-        new CommittingGroup(traffic, "classic"), new AcknowledgingGroup(traffic), new ExactCount(traffic));
+    private final Traffic traffic = new Traffic(event -> { });
+    private final EventProducer producer = new EventProducer(traffic, 35);
+    private final List<Workload> workloads = List.of(new CommittingGroup(traffic, "consumer", Map.of()),
+        new CommittingGroup(traffic, "classic", Map.of()), new AcknowledgingGroup(traffic), new ExactCount(traffic));
     private Admin admin;
 
     private GatewayFaults(String[] args) {
@@ -65,9 +61,7 @@ public final class GatewayFaults {
     private void run() throws Exception {
         muster.start();
         admin = Admin.create(Traffic.config());
-        get(admin.createTopics(List.of(new NewTopic(EVENTS, PARTITIONS, (short) 3),
-            new NewTopic(COUNTS, 1, (short) 3), new NewTopic(PROBE, 1, (short) 3))).all());
-        awaitAllInSync();
+        Topics.create(admin);
         AddressProber prober = new AddressProber(traffic, muster.port, Integer.parseInt(base),
             get(admin.describeTopics(List.of(PROBE)).allTopicNames()).get(PROBE).topicId());
         prober.start();
@@ -83,7 +77,7 @@ public final class GatewayFaults {
         fault("Muster is killed while that broker is down", this::killMuster);
         fault("that broker returns and leaders move", () -> {
             cluster("restart", List.of(coordinator));
-            awaitAllInSync();
+            Topics.awaitAllInSync(admin);
             moveLeaders();
         });
         fault("all brokers are killed and return", () -> {
@@ -92,6 +86,7 @@ public final class GatewayFaults {
         });
 
         Map<TopicPartition, Long> ends = producer.finish();
+        traffic.check();
         for (Workload workload : workloads) workload.awaitEnd(admin, ends);
         prober.finish();
         try (Admin direct = Admin.create(Map.<String, Object>of("bootstrap.servers", upstream))) {
@@ -136,28 +131,10 @@ public final class GatewayFaults {
         }
     }
 
-    /** Returns all partitions, those of the group and transaction coordinators included. */
-    private Map<TopicPartition, TopicPartitionInfo> partitions() throws Exception {
-        var names = get(admin.listTopics(new ListTopicsOptions().listInternal(true))
-            .names());
-        Map<TopicPartition, TopicPartitionInfo> all = new HashMap<>();
-        get(admin.describeTopics(names).allTopicNames()).forEach((name, topic) ->
-            topic.partitions().forEach(info -> all.put(new TopicPartition(name, info.partition()), info)));
-        return all;
-    }
-
-    private void awaitAllInSync() throws Exception {
-        awaitEq("all replicas are in sync", RECOVERY_MS, true, () -> {
-            var all = partitions();
-            return all.containsKey(new TopicPartition(PROBE, 0))
-                && all.values().stream().allMatch(info -> info.isr().size() == NODES.size());
-        });
-    }
-
     /** Gives every partition another leader. */
     private void moveLeaders() throws Exception {
         Map<TopicPartition, Optional<NewPartitionReassignment>> orders = new HashMap<>();
-        partitions().forEach((partition, info) -> {
+        Topics.partitions(admin).forEach((partition, info) -> {
             List<Integer> replicas = new ArrayList<>(info.replicas().stream().map(Node::id).toList());
             Collections.rotate(replicas, -1 - replicas.indexOf(info.leader().id()));
             orders.put(partition, Optional.of(new NewPartitionReassignment(replicas)));
@@ -165,7 +142,7 @@ public final class GatewayFaults {
         get(admin.alterPartitionReassignments(orders).all());
         awaitEq("partitions that have not moved", 60_000, 0L, () -> {
             get(admin.electLeaders(ElectionType.PREFERRED, orders.keySet()).partitions());
-            var now = partitions();
+            var now = Topics.partitions(admin);
             return orders.keySet().stream()
                 .filter(one -> now.get(one).leader().id() != orders.get(one).get().targetReplicas().get(0)).count();
         });

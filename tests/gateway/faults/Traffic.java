@@ -1,19 +1,45 @@
 package kit;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
-/** Runs the clients' threads, and keeps the first broken guarantee that one of them reports. */
+/**
+ * Runs the clients' threads, passes what they see to a history, and keeps the first broken guarantee that one of them
+ * reports. tests/cluster/faults/README.md lists the events of the history.
+ */
 final class Traffic {
-    private final AtomicReference<String> violation = new AtomicReference<>();
+    /** The settings of every client. They may be changed until the first client starts. */
+    static final Map<String, Object> COMMON = new HashMap<>(Map.of("reconnect.backoff.max.ms", 500));
 
-    /** Returns the settings of a client of Muster. Only the pauses between reconnects are shortened. */
+    private final AtomicReference<String> violation = new AtomicReference<>();
+    private final Consumer<Map<String, Object>> history;
+
+    Traffic(Consumer<Map<String, Object>> history) {
+        this.history = history;
+    }
+
+    /** Returns the settings of a client of Muster. */
     static Map<String, Object> config(Object... keysAndValues) {
-        Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", Kit.boot,
-            "reconnect.backoff.max.ms", 500));
-        for (int i = 0; i < keysAndValues.length; i += 2) config.put((String) keysAndValues[i], keysAndValues[i + 1]);
-        return config;
+        Map<String, Object> config = new HashMap<>(COMMON);
+        config.put("bootstrap.servers", Kit.boot);
+        return with(config, keysAndValues);
+    }
+
+    private static Map<String, Object> with(Map<String, Object> map, Object... keysAndValues) {
+        for (int i = 0; i < keysAndValues.length; i += 2) map.put((String) keysAndValues[i], keysAndValues[i + 1]);
+        return map;
+    }
+
+    /** Returns the seconds of the monotonic clock, which all processes of the machine share. */
+    static double now() {
+        return System.nanoTime() / 1e9;
+    }
+
+    synchronized void record(String type, Object... keysAndValues) {
+        history.accept(with(with(new LinkedHashMap<>(), "type", type, "time", now()), keysAndValues));
     }
 
     Thread spawn(String name, Kit.Part work) {
@@ -22,11 +48,17 @@ final class Traffic {
                 work.run();
             } catch (Throwable failure) {
                 failure.printStackTrace();
-                violated(name + " ended with " + failure);
+                failed(name + " ended with " + failure);
             }
         }, name);
         thread.start();
         return thread;
+    }
+
+    /** Reports that a client has given up. */
+    void failed(String what) {
+        record("failed", "what", what);
+        violated(what);
     }
 
     void violated(String what) {
