@@ -1,0 +1,13 @@
+# Three hosts on three brokers behind HAProxy, under faults. A run takes the whole machine.
+add_test(NAME cluster.faults.checker COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/checker_test.py")
+set_tests_properties(cluster.faults.checker PROPERTIES LABELS cluster)
+
+function(muster_fault_scenario scenario tier timeout)
+  add_test(NAME cluster.faults.${scenario} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" ${scenario})
+  set_tests_properties(cluster.faults.${scenario} PROPERTIES
+    LABELS "${tier};cluster" TIMEOUT ${timeout} SKIP_RETURN_CODE 77 RUN_SERIAL ON)
+endfunction()
+muster_fault_scenario(short full 1200)
+muster_fault_scenario(unfenced full 600)
+muster_fault_scenario(rolling full 600)
+muster_fault_scenario(soak soak 3600)
