@@ -1,0 +1,23 @@
+# The store of a deployment of several hosts. Tests link the library.
+find_package(Threads REQUIRED)
+
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
+list(FILTER sources EXCLUDE REGEX "/plugin\\.cpp$")
+add_library(kafka_store STATIC ${sources})
+target_include_directories(kafka_store PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
+target_link_libraries(kafka_store PUBLIC muster_upstream muster::protocol Threads::Threads PRIVATE muster_warnings)
+set_target_properties(kafka_store PROPERTIES UNITY_BUILD_MODE GROUP
+  POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+target_compile_options(kafka_store PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
+foreach(source IN LISTS sources)
+  cmake_path(GET source PARENT_PATH folder)
+  cmake_path(GET folder FILENAME group)
+  set_source_files_properties("${source}" PROPERTIES UNITY_GROUP "${group}")
+endforeach()
+
+muster_add_plugin(kafka
+  ID org.muster.store.kafka
+  VERSION 0.1.0
+  LICENSE Apache-2.0
+  SOURCES plugin.cpp
+  LIBRARIES kafka_store)

@@ -1,0 +1,259 @@
+#include "kafka_store.hpp"
+
+#include <future>
+
+#include "topic/topic_partition.hpp"
+
+namespace muster::kafka_store {
+namespace {
+
+// Runs `start` on the store's thread, and waits until the callback that it gets has been called.
+template <class Value, class Start>
+Value await(client::Cluster& cluster, Start start) {
+  std::promise<Value> promise;
+  std::future<Value> result = promise.get_future();
+  cluster.post([promise = std::move(promise), start = std::move(start)]() mutable {
+    start([promise = std::move(promise)](auto&&... value) mutable {
+      promise.set_value(std::forward<decltype(value)>(value)...);
+    });
+  });
+  return result.get();
+}
+
+void require(const client::Result<void>& result) {
+  if (result) return;
+  const bool is_lasting = result.error().cause == client::Cause::settings;
+  throw sdk::Failure(is_lasting ? MUSTER_INVALID_ARGUMENT : MUSTER_UNAVAILABLE,
+                     result.error().what);
+}
+
+std::string required_cluster_name(const sdk::Options& values) {
+  std::string cluster = upstream::cluster_name(values);
+  if (!cluster.empty()) return cluster;
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                     "the Kafka store needs a name for its topic; set cluster.name");
+}
+
+client::ClusterConfig store_connections(const sdk::Host& host, const upstream::Access& access) {
+  // Each shard has at most one write and one read in flight, and each of them takes a connection.
+  return {.bootstrap = access.bootstrap,
+          .credentials = access.read_credentials(),
+          .pool_sizes = {16, 64, 8, 16},
+          .vet = upstream::vet_broker,
+          .on_exception = [host](std::string_view what) {
+            host.error("the Kafka store failed: ", what);
+          }};
+}
+
+Host to_host(const sdk::Peer& peer) {
+  return {peer.id, peer.address, peer.flags, peer.requirements,
+          std::string(sdk::as_text(peer.details))};
+}
+
+std::string unreadable(std::string_view topic, std::uint32_t shard, const Loss& loss) {
+  return sdk::text("cannot read partition ", shard, " of the topic ", topic, ": ", loss.message);
+}
+
+void write_state(const StateSnapshot& state, sdk::RecordSink& out) {
+  state.for_each([&](std::uint64_t sequence, sdk::Bytes key, sdk::Bytes value) {
+    out.record(sequence, key, value);
+  });
+}
+
+}  // namespace
+
+KafkaStore::KafkaStore(const sdk::Host& host, const sdk::Options& values, LogSettings log)
+    : host_(host),
+      cluster_name_(required_cluster_name(values)),
+      access_(upstream::Access::read(values, upstream::store_client_id)),
+      log_settings_(std::move(log)),
+      cluster_(store_connections(host, access_)),
+      routes_(cluster_, {}) {
+  discard(sdk::ListOption(values, "store.check.discard")());
+}
+
+KafkaStore::~KafkaStore() {
+  closing_ = true;
+  for (Space& space : spaces_) {
+    try {
+      await<void>(cluster_, [&](auto done) { space.close(std::move(done)); });
+    } catch (const std::exception& fault) {
+      sdk::Complaint(host_.log_table(), "leaving the hosts' group").say(fault.what());
+    }
+  }
+  cluster_.stop();
+}
+
+void KafkaStore::open(const sdk::OpenSpace& request) {
+  if (request.shards == 0) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "a shard space must have at least one shard");
+  }
+  std::unique_lock lock(mutex_);
+  const std::string space_name(request.space);
+  if (open_.contains(space_name)) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                       "the shard space " + space_name + " is open already");
+  }
+  LogSettings log = log_settings_;
+  log.claimant = sharing_ ? sharing_->own.address : "a muster command";
+  Space& space =
+      spaces_.emplace_back(host_, cluster_, routes_,
+                           SpaceSetup{space_name, upstream::state_name(cluster_name_, space_name),
+                                      request.shards, request.events, sharing_, std::move(log)});
+  // The host may load a gained shard before this returns.
+  open_.emplace(space_name, &space);
+  lock.unlock();
+  const auto failure =
+      await<std::optional<sdk::Failure>>(cluster_, [&](auto done) { space.open(std::move(done)); });
+  if (!failure) return;
+  lock.lock();
+  open_.erase(space_name);
+  throw sdk::Failure(*failure);
+}
+
+Space& KafkaStore::space_of(const sdk::ShardId& id) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = open_.find(id.space);
+  if (found != open_.end() && id.shard < found->second->shard_count()) return *found->second;
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                     sdk::text("there is no shard ", id.shard, " in space ", id.space));
+}
+
+std::vector<Space*> KafkaStore::open_spaces() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<Space*> spaces;
+  spaces.reserve(open_.size());
+  for (const auto& [space_name, space] : open_) spaces.push_back(space);
+  return spaces;
+}
+
+void KafkaStore::load(const sdk::ShardLife& life, sdk::RecordSink& out) {
+  Space& space = space_of(life.id);
+  const auto state = await<std::expected<StateSnapshot, Loss>>(cluster_, [&](auto done) {
+    space.shards().load(life.id.shard, life.epoch, std::move(done));
+  });
+  if (!state) throw sdk::Failure(state.error().code(), state.error().message);
+  write_state(*state, out);
+}
+
+void KafkaStore::commit(const sdk::Batch& batch, sdk::CommitDone done) {
+  if (closing_) return done(MUSTER_UNAVAILABLE);
+  cluster_.post([&space = space_of(batch.life.id), shard = batch.life.id.shard,
+                 epoch = batch.life.epoch,
+                 encoded = EncodedCommit::of(batch.sequence, batch.records),
+                 done = std::move(done)]() mutable {
+    space.shards().commit(shard, epoch, std::move(encoded), std::move(done));
+  });
+}
+
+void KafkaStore::share(const sdk::Peer& own, const sdk::SharingEvents& events) {
+  const std::lock_guard lock(mutex_);
+  sharing_ = Sharing{to_host(own), events};
+}
+
+void KafkaStore::update(const sdk::Peer& own) {
+  const std::lock_guard lock(mutex_);
+  if (!sharing_) return;
+  sharing_->own = to_host(own);
+  for (const auto& entry : open_) {
+    cluster_.post([space = entry.second, own = sharing_->own] { space->update(own); });
+  }
+}
+
+void KafkaStore::unreachable(std::string_view id) {
+  for (Space* const space : open_spaces()) {
+    cluster_.post([space, id = std::string(id)] { space->unreachable(id); });
+  }
+}
+
+StateTopic& KafkaStore::topic_to_read(std::string_view space, std::uint32_t shards) {
+  StateTopic& topic = read_topics_
+                          .try_emplace(std::string(space), cluster_,
+                                       upstream::state_name(cluster_name_, space), nullptr)
+                          .first->second;
+  require(await<client::Result<void>>(cluster_,
+                                      [&](auto done) { topic.find(shards, std::move(done)); }));
+  return topic;
+}
+
+std::expected<StateSnapshot, Loss> KafkaStore::read_shard(StateTopic& topic, std::uint32_t shard) {
+  return await<std::expected<StateSnapshot, Loss>>(cluster_, [&](auto done) {
+    read_state(open_partition(topic, shard), log_settings_, std::move(done));
+  });
+}
+
+void KafkaStore::read(const sdk::ShardId& id, std::uint32_t shards, sdk::RecordSink& out) {
+  if (id.shard >= shards) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                       sdk::text("there is no shard ", id.shard, " in space ", id.space));
+  }
+  StateTopic& topic = topic_to_read(id.space, shards);
+  const auto state = read_shard(topic, id.shard);
+  if (!state)
+    throw sdk::Failure(state.error().code(), unreadable(topic.name(), id.shard, state.error()));
+  write_state(*state, out);
+}
+
+void KafkaStore::reload() {
+  client::Credentials credentials = access_.read_credentials();
+  if (const auto broker = cluster_.address_of(client::any_node)) {
+    upstream::try_credentials(credentials, broker->address);
+  }
+  cluster_.set_credentials(std::move(credentials));
+}
+
+std::string KafkaStore::not_ready() const {
+  for (const Space* const space : open_spaces()) {
+    if (std::string reason = space->not_ready(); !reason.empty()) return reason;
+  }
+  return {};
+}
+
+bool KafkaStore::is_intact(const sdk::Findings& findings) {
+  StateTopic& topic = topic_to_read("groups", 0);
+  const auto safe = await<client::Result<void>>(
+      cluster_, [&](auto done) { topic.check_settings(std::move(done)); });
+  if (!safe && safe.error().cause != client::Cause::settings) require(safe);
+  if (!safe) findings.damage(safe.error().what);
+  bool intact = safe.has_value();
+  const auto shards = await<std::uint32_t>(cluster_, [&](auto done) { done(topic.partitions()); });
+  for (std::uint32_t shard = 0; shard < shards; ++shard) {
+    const auto state = read_shard(topic, shard);
+    if (state) continue;
+    const std::string why = unreadable(topic.name(), shard, state.error());
+    if (state.error().code() != MUSTER_CORRUPT) throw sdk::Failure(state.error().code(), why);
+    findings.damage(why);
+    intact = false;
+  }
+  return intact;
+}
+
+void KafkaStore::verify(const sdk::Host& host, const sdk::Options& values,
+                        const sdk::Findings& findings) {
+  KafkaStore(host, values).is_intact(findings);
+}
+
+void KafkaStore::repair(const sdk::Host& host, const sdk::Options& values,
+                        const sdk::Findings& findings) {
+  if (KafkaStore(host, values).is_intact(findings)) return;
+  throw sdk::Failure(MUSTER_CORRUPT,
+                     "Muster does not repair a state topic; correct its settings, or import "
+                     "an export under a new cluster.name");
+}
+
+void KafkaStore::discard(const sdk::Strings& spaces) {
+  std::vector<std::string> topics;
+  for (const std::string_view space : spaces) {
+    if (!space.starts_with("check-")) {
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                         sdk::text("store.check.discard names the space '", space,
+                                   "', which is not one of `muster plugin check`"));
+    }
+    topics.push_back(upstream::state_name(cluster_name_, space));
+  }
+  if (topics.empty()) return;
+  require(await<client::Result<void>>(
+      cluster_, [&](auto done) { delete_topics(cluster_, std::move(topics), std::move(done)); }));
+}
+
+}  // namespace muster::kafka_store

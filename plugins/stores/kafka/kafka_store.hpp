@@ -1,0 +1,82 @@
+// The store that keeps each shard in a partition of a topic on the upstream, so that several hosts
+// can share the shards. docs/state-topic.md describes the format and the protocol.
+//
+// This class takes the host's calls to the store's own thread, which runs everything else: the
+// topic and its leaders (topic/), the hosts' group (hosts/), and a log for each owned shard (log/).
+// Creating the store contacts nobody; only `open` creates a topic, joins or claims.
+#pragma once
+
+#include <atomic>
+#include <list>
+#include <map>
+#include <mutex>
+
+#include <muster/sdk/storage.hpp>
+#include <upstream/access.hpp>
+#include <upstream/deployment.hpp>
+
+#include "space.hpp"
+
+namespace muster::kafka_store {
+
+class KafkaStore {
+ public:
+  static constexpr std::uint64_t max_batch_bytes = max_commit_bytes;
+  static constexpr auto options = upstream::access_options_and(
+      {upstream::cluster_name_option,
+       sdk::list_option("store.check.discard")
+           .internal()
+           .doc("Set by `muster plugin check` at its end: the scratch spaces to delete.")
+           .since("0.1.0")});
+
+  // Only tests pass `log`.
+  KafkaStore(const sdk::Host& host, const sdk::Options& values, LogSettings log = {});
+  ~KafkaStore();
+
+  void open(const sdk::OpenSpace& request);
+  void load(const sdk::ShardLife& life, sdk::RecordSink& out);
+  void commit(const sdk::Batch& batch, sdk::CommitDone done);
+  // Writes nothing, since every host takes every request.
+  void owner(const sdk::ShardId& /*id*/, sdk::BytesSink& /*out*/) const {}
+
+  void share(const sdk::Peer& own, const sdk::SharingEvents& events);
+  void update(const sdk::Peer& own);
+  void unreachable(std::string_view id);
+  void read(const sdk::ShardId& id, std::uint32_t shards, sdk::RecordSink& out);
+  void reload();
+
+  [[nodiscard]] std::string not_ready() const;
+  // Checks the settings of the topic of `groups` and reads every shard. Hosts may be running.
+  static void verify(const sdk::Host& host, const sdk::Options& values,
+                     const sdk::Findings& findings);
+  // As `verify`, but fails if there is damage, which this store cannot repair.
+  static void repair(const sdk::Host& host, const sdk::Options& values,
+                     const sdk::Findings& findings);
+
+ private:
+  [[nodiscard]] Space& space_of(const sdk::ShardId& id) const;
+  [[nodiscard]] std::vector<Space*> open_spaces() const;
+  StateTopic& topic_to_read(std::string_view space, std::uint32_t shards);
+  std::expected<StateSnapshot, Loss> read_shard(StateTopic& topic, std::uint32_t shard);
+  bool is_intact(const sdk::Findings& findings);
+  void discard(const sdk::Strings& spaces);
+
+  const sdk::Host host_;
+  const std::string cluster_name_;
+  const upstream::Access access_;
+  const LogSettings log_settings_;
+  client::Cluster cluster_;
+  client::Routes routes_;
+  std::atomic<bool> closing_{false};
+
+  // Callbacks refer to the entries of both lists, so none is erased. Only the control thread
+  // changes them.
+  std::list<Space> spaces_;
+  std::map<std::string, StateTopic, std::less<>> read_topics_;  // by space
+
+  mutable std::mutex mutex_;  // guards the next two
+  std::map<std::string, Space*, std::less<>> open_;
+  std::optional<Sharing> sharing_;
+};
+
+}  // namespace muster::kafka_store

@@ -1,0 +1,241 @@
+#include "space.hpp"
+
+#include <algorithm>
+
+namespace muster::kafka_store {
+namespace {
+
+constexpr std::chrono::milliseconds shared_open_wait{3'000};
+constexpr std::chrono::milliseconds unshared_open_wait{10'000};
+constexpr std::chrono::milliseconds shortest_prepare_pause{20};
+constexpr std::chrono::milliseconds longest_prepare_pause{500};
+// The brokers log each refused login.
+constexpr std::chrono::milliseconds refused_login_pause{5'000};
+constexpr std::chrono::seconds trouble_log_pause{30};
+constexpr std::uint64_t ticks_per_topic_check = 5;
+
+sdk::Failure open_failure(const client::Failure& failure) {
+  if (failure.cause == client::Cause::settings) return {MUSTER_INVALID_ARGUMENT, failure.what};
+  return {MUSTER_UNAVAILABLE, "cannot use the upstream: " + failure.what};
+}
+
+}  // namespace
+
+Space::Space(const sdk::Host& host, client::Cluster& cluster, client::Routes& routes,
+             SpaceSetup setup)
+    : host_(host),
+      routes_(routes),
+      setup_(std::move(setup)),
+      topic_(cluster, setup_.topic,
+             [this](const std::string& why) { refuse({MUSTER_CORRUPT, why}); }),
+      shards_(host, topic_, setup_.shards, setup_.log,
+              {.gained =
+                   [this](std::uint32_t shard, std::uint64_t epoch) {
+                     setup_.events.gained({{setup_.space, shard}, epoch});
+                     if (opened_ && shards_.owns_all()) report_open(std::nullopt);
+                   },
+               .lost = [this](std::uint32_t shard) { setup_.events.lost({setup_.space, shard}); },
+               .failed =
+                   [this](const sdk::Failure& why) {
+                     if (opened_) refuse(why);
+                   },
+               .confirm =
+                   [this](client::Cluster::Task task) {
+                     if (membership_) membership_->confirm(std::move(task));
+                   }}) {}
+
+void Space::open(Opened done) {
+  opened_ = std::move(done);
+  started_at_ = Partition::Clock::now();
+  publish();
+  if (setup_.sharing) {
+    topic_.cluster().after(shared_open_wait, [this] { report_open(std::nullopt); });
+  }
+  prepare();
+}
+
+void Space::prepare() {
+  if (ended_) return;
+  topic_.prepare(setup_.shards, [this](const client::Result<void>& result) { prepared(result); });
+}
+
+void Space::prepared(const client::Result<void>& result) {
+  if (ended_) return;
+  client::Cluster& cluster = topic_.cluster();
+  if (result) {
+    host_.info("keeping state in topic=", topic_.name(), " partitions=", topic_.partitions(),
+               " replicas=", topic_.replicas());
+    if (topic_.replicas() < 3 && setup_.sharing) {
+      host_.warn("the topic ", topic_.name(),
+                 " has fewer than 3 replicas, so groups stop while one of its brokers is down");
+    }
+    report_trouble("");
+    cluster.every(std::chrono::seconds(1), [this] { tick(); });
+    return setup_.sharing ? join() : take_all();
+  }
+  const client::Cause cause = result.error().cause;
+  const auto waited =
+      std::chrono::ceil<std::chrono::milliseconds>(Partition::Clock::now() - started_at_);
+  const bool may_pass =
+      cause == client::Cause::unreachable || (!opened_ && cause != client::Cause::settings);
+  if (!may_pass || (!setup_.sharing && waited >= unshared_open_wait))
+    return refuse(open_failure(result.error()));
+  report_trouble(result.error().what);
+  cluster.after(cause == client::Cause::unreachable
+                    ? std::clamp(waited / 4, shortest_prepare_pause, longest_prepare_pause)
+                    : refused_login_pause,
+                [this] { prepare(); });
+}
+
+void Space::join() {
+  report_open(std::nullopt);
+  membership_.emplace(
+      topic_.cluster(), routes_, MembershipConfig{.group = topic_.name(), .shards = setup_.shards},
+      setup_.sharing->own,
+      MembershipEvents{
+          .assigned = [this](const Table& table) { assigned(table); },
+          .refused = [this](const std::string& why) { refuse({MUSTER_INVALID_ARGUMENT, why}); },
+          .trouble = [this](const std::string& why) { report_trouble(why); }});
+}
+
+void Space::assigned(const Table& table) {
+  if (ended_) return;
+  std::vector<sdk::Peer> peers;
+  std::int32_t own = MUSTER_NO_OWNER;
+  for (const Host& host : table.hosts) {
+    if (host.id == setup_.sharing->own.id) own = static_cast<std::int32_t>(peers.size());
+    peers.push_back({host.id,
+                     host.address,
+                     host.requirements,
+                     {host.details.begin(), host.details.end()},
+                     host.flags});
+  }
+  const auto is_own = [own](std::int32_t owner) {
+    return owner != MUSTER_NO_OWNER && owner == own;
+  };
+  has_table_ = table.generation != 0;
+  if (has_table_) {
+    host_.info("the hosts' group has generation=", table.generation, " hosts=", peers.size(),
+               " own_shards=", std::ranges::count_if(table.owners, is_own));
+  } else {
+    host_.warn(
+        "this host was removed from the hosts' group; it gives up its shards and joins again");
+  }
+  setup_.sharing->events.assigned(setup_.space, table.generation, peers, table.owners);
+  for (std::uint32_t shard = 0; shard < setup_.shards; ++shard) {
+    shards_.want(shard, shard < table.owners.size() && is_own(table.owners[shard]));
+  }
+  publish();
+}
+
+void Space::take_all() {
+  list_members(
+      topic_.cluster(), routes_, topic_.name(), unshared_open_wait,
+      [this](const client::Result<std::vector<std::string>>& members) {
+        if (ended_) return;
+        if (!members) return refuse(open_failure(members.error()));
+        if (!members->empty()) {
+          std::string names;
+          for (const std::string& member : *members)
+            names += sdk::text(names.empty() ? "" : ", ", member);
+          return refuse(
+              {MUSTER_UNAVAILABLE,
+               sdk::text("hosts are using the topic ", topic_.name(), " (", names,
+                         "); stop them first. A host that was killed counts for 6 seconds")});
+        }
+        for (std::uint32_t shard = 0; shard < setup_.shards; ++shard) shards_.want(shard, true);
+      });
+}
+
+void Space::tick() {
+  if (ended_) return;
+  shards_.tick();
+  publish();
+  if (++ticks_ % ticks_per_topic_check != 0) return;
+  topic_.refresh();
+  check_settings();
+}
+
+// The host goes on serving, since stopping would not keep Kafka from applying the setting.
+void Space::check_settings() {
+  topic_.check_settings([this](const client::Result<void>& safe) {
+    if (ended_ || (!safe && safe.error().cause != client::Cause::settings)) return;
+    const std::string unsafe = safe ? "" : safe.error().what;
+    if (std::exchange(unsafe_, unsafe) == unsafe) return;
+    shards_.metrics().unsafe_topic.set(safe ? 0 : 1);
+    safe ? host_.info("the settings of the topic ", topic_.name(), " are safe again")
+         : host_.error(unsafe);
+  });
+}
+
+void Space::update(const Host& own) {
+  if (!setup_.sharing) return;
+  setup_.sharing->own.flags = own.flags;
+  setup_.sharing->own.details = own.details;
+  if (membership_ && !ended_) membership_->update(own);
+}
+
+void Space::unreachable(const std::string& id) {
+  if (membership_ && !ended_) membership_->unreachable(id);
+}
+
+void Space::close(client::Cluster::Task done) {
+  ended_ = true;
+  shards_.close();
+  membership_ ? membership_->leave(std::move(done)) : done();
+}
+
+void Space::report_open(std::optional<sdk::Failure> failure) {
+  if (!opened_) return;
+  std::exchange(opened_, nullptr)(std::move(failure));
+  if (!ended_) report_trouble(trouble_);
+}
+
+void Space::refuse(const sdk::Failure& why) {
+  if (std::exchange(ended_, true)) return;
+  trouble_ = why.what();
+  publish();
+  for (std::uint32_t shard = 0; shard < setup_.shards; ++shard) {
+    if (shards_.owns(shard)) setup_.events.lost({setup_.space, shard});
+  }
+  shards_.close();
+  if (opened_) return report_open(why);
+  setup_.sharing ? setup_.sharing->events.refused(why.what()) : host_.error(why.what());
+}
+
+// Until `open` has returned, its caller gets the failure instead of the log.
+void Space::report_trouble(const std::string& why) {
+  trouble_ = why;
+  publish();
+  if (opened_) return;
+  if (why.empty()) {
+    if (std::exchange(recovery_due_, false))
+      host_.info("the upstream is available for ", topic_.name());
+    return;
+  }
+  const auto now = Partition::Clock::now();
+  if (trouble_logged_at_ && now - *trouble_logged_at_ < trouble_log_pause) return;
+  trouble_logged_at_ = now;
+  recovery_due_ = true;
+  host_.warn(membership_ ? "cannot reach the hosts' group " : "cannot reach the topic ",
+             topic_.name(), ", and Muster keeps trying: ", why);
+}
+
+// A load balancer drops all clients of a host that is not ready, so one shard or one broker is no
+// reason. Nor is a hosts' group without a coordinator, since owners keep serving.
+void Space::publish() {
+  std::string reason = ended_ ? trouble_ : topic_.outage();
+  if (!ended_ && setup_.sharing && !has_table_) {
+    reason = sdk::text("this host has not joined the hosts' group ", topic_.name(),
+                       trouble_.empty() ? "" : ": ", trouble_);
+  }
+  const std::lock_guard lock(mutex_);
+  not_ready_ = std::move(reason);
+}
+
+std::string Space::not_ready() const {
+  const std::lock_guard lock(mutex_);
+  return not_ready_;
+}
+
+}  // namespace muster::kafka_store

@@ -1,0 +1,186 @@
+#include "topic/state_topic.hpp"
+
+#include <algorithm>
+
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/sdk/host.hpp>
+
+#include "topic/calls.hpp"
+
+namespace muster::kafka_store {
+namespace {
+
+constexpr std::chrono::milliseconds metadata_pause{25};
+constexpr std::chrono::milliseconds metadata_timeout{3'000};
+// Requests rotate over the brokers, so one whose metadata lags cannot deny the topic for this long.
+constexpr std::chrono::seconds deletion_delay{10};
+constexpr std::chrono::seconds outage_delay{5};
+
+}  // namespace
+
+void StateTopic::find(std::uint32_t shards, TopicDone done) {
+  refresh([this, shards, done = std::move(done)](const client::Result<void>& listed) mutable {
+    if (!listed) return done(listed);
+    if (!id_.is_zero()) return done(check_partitions(shards));
+    done(client::fail(client::Cause::settings,
+                      "the upstream has no topic " + name_ + "; check cluster.name"));
+  });
+}
+
+void StateTopic::prepare(std::uint32_t shards, TopicDone done) {
+  refresh([this, shards, done = std::move(done)](client::Result<void> usable) mutable {
+    if (usable && id_.is_zero()) {
+      // A broker learns of a new topic a little after the controller.
+      if (created_)
+        return done(client::fail(client::Cause::unreachable,
+                                 "the brokers do not list the new topic " + name_ + " yet"));
+      return create_topic(
+          cluster_, name_, shards,
+          [this, shards, done = std::move(done)](const client::Result<void>& created) mutable {
+            if (!created) return done(created);
+            created_ = true;
+            prepare(shards, std::move(done));
+          });
+    }
+    if (usable) usable = check_partitions(shards);
+    if (usable) usable = check_rights();
+    if (!usable) return done(usable);
+    check_settings(std::move(done));
+  });
+}
+
+client::Result<void> StateTopic::check_partitions(std::uint32_t shards) const {
+  if (shards == 0 || shards == partitions()) return {};
+  return client::fail(client::Cause::settings,
+                      sdk::text("the topic ", name_, " has ", partitions(),
+                                " partitions, but this host has ", shards,
+                                " shards; set offsets.topic.num.partitions to the value that the "
+                                "deployment was created with, "
+                                "or start a new deployment with another cluster.name"));
+}
+
+client::Result<void> StateTopic::check_rights() const {
+  if (authorized_operations_ == INT32_MIN) return {};  // the broker does not report them
+  using enum sdk::Operation;
+  std::string missing;
+  for (const auto& [operation, word] : {std::pair{read, "READ"},
+                                        {write, "WRITE"},
+                                        {remove, "DELETE"},
+                                        {describe_configs, "DESCRIBE_CONFIGS"}}) {
+    if ((authorized_operations_ & (1 << static_cast<int>(operation))) != 0) continue;
+    missing += sdk::text(missing.empty() ? "" : ", ", word);
+  }
+  if (missing.empty()) return {};
+  return client::fail(client::Cause::settings, lack_of(missing, name_));
+}
+
+void StateTopic::refresh(TopicDone done) {
+  if (done) waiting_.push_back(std::move(done));
+  refresh_wanted_ = true;
+  if (!refreshing_) send_refresh();
+}
+
+void StateTopic::send_refresh() {
+  refreshing_ = std::exchange(refresh_wanted_, false);
+  if (!refreshing_) return;
+  protocol::MetadataRequest request;
+  request.topics->push_back({.name = name_});
+  request.allow_auto_topic_creation = false;
+  request.include_topic_authorized_operations = true;
+  client::ClusterCall call = client::cluster_call(request, 12, 12);
+  call.timeout = metadata_timeout;
+  using Response = protocol::MetadataResponse;
+  ask<Response>(cluster_, client::any_node, std::move(call),
+                [this, callers = std::exchange(waiting_, {})](
+                    const client::Result<Response>& response) mutable {
+                  cluster_.after(metadata_pause, [this] { send_refresh(); });
+                  note_contact(response ? nullptr : &response.error());
+                  const auto result =
+                      response ? adopt(*response) : std::unexpected(response.error());
+                  for (TopicDone& caller : callers) caller(result);
+                });
+}
+
+void StateTopic::note_contact(const client::Failure* failure) {
+  if (failure == nullptr) {
+    failing_since_.reset();
+    return outage_.clear();
+  }
+  missing_since_.reset();
+  if (!failing_since_) failing_since_ = Clock::now();
+  if (Clock::now() - *failing_since_ >= outage_delay)
+    outage_ = "no broker responds: " + failure->what;
+}
+
+client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& response) {
+  if (replaced_) return client::fail(client::Cause::settings, *replaced_);
+  if (response.brokers.empty() || response.topics.empty()) {
+    return client::fail(client::Cause::unreachable, "the upstream lists no live broker");
+  }
+  const std::string_view cluster_id = response.cluster_id.value_or("");
+  if (!cluster_id_) cluster_id_ = cluster_id;
+  if (cluster_id != *cluster_id_) {
+    return replace(sdk::text("the upstream is now cluster ", cluster_id, ", but the topic ", name_,
+                             " is in cluster ", *cluster_id_,
+                             "; check upstream.bootstrap.servers"));
+  }
+  std::map<std::int32_t, client::Address> live;
+  for (const auto& broker : response.brokers) {
+    if (broker.node_id < 0) continue;
+    live[broker.node_id] = {std::string(broker.host), static_cast<std::uint16_t>(broker.port)};
+  }
+  cluster_.set_brokers(std::move(live));
+
+  const auto& topic = response.topics.front();
+  if (topic.error_code != 0 || topic.partitions.empty() || topic.topic_id.is_zero())
+    return not_listed(topic.error_code);
+  missing_since_.reset();
+  if (id_.is_zero()) id_ = topic.topic_id;
+  if (topic.topic_id != id_) {
+    return replace(sdk::text(
+        "the topic ", name_, " was deleted and created again (its id was ", id_.to_string(),
+        " and is ", topic.topic_id.to_string(),
+        "), so the stored groups are gone; restore an export, or restart to begin without them"));
+  }
+  authorized_operations_ = topic.topic_authorized_operations;
+  leaders_.resize(std::max(leaders_.size(), topic.partitions.size()));
+  replicas_ = topic.partitions.front().replica_nodes.size();
+  for (const auto& partition : topic.partitions) {
+    const auto index = static_cast<std::size_t>(partition.partition_index);
+    replicas_ = std::min(replicas_, partition.replica_nodes.size());
+    // A broker whose view lags must not take a partition back to an earlier leader.
+    if (index >= leaders_.size() || partition.leader_epoch < leaders_[index].epoch) continue;
+    leaders_[index] = {partition.leader_id, partition.leader_epoch};
+  }
+  return {};
+}
+
+client::Result<void> StateTopic::not_listed(std::int16_t error_code) {
+  const protocol::Error error{error_code};
+  if (error == protocol::Error::topic_authorization_failed) {
+    return client::fail(client::Cause::settings,
+                        lack_of("CREATE, READ, WRITE, DELETE, DESCRIBE_CONFIGS", name_));
+  }
+  if (error == protocol::Error::unknown_topic_or_partition) {
+    if (id_.is_zero()) return {};
+    if (!missing_since_) missing_since_ = Clock::now();
+    if (Clock::now() - *missing_since_ >= deletion_delay) {
+      return replace(sdk::text("the topic ", name_,
+                               " was deleted, so the stored groups are gone; "
+                               "restore an export, or restart to begin without them"));
+    }
+  }
+  const bool passes = error_code == 0 || protocol::retriable(error);
+  return client::fail(
+      passes ? client::Cause::unreachable : client::Cause::settings,
+      sdk::text("the upstream does not list the topic ", name_, ": ", error_text(error_code)));
+}
+
+client::Result<void> StateTopic::replace(const std::string& why) {
+  replaced_ = why;
+  if (on_replaced_) on_replaced_(why);
+  return client::fail(client::Cause::settings, why);
+}
+
+}  // namespace muster::kafka_store
