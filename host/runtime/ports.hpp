@@ -88,6 +88,9 @@ class Observer {
   virtual ~Observer() = default;
   virtual void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) = 0;
   virtual void assignor_ran(const AssignorReport&) {}
+  // The time runs from the store's `gained`, or from the start of a reload, until the shard serves.
+  virtual void shard_loaded(std::string_view /*space*/, std::uint32_t /*shard*/,
+                            std::int64_t /*elapsed_us*/) {}
   virtual void log(int level, std::string_view message) = 0;  // MUSTER_LOG_...
 };
 

@@ -27,6 +27,10 @@ class Shard {
   Shard& operator=(const Shard&) = delete;
 
   void submit(const muster_request& request, const ApiClaimants& api, ReplyTo to);
+  // Responds with the error, without entering the shard. In a shared space, an error that says that
+  // the shard is unavailable is replaced by whatever makes the request's client try again.
+  void refuse(const PendingRequest& pending, const ApiClaimants& api, Error error,
+              std::string_view why) const;
   void gained(std::uint64_t epoch);
   void lost();
   void metadata_changed(std::shared_ptr<const MetadataChange> change);
@@ -44,6 +48,11 @@ class Shard {
   bool stalled() const { return stalled_.load(std::memory_order_relaxed); }
   std::uint32_t offloads_waiting() const { return offloads_waiting_; }
   bool active() const { return state_.load(std::memory_order_acquire) == State::active; }
+  // Whether it is active or draining, so that a request would gain nothing by waiting.
+  bool settled() const {
+    const State state = state_.load(std::memory_order_acquire);
+    return state == State::active || state == State::draining;
+  }
   std::uint64_t epoch() const { return epoch_.load(std::memory_order_acquire); }
 
   // What a group's owner tells of it, and how many groups there are; `then` is called in the
@@ -172,8 +181,6 @@ class Shard {
   bool apply();
   bool replay_decision();
   bool hand_over();
-  void refuse(const PendingRequest& pending, const ApiClaimants& api, Error error,
-              std::string_view why);
   std::pair<Error, std::string_view> state_refusal() const;
   void misbehaved(const ProtocolShard& by, std::string_view slot, std::string_view why);
 
@@ -211,9 +218,12 @@ class Shard {
   void answer(PendingRequest pending, const ApiClaimants& api, Answer answer);
   void release_held();
   void fail(muster_code code, std::string_view why);
+  void unload(muster_code code);
+  void log(int level, std::string_view what) const;
 
   // Loading (shard_load.cpp).
   void start_load();
+  void run_load();
   void loaded(std::shared_ptr<Life> life, const LoadResult& result);
   void close_life(Error error, std::string_view why);
   void handle_awaiting_load();
@@ -235,6 +245,8 @@ class Shard {
   std::atomic<std::uint64_t> epoch_{0};
   std::uint64_t life_number_ = 0;
   std::shared_ptr<Life> life_;
+  bool is_load_running_ = false;  // on a worker, perhaps for an incarnation that has ended
+  std::int64_t load_started_us_ = 0;
   std::int64_t reload_at_ = no_deadline;
   std::int64_t reload_after_ms_ = 0;
 

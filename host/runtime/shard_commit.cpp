@@ -114,8 +114,19 @@ void Shard::release_held() {
 
 void Shard::fail(muster_code code, std::string_view why) {
   if (!life_) return;
-  space_.observer->log(MUSTER_LOG_ERROR, "shard " + space_.name + "/" + std::to_string(index_) +
-                                             " closed: " + std::string(why));
+  // Among several hosts, the store may fence a commit or a load before it reports `lost`.
+  const bool has_moved = code == MUSTER_FENCED && space_.on_settled;
+  log(has_moved ? MUSTER_LOG_INFO : MUSTER_LOG_ERROR,
+      (has_moved ? "closed, because it moved to another owner: " : "closed: ") + std::string(why));
+  unload(code);
+}
+
+void Shard::log(int level, std::string_view what) const {
+  space_.observer->log(
+      level, "shard " + space_.name + "/" + std::to_string(index_) + " " + std::string(what));
+}
+
+void Shard::unload(muster_code code) {
   const bool fenced = code == MUSTER_FENCED;
   close_life(fenced ? Error::not_coordinator : Error::coordinator_not_available,
              "the group's shard was closed");

@@ -228,7 +228,22 @@ bool Shard::hand_over() {
 }
 
 void Shard::refuse(const PendingRequest& pending, const ApiClaimants& api, Error error,
-                   std::string_view why) {
+                   std::string_view why) const {
+  const bool is_unavailable = error == Error::not_coordinator ||
+                              error == Error::coordinator_not_available ||
+                              error == Error::coordinator_load_in_progress;
+  if (is_unavailable && space_.on_settled) {
+    const muster_request& request = *pending.request;
+    // Admin clients repeat a config request after a disconnect, but after none of these errors.
+    if (api.claim.scope == MUSTER_SCOPE_RESOURCE && request.connection != 0 &&
+        from_abi(request.principal) != MUSTER_HOST_PRINCIPAL) {
+      return pending.to.deliver({AnswerKind::close, {}, {}});
+    }
+    // A request that goes to every shard has no key, and no coordinator to look up again.
+    if (error == Error::not_coordinator && request.key.data == nullptr) {
+      error = Error::coordinator_not_available;
+    }
+  }
   const Protocol& protocol = space_.protocols->at(api.creator);
   BytesCollector body;
   const muster_code code = guarded(site(protocol.name, "refuse"), nullptr, [&] {

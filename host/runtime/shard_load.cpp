@@ -26,7 +26,16 @@ void Shard::start_load() {
   if (life_) close_life(Error::coordinator_load_in_progress, "the group's shard is loading");
   state_ = State::loading;
   reload_at_ = no_deadline;
-  auto life = std::make_shared<Life>(space_, index_, ++life_number_, epoch_);
+  load_started_us_ = space_.clock->monotonic_us();
+  ++life_number_;
+  if (!is_load_running_) run_load();
+}
+
+// One load at a time. The store requires that, and an incarnation that closes withdraws the group
+// configs that it has published, which would also remove those of a newer one.
+void Shard::run_load() {
+  is_load_running_ = true;
+  auto life = std::make_shared<Life>(space_, index_, life_number_, epoch_);
   space_.executor->run(std::make_shared<LoadJob>(
       std::move(life), [this](std::shared_ptr<Life> done, LoadResult result) {
         enqueue(Lane::urgent, [this, kept = std::move(done), how = std::move(result)]() mutable {
@@ -51,16 +60,18 @@ std::string about_unknown(const Life& life) {
 }  // namespace
 
 void Shard::loaded(std::shared_ptr<Life> life, const LoadResult& result) {
-  if (life->number != life_number_ || state_ != State::loading) return;
+  is_load_running_ = false;
+  if (state_ != State::loading) return;
+  if (life->number != life_number_) {
+    life.reset();
+    return run_load();
+  }
   life_ = std::move(life);
   if (result.code != MUSTER_OK) {
     fail(result.code, result.why);
     return;
   }
-  if (life_->unknown_records != 0) {
-    space_.observer->log(MUSTER_LOG_WARN, "shard " + space_.name + "/" + std::to_string(index_) +
-                                              " " + about_unknown(*life_));
-  }
+  if (life_->unknown_records != 0) log(MUSTER_LOG_WARN, about_unknown(*life_));
   life_->snapshot = space_.metadata->current();
   for (std::size_t i = 0; i < life_->protocols.size(); ++i) {
     ProtocolShard& by = *life_->protocols[i];
@@ -76,7 +87,10 @@ void Shard::loaded(std::shared_ptr<Life> life, const LoadResult& result) {
   if (!life_) return;
   reload_after_ms_ = 0;
   State expected = State::loading;
-  state_.compare_exchange_strong(expected, State::active);
+  if (!state_.compare_exchange_strong(expected, State::active)) return;
+  space_.observer->shard_loaded(space_.name, index_,
+                                space_.clock->monotonic_us() - load_started_us_);
+  if (space_.on_settled) space_.on_settled(index_);
 }
 
 // Once it is decided whether the shard serves. A load that another has replaced decides nothing.

@@ -112,8 +112,10 @@ void Shard::gained(std::uint64_t epoch) {
 
 void Shard::lost() {
   enqueue(Lane::urgent, [this] {
+    reload_after_ms_ = 0;
     if (life_) {
-      fail(MUSTER_FENCED, "the shard moved to another owner");
+      log(MUSTER_LOG_INFO, "closed: the shard moved to another owner");
+      unload(MUSTER_FENCED);
     } else if (state_ != State::draining) {
       ++life_number_;  // a load that is under way is no longer ours
       reload_at_ = no_deadline;
@@ -186,6 +188,7 @@ void Shard::drain() {
     }
     parked_.clear();
     handle_awaiting_load();
+    if (space_.on_settled) space_.on_settled(index_);
   });
 }
 

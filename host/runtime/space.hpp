@@ -52,6 +52,8 @@ struct SpaceContext {
   ShardLimits limits;
   // Shards load only after the first metadata, since without it every topic would look deleted.
   bool awaits_metadata = false;
+  // Set if other hosts share the space. Called in a shard's turn when it has become `settled`.
+  std::function<void(std::uint32_t shard)> on_settled;
 };
 
 class Space {
@@ -64,6 +66,10 @@ class Space {
   const SpaceContext& context() const { return context_; }
   Shard& shard(std::uint32_t index) { return *shards_[index]; }
   std::uint32_t size() const { return context_.shard_count; }
+  // [control] Before `open`. Declares that shards move between this host and others.
+  void share(std::function<void(std::uint32_t shard)> on_settled) {
+    context_.on_settled = std::move(on_settled);
+  }
   // [control] Opens the store's space; shards load as the store hands them over. Empty: fine, else
   // why not.
   [[nodiscard]] std::string open();
