@@ -27,7 +27,14 @@ struct Broker {
   [[nodiscard]] bool acls_ready() const;
 };
 
-enum class BuiltIn : std::uint8_t { none, api_versions, find_coordinator, sasl, reload };
+enum class BuiltIn : std::uint8_t {
+  none,
+  api_versions,
+  find_coordinator,
+  sasl,
+  reload,
+  describe_hosts
+};
 
 struct ApiEntry {
   muster_api_claim claim{};

@@ -43,6 +43,17 @@ Space* Dispatcher::find_space(std::string_view name) const {
   return nullptr;
 }
 
+std::vector<Space*> Dispatcher::spaces() const {
+  std::vector<Space*> all;
+  all.reserve(spaces_.size());
+  for (const SpaceEntry& entry : spaces_) all.push_back(entry.space);
+  return all;
+}
+
+bool Dispatcher::can_authorize(const muster_request& request) const {
+  return parts_.broker.acls_ready() || is_from_host(request);
+}
+
 bool Dispatcher::ready(const Space& space) const {
   if (relays_) return true;
   for (const SpaceEntry& entry : spaces_) {
@@ -159,8 +170,10 @@ void Dispatcher::fan_out(const Passing& whole, std::vector<RoutePart> routed) {
   const bool by_key = routed.front().kind == RoutePart::Kind::keyed;
   const bool paced = by_key && count > PacedParts::round_size && api.space != nullptr;
   // Later rounds run on any thread, so they must not write to the connection's state.
-  if (paced && whole.touched != nullptr)
+  if (paced && whole.touched != nullptr) {
     (*whole.touched)[api.space].assign(api.space->size(), true);
+    if (router_ != nullptr) router_->connected(whole.request);
+  }
   auto start = [this, &api, by_key, fanout, list = std::move(routed), order = std::move(all),
                 touched = paced ? nullptr : whole.touched,
                 why = std::string()](const ReplyTo& to, std::uint64_t response_bytes) mutable {
@@ -182,7 +195,7 @@ void Dispatcher::fan_out(const Passing& whole, std::vector<RoutePart> routed) {
 
 void Dispatcher::to_each_shard(const Passing& whole, const RoutePart& part, std::uint32_t shard) {
   muster_request copy = part_request(whole.request, part);
-  copy.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
+  copy.id = next_request_id();
   Passing passing{whole.api, copy, whole.to, whole.touched};
   if (!ready(*whole.api.space)) {
     refuse(passing, Error::not_coordinator, "the coordinator's topic does not exist");
@@ -193,7 +206,7 @@ void Dispatcher::to_each_shard(const Passing& whole, const RoutePart& part, std:
 
 void Dispatcher::to_part(const Passing& whole, const RoutePart& part, const ReplyTo& to) {
   muster_request own = part_request(whole.request, part);
-  own.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
+  own.id = next_request_id();
   Passing passing{whole.api, own, to, whole.touched};
   if (part.kind == RoutePart::Kind::shard) {
     Space* const space = find_space(part.key);
@@ -250,14 +263,19 @@ void Dispatcher::to_resource(Passing keyed) {
 }
 
 void Dispatcher::to_shard(Passing keyed, Space& space, std::uint32_t shard) {
-  if (!parts_.broker.acls_ready() && !is_from_host(keyed.request)) {
-    refuse(keyed, Error::coordinator_not_available, "the coordinator has no current ACLs");
+  if (!can_authorize(keyed.request)) {
+    refuse(keyed, Error::coordinator_not_available, no_acls);
     return;
   }
   if (keyed.touched != nullptr) {
     std::vector<bool>& shards = (*keyed.touched)[&space];
     if (shards.empty()) shards.resize(space.size());
     shards[shard] = true;
+  }
+  if (router_ != nullptr) {
+    router_->submit({space, shard, *keyed.api.protocols, keyed.touched != nullptr}, keyed.request,
+                    std::move(keyed.to));
+    return;
   }
   space.shard(shard).submit(keyed.request, *keyed.api.protocols, std::move(keyed.to));
 }
@@ -321,7 +339,7 @@ void Dispatcher::call(InternalCall call, ReplyTo to) {
   request.api_key = call.api_key;
   request.version = call.version;
   request.body = to_abi(Bytes(call.body));
-  request.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
+  request.id = next_request_id();
   const auto or_host = [](const std::string& given, std::string_view own) {
     return to_abi(given.empty() ? own : std::string_view(given));
   };
@@ -340,10 +358,12 @@ void Dispatcher::call(InternalCall call, ReplyTo to) {
 }
 
 void Dispatcher::close_connection(std::uint64_t connection) {
+  if (router_ != nullptr && router_->close_remote(connection)) return;
   if (parts_.close_connection) parts_.close_connection(connection);
 }
 
 void Dispatcher::disconnected(std::uint64_t connection, const TouchedShards& touched) {
+  if (router_ != nullptr) router_->disconnected(connection);
   for (const SpaceEntry& entry : spaces_) {
     const auto found = touched.find(entry.space);
     if (found == touched.end()) continue;

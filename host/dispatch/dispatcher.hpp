@@ -32,6 +32,25 @@ struct DispatcherParts {
   std::function<void(std::uint64_t)> close_connection;
 };
 
+// [any] Takes the requests for shards if other hosts own some of them (host/cluster).
+class ShardRouter {
+ public:
+  virtual ~ShardRouter() = default;
+  struct Target {
+    Space& space;
+    std::uint32_t shard;
+    const ApiClaimants& api;
+    // Whether `disconnected` is still to come for the request's connection. If that is not certain,
+    // the request is refused unless `connected` was called for it and `disconnected` was not.
+    bool is_connected;
+  };
+  virtual void submit(const Target& target, const muster_request& request, ReplyTo to) = 0;
+  virtual void connected(const muster_request& request) = 0;
+  virtual void disconnected(std::uint64_t connection) = 0;
+  // Returns false if the id is not that of another host's client.
+  virtual bool close_remote(std::uint64_t connection) = 0;
+};
+
 class Dispatcher : public Caller {
  public:
   explicit Dispatcher(DispatcherParts parts)
@@ -47,6 +66,14 @@ class Dispatcher : public Caller {
   // [control] Before `finish`. Without a handler, the Reload API is unknown.
   using Handler = std::function<void(const muster_request&, ReplyTo)>;
   void on_reload(Handler handler) { reload_ = std::move(handler); }
+  // [control] Before `finish`. Likewise for DescribeHosts. The handler gets only the requests of
+  // callers that may describe the cluster; with a null `authorize`, all may.
+  void on_describe_hosts(Handler handler, const muster_authorize_v1* authorize) {
+    describe_hosts_ = std::move(handler);
+    authorize_ = authorize;
+  }
+  // [control] While starting. Clients' requests must then be dispatched with `touched`.
+  void set_router(ShardRouter& router) { router_ = &router; }
   void set_limits(const RequestLimits& limits) { limits_ = limits; }
 
   // [control] While starting. SASL requests from this listener go to the broker.
@@ -61,6 +88,13 @@ class Dispatcher : public Caller {
   // Called with each new snapshot, before the shards are.
   void metadata_changed(const MetadataSnapshot& snapshot);
   Space* find_space(std::string_view name) const;
+  std::vector<Space*> spaces() const;
+  std::uint64_t next_request_id() const {
+    return parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
+  }
+  // False while the ACLs that would decide the request are missing or out of date.
+  bool can_authorize(const muster_request& request) const;
+  static constexpr std::string_view no_acls = "the coordinator has no current ACLs";
 
  private:
   struct SpaceEntry {
@@ -80,6 +114,7 @@ class Dispatcher : public Caller {
   const std::string& creator_name(const ApiEntry& api) const;
   // dispatcher_built_in.cpp
   void serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to);
+  void describe_hosts(const muster_request& request, ReplyTo to);
   void relay_api_versions(const muster_request& request, ReplyTo to);
 
   void to_broker(const muster_request& request, ReplyTo to);
@@ -102,6 +137,9 @@ class Dispatcher : public Caller {
   bool relays_;
   std::set<std::string, std::less<>> sasl_listeners_;
   Handler reload_;
+  Handler describe_hosts_;
+  const muster_authorize_v1* authorize_ = nullptr;
+  ShardRouter* router_ = nullptr;
   RequestLimits limits_;
   LogThrottle limit_log_;
   ApiTable apis_;

@@ -7,9 +7,19 @@
 #include "dispatch/sasl.hpp"
 #include "runtime/call_reply.hpp"
 
+#include <muster/protocol/messages/describe_hosts_request.hpp>
+#include <muster/protocol/messages/describe_hosts_response.hpp>
 #include <muster/protocol/messages/reload_request.hpp>
 
 namespace muster::host {
+namespace {
+
+template <class Request>
+constexpr muster_api_claim built_in_claim{Request::api_key,     Request::min_version,
+                                          Request::max_version, Request::first_flexible_version,
+                                          MUSTER_SCOPE_BROKER,  1};
+
+}  // namespace
 
 std::string Dispatcher::finish() {
   constexpr std::pair<BuiltIn, muster_api_claim> own[] = {
@@ -22,11 +32,12 @@ std::string Dispatcher::finish() {
     if (auto why = apis_.add_built_in(built_in, claim); !why.empty()) return why;
   }
   if (reload_) {
-    using Request = protocol::ReloadRequest;
-    constexpr muster_api_claim claim{Request::api_key,     Request::min_version,
-                                     Request::max_version, Request::first_flexible_version,
-                                     MUSTER_SCOPE_BROKER,  1};
+    constexpr muster_api_claim claim = built_in_claim<protocol::ReloadRequest>;
     if (auto why = apis_.add_built_in(BuiltIn::reload, claim); !why.empty()) return why;
+  }
+  if (describe_hosts_) {
+    constexpr muster_api_claim claim = built_in_claim<protocol::DescribeHostsRequest>;
+    if (auto why = apis_.add_built_in(BuiltIn::describe_hosts, claim); !why.empty()) return why;
   }
   return parts_.broker.table == nullptr ? std::string() : apis_.add_broker(parts_.broker);
 }
@@ -47,8 +58,28 @@ void Dispatcher::serve_built_in(const ApiEntry& api, const muster_request& reque
       }
       return Sasl::answer(request, to);
     case BuiltIn::reload: return reload_(request, std::move(to));
+    case BuiltIn::describe_hosts: return describe_hosts(request, std::move(to));
     case BuiltIn::none: break;
   }
+}
+
+void Dispatcher::describe_hosts(const muster_request& request, ReplyTo to) {
+  if (!protocol::decode<protocol::DescribeHostsRequest>(from_abi(request.body), request.version)) {
+    return to.deliver({AnswerKind::close, {}, {}});
+  }
+  protocol::DescribeHostsResponse refusal;
+  if (!can_authorize(request)) {
+    refusal.error_code = code_of(Error::coordinator_not_available);
+    refusal.error_message = no_acls;
+  } else if (!is_allowed(authorize_, request, {describe_operation, cluster_acl, cluster_name})) {
+    refusal.error_code = code_of(Error::cluster_authorization_failed);
+    refusal.error_message = "describing the hosts requires the DESCRIBE permission on the cluster";
+  } else {
+    return describe_hosts_(request, std::move(to));
+  }
+  Buffer body;
+  protocol::encode(refusal, request.version, body);
+  to.body(body);
 }
 
 // The local socket gets the host's own versions while the upstream is down, so that an operator can
