@@ -48,7 +48,7 @@ void Kafka::run_for(Milliseconds duration) {
 }
 
 template <class Value, class Serve>
-void Connection::call(Call call, Serve serve, Done<Value> done) {
+void Connection::call(Call call, const Serve& serve, Done<Value> done) {
   using Result = std::expected<Value, PartitionError>;
   const Fate chosen = fate(call);
   const auto result =

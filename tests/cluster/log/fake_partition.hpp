@@ -52,7 +52,7 @@ class Connection final : public Partition {
 
  private:
   template <class Value, class Serve>
-  void call(Call call, Serve serve, Done<Value> done);
+  void call(Call call, const Serve& serve, Done<Value> done);
 
   Kafka& kafka_;
 };

@@ -43,6 +43,8 @@ void LogTask::retry(const PartitionError& error, Step again) {
   pause_ = std::min(2 * pause_, 10 * settings.retry_pause);
 }
 
+// The analyzer does not see that std::function frees the closures that it allocates.
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks)
 void LogTask::append(const std::shared_ptr<const protocol::Buffer>& batch,
                      const std::function<void(std::int64_t)>& done) {
   partition->append(batch, while_running([this, batch, done](const auto& offset) {
@@ -83,6 +85,7 @@ void LogTask::continue_scan(Scan range, std::expected<protocol::Bytes, Partition
     retry(error, [this, range] { scan(range); });
   });
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 void LogTask::replay(std::int64_t start, std::int64_t until, std::function<void(Replay&)> done,
                      std::function<void(std::int64_t)> deleted) {

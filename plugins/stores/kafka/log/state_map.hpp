@@ -18,7 +18,7 @@ struct StateEntry {
   std::optional<sdk::Bytes> value{};  // absent in a tombstone
 };
 
-// An entry costs one allocation and about 50 bytes beside its key and value. It keeps its position
+// An entry costs one allocation and about 60 bytes beside its key and value. It keeps its position
 // until it is deleted, so a trim can walk the positions while commits change the map.
 class StateMap {
  public:
