@@ -1,0 +1,14 @@
+// Writes the seeds of link_fuzz: one message of each type.
+#include <filesystem>
+#include <fstream>
+
+#include "unit/cluster/version_1.hpp"
+
+int main(int argc, char** argv) {
+  if (argc != 2) return 2;
+  const std::filesystem::path folder = argv[1];
+  std::filesystem::create_directories(folder);
+  for (const std::string_view message : muster::testing::link_version_1) {
+    std::ofstream(folder / std::to_string(message.front())) << message;
+  }
+}

@@ -1,0 +1,65 @@
+// The bytes of a link between hosts.
+#include "cluster/link_messages.hpp"
+
+#include "unit/cluster/version_1.hpp"
+
+#include <muster/protocol/types.hpp>
+
+#include <gtest/gtest.h>
+
+namespace muster::host::link_messages_test {
+namespace {
+
+using protocol::as_bytes;
+using protocol::as_text;
+using testing::link_version_1;
+
+TEST(LinkMessages, AreWrittenAsInVersion1) {
+  muster_request request{};
+  request.api_key = 4;
+  request.version = 5;
+  request.connection = 6;
+  request.deadline_ms = 7;
+  request.node = MUSTER_NO_NODE;
+  request.principal = {"User:u", 6};
+  request.client_host = {"/::1", 4};
+  request.listener = {"SSL", 3};
+  request.key = {"", 0};
+  request.body = to_abi(Bytes(as_bytes("body")));
+  const LinkMessage messages[] = {LinkHello{1, 1, "prod", "x", "y", LinkLane::records},
+                                  LinkStatus{{{"groups", 3, 7, true}}},
+                                  LinkRequest{1, 2, "groups", 3, request},
+                                  LinkResponse{1, LinkResponse::Kind::body, as_bytes("ok")},
+                                  LinkClientGone{6},
+                                  LinkCloseClient{6}};
+  for (std::size_t i = 0; i < link_version_1.size(); ++i) {
+    EXPECT_EQ(as_text(encode_link_message(messages[i])), link_version_1.at(i));
+  }
+}
+
+TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
+  for (const std::string_view bytes : link_version_1) {
+    const std::string longer = std::string(bytes) + "more";
+    const auto message = decode_link_message(as_bytes(longer));
+    ASSERT_TRUE(message);
+    EXPECT_EQ(as_text(encode_link_message(*message)), bytes);
+  }
+  EXPECT_EQ(decode_link_message(as_bytes("\177new")).value().index(), 0U);
+}
+
+TEST(LinkMessages, TruncatedOnesAreMalformed) {
+  for (const std::string_view bytes : link_version_1) {
+    for (std::size_t size = 0; size < bytes.size(); ++size) {
+      EXPECT_FALSE(decode_link_message(as_bytes(bytes.substr(0, size)))) << size;
+    }
+  }
+}
+
+TEST(LinkMessages, SharedPartsBecomeOneBody) {
+  const muster_bytes parts[] = {to_abi(Bytes(as_bytes("o"))), to_abi(Bytes(as_bytes("k")))};
+  const Answer answer{AnswerKind::shared, {}, SharedParts(parts, 2, nullptr, nullptr)};
+  EXPECT_EQ(as_text(encode_link_response(1, answer)), link_version_1[3]);
+}
+
+}  // namespace
+}  // namespace muster::host::link_messages_test
