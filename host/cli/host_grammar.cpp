@@ -1,7 +1,9 @@
-// The commands that run, check, show and reload a host.
+// The commands that run, check, show and reload a host, and that work on its data.
 #include "cli/grammar.hpp"
 
+#include "cli/cluster_status.hpp"
 #include "cli/remote_scope.hpp"
+#include "cli/state_commands.hpp"
 #include "config/environment.hpp"
 
 namespace muster::host {
@@ -15,6 +17,8 @@ struct HostArguments {
   std::optional<std::string> upstream;
   bool json = false;
   RemoteScope remote;
+  std::string state_file;
+  bool replace = false;
 
   [[nodiscard]] ConfigSource source() const {
     ConfigSource out;
@@ -98,6 +102,38 @@ void add_data(Grammar& grammar, HostArguments& args) {
   add("repair", "Give up damaged data so that the host starts; keeps the originals", true);
 }
 
+void add_state(Grammar& grammar, HostArguments& args) {
+  CLI::App* state =
+      grammar.app().add_subcommand("state", "Back up the groups, or move them to another store");
+  state->require_subcommand(1);
+  const auto add = [&](const char* name, const char* what) -> CLI::App& {
+    CLI::App* command = state->add_subcommand(name, what);
+    command->add_option("FILE", args.state_file, "The state file")->required();
+    add_source(*command, args);
+    return *command;
+  };
+  grammar.on(add("export", "Write the store's state to a file; a deployment may keep running"),
+             [&args](const Streams& streams) {
+               return state_export_command(args.source(), expand_home(args.state_file), streams);
+             });
+  CLI::App& load = add("import", "Fill the store from a file; no host may be running");
+  load.add_flag("--replace", args.replace, "Delete the state that the store has");
+  grammar.on(load, [&args](const Streams& streams) {
+    return state_import_command(args.source(), expand_home(args.state_file), args.replace, streams);
+  });
+}
+
+void add_cluster(Grammar& grammar, HostArguments& args) {
+  CLI::App* cluster = grammar.app().add_subcommand("cluster", "Inspect the hosts of a deployment");
+  cluster->require_subcommand(1);
+  CLI::App* status =
+      cluster->add_subcommand("status", "Show the hosts, their plugins and the owners of shards");
+  add_remote_options(*status, args.remote);
+  grammar.on(*status, [&args](const Streams& streams) {
+    return cluster_status_command(args.remote, streams);
+  });
+}
+
 }  // namespace
 
 void add_host_commands(Grammar& grammar, const CliHooks& hooks) {
@@ -107,6 +143,8 @@ void add_host_commands(Grammar& grammar, const CliHooks& hooks) {
   add_config(grammar, args);
   add_reload(grammar, args);
   add_data(grammar, args);
+  add_state(grammar, args);
+  add_cluster(grammar, args);
 }
 
 }  // namespace muster::host

@@ -1,6 +1,7 @@
 #include "runtime/life.hpp"
 
 #include "runtime/guarded.hpp"
+#include "runtime/import_mark.hpp"
 
 namespace muster::host {
 
@@ -151,7 +152,9 @@ LoadResult Life::load() {
       life.next_sequence = sequence + 1;
       const muster_record record{key, value};
       const int owner = life.owner_of(key);
-      if (owner < 0) {
+      if (is_import_mark(key)) {
+        wrong = unfinished_import;
+      } else if (owner < 0) {
         life.keep_unknown(record);
       } else {
         wrong = life.replay(sequence, owner, false, record);

@@ -1,6 +1,7 @@
 #include "service/state_markers.hpp"
 
 #include <fstream>
+#include <vector>
 
 namespace muster::host {
 namespace {
@@ -28,6 +29,47 @@ bool holds_state(const fs::path& folder) {
   return of_store || of_broker || (is_filled(folder) && is_present(marker_of(folder)));
 }
 
+constexpr std::string_view shared_suffix = ".shared";
+
+fs::path shared_marker_of(const fs::path& folder) {
+  return folder.string() + std::string(shared_suffix);
+}
+
+// The markers of shared stores, except those of `used`.
+std::vector<fs::path> other_shared_markers(const fs::path& root, const PluginNames& used) {
+  std::vector<fs::path> markers;
+  std::error_code absent;
+  for (const fs::directory_entry& entry : fs::directory_iterator(root, absent)) {
+    const fs::path& path = entry.path();
+    if (path.extension() == shared_suffix && entry.is_regular_file(absent) &&
+        !used.contains(path.stem())) {
+      markers.push_back(path);
+    }
+  }
+  return markers;
+}
+
+constexpr const char* how_to_move =
+    "run `muster state export` with the previous configuration and `muster state import` with "
+    "this one";
+
+std::string check_shared_markers(const fs::path& root, const PluginNames& bound) {
+  const std::vector<fs::path> markers = other_shared_markers(root, bound);
+  if (markers.empty()) return {};
+  return "the groups of the data directory " + root.string() + " are in the shared store '" +
+         markers.front().stem().string() + "', which this configuration does not use; to move " +
+         "them, " + how_to_move + "; to go on without them, delete " + markers.front().string();
+}
+
+// The paths of the unused state, or empty.
+std::string list_unused(const fs::path& root, const PluginNames& bound) {
+  std::string unused;
+  for (const std::string& name : unused_state(root, bound)) {
+    unused += (unused.empty() ? "" : ", ") + (root / name).string();
+  }
+  return unused;
+}
+
 }  // namespace
 
 PluginNames unused_state(const fs::path& root, const PluginNames& used) {
@@ -42,16 +84,16 @@ PluginNames unused_state(const fs::path& root, const PluginNames& used) {
 
 std::string check_state(const fs::path& root, const std::string& plugin, const PluginNames& bound) {
   const fs::path folder = root / plugin;
-  if (is_filled(folder)) return {};
-  std::string unused;
-  for (const std::string& name : unused_state(root, bound)) {
-    unused += (unused.empty() ? "" : ", ") + (root / name).string();
-  }
+  // Even a filled directory is out of date once the groups have moved on.
+  if (std::string why = check_shared_markers(root, bound); !why.empty()) return why;
+  if (is_filled(folder) || is_present(shared_marker_of(folder))) return {};
+  const std::string unused = list_unused(root, bound);
   if (!unused.empty()) {
     return "plugin '" + plugin + "' would start empty, but no bound plugin uses the state in " +
            unused +
            "; if you renamed the [[plugin]], restore its name or rename its directory to " +
-           folder.string() + "; to start empty, move that state out of the data directory";
+           folder.string() + "; to move groups from another store, " + how_to_move +
+           "; to start empty, move that state out of the data directory";
   }
   if (!is_present(marker_of(folder))) return {};
   return "the state of plugin '" + plugin + "' in " + folder.string() +
@@ -62,6 +104,25 @@ std::string check_state(const fs::path& root, const std::string& plugin, const P
 bool mark_state(const fs::path& root, const std::string& plugin) {
   const fs::path marker = marker_of(root / plugin);
   return !is_filled(root / plugin) || is_present(marker) || std::ofstream(marker).good();
+}
+
+std::string check_shared_state(const fs::path& root, const std::string& store,
+                               const PluginNames& bound) {
+  if (std::string why = check_shared_markers(root, bound); !why.empty()) return why;
+  const std::string unused = list_unused(root, bound);
+  if (unused.empty() || is_present(shared_marker_of(root / store))) return {};
+  return "the shared store '" + store + "' would start without the state in " + unused +
+         "; to move its groups, " + how_to_move +
+         "; if they are moved already or not needed, move that state out of the data directory";
+}
+
+bool mark_store(const fs::path& root, const std::string& store, bool is_shared) {
+  std::error_code error;
+  for (const fs::path& marker : other_shared_markers(root, {store})) {
+    if (fs::remove(marker, error); error) return false;
+  }
+  if (!is_shared) return mark_state(root, store);
+  return !is_present(root) || std::ofstream(shared_marker_of(root / store)).good();
 }
 
 }  // namespace muster::host

@@ -1,5 +1,6 @@
 // Detects state that a start would silently leave behind. An empty file NAME.in-use in the data
-// directory says that the subdirectory NAME holds the state of a store or broker.
+// directory says that the subdirectory NAME holds the state of a store or broker. An empty file
+// NAME.shared says that the groups are in the shared store NAME, outside the data directory.
 #pragma once
 
 #include <filesystem>
@@ -19,5 +20,12 @@ std::string check_state(const std::filesystem::path& root, const std::string& pl
 
 // Marks the subdirectory of `plugin` if it holds anything. False if the marker cannot be created.
 bool mark_state(const std::filesystem::path& root, const std::string& plugin);
+
+// As `check_state`, for a shared store, which may never ask for a subdirectory.
+std::string check_shared_state(const std::filesystem::path& root, const std::string& store,
+                               const PluginNames& bound);
+
+// Records that `store` has the groups from now on. False if the markers cannot be changed.
+bool mark_store(const std::filesystem::path& root, const std::string& store, bool is_shared);
 
 }  // namespace muster::host

@@ -37,6 +37,8 @@ TEST(Usage, CommandsAndFlagsAreCompleted) {
   EXPECT_EQ(muster({"--complete", "topic", "de"}).out, "describe\ndelete\n");
   EXPECT_EQ(muster({"--complete", "group", "rebalance", "g", "--dr"}).out, "--dry-run\n");
   EXPECT_EQ(muster({"--complete", "plugin", "probe", "--he"}).out, "--help\n");
+  EXPECT_EQ(muster({"--complete", "state", "import", "f", "--re"}).out, "--replace\n");
+  EXPECT_EQ(muster({"--complete", "cluster", ""}).out, "status\n");
   EXPECT_EQ(muster({"--complete", "serve", ""}).out, "");
 }
 

@@ -118,10 +118,7 @@ Failure Client::call_failure(const client::Failure& failure) const {
   std::string what = failure.what;
   if (connection_.closed_by_peer()) {
     what += "; check that it is a Kafka listener";
-    // A SASL listener responds to ApiVersions and closes the connection at the next request.
-    if (!is_local() && !uses_sasl(target_.settings.protocol)) {
-      what += " and whether it requires a login (see --command-config)";
-    }
+    if (may_need_login()) what += " and whether it requires a login (see --command-config)";
   }
   return {what, ExitCode::unreachable};
 }

@@ -46,6 +46,13 @@ class Client {
 
   // Whether the host lists an API that Kafka does not have.
   [[nodiscard]] bool has_third_party_apis() const;
+  // Whether the server has closed the connection, as it does after a request that it does not know.
+  [[nodiscard]] bool was_closed() const { return connection_.closed_by_peer(); }
+  // Whether it may have done so for want of a login. A SASL listener responds to ApiVersions and
+  // closes the connection at the next request.
+  [[nodiscard]] bool may_need_login() const {
+    return !is_local() && !uses_sasl(target_.settings.protocol);
+  }
 
   template <class Response, class Request>
   [[nodiscard]] Outcome<Reply<Response>> ask(const Request& request,

@@ -1,0 +1,70 @@
+#include "cli/state_commands.hpp"
+
+#include "cli/config_loading.hpp"
+#include "state/transfer.hpp"
+
+#include <ctime>
+#include <iomanip>
+#include <ostream>
+#include <system_error>
+
+namespace muster::host {
+namespace {
+
+// Loads the configuration and calls `run`, which prints its own summary.
+template <class Run>
+ExitCode run_transfer(const ConfigSource& source, const Streams& streams, Run run) {
+  const auto loaded = load_and_compose(source, streams);
+  if (!loaded) return loaded.error();
+  try {
+    const state::Result<> result = run(*loaded);
+    if (result) return ExitCode::ok;
+    streams.err << result.error() << "\n";
+  } catch (const std::system_error& error) {
+    streams.err << error.what() << "\n";
+  }
+  return ExitCode::failed;
+}
+
+std::string transfer_counts(const state::Transfer& transfer) {
+  return std::to_string(transfer.records) + " records in " +
+         std::to_string(transfer.header.shards * transfer.header.spaces.size()) + " shards";
+}
+
+}  // namespace
+
+ExitCode state_export_command(const ConfigSource& source, const std::filesystem::path& file,
+                              const Streams& streams) {
+  return run_transfer(source, streams, [&](const LoadedConfig& loaded) -> state::Result<> {
+    const auto done = state::export_state(loaded.config, loaded.composition, file);
+    if (!done) return std::unexpected(done.error());
+    const std::string& store = loaded.composition.registry->bound_store().definition;
+    streams.out << "exported " << transfer_counts(*done) << " from the store '" << store << "' to "
+                << file.string() << "\n";
+    if (done->records == 0) {
+      streams.err << "warning: the store is empty; check that this is the host's configuration\n";
+    }
+    return {};
+  });
+}
+
+ExitCode state_import_command(const ConfigSource& source, const std::filesystem::path& file,
+                              bool replace, const Streams& streams) {
+  return run_transfer(source, streams, [&](const LoadedConfig& loaded) -> state::Result<> {
+    const auto done = state::import_state(loaded.config, loaded.composition, file, replace);
+    if (!done) return std::unexpected(done.error());
+    const std::time_t created = done->header.created_ms / 1000;
+    std::tm utc{};
+    ::gmtime_r(&created, &utc);
+    streams.out << "imported " << transfer_counts(*done) << ", exported at "
+                << std::put_time(&utc, "%FT%TZ") << ", into the store '"
+                << loaded.composition.registry->bound_store().definition << "'\n";
+    for (const auto& [type, count] : done->unclaimed) {
+      streams.err << "warning: no plugin of this configuration reads the " << count
+                  << " records of type " << type << "; bind the plugin that wrote them\n";
+    }
+    return {};
+  });
+}
+
+}  // namespace muster::host
