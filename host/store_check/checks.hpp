@@ -5,6 +5,15 @@
 
 namespace muster::host::store_check {
 
+// What the checks of one run share.
+struct Run {
+  // Returns the name of a new space, which is discarded at the end of the run.
+  std::string new_space();
+
+  std::optional<bool> durable;      // Set by the first check that needs to know.
+  std::vector<std::string> spaces;  // Add to it outside Trial::run, which forks.
+};
+
 // The setting of one check. Its data folder and its space are new, so a store that keeps its state
 // elsewhere, such as in a Kafka topic, starts empty too.
 struct Trial {
@@ -15,7 +24,7 @@ struct Trial {
   const Request& request;
   std::filesystem::path folder;
   std::string space;
-  std::optional<bool>& durable;  // Set by the first check of a run that needs to know.
+  Run& shared;
 };
 
 // record_checks.cpp: what a store returns for what it was given.

@@ -133,10 +133,11 @@ void check_sequences(const Trial& trial) {
 }
 
 void check_isolation(const Trial& trial) {
+  const std::string other_space = trial.shared.spaces.emplace_back(trial.space + "1");
   trial.run([&](StoreDriver& store) {
     // These names collide in a store that joins space, shard and key without separators.
     auto shards = open_shards(store, trial.space, 12);
-    for (ShardModel& shard : open_shards(store, trial.space + "1", 2)) shards.push_back(shard);
+    for (ShardModel& shard : open_shards(store, other_space, 2)) shards.push_back(shard);
     int number = 0;
     for (ShardModel& shard : shards) {
       const std::string value = "value " + std::to_string(number++);

@@ -42,9 +42,9 @@ bool has_data(const std::filesystem::path& folder) {
 // Returns false for a store that shows no trace of an earlier process: no record, no shard count
 // and no file. Any other store must keep everything.
 bool is_durable(const Trial& trial) {
-  if (trial.durable) return *trial.durable;
-  const std::string records = trial.space + "-records";
-  const std::string count = trial.space + "-count";
+  if (trial.shared.durable) return *trial.shared.durable;
+  const std::string records = trial.shared.new_space();
+  const std::string count = trial.shared.new_space();
   trial.run([&](StoreDriver& store) {
     open_shards(store, records, 1).front().write({{"key", "value"}});
     store.open(count, 1);
@@ -54,7 +54,7 @@ bool is_durable(const Trial& trial) {
     *found = !open_shards(store, records, 1).front().load().empty() ||
              store.try_open(count, 2).has_value() || has_data(trial.folder);
   });
-  return trial.durable.emplace(*found);
+  return trial.shared.durable.emplace(*found);
 }
 
 void require_durable(const Trial& trial) {

@@ -1,6 +1,7 @@
 #include "store_check/store_check.hpp"
 
 #include "config/temporary_directory.hpp"
+#include "runtime/bytes.hpp"
 #include "store_check/checks.hpp"
 
 #include <algorithm>
@@ -45,19 +46,22 @@ constexpr std::array all_checks{
     Check{"model", check_model},
 };
 
-// It does not come from the seed, because a remote store still has the spaces of earlier runs.
-std::string new_space_name() {
-  std::random_device device;
-  return "check-" + std::to_string(device()) + "-" + std::to_string(device());
+// A store that keeps its spaces outside the data folder declares this list option. An instance
+// that is created with it deletes those spaces.
+constexpr std::string_view discard_option = "store.check.discard";
+
+bool declares_discard(const LoadedStore& plugin) {
+  const muster_options* const options = plugin.options->table_for(plugin.exported.definition);
+  return options->find(options->self, to_abi(discard_option)) >= 0;
 }
 
-Result run_check(const Check& check, const Request& request, std::optional<bool>& durable) {
+Result run_check(const Check& check, const Request& request, Run& run) {
   using std::chrono::steady_clock;
   const auto start = steady_clock::now();
   Conclusion conclusion;
   try {
     const TemporaryDirectory folder("muster-check");
-    check.run({request, folder.path(), new_space_name(), durable});
+    check.run({request, folder.path(), run.new_space(), run});
   } catch (const Conclusion& early) {
     conclusion = early;
   }
@@ -65,10 +69,10 @@ Result run_check(const Check& check, const Request& request, std::optional<bool>
           std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - start)};
 }
 
-std::vector<Result> run_checks(const Request& request) {
+std::vector<Result> run_checks(const Request& request, bool discards) {
   std::vector<Result> results;
   std::string blocked;
-  std::optional<bool> durable;
+  Run run;
   for (const Check& check : all_checks) {
     if (!request.only.empty() && std::ranges::count(request.only, std::string(check.name)) == 0)
       continue;
@@ -76,15 +80,27 @@ std::vector<Result> run_checks(const Request& request) {
       results.push_back({check.name, Verdict::not_applicable, blocked, {}});
       continue;
     }
-    const Result& result = results.emplace_back(run_check(check, request, durable));
+    const Result& result = results.emplace_back(run_check(check, request, run));
     if (check.basic && result.verdict == Verdict::failed) {
       blocked = "not run, because the check '" + result.name + "' failed";
     }
   }
+  if (!discards) return results;
+  Request last = request;
+  std::string spaces;
+  for (const std::string& space : run.spaces) spaces += (spaces.empty() ? "" : ",") + space;
+  last.options.emplace_back(discard_option, spaces);
+  results.push_back(run_check({"clean-up", check_create}, last, run));
   return results;
 }
 
 }  // namespace
+
+// The name does not come from the seed, because a remote store may have the spaces of other runs.
+std::string Run::new_space() {
+  std::random_device device;
+  return spaces.emplace_back("check-" + std::to_string(device()) + "-" + std::to_string(device()));
+}
 
 void Trial::run(const std::function<void(StoreDriver&)>& part) const {
   const Conclusion conclusion = run_in_child(request.patience, [&] {
@@ -104,10 +120,11 @@ std::expected<std::vector<Result>, std::string> check_store(const Request& reque
     }
   }
   try {
+    const Shared<bool> discards;
     const Conclusion loaded =
-        run_in_child(request.patience, [&] { const LoadedStore plugin(request); });
+        run_in_child(request.patience, [&] { *discards = declares_discard(LoadedStore(request)); });
     if (loaded.verdict != Verdict::passed) return std::unexpected(loaded.reason);
-    return run_checks(request);
+    return run_checks(request, *discards);
   } catch (const std::system_error& error) {
     return std::unexpected(std::string("cannot run the store checks: ") + error.what());
   }
