@@ -1,0 +1,344 @@
+"""The Kafka store in real processes. The upstream is KAFKA_UPSTREAM, or else a second Muster."""
+
+import json
+import os
+import re
+import signal
+import subprocess
+import unittest
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+from processes_test import GROUP_AUTHORIZATION_FAILED, MUSTER, PATIENCE, ProcessTest
+
+LIBRARY = MUSTER.parents[1] / "plugins/kafka/kafka.so"
+SHARDS = 3
+TOPIC, GROUP, CLUSTER, GROUP_CONFIG = 2, 3, 4, 32
+READ, WRITE, CREATE, DELETE, DESCRIBE, DESCRIBE_CONFIGS = 3, 4, 5, 6, 8, 10
+SAFE = {
+    "cleanup.policy": "delete",
+    "retention.ms": "-1",
+    "retention.bytes": "-1",
+    "unclean.leader.election.enable": "false",
+    "max.message.bytes": str(32 << 20),
+    "compression.type": "producer",
+}
+
+
+def port_of(address):
+    return int(address.split(",")[0].rpartition(":")[2])
+
+
+def sets(options):
+    return [word for name, value in options.items() for word in ("--set", f"{name}={value}")]
+
+
+class StoreTest(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        self.upstream = os.environ.get("KAFKA_UPSTREAM")
+        if not self.upstream:
+            self.broker, port = self.serve("broker")
+            self.upstream = f"127.0.0.1:{port}"
+        self.admin = self.connect(port_of(self.upstream))
+        self.brokers = {each["NodeId"]: each["Port"] for each in self.metadata([])["Brokers"]}
+        self.name = f"store-{os.urandom(4).hex()}"
+        self.topic = f"__muster_{self.name}"
+        self.options = {"cluster.name": self.name, "offsets.topic.num.partitions": SHARDS, "peer.bind": "127.0.0.1:0"}
+
+    def metadata(self, topics, client=None):
+        wanted = None if topics is None else [{"Name": name} for name in topics]
+        return (client or self.admin).call("Metadata", 12, {"Topics": wanted, "AllowAutoTopicCreation": False})
+
+    def own_topics(self):
+        return [each["Name"] for each in self.metadata(None)["Topics"] if self.name in each["Name"]]
+
+    def await_on_all_brokers(self, condition):
+        for port in self.brokers.values():
+            client = self.connect(port)
+            self.await_that(lambda client=client: condition(client))
+
+    def create_topic(self, configs, partitions=SHARDS):
+        replicas = len(self.brokers)
+        configs = SAFE | {"min.insync.replicas": str(min(2, replicas))} | configs
+        topic = {"Name": self.topic, "NumPartitions": partitions, "ReplicationFactor": replicas}
+        topic["Configs"] = [{"Name": name, "Value": value} for name, value in configs.items()]
+        created = self.admin.call("CreateTopics", 7, {"Topics": [topic]})["Topics"][0]
+        self.assertEqual(created["ErrorCode"], 0)
+        self.await_on_all_brokers(lambda client: self.metadata([self.topic], client)["Topics"][0]["TopicId"] == created["TopicId"])
+
+    def delete_topic(self):
+        response = self.admin.call("DeleteTopics", 5, {"TopicNames": [self.topic], "TimeoutMs": 10_000})
+        self.assertEqual(response["Responses"][0]["ErrorCode"], 0)
+
+    def alter(self, client, kind, name, configs):
+        changes = [{"Name": key, "Value": value} for key, value in configs.items()]
+        resource = {"ResourceType": kind, "ResourceName": name, "Configs": changes}
+        return client.call("IncrementalAlterConfigs", 1, {"Resources": [resource]})["Responses"][0]["ErrorCode"]
+
+    def configs(self, client, kind, name):
+        resource = {"ResourceType": kind, "ResourceName": name, "ConfigurationKeys": None}
+        result = client.call("DescribeConfigs", 4, {"Resources": [resource]})["Results"][0]
+        return {each["Name"]: each["Value"] for each in result["Configs"]}
+
+    def run_muster(self, *words, options=None):
+        own = {"listener.bind": "127.0.0.1:0", "admin.bind": "127.0.0.1:0", "host.data_dir": self.folder / "command"}
+        command = [MUSTER, *words, "--upstream", self.upstream, *sets(self.options | own | (options or {}))]
+        return subprocess.run(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=PATIENCE)
+
+    def refusal(self, options=None):
+        result = self.run_muster("serve", options=options)
+        self.assertNotEqual(result.returncode, 0, result.stdout)
+        return result.stdout
+
+    def start(self, name="host", ready=True):
+        process, port = self.serve(name, "--upstream", self.upstream, *sets(self.options))
+        if ready:
+            self.await_that(lambda: self.get("readyz", name)[0] == 200)
+        return process, port
+
+    def log(self, name="host"):
+        return (self.folder / f"{name}.log").read_text()
+
+    def get(self, route, name="host"):
+        self.await_that(lambda: re.search(r"admin.*127\.0\.0\.1:(\d+)", self.log(name)))
+        port = re.findall(r"admin.*127\.0\.0\.1:(\d+)", self.log(name))[-1]
+        try:
+            response = urllib.request.urlopen(f"http://127.0.0.1:{port}/{route}", timeout=PATIENCE)
+        except urllib.error.HTTPError as error:
+            response = error
+        with response:
+            return response.status, response.read().decode()
+
+    def metric(self, series):
+        return float(re.search(rf"^muster_kafka_store_{re.escape(series)} (\S+)$", self.get("metrics")[1], re.M)[1])
+
+    def store_timeout(self, client, value):
+        self.await_that(lambda: self.alter(client, GROUP_CONFIG, "g", {"consumer.session.timeout.ms": value}) == 0)
+
+    def stored_timeout(self, client):
+        self.await_that(lambda: self.configs(client, GROUP_CONFIG, "g"))
+        return self.configs(client, GROUP_CONFIG, "g")["consumer.session.timeout.ms"]
+
+
+class Contract(StoreTest):
+    def test_passes_every_check_and_leaves_only_the_deployments_topic(self):
+        self.create_topic({"cleanup.policy": "compact"})  # The store would refuse it.
+        options = {"upstream.bootstrap.servers": self.upstream, "cluster.name": self.name}
+        command = [MUSTER, "plugin", "check", LIBRARY, "--json", "--deadline-ms", "30000", *sets(options)]
+        result = subprocess.run(command, stdout=subprocess.PIPE, text=True)
+        checks = json.loads(result.stdout)["exports"][0]["checks"]
+        self.assertEqual([check for check in checks if check["result"] != "passed"], [])
+        self.assertLessEqual({"fencing", "kill-durability", "clean-up"}, {check["name"] for check in checks})
+        self.await_that(lambda: self.own_topics() == [self.topic])
+
+
+class Start(StoreTest):
+    def test_creates_a_safe_topic_and_another_host_finds_the_state_there(self):
+        host, port = self.start()
+        self.assertLessEqual(SAFE.items(), self.configs(self.admin, TOPIC, self.topic).items())
+        partitions = self.metadata([self.topic])["Topics"][0]["Partitions"]
+        self.assertEqual([len(each["ReplicaNodes"]) for each in partitions], [len(self.brokers)] * SHARDS)
+        client = self.connect(port)
+        self.store_timeout(client, "46000")
+        self.assertEqual(self.metric("take_seconds_count"), SHARDS)
+        self.assertGreater(self.metric('commit_seconds_bucket{le="+Inf"}'), 0)
+        self.assertGreater(self.metric("written_bytes_total"), 0)
+
+        join = {"GroupId": self.topic, "SessionTimeoutMs": 10_000, "ProtocolType": "muster", "Protocols": [{"Name": "p"}]}
+        self.assertEqual(client.call("JoinGroup", 7, join)["ErrorCode"], GROUP_AUTHORIZATION_FAILED)
+        deleted = client.call("DeleteGroups", 2, {"GroupsNames": [self.topic]})
+        self.assertEqual(deleted["Results"][0]["ErrorCode"], GROUP_AUTHORIZATION_FAILED)
+        client.close()
+        host.terminate()
+        self.assertEqual(host.wait(PATIENCE), 0)
+        self.assertEqual(self.stored_timeout(self.connect(self.start("other")[1])), "46000")
+
+    def test_names_each_unsafe_setting_and_the_fix(self):
+        unsafe = {
+            "cleanup.policy": "compact,delete",
+            "retention.ms": "604800000",
+            "retention.bytes": "1000000000",
+            "unclean.leader.election.enable": "true",
+            "max.message.bytes": "1048588",
+            "compression.type": "gzip",
+        }
+        if len(self.brokers) > 1:
+            unsafe["min.insync.replicas"] = "1"
+        self.create_topic(unsafe)
+        refusal = self.refusal()
+        for name, value in unsafe.items():
+            self.assertIn(f"with {name}={value}, ", refusal)
+        fix = dict(pair.split("=") for pair in re.search(r"--add-config ([\w.,=-]+)", refusal)[1].split(","))
+        self.assertEqual(fix.keys(), unsafe.keys())
+        self.assertEqual(self.alter(self.admin, TOPIC, self.topic, fix), 0)
+        self.await_on_all_brokers(lambda client: fix.items() <= self.configs(client, TOPIC, self.topic).items())
+        self.start()
+
+    def test_refuses_another_partition_count_and_a_bad_name(self):
+        self.create_topic({}, partitions=SHARDS + 1)
+        self.assertIn("has 4 partitions, but this host has 3 shards; set offsets.topic.num.partitions", self.refusal())
+        self.assertIn("cluster.name 'a/b' cannot be part of a topic's name", self.refusal({"cluster.name": "a/b"}))
+
+    def test_check_neither_creates_nor_claims_nor_joins(self):
+        result = self.run_muster("check")
+        self.assertEqual(result.returncode, 0, result.stdout)
+        self.assertEqual(self.own_topics(), [])
+        for port in self.brokers.values():
+            self.assertNotIn(self.topic, [each["GroupId"] for each in self.connect(port).call("ListGroups", 4, {})["Groups"]])
+
+
+class Changes(StoreTest):
+    def leader(self):
+        partition = next(each for each in self.metadata([self.topic])["Topics"][0]["Partitions"] if each["PartitionIndex"] == 0)
+        return self.connect(self.brokers[partition["LeaderId"]])
+
+    def test_an_idle_owner_notices_a_late_claim_and_takes_the_shard_again(self):
+        self.start()
+        leader = self.leader()
+        wanted = {"Topic": self.topic, "Partitions": [{"Partition": 0, "PartitionMaxBytes": 1}]}
+        claim = leader.call("Fetch", 12, {"Topics": [wanted]})["Responses"][0]["Partitions"][0]["Records"]
+        data = {"Name": self.topic, "PartitionData": [{"Index": 0, "Records": claim}]}
+        produced = leader.call("Produce", 9, {"Acks": -1, "TimeoutMs": 10_000, "TopicData": [data]})
+        self.assertEqual(produced["Responses"][0]["PartitionResponses"][0]["ErrorCode"], 0)
+        self.await_that(lambda: self.metric("take_seconds_count") == SHARDS + 1)
+        self.assertEqual(self.metric('shards_lost_total{cause="claimed"}'), 1)
+
+    def test_a_later_unsafe_setting_is_reported_and_the_host_serves_on(self):
+        _, port = self.start()
+        self.assertEqual(self.alter(self.admin, TOPIC, self.topic, {"retention.ms": "86400000"}), 0)
+        self.await_that(lambda: self.metric("topic_unsafe") == 1)
+        self.assertIn("with retention.ms=86400000", self.log())
+        self.store_timeout(self.connect(port), "46000")
+        (self.folder / "command").mkdir()
+        verified = self.run_muster("data", "verify")
+        self.assertNotEqual(verified.returncode, 0)
+        self.assertIn("with retention.ms=86400000", verified.stdout)
+        self.assertEqual(self.alter(self.admin, TOPIC, self.topic, {"retention.ms": "-1"}), 0)
+        self.await_that(lambda: self.metric("topic_unsafe") == 0)
+        self.await_that(lambda: "kafka: no damage found" in self.run_muster("data", "verify").stdout)
+
+    def test_the_host_stops_if_the_topic_is_created_again(self):
+        host, _ = self.start()
+        self.delete_topic()
+        self.create_topic({})
+        self.assertGreater(host.wait(PATIENCE), 0)
+        self.assertIn("was deleted and created again", self.log())
+
+    def test_the_host_stops_if_the_topic_is_deleted(self):
+        host, _ = self.start()
+        self.delete_topic()
+        self.assertGreater(host.wait(PATIENCE), 0)
+        self.assertIn(f"the topic {self.topic} was deleted, so", self.log())
+        self.assertEqual(self.own_topics(), [])
+
+
+class Outages(StoreTest):
+    """These stop their upstream, so each has one of its own."""
+
+    def setUp(self):
+        os.environ.pop("KAFKA_UPSTREAM", None)
+        super().setUp()
+
+    def stop_broker(self):
+        self.admin.close()
+        self.broker.terminate()
+        self.assertEqual(self.broker.wait(PATIENCE), 0)
+
+    def start_broker(self, name="broker"):
+        self.serve(name, port=port_of(self.upstream))
+
+    def test_a_host_that_starts_first_waits_for_the_upstream(self):
+        self.stop_broker()
+        _, port = self.start(ready=False)
+        self.assertEqual(self.get("readyz")[0], 503)
+        self.start_broker()
+        self.await_that(lambda: self.get("readyz")[0] == 200)
+        self.store_timeout(self.connect(port), "46000")
+
+    def test_a_host_that_waited_still_refuses_an_unsafe_topic(self):
+        self.create_topic({"retention.ms": "1000"})
+        self.stop_broker()
+        host, _ = self.start(ready=False)
+        self.start_broker()
+        self.assertGreater(host.wait(PATIENCE), 0)
+        self.assertIn("with retention.ms=1000", self.log())
+
+    def test_shards_close_in_an_outage_and_return_with_their_state(self):
+        _, port = self.start()
+        self.store_timeout(self.connect(port), "46000")
+        self.stop_broker()
+        self.await_that(lambda: self.metric('shards_lost_total{cause="timeout"}') == SHARDS)
+        self.assertEqual(self.get("readyz")[0], 503)
+        self.start_broker()
+        self.await_that(lambda: self.get("readyz")[0] == 200)
+        self.assertEqual(self.stored_timeout(self.connect(port)), "46000")
+
+    def test_the_host_stops_if_the_upstream_is_another_cluster(self):
+        host, _ = self.start()
+        self.stop_broker()
+        self.start_broker("new-broker")
+        self.assertGreater(host.wait(PATIENCE), 0)
+        self.assertIn("the upstream is now cluster", self.log())
+
+
+class Rights(StoreTest):
+    """The service principal gets the rights of docs/authorization.md, one after another."""
+
+    def grant(self, kind, name, *operations):
+        rule = {"ResourceType": kind, "ResourceName": name, "Principal": "User:muster", "Host": "*", "PermissionType": 3}
+        self.admin.call("CreateAcls", 1, {"Creations": [rule | {"Operation": each} for each in operations]})
+        wanted = {"ResourceTypeFilter": kind, "ResourceNameFilter": name, "PatternTypeFilter": 3, "PrincipalFilter": "User:muster"}
+        wanted |= {"HostFilter": None, "Operation": operations[-1], "PermissionType": 3}
+        self.await_that(lambda: self.admin.call("DescribeAcls", 1, wanted)["Resources"])
+
+    def log_in(self, port):
+        client = self.connect(port)
+        client.call("SaslHandshake", 1, {"Mechanism": "PLAIN"})
+        self.assertEqual(client.call("SaslAuthenticate", 1, {"AuthBytes": "\0admin\0admin-secret"})["ErrorCode"], 0)
+        return client
+
+    def test_each_missing_right_is_named_and_the_documented_ones_suffice(self):
+        certificates = Path(os.environ["KAFKA_CERTS"])
+        password = self.folder / "password"
+        password.write_text("muster-secret\n")
+        self.upstream = os.environ["KAFKA_SECURED"]
+        self.options |= {
+            "listener.security": "SASL_PLAINTEXT",
+            "super.users": "User:admin",
+            "upstream.security.protocol": "SASL_SSL",
+            "upstream.ssl.ca.location": certificates / "ca.pem",
+            "upstream.sasl.mechanism": "SCRAM-SHA-256",
+            "upstream.sasl.username": "muster",
+            "upstream.sasl.password.file": password,
+            "peer.certificate": certificates / "server.pem",
+            "peer.key": certificates / "server.key",
+            "peer.ca": certificates / "ca.pem",
+        }
+        lacks = f"the service principal lacks %s on the topic {self.topic}"
+        self.grant(CLUSTER, "kafka-cluster", DESCRIBE, DESCRIBE_CONFIGS)
+        self.assertIn(lacks % "CREATE, READ, WRITE, DELETE, DESCRIBE_CONFIGS", self.refusal())
+        self.grant(TOPIC, self.topic, READ)
+        self.assertIn(lacks % "CREATE", self.refusal())
+        self.grant(TOPIC, self.topic, CREATE)
+        self.assertIn(lacks % "WRITE, DELETE, DESCRIBE_CONFIGS", self.refusal())
+        self.grant(TOPIC, self.topic, WRITE, DELETE, DESCRIBE_CONFIGS)
+        self.assertRegex(self.refusal(), f"READ.*group.*{self.topic}")
+        self.grant(GROUP, self.topic, READ)
+        host, port = self.start()
+        self.store_timeout(self.log_in(port), "46000")
+
+        # A reload with a wrong password keeps the working one.
+        password.write_text("wrong\n")
+        host.send_signal(signal.SIGHUP)
+        self.await_that(lambda: "the new secrets for the upstream do not work" in self.log())
+        self.store_timeout(self.log_in(port), "47000")
+        host.terminate()
+        self.assertEqual(host.wait(PATIENCE), 0)
+        password.write_text("muster-secret\n")
+        self.assertEqual(self.stored_timeout(self.log_in(self.start("other")[1])), "47000")
+
+
+if __name__ == "__main__":
+    unittest.main()
