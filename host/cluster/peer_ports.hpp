@@ -1,4 +1,4 @@
-// What forwarding needs from the network. host/peers provides it over TCP and TLS, and
+// What forwarding needs from the network. host/net provides it over TCP and TLS, and
 // tests/simulation from a seed.
 #pragma once
 

@@ -26,6 +26,7 @@ bool is_plain_name(std::string_view name) {
 void ConfigReader::finish() {
   finish_listeners();
   finish_security();
+  finish_peer_security();
   name_plugins();
   finish_plugins();
   finish_bind();

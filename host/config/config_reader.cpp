@@ -11,8 +11,9 @@ namespace {
 
 using Kind = TomlNode::Kind;
 
-const std::vector<std::string> table_names{"admin",    "bind", "features", "host",   "limits",
-                                           "listener", "log",  "options",  "plugin", "plugins"};
+const std::vector<std::string> table_names{"admin",  "bind",     "features", "host",
+                                           "limits", "listener", "log",      "options",
+                                           "peer",   "plugin",   "plugins"};
 
 std::string join(const std::string& prefix, const std::string& key) {
   return prefix.empty() ? key : prefix + "." + key;

@@ -64,6 +64,7 @@ class ConfigReader {
   [[nodiscard]] bool is_controller(const std::string& listener) const;
 
   void finish_security();
+  void finish_peer_security();
   void apply_listener_fallback(std::size_t index, std::string_view key, const std::string& text,
                                const Origin& origin);
   void apply_protocol_map(std::size_t index);

@@ -165,6 +165,21 @@ void ConfigReader::finish_security() {
   }
 }
 
+void ConfigReader::finish_peer_security() {
+  ListenerConfig& peer = config_.peer;
+  const TlsConfig& files = peer.tls;
+  if (peer.uses_sasl) fail(config_.origins["peer.bind"], "the peer listener cannot use SASL");
+  const bool has_files =
+      !files.certificate.empty() || !files.key.empty() || !files.client_ca.empty();
+  if (!has_files && !peer.uses_tls) return;
+  if (files.certificate.empty() || files.client_ca.empty()) {
+    return fail({config_.source, 0},
+                "hosts use mutual TLS, which needs both 'peer.certificate' and 'peer.ca'");
+  }
+  peer.uses_tls = true;
+  peer.tls.client_auth = ClientAuth::required;
+}
+
 // Muster's own key for a listener wins over Kafka's, unless Kafka's is in a later layer.
 void ConfigReader::apply_listener_fallback(std::size_t index, std::string_view key,
                                            const std::string& text, const Origin& origin) {

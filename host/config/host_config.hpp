@@ -166,12 +166,17 @@ struct ConfigSource {
   std::vector<std::string> environment = {};        // MUSTER_NAME=VALUE
 };
 
+// Setting it makes the host one of several.
+inline constexpr std::string_view cluster_name_option = "cluster.name";
+
 struct HostConfig {
   std::string source;  // the file, or "(built-in)"
   std::vector<ListenerConfig> listeners{ListenerConfig{}};
   std::optional<Address> admin;  // off if empty
   TlsConfig admin_tls;           // plain HTTP without a certificate
   std::filesystem::path admin_token_file;
+  // For the other hosts of a deployment. It is opened only if the store is shared.
+  ListenerConfig peer{"peer", {"127.0.0.1", 9645}, {}};
   std::filesystem::path data_dir = "data";
   std::int32_t node_id = 0;                    // option node.id
   std::uint32_t shard_count = 50;              // option offsets.topic.num.partitions

@@ -98,6 +98,11 @@ SettingResult set_first_listener(HostConfig& config, const SettingValue& value) 
   return set_listener(config.listeners.front(), std::get<Key>(listener_keys), value);
 }
 
+template <std::size_t Key>
+SettingResult set_peer(HostConfig& config, const SettingValue& value) {
+  return set_listener(config.peer, std::get<Key>(listener_keys), value);
+}
+
 SettingResult set_data_dir(HostConfig& config, const SettingValue& value) {
   if (value.text.empty()) return std::unexpected("must not be empty");
   config.data_dir = expand_home(value.text);
@@ -241,6 +246,24 @@ constexpr Setting settings[] = {
     {"log.format", string, 0, 0, "text", "Log format: text or json.", set_log_format},
     {"log.level", string, 0, 0, "info", "Minimum log level: debug, info, warn or error.",
      set_log_level, true},
+    {"peer.advertised", string, 0, 0, "",
+     "Address at which the other hosts reach this one. If empty, the bound address is used, or the "
+     "machine's host name for a wildcard address.",
+     set_peer<listener_key("advertised")>},
+    {"peer.bind", string, 0, 0, "127.0.0.1:9645",
+     "Address to listen on for the other hosts of a deployment. Port 0 selects a free port.",
+     set_peer<listener_key("bind")>},
+    {"peer.ca", string, 0, 0, "",
+     "PEM file with the CAs of the hosts' certificates. Whoever has such a certificate can act as "
+     "any user.",
+     set_peer<listener_key("client_ca")>},
+    {"peer.certificate", string, 0, 0, "",
+     "PEM file with the certificate that this host presents to the others, as a server and as a "
+     "client.",
+     set_peer<listener_key("certificate")>},
+    {"peer.key", string, 0, 0, "",
+     "PEM file with the certificate's private key. If empty, it is in the certificate's file.",
+     set_peer<listener_key("key")>},
     {"plugins.search_path", list, 0, 0, "",
      "Directories to search for plugins, with one subdirectory per plugin. If empty, plugins are "
      "found relative to the executable.",

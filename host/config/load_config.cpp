@@ -75,24 +75,34 @@ bool replace_bound(HostConfig& config, BoundName& bound, std::string_view former
   return true;
 }
 
-// With an upstream, the gateway replaces the embedded broker, and offsets are kept upstream.
-void bind_gateway(HostConfig& config) {
-  constexpr std::string_view option = "upstream.bootstrap.servers";
-  const bool has_upstream = std::ranges::any_of(config.options, [&](const ConfiguredValue& value) {
+bool has_option(const HostConfig& config, std::string_view option) {
+  return std::ranges::any_of(config.options, [&](const ConfiguredValue& value) {
     return value.name == option || value.name == variable_of(option);
   });
-  if (!has_upstream) return;
-  const auto plugin = [](std::string name, std::string id) {
-    return PluginDefinition{std::move(name), std::move(id), {}, true, false, {}};
-  };
+}
+
+PluginDefinition built_in_plugin(std::string name, std::string id) {
+  return PluginDefinition{std::move(name), std::move(id), {}, true, false, {}};
+}
+
+// With an upstream, the gateway replaces the embedded broker, and offsets are kept upstream.
+void bind_gateway(HostConfig& config) {
+  if (!has_option(config, "upstream.bootstrap.servers")) return;
   if (!replace_bound(config, config.bind.broker, "org.muster.broker.embedded",
-                     plugin("gateway", "org.muster.broker.gateway"))) {
+                     built_in_plugin("gateway", "org.muster.broker.gateway"))) {
     return;
   }
   for (BoundName& group : config.bind.groups) {
     replace_bound(config, group, "org.muster.offsets",
-                  plugin("upstream-offsets", "org.muster.upstream-offsets"));
+                  built_in_plugin("upstream-offsets", "org.muster.upstream-offsets"));
   }
+}
+
+// The hosts of a deployment keep their state upstream.
+void bind_kafka_store(HostConfig& config) {
+  if (!has_option(config, cluster_name_option)) return;
+  replace_bound(config, config.bind.store, "org.muster.store.rocksdb",
+                built_in_plugin("kafka", "org.muster.store.kafka"));
 }
 
 }  // namespace
@@ -151,6 +161,7 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   reader.read_environment(source.environment);
   reader.read_command_line(source);
   bind_gateway(config);
+  bind_kafka_store(config);
   reader.finish();
   if (errors.errors.empty()) return config;
   sort_by_line(errors, config.source);

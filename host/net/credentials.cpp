@@ -107,6 +107,17 @@ std::expected<Credentials, std::string> read_credentials(const HostConfig& confi
     if (!certificate) return std::unexpected(certificate.error());
     all.admin = std::move(*certificate);
   }
+  if (const TlsConfig& files = config.peer.tls; config.peer.uses_tls) {
+    auto certificate = read("the peer listener", files);
+    if (!certificate) return std::unexpected(certificate.error());
+    all.peer = std::move(*certificate);
+    // Any certificate of this CA may act as any user, so checking its name would add nothing.
+    auto dialling = client::TlsContext::load(client::TlsRole::client,
+                                             {files.client_ca.string(), files.certificate.string(),
+                                              files.key.string(), client::ClientAuth::none, false});
+    if (!dialling) return std::unexpected("the peer listener: " + dialling.error().what);
+    all.peer_client = std::move(*dialling);
+  }
   if (config.admin && !config.admin_token_file.empty()) {
     const auto token = read_admin_token(config.admin_token_file);
     if (!token) return std::unexpected(token.error());

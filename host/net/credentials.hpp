@@ -35,6 +35,8 @@ class AdminToken {
 struct Credentials {
   std::vector<std::optional<ServerCertificate>> listeners;  // as HostConfig::listeners
   std::optional<ServerCertificate> admin;
+  std::optional<ServerCertificate> peer;
+  std::optional<client::TlsContext> peer_client;  // the same files, for links that this host dials
   std::optional<AdminToken> admin_token;
   std::vector<std::string> warnings;
 };

@@ -179,6 +179,11 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
   identity.role = listener.role;
   const auto peer = tcp_endpoint(remote);
   identity.client_host = peer ? client_host_of(peer->address()) : std::string(local_client_host);
+  if (listener.role.adopt) {
+    client::Descriptor released(socket.release(error));
+    if (!error) listener.role.adopt(std::move(released), identity.client_host);
+    return;
+  }
   std::shared_ptr<Connection> connection;
   {
     const std::lock_guard lock(mutex);

@@ -8,6 +8,7 @@
 #include "dispatch/dispatcher.hpp"
 #include "net/io_pool.hpp"
 
+#include <client/socket.hpp>
 #include <client/tls.hpp>
 
 #include <filesystem>
@@ -64,6 +65,8 @@ struct PortRole {
   // [any] The context for a new connection. Empty if the port does not use TLS.
   std::function<client::TlsContext()> tls = {};
   bool certificate_names_client = false;
+  // If set, it gets each new socket and its remote host, and the server makes no connection of it.
+  std::function<void(client::Descriptor, std::string)> adopt = {};
 };
 
 class Server {

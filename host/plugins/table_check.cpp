@@ -5,6 +5,7 @@
 #include <muster/abi/group_protocol.h>
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>
+#include <muster/abi/shared_store.h>
 #include <muster/abi/store.h>
 #include <muster/abi/task_assignor.h>
 
@@ -39,6 +40,9 @@ constexpr Slot store_slots[] = {
     MUSTER_SLOT(muster_store_v1, create), MUSTER_SLOT(muster_store_v1, destroy),
     MUSTER_SLOT(muster_store_v1, open),   MUSTER_SLOT(muster_store_v1, load),
     MUSTER_SLOT(muster_store_v1, commit), MUSTER_SLOT(muster_store_v1, owner)};
+constexpr Slot shared_store_slots[] = {
+    MUSTER_SLOT(muster_shared_store_v1, share), MUSTER_SLOT(muster_shared_store_v1, update),
+    MUSTER_SLOT(muster_shared_store_v1, unreachable), MUSTER_SLOT(muster_shared_store_v1, read)};
 constexpr Slot broker_slots[] = {
     MUSTER_SLOT(muster_broker_v1, create), MUSTER_SLOT(muster_broker_v1, destroy),
     MUSTER_SLOT(muster_broker_v1, handle), MUSTER_SLOT(muster_broker_v1, watch),
@@ -163,8 +167,9 @@ bool is_known_interface(const char* interface_id) {
 
 Verdict check_table(const muster_export& exported) {
   const std::string_view id = exported.interface_id;
-  if (!is_known_interface(exported.interface_id)) return {};
+  if (!is_known_interface(exported.interface_id) && id != MUSTER_IFACE_SHARED_STORE) return {};
   if (exported.table == nullptr) return std::unexpected("the function table is NULL");
+  if (id == MUSTER_IFACE_SHARED_STORE) return check_slots(exported.table, shared_store_slots);
   if (id == MUSTER_IFACE_GROUP_PROTOCOL) {
     return check_protocol(*static_cast<const muster_group_protocol_v1*>(exported.table));
   }

@@ -6,6 +6,7 @@
 #include "net/io_pool.hpp"
 #include "net/io_service.hpp"
 #include "runtime/tracked_clock.hpp"
+#include "service/deployment.hpp"
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
@@ -26,6 +27,8 @@ namespace muster::host {
 namespace {
 
 constexpr std::int64_t drain_step_ms = 5;
+// A forwarded request may be parked at its owner, which does not know that this host is draining.
+constexpr std::int64_t forwarded_grace_ms = 1000;
 
 LogSettings log_settings(const HostConfig& config, bool silent) {
   LogSettings settings;
@@ -62,7 +65,7 @@ struct Host::Impl {
                     return shard_owner(space, shard);
                   },
                   &data_folder, clock.service(), listener_security(config),
-                  std::bind_front(&Impl::node_address, this), io.service()}),
+                  std::bind_front(&Impl::node_address, this), io.service(), deployment.rollout()}),
         composition(std::move(its_composition)) {}
 
   std::string start();
@@ -78,6 +81,7 @@ struct Host::Impl {
   std::pair<std::string, std::uint64_t> shard_owner(std::string_view space, std::uint32_t shard);
   void drain(std::int64_t deadline_ms);
   void stop();
+  void fail(std::string why);
 
   HostConfig config;
   Rehearsal* rehearsal;  // null if the host is to serve
@@ -91,20 +95,24 @@ struct Host::Impl {
   Metadata metadata;
   Listeners listeners;
   IoService io{pool, [this](std::uint64_t id) { listeners.server().close_connection(id); }};
+  std::vector<std::unique_ptr<Space>> spaces;
+  std::unique_ptr<Dispatcher> dispatcher;
+  Deployment deployment{{config, log, metrics, clock, observer, pool, listeners, spaces}};
   Services services;
   std::atomic<std::uint64_t> request_ids{0};
   Composition composition;
   std::unique_ptr<Instances> instances;
-  std::vector<std::unique_ptr<Space>> spaces;
   std::optional<Reloader> reloader;
   std::unique_ptr<GroupOverview> groups;
   std::unique_ptr<ApiVersions> api_versions;
   std::unique_ptr<FindCoordinator> find_coordinator;
-  std::unique_ptr<Dispatcher> dispatcher;
   std::unique_ptr<MirrorTopics> mirror;
   std::optional<Watchdog> watchdog;
   std::unique_ptr<AdminServer> admin;
   std::atomic<bool> draining{false};
+  std::function<void()> on_failure;
+  std::mutex failure_mutex;  // guards `failure`
+  std::string failure;
 };
 
 Host::Host(HostConfig config, Composition composition, Rehearsal* rehearsal)
@@ -114,7 +122,16 @@ Host::~Host() {
   if (impl_) impl_->stop();
 }
 
-std::string Host::start() { return impl_->start(); }
+std::string Host::start(std::function<void()> on_failure) {
+  impl_->on_failure = std::move(on_failure);
+  return impl_->start();
+}
+
+std::string Host::failure() const {
+  const std::lock_guard lock(impl_->failure_mutex);
+  return impl_->failure;
+}
+
 std::uint16_t Host::port() const { return impl_->listeners.bound().front().bound.port; }
 std::uint16_t Host::admin_port() const { return impl_->admin ? impl_->admin->port() : 0; }
 void Host::reload() { impl_->reloader->reload(); }
@@ -147,9 +164,12 @@ std::string Host::Impl::assemble() {
   const auto notify_shards = [this] {
     for (const auto& space : spaces) space->reconfigured({});
   };
-  reloader.emplace(
-      Reloader::Parts{config, composition, *instances, listeners, log, metrics, notify_shards});
+  reloader.emplace(Reloader::Parts{config, composition, *instances, listeners, deployment, log,
+                                   metrics, notify_shards});
   dispatcher->on_reload(std::bind_front(&Reloader::serve, &*reloader));
+  dispatcher->on_describe_hosts(
+      [this](const muster_request&, const ReplyTo& to) { deployment.describe(to); },
+      services.authorize());
   const std::pair<const ProtocolSet&, CoordinatorKind> kinds[] = {
       {instances->groups(), group_coordinator(config.shard_count)},
       {instances->transactions(), transaction_coordinator(config.shard_count)}};
@@ -162,7 +182,8 @@ std::string Host::Impl::assemble() {
     }
   }
   if (auto why = dispatcher->finish(); !why.empty()) return why;
-  return listen();
+  if (auto why = listen(); !why.empty()) return why;
+  return deployment.prepare(composition, *instances);
 }
 
 std::string Host::Impl::start() {
@@ -173,6 +194,8 @@ std::string Host::Impl::start() {
     return why.empty() ? check_broker(*rehearsal, composition, services) : why;
   }
 
+  if (auto why = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this)); !why.empty())
+    return why;
   metadata.on_change([this](const std::shared_ptr<const MetadataChange>& change) {
     dispatcher->metadata_changed(*change->snapshot);
     for (const auto& space : spaces) space->metadata_changed(change);
@@ -312,6 +335,7 @@ std::string Host::Impl::not_ready() const {
         std::pair{&registry.bound_broker(), instances->broker().self}}) {
     if (auto why = storage_not_ready(registry, *bound, self); !why.empty()) return why;
   }
+  if (deployment.is_shared()) return deployment.not_ready();
   for (const auto& space : spaces) {
     const std::uint32_t active = space->active();
     if (active == space->size()) continue;
@@ -324,6 +348,7 @@ std::string Host::Impl::not_ready() const {
 // What is only known by looking is looked at when it is asked for.
 std::string Host::Impl::metrics_text() {
   if (groups) groups->count();
+  deployment.update_metrics();
   const Server& server = listeners.server();
   metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
       .set(static_cast<double>(server.in_flight_bytes()));
@@ -378,24 +403,40 @@ void Host::Impl::drain(std::int64_t deadline_ms) {
   draining = true;
   Server& server = listeners.server();
   log.info("host", "shutting down", {{"connections", server.connections()}});
-  const std::int64_t until = clock.monotonic_ms() + deadline_ms;
+  deployment.hand_over(deadline_ms);
+  const std::int64_t since = clock.monotonic_ms();
   server.drain();
   for (const auto& space : spaces) {
     for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).drain();
   }
   if (mirror) mirror->retry();
-  while ((server.connections() != 0 || (mirror && mirror->busy())) &&
-         clock.monotonic_ms() < until) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(drain_step_ms));
-  }
+  const auto await_idle = [&](std::int64_t longest_ms) {
+    while ((server.connections() != 0 || (mirror && mirror->busy()) || !deployment.is_idle()) &&
+           clock.monotonic_ms() < since + longest_ms) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(drain_step_ms));
+    }
+  };
+  await_idle(std::min(forwarded_grace_ms, deadline_ms));
+  deployment.close();
+  await_idle(deadline_ms);
   const std::size_t left = server.connections();
   if (left != 0)
     log.warn("host", "closing connections that are still open at the shutdown deadline",
              {{"connections", left}});
 }
 
+void Host::Impl::fail(std::string why) {
+  log.error("host", "cannot go on", {{"why", why}});
+  {
+    const std::lock_guard lock(failure_mutex);
+    failure = std::move(why);
+  }
+  if (on_failure) on_failure();
+}
+
 void Host::Impl::stop() {
   if (reloader) reloader->stop();
+  deployment.stop();
   admin.reset();
   watchdog.reset();
   pool.stop();

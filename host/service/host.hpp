@@ -6,6 +6,7 @@
 #include "config/host_config.hpp"
 #include "plugins/registry.hpp"
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -21,14 +22,17 @@ class Host {
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
 
-  // Empty: it serves. Otherwise everything that is in the way, a sentence a line.
-  [[nodiscard]] std::string start();
+  // Empty: it serves. Otherwise everything that is in the way, a sentence a line. `on_failure` is
+  // called on any thread if the host has to end later; `failure` then has the cause.
+  [[nodiscard]] std::string start(std::function<void()> on_failure = {});
+  [[nodiscard]] std::string failure() const;
   // The bound port of the first listener; of the admin listener (0: off).
   std::uint16_t port() const;
   std::uint16_t admin_port() const;
   // Starts a reload of the configuration, whose result is logged.
   void reload();
-  // Answers what is owed, refuses what waits, closes. At most `deadline_ms`.
+  // Hands its shards to other hosts if there are any, which takes at most `deadline_ms`. Then it
+  // answers what is owed, refuses what waits, and closes, which takes at most as long again.
   void drain(std::int64_t deadline_ms);
   // Ends all threads and lets go of the plugins. False: somebody is still inside a plugin after
   // `deadline_ms`; then nothing may be torn down and only the process can end.

@@ -70,6 +70,14 @@ void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
             {{"plugin", plugin}, {"slot", slot}, {"why", why}, {"times", count}});
 }
 
+void HostObserver::shard_loaded(std::string_view space, std::uint32_t, std::int64_t elapsed_us) {
+  static constexpr std::array bounds{0.01, 0.03, 0.1, 0.3, 1.0, 3.0, 10.0, 30.0};
+  const std::string labels = metric_label("space", space);
+  metrics_
+      .histogram({"muster_shard_load_seconds", "Time to replay a shard's records", labels}, bounds)
+      .observe(static_cast<double>(elapsed_us) / 1e6);
+}
+
 void HostObserver::log(int level, std::string_view message) {
   const auto severity = level <= MUSTER_LOG_DEBUG  ? Severity::debug
                         : level == MUSTER_LOG_INFO ? Severity::info

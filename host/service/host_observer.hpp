@@ -17,6 +17,7 @@ class HostObserver : public Observer, public NetObserver {
 
   void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) override;
   void assignor_ran(const AssignorReport& run) override;
+  void shard_loaded(std::string_view space, std::uint32_t shard, std::int64_t elapsed_us) override;
   void log(int level, std::string_view message) override;
   void opened() override { connections_.add(1); }
   void closed() override { connections_.add(-1); }

@@ -30,6 +30,38 @@ std::vector<PortUse> local_upstream_ports(const Options& options) {
   return ports;
 }
 
+bool identifies_clients(const HostConfig& config) {
+  return std::ranges::any_of(config.listeners, [](const ListenerConfig& listener) {
+    return listener.uses_sasl || listener.tls.client_auth != ClientAuth::none;
+  });
+}
+
+// A peer is believed about the principal of each request, the host's own included. Returns how
+// that would give someone rights, or "".
+std::string peer_exposure(const HostConfig& config, const Options& options) {
+  const ListenerConfig& peer = config.peer;
+  if (!peer.uses_tls) {
+    const bool has_logins = identifies_clients(config) ||
+                            !text_of_option(options, "upstream.sasl.username").empty() ||
+                            !text_of_option(options, "upstream.ssl.certificate.location").empty();
+    return !has_logins ? ""
+                       : "anyone who reaches the peer listener could act as any user without a "
+                         "login; set peer.certificate, peer.key and peer.ca";
+  }
+  std::vector<std::pair<std::filesystem::path, std::string>> other_cas{
+      {text_of_option(options, "upstream.ssl.ca.location"), "upstream.ssl.ca.location"}};
+  for (const ListenerConfig& listener : config.listeners)
+    other_cas.emplace_back(listener.tls.client_ca, "client_ca of listener '" + listener.name + "'");
+  for (const auto& [file, user] : other_cas) {
+    if (std::error_code absent; !std::filesystem::equivalent(file, peer.tls.client_ca, absent))
+      continue;
+    return "peer.ca is also the " + user +
+           ", so any holder of such a certificate could act as any user; give the hosts a CA of "
+           "their own";
+  }
+  return {};
+}
+
 constexpr std::string_view bind_advice =
     "; choose another port for Muster, as in --set listener.bind=127.0.0.1:19092";
 
@@ -88,6 +120,7 @@ std::vector<std::string> Listeners::changes_in(const Credentials& wanted) const 
   }
   if (wanted.admin != in_use->admin)
     lines.emplace_back("replaced the admin listener's certificate");
+  if (wanted.peer != in_use->peer) lines.emplace_back("replaced the peer listener's certificate");
   if (wanted.admin_token != in_use->admin_token) lines.emplace_back("replaced the admin token");
   return lines;
 }
@@ -112,6 +145,7 @@ void Listeners::use_credentials(Credentials credentials) {
          "listener.advertised to a name in the certificate");
   }
   if (credentials.admin) set_expiry("admin", *credentials.admin);
+  if (credentials.peer) set_expiry("peer", *credentials.peer);
   auto shared = std::make_shared<const Credentials>(std::move(credentials));
   const std::lock_guard lock(credentials_mutex_);
   credentials_.swap(shared);
@@ -129,10 +163,8 @@ void Listeners::warn_of_open_admin(const Options& options) {
     if (!config.admin_tls.certificate.empty() || is_loopback(config.admin->host)) return;
     return warn("the admin token crosses the network unencrypted; set admin.certificate");
   }
-  const bool identifies = std::ranges::any_of(config.listeners, [](const ListenerConfig& listener) {
-    return listener.uses_sasl || listener.tls.client_auth != ClientAuth::none;
-  });
-  if (!identifies && text_of_option(options, "authorizer.class.name").empty()) return;
+  if (!identifies_clients(config) && text_of_option(options, "authorizer.class.name").empty())
+    return;
   warn(
       "the admin listener shows every group to anyone who can connect, regardless of logins and "
       "ACLs; set admin.token_file");
@@ -156,6 +188,36 @@ std::expected<std::unique_ptr<AdminServer>, std::string> Listeners::open_admin(
     };
   }
   return AdminServer::start(*ip, address->port, std::move(handlers));
+}
+
+std::expected<Address, std::string> Listeners::open_peer(
+    const Options& options, std::function<void(client::Descriptor, std::string)> adopt) {
+  const ListenerConfig& peer = parts_.config.peer;
+  if (auto why = peer_exposure(parts_.config, options); !why.empty()) return std::unexpected(why);
+  const std::string user = "the peer listener (" + host_and_port(peer.bind) + ")";
+  const std::lock_guard lock(mutex_);
+  if (const PortUse* other =
+          find_port_use(ports_, {resolve_host(peer.bind.host).value_or(""), peer.bind.port})) {
+    return std::unexpected(other->user + " and " + user + " cannot share a port");
+  }
+  const auto bound =
+      parts_.rehearsal_warnings != nullptr
+          ? try_binding(peer.bind, *parts_.rehearsal_warnings)
+          : server_->bind(peer.bind, {.listener = peer.name, .adopt = std::move(adopt)});
+  if (!bound) return std::unexpected("the peer listener " + bound.error() + "; set peer.bind");
+  ports_.push_back({user, *bound});
+  if (!peer.uses_tls && !is_loopback(bound->host)) {
+    warn(
+        "anyone who reaches the peer listener can change any group, regardless of ACLs; set "
+        "peer.certificate, peer.key and peer.ca");
+  }
+  return advertised_address(peer, *bound);
+}
+
+std::optional<client::TlsContext> Listeners::peer_tls(client::TlsRole role) const {
+  const auto in_use = credentials();
+  if (!in_use->peer) return std::nullopt;
+  return role == client::TlsRole::server ? in_use->peer->context : in_use->peer_client;
 }
 
 void Listeners::open_local_socket(DataFolder& data_folder) {

@@ -1,5 +1,5 @@
-// The host's listeners: their ports and credentials, the ports of upstream nodes, the local socket
-// and the admin listener.
+// The host's listeners: their ports and credentials, the ports of upstream nodes, the local socket,
+// the admin listener and the peer listener.
 //
 // Threads: [control], except where a method says [any].
 #pragma once
@@ -39,6 +39,11 @@ class Listeners {
   // Starts the admin listener if there is one; `handlers` needs no credentials. Null if none runs.
   [[nodiscard]] std::expected<std::unique_ptr<AdminServer>, std::string> open_admin(
       AdminHandlers handlers);
+  // After open(). Binds the peer listener, and returns the address that the other hosts dial.
+  [[nodiscard]] std::expected<Address, std::string> open_peer(
+      const Options& options, std::function<void(client::Descriptor, std::string)> adopt);
+  // [any] The context for a new link between hosts, or nothing if links use no TLS.
+  [[nodiscard]] std::optional<client::TlsContext> peer_tls(client::TlsRole role) const;
   void accept();
   // Destroys the server. The threads of the IoPool must have stopped.
   void close();

@@ -5,6 +5,7 @@
 #include "service/data_folder.hpp"
 #include "service/host.hpp"
 #include "service/services.hpp"
+#include "service/storage.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -74,6 +75,8 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
       return plugin.status.definition == bound->definition && plugin.status.built_in();
     });
     const bool is_broker = bound == &registry.bound_broker();
+    // Only `open` lets a shared store touch its data, and the check opens no space.
+    if (!is_broker && shared_store_of(registry) != nullptr) continue;
     if (is_broker && is_relaying(broker_table(registry)) &&
         offers(broker_table(registry), &muster_broker_v1::check)) {
       rehearsal.uncreated.insert(bound->definition);

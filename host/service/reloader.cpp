@@ -7,6 +7,7 @@
 #include "plugins/create.hpp"
 #include "plugins/probe_host.hpp"
 #include "runtime/kafka_error.hpp"
+#include "service/host_details.hpp"
 
 #include <muster/protocol/messages/reload_response.hpp>
 
@@ -229,7 +230,9 @@ ReloadResult Reloader::attempt() {
   if (!credentials) return std::unexpected(credentials.error());
   if (auto good = reload_broker(parts_.instances.broker()); !good)
     return std::unexpected(good.error());
+  if (auto good = parts_.deployment.reload_store(); !good) return std::unexpected(good.error());
 
+  parts_.deployment.describe_as(host_details(**plugins, *assignors, **options));
   parts_.log.set_level(static_cast<Severity>(wanted->log_level));
   parts_.instances.assignors().set_reassignments_per_second(wanted->reassignments_per_second);
   parts_.instances.switch_to(std::move(*assignors), *options);

@@ -1,15 +1,16 @@
 // Rereads the configuration of a running host (docs/operations.md, "Reloading").
 //
 // A reload first builds a new registry, options, list of assignors and credentials beside those in
-// force, and last has the broker reread its secrets. Any error ends it there. It then publishes
-// what it built, which cannot fail, and notifies the shards. Reloads run one at a time on a thread
-// of their own. All methods are [any].
+// force, and last has the broker and the store reread their secrets. Any error ends it there. It
+// then publishes what it built, which cannot fail, and notifies the shards. Reloads run one at a
+// time on a thread of their own. All methods are [any].
 #pragma once
 
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
 #include "runtime/answer.hpp"
 #include "service/control_threads.hpp"
+#include "service/deployment.hpp"
 #include "service/instances.hpp"
 #include "service/listeners.hpp"
 
@@ -36,6 +37,7 @@ class Reloader {
     Composition& composition;
     Instances& instances;
     Listeners& listeners;
+    Deployment& deployment;
     Log& log;
     Metrics& metrics;
     std::function<void()> notify_shards;

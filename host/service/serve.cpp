@@ -17,7 +17,7 @@
 namespace muster::host {
 namespace {
 
-// Together the longest that SIGTERM takes: docs/operations.md, "Shutdown".
+// These bound the time that SIGTERM takes: docs/operations.md, "Shutdown".
 constexpr std::int64_t drain_deadline_ms = 10000;
 constexpr std::int64_t stop_deadline_ms = 2000;
 
@@ -30,6 +30,10 @@ struct Signals {
   static constexpr unsigned end = 1;
   static constexpr unsigned reload = 2;
 
+  void ask(unsigned what) {
+    asked |= what;
+    asked.notify_one();
+  }
   // Waits for a signal. Returns false if the host is to end.
   bool await_reload() {
     asked.wait(0);
@@ -57,8 +61,7 @@ std::shared_ptr<Signals> watch_signals() {
       if (sigwait(&watched, &signal) != 0) continue;
       if (signal != SIGHUP && !signals->serving.exchange(false))
         std::_Exit(ended_by_signal + signal);
-      signals->asked |= signal == SIGHUP ? Signals::reload : Signals::end;
-      signals->asked.notify_one();
+      signals->ask(signal == SIGHUP ? Signals::reload : Signals::end);
     }
   }).detach();
   return signals;
@@ -86,10 +89,12 @@ int serve(const HostConfig& config) {
     return static_cast<int>(exit_code_of(composition.error()));
   }
   Host host(config, std::move(*composition));
-  if (const std::string why = host.start(); !why.empty()) {
+  const auto fail = [&host](const std::string& why, ExitCode code) {
     std::fprintf(stderr, "%s\n", printable_lines(why).c_str());
-    return end(host, ExitCode::failed);
-  }
+    return end(host, code);
+  };
+  if (const std::string why = host.start([signals] { signals->ask(Signals::end); }); !why.empty())
+    return fail(why, ExitCode::failed);
   signals->serving = true;
   std::printf("listening on %s\n",
               host_and_port({config.listeners.front().bind.host, host.port()}).c_str());
@@ -99,7 +104,9 @@ int serve(const HostConfig& config) {
   std::fflush(stdout);
   while (signals->await_reload()) host.reload();
   host.drain(drain_deadline_ms);
-  return end(host, ExitCode::ok);
+  // A service manager must not restart it: a new process would adopt a replaced state topic.
+  const std::string failure = host.failure();
+  return failure.empty() ? end(host, ExitCode::ok) : fail(failure, ExitCode::configuration);
 }
 
 }  // namespace muster::host

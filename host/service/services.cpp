@@ -169,6 +169,7 @@ Services::Owner Services::owner(std::string_view space, std::uint32_t shard) con
 const void* Services::find(std::string_view id) const {
   if (id == MUSTER_SERVICE_CLOCK) return &clock_;
   if (id == MUSTER_SERVICE_IO) return parts_.io;
+  if (id == MUSTER_SERVICE_ROLLOUT) return parts_.rollout;
   if (id == MUSTER_SERVICE_TIMESTAMP_AGE) return parts_.timestamp_age;
   if (id == MUSTER_SERVICE_RANDOM) return &random_;
   if (id == MUSTER_SERVICE_AUTHORIZE) return &authorize_;

@@ -12,6 +12,7 @@
 #include <muster/abi/broker.h>
 #include <muster/abi/host.h>
 #include <muster/abi/io.h>
+#include <muster/abi/rollout.h>
 #include <muster/abi/timestamp_age.h>
 
 #include <atomic>
@@ -50,6 +51,7 @@ struct ServiceParts {
   std::function<std::optional<NodeAddress>(std::string_view listener, std::int32_t node)>
       node_address = {};
   const muster_io_v1* io = nullptr;
+  const muster_rollout_v1* rollout = nullptr;
 };
 
 class Services {

@@ -38,6 +38,15 @@ struct FindingPrinter {
 
 }  // namespace
 
+const muster_shared_store_v1* shared_store_of(const Registry& registry) {
+  const Export& bound = registry.bound_store();
+  for (const Export& found : registry.find_exports(MUSTER_IFACE_SHARED_STORE)) {
+    if (found.definition == bound.definition && found.name == bound.name)
+      return static_cast<const muster_shared_store_v1*>(found.table);
+  }
+  return nullptr;
+}
+
 std::string storage_not_ready(const Registry& registry, const Export& bound, void* self) {
   const muster_storage_v1* table = storage_of(registry, bound);
   if (table == nullptr || !offers(table, &muster_storage_v1::not_ready)) return {};

@@ -1,7 +1,9 @@
-// The host's side of muster.storage/1: readiness, `muster data verify` and `muster data repair`.
+// The exports that extend a store or broker: readiness, sharing, `muster data verify` and `repair`.
 #pragma once
 
 #include "plugins/registry.hpp"
+
+#include <muster/abi/shared_store.h>
 
 #include <iosfwd>
 #include <string>
@@ -11,6 +13,9 @@ namespace muster::host {
 // Why the instance `self` of a store or broker cannot store data now, or empty. Any thread.
 [[nodiscard]] std::string storage_not_ready(const Registry& registry, const Export& bound,
                                             void* self);
+
+// The muster.shared_store/1 export of the bound store, or null.
+[[nodiscard]] const muster_shared_store_v1* shared_store_of(const Registry& registry);
 
 // Verifies or repairs the data of the store and the broker. Returns true if no damage remains.
 [[nodiscard]] bool check_data(const HostConfig& config, const Composition& composition, bool repair,

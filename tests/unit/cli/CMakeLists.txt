@@ -20,8 +20,8 @@ file(GLOB shipped CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/config/*.toml")
 foreach(file IN LISTS shipped)
   cmake_path(GET file STEM name)
   set(command check)
-  # It needs certificates and a cluster, so the test gateway.example checks it with those.
-  if(name STREQUAL gateway)
+  # These need certificates and a cluster. The tests gateway.example and cluster.refusals have those.
+  if(name MATCHES "^(gateway|cluster)$")
     set(command config show)
   endif()
   add_test(NAME unit.muster_check_${name} COMMAND muster ${command} "${file}")

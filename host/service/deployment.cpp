@@ -1,0 +1,234 @@
+#include "service/deployment.hpp"
+
+#include "service/deployment_metrics.hpp"
+#include "service/host_details.hpp"
+#include "service/storage.hpp"
+
+#include <algorithm>
+#include <random>
+
+namespace muster::host {
+namespace {
+
+constexpr std::chrono::milliseconds hand_over_step{5};
+constexpr std::int64_t link_log_interval_ms = 10000;
+
+std::string new_host_id() {
+  std::random_device random;
+  std::string id;
+  for (int i = 0; i < 16; ++i) id += "0123456789abcdef"[random() % 16];
+  return id;
+}
+
+// Hosts that do not share their store would each coordinate the same groups on their own.
+std::string unshared_mistake(const HostConfig& config, const std::string& name,
+                             const std::string& store) {
+  const std::string but = "' is set, but hosts cannot share the store '" + store + "'; ";
+  if (!name.empty())
+    return "'" + std::string(cluster_name_option) + but + "bind the plugin org.muster.store.kafka";
+  for (const auto& [setting, text] : config.given_settings) {
+    if (setting.starts_with("peer."))
+      return "'" + setting + but + "set the option " + std::string(cluster_name_option);
+  }
+  return {};
+}
+
+}  // namespace
+
+Deployment::Deployment(Parts parts)
+    : parts_(parts),
+      id_(new_host_id()),
+      links_({parts.pool, std::bind_front(&Listeners::peer_tls, &parts.listeners),
+              [this](std::shared_ptr<PeerLink> link) { return router_->accept(std::move(link)); },
+              std::bind_front(&Deployment::refused_link, this)}) {
+  rollout_ = {sizeof rollout_, this, [](void* self) -> std::int32_t {
+                return static_cast<Deployment*>(self)->assignors_differ_ ? 1 : 0;
+              }};
+  events_ = {sizeof events_, this,
+             [](void* self, const muster_ownership* table) {
+               static_cast<Deployment*>(self)->assigned(*table);
+             },
+             [](void* self, muster_str why) {
+               auto& own = *static_cast<Deployment*>(self);
+               if (!own.is_refused_.exchange(true)) own.on_refused_(std::string(from_abi(why)));
+             }};
+}
+
+std::string Deployment::prepare(const Composition& composition, Instances& instances) {
+  const Registry& registry = *composition.registry;
+  const Options& options = *composition.options;
+  details_ = host_details(registry, instances.assignor_instances().in_force(), options);
+  if (options.find(cluster_name_option) != nullptr) name_ = options.string(cluster_name_option);
+  store_ = shared_store_of(registry);
+  if (store_ == nullptr)
+    return unshared_mistake(parts_.config, name_, registry.bound_store().definition);
+  store_self_ = instances.store().self;
+  requirements_ = host_requirements(parts_.config, registry);
+  const auto address =
+      parts_.listeners.open_peer(options, std::bind_front(&PeerLinks::adopt, &links_));
+  if (!address) return address.error();
+  address_ = host_and_port(*address);
+  return {};
+}
+
+std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::string)> on_refused) {
+  if (store_ == nullptr) return {};
+  on_refused_ = std::move(on_refused);
+  router_.emplace(
+      RouterParts{id_,
+                  name_,
+                  &dispatcher,
+                  &links_,
+                  &parts_.clock,
+                  &parts_.observer,
+                  [this] { return ++last_connection_; },
+                  [this](std::string_view id) { store_->unreachable(store_self_, to_abi(id)); },
+                  {}});
+  ticker_ = std::jthread([this](const std::stop_token& stop) {
+    while (!stop.stop_requested()) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(Router::tick_ms));
+      router_->tick();
+    }
+  });
+  parts_.log.info("cluster", "joining the deployment",
+                  {{"name", name_}, {"host", id_}, {"peer", address_}});
+  const std::lock_guard lock(update_mutex_);
+  const muster_peer own = own_peer();
+  ErrorText error;
+  if (store_->share(store_self_, &own, &events_, error.sink()) == MUSTER_OK) return {};
+  return "the store cannot be shared: " + error.text();
+}
+
+muster_peer Deployment::own_peer() const {
+  return {sizeof(muster_peer),
+          is_leaving_ ? MUSTER_PEER_LEAVING : 0U,
+          to_abi(std::string_view(id_)),
+          to_abi(std::string_view(address_)),
+          to_abi(std::string_view(requirements_)),
+          to_abi(Bytes(details_))};
+}
+
+void Deployment::assigned(const muster_ownership& table) {
+  std::vector<std::optional<std::int64_t>> others;
+  bool has_successor = false;
+  for (const muster_peer* peer : std::span(table.peers, table.peer_count)) {
+    if (from_abi(peer->id) == id_) continue;
+    others.push_back(assignors_hash(from_abi(peer->details)));
+    has_successor |= (peer->flags & MUSTER_PEER_LEAVING) == 0;
+  }
+  has_successor_ = has_successor;
+  if (table.generation != 0) {
+    std::unique_lock lock(mutex_);
+    other_assignors_ = std::move(others);
+    compare_assignors(std::move(lock));
+  }
+  router_->assigned(table);
+}
+
+void Deployment::compare_assignors(std::unique_lock<std::mutex> lock) {
+  const auto own = assignors_hash(details_);
+  const bool differ =
+      std::ranges::any_of(other_assignors_, [&](const auto& other) { return other != own; });
+  if (assignors_differ_.exchange(differ) == differ) return;
+  lock.unlock();
+  parts_.log.info("cluster",
+                  differ ? "the hosts' assignors differ; stable groups keep their assignments"
+                         : "the hosts' assignors agree again");
+  if (differ) return;
+  for (const auto& space : parts_.spaces) space->reconfigured({});
+}
+
+void Deployment::describe_as(Buffer details) {
+  const std::lock_guard updating(update_mutex_);
+  std::unique_lock lock(mutex_);
+  if (details == details_) return;
+  details_ = std::move(details);
+  compare_assignors(std::move(lock));
+  const muster_peer own = own_peer();
+  if (router_) store_->update(store_self_, &own);
+}
+
+std::expected<void, std::string> Deployment::reload_store() const {
+  if (store_ == nullptr || !offers(store_, &muster_shared_store_v1::reload)) return {};
+  ErrorText error;
+  if (store_->reload(store_self_, error.sink()) == MUSTER_OK) return {};
+  return std::unexpected("the store: " + error.text());
+}
+
+void Deployment::hand_over(std::int64_t deadline_ms) {
+  if (!router_ || is_refused_) return;
+  {
+    const std::lock_guard lock(update_mutex_);
+    is_leaving_ = true;
+    const muster_peer own = own_peer();
+    store_->update(store_self_, &own);
+  }
+  const std::int64_t since = parts_.clock.monotonic_ms();
+  const auto elapsed_ms = [&] { return parts_.clock.monotonic_ms() - since; };
+  const std::uint32_t shards = router_->assigned_here();
+  while (router_->assigned_here() != 0 && has_successor_ && elapsed_ms() < deadline_ms)
+    std::this_thread::sleep_for(hand_over_step);
+  if (const std::uint32_t left = router_->assigned_here(); left == 0) {
+    parts_.log.info("cluster", "handed over", {{"shards", shards}, {"ms", elapsed_ms()}});
+  } else if (has_successor_) {
+    parts_.log.warn("cluster", "the hand-over timed out; the shards move after this host's exit",
+                    {{"shards", left}});
+  }
+}
+
+void Deployment::close() {
+  if (router_) router_->close();
+}
+
+void Deployment::stop() {
+  ticker_ = {};
+  close();
+}
+
+std::string Deployment::not_ready() const {
+  std::string why = was_ready_ ? "" : router_->not_ready();
+  if (why.empty()) was_ready_ = true;
+  return why;
+}
+
+RouterStatus Deployment::lone_status() const {
+  RouterStatus status;
+  const std::lock_guard lock(mutex_);
+  status.peers.push_back({id_, address_, details_, true, false, {}});
+  for (const auto& space : parts_.spaces) {
+    SpaceStatus& described = status.spaces.emplace_back();
+    described.name = space->context().name;
+    for (std::uint32_t i = 0; i < space->size(); ++i) {
+      const Shard& shard = space->shard(i);
+      described.shards.push_back(
+          {0, shard.epoch(), shard.active() ? ShardState::active : ShardState::loading});
+    }
+  }
+  return status;
+}
+
+void Deployment::describe(const ReplyTo& to) const {
+  to.body(describe_hosts(name_, router_ ? router_->status() : lone_status()));
+}
+
+void Deployment::update_metrics() const {
+  if (!router_) return;
+  set_deployment_metrics(parts_.metrics, router_->status(), router_->counters());
+  parts_.metrics
+      .gauge({"muster_assignors_differ", "1 while the hosts' assignors or their settings differ"})
+      .set(assignors_differ_ ? 1 : 0);
+}
+
+void Deployment::refused_link(std::string_view remote_host, std::string_view why) {
+  parts_.metrics
+      .counter({"muster_peer_handshakes_failed_total",
+                "Connections to the peer listener that ended before they became a link"})
+      .add();
+  const std::int64_t now_ms = parts_.clock.monotonic_ms();
+  if (now_ms < link_log_quiet_until_ms_) return;
+  link_log_quiet_until_ms_ = now_ms + link_log_interval_ms;
+  parts_.log.warn("cluster", "refused a connection to the peer listener",
+                  {{"from", remote_host}, {"why", why}});
+}
+
+}  // namespace muster::host

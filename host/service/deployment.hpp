@@ -1,0 +1,102 @@
+// This host as one of several (docs/cluster.md): it joins a shared store, the router and the links.
+// A host whose store is not shared has no router, and only describes itself.
+//
+// Life cycle: `prepare` once the listeners are open, `join` before any space opens, `hand_over` and
+// `close` at shutdown, and `stop` before the store is destroyed.
+//
+// Threads: [control], except where a method says [any].
+#pragma once
+
+#include "cluster/router.hpp"
+#include "net/peer_links.hpp"
+#include "service/instances.hpp"
+#include "service/listeners.hpp"
+
+#include <muster/abi/rollout.h>
+
+#include <thread>
+
+namespace muster::host {
+
+class Deployment {
+ public:
+  struct Parts {
+    const HostConfig& config;
+    Log& log;
+    Metrics& metrics;
+    Clock& clock;
+    Observer& observer;
+    IoPool& pool;
+    Listeners& listeners;
+    const std::vector<std::unique_ptr<Space>>& spaces;
+  };
+
+  explicit Deployment(Parts parts);
+
+  [[nodiscard]] const muster_rollout_v1* rollout() const { return &rollout_; }
+
+  // Checks the settings and binds the peer listener. Returns why it failed, or "".
+  [[nodiscard]] std::string prepare(const Composition& composition, Instances& instances);
+  // `on_refused` is called once, on any thread, if this host cannot go on. Returns as `prepare`.
+  [[nodiscard]] std::string join(Dispatcher& dispatcher,
+                                 std::function<void(std::string why)> on_refused);
+  // [any] Publishes new details. Call it before other assignors are put in force.
+  void describe_as(Buffer details);
+  // [any] Has the store read its secrets again.
+  [[nodiscard]] std::expected<void, std::string> reload_store() const;
+
+  // Waits until other hosts have this one's shards, or there is no other host.
+  void hand_over(std::int64_t deadline_ms);
+  // Whether nothing is in flight between this host and another.
+  [[nodiscard]] bool is_idle() const { return !router_ || router_->is_idle(); }
+  // Refuses the requests that other hosts have not responded to, and ends the links.
+  void close();
+  void stop();
+
+  // The rest is [any].
+  [[nodiscard]] bool is_shared() const { return store_ != nullptr; }
+  // Requires a shared store. A host stays ready while it loads shards that it takes over, or a load
+  // balancer would drop all surviving hosts at once.
+  [[nodiscard]] std::string not_ready() const;
+  void describe(const ReplyTo& to) const;
+  void update_metrics() const;
+
+ private:
+  static constexpr std::uint64_t first_remote_connection = std::uint64_t{1} << 62;
+
+  muster_peer own_peer() const;
+  RouterStatus lone_status() const;
+  void assigned(const muster_ownership& table);
+  void compare_assignors(std::unique_lock<std::mutex> lock);
+  void refused_link(std::string_view remote_host, std::string_view why);
+
+  Parts parts_;
+  const muster_shared_store_v1* store_ = nullptr;
+  void* store_self_ = nullptr;
+  std::string name_;
+  std::string id_;
+  std::string address_;
+  std::string requirements_;
+  muster_rollout_v1 rollout_{};
+  muster_sharing_events events_{};
+  std::function<void(std::string)> on_refused_;
+  mutable std::atomic<bool> was_ready_{false};
+  std::atomic<bool> is_refused_{false};
+  std::atomic<bool> has_successor_{false};  // another host that is not leaving
+  std::atomic<bool> assignors_differ_{false};
+  std::atomic<std::uint64_t> last_connection_{first_remote_connection};
+  std::atomic<std::int64_t> link_log_quiet_until_ms_{0};
+
+  // Keeps the calls of the store's `update` in order, which may call `assigned`.
+  std::mutex update_mutex_;
+  bool is_leaving_ = false;   // guarded by update_mutex_
+  mutable std::mutex mutex_;  // guards the next two; `details_` is written under both mutexes
+  Buffer details_;
+  std::vector<std::optional<std::int64_t>> other_assignors_;
+
+  PeerLinks links_;
+  std::optional<Router> router_;
+  std::jthread ticker_;
+};
+
+}  // namespace muster::host

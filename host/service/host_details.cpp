@@ -1,0 +1,104 @@
+// The details are a DescribeHostsResponse with one host, so a later release can add tagged fields.
+#include "service/host_details.hpp"
+
+#include <muster/protocol/messages/describe_hosts_response.hpp>
+
+#include <xxhash.h>
+
+#include <set>
+
+namespace muster::host {
+namespace {
+
+using DescribedHosts = protocol::DescribeHostsResponse;
+
+Buffer encoded(const DescribedHosts& response) {
+  Buffer body;
+  protocol::encode(response, 0, body);
+  return body;
+}
+
+// Its strings point into `details`.
+std::optional<DescribedHosts::Host> read_details(Bytes details) {
+  auto response = protocol::decode<DescribedHosts>(details, 0);
+  if (!response || response->hosts.size() != 1) return std::nullopt;
+  return std::move(response->hosts.front());
+}
+
+std::int64_t hash_assignors(const AssignorList& assignors, const Options& options) {
+  std::set<std::string> lines;  // the order of the plugins in the file does not matter
+  for (const auto& assignor : assignors) {
+    lines.insert(assignor->interface_id + " " + assignor->name + " " +
+                 std::to_string(assignor->build) + " " + assignor->options_fingerprint);
+  }
+  for (const OptionInfo& option : options.all()) {
+    const muster_option& declared = *option.declaration;
+    if (declared.names == nullptr && !std::string_view(declared.name).contains(".assignor."))
+      continue;
+    lines.insert(std::string(declared.name) + "=" + options.text(option).value_or(""));
+  }
+  XXH64_hash_t hash = 0;
+  for (const std::string& line : lines) hash = XXH3_64bits_withSeed(line.data(), line.size(), hash);
+  return static_cast<std::int64_t>(hash);
+}
+
+}  // namespace
+
+std::string host_requirements(const HostConfig& config, const Registry& registry) {
+  std::set<std::string> protocols;
+  for (const RegistryEntry& plugin : registry.entries()) {
+    for (const Export& bound : registry.bound_groups()) {
+      if (bound.definition == plugin.status.definition)
+        protocols.insert(plugin.status.id + "/" + bound.name);
+    }
+  }
+  std::string list;
+  for (const std::string& name : protocols) list.append(list.empty() ? "" : ",").append(name);
+  return "bind.groups=" + list +
+         "\noffsets.topic.num.partitions=" + std::to_string(config.shard_count) + "\n";
+}
+
+Buffer host_details(const Registry& registry, const AssignorList& assignors,
+                    const Options& options) {
+  DescribedHosts response;
+  DescribedHosts::Host& host = response.hosts.emplace_back();
+  host.version = MUSTER_VERSION;
+  host.assignors = hash_assignors(assignors, options);
+  for (const RegistryEntry& plugin : registry.entries()) {
+    const PluginStatus& status = plugin.status;
+    if (status.state == LoadState::loaded)
+      host.plugins.push_back({status.definition, status.id, status.version});
+  }
+  return encoded(response);
+}
+
+std::optional<std::int64_t> assignors_hash(Bytes details) {
+  const auto host = read_details(details);
+  return host ? std::optional(host->assignors) : std::nullopt;
+}
+
+Buffer describe_hosts(std::string_view deployment, const RouterStatus& status) {
+  DescribedHosts response;
+  response.name = deployment;
+  for (const PeerStatus& peer : status.peers) {
+    auto& host =
+        response.hosts.emplace_back(read_details(peer.details).value_or(DescribedHosts::Host{}));
+    host.id = peer.id;
+    host.address = peer.address;
+    host.responded = peer.is_self;
+    host.leaving = peer.is_leaving;
+    host.problem = peer.problem;
+  }
+  for (const SpaceStatus& space : status.spaces) {
+    auto& described = response.spaces.emplace_back();
+    described.name = space.name;
+    described.generation = static_cast<std::int64_t>(space.generation);
+    for (const ShardStatus& shard : space.shards) {
+      described.shards.push_back(
+          {shard.owner, static_cast<std::int64_t>(shard.epoch), name_of(shard.state)});
+    }
+  }
+  return encoded(response);
+}
+
+}  // namespace muster::host
