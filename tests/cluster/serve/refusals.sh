@@ -36,7 +36,7 @@ await_settled
 peer=$(sed -n 's/.*joining the deployment.* peer=\([^ ]*\).*/\1/p' "$work/1.log")
 refused 1 "set peer.bind" serve_host other --set "peer.bind=$peer"
 refused 1 "offsets.topic.num.partitions" serve_host other --set offsets.topic.num.partitions=7
-refused 3 "org.muster.share-group" serve_host other --set bind.groups=upstream-offsets,classic,consumer,streams
+refused 3 "org.muster.share-group" serve_host other --set bind.groups=offsets,classic,consumer,streams
 refused 3 "$peer" serve_host other --set "peer.advertised=$peer"
 await_settled
 [ "$(metric 1 muster_shard_load_seconds_count)" = 6 ] || fail "a refused host made shards load again"
