@@ -305,13 +305,6 @@ RouterStatus Router::status() const {
   return status;
 }
 
-std::uint64_t Router::epoch(std::string_view space, std::uint32_t shard) const {
-  const RouterLock lock(*impl_->context);
-  const Routes::OfSpace* const of_space = impl_->routes.find(space);
-  if (of_space == nullptr || shard >= of_space->size()) return 0;
-  return status_of_place((*of_space)[shard]).epoch;
-}
-
 RouterCounters Router::counters() const {
   const RouterLock lock(*impl_->context);
   RouterCounters counters = impl_->context->counters;

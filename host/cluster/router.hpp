@@ -131,8 +131,6 @@ class Router {
   [[nodiscard]] RouterCounters counters() const;
   // Empty if every space has a table and the shards that it gives to this host are loaded.
   [[nodiscard]] std::string not_ready() const;
-  // The epoch of a shard on any host, or 0 if its owner has not reported one.
-  [[nodiscard]] std::uint64_t epoch(std::string_view space, std::uint32_t shard) const;
   // The number of shards that the tables give to this host.
   [[nodiscard]] std::uint32_t assigned_here() const;
   // Whether no request is held or in flight, and no response is owed to another host or unsent.

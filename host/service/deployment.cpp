@@ -62,6 +62,10 @@ std::string Deployment::prepare(const Composition& composition, Instances& insta
   store_ = shared_store_of(registry);
   if (store_ == nullptr)
     return unshared_mistake(parts_.config, name_, registry.bound_store().definition);
+  if (!instances.broker().relays()) {
+    return "hosts that share a store need a common Kafka cluster, but the broker '" +
+           instances.broker().name + "' relays to none; set upstream.bootstrap.servers";
+  }
   store_self_ = instances.store().self;
   requirements_ = host_requirements(parts_.config, registry);
   const auto address =

@@ -30,8 +30,9 @@ TITLES = {
     "org.muster.upstream-offsets": "Upstream offsets",
 }
 
-# The plugins that an upstream adds to the built-in configuration.
-GATEWAY_PLUGINS = ["org.muster.broker.gateway", "org.muster.upstream-offsets"]
+# The plugins that an upstream and cluster.name add to the built-in configuration.
+GATEWAY_PLUGINS = ["org.muster.broker.gateway", "org.muster.upstream-offsets",
+                   "org.muster.store.kafka"]
 
 INTRODUCTION = """\
 # Options

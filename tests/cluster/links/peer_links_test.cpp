@@ -1,6 +1,7 @@
 #include "net/peer_links.hpp"
 
 #include "net/server.hpp"
+#include "support/paths.hpp"
 #include "support/scratch_folder.hpp"
 
 #include <gmock/gmock.h>
@@ -49,8 +50,10 @@ class Inbox : public LinkHandler {
 
 const std::filesystem::path& certificates() {
   static const testing::ScratchFolder folder;
+  const std::string command =
+      testing::source_path("tests/security/certificates.sh") + " " + folder.path().string();
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet
-  static const int status = std::system((CERTIFICATES_SCRIPT " " + folder.path().string()).c_str());
+  static const int status = std::system(command.c_str());
   EXPECT_EQ(status, 0);
   return folder.path();
 }

@@ -16,6 +16,8 @@ BLIND = dict.fromkeys(('groups', 'partial'), TOPIC_DENIED)
 # Kafka lacks these APIs. Each has the error of most users, and the users with another one or none.
 OWN_APIS: dict[str, tuple[int, dict[str, int]]] = {
     'Reload': (CLUSTER_DENIED, {}),  # Only the local socket accepts it.
+    'DescribeHosts': (CLUSTER_DENIED, dict.fromkeys(
+        ('read', 'write', 'delete', 'alter', 'describe', 'cluster', 'all'), 0)),
     'RebalanceGroup': (GROUP_DENIED, dict.fromkeys(OWNERS, 0) | BLIND),
     'RebalanceGroup/share': (GROUP_DENIED, dict.fromkeys(OWNERS, 0) | BLIND),
     'RebalanceGroup/streams': (GROUP_DENIED, dict.fromkeys(OWNERS, 0)),
@@ -215,6 +217,7 @@ def own_requests(world: World) -> Table:
     group = {'GroupId': world.name('consumer'), 'DryRun': True}
     return {
         'Reload': {},
+        'DescribeHosts': {},
         'RebalanceGroup': group,
         'RebalanceGroup/share': group | {'GroupId': world.name('share')},
         'RebalanceGroup/streams': group | {'GroupId': world.name('streams')},

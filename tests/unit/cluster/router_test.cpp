@@ -318,7 +318,7 @@ TEST_F(Forwarding, TheStatusHasEachShardsOwnerEpochAndState) {
   EXPECT_EQ(name_of(remote.state), "active");
   y.space->shard(1).gained(9);
   advance(500);
-  EXPECT_EQ(x.router->epoch("groups", 1), 9U);
+  EXPECT_EQ(x.router->status().spaces.at(0).shards.at(1).epoch, 9U);
   EXPECT_EQ(name_of(x.router->status().spaces.at(0).shards.at(1).state), "loading");
 }
 
