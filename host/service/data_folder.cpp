@@ -25,14 +25,6 @@ std::string cannot_write(const fs::path& root, int error) {
   return "the data directory " + root.string() + " cannot be written: " + reason(error);
 }
 
-// So that a folder that is there now is there after a power failure.
-void sync_folder(const fs::path& folder) {
-  const int opened = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (opened < 0) return;
-  (void)::fsync(opened);
-  ::close(opened);
-}
-
 // The pid that is written there; empty while the other host is just about to write it.
 std::string read_pid(int file) {
   std::array<char, 32> text{};
@@ -52,6 +44,13 @@ void write_pid(int file) {
 }
 
 }  // namespace
+
+void sync_folder(const fs::path& folder) {
+  const int opened = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (opened < 0) return;
+  (void)::fsync(opened);
+  ::close(opened);
+}
 
 std::error_code why_unwritable(const fs::path& folder) {
   const auto last_error = [] { return std::error_code(errno, std::generic_category()); };
@@ -101,6 +100,12 @@ void DataFolder::protect(PluginNames bound) {
   bound_ = std::move(bound);
 }
 
+std::string DataFolder::use_shared_store(const std::string& store) {
+  const std::lock_guard hold(mutex_);
+  shared_store_ = store;
+  return check_shared_state(root_, store, bound_);
+}
+
 std::vector<std::string> DataFolder::record_state() {
   const std::lock_guard hold(mutex_);
   std::vector<std::string> warnings;
@@ -108,7 +113,11 @@ std::vector<std::string> DataFolder::record_state() {
     if (bound_.contains(plugin) && !mark_state(root_, plugin))
       warnings.push_back(cannot_write(root_, errno));
   }
-  if (!used_.empty()) sync_folder(root_);
+  // Such a host can run without a data directory; the local socket reports why it has none.
+  const bool marks_shared = !shared_store_.empty() && take().empty();
+  if (marks_shared && !mark_store(root_, shared_store_, true))
+    warnings.push_back(cannot_write(root_, errno));
+  if (marks_shared || !used_.empty()) sync_folder(root_);
   for (const std::string& name : unused_state(root_, used_)) {
     warnings.push_back((root_ / name).string() +
                        " holds state, but no plugin uses it as its data directory");

@@ -18,6 +18,9 @@ namespace muster::host {
 // Why `folder` could not be created or written to, if there is a reason. Leaves nothing behind.
 [[nodiscard]] std::error_code why_unwritable(const std::filesystem::path& folder);
 
+// Makes the folder's present entries survive a power failure.
+void sync_folder(const std::filesystem::path& folder);
+
 class DataFolder {
  public:
   // With a `scratch` folder, `root` is checked but neither changed nor locked, and the plugins get
@@ -36,6 +39,8 @@ class DataFolder {
   [[nodiscard]] std::string fault() const;
   // Names the bound store and broker. `folder_of` refuses them if state would be left behind.
   void protect(PluginNames bound);
+  // Call after `protect` if hosts share the store. Returns why it must not start, or empty.
+  [[nodiscard]] std::string use_shared_store(const std::string& store);
   // Call once the plugins have started. Marks their state and returns warnings for the operator.
   [[nodiscard]] std::vector<std::string> record_state();
 
@@ -51,6 +56,7 @@ class DataFolder {
   std::string fault_;
   PluginNames bound_;
   PluginNames used_;
+  std::string shared_store_;
 };
 
 }  // namespace muster::host

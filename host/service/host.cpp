@@ -232,8 +232,11 @@ std::string Host::Impl::create_plugins() {
   if (config.check_border) instances->check_border(observer, clock);
   // The space of groups comes first.
   instances->on_group_changed([this](std::string_view group) { spaces[0]->reconfigured(group); });
-  data_folder.protect({composition.registry->bound_store().definition,
-                       composition.registry->bound_broker().definition});
+  const std::string& store = composition.registry->bound_store().definition;
+  data_folder.protect({store, composition.registry->bound_broker().definition});
+  if (shared_store_of(*composition.registry) != nullptr) {
+    if (auto why = data_folder.use_shared_store(store); !why.empty()) return why;
+  }
   if (rehearsal != nullptr) instances->leave_uncreated(rehearsal->uncreated);
   std::string why = instances->create();
   if (why.empty() && rehearsal == nullptr) {

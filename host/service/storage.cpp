@@ -1,7 +1,7 @@
 #include "service/storage.hpp"
 
-#include "net/io_pool.hpp"
 #include "service/instances.hpp"
+#include "service/offline_services.hpp"
 
 #include <muster/abi/storage.h>
 
@@ -71,14 +71,7 @@ bool check_data(const HostConfig& config, const Composition& composition, bool r
     err << why << '\n';
     return false;
   }
-  SystemClock clock;
-  Log log{LogSettings{}};
-  Metrics metrics;
-  Metadata metadata;
-  const auto no_owner = [](std::string_view, std::uint32_t) {
-    return std::pair<std::string, std::uint64_t>();
-  };
-  Services services({&clock, &log, &metrics, &metadata, config.node_id, no_owner, &folder});
+  OfflineServices offline(config.node_id, folder);
   const Registry& registry = *composition.registry;
   folder.protect({registry.bound_store().definition, registry.bound_broker().definition});
   const auto command = repair ? &muster_storage_v1::repair : &muster_storage_v1::verify;
@@ -96,8 +89,8 @@ bool check_data(const HostConfig& config, const Composition& composition, bool r
     FindingPrinter printer{out, name};
     const muster_finding_sink sink{sizeof sink, &printer, FindingPrinter::print};
     ErrorText error;
-    if ((table->*command)(services.host_for(name), composition.options->table_for(name), &sink,
-                          error.sink()) != MUSTER_OK) {
+    if ((table->*command)(offline.services.host_for(name), composition.options->table_for(name),
+                          &sink, error.sink()) != MUSTER_OK) {
       err << name << ": " << (folder.fault().empty() ? error.text() : folder.fault()) << '\n';
       usable = false;
     } else if (printer.damaged) {

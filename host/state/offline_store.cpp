@@ -1,6 +1,7 @@
 #include "state/offline_store.hpp"
 
 #include "service/offline_services.hpp"
+#include "service/storage.hpp"
 
 #include <set>
 
@@ -58,16 +59,6 @@ std::vector<std::string> spaces_of(const Registry& registry) {
   return {spaces.begin(), spaces.end()};
 }
 
-const muster_shared_store_v1* shared_table_of(const Registry& registry) {
-  const Export& store = registry.bound_store();
-  for (const Export& found : registry.find_exports(MUSTER_IFACE_SHARED_STORE)) {
-    if (found.definition == store.definition && found.name == store.name) {
-      return static_cast<const muster_shared_store_v1*>(found.table);
-    }
-  }
-  return nullptr;
-}
-
 OfflineStore::OfflineStore(const HostConfig& config, const Composition& composition,
                            DataFolder& folder)
     : config_(config),
@@ -121,7 +112,7 @@ Result<> OfflineStore::load(const ShardId& shard, const Visit& visit) {
 
 Result<> OfflineStore::read_shared(const ShardId& shard, const Visit& visit) {
   Reading reading(visit);
-  if (shared_table_of(*composition_.registry)
+  if (shared_store_of(*composition_.registry)
           ->read(instance_->self, to_abi(shard.space), config_.shard_count, shard.index,
                  &reading.sink, reading.error.sink()) != MUSTER_OK) {
     return failure("read " + shard.text(), reading.error.text());

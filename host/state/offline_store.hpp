@@ -4,7 +4,7 @@
 #include "plugins/create.hpp"
 #include "state/state_file.hpp"
 
-#include <muster/abi/shared_store.h>
+#include <muster/abi/store.h>
 
 #include <condition_variable>
 #include <functional>
@@ -32,8 +32,6 @@ struct ShardId {
                                              std::uint32_t count);
 // The spaces that a host with these plugins opens.
 [[nodiscard]] std::vector<std::string> spaces_of(const Registry& registry);
-// Returns null if hosts cannot share the bound store.
-[[nodiscard]] const muster_shared_store_v1* shared_table_of(const Registry& registry);
 
 struct Change {
   std::string key;

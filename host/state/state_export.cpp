@@ -4,6 +4,7 @@
 #include "config/temporary_directory.hpp"
 #include "runtime/import_mark.hpp"
 #include "service/data_folder.hpp"
+#include "service/storage.hpp"
 #include "state/offline_store.hpp"
 
 #include <fcntl.h>
@@ -44,11 +45,7 @@ class PendingFile {
       return last_error();
     }
     published_ = true;
-    // The new name is durable once its directory is.
-    ::close(descriptor_);
-    descriptor_ = ::open(std::filesystem::absolute(target_).parent_path().c_str(),
-                         O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (descriptor_ >= 0) (void)::fsync(descriptor_);
+    sync_folder(std::filesystem::absolute(target_).parent_path());
     return {};
   }
 
@@ -114,7 +111,7 @@ Result<Transfer> export_state(const HostConfig& config, const Composition& compo
 
   const Registry& registry = *composition.registry;
   const std::string& name = registry.bound_store().definition;
-  const bool is_shared = shared_table_of(registry) != nullptr;
+  const bool is_shared = shared_store_of(registry) != nullptr;
   DataFolder own(config.data_dir);
   own.protect({name, registry.bound_broker().definition});
   std::error_code absent;

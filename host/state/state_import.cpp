@@ -12,6 +12,7 @@
 #include "runtime/import_mark.hpp"
 #include "runtime/protocol_set.hpp"
 #include "service/data_folder.hpp"
+#include "service/storage.hpp"
 #include "state/offline_store.hpp"
 
 #include <algorithm>
@@ -276,7 +277,7 @@ Result<Transfer> import_state(const HostConfig& config, const Composition& compo
 
   // The state markers are not checked, since an import is the remedy that they ask for.
   const std::string& name = composition.registry->bound_store().definition;
-  const bool is_shared = shared_table_of(*composition.registry) != nullptr;
+  const bool is_shared = shared_store_of(*composition.registry) != nullptr;
   std::error_code absent;
   const bool uses_own = !is_shared || std::filesystem::exists(config.data_dir, absent);
   const TemporaryDirectory scratch("muster-import");
