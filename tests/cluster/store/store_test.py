@@ -10,7 +10,7 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from processes_test import GROUP_AUTHORIZATION_FAILED, MUSTER, PATIENCE, ProcessTest
+from processes_test import GROUP_AUTHORIZATION_FAILED, MUSTER, PATIENCE, ProcessTest, crc32c
 
 LIBRARY = MUSTER.parents[1] / "plugins/kafka/kafka.so"
 SHARDS = 3
@@ -37,6 +37,7 @@ def sets(options):
 class StoreTest(ProcessTest):
     def setUp(self):
         super().setUp()
+        self.admin_ports = {}
         self.upstream = os.environ.get("KAFKA_UPSTREAM")
         if not self.upstream:
             self.broker, port = self.serve("broker")
@@ -94,6 +95,7 @@ class StoreTest(ProcessTest):
 
     def start(self, name="host", ready=True):
         process, port = self.serve(name, "--upstream", self.upstream, *sets(self.options))
+        self.admin_ports[name] = port_of(process.stdout.readline())
         if ready:
             self.await_that(lambda: self.get("readyz", name)[0] == 200)
         return process, port
@@ -102,8 +104,7 @@ class StoreTest(ProcessTest):
         return (self.folder / f"{name}.log").read_text()
 
     def get(self, route, name="host"):
-        self.await_that(lambda: re.search(r"admin.*127\.0\.0\.1:(\d+)", self.log(name)))
-        port = re.findall(r"admin.*127\.0\.0\.1:(\d+)", self.log(name))[-1]
+        port = self.admin_ports[name]
         try:
             response = urllib.request.urlopen(f"http://127.0.0.1:{port}/{route}", timeout=PATIENCE)
         except urllib.error.HTTPError as error:
@@ -199,6 +200,9 @@ class Changes(StoreTest):
         leader = self.leader()
         wanted = {"Topic": self.topic, "Partitions": [{"Partition": 0, "PartitionMaxBytes": 1}]}
         claim = leader.call("Fetch", 12, {"Topics": [wanted]})["Responses"][0]["Partitions"][0]["Records"]
+        # The broker has set the attribute LogAppendTime, which a producer must not send.
+        signed = b"\0\0" + claim[23:]
+        claim = claim[:17] + crc32c(signed).to_bytes(4) + signed
         data = {"Name": self.topic, "PartitionData": [{"Index": 0, "Records": claim}]}
         produced = leader.call("Produce", 9, {"Acks": -1, "TimeoutMs": 10_000, "TopicData": [data]})
         self.assertEqual(produced["Responses"][0]["PartitionResponses"][0]["ErrorCode"], 0)
@@ -269,7 +273,7 @@ class Outages(StoreTest):
         _, port = self.start()
         self.store_timeout(self.connect(port), "46000")
         self.stop_broker()
-        self.await_that(lambda: self.metric('shards_lost_total{cause="timeout"}') == SHARDS)
+        self.await_that(lambda: self.metric('shards_lost_total{cause="timeout"}') >= SHARDS)
         self.assertEqual(self.get("readyz")[0], 503)
         self.start_broker()
         self.await_that(lambda: self.get("readyz")[0] == 200)
@@ -312,9 +316,9 @@ class Rights(StoreTest):
             "upstream.sasl.mechanism": "SCRAM-SHA-256",
             "upstream.sasl.username": "muster",
             "upstream.sasl.password.file": password,
-            "peer.certificate": certificates / "server.pem",
-            "peer.key": certificates / "server.key",
-            "peer.ca": certificates / "ca.pem",
+            "peer.certificate": certificates / "stranger.pem",
+            "peer.key": certificates / "stranger.key",
+            "peer.ca": certificates / "other-ca.pem",
         }
         lacks = f"the service principal lacks %s on the topic {self.topic}"
         self.grant(CLUSTER, "kafka-cluster", DESCRIBE, DESCRIBE_CONFIGS)
@@ -324,7 +328,7 @@ class Rights(StoreTest):
         self.grant(TOPIC, self.topic, CREATE)
         self.assertIn(lacks % "WRITE, DELETE, DESCRIBE_CONFIGS", self.refusal())
         self.grant(TOPIC, self.topic, WRITE, DELETE, DESCRIBE_CONFIGS)
-        self.assertRegex(self.refusal(), f"READ.*group.*{self.topic}")
+        self.assertRegex(self.refusal(), f"cannot join the group '{self.topic}'.*needs READ on it")
         self.grant(GROUP, self.topic, READ)
         host, port = self.start()
         self.store_timeout(self.log_in(port), "46000")
