@@ -12,6 +12,7 @@ reserve_ports
 work=$(mktemp -d)
 # shellcheck source=tests/cluster/hosts.sh
 . "$here/../hosts.sh"
+# shellcheck disable=SC2154 # coproc sets members_PID.
 trap 'kill "${members_PID:-}" 2>/dev/null || true; stop_hosts; rm -rf "$work"' EXIT
 
 # Host 1 keeps its address and data directory throughout. Alone, it generates its placeholders' name.
