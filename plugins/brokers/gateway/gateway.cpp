@@ -116,6 +116,9 @@ client::Result<void> Gateway::vet_cluster(const client::Topology& topology) {
 }
 
 void Gateway::refreshed(const client::Routes::Refresh& result) {
+  // One silent broker can fail a refresh, and must not fail /readyz. The retry avoids that broker.
+  const bool may_be_one_broker =
+      !result && result.error().cause == client::Cause::unreachable && brokers_shown_ != 0;
   const std::size_t brokers = result ? (*result)->brokers.size() : 0;
   up_.add((brokers != 0 ? 1 : 0) - (brokers_shown_ != 0 ? 1 : 0));
   brokers_.add(static_cast<double>(brokers) - static_cast<double>(brokers_shown_));
@@ -123,7 +126,8 @@ void Gateway::refreshed(const client::Routes::Refresh& result) {
   if (result) serving_ = true;
   // A SASL listener closes the connection at a request without a login, and gives no reason.
   const bool may_need_login = !result && result.error().sent && !upstream_.uses_sasl() && !serving_;
-  report(result ? "" : result.error().what + (may_need_login ? "; does it require SASL?" : ""));
+  if (!may_be_one_broker)
+    report(result ? "" : result.error().what + (may_need_login ? "; does it require SASL?" : ""));
   if (!topics_) return;
   if (result) return announce(**result);
   topics_->interrupt();

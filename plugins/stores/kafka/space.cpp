@@ -12,7 +12,7 @@ constexpr std::chrono::milliseconds longest_prepare_pause{500};
 // The brokers log each refused login.
 constexpr std::chrono::milliseconds refused_login_pause{5'000};
 constexpr std::chrono::seconds trouble_log_pause{30};
-constexpr std::uint64_t ticks_per_topic_check = 5;
+constexpr std::uint64_t ticks_per_settings_check = 5;
 
 sdk::Failure open_failure(const client::Failure& failure) {
   if (failure.cause == client::Cause::settings) return {MUSTER_INVALID_ARGUMENT, failure.what};
@@ -151,9 +151,8 @@ void Space::tick() {
   if (ended_) return;
   shards_.tick();
   publish();
-  if (++ticks_ % ticks_per_topic_check != 0) return;
-  topic_.refresh();
-  check_settings();
+  topic_.refresh();  // also shows whether any broker responds
+  if (++ticks_ % ticks_per_settings_check == 0) check_settings();
 }
 
 // The host goes on serving, since stopping would not keep Kafka from applying the setting.

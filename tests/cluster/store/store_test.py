@@ -1,10 +1,13 @@
 """The Kafka store in real processes. The upstream is KAFKA_UPSTREAM, or else a second Muster."""
 
+import contextlib
 import json
 import os
 import re
 import signal
+import socket
 import subprocess
+import threading
 import unittest
 import urllib.error
 import urllib.request
@@ -32,6 +35,35 @@ def port_of(address):
 
 def sets(options):
     return [word for name, value in options.items() for word in ("--set", f"{name}={value}")]
+
+
+class Proxy:
+    """Forwards connections to `port` on loopback. While `passing` is clear, it holds all bytes."""
+
+    def __init__(self, port):
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.address = f"127.0.0.1:{self.listener.getsockname()[1]}"
+        self.passing = threading.Event()
+        self.passing.set()
+        threading.Thread(target=self.accept, args=(port,), daemon=True).start()
+
+    def accept(self, port):
+        while True:
+            near, _ = self.listener.accept()
+            threading.Thread(target=self.forward, args=(near, port), daemon=True).start()
+
+    def forward(self, near, port):
+        with near, contextlib.suppress(ConnectionError), socket.create_connection(("127.0.0.1", port)) as far:
+            threading.Thread(target=self.copy, args=(far, near), daemon=True).start()
+            self.copy(near, far)
+
+    def copy(self, source, sink):
+        with contextlib.suppress(OSError):
+            while data := source.recv(1 << 16):
+                self.passing.wait()
+                sink.sendall(data)
+        with contextlib.suppress(OSError):
+            sink.shutdown(socket.SHUT_RDWR)
 
 
 class StoreTest(ProcessTest):
@@ -252,6 +284,41 @@ class Outages(StoreTest):
 
     def start_broker(self, name="broker"):
         self.serve(name, port=port_of(self.upstream))
+
+    def start_behind_proxies(self):
+        """Returns two routes from the host to the broker: the advertised one, and a bootstrap server."""
+        port = port_of(self.upstream)
+        advertised, spare = Proxy(port), Proxy(port)
+        self.stop_broker()
+        self.serve("broker", "--set", f"listener.advertised={advertised.address}", port=port)
+        self.upstream = f"{advertised.address},{spare.address}"
+        self.start()
+        for proxy in (advertised, spare):
+            self.addCleanup(proxy.passing.set)
+        return advertised, spare
+
+    def test_a_host_that_is_cut_off_is_not_ready_until_it_reaches_a_broker(self):
+        proxies = self.start_behind_proxies()
+        for proxy in proxies:
+            proxy.passing.clear()
+        self.await_that(lambda: self.get("readyz")[0] == 503)
+        self.assertIn("no broker responds", self.get("readyz")[1])
+        # It must not take as long as the shards' own timeout.
+        self.assertEqual(self.metric('shards_lost_total{cause="timeout"}'), 0)
+        for proxy in proxies:
+            proxy.passing.set()
+        self.await_that(lambda: self.get("readyz")[0] == 200)
+
+    def test_a_host_stays_ready_while_one_broker_is_silent(self):
+        leader, _ = self.start_behind_proxies()
+        leader.passing.clear()
+
+        def has_lost_its_shards():
+            status, reason = self.get("readyz")
+            self.assertEqual(status, 200, reason)
+            return self.metric('shards_lost_total{cause="timeout"}') >= SHARDS
+
+        self.await_that(has_lost_its_shards)
 
     def test_a_host_that_starts_first_waits_for_the_upstream(self):
         self.stop_broker()
