@@ -94,7 +94,7 @@ public final class Clients {
         Topics.create(admin);
         copy = new StateTopicCopy(traffic, upstream, stateTopic, shards);
         committing = List.of(new CommittingGroup(traffic, "consumer", Map.of()), new CommittingGroup(traffic, "classic",
-            Map.of("session.timeout.ms", sessionMs, "heartbeat.interval.ms", 1000)));
+            Map.of("session.timeout.ms", sessionMs, "heartbeat.interval.ms", 400)));
         workloads = List.of(committing.get(0), committing.get(1), new AcknowledgingGroup(traffic),
             new ExactCount(traffic));
         producer.start();

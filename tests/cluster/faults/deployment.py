@@ -102,7 +102,7 @@ class Deployment:
                     "group.share.min.record.lock.duration.ms=1000"]
         for kind in ("consumer", "share", "streams"):
             for bound in ("", "min."):
-                settings += [f"group.{kind}.{bound}heartbeat.interval.ms=1000",
+                settings += [f"group.{kind}.{bound}heartbeat.interval.ms=400",
                              f"group.{kind}.{bound}session.timeout.ms={timeouts.session_ms}"]
         config = ROOT / "config/cluster.toml"
         if not fenced:

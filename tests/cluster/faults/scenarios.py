@@ -82,9 +82,11 @@ def roll(deployment: Deployment) -> None:
     # A member that the restart has cut off would be expelled only when its session ends.
     deployment.hold(KAFKA_DEFAULTS.session_ms / 1000 + 2)
     deployment.history.record("stable", groups=deployment.ask("epochs"))
-    pauses = longest_pauses(deployment.history.events, start, end)
-    print(f"restarted all hosts in {end - start:.1f} s; the longest pause of a partition:",
-          ", ".join(f"{group} {seconds:.1f} s" for group, seconds in pauses.items()))
+    print(f"restarted all hosts in {end - start:.1f} s")
+    for when, span in [("during the restart", (start, end)), ("after it", (end, time.monotonic()))]:
+        pauses = longest_pauses(deployment.history.events, *span)
+        print(f"the longest pause of a partition {when}:",
+              ", ".join(f"{group} {seconds:.1f} s" for group, seconds in pauses.items()))
 
 
 def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
