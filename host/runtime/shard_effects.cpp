@@ -223,7 +223,10 @@ void Shard::fire_token(const TokenKey& key) {
 }
 
 void Shard::ask_for_wake() {
-  const std::int64_t next = std::min({timers_.next(), tokens_.next(), reload_at_});
+  // A draining shard neither fires timers nor reloads, so these would be due again without end.
+  const std::int64_t next = state_ == State::draining
+                                ? tokens_.next()
+                                : std::min({timers_.next(), tokens_.next(), reload_at_});
   if (next >= wake_asked_) return;
   wake_asked_ = next;
   space_.executor->wake_at(*this, next);
