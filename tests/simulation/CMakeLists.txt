@@ -13,17 +13,23 @@ find_path(RE2_INCLUDE re2/re2.h REQUIRED)
 find_library(RE2_LIBRARY re2 REQUIRED)
 add_executable(simulation_test
   classic_assignor.cpp classic_member.cpp classic_member_answers.cpp consumer_member.cpp
-  consumer_member_answers.cpp main.cpp member.cpp offset_ledger.cpp simulation_test.cpp streams_app.cpp
+  consumer_member_answers.cpp deployment.cpp main.cpp member.cpp offset_ledger.cpp simulation_test.cpp streams_app.cpp
   streams_checks.cpp streams_member.cpp streams_member_answers.cpp waiting_test.cpp world.cpp world_checks.cpp
   world_assignors.cpp world_happenings.cpp world_streams.cpp
+  hosts/hosts_test.cpp hosts/peer_links.cpp hosts/request_audit.cpp hosts/several_hosts.cpp
+  hosts/several_hosts_faults.cpp hosts/several_hosts_owners.cpp
   share/queue_model.cpp share/share_member.cpp share/share_world.cpp)
 target_link_libraries(simulation_test PRIVATE
-  muster_simulated_host share_fake_broker muster_warnings "${RE2_LIBRARY}" GTest::gtest)
+  muster_simulated_host muster_host_cluster share_fake_broker muster_warnings "${RE2_LIBRARY}" GTest::gtest)
 gtest_discover_tests(simulation_test PROPERTIES LABELS simulation)
 add_test(NAME simulation_soak COMMAND simulation_test --soak)
 add_test(NAME simulation_streams_soak COMMAND simulation_test --streams-soak)
 add_test(NAME simulation_share_soak COMMAND simulation_test --share-soak)
 set_tests_properties(simulation_soak simulation_streams_soak simulation_share_soak PROPERTIES
   LABELS soak PROCESSORS 2 TIMEOUT 3600)
+foreach(first 1 5001)
+  add_test(NAME simulation_hosts_from_${first} COMMAND simulation_test --hosts-seeds ${first} 5000)
+  set_tests_properties(simulation_hosts_from_${first} PROPERTIES LABELS "soak;cluster" TIMEOUT 3600)
+endforeach()
 
 set_target_properties(muster_simulated_host simulation_test PROPERTIES MUSTER_OPTIMIZE ON)

@@ -100,7 +100,8 @@ void ClassicMember::join() {
   // It may have been removed; where it is taken back at once it does not hear of that.
   if (!owned().empty() && !is_sure()) missed_one_ = true;
   tell("joins as '" + member_id_ + "' owning " + around_.topics.text(owned()));
-  ask(message, join_version_, [this, at = now()](host::Bytes body) { on_joined(body, at); });
+  ask(message, join_version_,
+      [this, at = now()](host::Bytes body) { on_joined(body, counts_from(at)); });
 }
 
 void ClassicMember::sync() {
@@ -121,7 +122,7 @@ void ClassicMember::sync() {
     message.assignments.push_back({id, assignments.back()});
   }
   tell("syncs at " + std::to_string(generation_));
-  ask(message, 5, [this, at = now()](host::Bytes body) { on_synced(body, at); });
+  ask(message, 5, [this, at = now()](host::Bytes body) { on_synced(body, counts_from(at)); });
 }
 
 void ClassicMember::beat() {
@@ -133,7 +134,7 @@ void ClassicMember::beat() {
   ask(message, 4, [this, at = now()](host::Bytes body) {
     const auto answer = protocol::decode<protocol::HeartbeatResponse>(body, 4);
     if (!answer) return around_.host.trace.violated(spec_.id + " got an unreadable answer");
-    on_beat(answer->error_code, at);
+    on_beat(answer->error_code, counts_from(at));
   });
 }
 

@@ -53,7 +53,8 @@ bool ClassicMember::on_error(std::int16_t code) {
     case Error::fenced_instance_id:
       // That it took the place of its instance was not stored yet when the shard changed hands:
       // then the application has to start it anew.
-      if (named_by_ == life_of_shard()) {
+      // A late join from a closed connection also replaces the instance's member, as in Kafka.
+      if (is_in_order() && named_by_ == life_of_shard()) {
         around_.host.trace.violated(spec_.id + " is fenced by nobody");
       }
       member_id_.clear();

@@ -31,7 +31,9 @@ void ConsumerMember::act() {
   message.member_id = spec_.id;
   message.member_epoch = epoch_;
   message.instance_id = spec_.instance;
-  const bool everything = sends_everything_ || epoch_ == join_epoch;
+  // Requests are ordered only within a connection, as in Kafka. A late heartbeat from a closed one
+  // restores an older subscription, and only a full heartbeat corrects that.
+  const bool everything = sends_everything_ || epoch_ == join_epoch || !is_in_order();
   if (everything || subscription_changed_) {
     message.subscribed_topic_names.emplace(spec_.topics.begin(), spec_.topics.end());
   }

@@ -38,8 +38,8 @@ void ConsumerMember::on_success(std::int32_t epoch, const Sent& sent,
   }
   highest_epoch_ = epoch;
   epoch_ = epoch;
-  last_good_sent_at_ = sent.at;
-  const std::int64_t since = unsure_since_.value_or(sent.at);
+  last_good_sent_at_ = counts_from(sent.at);
+  const std::int64_t since = counts_from(unsure_since_.value_or(sent.at));
   unsure_since_.reset();
   // What it said it owns was all that it may keep: the coordinator waits no longer.
   if (sent.told && std::ranges::includes(assigned_, *sent.told)) revoking_since_.reset();

@@ -23,7 +23,8 @@ muster_code refuse(const muster_error_sink* error, const std::string& why) {
 
 }  // namespace
 
-FaultStore::FaultStore() {
+FaultStore::FaultStore(std::shared_ptr<Disk> shared)
+    : is_shared_(shared != nullptr), disk_(shared ? std::move(shared) : std::make_shared<Disk>()) {
   table_.struct_size = sizeof table_;
   table_.max_batch_bytes = 1U << 20;
   table_.open = [](void* self, muster_str, std::uint32_t shards, const muster_store_events* events,
@@ -56,30 +57,45 @@ FaultStore::FaultStore() {
 void FaultStore::open(std::uint32_t shards, const muster_store_events* events) {
   events_ = events;
   shards_ = std::vector<Place>(shards);
-  for (std::uint32_t i = 0; i < shards; ++i) regain(i);
+  for (std::uint32_t i = 0; i < shards; ++i) {
+    shards_[i].log = &disk_->logs[i];
+    if (!is_shared_) regain(i);
+  }
 }
 
 void FaultStore::land(Place& place, const Batch& batch) {
   std::uint64_t sequence = batch.sequence;
   for (const auto& [key, value] : batch.records) {
     if (value) {
-      place.kept[key] = {sequence, *value};
+      place.log->kept[key] = {sequence, *value};
     } else {
-      place.kept.erase(key);
+      place.log->kept.erase(key);
     }
     ++sequence;
   }
 }
 
-// What was in flight has landed or never will.
-void FaultStore::settle(Place& place, std::size_t landed, muster_code rest) {
+muster_code FaultStore::verdict_now(const Place& place) const {
+  if (place.is_broken) return MUSTER_UNAVAILABLE;
+  return place.epoch != place.log->epoch && disk_->has_fencing ? MUSTER_FENCED : MUSTER_OK;
+}
+
+void FaultStore::land_first(std::uint32_t shard, std::size_t count) {
+  Place& place = shards_[shard];
   for (Batch& batch : place.waiting) {
     if (batch.verdict) continue;
-    batch.verdict = rest;
-    if (place.is_broken || landed == 0) continue;
-    --landed;
+    if (count == 0 || verdict_now(place) != MUSTER_OK) return;
+    --count;
     land(place, batch);
     batch.verdict = MUSTER_OK;
+  }
+}
+
+// What was in flight has landed or never will.
+void FaultStore::settle(std::uint32_t shard, std::size_t landed, muster_code rest) {
+  land_first(shard, landed);
+  for (Batch& batch : shards_[shard].waiting) {
+    if (!batch.verdict) batch.verdict = rest;
   }
 }
 
@@ -88,7 +104,7 @@ void FaultStore::acknowledge(std::uint32_t shard) {
   Batch batch = std::move(place.waiting.front());
   place.waiting.pop_front();
   if (!batch.verdict) {
-    batch.verdict = place.is_broken ? MUSTER_UNAVAILABLE : MUSTER_OK;
+    batch.verdict = verdict_now(place);
     if (*batch.verdict == MUSTER_OK) land(place, batch);
   }
   batch.done(batch.owner, *batch.verdict);
@@ -98,7 +114,7 @@ void FaultStore::fail(std::uint32_t shard, bool landed) {
   Place& place = shards_[shard];
   Batch& batch = place.waiting.front();
   if (!batch.verdict) {
-    if (landed && !place.is_broken) land(place, batch);
+    if (landed && verdict_now(place) == MUSTER_OK) land(place, batch);
     batch.verdict = MUSTER_UNAVAILABLE;
     place.is_broken = true;
   }
@@ -107,33 +123,35 @@ void FaultStore::fail(std::uint32_t shard, bool landed) {
 
 void FaultStore::lose(std::uint32_t shard, std::size_t landed) {
   Place& place = shards_[shard];
-  settle(place, landed, MUSTER_FENCED);
+  settle(shard, landed, MUSTER_FENCED);
   place.is_owned = false;
-  ++place.epoch;  // somebody else's
+  if (!is_shared_) ++place.log->epoch;  // somebody else's
   events_->lost(events_->self, space, shard);
 }
 
 void FaultStore::regain(std::uint32_t shard) {
-  shards_[shard].is_owned = true;
-  events_->gained(events_->self, space, shard, ++shards_[shard].epoch);
+  Place& place = shards_[shard];
+  place.is_owned = true;
+  place.epoch = ++place.log->epoch;
+  events_->gained(events_->self, space, shard, place.epoch);
 }
 
 muster_code FaultStore::load(std::uint32_t shard, std::uint64_t epoch,
                              const muster_record_sink* out, const muster_error_sink* error) {
   Place& place = shards_[shard];
-  if (epoch != place.epoch || !place.is_owned) {
+  if (epoch != place.log->epoch || !place.is_owned) {
     refuse(error, "the shard has another owner");
     return MUSTER_FENCED;
   }
   ++shards_[shard].loads;
   if (load_fails()) return refuse(error, "the disk is away");
-  settle(place, 0, MUSTER_UNAVAILABLE);
+  settle(shard, 0, MUSTER_UNAVAILABLE);
   place.is_broken = false;
   std::vector<std::pair<std::uint64_t, const std::string*>> order;
-  for (const auto& [key, kept] : place.kept) order.emplace_back(kept.sequence, &key);
+  for (const auto& [key, kept] : place.log->kept) order.emplace_back(kept.sequence, &key);
   std::ranges::sort(order);
   for (const auto& [sequence, key] : order) {
-    out->record(out->self, sequence, bytes(*key), bytes(place.kept.at(*key).value));
+    out->record(out->self, sequence, bytes(*key), bytes(place.log->kept.at(*key).value));
   }
   if (lost_while_loading()) lose(shard, 0);
   return MUSTER_OK;

@@ -7,6 +7,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -16,7 +17,22 @@ namespace muster::simulation {
 
 class FaultStore {
  public:
-  FaultStore();
+  struct Kept {
+    std::uint64_t sequence;
+    std::string value;
+  };
+  struct Log {
+    std::uint64_t epoch = 0;  // of the newest owner
+    std::map<std::string, Kept> kept;
+  };
+  // The durable state, which the stores of several hosts can share.
+  struct Disk {
+    std::map<std::uint32_t, Log> logs;  // by shard
+    bool has_fencing = true;
+  };
+
+  // With a shared disk, `open` gains no shard.
+  explicit FaultStore(std::shared_ptr<Disk> shared = nullptr);
   FaultStore(const FaultStore&) = delete;
   FaultStore& operator=(const FaultStore&) = delete;
 
@@ -24,6 +40,7 @@ class FaultStore {
 
   std::uint32_t shards() const { return static_cast<std::uint32_t>(shards_.size()); }
   bool has_waiting(std::uint32_t shard) const { return !shards_[shard].waiting.empty(); }
+  // As far as this store knows: another host may have claimed the shard since.
   bool owns(std::uint32_t shard) const { return shards_[shard].is_owned; }
   // How often it was loaded.
   std::uint64_t loads(std::uint32_t shard) const { return shards_[shard].loads; }
@@ -33,6 +50,8 @@ class FaultStore {
   // Of what waits, the first `landed` batches had become durable.
   void lose(std::uint32_t shard, std::size_t landed);
   void regain(std::uint32_t shard);
+  // Makes the first `count` waiting batches durable, without acknowledging them yet.
+  void land_first(std::uint32_t shard, std::size_t count);
 
   std::function<bool()> at_once = [] { return false; };  // acknowledge before commit returns
   std::function<bool()> load_fails = [] { return false; };
@@ -46,17 +65,13 @@ class FaultStore {
     void* owner;
     std::optional<muster_code> verdict;  // decided already, only not told
   };
-  struct Kept {
-    std::uint64_t sequence;
-    std::string value;
-  };
   struct Place {
     bool is_owned = false;
     bool is_broken = false;
     std::uint64_t epoch = 0;
     std::uint64_t loads = 0;
     std::deque<Batch> waiting;
-    std::map<std::string, Kept> kept;
+    Log* log = nullptr;
   };
 
   void open(std::uint32_t shards, const muster_store_events* events);
@@ -64,8 +79,11 @@ class FaultStore {
                    const muster_error_sink* error);
   void take(std::uint32_t shard, std::uint64_t epoch, Batch batch);
   static void land(Place& place, const Batch& batch);
-  static void settle(Place& place, std::size_t landed, muster_code rest);
+  void settle(std::uint32_t shard, std::size_t landed, muster_code rest);
+  muster_code verdict_now(const Place& place) const;
 
+  bool is_shared_;
+  std::shared_ptr<Disk> disk_;
   muster_store_v1 table_{};
   const muster_store_events* events_ = nullptr;
   std::vector<Place> shards_;

@@ -25,8 +25,32 @@ bool cannot_serve(Error error) {
 }  // namespace
 
 Member::Member(Surroundings& around, MemberSpec spec)
-    : around_(around), spec_(std::move(spec)), connection_(around.network.connect(spec_.id)) {
+    : around_(around),
+      spec_(std::move(spec)),
+      order_(around.orders[spec_.instance.value_or(spec_.id)]),
+      connection_(connect()) {
   next_at_ = now();
+}
+
+ConnectionId Member::connect() {
+  return around_.network.connect(spec_.id, [this] { lose_connection(); });
+}
+
+void Member::served(Asked& asked) {
+  asked.served_by = life_of_shard();
+  const Execution& execution = *around_.network.execution();
+  const bool is_late = asked.is_answered || execution.request < order_.request;
+  if (is_late || execution.epoch < order_.epoch) {
+    tell(is_late ? "has a request decided late" : "returns to a deposed owner");
+    order_.is_broken = true;
+  }
+  order_.request = std::max(order_.request, execution.request);
+  order_.epoch = std::max(order_.epoch, execution.epoch);
+}
+
+std::int64_t Member::counts_from(std::int64_t sent_at) const {
+  const auto& execution = around_.network.execution();
+  return execution ? std::min(sent_at, execution->deposed_at_ms.value_or(sent_at)) : sent_at;
 }
 
 bool Member::subscribes(const std::string& topic) const {
@@ -57,9 +81,7 @@ bool Member::step() {
 }
 
 std::optional<std::uint64_t> Member::life_of_shard() const {
-  const std::uint32_t shard = around_.host.shard_of(spec_.group);
-  if (!around_.host.space().shard(shard).active()) return std::nullopt;
-  return around_.host.store.loads(shard);
+  return around_.host.load_serving(spec_.group);
 }
 
 void Member::own(Partitions partitions) {
@@ -94,7 +116,7 @@ bool Member::is_failure(std::int16_t code) {
 void Member::lose_connection() {
   drop_connection();
   if (is_gone_) return;
-  connection_ = around_.network.connect(spec_.id);
+  connection_ = connect();
   sent_at_.reset();
   tell("has a new connection");
   retry_in(around_.random.between(0, 300));
@@ -152,8 +174,12 @@ void Member::send(Committed made) {
 }
 
 void Member::served(Committed& commit) {
+  const Execution& execution = *around_.network.execution();
+  // The ledger does not learn of a deposed owner's commits, so none may be confirmed or fetched.
+  if (execution.deposed_at_ms) return tell("commits at a deposed owner");
   for (const auto& [one, offset] : commit.offsets) {
-    around_.ledger.served({spec_.group, around_.topics.name_of(one.first), one.second}, offset);
+    around_.ledger.served({spec_.group, around_.topics.name_of(one.first), one.second}, offset,
+                          execution.epoch);
     // Nothing tells a commit of an earlier membership at the same epoch; in Kafka neither.
     if (commit.membership != membership_) continue;
     const Member* const rival = around_.rival(*this, one);
@@ -192,7 +218,10 @@ void Member::on_committed(const TopicPartition& one, const Committed& commit) {
   const std::int64_t offset = commit.offsets.at(one);
   const std::string what = key.topic + "-" + std::to_string(key.partition);
   tell("has committed " + what + " at " + std::to_string(offset));
-  around_.ledger.confirmed(key, offset);
+  const auto& execution = around_.network.execution();
+  if (!execution || !around_.ledger.confirmed(key, offset, execution->epoch)) {
+    return around_.host.trace.violated(spec_.id + " had a commit confirmed, but not by the owner");
+  }
   const auto rival = commit.rivals.find(one);
   if (rival == commit.rivals.end()) return;
   around_.host.trace.violated(spec_.id + " could commit " + what + ", which was " + rival->second +

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "network.hpp"
+#include "deployment.hpp"
 #include "offset_ledger.hpp"
 #include "topics.hpp"
 
@@ -13,8 +13,18 @@ namespace muster::simulation {
 class Member;
 struct MemberSpec;
 
+// With several hosts, a member's requests can be decided out of order: one from a closed connection
+// after a later one, or one by a deposed owner after another by its successor. The member and the
+// coordinator may then disagree on what the member owns, as in Kafka with a slow network or a
+// deposed coordinator.
+struct RequestOrder {
+  std::uint64_t request = 0;  // the highest of each that was seen
+  std::uint64_t epoch = 0;
+  bool is_broken = false;  // since the groups were last at rest
+};
+
 struct Surroundings {
-  SimHost& host;
+  Deployment& host;
   Network& network;
   Topics& topics;
   OffsetLedger& ledger;
@@ -24,6 +34,7 @@ struct Surroundings {
   // Of a member that died by itself.
   std::function<void(const MemberSpec&)> died;
   std::uint64_t ownership_changes = 0;
+  std::map<std::string, RequestOrder> orders = {};  // by instance id, or else by member id
 };
 
 enum class Speaks { consumer, classic_eager, classic_cooperative, streams };
@@ -79,7 +90,8 @@ class Member {
   virtual const std::string& known_as() const { return spec_.id; }
   const Partitions& owned() const { return owned_; }
   // Whether the coordinator cannot have given its partitions away behind its back.
-  bool is_sure() const { return now() < sure_until(); }
+  bool is_sure() const { return is_in_order() && now() < sure_until(); }
+  bool is_in_order() const { return !order_.is_broken; }
   bool subscribes(const std::string& topic) const;
 
  protected:
@@ -99,14 +111,20 @@ class Member {
   void ask(const Message& message, std::int16_t version,
            std::function<void(host::Bytes)> on_answer) {
     sent_at_ = now();
+    const auto asked = std::make_shared<Asked>();
     around_.network.ask(
         connection_, message, version,
-        [this, on_answer = std::move(on_answer)](host::Bytes body) {
+        [this, asked, on_answer = std::move(on_answer)](host::Bytes body) {
           sent_at_.reset();
+          asked->is_answered = true;
+          served_by_ = asked->served_by;
           if (!is_gone_) on_answer(body);
         },
-        [this] { served_by_ = life_of_shard(); });
+        [this, asked] { served(*asked); });
   }
+  // For a request sent at `sent_at` whose response is being read: the time from which it renews the
+  // session. A deposed owner's response only describes the moment when it was deposed.
+  std::int64_t counts_from(std::int64_t sent_at) const;
   // Which life of its group's shard there is; nothing while it is loading or away.
   std::optional<std::uint64_t> life_of_shard() const;
   template <class Message>
@@ -144,11 +162,19 @@ class Member {
     std::map<TopicPartition, std::string> rivals;  // who had them when it was served
   };
 
+  struct Asked {
+    std::optional<std::uint64_t> served_by;
+    bool is_answered = false;
+  };
+
+  ConnectionId connect();
+  void served(Asked& asked);
   void send(Committed commit);
   void served(Committed& commit);
   void on_commit(host::Bytes body, const Committed& commit);
   void on_committed(const TopicPartition& one, const Committed& commit);
 
+  RequestOrder& order_;
   ConnectionId connection_;
   Partitions owned_;
   std::optional<Committed> late_commit_;  // made, and not sent yet

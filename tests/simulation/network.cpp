@@ -10,6 +10,7 @@ class Network::Connection : public host::AnswerSink {
 
   void deliver(std::uint64_t slot, host::Answer answer) override {
     if (++times_[slot] > 1) trace_.violated(client_id + ": a request was answered twice");
+    if (answer.kind == host::AnswerKind::close && close) return close();
     const bool has_body =
         answer.kind == host::AnswerKind::body || answer.kind == host::AnswerKind::shared;
     if (!has_body) {
@@ -24,6 +25,11 @@ class Network::Connection : public host::AnswerSink {
   }
 
   std::string client_id;
+  SimHost* host = nullptr;  // chosen when the first request is due
+  bool is_closed = false;   // by the host
+  std::function<void()> close;
+  std::function<void()> on_closed;
+  std::map<std::uint64_t, Execution> executions;
   std::deque<Request> to_host;
   std::deque<std::pair<std::uint64_t, std::function<void(host::Bytes)>>> in_host;
   std::map<std::uint64_t, host::Buffer> answers;
@@ -36,8 +42,9 @@ class Network::Connection : public host::AnswerSink {
   std::map<std::uint64_t, int> times_;
 };
 
-ConnectionId Network::connect(std::string client_id) {
-  connections_[++last_] = std::make_shared<Connection>(host_.trace, std::move(client_id));
+ConnectionId Network::connect(std::string client_id, std::function<void()> on_closed) {
+  connections_[++last_] = std::make_shared<Connection>(trace_, std::move(client_id));
+  connections_[last_]->on_closed = std::move(on_closed);
   return last_;
 }
 
@@ -50,13 +57,40 @@ void Network::drop(ConnectionId connection) {
   if (found == connections_.end()) return;
   const std::shared_ptr<Connection> gone = std::move(found->second);
   connections_.erase(found);
-  host_.dispatcher().disconnected(connection, gone->touched);
+  release(connection, *gone);
+}
+
+void Network::release(ConnectionId id, Connection& connection) {
+  if (connection.host == nullptr) return;
+  SimHost& host = *std::exchange(connection.host, nullptr);
+  host.when_running(
+      [&host, id, touched = connection.touched] { host.dispatcher().disconnected(id, touched); });
+}
+
+void Network::drop_all() {
+  while (!connections_.empty()) drop(connections_.begin()->first);
+}
+
+void Network::close(const SimHost& host, std::optional<ConnectionId> connection) {
+  for (const auto& [id, one] : connections_) {
+    if (one->host == &host && connection.value_or(id) == id) one->is_closed = true;
+  }
+}
+
+bool Network::is_open(ConnectionId connection) const {
+  const auto found = connections_.find(connection);
+  return found != connections_.end() && !found->second->is_closed;
 }
 
 bool Network::step(Random& random) {
   std::vector<std::pair<ConnectionId, bool>> choices;  // true: towards the host
   for (const auto& [id, connection] : connections_) {
-    if (!connection->to_host.empty()) choices.emplace_back(id, true);
+    if (connection->is_closed) {
+      choices.emplace_back(id, false);
+      continue;
+    }
+    const bool is_read = connection->host == nullptr || connection->host->is_running();
+    if (!connection->to_host.empty() && is_read) choices.emplace_back(id, true);
     const auto& waiting = connection->in_host;
     if (!waiting.empty() && connection->answers.contains(waiting.front().first)) {
       choices.emplace_back(id, false);
@@ -65,14 +99,29 @@ bool Network::step(Random& random) {
   if (choices.empty()) return false;
   const auto [id, inward] = choices[random.below(choices.size())];
   const std::shared_ptr<Connection> connection = connections_.at(id);
+  if (connection->is_closed) {
+    trace_.add("the host has closed a connection of " + connection->client_id);
+    drop(id);
+    if (connection->on_closed) connection->on_closed();
+    return true;
+  }
   if (!inward) {
     const auto [slot, on_answer] = std::move(connection->in_host.front());
     connection->in_host.pop_front();
     const host::Buffer body = std::move(connection->answers.at(slot));
     connection->answers.erase(slot);
+    const auto executed = connection->executions.extract(slot);
+    execution_ = executed ? std::optional(executed.mapped()) : std::nullopt;
     on_answer(body);
     return true;
   }
+  if (connection->host == nullptr) connection->host = &balancer_.pick_host();
+  if (connection->host->is_running()) carry_request(id, connection);
+  return true;
+}
+
+void Network::carry_request(ConnectionId id, const std::shared_ptr<Connection>& connection) {
+  SimHost& host = *connection->host;
   Request sent = std::move(connection->to_host.front());
   connection->to_host.pop_front();
   muster_request request{};
@@ -80,7 +129,7 @@ bool Network::step(Random& random) {
   request.api_key = sent.api_key;
   request.version = sent.version;
   request.body = host::to_abi(host::Bytes(sent.body));
-  request.id = ++host_.request_ids;
+  request.id = ++host.request_ids;
   request.connection = id;
   request.node = MUSTER_NO_NODE;
   request.principal = host::to_abi(std::string_view("User:sim"));
@@ -90,9 +139,21 @@ bool Network::step(Random& random) {
   const std::uint64_t slot = ++connection->last_slot;
   connection->in_host.emplace_back(slot, std::move(sent.on_answer));
   connection->api_keys[slot] = sent.api_key;
-  if (sent.on_served) sent.on_served();
-  host_.dispatcher().dispatch(request, {connection, slot}, &connection->touched);
-  return true;
+  Executed executed = [this, connection, slot, number = ++requests_,
+                       on_served = std::move(sent.on_served)](Execution execution) {
+    execution.request = number;
+    connection->executions[slot] = execution;
+    const auto outer = std::exchange(execution_, execution);
+    if (on_served) on_served();
+    execution_ = outer;
+  };
+  if (balancer_.follow) {
+    connection->close = [this, &host, id] { close(host, id); };
+    balancer_.follow(host, request, std::move(executed));
+  } else {
+    executed({});
+  }
+  host.dispatcher().dispatch(request, {connection, slot}, &connection->touched);
 }
 
 std::size_t Network::unanswered() const {

@@ -13,21 +13,41 @@ namespace muster::simulation {
 
 using ConnectionId = std::uint64_t;
 
+// Where a request was decided. With one host, all but `request` is empty.
+struct Execution {
+  std::uint64_t request = 0;  // rises in the order in which requests reach their first host
+  std::uint64_t epoch = 0;    // of the shard
+  std::uint64_t load = 0;     // identifies the host and its load of the shard
+  std::optional<std::int64_t> deposed_at_ms = std::nullopt;  // when another host took the shard
+};
+
 class Network {
  public:
+  using Executed = std::function<void(const Execution&)>;
+  // For a run with several hosts.
+  struct Balancer {
+    std::function<SimHost&()> pick_host;
+    // May change the request, which is about to be dispatched. `executed` is to be called when a
+    // shard decides it.
+    std::function<void(const SimHost&, muster_request&, Executed executed)> follow;
+  };
+
   struct Request {
     std::int16_t api_key = 0;
     std::int16_t version = 0;
     host::Buffer body;
     std::function<void(host::Bytes)> on_answer;
-    std::function<void()> on_served;  // it has reached the host
+    std::function<void()> on_served;  // it has reached the host; with several hosts, a shard
   };
 
-  explicit Network(SimHost& host) : host_(host) {}
+  explicit Network(SimHost& host)
+      : Network(host.trace, {[&host]() -> SimHost& { return host; }, {}}) {}
+  Network(Trace& trace, Balancer balancer) : trace_(trace), balancer_(std::move(balancer)) {}
   Network(const Network&) = delete;
   Network& operator=(const Network&) = delete;
 
-  ConnectionId connect(std::string client_id);
+  // `on_closed` is called in a later step if the host closes the connection.
+  ConnectionId connect(std::string client_id, std::function<void()> on_closed = {});
   void send(ConnectionId connection, Request request);
   template <class Message>
   void ask(ConnectionId connection, const Message& message, std::int16_t version,
@@ -38,6 +58,12 @@ class Network {
   }
   // Both directions are lost; who is unlucky never hears whether its request was served.
   void drop(ConnectionId connection);
+  void drop_all();
+  // The host closes one of its connections or all. Responses that are not read yet are lost.
+  void close(const SimHost& host, std::optional<ConnectionId> connection = std::nullopt);
+  bool is_open(ConnectionId connection) const;
+  // During `on_served` and `on_answer`: where the request was decided, if it was.
+  const std::optional<Execution>& execution() const { return execution_; }
   // One request or answer of a random connection arrives. False: nothing is on its way.
   bool step(Random& random);
   // Requests that have been served but not answered.
@@ -46,7 +72,13 @@ class Network {
  private:
   class Connection;
 
-  SimHost& host_;
+  void release(ConnectionId id, Connection& connection);
+  void carry_request(ConnectionId id, const std::shared_ptr<Connection>& connection);
+
+  Trace& trace_;
+  Balancer balancer_;
+  std::optional<Execution> execution_;
+  std::uint64_t requests_ = 0;
   std::map<ConnectionId, std::shared_ptr<Connection>> connections_;
   ConnectionId last_ = 0;
 };

@@ -45,7 +45,7 @@ host::ConfiguredValue number(const std::string& name, std::int64_t value) {
 
 class SimHost::Observer : public host::Observer {
  public:
-  explicit Observer(Trace& trace) : trace_(trace) {}
+  Observer(Trace& trace, std::string prefix) : trace_(trace), prefix_(std::move(prefix)) {}
 
   // Assignors misbehave on purpose here; nothing else may.
   void misbehaved(std::string_view plugin, std::string_view slot, std::string_view why) override {
@@ -57,10 +57,13 @@ class SimHost::Observer : public host::Observer {
     const std::string what = std::string(run.assignor) + " misbehaved: " + std::string(run.why);
     run.type == "share" ? trace_.violated(what) : trace_.add(what);
   }
-  void log(int, std::string_view message) override { trace_.add("log: " + std::string(message)); }
+  void log(int, std::string_view message) override {
+    trace_.add(prefix_ + "log: " + std::string(message));
+  }
 
  private:
   Trace& trace_;
+  std::string prefix_;
 };
 
 // The services that plugins see; random bytes come from the seed.
@@ -136,9 +139,14 @@ struct SimHost::Services {
   muster_node_v1 node{};
 };
 
-SimHost::SimHost(const SimSettings& settings) : random_(~settings.seed) {
+SimHost::SimHost(const SimSettings& settings, std::shared_ptr<Stage> stage,
+                 std::optional<Sharing> sharing)
+    : stage_(std::move(stage)),
+      store(sharing ? sharing->disk : nullptr),
+      sharing_(std::move(sharing)),
+      random_(~settings.seed) {
   services_ = std::make_unique<Services>(*this);
-  observer_ = std::make_unique<Observer>(trace);
+  observer_ = std::make_unique<Observer>(trace, sharing_ ? sharing_->name + " " : "");
   build_options(settings);
   create_assignors();
   create_protocols();
@@ -150,21 +158,31 @@ SimHost::SimHost(const SimSettings& settings) : random_(~settings.seed) {
   topic.partition_count = settings.shards;
   topic.internal = 1;
   tell(&topic, {topic.name, topic.id, MUSTER_TOPIC_CREATED});
+  if (!sharing_) open();
+}
+
+void SimHost::open() {
   require(space_->open());
   settle();
 }
 
 // What is in flight points into the plugins' objects.
-SimHost::~SimHost() {
+void SimHost::stop() {
+  is_stopped_ = true;
+  after_pause_.clear();
   executor.jobs.clear();
   executor.hung.clear();
   executor.posted.clear();
+  executor.wakes.clear();
+  for (std::uint32_t shard = 0; shard < space_->size(); ++shard) space_->shard(shard).close();
   while (broker.is_asked()) broker.answer(protocol::Error::request_timed_out);
   for (std::uint32_t shard = 0; shard < store.shards(); ++shard) {
     while (store.has_waiting(shard)) store.fail(shard, false);
   }
-  executor.jobs.clear();
-  executor.posted.clear();
+}
+
+SimHost::~SimHost() {
+  stop();
   space_.reset();
   for (auto destroy = destroy_.rbegin(); destroy != destroy_.rend(); ++destroy) (*destroy)();
 }
@@ -243,7 +261,9 @@ void SimHost::replace_assignor(const std::string& name) {
 void SimHost::create_protocols() {
   const auto add = [this](const std::string& name, const muster_group_protocol_v1* table,
                           const muster_options* options) {
-    require(protocols_.add({name, table, create(table, options)}));
+    host::Protocol protocol{name, table, create(table, options)};
+    if (sharing_) protocol.table = sharing_->wrap(protocol);
+    require(protocols_.add(protocol));
   };
   add("host", host::config_protocol(), nullptr);
   for (const char* name : {"classic", "consumer", "offsets", "share", "streams"}) {
@@ -260,13 +280,16 @@ void SimHost::build_space(const SimSettings& settings) {
   find.node = &services_->node;
   find.authorize = &services_->authorize;
   find_coordinator_ = std::make_unique<host::FindCoordinator>(std::move(find));
-  dispatcher_ = std::make_unique<host::Dispatcher>(host::DispatcherParts{
-      {"sim", broker.table(), &broker},
-      &metadata,
-      &request_ids,
-      api_versions_.get(),
-      find_coordinator_.get(),
-      [this](std::uint64_t) { trace.violated("the host closed a connection"); }});
+  dispatcher_ = std::make_unique<host::Dispatcher>(
+      host::DispatcherParts{{"sim", broker.table(), &broker},
+                            &metadata,
+                            &request_ids,
+                            api_versions_.get(),
+                            find_coordinator_.get(),
+                            [this](std::uint64_t connection) {
+                              if (!sharing_) return trace.violated("the host closed a connection");
+                              sharing_->close_connection(connection);
+                            }});
   find_coordinator_->set_caller(*dispatcher_);
 
   host::SpaceContext context;
@@ -311,15 +334,24 @@ void SimHost::settle() {
   }
 }
 
-void SimHost::jump_clock(std::uint64_t seed, std::int64_t max_ms) {
-  jumps_ = Random(~seed);
-  max_jump_ms_ = max_ms;
+void SimHost::pass(std::int64_t ms) {
+  stage_->pass(ms);
+  executor.wake_due(clock.now_ms);
 }
 
-void SimHost::pass(std::int64_t ms) {
-  if (jumps_.chance(30)) clock.wall_shift_ms = jumps_.between(-max_jump_ms_, max_jump_ms_);
-  clock.now_ms += ms;
+void SimHost::resume() {
+  const std::int64_t paused_ms = clock.now_ms - *std::exchange(paused_at_ms_, std::nullopt);
+  for (std::uint32_t shard = 0; shard < space_->size(); ++shard) {
+    space_->shard(shard).paused(paused_ms);
+  }
+  for (const auto& task : std::exchange(after_pause_, {})) task();
   executor.wake_due(clock.now_ms);
+}
+
+void SimHost::when_running(std::function<void()> task) {
+  if (is_stopped_) return;
+  if (paused_at_ms_) return after_pause_.push_back(std::move(task));
+  task();
 }
 
 }  // namespace muster::simulation

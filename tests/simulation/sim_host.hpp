@@ -11,6 +11,7 @@
 #include "support/manual_world.hpp"
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "fault_store.hpp"
@@ -18,7 +19,7 @@
 #include "faulty_task_assignor.hpp"
 #include "random.hpp"
 #include "sim_broker.hpp"
-#include "trace.hpp"
+#include "stage.hpp"
 
 namespace muster::simulation {
 
@@ -43,9 +44,23 @@ struct SimSettings {
 
 host::ConfiguredValue number(const std::string& name, std::int64_t value);
 
+// What a host needs to be one of several.
+struct Sharing {
+  std::string name;  // in the trace
+  std::shared_ptr<FaultStore::Disk> disk;
+  // Returns the table to use in place of a protocol's own.
+  std::function<const muster_group_protocol_v1*(const host::Protocol&)> wrap;
+  std::function<void(std::uint64_t)> close_connection;
+};
+
 class SimHost {
+  std::shared_ptr<Stage> stage_;
+
  public:
-  explicit SimHost(const SimSettings& settings);
+  // With `sharing`, the caller calls `open`.
+  explicit SimHost(const SimSettings& settings,
+                   std::shared_ptr<Stage> stage = std::make_shared<Stage>(),
+                   std::optional<Sharing> sharing = std::nullopt);
   ~SimHost();
   SimHost(const SimHost&) = delete;
   SimHost& operator=(const SimHost&) = delete;
@@ -66,11 +81,18 @@ class SimHost {
   // Everything that can go on without time passing and without faults.
   void settle();
   void pass(std::int64_t ms);
-  // Lets pass() set the wall clock wrong now and then, by up to `max_ms` in either direction.
-  void jump_clock(std::uint64_t seed, std::int64_t max_ms);
+  void open();
+  // Ends the process: the host responds to nothing and ignores every later event.
+  void stop();
+  // These act like SIGSTOP and SIGCONT. The caller must not run a paused host.
+  void pause() { paused_at_ms_ = clock.now_ms; }
+  void resume();
+  bool is_running() const { return !paused_at_ms_ && !is_stopped_; }
+  // Runs `task` now, after a pause when it ends, or never if the host has stopped.
+  void when_running(std::function<void()> task);
 
-  testing::ManualClock clock;
-  Trace trace{[this] { return clock.now_ms; }};
+  testing::ManualClock& clock = stage_->clock;
+  Trace& trace = stage_->trace;
   SimExecutor executor;
   FaultStore store;
   SimBroker broker;
@@ -82,8 +104,10 @@ class SimHost {
   struct Services;
 
   host::TrackedClock tracked_clock_{clock};
-  Random jumps_{0};  // separate, so that jumps do not change a run's other events
-  std::int64_t max_jump_ms_ = 0;
+  std::optional<Sharing> sharing_;
+  std::optional<std::int64_t> paused_at_ms_;
+  std::vector<std::function<void()>> after_pause_;
+  bool is_stopped_ = false;
 
   void build_options(const SimSettings& settings);
   template <class Table>

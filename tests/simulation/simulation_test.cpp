@@ -1,8 +1,6 @@
 // Many short runs, each from its own seed.
 #include <gtest/gtest.h>
 
-#include <algorithm>
-
 #include "runs.hpp"
 
 namespace muster::simulation {
@@ -45,17 +43,7 @@ TEST(ShareSimulation, EveryRecordFaresAsInTheModel) {
 
 // A simulation that never gets anywhere finds nothing.
 void expect_to_see(std::initializer_list<const char*> events, Populace populace) {
-  std::map<std::string, int> seen;
-  for (const char* event : events) seen[event] = 0;
-  const auto is_missing = [](const auto& event) { return event.second == 0; };
-  for (std::uint64_t seed = 1; seed <= 400 && std::ranges::any_of(seen, is_missing); ++seed) {
-    seen = with_world(seed, populace, false, [&](auto world) {
-      world.trace().watched = seen;
-      world.run();
-      return world.trace().watched;
-    });
-  }
-  for (const auto& [event, count] : seen) EXPECT_GT(count, 0) << event;
+  EXPECT_EQ(unseen(events, populace), "");
 }
 
 TEST(SimulationReach, EverythingThatMayHappenDoes) {
@@ -118,9 +106,9 @@ TEST(SimulationClock, JumpsChangeNoEventOfARun) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
       const auto events_with = [&](std::int64_t max_jump_ms) {
         return with_world(seed, populace, false, [&](auto world) {
-          world.sim_host().jump_clock(seed, max_jump_ms);
+          world.deployment().jump_clock(seed, max_jump_ms);
           EXPECT_EQ(world.run(), "");
-          if (world.sim_host().clock.wall_shift_ms != 0) ++jumped;
+          if (world.deployment().clock.wall_shift_ms != 0) ++jumped;
           return world.trace().hash();
         });
       };

@@ -71,6 +71,7 @@ void World::on_streams_described(host::Bytes body) {
   const auto& group = answer->groups.front();
   if (group.error_code != 0) return;  // loading, away, or not there
   const std::string id(group.group_id);
+  if (!is_newest_view(id)) return;
   StreamsView& view = streams_[id];
   if (group.group_epoch < view.epoch || group.assignment_epoch < view.assignment_epoch ||
       group.assignment_epoch > group.group_epoch) {
@@ -153,7 +154,8 @@ void World::check_replicas(const std::string& group,
       host_.trace.violated(member->spec().id + " warms up for ever");
     }
   }
-  const std::int64_t wanted = std::min(host_.options().int64("streams.num.standby.replicas", group),
+  const host::Options& options = host_.owner_of(host_.shard_of(group)).options();
+  const std::int64_t wanted = std::min(options.int64("streams.num.standby.replicas", group),
                                        static_cast<std::int64_t>(processes.size()) - 1);
   std::map<Task, std::int64_t> expected;
   for (const Task& task : apps_.at(group).stateful_tasks(topics_)) {

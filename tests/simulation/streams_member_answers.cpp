@@ -70,9 +70,9 @@ void StreamsMember::on_success(const Answered& answer, const Sent& sent) {
     app_.accepted(spec_.streams.topology_epoch);
   }
   highest_epoch_ = epoch_ = answer.epoch;
-  last_good_sent_at_ = sent.at;
+  last_good_sent_at_ = counts_from(sent.at);
   has_missed_answers_ = false;
-  const std::int64_t since = unsure_since_.value_or(sent.at);
+  const std::int64_t since = counts_from(unsure_since_.value_or(sent.at));
   unsure_since_.reset();
   // What it said it has was all that it may keep: the coordinator waits no longer.
   if (sent.told && assigned_.includes(*sent.told)) revoking_since_.reset();

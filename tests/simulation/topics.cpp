@@ -39,15 +39,17 @@ std::string Topics::text(const Partitions& partitions) const {
 }
 
 void Topics::tell(const std::string& name, const Topic& topic, std::int32_t what) {
-  host_.trace.add(
+  trace_.add(
       "topic " + name +
       (what == MUSTER_TOPIC_DELETED ? " deleted" : " has " + std::to_string(topic.partitions)));
-  muster_topic told{};
-  told.struct_size = sizeof told;
-  told.name = host::to_abi(std::string_view(name));
-  std::ranges::copy(topic.id.bytes, told.id.bytes);
-  told.partition_count = topic.partitions;
-  host_.tell(what == MUSTER_TOPIC_DELETED ? nullptr : &told, {told.name, told.id, what});
+  broadcast_([name, topic, what](SimHost& host) {
+    muster_topic told{};
+    told.struct_size = sizeof told;
+    told.name = host::to_abi(std::string_view(name));
+    std::ranges::copy(topic.id.bytes, told.id.bytes);
+    told.partition_count = topic.partitions;
+    host.tell(what == MUSTER_TOPIC_DELETED ? nullptr : &told, {told.name, told.id, what});
+  });
 }
 
 }  // namespace muster::simulation

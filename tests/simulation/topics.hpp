@@ -23,7 +23,12 @@ class Topics {
     friend bool operator==(const Topic&, const Topic&) = default;
   };
 
-  explicit Topics(SimHost& host) : host_(host) {}
+  // Applies a change to every host of the run.
+  using Broadcast = std::function<void(std::function<void(SimHost&)>)>;
+
+  explicit Topics(SimHost& host)
+      : Topics(host.trace, [&host](const auto& change) { change(host); }) {}
+  Topics(Trace& trace, Broadcast broadcast) : trace_(trace), broadcast_(std::move(broadcast)) {}
 
   // A new topic, or more partitions of one that exists.
   void put(const std::string& name, std::uint32_t partitions);
@@ -38,7 +43,8 @@ class Topics {
  private:
   void tell(const std::string& name, const Topic& topic, std::int32_t what);
 
-  SimHost& host_;
+  Trace& trace_;
+  Broadcast broadcast_;
   std::map<std::string, Topic> topics_;
   std::map<protocol::Uuid, std::string> names_;
   std::uint16_t made_ = 0;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 
 namespace muster::simulation {
 
@@ -26,6 +27,8 @@ class Trace {
     lines_.push_back(std::move(line));
     if (lines_.size() > kept_lines) lines_.pop_front();
   }
+  // For events that are too frequent for a line each.
+  void count(const char* event, std::uint64_t times = 1) { counts[event] += times; }
   // Deep inside the runtime nothing may be thrown: the run ends before its next step.
   void violated(const std::string& what) {
     if (violation_.empty()) violation_ = what;
@@ -43,6 +46,7 @@ class Trace {
 
   bool is_loud = false;
   std::map<std::string, int> watched;  // how often a line with this text was added
+  std::map<std::string_view, std::uint64_t> counts;
 
  private:
   std::function<std::int64_t()> now_ms_;

@@ -21,20 +21,26 @@ host::OffloadJob* assignor_job(const std::shared_ptr<host::Job>& job) {
 
 }  // namespace
 
-SimSettings World::settings_of(std::uint64_t seed) {
+SimSettings World::settings_of(std::uint64_t seed, Hosts hosts) {
   Random random(seed + 1);
   SimSettings settings;
   settings.seed = seed;
-  settings.shards = static_cast<std::uint32_t>(random.between(1, 3));
+  settings.shards = static_cast<std::uint32_t>(random.between(1, hosts == Hosts::one ? 3 : 5));
   settings.assignor_wait_ms = random.chance(200) ? 0 : 250;
   settings.assignment_interval_ms = random.chance(300) ? 0 : 1000;
   settings.initial_delay_ms = random.chance(500) ? 0 : 3000;
+  // A group gets a new epoch when a refresh drops a deleted topic from a regular expression's
+  // matches, and a load brings that refresh forward. With this interval it is done before the
+  // rolling restart, in which no epoch may change.
+  if (hosts != Hosts::one) {
+    settings.values = {number("group.consumer.regex.refresh.interval.ms", 60'000)};
+  }
   return settings;
 }
 
-World::World(std::uint64_t seed, Populace populace, bool is_loud)
+World::World(std::uint64_t seed, Populace populace, bool is_loud, Hosts hosts)
     : random_(seed),
-      host_(settings_of(seed)),
+      deployment_(deploy(settings_of(seed, hosts), hosts, random_)),
       around_{host_,
               network_,
               topics_,
@@ -44,7 +50,7 @@ World::World(std::uint64_t seed, Populace populace, bool is_loud)
               [this](const MemberSpec& spec) { come_back(spec); }},
       populace_(populace) {
   host_.trace.is_loud = is_loud;
-  observer_ = network_.connect("observer");
+  connect_observer();
   has_swaps_ = random_.chance(500);
   has_slow_assignors_ = random_.chance(600);
   faults_left_ = random_.chance(500) ? assignor_faults_a_run : 0;
@@ -53,6 +59,10 @@ World::World(std::uint64_t seed, Populace populace, bool is_loud)
   topics_.put("pears", static_cast<std::uint32_t>(random_.between(1, 6)));
   mend_topics();
   set_faults();
+}
+
+void World::connect_observer() {
+  observer_ = network_.connect("observer", [this] { connect_observer(); });
 }
 
 void World::make_groups() {
@@ -68,28 +78,33 @@ void World::make_groups() {
 }
 
 void World::set_faults() {
+  host_.on_every_host([this](SimHost& host) { set_faults(host); });
+}
+
+void World::set_faults(SimHost& host) {
   // The response to ListOffsets is malformed, so assignors that want loads get no end offsets.
-  host_.broker.logs = [](const muster_request&, const muster_answer* answer) {
+  host.broker.logs = [](const muster_request&, const muster_answer* answer) {
     answer->body(answer->self, {});
   };
-  host_.store.at_once = [this] { return random_.chance(is_chaos_ ? 300 : 1000); };
-  host_.store.load_fails = [this] { return is_chaos_ && random_.chance(250); };
-  host_.store.lost_while_loading = [this] { return is_chaos_ && random_.chance(100); };
+  host.store.at_once = [this] { return random_.chance(is_chaos_ ? 300 : 1000); };
+  host.store.load_fails = [this] { return is_chaos_ && random_.chance(250); };
+  host.store.lost_while_loading = [this] { return is_chaos_ && random_.chance(100); };
   const auto next_fault = [this] {
     if (!is_chaos_ || faults_left_ == 0 || !random_.chance(150)) return AssignorFault::none;
     --faults_left_;
     host_.trace.add("an assignor goes wrong");
     return static_cast<AssignorFault>(1 + random_.below(assignor_faults - 1));
   };
-  for (const char* name : {"uniform", "range"}) host_.assignor(name).next_fault = next_fault;
+  for (const char* name : {"uniform", "range"}) host.assignor(name).next_fault = next_fault;
   for (const char* name : {"sticky", "rack-aware"}) {
-    host_.task_assignor(name).next_fault = next_fault;
+    host.task_assignor(name).next_fault = next_fault;
   }
 }
 
 std::string World::run() {
   for (int round = 0; round < rounds && !failed(); ++round) {
     is_chaos_ = true;
+    host_.start_chaos();
     for (int i = 0; i < chaos_steps && !failed(); ++i) step();
     calm_down();
     quiet(quiet_ms);
@@ -97,10 +112,13 @@ std::string World::run() {
     if (!failed()) check_converged();
     if (!failed()) check_reload();
   }
+  if (host_.has_several_hosts() && !failed()) check_rolling_restart();
+  if (!failed()) host_.check_end();
   return host_.trace.violation();
 }
 
 void World::step() {
+  host_.step();
   const std::size_t kind = random_.below(100);
   if (kind < 8 && is_chaos_) {
     happen();
@@ -110,26 +128,36 @@ void World::step() {
     if (!network_.step(random_) && !step_host() && !step_member()) pass_time();
   }
   if (around_.ownership_changes != checked_changes_) check_owners();
-  check_ownership();
+  host_.check_ownership();
 }
 
 bool World::step_host() {
+  const std::vector<SimHost*>& hosts = host_.running();
+  const std::size_t first = hosts.size() > 1 ? random_.below(hosts.size()) : 0;
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    if (step_host(*hosts[(first + i) % hosts.size()])) return true;
+  }
+  return false;
+}
+
+bool World::step_host(SimHost& host) {
   const std::size_t kind = random_.below(3);
-  if (kind == 0 && !host_.executor.posted.empty()) {
-    host_.executor.run_posted();
+  if (kind == 0 && !host.executor.posted.empty()) {
+    host.executor.run_posted();
     return true;
   }
-  if (host_.broker.is_asked() && random_.chance(300)) return create_topics();
-  const bool moved = kind == 1 ? run_job(true) || acknowledge() : acknowledge() || run_job(true);
-  return moved || (host_.broker.is_asked() && create_topics());
+  if (host.broker.is_asked() && random_.chance(300)) return create_topics(host);
+  const bool moved = kind == 1 ? run_job(host, true) || acknowledge(host)
+                               : acknowledge(host) || run_job(host, true);
+  return moved || (host.broker.is_asked() && create_topics(host));
 }
 
 // Any job that is there; an assignor's may be left lying for a while, or for good.
-bool World::run_job(bool patiently) {
-  auto& jobs = host_.executor.jobs;
-  if (is_chaos_ && !host_.executor.hung.empty() && random_.chance(300)) {
-    const auto late = host_.executor.hung.back();
-    host_.executor.hung.pop_back();
+bool World::run_job(SimHost& host, bool patiently) {
+  auto& jobs = host.executor.jobs;
+  if (is_chaos_ && !host.executor.hung.empty() && random_.chance(300)) {
+    const auto late = host.executor.hung.back();
+    host.executor.hung.pop_back();
     late->run();
     return true;
   }
@@ -149,33 +177,33 @@ bool World::run_job(bool patiently) {
     }
   }
   lying_since_.erase(jobs[index]);
-  host_.executor.run_job(index);
+  host.executor.run_job(index);
   return true;
 }
 
-bool World::acknowledge() {
-  const auto first = static_cast<std::uint32_t>(random_.below(host_.store.shards()));
-  for (std::uint32_t i = 0; i < host_.store.shards(); ++i) {
-    const std::uint32_t shard = (first + i) % host_.store.shards();
-    if (!host_.store.has_waiting(shard)) continue;
-    host_.store.acknowledge(shard);
+bool World::acknowledge(SimHost& host) {
+  const auto first = static_cast<std::uint32_t>(random_.below(host.store.shards()));
+  for (std::uint32_t i = 0; i < host.store.shards(); ++i) {
+    const std::uint32_t shard = (first + i) % host.store.shards();
+    if (!host.store.has_waiting(shard)) continue;
+    host.store.acknowledge(shard);
     return true;
   }
   return false;
 }
 
 // What the broker was asked for longest ago, unless it cannot now.
-bool World::create_topics() {
+bool World::create_topics(SimHost& host) {
   if (is_chaos_ && random_.chance(250)) {
     host_.trace.add("topics cannot be created");
-    host_.broker.answer(protocol::Error::request_timed_out);
+    host.broker.answer(protocol::Error::request_timed_out);
     return true;
   }
-  for (const auto& [name, partitions] : host_.broker.wanted()) {
+  for (const auto& [name, partitions] : host.broker.wanted()) {
     if (topics_.all().contains(name)) continue;
     topics_.put(name, static_cast<std::uint32_t>(partitions));
   }
-  host_.broker.answer(protocol::Error::none);
+  host.broker.answer(protocol::Error::none);
   return true;
 }
 
@@ -200,8 +228,7 @@ std::int64_t World::next_due() const {
   std::int64_t due = INT64_MAX;
   for (const auto& member : members_) due = std::min(due, member->next_due());
   for (const Return& back : returns_) due = std::min(due, back.at);
-  if (!host_.executor.wakes.empty()) due = std::min(due, host_.executor.wakes.begin()->first);
-  return due;
+  return std::min(due, host_.next_due());
 }
 
 // Faults stop; what was away comes back.
@@ -209,9 +236,7 @@ void World::calm_down() {
   is_chaos_ = false;
   host_.trace.add("calm");
   lying_since_.clear();
-  for (std::uint32_t shard = 0; shard < host_.store.shards(); ++shard) {
-    if (!host_.store.owns(shard)) host_.store.regain(shard);
-  }
+  host_.calm_down();
   for (const auto& member : members_) member->wake_up();
   mend_topics();
   roll_instances();
@@ -224,7 +249,7 @@ void World::quiet(std::int64_t for_ms) {
                            ? network_.step(random_) || step_host() || step_member()
                            : step_member() || step_host() || network_.step(random_);
     if (around_.ownership_changes != checked_changes_) check_owners();
-    if (moved || !host_.executor.posted.empty()) continue;
+    if (moved || host_.step() || host_.has_posted()) continue;
     if (host_.clock.now_ms >= until) return;
     const std::int64_t next = std::min(next_due(), until);
     host_.pass(std::max<std::int64_t>(next - host_.clock.now_ms, 0));

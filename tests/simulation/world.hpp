@@ -1,4 +1,4 @@
-// Everything of one run: a host on a store with faults, clients, topics, time; one seed decides
+// Everything of one run: hosts on a store with faults, clients, topics, time; one seed decides
 // what happens next. Invariants are checked after every step, convergence once it is quiet. Tests
 // only.
 #pragma once
@@ -17,7 +17,9 @@ enum class Populace { consumers, streams, share };  // the last one lives in a S
 
 class World {
  public:
-  explicit World(std::uint64_t seed, Populace populace = Populace::consumers, bool is_loud = false);
+  explicit World(std::uint64_t seed, Populace populace = Populace::consumers, bool is_loud = false,
+                 Hosts hosts = Hosts::one);
+  ~World() { host_.stop(); }
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 
@@ -25,7 +27,7 @@ class World {
   std::string run();
   const Trace& trace() const { return host_.trace; }
   Trace& trace() { return host_.trace; }
-  SimHost& sim_host() { return host_; }
+  Deployment& deployment() { return host_; }
 
  private:
   // A static member that will be back under another id.
@@ -62,17 +64,20 @@ class World {
     std::map<std::string, StreamsMemberView> members;
   };
 
-  static SimSettings settings_of(std::uint64_t seed);
+  static SimSettings settings_of(std::uint64_t seed, Hosts hosts);
+  void connect_observer();
   void make_groups();
   void set_faults();
+  void set_faults(SimHost& host);
   bool failed() const { return !host_.trace.violation().empty(); }
 
   // world.cpp: what goes on.
   void step();
   bool step_host();
-  bool run_job(bool patiently);
-  bool acknowledge();
-  bool create_topics();
+  bool step_host(SimHost& host);
+  bool run_job(SimHost& host, bool patiently);
+  bool acknowledge(SimHost& host);
+  bool create_topics(SimHost& host);
   bool step_member();
   void pass_time();
   std::int64_t next_due() const;
@@ -81,7 +86,6 @@ class World {
 
   // world_happenings.cpp: what happens.
   void happen();
-  void happen_to_store();
   void happen_to_topics();
   void happen_to(Member& member);
   void add_member(MemberSpec spec);
@@ -128,16 +132,19 @@ class World {
   void fetch(const std::string& group);
   void on_fetched(host::Bytes body, const std::map<OffsetKey, std::uint64_t>& floors,
                   bool must_succeed);
-  void check_ownership();
+  bool is_newest_view(const std::string& group);
   void check_converged();
   void check_group(const std::string& group);
   void check_balance(const std::vector<const Member*>& members, const std::string& group);
   void check_reload();
+  void check_listing();
+  void check_rolling_restart();
 
   Random random_;
-  SimHost host_;
-  Network network_{host_};
-  Topics topics_{host_};
+  std::unique_ptr<Deployment> deployment_;
+  Deployment& host_ = *deployment_;
+  Network& network_ = host_.network();
+  Topics topics_{host_.trace, [this](auto change) { host_.on_every_host(std::move(change)); }};
   OffsetLedger ledger_;
   Surroundings around_;
   ConnectionId observer_ = 0;
@@ -147,6 +154,7 @@ class World {
   std::map<std::string, StreamsApp> apps_;
   std::map<std::string, StreamsView> streams_;
   std::map<std::shared_ptr<host::Job>, std::int64_t> lying_since_;
+  std::map<std::string, std::uint64_t> described_in_;  // the highest shard epoch, by group
   std::uint64_t checked_changes_ = 0;
   int made_ = 0;
   Populace populace_;

@@ -26,9 +26,10 @@ void World::happen_to_assignors() {
     case 2: return set_config(group, prefix + "shadow", value);
     case 3: return rebalance(group, value.value_or(""));
     default:
-      is_streams(group) ? host_.task_assignor(name).set_flags(flags)
-                        : host_.assignor(name).set_flags(flags);
-      return host_.replace_assignor(name);
+      return host_.on_every_host([name, flags, of_tasks = is_streams(group)](SimHost& host) {
+        of_tasks ? host.task_assignor(name).set_flags(flags) : host.assignor(name).set_flags(flags);
+        host.replace_assignor(name);
+      });
   }
 }
 
@@ -62,7 +63,8 @@ std::string World::check_assignor(const std::string& group) {
     return {};
   }
   std::string wanted(answer->wanted);
-  const std::string expected = wanted + " " + host_.assignor_version(wanted);
+  const std::string expected =
+      wanted + " " + host_.owner_of(host_.shard_of(group)).assignor_version(wanted);
   const std::string actual = std::string(answer->name) + " " + std::string(answer->plugin_version);
   if (actual != expected || !answer->fault.empty()) {
     host_.trace.violated(group + " has a target from '" + actual + "', wants '" + expected +

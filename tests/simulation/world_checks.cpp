@@ -7,6 +7,8 @@
 #include <muster/protocol/messages/consumer_protocol_assignment.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/list_groups_request.hpp>
+#include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
@@ -22,6 +24,9 @@ using DescribeClassic = protocol::DescribeGroupsRequest;
 using ClassicDescribed = protocol::DescribeGroupsResponse;
 using Fetch = protocol::OffsetFetchRequest;
 using Fetched = protocol::OffsetFetchResponse;
+
+constexpr int restart_seconds_max = 120;
+constexpr std::int64_t longest_session_ms = 45000;
 
 void World::check_owners() {
   checked_changes_ = around_.ownership_changes;
@@ -46,13 +51,12 @@ const Member* World::rival(const Member& of, const TopicPartition& one) const {
   return nullptr;
 }
 
-// Whoever serves a shard that is another's would promise what it cannot keep.
-void World::check_ownership() {
-  for (std::uint32_t shard = 0; shard < host_.store.shards(); ++shard) {
-    if (host_.space().shard(shard).active() && !host_.store.owns(shard)) {
-      host_.trace.violated("shard " + std::to_string(shard) + " is served but not owned");
-    }
-  }
+// A deposed owner describes the past, so epochs may go back if its successor was asked before.
+bool World::is_newest_view(const std::string& group) {
+  const std::uint64_t epoch = network_.execution().value().epoch;
+  std::uint64_t& newest = described_in_[group];
+  newest = std::max(newest, epoch);
+  return epoch == newest;
 }
 
 void World::describe(const std::string& group) {
@@ -72,6 +76,7 @@ void World::on_described(host::Bytes body) {
     return describe_classic(id);
   }
   if (group.error_code != 0) return;  // loading or away
+  if (!is_newest_view(id)) return;
   GroupView& view = groups_[id];
   view.is_classic = false;
   if (view.had_classic) view.epoch = view.assignment_epoch = 0;
@@ -144,7 +149,7 @@ void World::fetch(const std::string& group) {
       [this, floors, must_succeed](host::Bytes body) { on_fetched(body, *floors, must_succeed); },
       [this, floors, group] {
         for (const auto& [key, history] : ledger_.all()) {
-          if (key.group == group) (*floors)[key] = ledger_.floor(key);
+          if (key.group == group) (*floors)[key] = ledger_.floor(key, network_.execution()->epoch);
         }
       });
 }
@@ -185,6 +190,11 @@ void World::check_converged() {
   for (const auto& [group, view] : streams_) {
     if (view.state == "Stable") check_assignor(group);
   }
+  if (!host_.has_several_hosts()) return;
+  check_listing();
+  quiet(0);
+  host_.check_at_rest();
+  for (auto& [member, order] : around_.orders) order.is_broken = false;
 }
 
 void World::check_group(const std::string& group) {
@@ -259,15 +269,59 @@ void World::check_balance(const std::vector<const Member*>& members, const std::
   }
 }
 
+// Every host lists every group that has members, whichever shard it is in.
+void World::check_listing() {
+  for (std::size_t i = 0; i < host_.running().size(); ++i) {
+    const ConnectionId connection = network_.connect("lister");
+    std::set<std::string> listed;
+    network_.ask(connection, protocol::ListGroupsRequest{}, 5, [&listed](host::Bytes body) {
+      const auto answer = protocol::decode<protocol::ListGroupsResponse>(body, 5).value();
+      for (const auto& group : answer.groups) listed.emplace(group.group_id);
+    });
+    quiet(0);
+    network_.drop(connection);
+    for (const auto& member : members_) {
+      if (member->is_gone() || listed.contains(member->spec().group)) continue;
+      host_.trace.violated(member->spec().group + " is not listed");
+    }
+  }
+}
+
+// No member changes its id, its epoch or what it owns while every host is replaced in turn.
+void World::check_rolling_restart() {
+  const auto memberships = [this] {
+    std::string text;
+    for (const auto& member : members_) {
+      if (!member->is_gone())
+        text += " " + member->known_as() + "@" + std::to_string(member->epoch());
+    }
+    return text;
+  };
+  const std::string before = memberships();
+  const std::uint64_t changes = around_.ownership_changes;
+  host_.start_rolling_restart();
+  for (int i = 0; !failed() && host_.is_restarting(); ++i) {
+    if (i == restart_seconds_max) return host_.trace.violated("the rolling restart does not end");
+    quiet(1000);
+  }
+  quiet(longest_session_ms + 5000);
+  if (memberships() != before || around_.ownership_changes != changes) {
+    host_.trace.violated("a rolling restart caused a rebalance:" + before + " became" +
+                         memberships());
+  }
+  if (!failed()) check_converged();
+}
+
 // A reload brings back all that is durable, and nothing else.
 void World::check_reload() {
-  for (std::uint32_t shard = 0; shard < host_.store.shards(); ++shard) {
-    const host::Buffer before = host_.space().shard(shard).digest(MUSTER_DIGEST_DURABLE);
-    host_.store.lose(shard, 0);
-    host_.store.regain(shard);
-    host_.settle();
-    if (!host_.space().shard(shard).active()) host_.trace.violated("a shard did not come back");
-    if (before != host_.space().shard(shard).digest(MUSTER_DIGEST_DURABLE)) {
+  for (std::uint32_t shard = 0; shard < host_.shards(); ++shard) {
+    const auto loaded = [&]() -> host::Shard& {
+      return host_.owner_of(shard).space().shard(shard);
+    };
+    const host::Buffer before = loaded().digest(MUSTER_DIGEST_DURABLE);
+    host_.reload(shard, 0);
+    if (!loaded().active()) host_.trace.violated("a shard did not come back");
+    if (before != loaded().digest(MUSTER_DIGEST_DURABLE)) {
       host_.trace.violated("shard " + std::to_string(shard) + " is another after a reload");
     }
   }

@@ -103,7 +103,7 @@ void World::happen() {
   }
   const std::size_t kind = random_.below(100);
   const auto someone = [&]() -> Member& { return *present[random_.below(present.size())]; };
-  if (kind < 12) return happen_to_store();
+  if (kind < 12) return host_.inject_fault();
   if (kind < 20) return happen_to_topics();
   if (kind < 26) return fetch(some_group());
   if (kind < 32) return describe(some_group());
@@ -129,24 +129,6 @@ void World::happen_to(Member& member) {
       return;
     default: return member.commit();
   }
-}
-
-void World::happen_to_store() {
-  auto& store = host_.store;
-  const auto shard = static_cast<std::uint32_t>(random_.below(store.shards()));
-  if (!store.owns(shard)) {
-    host_.trace.add("shard " + std::to_string(shard) + " is gained");
-    return store.regain(shard);
-  }
-  if (random_.chance(250)) {
-    host_.trace.add("shard " + std::to_string(shard) + " is lost");
-    return store.lose(shard, random_.below(3));
-  }
-  if (!store.has_waiting(shard)) return;
-  const bool landed = random_.chance(300);
-  host_.trace.add("a commit of shard " + std::to_string(shard) + " fails" +
-                  (landed ? " but has landed" : ""));
-  store.fail(shard, landed);
 }
 
 // Applications stand still without their topics: theirs come and go less often.

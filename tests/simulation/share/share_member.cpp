@@ -45,8 +45,19 @@ bool carries(protocol::Bytes records, std::int64_t offset) {
 ShareMember::ShareMember(std::string id, const Around& around)
     : id_(std::move(id)),
       around_(around),
-      to_coordinator_(around.network.connect(id_)),
-      to_leader_(around.network.connect(id_)) {}
+      to_coordinator_(connect_to_coordinator()),
+      to_leader_(connect_to_leader()) {}
+
+ConnectionId ShareMember::connect_to_coordinator() {
+  return around_.network.connect(id_, [this] {
+    to_coordinator_ = connect_to_coordinator();
+    if (std::exchange(beats_, false)) member_epoch_ = 0;
+  });
+}
+
+ConnectionId ShareMember::connect_to_leader() {
+  return around_.network.connect(id_, [this] { reconnect(); });
+}
 
 void ShareMember::expect(bool holds, const char* otherwise) const {
   if (!holds) around_.trace.violated(text(id_, ": ", otherwise));
@@ -79,7 +90,7 @@ void ShareMember::beat(std::int32_t epoch) {
 void ShareMember::reconnect() {
   around_.trace.add(id_ + " loses its connection");
   around_.model.disconnect(id_);
-  around_.network.drop(std::exchange(to_leader_, around_.network.connect(id_)));
+  around_.network.drop(std::exchange(to_leader_, connect_to_leader()));
   waits_ = false;
 }
 

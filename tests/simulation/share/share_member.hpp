@@ -43,6 +43,8 @@ class ShareMember {
     std::int64_t most_records = INT64_MAX;
   };
 
+  ConnectionId connect_to_coordinator();
+  ConnectionId connect_to_leader();
   void beat(std::int32_t epoch);
   Acknowledgements choose(std::size_t in_a_thousand, AcknowledgeType last_type);
   template <class Request>

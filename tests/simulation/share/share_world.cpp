@@ -31,15 +31,18 @@ SimSettings settings_of(std::uint64_t seed, const QueueRules& rules, Random& ran
 
 }  // namespace
 
-ShareWorld::ShareWorld(std::uint64_t seed, bool is_loud)
-    : random_(seed), rules_(any_rules(random_)), host_(settings_of(seed, rules_, random_)) {
+ShareWorld::ShareWorld(std::uint64_t seed, bool is_loud, Hosts hosts)
+    : random_(seed),
+      rules_(any_rules(random_)),
+      deployment_(deploy(settings_of(seed, rules_, random_), hosts, random_, Pace::lockstep)) {
   host_.trace.is_loud = is_loud;
   has_crashes_ = random_.chance(750);
-  host_.broker.logs = [this](const muster_request& request, const muster_answer* answer) {
-    calls_[request.id] = answer;
+  const auto call = [this](const muster_request& request, const muster_answer* answer) {
+    calls_[++last_call_] = answer;
     const testing::Buffer body(request.body.data, request.body.data + request.body.size);
-    broker_.take({request.id, true, request.api_key, request.version, body}, host_.clock.now_ms);
+    broker_.take({last_call_, true, request.api_key, request.version, body}, host_.clock.now_ms);
   };
+  host_.on_every_host([call](SimHost& host) { host.broker.logs = call; });
   make_topics();
   configure_group();
   for (std::int64_t left = random_.between(1, 5); left > 0; --left) {
@@ -50,6 +53,7 @@ ShareWorld::ShareWorld(std::uint64_t seed, bool is_loud)
 
 // The host waits for these with memory of its own.
 ShareWorld::~ShareWorld() {
+  host_.stop();
   for (const auto& [id, answer] : calls_) answer->body(answer->self, {});
 }
 
@@ -59,7 +63,10 @@ void ShareWorld::make_topics() {
   broker_.letters.add(letter_topic, 1, {});
   const muster_metadata_view* view = topics_.view();
   for (const muster_topic_change& change : topics_.take_changes()) {
-    host_.tell(view->by_name(view->self, change.name), change);
+    const muster_topic* topic = view->by_name(view->self, change.name);
+    host_.on_every_host([topic, change](SimHost& host) {
+      host.tell(topic, {topic->name, change.id, change.what});
+    });
   }
 }
 
@@ -84,6 +91,7 @@ std::string ShareWorld::run() {
     carry();
   }
   if (!failed()) finish_work();
+  if (!failed()) host_.check_end();
   return host_.trace.violation();
 }
 
@@ -98,7 +106,9 @@ void ShareWorld::step() {
   if (kind < 570) return pass(random_.between(1, random_.chance(100) ? 12000 : 600));
   if (kind < 620) return rest();
   if (kind < 626 && has_crashes_) return crash();
-  if (kind >= 996) return host_.replace_assignor("simple");
+  if (kind < 632 && host_.has_several_hosts()) return disturb();
+  if (kind >= 996)
+    return host_.on_every_host([](SimHost& host) { host.replace_assignor("simple"); });
   kind < 780 ? commit() : answer_call();
 }
 
@@ -120,38 +130,56 @@ void ShareWorld::pass(std::int64_t ms) {
 
 void ShareWorld::crash() {
   const bool has_landed = random_.chance(500);
-  const bool was_writing = host_.store.has_waiting(shard);
+  const bool was_writing = store().has_waiting(shard);
   host_.trace.add(!was_writing ? "crash"
                   : has_landed ? "crash, writes land"
                                : "crash, writes lost");
   if (has_landed) model_.make_durable();
   model_.crash();
-  if (was_writing && !has_landed && random_.chance(500)) host_.store.fail(shard, false);
-  host_.store.lose(shard, has_landed ? SIZE_MAX : 0);
-  host_.store.regain(shard);
-  host_.settle();
+  if (was_writing && !has_landed && random_.chance(500)) store().fail(shard, false);
+  host_.reload(shard, has_landed ? SIZE_MAX : 0);
   model_.make_durable();
+  wait_for_hosts();
 }
+
+// The fault spares the owner, so all that the model sees of it is that members lose connections.
+void ShareWorld::disturb() {
+  host_.inject_fault();
+  wait_for_hosts();
+}
+
+// The model cannot follow a request that waits for a link.
+void ShareWorld::wait_for_hosts() {
+  if (!host_.has_several_hosts()) return;
+  for (int round = 0; carry(), !failed() && !host_.is_connected(); ++round) {
+    if (round == 100) return host_.trace.violated("the hosts do not connect");
+    pass(50);
+  }
+}
+
+FaultStore& ShareWorld::store() { return host_.owner_of(shard).store; }
 
 // All that needs neither time, the store nor the broker.
 void ShareWorld::carry() {
   do {
-    host_.executor.wake_due(host_.clock.now_ms);
-    host_.executor.settle();
-  } while (network_.step(random_));
+    for (SimHost* host : host_.running()) {
+      host->executor.wake_due(host_.clock.now_ms);
+      host->executor.settle();
+    }
+  } while (host_.step() || network_.step(random_));
 }
 
 bool ShareWorld::commit() {
   committed_at_ms_ = host_.clock.now_ms;
-  if (!host_.store.has_waiting(shard)) return false;
+  if (!store().has_waiting(shard)) return false;
   model_.make_durable();
-  while (host_.store.has_waiting(shard)) host_.store.acknowledge(shard);
+  while (store().has_waiting(shard)) store().acknowledge(shard);
   return true;
 }
 
 // Not while a commit is open: what is acquired would be known to the model only after it.
 bool ShareWorld::answer_call() {
-  if (host_.store.has_waiting(shard) || broker_.pending.empty()) return false;
+  if (store().has_waiting(shard) || broker_.pending.empty()) return false;
   std::swap(broker_.pending.front(), broker_.pending[random_.below(broker_.pending.size())]);
   const auto answered = broker_.answer(host_.clock.now_ms);
   if (!answered) return false;
