@@ -19,6 +19,19 @@ TEST(Timers, FireOnceAtTheirTimeAndAreReplacedByKey) {
   EXPECT_THAT(rig.ask("state"), HasSubstr("g/fired=t;"));
 }
 
+TEST(Timers, ThatAreDueDoNotKeepWakingADrainingShard) {
+  RuntimeRig rig;
+  rig.open();
+  rig.ask("timer t 50\nrespond ok");
+  rig.shard().drain();
+  rig.clock.now_ms += 50;
+  rig.executor.wakes.clear();
+
+  rig.shard().wake();
+
+  EXPECT_TRUE(rig.executor.wakes.empty());
+}
+
 TEST(Timers, OfAFailedDecisionNeverStart) {
   RuntimeRig rig;
   rig.open();
