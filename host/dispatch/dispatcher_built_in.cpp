@@ -3,6 +3,7 @@
 
 #include "dispatch/api_versions.hpp"
 #include "dispatch/find_coordinator.hpp"
+#include "dispatch/own_protocol.hpp"
 #include "dispatch/permissions.hpp"
 #include "dispatch/sasl.hpp"
 #include "runtime/call_reply.hpp"
@@ -12,14 +13,6 @@
 #include <muster/protocol/messages/reload_request.hpp>
 
 namespace muster::host {
-namespace {
-
-template <class Request>
-constexpr muster_api_claim built_in_claim{Request::api_key,     Request::min_version,
-                                          Request::max_version, Request::first_flexible_version,
-                                          MUSTER_SCOPE_BROKER,  1};
-
-}  // namespace
 
 std::string Dispatcher::finish() {
   constexpr std::pair<BuiltIn, muster_api_claim> own[] = {
@@ -32,11 +25,12 @@ std::string Dispatcher::finish() {
     if (auto why = apis_.add_built_in(built_in, claim); !why.empty()) return why;
   }
   if (reload_) {
-    constexpr muster_api_claim claim = built_in_claim<protocol::ReloadRequest>;
+    constexpr muster_api_claim claim = own_claim<protocol::ReloadRequest>(MUSTER_SCOPE_BROKER);
     if (auto why = apis_.add_built_in(BuiltIn::reload, claim); !why.empty()) return why;
   }
   if (describe_hosts_) {
-    constexpr muster_api_claim claim = built_in_claim<protocol::DescribeHostsRequest>;
+    constexpr muster_api_claim claim =
+        own_claim<protocol::DescribeHostsRequest>(MUSTER_SCOPE_BROKER);
     if (auto why = apis_.add_built_in(BuiltIn::describe_hosts, claim); !why.empty()) return why;
   }
   return parts_.broker.table == nullptr ? std::string() : apis_.add_broker(parts_.broker);

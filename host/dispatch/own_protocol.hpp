@@ -37,12 +37,16 @@ struct OwnProtocol {
   const muster_log_v1* log = nullptr;              // nullptr: nobody listens
 };
 
-// Every version of the API, as an API of resources that this protocol creates.
+// Every version of the API, by default as an API of resources that this protocol creates.
 template <class Request>
-constexpr muster_api_claim own_claim() {
-  return {Request::api_key,      Request::min_version,
-          Request::max_version,  Request::first_flexible_version,
-          MUSTER_SCOPE_RESOURCE, 1};
+constexpr muster_api_claim own_claim(
+    decltype(muster_api_claim::scope) scope = MUSTER_SCOPE_RESOURCE) {
+  return {Request::api_key,
+          Request::min_version,
+          Request::max_version,
+          Request::first_flexible_version,
+          scope,
+          1};
 }
 
 // A table of the shard space "groups" that makes and destroys OwnProtocols; the slots that do

@@ -8,15 +8,21 @@ namespace muster::host {
 
 class LogThrottle {
  public:
-  // Returns true for about the first ten calls in each second.
+  LogThrottle() = default;
+  LogThrottle(std::uint64_t limit, std::int64_t interval_ms)
+      : limit_(limit), interval_ms_(interval_ms) {}
+
+  // Returns true for about the first `limit` calls in each interval.
   bool allows(std::int64_t monotonic_ms) {
-    const std::int64_t second = monotonic_ms / 1000;
-    if (second_.exchange(second) != second) calls_ = 0;
-    return ++calls_ <= 10;
+    const std::int64_t interval = monotonic_ms / interval_ms_;
+    if (interval_.exchange(interval) != interval) calls_ = 0;
+    return ++calls_ <= limit_;
   }
 
  private:
-  std::atomic<std::int64_t> second_{0};
+  std::uint64_t limit_ = 10;
+  std::int64_t interval_ms_ = 1000;
+  std::atomic<std::int64_t> interval_{0};
   std::atomic<std::uint64_t> calls_{0};
 };
 

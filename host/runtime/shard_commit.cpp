@@ -115,7 +115,7 @@ void Shard::release_held() {
 void Shard::fail(muster_code code, std::string_view why) {
   if (!life_) return;
   // Among several hosts, the store may fence a commit or a load before it reports `lost`.
-  const bool has_moved = code == MUSTER_FENCED && space_.on_settled;
+  const bool has_moved = code == MUSTER_FENCED && space_.is_shared();
   log(has_moved ? MUSTER_LOG_INFO : MUSTER_LOG_ERROR,
       (has_moved ? "closed, because it moved to another owner: " : "closed: ") + std::string(why));
   unload(code);

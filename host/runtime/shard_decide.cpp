@@ -232,7 +232,7 @@ void Shard::refuse(const PendingRequest& pending, const ApiClaimants& api, Error
   const bool is_unavailable = error == Error::not_coordinator ||
                               error == Error::coordinator_not_available ||
                               error == Error::coordinator_load_in_progress;
-  if (is_unavailable && space_.on_settled) {
+  if (is_unavailable && space_.is_shared()) {
     const muster_request& request = *pending.request;
     // Admin clients repeat a config request after a disconnect, but after none of these errors.
     if (api.claim.scope == MUSTER_SCOPE_RESOURCE && request.connection != 0 &&

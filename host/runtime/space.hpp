@@ -54,6 +54,8 @@ struct SpaceContext {
   bool awaits_metadata = false;
   // Set if other hosts share the space. Called in a shard's turn when it has become `settled`.
   std::function<void(std::uint32_t shard)> on_settled;
+
+  [[nodiscard]] bool is_shared() const { return static_cast<bool>(on_settled); }
 };
 
 class Space {

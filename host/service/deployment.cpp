@@ -11,7 +11,6 @@ namespace muster::host {
 namespace {
 
 constexpr std::chrono::milliseconds hand_over_step{5};
-constexpr std::int64_t link_log_interval_ms = 10000;
 
 std::string new_host_id() {
   std::random_device random;
@@ -228,9 +227,7 @@ void Deployment::refused_link(std::string_view remote_host, std::string_view why
       .counter({"muster_peer_handshakes_failed_total",
                 "Connections to the peer listener that ended before they became a link"})
       .add();
-  const std::int64_t now_ms = parts_.clock.monotonic_ms();
-  if (now_ms < link_log_quiet_until_ms_) return;
-  link_log_quiet_until_ms_ = now_ms + link_log_interval_ms;
+  if (!link_log_.allows(parts_.clock.monotonic_ms())) return;
   parts_.log.warn("cluster", "refused a connection to the peer listener",
                   {{"from", remote_host}, {"why", why}});
 }

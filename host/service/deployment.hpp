@@ -9,6 +9,7 @@
 
 #include "cluster/router.hpp"
 #include "net/peer_links.hpp"
+#include "runtime/log_throttle.hpp"
 #include "service/instances.hpp"
 #include "service/listeners.hpp"
 
@@ -63,6 +64,7 @@ class Deployment {
 
  private:
   static constexpr std::uint64_t first_remote_connection = std::uint64_t{1} << 62;
+  static constexpr std::int64_t link_log_interval_ms = 10000;
 
   muster_peer own_peer() const;
   RouterStatus lone_status() const;
@@ -85,7 +87,7 @@ class Deployment {
   std::atomic<bool> has_successor_{false};  // another host that is not leaving
   std::atomic<bool> assignors_differ_{false};
   std::atomic<std::uint64_t> last_connection_{first_remote_connection};
-  std::atomic<std::int64_t> link_log_quiet_until_ms_{0};
+  LogThrottle link_log_{1, link_log_interval_ms};
 
   // Keeps the calls of the store's `update` in order, which may call `assigned`.
   std::mutex update_mutex_;

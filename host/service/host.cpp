@@ -7,6 +7,7 @@
 #include "net/io_service.hpp"
 #include "runtime/tracked_clock.hpp"
 #include "service/deployment.hpp"
+#include "service/drain.hpp"
 #include "service/group_overview.hpp"
 #include "service/host_observer.hpp"
 #include "service/instances.hpp"
@@ -25,10 +26,6 @@
 
 namespace muster::host {
 namespace {
-
-constexpr std::int64_t drain_step_ms = 5;
-// A forwarded request may be parked at its owner, which does not know that this host is draining.
-constexpr std::int64_t forwarded_grace_ms = 1000;
 
 LogSettings log_settings(const HostConfig& config, bool silent) {
   LogSettings settings;
@@ -79,7 +76,6 @@ struct Host::Impl {
   std::string not_ready() const;
   std::string metrics_text();
   std::pair<std::string, std::uint64_t> shard_owner(std::string_view space, std::uint32_t shard);
-  void drain(std::int64_t deadline_ms);
   void stop();
   void fail(std::string why);
 
@@ -135,7 +131,14 @@ std::string Host::failure() const {
 std::uint16_t Host::port() const { return impl_->listeners.bound().front().bound.port; }
 std::uint16_t Host::admin_port() const { return impl_->admin ? impl_->admin->port() : 0; }
 void Host::reload() { impl_->reloader->reload(); }
-void Host::drain(std::int64_t deadline_ms) { impl_->drain(deadline_ms); }
+
+void Host::drain(std::int64_t deadline_ms) {
+  Impl& host = *impl_;
+  host.draining = true;
+  drain_host({host.log, host.clock, host.listeners.server(), host.deployment, host.spaces,
+              host.mirror.get()},
+             deadline_ms);
+}
 
 bool Host::stop(std::int64_t deadline_ms) {
   const auto stopped = std::make_shared<std::promise<void>>();
@@ -400,32 +403,6 @@ std::pair<std::string, std::uint64_t> Host::Impl::shard_owner(std::string_view s
     if (own->context().name == space && shard < own->size()) epoch = own->shard(shard).epoch();
   }
   return {elsewhere.text(), epoch};
-}
-
-void Host::Impl::drain(std::int64_t deadline_ms) {
-  draining = true;
-  Server& server = listeners.server();
-  log.info("host", "shutting down", {{"connections", server.connections()}});
-  deployment.hand_over(deadline_ms);
-  const std::int64_t since = clock.monotonic_ms();
-  server.drain();
-  for (const auto& space : spaces) {
-    for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).drain();
-  }
-  if (mirror) mirror->retry();
-  const auto await_idle = [&](std::int64_t longest_ms) {
-    while ((server.connections() != 0 || (mirror && mirror->busy()) || !deployment.is_idle()) &&
-           clock.monotonic_ms() < since + longest_ms) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(drain_step_ms));
-    }
-  };
-  await_idle(std::min(forwarded_grace_ms, deadline_ms));
-  deployment.close();
-  await_idle(deadline_ms);
-  const std::size_t left = server.connections();
-  if (left != 0)
-    log.warn("host", "closing connections that are still open at the shutdown deadline",
-             {{"connections", left}});
 }
 
 void Host::Impl::fail(std::string why) {
