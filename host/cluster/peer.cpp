@@ -119,15 +119,24 @@ void Peer::link_up(RouterLock& lock, Lane& lane) {
     logged_problem_.clear();
     log(MUSTER_LOG_INFO, "linked to ", "");
   }
-  // The peer has told its shards that the clients of the former link are gone, which must become
-  // true. A shard that has moved was loaded afresh and knows no connections. Waiting until now
-  // spares the clients of a host that has died.
-  for (const auto& [connection, places] : std::exchange(lane.former_users, {})) {
-    if (std::ranges::find(places, this, &ShardPlace::owner) == places.end()) continue;
-    ++context_->counters.clients_dropped;
-    close_client(lock, connection);
-  }
+  drop_former_users(lock);
   on_up_(lock);
+}
+
+// The peer has told its shards that the clients of the former link are gone, which must become
+// true. A shard that has moved was loaded afresh and knows no connections. Waiting for a new link
+// spares the clients of a host that has died.
+void Peer::drop_former_users(RouterLock& lock) {
+  const auto is_served_here = [this](const auto& used) {
+    const auto& [place, link] = used;
+    return place->owner == this && link.peer_id == id_ && lane_of(link.lane).problem.empty();
+  };
+  std::erase_if(context_->former_users, [&](const auto& user) {
+    if (std::ranges::none_of(user.second, is_served_here)) return false;
+    ++context_->counters.clients_dropped;
+    close_client(lock, user.first);
+    return true;
+  });
 }
 
 void Peer::link_ended(RouterLock& lock, Lane& lane, const LinkEnd& how, bool was_up) {
@@ -143,9 +152,6 @@ void Peer::link_ended(RouterLock& lock, Lane& lane, const LinkEnd& how, bool was
   if (was_up) {
     if (!is_leaving_) ++context_->counters.links_broken;
     abandon(lock, lane);
-    for (const auto& [connection, places] : std::exchange(lane.users, {})) {
-      lane.former_users.emplace(connection, places);
-    }
     if (now_ms >= lane.dial_at_ms) dial(lane);
     return;
   }
@@ -165,6 +171,10 @@ void Peer::abandon(RouterLock& lock, Lane& lane) {
   for (auto& [number, sent] : std::exchange(lane.in_flight, {})) {
     refuse_routed(lock, std::move(sent.request), Error::not_coordinator,
                   "the link to the host that owns the group's shard has ended");
+  }
+  for (const auto& [connection, places] : std::exchange(lane.users, {})) {
+    for (const ShardPlace* place : places)
+      context_->former_users[connection][place] = {id_, lane.name};
   }
 }
 
@@ -255,7 +265,6 @@ void Peer::close_client(RouterLock& lock, std::uint64_t connection) const {
 
 void Peer::client_gone(std::uint64_t connection, LinkLane lane) {
   Lane& through = lane_of(lane);
-  through.former_users.erase(connection);
   if (through.users.erase(connection) == 0) return;
   through.has_lost_users = true;
   through.link->send(LinkClientGone{connection});

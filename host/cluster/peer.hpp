@@ -35,6 +35,9 @@ class Peer {
   // Requires `can_take`.
   void forward(RoutedRequest request, LinkLane lane);
   void client_gone(std::uint64_t connection, LinkLane lane);
+  // Disconnects the clients that this peer's shards have taken for gone, if it has a link again and
+  // still owns them. Call it when the table has changed.
+  void drop_former_users(RouterLock& lock);
 
   // Ends silent links and dials those that are due.
   void tick(RouterLock& lock, std::int64_t elapsed_ms);
@@ -49,8 +52,6 @@ class Peer {
     RoutedRequest request;
     std::int64_t sent_us = 0;
   };
-  // The shards that each client has used, by connection id.
-  using Users = std::map<std::uint64_t, std::vector<const ShardPlace*>>;
   struct Lane {
     LinkLane name = LinkLane::groups;
     std::shared_ptr<DialledLink> link;  // null between attempts
@@ -58,8 +59,8 @@ class Peer {
     std::int64_t dial_at_ms = 0;  // the earliest time for the next attempt
     std::int64_t back_off_ms = 0;
     std::map<std::uint64_t, InFlight> in_flight;  // by number
-    Users users;
-    Users former_users;  // of links that have ended
+    // The shards that each client has used, by connection id.
+    std::map<std::uint64_t, std::vector<const ShardPlace*>> users;
     bool has_lost_users = false;
   };
 

@@ -116,6 +116,7 @@ void Router::Impl::disconnected(std::uint64_t connection) {
   const RouterLock lock(*context);
   const auto client = routes.clients.extract(connection);
   if (!client) return;
+  context->former_users.erase(connection);
   for (auto& [id, peer] : peers) peer.client_gone(connection, client.mapped().lane);
 }
 
@@ -194,6 +195,7 @@ void Router::Impl::update_peers(RouterLock& lock) {
     peers.try_emplace(id, context, peer, release).first->second.set_leaving(peer.is_leaving);
   }
   for (Routes::OfSpace& of_space : routes.spaces()) update_routes(of_space);
+  for (auto& [id, peer] : peers) peer.drop_former_users(lock);
 }
 
 void Router::Impl::update_routes(Routes::OfSpace& of_space) {

@@ -1,13 +1,23 @@
 // What the parts of the router share: one mutex, and the work that must wait until it is released.
 #pragma once
 
+#include "cluster/link_messages.hpp"
 #include "cluster/router.hpp"
 #include "runtime/shard.hpp"
 
 #include <atomic>
+#include <map>
 #include <mutex>
 
 namespace muster::host {
+
+struct ShardPlace;
+
+// The host on which a shard took a client for gone, because the client's link to it ended.
+struct FormerLink {
+  std::string peer_id;
+  LinkLane lane = LinkLane::groups;
+};
 
 struct RouterContext {
   explicit RouterContext(RouterParts its_parts) : parts(std::move(its_parts)) {}
@@ -18,6 +28,9 @@ struct RouterContext {
   std::mutex mutex;
   RouterCounters counters;
   bool is_closed = false;
+  // By connection id, and kept until that connection ends: a host may leave the table and return
+  // with its shards still loaded.
+  std::map<std::uint64_t, std::map<const ShardPlace*, FormerLink>> former_users;
 };
 
 // Holds the router's mutex. A function that takes one requires the mutex.

@@ -216,6 +216,19 @@ TEST_F(Forwarding, ABrokenLinkDisconnectsTheClientsOfALiveOwner) {
   EXPECT_EQ(response(x.send(1, "respond again", 3)), "again");
 }
 
+TEST_F(Forwarding, AnOwnerThatReturnsToTheTableDisconnectsItsFormerClients) {
+  watch_disconnects();
+  EXPECT_EQ(response(x.send(1, "respond ok")), "ok");
+  x.assign(2, "x", "x-");
+  advance(100);
+  EXPECT_THAT(state_of_y(), HasSubstr("gone=1000"));
+  x.assign(3, "xy", "x-");
+  advance(100);
+  EXPECT_THAT(x.closed, IsEmpty());
+  x.assign(4, "xy", "xy");
+  EXPECT_THAT(x.closed, ElementsAre(1));
+}
+
 TEST_F(Forwarding, ADeadOwnerIsReportedOnceAndItsClientsStay) {
   EXPECT_EQ(ask(1, "respond ok"), "ok");
   advance(100);
