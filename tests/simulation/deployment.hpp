@@ -31,6 +31,7 @@ class Deployment {
   const std::vector<SimHost*>& running() const { return running_; }
   bool has_posted() const;
   void jump_clock(std::uint64_t seed, std::int64_t max_ms) { stage_->jump_clock(seed, max_ms); }
+  void hold_timers(bool holds) { stage_->holds_timers = holds; }
   // Reports a shard that a host serves although its store has lost it.
   void check_ownership() const;
 

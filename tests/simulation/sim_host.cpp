@@ -325,7 +325,7 @@ void SimHost::tell(const muster_topic* topic, const muster_topic_change& change)
 
 void SimHost::settle() {
   for (bool more = true; more;) {
-    executor.wake_due(clock.now_ms);
+    if (!stage_->holds_timers) executor.wake_due(clock.now_ms);
     executor.settle();
     more = false;
     for (std::uint32_t shard = 0; shard < store.shards(); ++shard) {

@@ -22,6 +22,7 @@ class Stage {
 
   testing::ManualClock clock;
   Trace trace{[this] { return clock.now_ms; }};
+  bool holds_timers = false;  // SimHost::settle then wakes no shard
 
  private:
   Random jumps_{0};  // separate, so that jumps do not change a run's other events

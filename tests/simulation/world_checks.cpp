@@ -313,7 +313,10 @@ void World::check_rolling_restart() {
 }
 
 // A reload brings back all that is durable, and nothing else.
+// Timers wait, because one that a load starts may write: it names the assignor of a target that has
+// none.
 void World::check_reload() {
+  host_.hold_timers(true);
   for (std::uint32_t shard = 0; shard < host_.shards(); ++shard) {
     const auto loaded = [&]() -> host::Shard& {
       return host_.owner_of(shard).space().shard(shard);
@@ -325,6 +328,7 @@ void World::check_reload() {
       host_.trace.violated("shard " + std::to_string(shard) + " is another after a reload");
     }
   }
+  host_.hold_timers(false);
   for (const auto& [group, view] : groups_) fetch(group);
   for (const auto& [group, app] : apps_) fetch(group);
   quiet(0);
