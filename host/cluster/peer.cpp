@@ -7,6 +7,13 @@
 #include <cassert>
 
 namespace muster::host {
+namespace {
+
+// Nothing tells that a former peer will never return, so a client is disconnected instead of being
+// remembered for more links than this.
+constexpr std::size_t max_former_links = 32;
+
+}  // namespace
 
 // The peer ends or discards the link before it is destroyed, so the references are valid in every
 // callback.
@@ -127,12 +134,13 @@ void Peer::link_up(RouterLock& lock, Lane& lane) {
 // true. A shard that has moved was loaded afresh and knows no connections. Waiting for a new link
 // spares the clients of a host that has died.
 void Peer::drop_former_users(RouterLock& lock) {
-  const auto is_served_here = [this](const auto& used) {
-    const auto& [place, link] = used;
-    return place->owner == this && link.peer_id == id_ && lane_of(link.lane).problem.empty();
+  const auto is_served_here = [this](const FormerLink& link) {
+    return link.peer_id == id_ && lane_of(link.lane).problem.empty() &&
+           std::ranges::find(link.places, this, &ShardPlace::owner) != link.places.end();
   };
   std::erase_if(context_->former_users, [&](const auto& user) {
-    if (std::ranges::none_of(user.second, is_served_here)) return false;
+    const bool has_too_many = user.second.size() > max_former_links;
+    if (!has_too_many && std::ranges::none_of(user.second, is_served_here)) return false;
     ++context_->counters.clients_dropped;
     close_client(lock, user.first);
     return true;
@@ -172,9 +180,8 @@ void Peer::abandon(RouterLock& lock, Lane& lane) {
     refuse_routed(lock, std::move(sent.request), Error::not_coordinator,
                   "the link to the host that owns the group's shard has ended");
   }
-  for (const auto& [connection, places] : std::exchange(lane.users, {})) {
-    for (const ShardPlace* place : places)
-      context_->former_users[connection][place] = {id_, lane.name};
+  for (auto& [connection, places] : std::exchange(lane.users, {})) {
+    context_->former_users[connection].push_back({id_, lane.name, std::move(places)});
   }
 }
 

@@ -13,10 +13,11 @@ namespace muster::host {
 
 struct ShardPlace;
 
-// The host on which a shard took a client for gone, because the client's link to it ended.
+// A link that has ended, and the shards behind it that have therefore taken a client for gone.
 struct FormerLink {
   std::string peer_id;
   LinkLane lane = LinkLane::groups;
+  std::vector<const ShardPlace*> places;
 };
 
 struct RouterContext {
@@ -30,7 +31,7 @@ struct RouterContext {
   bool is_closed = false;
   // By connection id, and kept until that connection ends: a host may leave the table and return
   // with its shards still loaded.
-  std::map<std::uint64_t, std::map<const ShardPlace*, FormerLink>> former_users;
+  std::map<std::uint64_t, std::vector<FormerLink>> former_users;
 };
 
 // Holds the router's mutex. A function that takes one requires the mutex.

@@ -229,6 +229,33 @@ TEST_F(Forwarding, AnOwnerThatReturnsToTheTableDisconnectsItsFormerClients) {
   EXPECT_THAT(x.closed, ElementsAre(1));
 }
 
+TEST_F(Forwarding, EveryFormerOwnerIsRememberedUpToALimit) {
+  std::deque<LinkedHost> owners;
+  std::uint64_t generation = 1;
+  const auto use_new_owner = [&] {
+    const std::string id(1, static_cast<char>('A' + owners.size()));
+    LinkedHost& owner = owners.emplace_back(parts(id), network, clock);
+    network.listeners[id] = &*owner.router;
+    ++generation;
+    for (LinkedHost* one : {&x, &owner}) one->assign(generation, "x" + id, "x" + id);
+    owner.load(1, 7 + generation);
+    EXPECT_EQ(ask(1, "respond ok"), "ok");
+  };
+  EXPECT_EQ(ask(1, "respond ok"), "ok");
+  use_new_owner();
+  EXPECT_THAT(x.closed, IsEmpty());
+  assign(++generation, "xy");
+  network.run();
+  EXPECT_THAT(std::exchange(x.closed, {}), ElementsAre(1));
+
+  for (int links = 0; links <= 32; ++links) use_new_owner();
+  EXPECT_THAT(x.closed, IsEmpty());
+  use_new_owner();
+  EXPECT_THAT(x.closed, ElementsAre(1));
+  x.router->close();
+  network.run();
+}
+
 TEST_F(Forwarding, ADeadOwnerIsReportedOnceAndItsClientsStay) {
   EXPECT_EQ(ask(1, "respond ok"), "ok");
   advance(100);
