@@ -6,6 +6,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,7 @@ class Trace {
     for (auto& [event, count] : watched) {
       if (line.find(event) != std::string::npos) ++count;
     }
+    if (what.ends_with(" is upgraded to a consumer group")) upgrades_.insert(what);
     if (is_loud) std::printf("%s\n", line.c_str());
     lines_.push_back(std::move(line));
     if (lines_.size() > kept_lines) lines_.pop_front();
@@ -36,6 +38,9 @@ class Trace {
   }
 
   const std::string& violation() const { return violation_; }
+  bool was_upgraded(const std::string& group) const {
+    return upgrades_.contains("plugin: group " + group + " is upgraded to a consumer group");
+  }
   // Equal for equal runs.
   std::uint64_t hash() const { return hash_; }
   std::string text() const {
@@ -51,6 +56,7 @@ class Trace {
  private:
   std::function<std::int64_t()> now_ms_;
   std::deque<std::string> lines_;
+  std::set<std::string> upgrades_;
   std::string violation_;
   std::uint64_t hash_ = 0;
 };

@@ -62,6 +62,8 @@ std::string World::check_assignor(const std::string& group) {
     host_.trace.violated(group + " does not describe its assignor");
     return {};
   }
+  // A static member that replaces a classic one keeps the epoch, and so the leader's assignment.
+  if (answer->name.empty() && answer->fault.empty() && host_.trace.was_upgraded(group)) return {};
   std::string wanted(answer->wanted);
   const std::string expected =
       wanted + " " + host_.owner_of(host_.shard_of(group)).assignor_version(wanted);
