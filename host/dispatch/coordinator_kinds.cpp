@@ -24,21 +24,6 @@ bool topic_exists(Bytes body) {
 
 }  // namespace
 
-CoordinatorKind group_coordinator(std::uint32_t shards) {
-  return {group_key_type, "groups", shards, "__consumer_offsets", shards};
-}
-
-CoordinatorKind transaction_coordinator(std::uint32_t shards) {
-  return {transaction_key_type, "transactions", shards, "__transaction_state", shards};
-}
-
-std::optional<CoordinatorKind> share_coordinator(std::uint32_t shards, const Options& options) {
-  constexpr std::string_view partitions = "share.coordinator.state.topic.num.partitions";
-  if (options.find(partitions) == nullptr) return std::nullopt;
-  return CoordinatorKind{share_key_type, "groups", shards, "__share_group_state",
-                         static_cast<std::uint32_t>(options.int64(partitions))};
-}
-
 void create_topic_of(const CoordinatorKind& kind, Caller& caller, std::function<void(bool)> done) {
   protocol::CreateTopicsRequest create;
   create.timeout_ms = create_timeout_ms;
@@ -46,10 +31,8 @@ void create_topic_of(const CoordinatorKind& kind, Caller& caller, std::function<
   topic.name = kind.topic;
   topic.num_partitions = static_cast<std::int32_t>(kind.partitions);
   topic.replication_factor = -1;
-  // Updates of share state add up under one key: compaction would lose all but the last.
-  const bool is_compacted = kind.key_type != share_key_type;
-  topic.configs.push_back({"cleanup.policy", is_compacted ? "compact" : "delete"});
-  if (!is_compacted) topic.configs.push_back({"retention.ms", "-1"});
+  topic.configs.push_back({"cleanup.policy", kind.is_compacted ? "compact" : "delete"});
+  if (!kind.is_compacted) topic.configs.push_back({"retention.ms", "-1"});
   topic.configs.push_back({"compression.type", "producer"});
   InternalCall call{protocol::api::create_topics, create_topics_version, {}, {}, {}, {}};
   protocol::encode(create, create_topics_version, call.body);

@@ -2,7 +2,6 @@
 // [any]
 #pragma once
 
-#include "config/options.hpp"
 #include "runtime/ports.hpp"
 
 #include <functional>
@@ -20,12 +19,10 @@ struct CoordinatorKind {
   std::uint32_t shards;
   std::string topic;
   std::uint32_t partitions;  // of the topic, when it is made
-};
+  bool is_compacted = true;
 
-CoordinatorKind group_coordinator(std::uint32_t shards);
-CoordinatorKind transaction_coordinator(std::uint32_t shards);
-// Served by the shards of groups. Nothing: no plugin declares its topic.
-std::optional<CoordinatorKind> share_coordinator(std::uint32_t shards, const Options& options);
+  friend bool operator==(const CoordinatorKind&, const CoordinatorKind&) = default;
+};
 
 // In the host's name. `done`, on any thread: whether the topic exists now.
 void create_topic_of(const CoordinatorKind& kind, Caller& caller, std::function<void(bool)> done);

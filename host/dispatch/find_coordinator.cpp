@@ -116,6 +116,14 @@ FindCoordinator::Coordinator FindCoordinator::look_up(const muster_request& requ
     return refused;
   }
   const CoordinatorKind* const kind = kind_of(key_type);
+  // Producers retry every error here until they time out. The broker's response to their next
+  // request tells them at once that there are no transactions.
+  if (kind == nullptr && key_type == transaction_key_type) {
+    Coordinator here;
+    here.node_id = parts_.node->node_id(parts_.node->self);
+    std::tie(here.host, here.port) = advertised_on(*parts_.node, request.listener);
+    return here;
+  }
   if (kind == nullptr) {
     return {Error::coordinator_not_available,
             "No loaded plugin coordinates this key type.",

@@ -1,6 +1,7 @@
 #include "service/host.hpp"
 
 #include "dispatch/api_versions.hpp"
+#include "dispatch/call_service.hpp"
 #include "dispatch/find_coordinator.hpp"
 #include "dispatch/mirror_topics.hpp"
 #include "net/io_pool.hpp"
@@ -62,7 +63,8 @@ struct Host::Impl {
                     return shard_owner(space, shard);
                   },
                   &data_folder, clock.service(), listener_security(config),
-                  std::bind_front(&Impl::node_address, this), io.service(), deployment.rollout()}),
+                  std::bind_front(&Impl::node_address, this), io.service(), deployment.rollout(),
+                  calls.service()}),
         composition(std::move(its_composition)) {}
 
   std::string start();
@@ -94,6 +96,7 @@ struct Host::Impl {
   std::vector<std::unique_ptr<Space>> spaces;
   std::unique_ptr<Dispatcher> dispatcher;
   Deployment deployment{{config, log, metrics, clock, observer, pool, listeners, spaces}};
+  CallService calls;
   Services services;
   std::atomic<std::uint64_t> request_ids{0};
   Composition composition;
@@ -173,17 +176,13 @@ std::string Host::Impl::assemble() {
   dispatcher->on_describe_hosts(
       [this](const muster_request&, const ReplyTo& to) { deployment.describe(to); },
       services.authorize());
-  const std::pair<const ProtocolSet&, CoordinatorKind> kinds[] = {
-      {instances->groups(), group_coordinator(config.shard_count)},
-      {instances->transactions(), transaction_coordinator(config.shard_count)}};
-  for (const auto& [protocols, kind] : kinds) {
-    if (protocols.size() == 0) continue;
-    Space& space = add_space(kind, protocols);
-    if (auto why = dispatcher->add_space(space); !why.empty()) return why;
-    if (kind.key_type == group_key_type) {
-      groups = std::make_unique<GroupOverview>(metrics, space);
-    }
+  for (const auto& [name, protocols] : instances->protocols()) {
+    const CoordinatorKind* const kind = instances->coordinators().of_space(name);
+    if (kind == nullptr)
+      return "no plugin declares a coordinator for the shard space '" + name + "'";
+    if (auto why = dispatcher->add_space(add_space(*kind, protocols)); !why.empty()) return why;
   }
+  groups = std::make_unique<GroupOverview>(metrics, *spaces.front());
   if (auto why = dispatcher->finish(); !why.empty()) return why;
   if (auto why = listen(); !why.empty()) return why;
   return deployment.prepare(composition, *instances);
@@ -220,6 +219,7 @@ std::string Host::Impl::start() {
   }
   if (auto why = start_admin(); !why.empty()) return why;
   if (!broker.relays()) describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
+  calls.open(*dispatcher);
   listeners.accept();
   return {};
 }
@@ -258,15 +258,7 @@ void Host::Impl::make_dispatcher() {
   api_versions = std::make_unique<ApiVersions>(composition.options->features(), cluster_id.text(),
                                                config.node_id);
   FindCoordinator::Parts find;
-  if (instances->groups().size() != 0) {
-    find.kinds.push_back(group_coordinator(config.shard_count));
-    if (const auto kind = share_coordinator(config.shard_count, *composition.options)) {
-      find.kinds.push_back(*kind);
-    }
-  }
-  if (instances->transactions().size() != 0) {
-    find.kinds.push_back(transaction_coordinator(config.shard_count));
-  }
+  find.kinds = instances->coordinators().kinds();
   find.metadata = &metadata;
   find.node = services.node();
   find.authorize = services.authorize();
@@ -420,6 +412,7 @@ void Host::Impl::stop() {
   admin.reset();
   watchdog.reset();
   pool.stop();
+  calls.close();
   listeners.close();
   for (const auto& space : spaces) {
     for (std::uint32_t i = 0; i < space->size(); ++i) space->shard(i).close();

@@ -18,7 +18,8 @@ Instances::Instances(const Registry& registry, Options& options, Services& servi
       assignor_instances_(
           options,
           [&services](const std::string& definition) { return services.host_for(definition); },
-          config.assignor_deadline_ms) {
+          config.assignor_deadline_ms),
+      coordinators_(config.shard_count) {
   assignors_.set_reassignments_per_second(config.reassignments_per_second);
 }
 
@@ -101,7 +102,11 @@ std::string Instances::create_protocols() {
                       nullptr};
     const auto moved = std::make_shared<MovedApis>();
     destroy_.emplace_back([moved] {});  // keeps it alive as long as the plugin
-    if (auto why = make(bound, protocol.self, {{MUSTER_SERVICE_API_KEYS, moved->service()}});
+    const auto* const coordinators =
+        coordinators_.service_for(bound.definition, protocol.table->shard_space);
+    if (auto why = make(bound, protocol.self,
+                        {{MUSTER_SERVICE_API_KEYS, moved->service()},
+                         {MUSTER_SERVICE_COORDINATORS, coordinators}});
         !why.empty()) {
       return why;
     }
@@ -109,15 +114,12 @@ std::string Instances::create_protocols() {
     if (border_check_) protocol = border_check_->around(protocol);
     if (auto why = add_protocol(std::move(protocol)); !why.empty()) return why;
   }
-  return {};
+  return coordinators_.finish(options_);
 }
 
 std::string Instances::add_protocol(Protocol protocol) {
-  const std::string_view space = protocol.table->shard_space;
-  if (space == "groups") return groups_.add(std::move(protocol));
-  if (space == "transactions") return transactions_.add(std::move(protocol));
-  return "plugin '" + protocol.name + "' declares unknown shard space '" + std::string(space) +
-         "'; expected 'groups' or 'transactions'";
+  ProtocolSet& of_space = protocols_[protocol.table->shard_space];
+  return of_space.add(std::move(protocol));
 }
 
 }  // namespace muster::host

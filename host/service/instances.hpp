@@ -4,6 +4,7 @@
 #include "assignors/assignor_set.hpp"
 #include "config/options.hpp"
 #include "dispatch/api_table.hpp"
+#include "dispatch/declared_coordinators.hpp"
 #include "dispatch/node_configs.hpp"
 #include "plugins/registry.hpp"
 #include "runtime/protocol_set.hpp"
@@ -48,9 +49,9 @@ class Instances {
   AssignorInstances& assignor_instances() { return assignor_instances_; }
   // [control] Puts prepared assignors in force, together with the options that they were made for.
   void switch_to(AssignorList assignors, std::shared_ptr<const Options> options);
-  // The protocols of a shard space; empty where nothing lives there.
-  const ProtocolSet& groups() const { return groups_; }
-  const ProtocolSet& transactions() const { return transactions_; }
+  // By the name of their shard space. The space of groups comes first.
+  const std::map<std::string, ProtocolSet, std::less<>>& protocols() const { return protocols_; }
+  const DeclaredCoordinators& coordinators() const { return coordinators_; }
   NodeConfigs& node_configs() { return node_configs_; }
 
  private:
@@ -72,8 +73,8 @@ class Instances {
   AssignorSet assignors_;
   std::optional<BorderCheck> border_check_;
   std::function<void(std::string_view)> group_changed_;
-  ProtocolSet groups_;
-  ProtocolSet transactions_;
+  DeclaredCoordinators coordinators_;
+  std::map<std::string, ProtocolSet, std::less<>> protocols_;
   std::vector<std::function<void()>> destroy_;
 };
 

@@ -10,6 +10,7 @@
 #include "service/data_folder.hpp"
 
 #include <muster/abi/broker.h>
+#include <muster/abi/call.h>
 #include <muster/abi/host.h>
 #include <muster/abi/io.h>
 #include <muster/abi/rollout.h>
@@ -52,6 +53,7 @@ struct ServiceParts {
       node_address = {};
   const muster_io_v1* io = nullptr;
   const muster_rollout_v1* rollout = nullptr;
+  const muster_call_v1* call = nullptr;
 };
 
 class Services {

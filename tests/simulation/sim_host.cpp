@@ -275,7 +275,7 @@ void SimHost::create_protocols() {
 void SimHost::build_space(const SimSettings& settings) {
   api_versions_ = std::make_unique<host::ApiVersions>(options_->features(), "sim", 0);
   host::FindCoordinator::Parts find;
-  find.kinds = {host::group_coordinator(settings.shards)};
+  find.kinds = {{host::group_key_type, "groups", settings.shards, internal_topic, settings.shards}};
   find.metadata = &metadata;
   find.node = &services_->node;
   find.authorize = &services_->authorize;

@@ -42,6 +42,11 @@ class FindCoordinatorTest : public ::testing::Test {
       *epoch = 1;
       return muster_code{MUSTER_OK};
     };
+    node_.advertised = [](void*, muster_str, const muster_bytes_sink* host, std::int32_t* port) {
+      host->bytes(host->self, to_abi(protocol::as_bytes("localhost")));
+      *port = 9092;
+      return muster_code{MUSTER_OK};
+    };
     authorize_.struct_size = sizeof authorize_;
     authorize_.self = this;
     authorize_.allowed = [](void*, muster_str, muster_str, std::int32_t, std::int32_t,
@@ -49,8 +54,8 @@ class FindCoordinatorTest : public ::testing::Test {
       return std::int32_t{from_abi(resource) != "secret"};
     };
     FindCoordinator::Parts parts;
-    parts.kinds.push_back(group_coordinator(partitions));
-    parts.kinds.push_back({share_key_type, "groups", partitions, "__share_group_state", 3});
+    parts.kinds.push_back({group_key_type, "groups", partitions, "__consumer_offsets", partitions});
+    parts.kinds.push_back({share_key_type, "groups", partitions, "__share_group_state", 3, false});
     parts.metadata = &metadata_;
     parts.caller = &caller_;
     parts.node = &node_;
@@ -190,8 +195,10 @@ TEST_F(FindCoordinatorTest, ShareStateHasATopicOfItsOwnAndLiesInItsGroupsShard) 
   EXPECT_EQ(asked_.at(0).second, shard_of("g", partitions));
 }
 
-TEST_F(FindCoordinatorTest, AKindThatNobodyCoordinatesIsNotAvailable) {
-  EXPECT_EQ(ask(3, one("t", 1)).error_code, coordinator_not_available);
+TEST_F(FindCoordinatorTest, WithoutACoordinatorTransactionsAreLeftToTheBroker) {
+  const auto response = ask(3, one("t", 1));
+  EXPECT_EQ(response.error_code, 0);
+  EXPECT_EQ(response.port, 9092);
 }
 
 TEST_F(FindCoordinatorTest, AnOwnerThatIsUnknownIsNotAvailable) {

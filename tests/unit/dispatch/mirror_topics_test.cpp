@@ -65,7 +65,8 @@ struct MirrorRig {
                        &clock,
                        &metadata,
                        &observer,
-                       {group_coordinator(50), transaction_coordinator(50)}}};
+                       {{group_key_type, "groups", 50, "__consumer_offsets", 50},
+                        {transaction_key_type, "transactions", 50, "__transaction_state", 50}}}};
 };
 
 TEST(MirrorTopics, OneRequestIsInFlightForAPartition) {
