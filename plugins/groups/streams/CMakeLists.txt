@@ -17,4 +17,5 @@ muster_add_plugin(streams
     topology/decided_counts.cpp topology/description.cpp topology/description_record.cpp
     topology/internal_topics.cpp topology/metadata_hash.cpp topology/topology.cpp topology/topology_limits.cpp
     topology/topology_rules.cpp
+    classic/assignment_info.cpp classic/subscription_info.cpp
   LIBRARIES group_common muster::protocol)
