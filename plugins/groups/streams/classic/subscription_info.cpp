@@ -18,9 +18,9 @@ constexpr bool follows_dash(std::size_t byte) {
 // Parses all of `digits`; a sign is not accepted.
 template <std::unsigned_integral Number>
 bool parse_digits(std::string_view digits, Number& number, int base) {
-  const char* const end = digits.data() + digits.size();
-  const auto [stop, error] = std::from_chars(digits.data(), end, number, base);
-  return error == std::errc{} && stop == end;
+  const auto [stop, error] =
+      std::from_chars(digits.data(), digits.data() + digits.size(), number, base);
+  return error == std::errc{} && stop == digits.data() + digits.size();
 }
 
 std::string read_text_bytes(protocol::Reader& in) {
