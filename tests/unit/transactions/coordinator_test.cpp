@@ -1,0 +1,622 @@
+// The transaction coordinator's rules, request by request.
+#include <gmock/gmock.h>
+
+#include <muster/protocol/messages/add_offsets_to_txn_request.hpp>
+#include <muster/protocol/messages/add_offsets_to_txn_response.hpp>
+#include <muster/protocol/messages/list_transactions_request.hpp>
+#include <muster/protocol/messages/list_transactions_response.hpp>
+
+#include "fixture.hpp"
+
+namespace muster::transactions_test::coordinator_test {
+
+using protocol::EndTxnResponse;
+using protocol::InitProducerIdResponse;
+using protocol::ListTransactionsRequest;
+using protocol::ListTransactionsResponse;
+using protocol::TransactionLogValue;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+constexpr bool commit = true;
+constexpr bool abort = false;
+// Kafka's numbers of ACL operations and resource types.
+constexpr int read_acl = 3, write_acl = 4, describe_acl = 8, cluster_action_acl = 9;
+constexpr int topic_type = 2, group_type = 3, cluster_type = 4, id_type = 5;
+
+class Coordinator : public ::testing::Test, public Fixture {
+ protected:
+  // Returns producer 100 with epoch 0, which has added orders-0.
+  Grant begin(std::int16_t version = 5) {
+    const Grant producer = init();
+    EXPECT_EQ(add(producer, version), Error::none);
+    return producer;
+  }
+  Grant restart_at_epoch(std::int16_t epoch) {
+    TransactionLogValue value;
+    value.producer_id = 7;
+    value.producer_epoch = epoch;
+    value.transaction_timeout_ms = 60'000;
+    value.transaction_last_update_timestamp_ms = host.now_ms;
+    restart_with(value);
+    return {7, epoch};
+  }
+  void refuse_markers(Error error) {
+    on_marker = [error](const Marker&) { return error; };
+  }
+  Error add_offsets(Grant as, std::string_view group, std::int16_t version = 4) {
+    const protocol::AddOffsetsToTxnRequest request{"tx", as.id, as.epoch, group};
+    const Buffer body = send(spec_of(request, version)).value();
+    return static_cast<Error>(read<protocol::AddOffsetsToTxnResponse>(body, version).error_code);
+  }
+  TransactionLogValue value_at(std::size_t index) {
+    return protocol::decode_value<TransactionLogValue>(values.at(index)).value();
+  }
+  std::vector<int> stored_states() {
+    std::vector<int> states(values.size());
+    for (std::size_t i = 0; i < values.size(); ++i) states[i] = value_at(i).transaction_status;
+    return states;
+  }
+
+  ListTransactionsResponse list(const ListTransactionsRequest& request) {
+    const Outcome outcome = decide(spec_of(request, 2));
+    if (outcome.response) return read<ListTransactionsResponse>(*outcome.response, 2);
+    const testing::Offload& task = outcome.offloads.at(0);
+    testing::ByteCollector input;
+    testing::ByteCollector output;
+    testing::ErrorText error;
+    muster_input_sink sink{};
+    sink.struct_size = sizeof sink;
+    sink.self = input.table()->self;
+    sink.bytes = input.table()->bytes;
+    EXPECT_EQ(task_input(task, &sink), MUSTER_OK);
+    const muster_code code =
+        table()->work(self(), testing::to_str(task.kind), testing::to_bytes(input.bytes),
+                      output.table(), error.table());
+    const Outcome done = on_task(task, code, testing::to_bytes(output.bytes));
+    EXPECT_EQ(done.completions.at(0).token, outcome.parks.at(0).token);
+    return read<ListTransactionsResponse>(done.completions.at(0).body, 2);
+  }
+  std::vector<std::string_view> listed(const ListTransactionsRequest& request) {
+    std::vector<std::string_view> ids;
+    for (const auto& entry : list(request).transaction_states) {
+      ids.push_back(entry.transactional_id);
+    }
+    return ids;
+  }
+};
+
+TEST_F(Coordinator, InitWithoutTransactionalIdGoesToTheBroker) {
+  const auto spec = spec_of(protocol::InitProducerIdRequest{std::nullopt}, 5);
+  const testing::Routed routed = route(spec);
+  ASSERT_EQ(routed.parts.size(), 1U);
+  EXPECT_EQ(routed.parts[0].scope, MUSTER_SCOPE_BROKER);
+  EXPECT_EQ(routed.parts[0].body, spec.body);
+}
+
+TEST_F(Coordinator, InitChecksItsFields) {
+  EXPECT_EQ(init({}, ""), refused(Error::invalid_request));
+  EXPECT_EQ(init({5, -1}), refused(Error::invalid_request));
+  EXPECT_EQ(init({-1, 5}), refused(Error::invalid_request));
+  EXPECT_EQ(init({}, "tx", 0), refused(Error::invalid_transaction_timeout));
+  EXPECT_EQ(init({}, "tx", 900'001), refused(Error::invalid_transaction_timeout));
+  EXPECT_THAT(values, IsEmpty());
+  EXPECT_EQ(init({}, "tx", 900'000), (Grant{100, 0}));
+}
+
+TEST_F(Coordinator, InitBumpsTheEpochAndRecognizesItsRetry) {
+  EXPECT_EQ(init(), (Grant{100, 0}));
+  EXPECT_EQ(init(), (Grant{100, 1}));
+  EXPECT_EQ(init({100, 0}), refused(Error::producer_fenced));
+  EXPECT_EQ(init({100, 1}), (Grant{100, 2}));
+  EXPECT_EQ(init({100, 1}), (Grant{100, 2}));
+  EXPECT_EQ(init({100, 0}), refused(Error::producer_fenced));
+  EXPECT_EQ(init({100, 0}, "tx", 1, 3), refused(Error::invalid_producer_epoch));
+  EXPECT_EQ(init({101, 2}), refused(Error::producer_fenced));
+  EXPECT_EQ(init({}, "other"), (Grant{101, 0}));
+}
+
+TEST_F(Coordinator, TwoFirstInitsAtOnceShareOneProducerId) {
+  holds_calls = true;
+  EXPECT_FALSE(send(init_spec()));
+  const std::uint64_t first = parked;
+  EXPECT_FALSE(send(init_spec()));
+  serve();
+  serve();
+  EXPECT_EQ(grant<InitProducerIdResponse>(completions.at(first)), (Grant{100, 0}));
+  EXPECT_EQ(grant<InitProducerIdResponse>(completions.at(parked)), (Grant{100, 1}));
+}
+
+TEST_F(Coordinator, InitIsRetriableWhenTheBrokerGivesNoId) {
+  holds_calls = true;
+  EXPECT_FALSE(send(init_spec()));
+  serve(Error::request_timed_out);
+  EXPECT_EQ(grant<InitProducerIdResponse>(completions.at(parked)),
+            refused(Error::coordinator_load_in_progress));
+  EXPECT_THAT(values, IsEmpty());
+}
+
+TEST_F(Coordinator, InitRotatesAnExhaustedProducerId) {
+  const Grant old = restart_at_epoch(32'766);
+  EXPECT_EQ(init(old), (Grant{100, 0}));
+  EXPECT_EQ(init(old), (Grant{100, 0}));
+  EXPECT_EQ(init(old), (Grant{100, 0}));
+  EXPECT_EQ(init({7, 32'765}), refused(Error::producer_fenced));
+  restart_at_epoch(32'765);
+  EXPECT_EQ(init(), (Grant{7, 32'766}));
+  EXPECT_EQ(init(), (Grant{101, 0}));
+}
+
+TEST_F(Coordinator, InitAbortsAnOngoingTransactionAndFencesItsProducer) {
+  const Grant old = begin();
+  holds_calls = true;
+  EXPECT_EQ(init(), refused(Error::concurrent_transactions));
+  EXPECT_EQ(init(), refused(Error::concurrent_transactions));
+  serve();
+  EXPECT_THAT(markers, ElementsAre(Marker{"orders-0", 100, 1, abort, 2}));
+  EXPECT_EQ(init(), (Grant{100, 2}));
+  EXPECT_EQ(end(old, commit), refused(Error::producer_fenced));
+  EXPECT_EQ(end(old, commit, 1), refused(Error::invalid_producer_epoch));
+  EXPECT_EQ(add(old, 3), Error::producer_fenced);
+  EXPECT_EQ(add(old, 1), Error::invalid_producer_epoch);
+  EXPECT_EQ(add_offsets(old, "g"), Error::producer_fenced);
+  EXPECT_EQ(add_offsets(old, "g", 1), Error::invalid_producer_epoch);
+  EXPECT_EQ(host.metrics["muster_transactions_total{outcome=fenced}"], 1);
+}
+
+TEST_F(Coordinator, FenceThatWasNotStoredBumpsTheEpochOnce) {
+  begin();
+  const auto before = shard.stored;
+  holds_calls = true;
+  init();
+  close();
+  shard.stored = before;
+  calls.clear();
+  holds_calls = false;
+  open();
+  EXPECT_EQ(init(), refused(Error::concurrent_transactions));
+  EXPECT_EQ(init(), (Grant{100, 2}));
+}
+
+TEST_F(Coordinator, AddChecksTheProducer) {
+  EXPECT_EQ(add({100, 0}), Error::invalid_producer_id_mapping);
+  init();
+  init();
+  EXPECT_EQ(add({100, 1}, 5, ""), Error::invalid_request);
+  EXPECT_EQ(add({101, 1}), Error::invalid_producer_id_mapping);
+  EXPECT_EQ(add({100, 0}), Error::producer_fenced);
+  EXPECT_EQ(add({100, 2}), Error::producer_fenced);
+  EXPECT_EQ(state(), "Empty");
+}
+
+TEST_F(Coordinator, UnknownPartitionKeepsTheOthersOut) {
+  EXPECT_THAT(add_all(init(), {{"orders", {0, 3, -1}}, {"gone", {0}}}, 3),
+              ElementsAre(Error::operation_not_attempted, Error::unknown_topic_or_partition,
+                          Error::unknown_topic_or_partition, Error::unknown_topic_or_partition));
+  EXPECT_EQ(state(), "Empty");
+}
+
+TEST_F(Coordinator, RepeatedAddWritesNothingAndLaterAddsKeepTheStartTime) {
+  const Grant producer = begin();
+  const std::int64_t started_ms = host.now_ms;
+  pass(5);
+  EXPECT_EQ(add(producer), Error::none);
+  EXPECT_EQ(values.size(), 2U);
+  add_all(producer, {{"payments", {1}}, {"orders", {2, 2}}, {"orders", {1}}});
+  const auto described = describe();
+  EXPECT_EQ(described.transaction_start_time_ms, started_ms);
+  ASSERT_EQ(described.topics.size(), 2U);
+  EXPECT_THAT(described.topics[0].partitions, ElementsAre(0, 1, 2));
+  EXPECT_EQ(described.topics[1].topic, "payments");
+}
+
+TEST_F(Coordinator, VerificationReportsEachPartitionAndAddsNone) {
+  const Grant producer = begin(3);
+  const auto verify = [&] { return add_all(producer, {{"orders", {0, 1}}}, 5, "tx", true); };
+  EXPECT_THAT(verify(), ElementsAre(Error::none, Error::transaction_abortable));
+  EXPECT_EQ(values.size(), 2U);
+  holds_calls = true;
+  send(end_spec(producer, commit, 4));
+  EXPECT_EQ(verify(), Errors(2, Error::concurrent_transactions));
+  serve();
+  EXPECT_EQ(verify(), Errors(2, Error::transaction_abortable));
+}
+
+TEST_F(Coordinator, BrokerRequestIsSplitByTransactionalId) {
+  const Grant a = init({}, "a");
+  protocol::AddPartitionsToTxnRequest request;
+  EXPECT_THAT(add_errors(answer(spec_of(request, 5))), IsEmpty());
+  request.transactions = {{"a", a.id, a.epoch, false, {{"orders", {0}}}},
+                          {"b", 5, 0, false, {{"orders", {0}}}}};
+  EXPECT_EQ(route(spec_of(request, 5)).parts.at(1).key, "b");
+  EXPECT_THAT(add_errors(answer(spec_of(request, 5))),
+              ElementsAre(Error::none, Error::invalid_producer_id_mapping));
+}
+
+TEST_F(Coordinator, PartitionListIsLimitedAndTheTransactionStillEnds) {
+  metadata.put("wide", {.partitions = 270'000});
+  Topics wide{{"wide", std::vector<std::int32_t>(270'000)}};
+  for (std::size_t i = 0; i < 270'000; ++i) wide[0].partitions[i] = static_cast<std::int32_t>(i);
+  const Grant producer = begin();
+  EXPECT_EQ(add_all(producer, wide).at(0), Error::unknown_server_error);
+  EXPECT_THAT(host.log_lines.back().second, HasSubstr("limited to 1048576 bytes"));
+  EXPECT_EQ(end(producer, abort), (Grant{100, 1}));
+}
+
+TEST_F(Coordinator, OffsetsJoinAsTheGroupsPartition) {
+  const Grant producer = init();
+  EXPECT_EQ(add_offsets(producer, "test"), Error::none);                // hash 3556498
+  EXPECT_EQ(add_offsets(producer, "polygenelubricants"), Error::none);  // hash INT32_MIN
+  EXPECT_THAT(add_all(producer, {{"__consumer_offsets", {49}}}), ElementsAre(Error::none));
+  EXPECT_EQ(end(producer, commit, 4).error, Error::none);
+  EXPECT_THAT(markers, ElementsAre(Marker{"__consumer_offsets-0", 100, 0, commit, 0},
+                                   Marker{"__consumer_offsets-48", 100, 0, commit, 0},
+                                   Marker{"__consumer_offsets-49", 100, 0, commit, 0}));
+}
+
+TEST_F(Coordinator, EndRespondsAfterTheMarkersWithoutAnotherCommit) {
+  const Grant producer = begin();
+  holds_calls = true;
+  EXPECT_FALSE(send(end_spec(producer, commit)));
+  EXPECT_EQ(end(producer, commit), refused(Error::concurrent_transactions));
+  EXPECT_EQ(end(producer, abort), refused(Error::invalid_txn_state));
+  serve();
+  EXPECT_THAT(markers, ElementsAre(Marker{"orders-0", 100, 1, commit, 2}));
+  EXPECT_EQ(grant<EndTxnResponse>(completions.at(parked)), (Grant{100, 1}));
+  EXPECT_EQ(state(), "CompleteCommit");
+  EXPECT_THAT(stored_states(), ElementsAre(0, 1, 2));
+  EXPECT_EQ(end(producer, commit), (Grant{100, 1}));
+  EXPECT_EQ(end(producer, abort), refused(Error::invalid_txn_state));
+
+  EXPECT_EQ(add({100, 1}), Error::none);
+  pass(1000);
+  EXPECT_THAT(stored_states(), ElementsAre(0, 1, 2, 4, 1));
+}
+
+TEST_F(Coordinator, EndRespondsEarlyWhenMarkersAreSlow) {
+  const Grant producer = begin();
+  holds_calls = true;
+  EXPECT_FALSE(send(end_spec(producer, commit)));
+  take(on_expired(parked));
+  const Grant next = grant<EndTxnResponse>(completions.at(parked));
+  EXPECT_EQ(next, (Grant{100, 1}));
+  EXPECT_EQ(add(next), Error::concurrent_transactions);
+  EXPECT_EQ(end(next, abort), refused(Error::concurrent_transactions));
+  serve();
+  EXPECT_EQ(add(next), Error::none);
+}
+
+TEST_F(Coordinator, EndChecksTheProducer) {
+  EXPECT_EQ(end({100, 0}, commit), refused(Error::invalid_producer_id_mapping));
+  init();
+  begin();
+  for (const std::int16_t version : {std::int16_t{4}, std::int16_t{5}}) {
+    EXPECT_EQ(end({100, 1}, commit, version, ""), refused(Error::invalid_request));
+    EXPECT_EQ(end({101, 1}, commit, version), refused(Error::invalid_producer_id_mapping));
+    EXPECT_EQ(end({100, 0}, commit, version), refused(Error::producer_fenced));
+    EXPECT_EQ(end({100, 2}, commit, version), refused(Error::producer_fenced));
+  }
+  EXPECT_EQ(state(), "Ongoing");
+}
+
+TEST_F(Coordinator, WithoutPartitionsOnlyAnAbortSucceeds) {
+  init();
+  for (const std::int16_t epoch : {std::int16_t{0}, std::int16_t{1}}) {
+    EXPECT_EQ(end({100, epoch}, commit), refused(Error::invalid_txn_state));
+    EXPECT_EQ(end({100, epoch}, abort).epoch, epoch + 1);
+    EXPECT_EQ(state(), "CompleteAbort");
+    EXPECT_EQ(describe().transaction_start_time_ms, host.now_ms);
+  }
+  EXPECT_THAT(markers, IsEmpty());
+  add({100, 2});
+  EXPECT_EQ(end({100, 2}, commit), (Grant{100, 3}));
+  EXPECT_EQ(end({100, 3}, commit), refused(Error::invalid_txn_state));
+  EXPECT_EQ(end({100, 3}, abort), (Grant{100, 4}));
+}
+
+TEST_F(Coordinator, OldEndKeepsTheEpochAndMayBeRepeated) {
+  EXPECT_EQ(end(init(), abort, 4).error, Error::invalid_txn_state);
+  add({100, 0}, 3);
+  EXPECT_EQ(end({100, 0}, commit, 4).error, Error::none);
+  EXPECT_EQ(end({100, 0}, commit, 4).error, Error::none);
+  EXPECT_EQ(end({100, 0}, abort, 4).error, Error::invalid_txn_state);
+  EXPECT_THAT(markers, ElementsAre(Marker{"orders-0", 100, 0, commit, 0}));
+  EXPECT_EQ(add({100, 0}, 3), Error::none);
+}
+
+TEST_F(Coordinator, EndRotatesAnExhaustedProducerId) {
+  add(restart_at_epoch(32'765));
+  const Grant last = end({7, 32'765}, commit);
+  EXPECT_EQ(last, (Grant{7, 32'766}));
+  add(last);
+  refuse_markers(Error::not_leader_or_follower);
+  EXPECT_EQ(end(last, commit), (Grant{100, 0}));
+  restart();
+  EXPECT_EQ(add(last), Error::concurrent_transactions);
+  EXPECT_EQ(add({100, 0}), Error::concurrent_transactions);
+  EXPECT_EQ(end({100, 0}, abort), refused(Error::concurrent_transactions));
+  refuse_markers(Error::none);
+  pass(100);
+  EXPECT_EQ(markers.back(), (Marker{"orders-0", 7, 32'767, commit, 2}));
+  EXPECT_EQ(end(last, commit), (Grant{100, 0}));
+  pass(100);
+  restart();
+  EXPECT_EQ(end(last, commit), (Grant{100, 0}));
+  EXPECT_EQ(add({100, 0}), Error::none);
+}
+
+TEST_F(Coordinator, NoClientGetsTheEpochOfAnAbortAtTheLimit) {
+  for (const bool by_init : {false, true}) {
+    const Grant last = restart_at_epoch(32'766);
+    add(last);
+    pass(70'000);
+    EXPECT_EQ(markers.back(), (Marker{"orders-0", 7, 32'767, abort, 2}));
+    EXPECT_EQ(add({7, 32'767}), Error::producer_fenced);
+    EXPECT_EQ(end({7, 32'767}, abort), refused(Error::producer_fenced));
+    const Grant expected{next_producer_id, 0};
+    EXPECT_EQ(by_init ? init(last) : end(last, abort), expected);
+    EXPECT_EQ(by_init ? init(last) : end(last, abort), expected);
+  }
+}
+
+TEST_F(Coordinator, OnlyFailedMarkersAreRetriedAndLongFailuresAreLogged) {
+  const Grant producer = init();
+  add_all(producer, {{"orders", {0, 1}}});
+  on_marker = [](const Marker& marker) {
+    return marker.partition == "orders-1" ? Error::kafka_storage_error : Error::none;
+  };
+  EXPECT_EQ(end(producer, commit), (Grant{100, 1}));
+  for (int i = 0; i < 7; ++i) pass(1000);
+  EXPECT_EQ(state(), "PrepareCommit");
+  EXPECT_EQ(host.metrics["muster_transaction_marker_retries_total"], 8);
+  ASSERT_EQ(host.log_lines.size(), 1U);
+  EXPECT_THAT(host.log_lines[0].second, HasSubstr("error=KAFKA_STORAGE_ERROR"));
+  refuse_markers(Error::none);
+  pass(1000);
+  EXPECT_THAT(markers, ElementsAre(Marker{"orders-0", 100, 1, commit, 2},
+                                   Marker{"orders-1", 100, 1, commit, 2}));
+  EXPECT_EQ(state(), "CompleteCommit");
+}
+
+TEST_F(Coordinator, UnknownPartitionIsRetriedUntilItsTopicIsDeleted) {
+  refuse_markers(Error::unknown_topic_or_partition);
+  end(begin(), commit);
+  pass(1000);
+  EXPECT_EQ(state(), "PrepareCommit");
+  metadata.remove("orders");
+  pass(1000);
+  EXPECT_EQ(state(), "CompleteCommit");
+}
+
+TEST_F(Coordinator, FencedMarkerIsLoggedAndDoesNotBlockTheId) {
+  refuse_markers(Error::invalid_producer_epoch);
+  end(begin(), abort);
+  EXPECT_EQ(state(), "CompleteAbort");
+  EXPECT_THAT(host.log_lines.at(0).second, HasSubstr("id=tx topic=orders partition=0"));
+}
+
+TEST_F(Coordinator, ReloadSendsMarkersAgainUntilTheCompletionIsStored) {
+  const Grant producer = begin();
+  holds_calls = true;
+  send(end_spec(producer, commit));
+  holds_calls = false;
+  restart();
+  restart();
+  pass(50);
+  restart();
+  EXPECT_EQ(markers, std::vector(2, Marker{"orders-0", 100, 1, commit, 2}));
+  EXPECT_EQ(end(producer, commit), (Grant{100, 1}));
+}
+
+TEST_F(Coordinator, TimeoutCountsFromTheStartAlsoAcrossAReload) {
+  const Grant producer = begin();
+  pass(50'000);
+  add_all(producer, {{"orders", {1}}});
+  restart();
+  pass(10'000);
+  EXPECT_EQ(state(), "Ongoing");
+  pass(10'000);
+  EXPECT_THAT(markers, ElementsAre(Marker{"orders-0", 100, 1, abort, 2},
+                                   Marker{"orders-1", 100, 1, abort, 2}));
+  EXPECT_EQ(add(producer), Error::producer_fenced);
+  EXPECT_EQ(end(producer, commit, 4), refused(Error::producer_fenced));
+  EXPECT_EQ(end(producer, commit), refused(Error::invalid_txn_state));
+  EXPECT_EQ(end(producer, abort), (Grant{100, 1}));
+  EXPECT_EQ(host.metrics["muster_transactions_total{outcome=timed_out}"], 1);
+}
+
+TEST_F(Coordinator, PreparedTransactionNeitherTimesOutNorExpires) {
+  options.set("transactional.id.expiration.ms", "1");
+  options.set("transaction.remove.expired.transaction.cleanup.interval.ms", "10000");
+  const Grant producer = begin();
+  holds_calls = true;
+  send(end_spec(producer, commit));
+  pass(100'000);
+  EXPECT_EQ(state(), "PrepareCommit");
+  EXPECT_EQ(calls.size(), 1U);
+}
+
+TEST_F(Coordinator, StartTimeInTheFutureCountsFromTheLoad) {
+  begin();
+  host.now_ms -= 86'400'000;
+  restart();
+  pass(70'000);
+  EXPECT_EQ(state(), "CompleteAbort");
+}
+
+TEST_F(Coordinator, IdleIdExpiresAndStartsAfresh) {
+  options.set("transactional.id.expiration.ms", "5000");
+  options.set("transaction.remove.expired.transaction.cleanup.interval.ms", "1000");
+  const Grant producer = begin();
+  pass(9000);
+  const Grant next = end(producer, commit);
+  pass(4000);
+  EXPECT_EQ(state(), "CompleteCommit");
+  pass(1000);
+  EXPECT_EQ(describe().error_code, code(Error::transactional_id_not_found));
+  EXPECT_THAT(shard.stored, IsEmpty());
+  EXPECT_EQ(end(next, abort), refused(Error::invalid_producer_id_mapping));
+  pass(10'000);
+  EXPECT_THAT(timers, IsEmpty());
+  EXPECT_EQ(init(next), (Grant{101, 0}));
+  pass(5000);
+  EXPECT_THAT(shard.stored, IsEmpty());
+}
+
+TEST_F(Coordinator, ManyTimeoutsAreSpreadOverSeveralBatches) {
+  for (char c = 'a'; c < 'm'; ++c) {
+    const std::string id(30'000, c);
+    add(init({}, id, 1), 5, id);
+  }
+  pass(10'000);
+  EXPECT_EQ(markers.size(), 9U);
+  pass(1);
+  EXPECT_EQ(markers.size(), 12U);
+}
+
+TEST_F(Coordinator, RecordsAreKafkas) {
+  const std::int64_t now = host.now_ms;
+  end(begin(), abort);
+  pass(50);
+  EXPECT_EQ(shard.stored.begin()->first, (Buffer{0, 0, 0, 2, 't', 'x'}));
+  const std::vector<TransactionLogValue::PartitionsSchema> none, orders{{"orders", {0}}};
+  EXPECT_EQ(value_at(0), (TransactionLogValue{100, -1, -1, 0, -1, 60'000, 0, {}, now, -1, 0}));
+  EXPECT_EQ(value_at(1),
+            (TransactionLogValue{100, 100, -1, 0, -1, 60'000, 1, orders, now, now, 2}));
+  EXPECT_EQ(value_at(2),
+            (TransactionLogValue{100, 100, -1, 1, -1, 60'000, 3, orders, now, now, 2}));
+  EXPECT_EQ(value_at(3), (TransactionLogValue{100, 100, -1, 1, -1, 60'000, 5, none, now, now, 2}));
+}
+
+TEST_F(Coordinator, FeatureLevelSetsTheRecordVersionAndTheVersionOfAFence) {
+  options.set("transaction.version", "0");
+  begin(3);
+  init();
+  EXPECT_THAT(markers, ElementsAre(Marker{"orders-0", 100, 1, abort, 0}));
+  EXPECT_EQ(init({100, 0}), refused(Error::producer_fenced));
+  for (const Buffer& value : values) EXPECT_EQ(value.at(1), 0);
+  options.set("transaction.version", "1");
+  init();
+  EXPECT_EQ(values.back().at(1), 1);
+}
+
+TEST_F(Coordinator, UnreadableRecordFailsTheLoad) {
+  const Buffer key = protocol::encode_key(protocol::TransactionLogKey{"tx"});
+  TransactionLogValue dead;
+  dead.transaction_status = 6;
+  EXPECT_EQ(replay(false, key, protocol::encode_value(dead)), MUSTER_CORRUPT);
+  EXPECT_EQ(replay(false, key, Buffer{0, 2}), MUSTER_CORRUPT);
+  EXPECT_EQ(replay(false, {0, 0, 0, 9}, std::nullopt), MUSTER_CORRUPT);
+}
+
+TEST_F(Coordinator, ListAppliesEachFilter) {
+  add(init({}, "tx-1"), 5, "tx-1");
+  pass(1000);
+  add(init({}, "tx-2"), 5, "tx-2");
+  init({}, "other");
+  EXPECT_THAT(listed({}), ElementsAre("other", "tx-1", "tx-2"));
+  EXPECT_THAT(listed({{"Ongoing", "Dead"}}), ElementsAre("tx-1", "tx-2"));
+  EXPECT_THAT(listed({{"Bogus"}}), IsEmpty());
+  EXPECT_THAT(list({{"Bogus", "Dead", "Bogus"}}).unknown_state_filters, ElementsAre("Bogus"));
+  EXPECT_THAT(listed({{}, {102, 100}}), ElementsAre("other", "tx-1"));
+  EXPECT_THAT(listed({{"Ongoing"}, {}, 999}), ElementsAre("tx-1"));
+  EXPECT_THAT(listed({{"Ongoing"}, {}, 1000}), IsEmpty());
+  EXPECT_THAT(listed({{}, {}, -1, "tx-.*"}), ElementsAre("tx-1", "tx-2"));
+  EXPECT_THAT(listed({{}, {}, -1, "tx"}), IsEmpty());
+  EXPECT_EQ(listed({{}, {}, -1, ""}).size(), 3U);
+  EXPECT_EQ(list({{}, {}, -1, "(tx"}).error_code, code(Error::invalid_regular_expression));
+}
+
+TEST_F(Coordinator, ListSkipsAbsentShardsButNotLoadingOnes) {
+  init();
+  const auto spec = spec_of(ListTransactionsRequest{{"Empty", "Bogus"}}, 2);
+  const auto with = [&](Error other) {
+    return read<ListTransactionsResponse>(join(spec, {answer(spec), refuse(spec, code(other))}), 2);
+  };
+  EXPECT_EQ(with(Error::not_coordinator),
+            (ListTransactionsResponse{0, 0, {"Bogus"}, {{"tx", 100, "Empty"}}}));
+  EXPECT_EQ(with(Error::coordinator_load_in_progress).error_code,
+            code(Error::coordinator_load_in_progress));
+}
+
+TEST_F(Coordinator, DescribeReportsEachId) {
+  init();
+  const Buffer body = answer(spec_of(protocol::DescribeTransactionsRequest{{"", "tx", "no"}}, 0));
+  const auto states = read<protocol::DescribeTransactionsResponse>(body, 0).transaction_states;
+  ASSERT_EQ(states.size(), 3U);
+  EXPECT_EQ(states[0].error_code, code(Error::invalid_request));
+  EXPECT_EQ(states[1], (decltype(describe()){0, "tx", "Empty", 60'000, -1, 100, 0, {}}));
+  EXPECT_EQ(states[2].error_code, code(Error::transactional_id_not_found));
+}
+
+TEST_F(Coordinator, EachApiChecksItsRights) {
+  const Grant producer = begin();
+  constexpr Error denied = Error::transactional_id_authorization_failed;
+  host.denied = {{write_acl, id_type, "tx"}};
+  EXPECT_EQ(init(), refused(denied));
+  EXPECT_EQ(add(producer, 3), denied);
+  EXPECT_EQ(add(producer, 5), Error::none);
+  EXPECT_EQ(add_offsets(producer, "g"), denied);
+  EXPECT_EQ(end(producer, commit), refused(denied));
+  host.denied = {{describe_acl, id_type, "tx"}};
+  EXPECT_EQ(describe().error_code, code(denied));
+  EXPECT_THAT(listed({}), IsEmpty());
+  host.denied = {{write_acl, topic_type, "secret"},
+                 {describe_acl, topic_type, "orders"},
+                 {read_acl, group_type, "g"},
+                 {cluster_action_acl, cluster_type, "kafka-cluster"}};
+  EXPECT_THAT(add_all(producer, {{"orders", {1}}, {"secret", {0}}}, 3),
+              ElementsAre(Error::operation_not_attempted, Error::topic_authorization_failed));
+  EXPECT_THAT(describe().topics, IsEmpty());
+  EXPECT_EQ(add_offsets(producer, "g"), Error::group_authorization_failed);
+  EXPECT_EQ(add(producer, 4), Error::cluster_authorization_failed);
+  EXPECT_EQ(values.size(), 2U);
+}
+
+TEST_F(Coordinator, RefusalComesAfterTheChecksOfTheRequest) {
+  constexpr Error loading = Error::coordinator_load_in_progress;
+  const auto init_error = [&](const testing::RequestSpec& spec) {
+    return grant<InitProducerIdResponse>(refuse(spec, code(loading))).error;
+  };
+  const auto add_error = [&] {
+    return add_errors(refuse(add_spec({}, {{"orders", {0}}}), code(loading))).at(0);
+  };
+  const auto end_error = [&] {
+    return grant<EndTxnResponse>(refuse(end_spec({}, commit), code(loading))).error;
+  };
+  EXPECT_EQ(init_error(init_spec()), loading);
+  EXPECT_EQ(init_error(init_spec({}, "tx", 0)), Error::invalid_transaction_timeout);
+  EXPECT_EQ(add_error(), loading);
+  EXPECT_EQ(end_error(), loading);
+  host.denied = {{write_acl, id_type, "*"}, {cluster_action_acl, cluster_type, "*"}};
+  EXPECT_EQ(init_error(init_spec()), Error::transactional_id_authorization_failed);
+  EXPECT_EQ(add_error(), Error::cluster_authorization_failed);
+  EXPECT_EQ(end_error(), Error::transactional_id_authorization_failed);
+}
+
+TEST_F(Coordinator, TruncatedRequestIsNotRouted) {
+  for (auto spec : {init_spec(), add_spec({}, {{"orders", {0}}}), end_spec({}, commit),
+                    spec_of(protocol::AddOffsetsToTxnRequest{"tx", 1, 1, "g"}, 4),
+                    spec_of(protocol::DescribeTransactionsRequest{{"tx"}}, 0),
+                    spec_of(ListTransactionsRequest{{"Empty"}}, 2)}) {
+    while (!spec.body.empty()) {
+      spec.body.pop_back();
+      EXPECT_EQ(route(spec).code, MUSTER_INVALID_ARGUMENT) << spec.api_key;
+    }
+  }
+}
+
+TEST_F(Coordinator, GaugesFollowTheStatesAndLeaveWithTheShard) {
+  end(begin(), commit);
+  add(init({}, "open"), 5, "open");
+  restart();
+  EXPECT_EQ(host.metrics["muster_transactions_total{outcome=committed}"], 1);
+  EXPECT_EQ(host.metrics["muster_transactional_ids{state=CompleteCommit}"], 1);
+  EXPECT_EQ(host.metrics["muster_transactional_ids{state=PrepareCommit}"], 0);
+  EXPECT_EQ(host.metrics["muster_transactional_ids{state=Ongoing}"], 1);
+  close();
+  EXPECT_EQ(host.metrics["muster_transactional_ids{state=Ongoing}"], 0);
+}
+
+}  // namespace muster::transactions_test::coordinator_test
