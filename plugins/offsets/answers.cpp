@@ -2,12 +2,17 @@
 
 #include <unordered_set>
 
+#include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/txn_offset_commit_response.hpp>
+
 namespace muster::offsets {
 
 namespace {
 
 constexpr std::int16_t first_version_with_groups = 8;
 constexpr std::int16_t first_version_with_top_level_error = 2;
+// Older producers treat COORDINATOR_LOAD_IN_PROGRESS in a TxnOffsetCommit response as fatal.
+constexpr std::int16_t first_transactional_with_loading = 2;
 
 }  // namespace
 
@@ -88,6 +93,42 @@ protocol::OffsetCommitResponse commit_error(const protocol::OffsetCommitRequest&
     }
   }
   return out;
+}
+
+protocol::OffsetCommitRequest plain_commit(const protocol::TxnOffsetCommitRequest& message) {
+  protocol::OffsetCommitRequest out;
+  out.group_id = message.group_id;
+  out.generation_id_or_member_epoch = message.generation_id_or_member_epoch;
+  out.member_id = message.member_id;
+  out.group_instance_id = message.group_instance_id;
+  for (const auto& topic : message.topics) {
+    out.topics.push_back({topic.name, topic.topic_id, {}});
+    for (const auto& one : topic.partitions) {
+      out.topics.back().partitions.push_back({one.partition_index, one.committed_offset,
+                                              one.committed_leader_epoch, one.committed_metadata});
+    }
+  }
+  return out;
+}
+
+protocol::Buffer encode_commit_response(const protocol::OffsetCommitResponse& response,
+                                        std::int16_t api_key, std::int16_t version) {
+  if (api_key == protocol::OffsetCommitRequest::api_key) {
+    return encode_body(response, version);
+  }
+  protocol::TxnOffsetCommitResponse out;
+  for (const auto& topic : response.topics) {
+    out.topics.push_back({topic.name, topic.topic_id, {}});
+    for (const auto& one : topic.partitions) {
+      const bool is_unknown_error =
+          version < first_transactional_with_loading &&
+          one.error_code == code(protocol::Error::coordinator_load_in_progress);
+      out.topics.back().partitions.push_back(
+          {one.partition_index,
+           is_unknown_error ? code(protocol::Error::coordinator_not_available) : one.error_code});
+    }
+  }
+  return encode_body(out, version);
 }
 
 std::vector<std::string_view> distinct(const std::vector<std::string_view>& names) {

@@ -15,6 +15,7 @@
 #include <muster/protocol/messages/offset_commit_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/txn_offset_commit_request.hpp>
 #include <muster/sdk/decision.hpp>
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/request.hpp>
@@ -62,6 +63,11 @@ FetchedGroup fetch_error(const FetchGroup& group, std::int16_t error, std::int16
 
 protocol::OffsetCommitResponse commit_error(const protocol::OffsetCommitRequest& message,
                                             std::int16_t error);
+
+// A TxnOffsetCommit is checked and answered in the form of an OffsetCommit.
+protocol::OffsetCommitRequest plain_commit(const protocol::TxnOffsetCommitRequest& message);
+protocol::Buffer encode_commit_response(const protocol::OffsetCommitResponse& response,
+                                        std::int16_t api_key, std::int16_t version);
 
 inline protocol::DescribeGroupsResponse::DescribedGroup describe_error(std::string_view group,
                                                                        std::int16_t error) {

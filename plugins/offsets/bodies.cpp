@@ -20,6 +20,16 @@ void route_by_first_field(const sdk::Request& request, sdk::RouteSink& out) {
   out.key(group);
 }
 
+void route_transactional_commit(const sdk::Request& request, sdk::RouteSink& out) {
+  const bool compact =
+      request.version() >= protocol::TxnOffsetCommitRequest::first_flexible_version;
+  protocol::Reader in{request.body()};
+  in.read_string(compact);  // the transactional id
+  const std::string_view group = in.read_string(compact);
+  if (!in.ok()) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, std::string{in.error()});
+  out.key(group);
+}
+
 void route_fetch(const sdk::Request& request, sdk::RouteSink& out) {
   using Message = protocol::OffsetFetchRequest;
   constexpr std::int16_t first_version_with_groups = 8;
@@ -88,6 +98,7 @@ void OffsetApis::route(const sdk::Request& request, sdk::RouteSink& out) const {
       return route_by_first_field<protocol::OffsetCommitRequest>(request, out);
     case protocol::OffsetDeleteRequest::api_key:
       return route_by_first_field<protocol::OffsetDeleteRequest>(request, out);
+    case protocol::TxnOffsetCommitRequest::api_key: return route_transactional_commit(request, out);
     case protocol::OffsetFetchRequest::api_key: return route_fetch(request, out);
     case protocol::ListGroupsRequest::api_key:
       decode_body<protocol::ListGroupsRequest>(request);

@@ -26,7 +26,7 @@ CommitCheck::CommitCheck(const Caller& caller, const CommitRules& rules,
       authorized_(caller.may(sdk::Operation::read, sdk::Resource::group, message.group_id)) {
   if (!authorized_) return;
   for (RequestTopic& topic : message_.topics) sort_topic(topic);
-  if (!wanted_.empty()) ask_group();
+  if (rules_.ask_group && !wanted_.empty()) ask_group();
   if (!is_transactional() || by_id()) return;
   for (Wanted& wanted : wanted_) {
     if (wanted.error == code(Error::group_id_not_found) ||

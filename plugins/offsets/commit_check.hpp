@@ -14,6 +14,7 @@ namespace muster::offsets {
 struct CommitRules {
   std::size_t metadata_max_bytes = std::numeric_limits<std::size_t>::max();
   bool has_offsets = false;  // for an id that no protocol owns
+  bool ask_group = true;     // false: only rights and topics are checked
 };
 
 class CommitCheck {

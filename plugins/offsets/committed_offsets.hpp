@@ -15,6 +15,8 @@
 
 #include <muster/protocol/types.hpp>
 
+#include "transactions/state.hpp"
+
 namespace muster::offsets {
 
 struct CommittedOffset {
@@ -71,11 +73,15 @@ class CommittedOffsets {
   // The groups that have offsets for the topic, or null if none has.
   [[nodiscard]] const GroupIds* groups_of(std::string_view topic) const;
 
-  // Whether the id exists for this plugin where no protocol owns it: it has offsets, or had some
-  // since the shard was loaded. Kafka keeps such a group, empty, until its next expiry too.
+  // Whether the id exists for this plugin where no protocol owns it: it has committed or pending
+  // offsets, or had some since the shard was loaded. Kafka keeps such a group, empty, until its
+  // next expiry too.
   [[nodiscard]] bool knows(std::string_view group) const {
-    return groups_.contains(group) || emptied.contains(group);
+    return groups_.contains(group) || emptied.contains(group) ||
+           !transactions.pending.of_group(group).empty();
   }
+
+  Transactions transactions;
 
   // Noted, gone after a reload.
   std::set<std::string, std::less<>> emptied;  // groups without a protocol, and no offset left

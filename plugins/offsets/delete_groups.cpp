@@ -24,6 +24,9 @@ std::int16_t delete_group(const ShardView& view, std::string_view group, sdk::De
       }
     }
   }
+  for (const auto& [key, pending] : view.offsets.transactions.pending.of_group(group)) {
+    emit_pending(key, nullptr, out);
+  }
   if (view.offsets.emptied.contains(group)) note_emptied(group, false, out);
   return 0;
 }

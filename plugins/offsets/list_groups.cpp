@@ -2,6 +2,7 @@
 // nothing but offsets. [shard]
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <string>
 
 #include <muster/protocol/java_string.hpp>
@@ -20,7 +21,12 @@ std::vector<ListedEntry> entries(const ShardView& view) {
     if (!view.shard.find_group(group)) out.push_back({group, {"classic", "", "Empty"}});
   };
   for (const auto& [group, topics] : view.offsets.groups()) add_simple(group);
-  for (const std::string& group : view.offsets.emptied) add_simple(group);
+  std::set<std::string> others{view.offsets.emptied.begin(), view.offsets.emptied.end()};
+  for (const auto& [key, pending] : view.offsets.transactions.pending.all())
+    others.insert(key.group);
+  for (const std::string& group : others) {
+    if (view.offsets.find_group(group) == nullptr) add_simple(group);
+  }
   // In Kafka's order. Within a slot the newest comes first there; ids stand in for age here.
   std::ranges::sort(out, std::greater{}, &ListedEntry::group);
   std::ranges::stable_sort(out, {}, [count = out.size()](const ListedEntry& entry) {

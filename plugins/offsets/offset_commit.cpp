@@ -39,7 +39,10 @@ void write_offsets(const ShardView& view, const OffsetCommitRequest& message,
     value.commit_ms = now_ms;
     value.expire_ms = retention_ms == -1 ? -1 : expire_ms;
     value.topic_id = wanted.topic->topic_id;
-    emitter.emit({message.group_id, wanted.topic->name, wanted.partition->partition_index}, value);
+    const OffsetPlace place{message.group_id, wanted.topic->name,
+                            wanted.partition->partition_index};
+    emitter.emit(place, value);
+    supersede(view.offsets.transactions.pending, place, latest_rank, out);
   }
   if (written != 0) view.protocol.commits.add(written);
 }

@@ -25,6 +25,7 @@ void delete_offsets(const ShardView& view, const sdk::Request& request,
   const std::string_view group = message.group_id;
   const auto owner = view.shard.find_group(group);
   std::set<const CommittedOffset*> erased;
+  std::set<const PendingOffset*> discarded;
   const auto erase = [&](std::string_view topic,
                          std::span<const PartitionToDelete* const> partitions) {
     if (owner && owner->subscribes(group, topic)) {
@@ -38,6 +39,9 @@ void delete_offsets(const ShardView& view, const sdk::Request& request,
       const OffsetPlace place{group, topic, partition->partition_index};
       const CommittedOffset* offset = view.offsets.find(place);
       if (offset != nullptr && erased.insert(offset).second) emit_tombstone(place, out);
+      for (const auto& [key, pending] : view.offsets.transactions.pending.at(place)) {
+        if (discarded.insert(&pending).second) discard_pending(view, key, out);
+      }
     }
     return code(protocol::Error::none);
   };

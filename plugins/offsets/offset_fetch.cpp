@@ -22,6 +22,10 @@ FetchedPartition found(const CommittedOffset& offset) {
   return out;
 }
 
+FetchedPartition unstable(std::int32_t partition) {
+  return no_offset(partition, code(Error::unstable_offset_commit));
+}
+
 // Both known and different: the offset is of an earlier topic of that name.
 bool of_another_topic(const CommittedOffset& offset, const protocol::Uuid& asked) {
   return !offset.topic_id.is_zero() && !asked.is_zero() && offset.topic_id != asked;
@@ -29,19 +33,29 @@ bool of_another_topic(const CommittedOffset& offset, const protocol::Uuid& asked
 
 class GroupFetch {
  public:
-  GroupFetch(const ShardView& view, const sdk::Request& request, FetchGroup& group)
-      : view_(view), version_(request.version()), caller_(view.caller(request)), group_(group) {}
+  GroupFetch(const ShardView& view, const sdk::Request& request, FetchGroup& group,
+             bool require_stable)
+      : view_(view),
+        version_(request.version()),
+        caller_(view.caller(request)),
+        group_(group),
+        require_stable_(require_stable) {}
 
   FetchedGroup run();
 
  private:
   std::vector<FetchedTopic> all(const TopicOffsets& offsets) const;
   FetchedTopic read(const FetchTopic& topic, const TopicOffsets* offsets);
+  bool is_unstable(std::string_view topic, std::int32_t partition) const {
+    return require_stable_ &&
+           !view_.offsets.transactions.pending.at({group_.group_id, topic, partition}).empty();
+  }
 
   const ShardView& view_;
   std::int16_t version_;
   Caller caller_;
   FetchGroup& group_;
+  bool require_stable_;
   protocol::ResponseBudget budget_;
 };
 
@@ -71,7 +85,10 @@ std::vector<FetchedTopic> GroupFetch::all(const TopicOffsets& offsets) const {
   for (const auto& [name, partitions] : offsets) {
     std::optional<FetchedTopic> topic = visible_topic(caller_, name);
     if (!topic) continue;
-    for (const CommittedOffset& offset : partitions) topic->partitions.push_back(found(offset));
+    for (const CommittedOffset& offset : partitions) {
+      topic->partitions.push_back(is_unstable(name, offset.partition) ? unstable(offset.partition)
+                                                                      : found(offset));
+    }
     out.push_back(*std::move(topic));
   }
   return out;
@@ -88,6 +105,10 @@ FetchedTopic GroupFetch::read(const FetchTopic& topic, const TopicOffsets* offse
     if (known != offsets->end()) partitions = &known->second;
   }
   for (const std::int32_t partition : topic.partition_indexes) {
+    if (is_unstable(topic.name, partition)) {
+      out.partitions.push_back(unstable(partition));
+      continue;
+    }
     const CommittedOffset* offset =
         partitions == nullptr ? nullptr : find_partition(*partitions, partition);
     const bool usable = offset != nullptr && !of_another_topic(*offset, topic.topic_id);
@@ -103,7 +124,9 @@ void fetch_offsets(const ShardView& view, const sdk::Request& request,
                    protocol::OffsetFetchRequest& message, sdk::Decision& out) {
   std::vector<FetchGroup> groups = groups_of(message, request.version());
   std::vector<FetchedGroup> answers;
-  for (FetchGroup& group : groups) answers.push_back(GroupFetch{view, request, group}.run());
+  for (FetchGroup& group : groups) {
+    answers.push_back(GroupFetch{view, request, group, message.require_stable}.run());
+  }
   respond(fetched(std::move(answers), request.version()), request, out);
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include <muster/protocol/messages/delete_groups_request.hpp>
@@ -12,27 +13,33 @@
 #include <muster/protocol/messages/offset_commit_request.hpp>
 #include <muster/protocol/messages/offset_delete_request.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
+#include <muster/protocol/messages/txn_offset_commit_request.hpp>
+#include <muster/protocol/messages/write_txn_markers_request.hpp>
 #include <muster/sdk/coordinator_metrics.hpp>
 #include <muster/sdk/group_protocol.hpp>
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/options.hpp>
 
 #include "offset_apis.hpp"
+#include "transactions/records.hpp"
 
 namespace muster::offsets {
 
 class OffsetsShard;
+
+inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 
 class OffsetsProtocol : public OffsetApis {
  public:
   using Shard = OffsetsShard;
 
   static constexpr muster_api_claim apis[] = {
-      claim<protocol::OffsetCommitRequest>(),   claim<protocol::OffsetFetchRequest>(),
-      claim<protocol::DescribeGroupsRequest>(), claim<protocol::ListGroupsRequest>(),
-      claim<protocol::DeleteGroupsRequest>(),   claim<protocol::OffsetDeleteRequest>(),
+      claim<protocol::OffsetCommitRequest>(),    claim<protocol::OffsetFetchRequest>(),
+      claim<protocol::DescribeGroupsRequest>(),  claim<protocol::ListGroupsRequest>(),
+      claim<protocol::DeleteGroupsRequest>(),    claim<protocol::OffsetDeleteRequest>(),
+      claim<protocol::TxnOffsetCommitRequest>(), claim<protocol::WriteTxnMarkersRequest>(),
   };
-  static constexpr muster_type_claim types[] = {{0, 1}};
+  static constexpr muster_type_claim types[] = {{0, 1}, {pending_offset_type, producer_type}};
   static constexpr const char* shard_space = "groups";
   static constexpr muster_option options[] = {
       sdk::int_option("offset.metadata.max.bytes")
@@ -56,6 +63,13 @@ class OffsetsProtocol : public OffsetApis {
         deletions(sdk::coordinator_counter(host, "offset_deletion_count",
                                            "Offsets deleted by OffsetDelete")),
         count(sdk::coordinator_gauge(host, "offset_count", "Offsets currently stored")) {}
+
+  void route(const sdk::Request& request, sdk::RouteSink& out) const;
+  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
+  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view why,
+              sdk::BytesSink& out) const;
+  // Passes on Kafka's records only, so a transactional offset appears when it is committed.
+  void mirror(sdk::Bytes key, std::optional<sdk::Bytes> value, sdk::MirrorSink& out) const;
 
   sdk::Int64Option metadata_max_bytes;
   sdk::Int64Option retention_minutes;

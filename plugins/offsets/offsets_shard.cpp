@@ -4,6 +4,9 @@
 #include "records.hpp"
 #include "shard_view.hpp"
 #include "sweep.hpp"
+#include "transactions/commit.hpp"
+#include "transactions/markers.hpp"
+#include "transactions/records.hpp"
 
 namespace muster::offsets {
 
@@ -62,6 +65,10 @@ void OffsetsShard::decide(const sdk::Request& request, sdk::Decision& out) const
     case protocol::DescribeGroupsRequest::api_key:
       return handle(&describe_groups, view, request, out);
     case protocol::DeleteGroupsRequest::api_key: return handle(&delete_groups, view, request, out);
+    case protocol::TxnOffsetCommitRequest::api_key:
+      return handle(&commit_in_transaction, view, request, out);
+    case protocol::WriteTxnMarkersRequest::api_key:
+      return handle(&write_marker, view, request, out);
     default:
       throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");
   }
@@ -80,6 +87,16 @@ void OffsetsShard::on_timer(std::string_view key, sdk::Decision& out) const {
   }
   const bool done = sweep_expired(view, loaded_ms_, out);
   out.timer(retention_timer, done ? retention_check_ms(protocol_) : next_step_ms);
+}
+
+void OffsetsShard::on_reply(std::uint64_t token, const sdk::Reply& reply,
+                            sdk::Decision& out) const {
+  resume_commit({protocol_, host_, offsets_}, token, reply, out);
+}
+
+// The host then responds with REQUEST_TIMED_OUT.
+void OffsetsShard::on_expired(std::uint64_t token, sdk::Decision& out) const {
+  note_waiting(token, nullptr, out);
 }
 
 void OffsetsShard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
@@ -124,6 +141,7 @@ void OffsetsShard::digest(sdk::Digest part, sdk::BytesSink& out) const {
       }
     }
   }
+  (part == sdk::Digest::noted ? digest_noted : digest_stored)(offsets_.transactions, bytes);
   out.write(bytes);
 }
 

@@ -23,6 +23,8 @@ class OffsetsShard {
   void on_loaded(sdk::Decision& out) const;
   void decide(const sdk::Request& request, sdk::Decision& out) const;
   void on_timer(std::string_view key, sdk::Decision& out) const;
+  void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const;
+  void on_expired(std::uint64_t token, sdk::Decision& out) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
                    sdk::Decision& out) const;
   void digest(sdk::Digest part, sdk::BytesSink& out) const;

@@ -9,6 +9,8 @@
 #include <muster/protocol/records/offset_commit_value.hpp>
 #include <muster/sdk/failure.hpp>
 
+#include "transactions/records.hpp"
+
 namespace muster::offsets {
 
 namespace {
@@ -18,7 +20,11 @@ using protocol::Buffer;
 constexpr std::int16_t value_version = 4;
 constexpr std::int16_t value_version_with_expiry = 1;
 
-enum class NoteType : std::uint8_t { emptied_group = 1, deleted_topic = 2 };
+enum class NoteType : std::uint8_t {
+  emptied_group = 1,
+  deleted_topic = 2,
+  waiting_commit = waiting_commit_note
+};
 
 template <class Key>
 Key key_at(const OffsetPlace& place) {
@@ -91,7 +97,7 @@ void note(const Buffer& key, bool set, sdk::Decision& out) {
 
 }  // namespace
 
-void OffsetEmitter::emit(const OffsetPlace& place, const OffsetValue& value) {
+void encode_offset(const OffsetValue& value, Buffer& out) {
   protocol::OffsetCommitValue stored;
   stored.offset = value.offset;
   stored.leader_epoch = value.leader_epoch;
@@ -100,11 +106,20 @@ void OffsetEmitter::emit(const OffsetPlace& place, const OffsetValue& value) {
   stored.expire_timestamp = value.expire_ms;
   stored.topic_id = value.topic_id;
   const std::int16_t version = value.expire_ms == -1 ? value_version : value_version_with_expiry;
-  key_.clear();
+  protocol::encode_value(stored, version, out);
+}
+
+void OffsetEmitter::emit(const OffsetPlace& place, const OffsetValue& value) {
   value_.clear();
+  encode_offset(value, value_);
+  emit(place, sdk::Bytes{value_});
+}
+
+std::size_t OffsetEmitter::emit(const OffsetPlace& place, sdk::Bytes value) {
+  key_.clear();
   protocol::encode_key(key_at<protocol::OffsetCommitKey>(place), key_);
-  protocol::encode_value(stored, version, value_);
-  out_.record(key_, value_);
+  out_.record(key_, value);
+  return key_.size() + value.size();
 }
 
 std::size_t emit_tombstone(const OffsetPlace& place, sdk::Decision& out) {
@@ -135,6 +150,8 @@ void note_deleted_topic(const DeletedTopic& topic, bool set, sdk::Decision& out)
 void replay_record(sdk::Bytes key, std::optional<sdk::Bytes> value, CommittedOffsets& into) {
   const auto type = protocol::record_type(key);
   if (type == protocol::LegacyOffsetCommitKey::record_type) return replay_legacy(key, value, into);
+  if (type == pending_offset_type) return replay_pending(key, value, into.transactions);
+  if (type == producer_type) return replay_producer(key, value, into.transactions);
   protocol::OffsetCommitKey at;
   replay_offset<protocol::OffsetCommitKey, protocol::OffsetCommitValue>(key, value, at, into);
 }
@@ -151,6 +168,7 @@ void replay_note(sdk::Bytes key, std::optional<sdk::Bytes> value, CommittedOffse
       }
       return;
     }
+    case NoteType::waiting_commit: return replay_waiting(key, value, into.transactions);
     case NoteType::deleted_topic: {
       DeletedTopic topic;
       if (rest.size() < topic.id.bytes.size()) break;

@@ -25,11 +25,16 @@ struct OffsetValue {
   protocol::Uuid topic_id;
 };
 
+// Appends the value of an OffsetCommit record.
+void encode_offset(const OffsetValue& value, protocol::Buffer& out);
+
 // One after the other into the same buffers: a commit has many.
 class OffsetEmitter {
  public:
   explicit OffsetEmitter(sdk::Decision& out) : out_(out) {}
   void emit(const OffsetPlace& place, const OffsetValue& value);
+  // Takes a value from encode_offset, and returns the bytes emitted.
+  std::size_t emit(const OffsetPlace& place, sdk::Bytes value);
 
  private:
   sdk::Decision& out_;

@@ -87,6 +87,14 @@ void OffsetApis::refuse(const sdk::Request& request, std::int16_t kafka_error, s
           checked(request, kafka_error, sdk::Operation::read, message.group_id);
       return out.write(encode_body(commit_error(message, error), request.version()));
     }
+    case TxnOffsetCommitRequest::api_key: {
+      const auto message = decode_body<TxnOffsetCommitRequest>(request);
+      std::int16_t error = checked(request, kafka_error, sdk::Operation::write,
+                                   message.transactional_id, sdk::Resource::transactional_id);
+      error = checked(request, error, sdk::Operation::read, message.group_id);
+      return out.write(encode_commit_response(commit_error(plain_commit(message), error),
+                                              request.api_key(), request.version()));
+    }
     case OffsetFetchRequest::api_key: return refuse_fetch(*this, request, kafka_error, out);
     case DescribeGroupsRequest::api_key: return refuse_describe(*this, request, kafka_error, out);
     case DeleteGroupsRequest::api_key: return refuse_delete(*this, request, kafka_error, out);

@@ -15,6 +15,8 @@
 #include "checks.hpp"
 #include "committed_offsets.hpp"
 #include "offsets_protocol.hpp"
+#include "records.hpp"
+#include "transactions/records.hpp"
 
 namespace muster::offsets {
 
@@ -31,6 +33,16 @@ struct ShardView {
             request.version()};
   }
 };
+
+// Removes a pending offset and returns the bytes emitted. A group that consists of nothing else
+// stays known, as an empty group.
+inline std::size_t discard_pending(const ShardView& view, const PendingKey& key,
+                                   sdk::Decision& out) {
+  if (view.offsets.find_group(key.group) == nullptr && !view.shard.find_group(key.group)) {
+    note_emptied(key.group, true, out);
+  }
+  return emit_pending(key, nullptr, out);
+}
 
 // One function an API; each answers. `message` is theirs to take apart.
 void commit_offsets(const ShardView& view, const sdk::Request& request,

@@ -20,6 +20,9 @@ std::int64_t elapsed_ms(std::int64_t now_ms, std::int64_t since_ms) {
 // About what an owner's tombstones for an empty group take, each of which has the id in its key.
 constexpr std::size_t removed_group_bytes = 64;
 
+// The default of producer.id.expiration.ms in Kafka.
+constexpr std::int64_t producer_expiration_ms = 86'400'000;
+
 class ExpirySweep {
  public:
   ExpirySweep(const ShardView& view, std::int64_t loaded_ms, sdk::Decision& out)
@@ -50,19 +53,31 @@ class ExpirySweep {
     all_expired(group, expiry, [](std::string_view) { return false; });
   }
 
+  void producers() {
+    for (const auto& [id, producer] : view_.offsets.transactions.producers) {
+      if (full()) return;
+      if (!producer.in_transaction &&
+          age_ms(producer.updated_ms).value_or(since_load_ms_) >= producer_expiration_ms) {
+        bytes_ += emit_producer(id, nullptr, out_);
+      }
+    }
+  }
+
  private:
   template <class Keeps>
   bool all_expired(std::string_view group, const sdk::Expiry& expiry, Keeps&& keeps) {
     const TopicOffsets* topics = view_.offsets.find_group(group);
-    if (topics == nullptr) return true;
-    bool all = true;
+    const PendingOffsets& pending = view_.offsets.transactions.pending;
+    bool all = pending.of_group(group).empty();
+    if (topics == nullptr) return all;
     for (const auto& [topic, partitions] : *topics) {
       if (keeps(topic)) {
         all = false;
         continue;
       }
       for (const CommittedOffset& offset : partitions | from_the_back) {
-        if (full() || !expired(offset, expiry)) {
+        if (full() || !expired(offset, expiry) ||
+            !pending.at({group, topic, offset.partition}).empty()) {
           all = false;
         } else {
           bytes_ += emit_tombstone({group, topic, offset.partition}, out_);
@@ -110,6 +125,7 @@ bool sweep_expired(const ShardView& view, std::int64_t loaded_ms, sdk::Decision&
   for (const auto& [group, topics] : view.offsets.groups()) {
     if (!view.shard.find_group(group)) sweep.simple(group);
   }
+  sweep.producers();
   if (sweep.full()) return false;
   for (const std::string& group : view.offsets.emptied) note_emptied(group, false, out);
   return true;
@@ -129,6 +145,11 @@ bool sweep_deleted_topics(const ShardView& view, const std::set<DeletedTopic>& t
     for (const std::string_view group : *groups) topics_by_group[group].push_back(topic);
   }
   std::size_t bytes = 0;
+  for (const auto& [key, pending] : view.offsets.transactions.pending.all()) {
+    if (!topics.contains({key.topic, pending.topic_id})) continue;
+    if (bytes >= sweep_step_bytes) return false;
+    bytes += discard_pending(view, key, out);
+  }
   for (const auto& [group, names] : topics_by_group) {
     const TopicOffsets& offsets = *view.offsets.find_group(group);
     bool any_left = names.size() < offsets.size();

@@ -3,23 +3,11 @@
 // must either load or be reported as corrupt.
 #include <cstdlib>
 
-#include "choices.hpp"
+#include "damage.hpp"
 #include "unit/offsets/upstream/upstream_fixture.hpp"
 
 namespace muster::upstream_offsets {
 namespace {
-
-void damage(Buffer& bytes, testing::Choices& choices) {
-  if (bytes.empty()) return;
-  const std::size_t at = choices.byte() % bytes.size();
-  switch (choices.below(8)) {
-    case 0:
-    case 1: bytes[at] = choices.byte(); break;
-    case 2: bytes.resize(at); break;
-    case 3: bytes = choices.buffer(); break;
-    default: break;
-  }
-}
 
 template <class Message>
 RequestSpec in_any_version(const Message& message, testing::Choices& choices) {

@@ -272,37 +272,6 @@ bool lacks_all_topics(const Reply& reply) {
          });
 }
 
-protocol::OffsetCommitRequest plain_commit(const protocol::TxnOffsetCommitRequest& message) {
-  protocol::OffsetCommitRequest out;
-  out.group_id = message.group_id;
-  out.generation_id_or_member_epoch = message.generation_id_or_member_epoch;
-  out.member_id = message.member_id;
-  out.group_instance_id = message.group_instance_id;
-  for (const auto& topic : message.topics) {
-    out.topics.push_back({topic.name, topic.topic_id, {}});
-    for (const auto& one : topic.partitions) {
-      out.topics.back().partitions.push_back({one.partition_index, one.committed_offset,
-                                              one.committed_leader_epoch, one.committed_metadata});
-    }
-  }
-  return out;
-}
-
-protocol::Buffer encode_commit_response(const protocol::OffsetCommitResponse& response,
-                                        std::int16_t api_key, std::int16_t version) {
-  if (api_key == protocol::OffsetCommitRequest::api_key) {
-    return offsets::encode_body(response, version);
-  }
-  protocol::TxnOffsetCommitResponse out;
-  for (const auto& topic : response.topics) {
-    out.topics.push_back({topic.name, topic.topic_id, {}});
-    for (const auto& one : topic.partitions) {
-      out.topics.back().partitions.push_back({one.partition_index, one.error_code});
-    }
-  }
-  return offsets::encode_body(out, version);
-}
-
 protocol::Buffer merge_lists(const sdk::Host& host, const ListQuery& query,
                              std::span<const sdk::Bytes> parts) {
   using Response = protocol::ListGroupsResponse;

@@ -40,10 +40,8 @@ bool lacks_all_topics(const Reply& reply);
 
 // The rest is [pure].
 
-// A TxnOffsetCommit is checked and answered in the form of an OffsetCommit.
-protocol::OffsetCommitRequest plain_commit(const protocol::TxnOffsetCommitRequest& message);
-protocol::Buffer encode_commit_response(const protocol::OffsetCommitResponse& response,
-                                        std::int16_t api_key, std::int16_t version);
+using offsets::encode_commit_response;
+using offsets::plain_commit;
 
 struct ListQuery {
   sdk::Bytes body;

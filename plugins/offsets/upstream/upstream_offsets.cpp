@@ -12,8 +12,6 @@ namespace muster::upstream_offsets {
 
 namespace {
 
-using protocol::TxnOffsetCommitRequest;
-
 constexpr std::string_view name_rule = "1 to 200 ASCII letters, digits, '.', '_' or '-'";
 
 bool is_valid_name(std::string_view name) {
@@ -105,16 +103,6 @@ UpstreamOffsets::UpstreamOffsets(const sdk::Host& services, const sdk::Options& 
       retention_check_interval_ms(values, "offsets.retention.check.interval.ms"),
       metrics(host) {}
 
-void UpstreamOffsets::route(const sdk::Request& request, sdk::RouteSink& out) const {
-  if (request.api_key() != TxnOffsetCommitRequest::api_key) return OffsetApis::route(request, out);
-  const bool compact = request.version() >= TxnOffsetCommitRequest::first_flexible_version;
-  protocol::Reader in{request.body()};
-  in.read_string(compact);  // the transactional id
-  const std::string_view group = in.read_string(compact);
-  if (!in.ok()) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, std::string{in.error()});
-  out.key(group);
-}
-
 void UpstreamOffsets::join(const sdk::Request& request, sdk::Parts parts,
                            sdk::BytesSink& out) const {
   if (request.api_key() != protocol::ListGroupsRequest::api_key) {
@@ -122,19 +110,6 @@ void UpstreamOffsets::join(const sdk::Request& request, sdk::Parts parts,
   }
   const std::vector<sdk::Bytes> lists(parts.begin(), parts.end());
   out.write(merge_lists(host, {request.body(), request.version(), request.node()}, lists));
-}
-
-void UpstreamOffsets::refuse(const sdk::Request& request, std::int16_t kafka_error,
-                             std::string_view why, sdk::BytesSink& out) const {
-  if (request.api_key() != TxnOffsetCommitRequest::api_key) {
-    return OffsetApis::refuse(request, kafka_error, why, out);
-  }
-  const auto message = offsets::decode_body<TxnOffsetCommitRequest>(request);
-  std::int16_t error = checked(request, kafka_error, sdk::Operation::write,
-                               message.transactional_id, sdk::Resource::transactional_id);
-  error = checked(request, error, sdk::Operation::read, message.group_id);
-  out.write(encode_commit_response(offsets::commit_error(plain_commit(message), error),
-                                   request.api_key(), request.version()));
 }
 
 }  // namespace muster::upstream_offsets

@@ -67,10 +67,7 @@ class UpstreamOffsets : public offsets::OffsetApis {
 
   UpstreamOffsets(const sdk::Host& services, const sdk::Options& values);
 
-  void route(const sdk::Request& request, sdk::RouteSink& out) const;
   void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
-  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view why,
-              sdk::BytesSink& out) const;
 
   std::string protocol_name;  // of the placeholders: muster-NAME
   sdk::Int64Option session_timeout_ms;

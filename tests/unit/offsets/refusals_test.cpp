@@ -194,10 +194,13 @@ TEST_P(OffsetsClaims, ItCreatesInEveryVersionOfKafka) {
   }
   EXPECT_THAT(claims, ElementsAre(Claim{8, 2, 10, 8, 1, 1}, Claim{9, 1, 10, 6, 1, 1},
                                   Claim{15, 0, 6, 5, 1, 1}, Claim{16, 0, 5, 3, 1, 1},
-                                  Claim{42, 0, 3, 2, 1, 1}, Claim{47, 0, 0, 32767, 1, 1}));
-  ASSERT_EQ(rig.table()->type_count, 1U);
+                                  Claim{42, 0, 3, 2, 1, 1}, Claim{47, 0, 0, 32767, 1, 1},
+                                  Claim{28, 0, 6, 3, 1, 1}, Claim{27, 1, 2, 1, 1, 1}));
+  ASSERT_EQ(rig.table()->type_count, 2U);
   EXPECT_EQ(rig.table()->types[0].first, 0);
   EXPECT_EQ(rig.table()->types[0].last, 1);
+  EXPECT_EQ(rig.table()->types[1].first, 0x3060);
+  EXPECT_EQ(rig.table()->types[1].last, 0x3061);
   EXPECT_STREQ(rig.table()->shard_space, "groups");
   EXPECT_EQ(rig.table()->facet, nullptr);
 }
