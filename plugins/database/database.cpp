@@ -219,6 +219,14 @@ rocksdb::Status Database::get(std::string_view key, std::string& value) const {
 
 rocksdb::Status Database::scan(std::string_view first, std::string_view last,
                                const Visit& visit) const {
+  return scan_while(first, last, [&](std::string_view key, std::string_view value) {
+    visit(key, value);
+    return true;
+  });
+}
+
+rocksdb::Status Database::scan_while(std::string_view first, std::string_view last,
+                                     const VisitWhile& visit) const {
   const std::shared_lock lock(mutex_);
   if (auto status = usable(); !status.ok()) return status;
   const rocksdb::Slice upper(last);
@@ -228,7 +236,7 @@ rocksdb::Status Database::scan(std::string_view first, std::string_view last,
   reading.total_order_seek = true;  // a hashed memtable has no order of its own
   const std::unique_ptr<rocksdb::Iterator> at(db_->NewIterator(reading));
   for (at->Seek(first); at->Valid(); at->Next()) {
-    visit(at->key().ToStringView(), at->value().ToStringView());
+    if (!visit(at->key().ToStringView(), at->value().ToStringView())) break;
   }
   return at->status();
 }

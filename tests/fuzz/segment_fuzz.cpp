@@ -21,7 +21,7 @@ SegmentReader reader_of(const Files& files) {
   const std::string base(20, '0');
   folder.write(base + ".log", {files[0].begin(), files[0].end()});
   folder.write(base + ".index", {files[1].begin(), files[1].end()});
-  return {folder.path(), 0};
+  return {folder.path(), {}};
 }
 
 Files intact_files() {

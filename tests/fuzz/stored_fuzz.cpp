@@ -14,6 +14,7 @@
 #include "log/index_entry.hpp"
 #include "log/producer_snapshot.hpp"
 #include "log/rocks_keys.hpp"
+#include "log/segment_name.hpp"
 
 namespace {
 
@@ -58,7 +59,8 @@ void producers(Bytes text) {
   bytes.resize(bytes.size() + 4);
   put_checksum_right(bytes);
   const auto known = muster::embedded::producer_snapshot(bytes);
-  if (known && muster::embedded::to_bytes(*known) != bytes) std::abort();
+  if (known && muster::embedded::producer_snapshot(muster::embedded::to_bytes(*known)) != known)
+    std::abort();
 }
 
 void ledger(Bytes text) {
@@ -75,6 +77,10 @@ void stored(std::string_view text) {
   index(muster::protocol::as_bytes(text));
   producers(muster::protocol::as_bytes(text));
   same(muster::embedded::bounds_value(text), text);
+  same(muster::embedded::aborted_value(text), text);
+  if (const auto name = muster::embedded::parse_segment_name(text)) {
+    if (segment_path("", *name, "").substr(1) != text) std::abort();
+  }
   same(muster::embedded::number_value(text), text);
   if (const auto space = muster::rocks_store::read_space(text)) {
     if (muster::rocks_store::space_value(*space) != text) std::abort();

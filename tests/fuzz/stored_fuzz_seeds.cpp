@@ -47,6 +47,8 @@ int main(int argc, char** argv) {
   const auto producers = to_bytes(known);
   write("producers", '\1', std::string(producers.begin(), producers.end() - 4));
   write("bounds", '\1', to_value(LogOffsets{3, 4}));
+  write("aborted", '\1', to_value(AbortedRange{1, 2, 3, 4}));
+  write("name", '\1', "00000000000000000100_2_900_7_30");
   write("number", '\1', to_value(std::int64_t{5}));
   write("space", '\1', muster::rocks_store::space_value({50, 3}));
 }

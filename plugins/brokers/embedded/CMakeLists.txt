@@ -21,6 +21,8 @@ muster_add_plugin(embedded
     log/access_file.cpp log/producer_snapshot.cpp
     log/rocks_database.cpp log/rocks_keys.cpp log/segment_file.cpp log/segment_index.cpp
     log/segments.cpp log/segments_restore.cpp log/segment_reader.cpp
+    log/aborted_ranges.cpp log/batches.cpp log/disk_replacement.cpp log/producer_replay.cpp
+    log/segment_name.cpp log/segments_read.cpp
     log/disk_storage_check.cpp log/log_salvage.cpp log/log_survey.cpp log/log_volume.cpp
     partition/arrivals.cpp partition/partition.cpp partition/producer_states.cpp
     records/batch_check.cpp records/record_scanner.cpp

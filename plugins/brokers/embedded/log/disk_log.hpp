@@ -1,10 +1,12 @@
-// One partition's log: segments, and in the database where it starts. Threads: as the port says.
+// One partition's log: segments, and in the database where it starts, its aborted ranges and how
+// far it is compacted. Threads: as the port says.
 #pragma once
 
-#include <limits>
 #include <memory>
+#include <mutex>
 #include <shared_mutex>
 
+#include "log/aborted_ranges.hpp"
 #include "log/log.hpp"
 #include "log/log_volume.hpp"
 #include "log/rocks_database.hpp"
@@ -37,31 +39,40 @@ class DiskLog final : public PartitionLog {
   Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,
                                                     std::int64_t from) const override;
   Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from) const override;
+  Stored<std::vector<AbortedRange>> aborted(std::int64_t from, std::int64_t to) const override;
+  Stored<std::vector<SegmentSummary>> segments() const override;
+  Stored<void> close_segment(const KnownProducers* known) override;
+  Stored<std::unique_ptr<Replacement>> replace(LogOffsets range) override;
+  std::int64_t cleaned_to() const override;
+  Stored<void> mark_cleaned(std::int64_t offset) override;
 
  private:
-  static constexpr std::int64_t no_timestamp = std::numeric_limits<std::int64_t>::min();
+  class Writer;
 
-  // Guarded by mutex_.
   struct State {
     LogOffsets offsets;
-    std::int64_t first_position = 0;
-    std::int64_t end_position = 0;
-    std::int64_t greatest_timestamp = no_timestamp;
+    std::int64_t bytes = 0;
+    std::int64_t cleaned_to = 0;
   };
 
-  explicit DiskLog(Parts parts)
-      : parts_(std::move(parts)), segments_(parts_.files, parts_.folder) {}
-  Stored<void> restore(const LogSurvey& survey);
-  Stored<std::vector<ProducerEntry>> restore_producers(std::int64_t since_ms) const;
-  Stored<void> record_end(std::int64_t end, bool synced);
+  // These three throw on errors.
+  DiskLog(Parts parts, const LogSurvey& survey);
+  std::vector<ProducerEntry> restore_producers(const LogSurvey& survey, std::int64_t since_ms);
+  void restore_cleaned_mark();
+
+  Stored<void> record_end(std::int64_t end, bool synced, bool sync_database = false);
+  Stored<void> record_abort(const std::optional<AbortedRange>& range, std::int64_t end);
   State state() const;
-  Stored<std::optional<IndexEntry>> first_of(std::int64_t offset) const;
-  Stored<std::optional<StoredBatch>> load(const std::optional<IndexEntry>& entry) const;
 
   const Parts parts_;
+  bool restored_ = false;
+  // Makes the changes of segments_ serial, and guards the next two. Taken before mutex_.
+  std::mutex write_mutex_;
+  LogRecord record_;          // the end offsets and boot in the database
+  bool stray_abort_ = false;  // the database may have the range of a marker that was not appended
   Segments segments_;
-  LogRecord record_;  // the end offsets and boot in the database; of append
-  mutable std::shared_mutex mutex_;
+  AbortedRanges aborted_;
+  mutable std::shared_mutex mutex_;  // guards state_
   State state_;
 };
 

@@ -19,11 +19,13 @@ using protocol::Reader;
 using protocol::Writer;
 
 // Topics are 't' and their id, 'x' where their segments are not removed yet; what logs have begins
-// with 'e', 's' and 'v'.
+// with 'b', 'e', 'k', 's' and 'v'.
 constexpr std::string_view format_key = "format";
 constexpr std::string_view cluster_id_key = "cluster.id";
 constexpr std::string_view producer_ids_key = "producer.ids";
-constexpr std::int64_t format = 3;
+constexpr std::int64_t format = 4;
+// Format 4 reads the files of format 3 as they are, so the upgrade only changes the number.
+constexpr std::int64_t oldest_format = 3;
 constexpr bool flexible = true;
 
 // In the database's folder: a folder a topic, in it one a partition.
@@ -119,15 +121,16 @@ Stored<void> DiskStorage::remove_segments(const std::vector<protocol::Uuid>& top
   });
 }
 
-Stored<bool> DiskStorage::check_format() const {
+Stored<std::optional<std::int64_t>> DiskStorage::check_format() const {
   const auto stored_format = database_->get(std::string(format_key));
   if (!stored_format) return std::unexpected(stored_format.error());
-  if (*stored_format && number_value(**stored_format) != format) {
-    return std::unexpected(
-        StorageError{sdk::text("the log in ", database_->folder().string(),
-                               " has a format version that this release does not support")});
-  }
-  return stored_format->has_value();
+  if (!*stored_format) return std::nullopt;
+  const std::int64_t version = number_value(**stored_format).value_or(0);
+  if (version >= oldest_format && version <= format) return version;
+  return std::unexpected(StorageError{
+      sdk::text("the log in ", database_->folder().string(),
+                " has a format version that this release does not support: it has version ",
+                version, ", and this release reads ", oldest_format, " to ", format)});
 }
 
 Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
@@ -135,11 +138,14 @@ Stored<void> DiskStorage::begin(const protocol::Uuid& new_cluster_id) {
   if (!stored_format) return std::unexpected(stored_format.error());
   auto stored_id = database_->get(std::string(cluster_id_key));
   if (!stored_id) return std::unexpected(std::move(stored_id.error()));
-  if (*stored_format && *stored_id) {
-    cluster_id_ = **std::move(stored_id);
-    return {};
+  const bool known = *stored_format && *stored_id;
+  cluster_id_ = known ? **std::move(stored_id) : new_cluster_id.to_string();
+  if (known && *stored_format == format) return {};
+  if (known) {
+    database_->log(MUSTER_LOG_INFO,
+                   sdk::text("upgrading the log in ", database_->folder().string(), " to format ",
+                             format, ", which earlier releases cannot open"));
   }
-  cluster_id_ = new_cluster_id.to_string();
   rocksdb::WriteBatch batch;
   batch.Put(std::string(format_key), embedded::to_value(format)).PermitUncheckedError();
   batch.Put(std::string(cluster_id_key), cluster_id_).PermitUncheckedError();
@@ -184,7 +190,7 @@ Stored<void> DiskStorage::apply(const StoredChange& change) {
     const KeyRange range = keys_of(id);
     batch.Delete(topic_key(id)).PermitUncheckedError();
     batch.Put(removal_key(id), "").PermitUncheckedError();
-    for (const char kind : {'e', 's', 'v'}) {
+    for (const char kind : {'b', 'e', 'k', 's', 'v'}) {
       // Not DeleteRange: after each one, the next read sorts all range tombstones again.
       auto listed = database_->scan(kind + range.first, kind + range.last,
                                     [&](std::string_view key, std::string_view) {

@@ -54,8 +54,8 @@ class DiskStorage final : public LogStorage, public MetadataStorage {
   std::filesystem::path segments_of(const protocol::Uuid& topic) const;
   std::filesystem::path segments_root() const;
   std::string folder_of(const protocol::Uuid& topic, std::int32_t partition) const;
-  // Returns false if no version is stored yet.
-  Stored<bool> check_format() const;
+  // Returns the stored version, if there is one yet and it can be read.
+  Stored<std::optional<std::int64_t>> check_format() const;
 
   // These throw on failure.
   void inspect();
@@ -66,6 +66,9 @@ class DiskStorage final : public LogStorage, public MetadataStorage {
   // Topics that have segments but no metadata.
   std::vector<protocol::Uuid> orphans() const;
   void adopt_orphans(const sdk::Findings& out);
+  // Of a log without damage. A repair derives them again.
+  void check_aborted(const protocol::Uuid& topic, std::int32_t partition, const LogSurvey& found,
+                     const std::function<void(const std::string&)>& report, bool repair);
   void check_logs(const sdk::Findings& out, bool repair);
 
   const std::shared_ptr<RocksDatabase> database_;

@@ -11,6 +11,7 @@
 #include "log/access_file.hpp"
 #include "log/disk_storage.hpp"
 #include "log/log_salvage.hpp"
+#include "log/producer_replay.hpp"
 #include "log/segments.hpp"
 
 namespace muster::embedded {
@@ -144,6 +145,27 @@ void DiskStorage::adopt_orphans(const sdk::Findings& out) {
   if (!change.put.empty()) value_or_throw(apply(change));
 }
 
+void DiskStorage::check_aborted(const protocol::Uuid& topic, std::int32_t partition,
+                                const LogSurvey& found,
+                                const std::function<void(const std::string&)>& report,
+                                bool repair) {
+  AbortedRanges stored(*database_, {topic, partition}, found.end());
+  std::vector<AbortedRange> derived;
+  std::int64_t missing = 0;
+  ProducerReplay(std::numeric_limits<std::int64_t>::max(), [&](const AbortedRange& range,
+                                                               bool has_records) {
+    if (range.last_offset < found.record.start) return;
+    if (repair) derived.push_back(range);
+    // Opening the log adds the ranges from aborts_end on.
+    if (has_records && range.last_offset < found.record.aborts_end &&
+        !stored.has_marker_at(range.last_offset))
+      ++missing;
+  }).replay(folder_of(topic, partition), found, 0);
+  if (missing > 0)
+    report(sdk::text("the database lacks ", missing, " of its aborted transactions"));
+  if (repair) stored.assign(derived);
+}
+
 void DiskStorage::check_logs(const sdk::Findings& out, bool repair) {
   fs::path backup;
   std::int64_t budget_bytes = verify_everything;
@@ -151,19 +173,22 @@ void DiskStorage::check_logs(const sdk::Findings& out, bool repair) {
     for (std::int32_t partition = 0; partition < topic.partition_count; ++partition) {
       const std::string folder = folder_of(topic.id, partition);
       const LogSurvey found = survey(topic.id, partition, budget_bytes);
+      const std::string name = sdk::text(topic.name, "-", partition);
+      const auto report = [&](const std::string& what) { out.damage(sdk::text(name, ": ", what)); };
       if (found.damage.empty()) {
         for (const std::string& note : found.notes)
           out.note(repair ? note : "when the log is opened: " + note);
         if (repair) Segments(files_, folder).restore(found);
+        check_aborted(topic.id, partition, found, report, repair);
         continue;
       }
-      const std::string name = sdk::text(topic.name, "-", partition);
-      out.damage(sdk::text(name, ": ", found.damage));
+      report(found.damage);
       if (!repair) continue;
       const std::string copy = folder + ".repairing";
       fs::remove_all(copy);
       database::create_durably(copy);
-      salvage_log({name, folder, copy, found.record}, out);
+      const AbortedRanges aborted(*database_, {topic.id, partition}, plausible_below);
+      salvage_log({name, folder, copy, found.record, aborted}, out);
       bool exchanged = false;
       if (fs::exists(folder)) {
         if (backup.empty()) backup = database::create_backup_folder(database_->folder());
@@ -176,6 +201,7 @@ void DiskStorage::check_logs(const sdk::Findings& out, bool repair) {
       }
       if (!exchanged) fs::rename(copy, folder);
       database::File(segments_of(topic.id)).sync();
+      check_aborted(topic.id, partition, survey(topic.id, partition, budget_bytes), report, true);
     }
   }
 }

@@ -8,6 +8,8 @@ namespace muster::embedded {
 namespace {
 
 constexpr std::size_t checked_size = index_entry_size - sizeof(std::uint32_t);
+constexpr int kind_bits = 3;
+constexpr int empty_bit = 4;
 
 class Put {
  public:
@@ -28,6 +30,13 @@ class Put {
 
 }  // namespace
 
+void place_entry(IndexEntry& entry, std::int64_t base, const IndexEntry* previous) {
+  entry.position = previous ? previous->end() : base;
+  entry.greatest_timestamp = previous ? previous->greatest_timestamp : before_all_timestamps;
+  if (!entry.empty)
+    entry.greatest_timestamp = std::max(entry.greatest_timestamp, entry.range.max_timestamp);
+}
+
 std::int32_t last_sequence(const IndexEntry& entry) {
   const std::int64_t delta = entry.range.last_offset - entry.range.base_offset;
   return static_cast<std::int32_t>((entry.first_sequence + delta) & 0x7fffffff);
@@ -38,7 +47,8 @@ IndexBytes to_bytes(const IndexEntry& entry) {
   Put put(bytes);
   put << entry.range.base_offset << entry.range.last_offset << entry.range.max_timestamp
       << entry.greatest_timestamp << entry.position << entry.producer_id << entry.written_ms
-      << entry.size << entry.first_sequence << entry.producer_epoch << std::int16_t{0};
+      << entry.size << entry.first_sequence << entry.producer_epoch
+      << static_cast<std::int16_t>(static_cast<int>(entry.kind) | (entry.empty ? empty_bit : 0));
   put << protocol::crc32c(protocol::Bytes(bytes).first(checked_size));
   return bytes;
 }
@@ -56,7 +66,9 @@ std::optional<IndexEntry> index_entry(std::span<const std::uint8_t, index_entry_
   entry.size = in.read_int32();
   entry.first_sequence = in.read_int32();
   entry.producer_epoch = in.read_int16();
-  in.read_int16();
+  const std::int16_t flags = in.read_int16();
+  entry.kind = static_cast<BatchKind>(flags & kind_bits);
+  entry.empty = (flags & empty_bit) != 0;
   const auto sum = static_cast<std::uint32_t>(in.read_int32());
   const BatchRange& range = entry.range;
   const bool good = protocol::crc32c(bytes.first(checked_size)) == sum && range.base_offset >= 0 &&

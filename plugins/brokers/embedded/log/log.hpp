@@ -1,6 +1,9 @@
 // The port between the broker and whatever keeps its batches. Batches are whole, valid, and stamped
 // with their offset and leader epoch; they are stored byte by byte as they come.
-// Threads: append and trim are serial per partition, everything else may run beside them.
+// After a replacement the offsets of a log have gaps, and batches may have no records. Every offset
+// below the end still has a batch at or after it.
+// Threads: append, close_segment and trim are serial per partition, and a partition has one
+// replacement at a time. Everything else, including that replacement, may run beside them.
 #pragma once
 
 #include <cstdint>
@@ -44,7 +47,8 @@ struct BatchRange {
 struct IndexedBatch {
   BatchRange range;
   std::int64_t size = 0;
-  std::int64_t written_ms = 0;  // by the broker's clock; negative if unknown
+  std::int64_t written_ms = 0;        // by the broker's clock; negative if unknown
+  BatchKind kind = BatchKind::plain;  // a marker without its record counts as plain
 
   friend bool operator==(const IndexedBatch&, const IndexedBatch&) = default;
 };
@@ -56,6 +60,20 @@ struct LogOffsets {
   friend bool operator==(const LogOffsets&, const LogOffsets&) = default;
 };
 
+// An aborted transaction that wrote to the partition.
+struct AbortedRange {
+  std::int64_t producer_id = -1;
+  std::int64_t first_offset = 0;
+  std::int64_t last_offset = 0;  // of its marker
+  // The last stable offset just after the marker: the start of the oldest transaction that is
+  // still open, or last_offset + 1. A search ends at the first range where this is high enough.
+  std::int64_t stable_offset = 0;
+
+  friend bool operator==(const AbortedRange&, const AbortedRange&) = default;
+};
+
+inline constexpr std::int64_t largest_segment_bytes = std::int64_t{64} << 20;
+
 struct LogAppend {
   StoredBatch batch;
   BatchRange range;                         // begins at offsets().end
@@ -63,6 +81,21 @@ struct LogAppend {
   bool sync = false;            // survives a loss of power, with all that was appended before
   std::int64_t written_ms = 0;  // by the broker's clock
   const KnownProducers* known = nullptr;  // before this batch; null: none
+  BatchKind kind = BatchKind::plain;      // any other kind needs `producer`
+  std::optional<AbortedRange> aborted{};  // for an abort marker that ends an open transaction
+  // The batch begins a new segment if the newest has this size, or largest_segment_bytes.
+  std::int64_t segment_bytes = largest_segment_bytes;
+};
+
+// A segment is the unit of replacement. Each begins at the offset where the previous one ends.
+struct SegmentSummary {
+  LogOffsets offsets;  // the oldest segment may start below the log's start
+  std::int64_t bytes = 0;
+  std::int64_t first_written_ms = 0;  // of its first batch, by the broker's clock
+  std::int64_t last_written_ms = 0;
+  bool closed = false;  // it gets no more appends; true for all but the newest
+
+  friend bool operator==(const SegmentSummary&, const SegmentSummary&) = default;
 };
 
 // Bytes from the batch that holds `offset`, below `upper_bound`. The last batch may be cut off, the
@@ -81,6 +114,25 @@ struct StorageError {
 
 template <class T>
 using Stored = std::expected<T, StorageError>;
+
+// The new content of some closed segments, which become one segment. It is written as it comes, so
+// it takes constant memory on disk. Destroying it before commit() discards it. It must not outlive
+// its log. After an error, only destroy it.
+class Replacement {
+ public:
+  virtual ~Replacement() = default;
+
+  // Adds one whole batch: valid, stamped, inside the range and after the previous one. It inherits
+  // the write time of the batch that had its offsets.
+  virtual Stored<void> add(protocol::Bytes batch) = 0;
+  // Swaps the content atomically, also across a crash. Pieces that were read before stay valid.
+  // - It first syncs the whole log, so that a power failure cannot take the newer records.
+  // - If no added batch reaches the end of the range, the log adds a plain one without records.
+  // - It drops the aborted range of each abort marker that was left out or emptied. So leave one
+  //   out only if an EARLIER replacement has removed all records of its transaction.
+  // Returns false, with the batches unchanged, if a trim has removed one of the segments meanwhile.
+  virtual Stored<bool> commit() = 0;
+};
 
 class PartitionLog {
  public:
@@ -101,12 +153,33 @@ class PartitionLog {
   virtual Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const = 0;
   // The batches from the one that holds `offset`, at most so many.
   virtual Stored<std::vector<IndexedBatch>> index(std::int64_t offset, std::size_t most) const = 0;
+  // The aborted ranges with last_offset >= from and first_offset < to, by ascending last offset.
+  // A fetch calls this after read().
+  virtual Stored<std::vector<AbortedRange>> aborted(std::int64_t from, std::int64_t to) const = 0;
+  // The next two skip batches without records.
   // The first batch that reaches to `from` or beyond and has a maximum timestamp of at least this.
   virtual Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,
                                                             std::int64_t from) const = 0;
   // Of those that reach to `from` or beyond the first with the greatest maximum timestamp.
   virtual Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from) const = 0;
+
+  // Oldest first. None is empty.
+  virtual Stored<std::vector<SegmentSummary>> segments() const = 0;
+  // Closes the newest segment, if it is open. `known` has the current producers; null: none.
+  virtual Stored<void> close_segment(const KnownProducers* known) = 0;
+  // `range` goes from the start of a closed segment to the end of the same or a later closed one.
+  // Returns null if it does not, which a trim can cause.
+  virtual Stored<std::unique_ptr<Replacement>> replace(LogOffsets range) = 0;
+  // How far the log is compacted: 0 at first, and never beyond the end. A power failure may bring
+  // back an earlier mark.
+  virtual std::int64_t cleaned_to() const = 0;
+  virtual Stored<void> mark_cleaned(std::int64_t offset) = 0;
 };
+
+// Copies whole batches into memory, back to back: those that read() gives with `at_least_one`.
+// The bytes are empty if there are none. Iterate over them with protocol::Batches.
+Stored<StoredBatch> copy_batches(const PartitionLog& log, std::int64_t offset,
+                                 std::int64_t upper_bound, std::int64_t max_bytes);
 
 struct OpenedLog {
   std::shared_ptr<PartitionLog> log;
@@ -126,7 +199,7 @@ class LogStorage {
 
   // An empty log if there is none; nothing is written. That a topic is gone comes with the change
   // of the metadata; its logs that are still held cause no harm.
-  // Producers that wrote nothing since then are left out.
+  // Producers that wrote nothing since then are left out, unless they have an open transaction.
   virtual Stored<OpenedLog> open(const protocol::Uuid& topic, std::int32_t partition,
                                  std::int64_t producers_since_ms) = 0;
   virtual StoragePlace place() const = 0;

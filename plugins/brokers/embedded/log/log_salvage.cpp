@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <limits>
 
-#include <muster/protocol/crc32c.hpp>
-#include <muster/protocol/writer.hpp>
-
+#include "log/batches.hpp"
+#include "log/producer_replay.hpp"
 #include "log/segments.hpp"
 #include "partition/partition.hpp"
 
@@ -13,31 +12,6 @@ namespace muster::embedded {
 namespace {
 
 constexpr std::int64_t widest_batch = std::numeric_limits<std::int32_t>::max();
-
-protocol::Buffer batch_without_records(std::int64_t first, std::int64_t count) {
-  protocol::Buffer checked, batch;
-  {
-    protocol::Writer out(checked);
-    out.write_int16(0);  // attributes
-    out.write_int32(static_cast<std::int32_t>(count - 1));
-    out.write_int64(-1);  // base timestamp
-    out.write_int64(-1);  // maximum timestamp
-    out.write_int64(-1);  // producer id
-    out.write_int16(-1);  // producer epoch
-    out.write_int32(-1);  // base sequence
-    out.write_int32(0);   // record count
-  }
-  {
-    protocol::Writer out(batch);
-    out.write_int64(first);
-    out.write_int32(protocol::batch_header_size - sizeof(std::int64_t) - sizeof(std::int32_t));
-    out.write_int32(Partition::leader_epoch);
-    out.write_int8(2);  // magic
-    out.write_uint32(protocol::crc32c(checked));
-  }
-  batch.insert(batch.end(), checked.begin(), checked.end());
-  return batch;
-}
 
 class LogSalvager {
  public:
@@ -49,65 +23,134 @@ class LogSalvager {
         end_(job.record.end) {}
 
   void run() {
-    for (const std::int64_t base : segment_bases(job_.from)) copy_segment(base);
+    bool cleaned = false;
+    for (const SegmentName& name : list_segments(job_.from).segments) {
+      // A loss comes first, while the transactions that it ends are still open.
+      const auto first = SegmentReader(job_.from, name).entry(0);
+      if (name.cleaned() || first)
+        give_up_to(name.cleaned() ? name.offsets.start : first->range.base_offset);
+      producers_.load_snapshot(job_.from, name.base);
+      copy_segment(name);
+      if (!name.cleaned()) continue;
+      cleaned = true;
+      give_up_to(name.offsets.end);
+      producers_.load_snapshot(job_.from, name.end_position);
+    }
     give_up_to(end_);
+    // The batches of a compacted log no longer tell all about its producers.
+    if (cleaned) value_or_throw(copy_.close(&producers_));
     value_or_throw(copy_.sync());
+    for (const auto& path : database::list(job_.to)) {
+      if (path.extension() == ".producers") database::File(path).sync();
+    }
+    database::File(job_.to).sync();
   }
 
  private:
-  void copy_segment(std::int64_t base) {
-    SegmentReader reader(job_.from, base);
+  void copy_segment(const SegmentName& name) {
+    SegmentReader reader(job_.from, name);
+    const std::int64_t base = name.base;
     if (const auto last = reader.last_valid_entry())
       end_ = std::max(end_, last->range.last_offset + 1);
+    end_ = std::max(end_, name.offsets.end);
+    if (name.cleaned()) copied_to_ = base;
     std::int64_t number = 0;
     std::optional<IndexEntry> ahead;  // the first valid entry at or after `byte`
     for (std::int64_t byte = 0; byte < reader.log_bytes();) {
       while ((!ahead || ahead->position < base + byte) && number < reader.index_entries())
         ahead = reader.entry(number++);
       const bool indexed = ahead && ahead->position == base + byte;
+      const bool follows = base + byte == copied_to_;
       const auto batch = reader.batch_at(byte);
       // No checksum covers the base offset, so the index or the preceding batch must confirm it.
-      const auto expected = indexed                     ? ahead->range.base_offset
-                            : base + byte == copied_to_ ? next_
-                                                        : -1;
-      if (!batch || (expected >= 0 && batch->base_offset() != expected)) {
+      const auto expected = indexed                      ? ahead->range.base_offset
+                            : follows && !name.cleaned() ? next_
+                                                         : -1;
+      if (!batch || (expected >= 0 && batch->base_offset() != expected) ||
+          (name.cleaned() && batch->last_offset() >= name.offsets.end)) {
+        if (indexed) restore_marker(*ahead, follows && name.cleaned());
         byte += indexed ? ahead->size : 1;
         continue;
       }
       byte += static_cast<std::int64_t>(batch->size());
       // The log may start inside its first batch.
-      if ((copy_.last() ? batch->base_offset() : batch->last_offset()) < next_) continue;
-      if (expected < 0 && batch->base_offset() - next_ > widest_batch) continue;
+      if ((started_ ? batch->base_offset() : batch->last_offset()) < next_) {
+        if (follows && !started_) copied_to_ = base + byte;
+        continue;
+      }
+      if (expected < 0 && !name.cleaned() && batch->base_offset() - next_ > widest_batch) continue;
+      if (follows && name.cleaned()) fill_to(batch->base_offset());
       give_up_to(batch->base_offset());
-      append(indexed ? *ahead : reader.derive_entry(*batch, 0, {}), batch->bytes());
+      append(indexed ? *ahead : reader.derive_entry(*batch), batch->bytes());
       copied_to_ = base + byte;
     }
+    // The index may know markers beyond the end of a truncated log.
+    for (; ahead || number < reader.index_entries(); ahead = reader.entry(number++)) {
+      if (ahead) restore_marker(*ahead, false);
+    }
+    if (name.cleaned()) copied_to_ = next_ == name.offsets.end ? name.end_position : -1;
+  }
+
+  void restore_marker(const IndexEntry& entry, bool after_gap) {
+    if (!is_marker(entry.kind) || entry.range.base_offset < next_) return;
+    if (after_gap) fill_to(entry.range.base_offset);
+    give_up_to(entry.range.base_offset);
+    append_marker(entry);
+    copied_to_ = entry.end();
+  }
+
+  void append_marker(const IndexEntry& entry) {
+    using protocol::ControlType;
+    protocol::Buffer batch;
+    protocol::append_marker(
+        batch, {entry.kind == BatchKind::abort ? ControlType::abort : ControlType::commit,
+                entry.producer_id, entry.producer_epoch, entry.first_sequence,
+                entry.range.max_timestamp, entry.range.base_offset, Partition::leader_epoch});
+    append(entry, batch);
   }
 
   void give_up_to(std::int64_t offset) {
-    if (next_ < offset)
-      out_.loss(sdk::text("offsets ", next_, " to ", offset - 1, " of ", job_.name));
+    if (next_ >= offset) return;
+    out_.loss(sdk::text("offsets ", next_, " to ", offset - 1, " of ", job_.name));
+    // Without its marker, an aborted transaction would share the outcome of the next one.
+    job_.aborted.for_each({next_, offset}, [&](const AbortedRange& range) {
+      const ProducerEntry producer = producers_.find(range.producer_id);
+      if (producer.transaction_start < 0) return true;
+      fill_to(range.last_offset);
+      append_marker({.range = {range.last_offset, range.last_offset, -1},
+                     .written_ms = written_ms_,
+                     .producer_id = producer.producer_id,
+                     .producer_epoch = producer.epoch,
+                     .first_sequence = producer.coordinator_epoch,
+                     .kind = BatchKind::abort});
+      return true;
+    });
+    fill_to(offset);
+  }
+
+  void fill_to(std::int64_t offset) {
     while (next_ < offset) {
       const std::int64_t count = std::min(offset - next_, widest_batch);
-      const std::int64_t written_ms = copy_.last() ? copy_.last()->written_ms : 0;
-      append({.range = {next_, next_ + count - 1, -1}, .written_ms = written_ms},
+      append({.range = {next_, next_ + count - 1, -1}, .written_ms = written_ms_, .empty = true},
              batch_without_records(next_, count));
     }
   }
 
-  void append(IndexEntry entry, protocol::Bytes batch) {
-    const auto last = copy_.last();
-    entry.position = last ? last->end() : 0;
-    entry.size = static_cast<std::int32_t>(batch.size());
-    entry.greatest_timestamp =
-        std::max(last ? last->greatest_timestamp : -1, entry.range.max_timestamp);
-    value_or_throw(copy_.append(entry, batch, nullptr, false));
+  void append(const IndexEntry& entry, protocol::Bytes batch) {
+    value_or_throw(
+        copy_.append(entry, {.batch = {{}, batch}, .range = entry.range, .known = &producers_}));
+    producers_.apply(entry);
     next_ = entry.range.last_offset + 1;
+    written_ms_ = entry.written_ms;
+    started_ = true;
   }
 
   const LogSalvage& job_;
   const sdk::Findings& out_;
   Segments copy_;
+  ProducerReplay producers_{std::numeric_limits<std::int64_t>::min()};
+  bool started_ = false;
+  std::int64_t written_ms_ = 0;  // of the last batch in the copy
   std::int64_t next_;            // the offset at which the copy ends
   std::int64_t end_;             // the highest end offset known
   std::int64_t copied_to_ = -1;  // the original's position after the last copied batch

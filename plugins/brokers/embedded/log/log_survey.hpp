@@ -18,6 +18,8 @@ struct LogRecord {
   std::int64_t end = 0;         // the files must reach this offset
   bool same_boot = false;       // no power failure can have happened since the last append
   bool end_unknown = false;     // appended to by a release that recorded no end offsets
+  // The database has the aborted ranges below this offset. Unlike `end`, it holds after a reboot.
+  std::int64_t aborts_end = 0;
 };
 
 // Throws if the database cannot be read.
@@ -29,17 +31,31 @@ void put_log_ends(rocksdb::WriteBatch& batch, const PartitionKeys& keys, const L
 
 struct LogSurvey {
   struct Segment {
-    std::int64_t base = 0;
+    SegmentName name;
     SegmentReader::Run run;
     bool verified = false;  // every batch was read
     bool mend = false;      // the log has a tail to cut, or the index is incomplete
+
+    LogOffsets offsets() const {
+      return name.cleaned()
+                 ? name.offsets
+                 : LogOffsets{run.first->range.base_offset, run.last->range.last_offset + 1};
+    }
+    std::int64_t end_position() const {
+      return name.cleaned() ? name.end_position : name.base + run.bytes;
+    }
   };
 
   LogRecord record;
   std::vector<Segment> segments;
-  std::vector<std::int64_t> obsolete;  // segments to delete
+  bool closed = false;                // an intact producer snapshot follows the newest segment
+  std::vector<std::string> obsolete;  // files to delete, in this order
   std::vector<std::string> notes;
   std::string damage;  // names the file; if set, the log must not be opened
+
+  std::int64_t end() const {
+    return segments.empty() ? record.start : segments.back().offsets().end;
+  }
 };
 
 // Verifies all batches of suspect segments, and of others while `budget_bytes` lasts. Throws on

@@ -1,4 +1,4 @@
-// What was known of idempotent producers when a segment was begun, in a file beside it: a start
+// What was known of idempotent producers between two segments, in a file beside them: a start
 // reads no further back, and who wrote only what was trimmed since is known still. Pure.
 #pragma once
 

@@ -71,4 +71,11 @@ Stored<void> RocksDatabase::scan(std::string_view first, std::string_view last,
   return {};
 }
 
+Stored<void> RocksDatabase::scan_while(std::string_view first, std::string_view last,
+                                       const database::Database::VisitWhile& visit) {
+  const rocksdb::Status status = files_.scan_while(first, last, visit);
+  if (!status.ok()) return std::unexpected(unreadable(status.ToString()));
+  return {};
+}
+
 }  // namespace muster::embedded

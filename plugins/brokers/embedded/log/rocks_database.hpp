@@ -33,6 +33,8 @@ class RocksDatabase {
   Stored<std::optional<std::string>> get(const std::string& key);
   Stored<void> scan(std::string_view first, std::string_view last,
                     const database::Database::Visit& visit);
+  Stored<void> scan_while(std::string_view first, std::string_view last,
+                          const database::Database::VisitWhile& visit);
   StorageError unreadable(const std::string& why) const;
 
  private:

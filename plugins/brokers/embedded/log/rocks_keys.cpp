@@ -37,6 +37,10 @@ PartitionKeys::PartitionKeys(const protocol::Uuid& topic, std::int32_t partition
         out.write_int32(partition);
       })) {}
 
+std::string PartitionKeys::aborted(std::int64_t offset) const {
+  return 'b' + prefix_ + to_value(offset);
+}
+
 KeyRange keys_of(const protocol::Uuid& topic) {
   const std::string first = written([&](Writer& out) { out.write_uuid(topic); });
   return {first, first + std::string(13, '\xff')};
@@ -55,6 +59,20 @@ std::optional<LogOffsets> bounds_value(std::string_view value) {
     out.start = in.read_int64();
     out.end = in.read_int64();
     return out;
+  });
+}
+
+std::string to_value(const AbortedRange& range) {
+  return written([&](Writer& out) {
+    for (const std::int64_t number :
+         {range.producer_id, range.first_offset, range.last_offset, range.stable_offset})
+      out.write_int64(number);
+  });
+}
+
+std::optional<AbortedRange> aborted_value(std::string_view value) {
+  return read_all<AbortedRange>(value, [](Reader& in) {
+    return AbortedRange{in.read_int64(), in.read_int64(), in.read_int64(), in.read_int64()};
   });
 }
 

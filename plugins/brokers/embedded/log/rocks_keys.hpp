@@ -24,6 +24,10 @@ class PartitionKeys {
   std::string ends() const { return 'e' + prefix_; }
   // In which run of the machine it was last written.
   std::string boot() const { return 'v' + prefix_; }
+  // How far it is compacted.
+  std::string cleaned() const { return 'k' + prefix_; }
+  // The aborted range whose marker has this offset.
+  std::string aborted(std::int64_t offset) const;
 
  private:
   std::string prefix_;
@@ -38,6 +42,8 @@ KeyRange keys_of(const protocol::Uuid& topic);
 
 std::string to_value(const LogOffsets& bounds);
 std::optional<LogOffsets> bounds_value(std::string_view value);
+std::string to_value(const AbortedRange& range);
+std::optional<AbortedRange> aborted_value(std::string_view value);
 std::string to_value(std::int64_t number);
 std::optional<std::int64_t> number_value(std::string_view value);
 

@@ -77,22 +77,4 @@ Stored<bool> SegmentIndex::walk(std::int64_t from,
   return true;
 }
 
-Stored<bool> SegmentIndex::walk_back(const std::function<bool(const IndexEntry&)>& see) const {
-  IndexPage entries;
-  for (std::int64_t to = entries_; to > 0;) {
-    const std::int64_t count = std::min(page, to);
-    to -= count;
-    const auto bytes = std::span(entries).first(static_cast<std::size_t>(count) * index_entry_size);
-    if (auto done = file_.copy(to * entry_size, bytes); !done) {
-      return std::unexpected(std::move(done.error()));
-    }
-    for (std::int64_t i = count; i-- > 0;) {
-      const auto entry = decode(entry_of(entries, i), to + i);
-      if (!entry) return damaged();
-      if (!see(*entry)) return false;
-    }
-  }
-  return true;
-}
-
 }  // namespace muster::embedded

@@ -19,7 +19,6 @@ class SegmentIndex {
   Stored<std::int64_t> first_not(const std::function<bool(const IndexEntry&)>& before) const;
   // False: `see` gave false.
   Stored<bool> walk(std::int64_t from, const std::function<bool(const IndexEntry&)>& see) const;
-  Stored<bool> walk_back(const std::function<bool(const IndexEntry&)>& see) const;
 
  private:
   std::unexpected<StorageError> damaged() const;

@@ -1,39 +1,21 @@
 #include "log/segment_reader.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 
 #include <muster/protocol/reader.hpp>
 
+#include "log/batches.hpp"
+#include "log/producer_snapshot.hpp"
 #include "partition/partition.hpp"
 
 namespace muster::embedded {
-namespace {
 
-constexpr std::size_t name_digits = 20;
-// Far beyond any real offset or position, and safe to add to.
-constexpr std::int64_t plausible_below = std::int64_t{1} << 62;
-
-}  // namespace
-
-std::string segment_path(const std::string& folder, std::int64_t base, const char* extension) {
-  const std::string digits = std::to_string(base);
-  return folder + '/' + std::string(name_digits - digits.size(), '0') + digits + extension;
-}
-
-std::vector<std::int64_t> segment_bases(const std::string& folder) {
-  std::vector<std::int64_t> bases;
-  for (const auto& path : database::list(folder)) {
-    if (path.extension() != ".log" && path.extension() != ".index") continue;
-    const std::string name = path.stem().string();
-    std::int64_t base = -1;
-    const char* const rest = std::from_chars(name.data(), name.data() + name.size(), base).ptr;
-    if (name.size() != name_digits || *rest != '\0' || base < 0 || base >= plausible_below)
-      continue;
-    if (bases.empty() || bases.back() != base) bases.push_back(base);
-  }
-  return bases;
+std::optional<std::vector<ProducerEntry>> read_snapshot(const std::string& folder,
+                                                        std::int64_t position) {
+  const std::string path = segment_path(folder, position, ".producers");
+  if (!std::filesystem::exists(path)) return std::nullopt;
+  return producer_snapshot(database::File(path).read_all());
 }
 
 SegmentReader::BufferedFile::BufferedFile(const std::string& path, std::int64_t read_ahead)
@@ -52,13 +34,13 @@ protocol::Bytes SegmentReader::BufferedFile::read(std::int64_t at, std::int64_t 
                                           static_cast<std::size_t>(count));
 }
 
-SegmentReader::SegmentReader(const std::string& folder, std::int64_t base)
-    : base_(base),
-      log_(segment_path(folder, base, ".log"), 256 << 10),
-      index_(segment_path(folder, base, ".index"), 16 << 10) {
+SegmentReader::SegmentReader(const std::string& folder, const SegmentName& name)
+    : name_(name),
+      log_(segment_path(folder, name, ".log"), 256 << 10),
+      index_(segment_path(folder, name, ".index"), 16 << 10) {
   if (!has_log()) return;
   const auto modified = std::chrono::file_clock::to_sys(
-      std::filesystem::last_write_time(segment_path(folder, base, ".log")));
+      std::filesystem::last_write_time(segment_path(folder, name, ".log")));
   modified_ms_ = modified.time_since_epoch() / std::chrono::milliseconds(1);
 }
 
@@ -95,25 +77,16 @@ std::optional<protocol::RecordBatchView> SegmentReader::batch_at(std::int64_t by
   return *batch;
 }
 
-IndexEntry SegmentReader::derive_entry(const protocol::RecordBatchView& batch,
-                                       std::int64_t position,
-                                       const std::optional<IndexEntry>& previous) const {
-  const std::int64_t timestamp = batch.max_timestamp();
-  return {.range = {batch.base_offset(), batch.last_offset(), timestamp},
-          .greatest_timestamp =
-              previous ? std::max(previous->greatest_timestamp, timestamp) : timestamp,
-          .position = position,
-          .size = static_cast<std::int32_t>(batch.size()),
-          .written_ms = modified_ms_,
-          .producer_id = batch.producer_id(),
-          .producer_epoch = batch.producer_epoch(),
-          .first_sequence = batch.base_sequence()};
+IndexEntry SegmentReader::derive_entry(const protocol::RecordBatchView& batch) const {
+  IndexEntry entry = describe_batch(batch);
+  entry.written_ms = modified_ms_;
+  return entry;
 }
 
 std::optional<SegmentReader::Run> SegmentReader::skim() {
   const Run run{log_bytes(), index_entries(), entry(0), entry(index_entries() - 1)};
-  const bool fits =
-      run.first && run.last && run.first->position == base_ && run.last->end() == base_ + run.bytes;
+  const bool fits = run.first && run.last && run.first->position == name_.base &&
+                    run.last->end() == name_.base + run.bytes;
   return fits ? std::optional(run) : std::nullopt;
 }
 
@@ -122,11 +95,18 @@ SegmentReader::Run SegmentReader::scan(std::int64_t limit, std::optional<IndexEn
   Run run;
   while (run.bytes < limit) {
     const auto batch = batch_at(run.bytes);
-    if (!batch || (previous && batch->base_offset() != previous->range.last_offset + 1)) break;
+    if (!batch) break;
+    if (name_.cleaned()) {
+      const std::int64_t next = run.last ? run.last->range.last_offset + 1 : name_.offsets.start;
+      if (batch->base_offset() < next || batch->last_offset() >= name_.offsets.end) break;
+    } else if (previous && batch->base_offset() != previous->range.last_offset + 1) {
+      break;
+    }
     auto indexed = entry(run.entries);
-    if (!indexed || indexed->position != base_ + run.bytes ||
+    if (!indexed || indexed->position != name_.base + run.bytes ||
         std::cmp_not_equal(indexed->size, batch->size())) {
-      indexed = derive_entry(*batch, base_ + run.bytes, previous);
+      indexed = derive_entry(*batch);
+      place_entry(*indexed, name_.base, run.last ? &*run.last : nullptr);
       run.index_matches = false;
     }
     if (indexed->range.base_offset != batch->base_offset()) break;

@@ -11,6 +11,7 @@
 #include <muster/protocol/record_batch.hpp>
 
 #include "log/index_entry.hpp"
+#include "log/segment_name.hpp"
 
 namespace muster::embedded {
 
@@ -33,16 +34,17 @@ auto catch_storage_error(const Body& body) -> Stored<decltype(body())> {
 template <class T>
 T value_or_throw(Stored<T> result) {
   if (!result) throw std::runtime_error(result.error().what);
-  return *std::move(result);
+  if constexpr (!std::is_void_v<T>) return *std::move(result);
 }
 
-std::string segment_path(const std::string& folder, std::int64_t base, const char* extension);
-// Of all segments that have a log or an index, ascending.
-std::vector<std::int64_t> segment_bases(const std::string& folder);
+// The producers at `position`, or nothing if that snapshot is missing or damaged.
+std::optional<std::vector<ProducerEntry>> read_snapshot(const std::string& folder,
+                                                        std::int64_t position);
 
 class SegmentReader {
  public:
-  // The leading batches that are intact and have consecutive offsets.
+  // The leading batches that are intact and have consecutive offsets. In a cleaned segment the
+  // offsets only have to ascend within the range of its name.
   struct Run {
     std::int64_t bytes = 0;
     std::int64_t entries = 0;
@@ -50,7 +52,7 @@ class SegmentReader {
     bool index_matches = true;
   };
 
-  SegmentReader(const std::string& folder, std::int64_t base);
+  SegmentReader(const std::string& folder, const SegmentName& name);
 
   bool has_log() const { return log_.exists(); }
   bool has_index() const { return index_.exists(); }
@@ -64,9 +66,8 @@ class SegmentReader {
   // The view is valid until the next call.
   std::optional<protocol::RecordBatchView> batch_at(std::int64_t byte);
 
-  // The entry of a batch at `position`. The file's modification time replaces the write time.
-  IndexEntry derive_entry(const protocol::RecordBatchView& batch, std::int64_t position,
-                          const std::optional<IndexEntry>& previous) const;
+  // The entry of a batch, not yet placed. The file's modification time replaces the write time.
+  IndexEntry derive_entry(const protocol::RecordBatchView& batch) const;
   // Takes the run from the ends of the index, if they fit the log's size.
   std::optional<Run> skim();
   // Checks every batch that starts before byte `limit`. `previous` ends the preceding segment.
@@ -90,7 +91,7 @@ class SegmentReader {
     protocol::Buffer buffer_;
   };
 
-  const std::int64_t base_;
+  const SegmentName name_;
   BufferedFile log_, index_;
   std::int64_t modified_ms_ = 0;
 };

@@ -1,9 +1,8 @@
-// See segments.hpp. Reading and appending.
+// See segments.hpp. Appending, syncing, replacing and removing.
 #include "log/segments.hpp"
 
 #include <algorithm>
 #include <filesystem>
-#include <limits>
 #include <mutex>
 #include <string>
 #include <utility>
@@ -11,68 +10,33 @@
 #include <muster/sdk/text.hpp>
 
 #include "log/producer_snapshot.hpp"
-#include "log/segment_index.hpp"
-#include "log/segment_reader.hpp"
 
 namespace muster::embedded {
-namespace {
 
 namespace fs = std::filesystem;
 
-// So that retention gives room back soon, and a start after a loss of power has little to check.
-constexpr std::int64_t segment_bytes = std::int64_t{64} << 20;
-
-}  // namespace
-
-std::string Segments::log_path(std::int64_t base) const {
-  return segment_path(folder_, base, ".log");
+std::string Segments::log_path(const SegmentName& name) const {
+  return segment_path(folder_, name, ".log");
 }
 
-std::string Segments::index_path(std::int64_t base) const {
-  return segment_path(folder_, base, ".index");
+std::string Segments::index_path(const SegmentName& name) const {
+  return segment_path(folder_, name, ".index");
 }
 
-std::string Segments::producers_path(std::int64_t base) const {
-  return segment_path(folder_, base, ".producers");
+std::string Segments::producers_path(std::int64_t position) const {
+  return segment_path(folder_, position, ".producers");
 }
 
-std::vector<Segments::Segment> Segments::segments() const {
-  const std::shared_lock lock(mutex_);
-  return segments_;
+// The index last: what it knows is there.
+std::vector<std::string> Segments::paths_of(std::int64_t base) const {
+  return {log_path({base}), producers_path(base), index_path({base})};
 }
 
-std::optional<Segments::Segment> Segments::segment_for(std::int64_t offset) const {
-  const std::shared_lock lock(mutex_);
-  if (segments_.empty()) return std::nullopt;
-  auto at = std::ranges::upper_bound(segments_, offset, {}, &Segment::first_offset);
-  if (at != segments_.begin()) --at;
-  return *at;
+bool Segments::is_closed(const Segment& segment) const {
+  return &segment != &segments_.back() || snapshot_at_end_ || segment.name.cleaned();
 }
 
-std::optional<Segments::Segment> Segments::segment_behind(std::int64_t base) const {
-  const std::shared_lock lock(mutex_);
-  const auto at = std::ranges::upper_bound(segments_, base, {}, &Segment::base);
-  if (at == segments_.end()) return std::nullopt;
-  return *at;
-}
-
-std::optional<IndexEntry> Segments::last() const {
-  const std::shared_lock lock(mutex_);
-  return last_;
-}
-
-Stored<SegmentFilePtr> Segments::open(const Segment& segment, const std::string& path) const {
-  auto file = files_->open(path);
-  if (!file || *file != nullptr) return file;
-  const std::shared_lock lock(mutex_);
-  std::error_code error;
-  // Trimmed meanwhile, or removed with its topic.
-  if (std::ranges::find(segments_, segment.base, &Segment::base) == segments_.end()) return file;
-  if (!fs::exists(folder_, error)) return file;
-  return std::unexpected(StorageError{sdk::text(path, " is missing")});
-}
-
-Stored<void> Segments::begin_segment(const IndexEntry& entry, const KnownProducers* known) {
+Stored<void> Segments::begin_segment(std::int64_t offset, const KnownProducers* known) {
   while (unsynced_.size() > 1) {
     if (auto done = sync_segment(unsynced_.front()); !done) return done;
     if (auto done = sync_folders(); !done) return done;
@@ -83,70 +47,78 @@ Stored<void> Segments::begin_segment(const IndexEntry& entry, const KnownProduce
   if (error)
     return std::unexpected(
         StorageError{sdk::text("cannot create ", folder_, ": ", error.message())});
-  const auto log = files_->create(log_path(entry.position));
+  const SegmentName name{end_position_};
+  if (auto done = write_snapshot(known); !done) return done;
+  const auto log = files_->create(log_path(name));
   if (!log) return std::unexpected(log.error());
-  const auto index = files_->create(index_path(entry.position));
+  const auto index = files_->create(index_path(name));
   if (!index) return std::unexpected(index.error());
-  if (auto done = write_producers(entry.position, known); !done) return done;
   last_log_ = *log;
   last_index_ = *index;
-  unsynced_.push_back(entry.position);
+  unsynced_.push_back(name.base);
   folder_unsynced_ = true;
   const std::unique_lock lock(mutex_);
-  segments_.push_back({entry.position, entry.range.base_offset, 0});
+  segments_.push_back({name, {offset, offset}});
+  snapshot_at_end_ = false;
   return {};
 }
 
-Stored<void> Segments::write_producers(std::int64_t base, const KnownProducers* known) {
-  const auto file = files_->create(producers_path(base));
+Stored<void> Segments::write_snapshot(const KnownProducers* known) {
+  // It is never written twice, because it may be all that is left of compacted producers.
+  if (snapshot_at_end_) return {};
+  const auto file = files_->create(producers_path(end_position_));
   if (!file) return std::unexpected(file.error());
   // One that did not come to an end may have left more.
   if (auto done = (*file)->cut(0); !done) return done;
-  return (*file)->write(0, to_bytes(known ? known->entries() : std::vector<ProducerEntry>{}));
+  auto done = (*file)->write(0, to_bytes(known ? known->entries() : std::vector<ProducerEntry>{}));
+  if (!done) return done;
+  const std::unique_lock lock(mutex_);
+  snapshot_at_end_ = true;
+  return {};
 }
 
-Stored<std::optional<std::vector<ProducerEntry>>> Segments::producers_before(
-    std::int64_t base) const {
-  const auto file = files_->open(producers_path(base));
-  if (!file) return std::unexpected(file.error());
-  if (*file == nullptr) return std::nullopt;
-  const auto stored = (*file)->copy(0, (*file)->size());
-  if (!stored) return std::unexpected(stored.error());
-  return producer_snapshot(stored->bytes);
+Stored<void> Segments::close(const KnownProducers* known) {
+  if (segments_.empty() || segments_.back().entries == 0) return {};
+  return write_snapshot(known);
 }
 
 Stored<SegmentFilePtr> Segments::reopen(std::weak_ptr<const SegmentFile>& kept, PathOf path,
-                                        std::int64_t base) const {
+                                        const SegmentName& name) const {
   if (auto open = kept.lock()) return open;
-  auto file = files_->create((this->*path)(base));
+  auto file = files_->create((this->*path)(name));
   if (file) kept = *file;
   return file;
 }
 
-Stored<void> Segments::append(const IndexEntry& entry, protocol::Bytes batch,
-                              const KnownProducers* known, bool synced) {
+Stored<void> Segments::append(IndexEntry entry, const LogAppend& append) {
+  const auto full = std::clamp<std::int64_t>(append.segment_bytes, 1, largest_segment_bytes);
   // Nobody else changes the segments.
-  if (segments_.empty() || entry.position - segments_.back().base >= segment_bytes) {
-    if (auto done = begin_segment(entry, known); !done) return done;
+  if (segments_.empty() || is_closed(segments_.back()) || segments_.back().bytes() >= full) {
+    if (auto done = begin_segment(entry.range.base_offset, append.known); !done) return done;
   }
-  const Segment& segment = segments_.back();
-  const auto log = reopen(last_log_, &Segments::log_path, segment.base);
+  Segment& segment = segments_.back();
+  const std::int64_t base = segment.name.base;
+  const auto log = reopen(last_log_, &Segments::log_path, segment.name);
   if (!log) return std::unexpected(log.error());
-  const auto index = reopen(last_index_, &Segments::index_path, segment.base);
+  const auto index = reopen(last_index_, &Segments::index_path, segment.name);
   if (!index) return std::unexpected(index.error());
-  if (unsynced_.empty() || unsynced_.back() != segment.base) unsynced_.push_back(segment.base);
+  if (unsynced_.empty() || unsynced_.back() != base) unsynced_.push_back(base);
+  entry.size = static_cast<std::int32_t>(append.batch.bytes.size());
+  place_entry(entry, base, segment.entries == 0 ? nullptr : &segment.last);
   const auto at = segment.entries * static_cast<std::int64_t>(index_entry_size);
-  auto done = (*log)->write(entry.position - segment.base, batch);
+  auto done = (*log)->write(segment.bytes(), append.batch.bytes);
   if (done) done = (*index)->write(at, to_bytes(entry));
-  if (done && synced) done = sync();
+  if (done && append.sync) done = sync();
   if (!done) {
     // If cutting fails too, the next append overwrites these bytes.
-    if ((*index)->cut(at)) (void)(*log)->cut(entry.position - segment.base);
+    if ((*index)->cut(at)) (void)(*log)->cut(segment.bytes());
     return done;
   }
+  end_position_ = entry.end();
   const std::unique_lock lock(mutex_);
-  ++segments_.back().entries;
-  last_ = entry;
+  if (segment.entries++ == 0) segment.first_written_ms = entry.written_ms;
+  segment.last = entry;
+  segment.offsets.end = entry.range.last_offset + 1;
   return {};
 }
 
@@ -155,8 +127,7 @@ Stored<void> Segments::sync_segment(std::int64_t base) {
     if (auto done = catch_storage_error([&] { rewrite(base); }); !done) return done;
     sync_failed_.erase(base);
   }
-  // The index last: what it knows is there.
-  for (const std::string& path : {log_path(base), producers_path(base), index_path(base)}) {
+  for (const std::string& path : paths_of(base)) {
     const auto file = files_->open(path);
     if (!file) return std::unexpected(file.error());
     if (*file == nullptr) continue;
@@ -194,124 +165,62 @@ std::vector<std::string> Segments::unsynced_paths() const {
   std::vector<std::string> paths = unsynced_folders();
   for (const std::int64_t base : unsynced_) {
     if (sync_failed_.contains(base)) rewrite(base);
-    paths.insert(paths.end(), {log_path(base), producers_path(base), index_path(base)});
+    std::ranges::move(paths_of(base), std::back_inserter(paths));
   }
   return paths;
 }
 
-bool Segments::has_segment_below(std::int64_t position) const {
-  if (segments_.empty() || !last_) return false;
-  return (segments_.size() > 1 ? segments_[1].base : last_->end()) <= position;
+void Segments::forget_unsynced(const Segment& segment) {
+  std::erase(unsynced_, segment.name.base);
+  sync_failed_.erase(segment.name.base);
 }
 
-Stored<void> Segments::for_each(std::int64_t offset, const See& see) const {
-  for (auto segment = segment_for(offset); segment; segment = segment_behind(segment->base)) {
-    const auto file = open(*segment, index_path(segment->base));
-    if (!file) return std::unexpected(file.error());
-    if (*file == nullptr) continue;
-    const SegmentIndex index(**file, segment->entries, [&] { (void)verify(*segment); });
-    auto at =
-        index.first_not([&](const IndexEntry& entry) { return entry.range.last_offset < offset; });
-    if (!at) return std::unexpected(std::move(at.error()));
-    auto went_on = index.walk(*at, see);
-    if (!went_on) return std::unexpected(std::move(went_on.error()));
-    if (!*went_on) return {};
-  }
-  return {};
-}
-
-Stored<std::vector<ProducerEntry>> Segments::for_each_backwards(const See& see) const {
-  const std::vector<Segment> all = segments();
-  for (auto segment = all.rbegin(); segment != all.rend(); ++segment) {
-    const auto file = open(*segment, index_path(segment->base));
-    if (!file) return std::unexpected(file.error());
-    if (*file == nullptr) continue;
-    auto went_on =
-        SegmentIndex(**file, segment->entries, [&] { (void)verify(*segment); }).walk_back(see);
-    if (!went_on) return std::unexpected(std::move(went_on.error()));
-    if (!*went_on) return {};
-    auto known = producers_before(segment->base);
-    if (!known) return std::unexpected(std::move(known.error()));
-    if (*known) return **std::move(known);
-  }
-  return {};
-}
-
-Stored<std::int64_t> Segments::none_reaching_before(std::int64_t timestamp) const {
-  std::int64_t offset = 0;
-  for (const Segment& segment : segments()) {
-    if (segment.entries == 0) continue;  // its first append failed
-    const auto file = open(segment, index_path(segment.base));
-    if (!file) return std::unexpected(file.error());
-    if (*file == nullptr) continue;
-    const SegmentIndex index(**file, segment.entries, [&] { (void)verify(segment); });
-    const auto last = index.at(segment.entries - 1);
-    if (!last) return std::unexpected(last.error());
-    offset = last->range.last_offset + 1;
-    if (last->greatest_timestamp < timestamp) continue;
-    auto at = index.first_not(
-        [&](const IndexEntry& entry) { return entry.greatest_timestamp < timestamp; });
-    if (!at) return std::unexpected(std::move(at.error()));
-    const auto first = index.at(*at);
-    if (!first) return std::unexpected(first.error());
-    return first->range.base_offset;
-  }
-  return offset;
-}
-
-Segments::Place Segments::place_of(std::int64_t position) const {
-  const std::shared_lock lock(mutex_);
-  const auto next = std::ranges::upper_bound(segments_, position, {}, &Segment::base);
-  if (next == segments_.begin()) return {};
-  const std::int64_t room =
-      next == segments_.end() ? std::numeric_limits<std::int64_t>::max() : next->base - position;
-  return {*std::prev(next), position - std::prev(next)->base, room};
-}
-
-Stored<StoredPiece> Segments::read(std::int64_t position, std::int64_t size) const {
-  const Place place = place_of(position);
-  if (place.room == 0) return StoredPiece{};
-  const auto file = open(place.segment, log_path(place.segment.base));
-  if (!file) return std::unexpected(file.error());
-  if (*file == nullptr) return StoredPiece{};
-  if (auto intact = verify(place.segment); !intact) return std::unexpected(intact.error());
-  return (*file)->read(place.offset, std::min(size, place.room));
-}
-
-Stored<StoredBatch> Segments::copy(const IndexEntry& entry) const {
-  const Place place = place_of(entry.position);
-  if (place.room == 0) return StoredBatch{};
-  const auto file = open(place.segment, log_path(place.segment.base));
-  if (!file) return std::unexpected(file.error());
-  if (*file == nullptr) return StoredBatch{};
-  if (auto intact = verify(place.segment); !intact) return std::unexpected(intact.error());
-  return (*file)->copy(place.offset, entry.size);
-}
-
-void Segments::remove(std::int64_t base) const {
-  // The index last: where it is, a segment is known.
-  files_->remove(log_path(base));
-  files_->remove(producers_path(base));
-  files_->remove(index_path(base));
-}
-
-void Segments::remove_below(std::int64_t position) {
+void Segments::remove_below(std::int64_t offset) {
   std::vector<Segment> gone;
   {
     const std::unique_lock lock(mutex_);
-    const std::int64_t end = last_ ? last_->end() : 0;
-    auto kept = segments_.begin();
-    for (; kept != segments_.end(); ++kept) {
-      const auto next = std::next(kept);
-      if ((next == segments_.end() ? end : next->base) > position) break;
-    }
+    const auto kept = std::ranges::find_if(
+        segments_, [&](const Segment& segment) { return segment.offsets.end > offset; });
     gone.assign(segments_.begin(), kept);
     segments_.erase(segments_.begin(), kept);
   }
   for (const Segment& segment : gone) {
-    std::erase(unsynced_, segment.base);
-    remove(segment.base);
+    forget_unsynced(segment);
+    // The index last: where it is, a segment is known.
+    files_->remove(log_path(segment.name));
+    files_->remove(producers_path(segment.name.base));
+    files_->remove(index_path(segment.name));
   }
+}
+
+std::optional<SegmentName> Segments::name_replacement(LogOffsets range) const {
+  const std::shared_lock lock(mutex_);
+  auto at = std::ranges::lower_bound(segments_, range.start, {},
+                                     [](const Segment& segment) { return segment.offsets.start; });
+  if (at == segments_.end() || at->offsets.start != range.start) return std::nullopt;
+  SegmentName name{.base = at->name.base, .offsets = range};
+  for (; at != segments_.end() && is_closed(*at) && at->offsets.end <= range.end; ++at) {
+    name.generation = std::max(name.generation, at->name.generation + 1);
+    name.end_position = at->end_position();
+    if (at->offsets.end == range.end) return name;
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> Segments::install(const SegmentName& name, const SegmentReader::Run& run) {
+  const auto base_of = [](const Segment& segment) { return segment.name.base; };
+  const auto first = std::ranges::lower_bound(segments_, name.base, {}, base_of);
+  const auto end = std::ranges::lower_bound(segments_, name.end_position, {}, base_of);
+  std::vector<std::string> replaced;
+  for (auto at = first; at != end; ++at) {
+    forget_unsynced(*at);
+    replaced.insert(replaced.end(), {log_path(at->name), index_path(at->name)});
+    if (at != first) replaced.push_back(producers_path(at->name.base));
+  }
+  const std::unique_lock lock(mutex_);
+  *first = {name, name.offsets, run.entries, run.first->written_ms, *run.last};
+  segments_.erase(std::next(first), end);
+  return replaced;
 }
 
 }  // namespace muster::embedded

@@ -1,8 +1,10 @@
 // The batches of one log, back to back in files of some 64 MiB, and beside each file an index: an
-// entry for each batch. A file is named by the position of its first byte. A batch is written
-// before its entry, and an index can be rebuilt from its batches. A third file has the producers
-// that were known when the segment was begun.
-// Threads: append, sync and removing are serial, everything else runs beside them.
+// entry for each batch. A batch is written before its entry, and an index can be rebuilt from its
+// batches. A third file has the producers that were known when the previous segment was closed.
+// A replacement gives its files new names (see segment_name.hpp), so a reader never mixes old and
+// new files: if one is gone, it looks the offset up again.
+// Threads: the calls that are not const are serial, and so is unsynced_paths(). Everything else
+// runs beside them.
 #pragma once
 
 #include <functional>
@@ -16,6 +18,7 @@
 
 #include "log/index_entry.hpp"
 #include "log/segment_file.hpp"
+#include "log/segment_reader.hpp"
 
 namespace muster::embedded {
 
@@ -32,34 +35,39 @@ class Segments {
   // Applies a survey that found no damage. Call it before anything else. Throws on I/O errors.
   void restore(const LogSurvey& survey);
 
-  // `known`: the producers before this batch; null: none.
-  Stored<void> append(const IndexEntry& entry, protocol::Bytes batch, const KnownProducers* known,
-                      bool synced);
+  // Places the entry. Of `append` it uses the batch, `known`, `sync` and `segment_bytes`.
+  Stored<void> append(IndexEntry entry, const LogAppend& append);
+  // Makes the next append begin a segment.
+  Stored<void> close(const KnownProducers* known);
   // Everything that was appended.
   Stored<void> sync();
   // What sync() would sync, for a caller that does so later. Throws on I/O errors.
   std::vector<std::string> unsynced_paths() const;
-  // The first offset of the newest segment, which must exist.
-  std::int64_t newest_first_offset() const { return segments_.back().first_offset; }
-  // Whether remove_below would delete files.
-  bool has_segment_below(std::int64_t position) const;
+  // For a caller whose own sync of those paths has failed.
+  void sync_failed() { sync_failed_.insert(unsynced_.begin(), unsynced_.end()); }
+  // Deletes the segments that end at or below `offset`.
+  void remove_below(std::int64_t offset);
 
-  // The newest one.
-  std::optional<IndexEntry> last() const;
+  // The name for a replacement of `range`, or nothing if that is no run of closed segments.
+  std::optional<SegmentName> name_replacement(LogOffsets range) const;
+  // Puts a committed replacement in the place of its segments, and returns their files.
+  std::vector<std::string> install(const SegmentName& name, const SegmentReader::Run& run);
+
+  // The first offset of the newest segment, which must exist. Serial.
+  std::int64_t newest_first_offset() const { return segments_.back().offsets.start; }
+  // Whether remove_below would delete files.
+  bool has_segment_below(std::int64_t offset) const;
+  std::vector<SegmentSummary> summaries() const;
+
+  // The size of the batches that reach to `offset` or beyond.
+  Stored<std::int64_t> bytes_from(std::int64_t offset) const;
   // From the one that holds the offset, or the first behind it.
   Stored<void> for_each(std::int64_t offset, const See& see) const;
-  // From the newest back, until it is told to end or knows the producers of what lies before: these
-  // it gives.
-  Stored<std::vector<ProducerEntry>> for_each_backwards(const See& see) const;
-  // An offset before which no batch has a timestamp of at least this.
-  Stored<std::int64_t> none_reaching_before(std::int64_t timestamp) const;
-
-  // From `position` at most `size` bytes, of one file; of no size where it was removed meanwhile.
-  Stored<StoredPiece> read(std::int64_t position, std::int64_t size) const;
-  Stored<StoredBatch> copy(const IndexEntry& entry) const;
-
-  // Files that hold nothing behind that position.
-  void remove_below(std::int64_t position);
+  // These three are as in PartitionLog.
+  Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const;
+  Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,
+                                                    std::int64_t from) const;
+  Stored<std::optional<StoredBatch>> newest_by_timestamp(std::int64_t from) const;
 
  private:
   // For a segment whose batches were not verified at startup.
@@ -70,51 +78,63 @@ class Segments {
     std::optional<std::int64_t> intact_bytes;
   };
   struct Segment {
-    std::int64_t base = 0;  // position of its first byte
-    std::int64_t first_offset = 0;
-    std::int64_t entries = 0;
+    SegmentName name;
+    LogOffsets offsets;
+    std::int64_t entries = 0;  // only the newest can have none, if its first append failed
+    std::int64_t first_written_ms = 0;
+    IndexEntry last{};
     std::shared_ptr<DeferredCheck> check{};
-  };
-  struct Place {
-    Segment segment;
-    std::int64_t offset = 0;  // in its log
-    std::int64_t room = 0;    // to the next segment
-  };
 
-  std::string log_path(std::int64_t base) const;
-  std::string index_path(std::int64_t base) const;
-  std::string producers_path(std::int64_t base) const;
-  void rebuild_index(std::int64_t base, std::int64_t bytes,
-                     const std::optional<IndexEntry>& previous) const;
+    std::int64_t bytes() const { return entries == 0 ? 0 : last.end() - name.base; }
+    std::int64_t end_position() const {
+      return name.cleaned() ? name.end_position : name.base + bytes();
+    }
+  };
+  // Returns whether to go on with the next segment. Throws on errors.
+  using Visit = std::function<bool(const Segment&, std::int64_t offset)>;
+
+  std::string log_path(const SegmentName& name) const;
+  std::string index_path(const SegmentName& name) const;
+  std::string producers_path(std::int64_t position) const;
+  // The files of an uncleaned segment, in the order in which they are synced.
+  std::vector<std::string> paths_of(std::int64_t base) const;
+  void rebuild_index(const SegmentName& name, std::int64_t bytes) const;
   // Runs the deferred check once. It also rebuilds a damaged index.
   Stored<void> verify(const Segment& segment) const;
   void rewrite(std::int64_t base) const;
   std::vector<std::string> unsynced_folders() const;
   Stored<void> sync_folders();
-  Stored<void> begin_segment(const IndexEntry& entry, const KnownProducers* known);
-  Stored<void> write_producers(std::int64_t base, const KnownProducers* known);
-  // Nothing where they are not known.
-  Stored<std::optional<std::vector<ProducerEntry>>> producers_before(std::int64_t base) const;
+  Stored<void> begin_segment(std::int64_t offset, const KnownProducers* known);
+  Stored<void> write_snapshot(const KnownProducers* known);
   Stored<void> sync_segment(std::int64_t base);
-  void remove(std::int64_t base) const;
-  using PathOf = std::string (Segments::*)(std::int64_t base) const;
+  void forget_unsynced(const Segment& segment);
+  using PathOf = std::string (Segments::*)(const SegmentName& name) const;
   // Named only where it was closed meanwhile: that costs more than looking.
   Stored<SegmentFilePtr> reopen(std::weak_ptr<const SegmentFile>& kept, PathOf path,
-                                std::int64_t base) const;
-  std::vector<Segment> segments() const;
-  // Where looking for an offset begins, and how it goes on.
+                                const SegmentName& name) const;
+  // Requires mutex_, or a serial call.
+  bool is_closed(const Segment& segment) const;
+
+  // The first segment with a batch at or after `offset`.
   std::optional<Segment> segment_for(std::int64_t offset) const;
-  std::optional<Segment> segment_behind(std::int64_t base) const;
-  Place place_of(std::int64_t position) const;
-  // Null where the segment was removed meanwhile.
-  Stored<SegmentFilePtr> open(const Segment& segment, const std::string& path) const;
+  // Visits the segments from `offset`. If a visit fails because its segment was trimmed or replaced
+  // meanwhile, it is repeated with the segment that has the offset now.
+  Stored<void> visit_from(std::int64_t offset, const Visit& visit) const;
+  // These throw on errors.
+  SegmentFilePtr open(const std::string& path) const;
+  SegmentFilePtr open_verified_log(const Segment& segment) const;
+  // Walks from the first entry that is not `before`. Returns false if `see` did.
+  bool walk(const Segment& segment, const See& before, const See& see) const;
+  // The first entry that reaches to `offset`, which is below the segment's end.
+  IndexEntry entry_for(const Segment& segment, std::int64_t offset) const;
 
   const std::shared_ptr<SegmentFiles> files_;
   const std::string folder_;
   mutable std::shared_mutex mutex_;
-  std::vector<Segment> segments_;   // ascending; guarded by mutex_
-  std::optional<IndexEntry> last_;  // guarded by mutex_
-  // Of append and sync alone.
+  std::vector<Segment> segments_;  // ascending; guarded by mutex_
+  bool snapshot_at_end_ = false;   // closes the newest segment; guarded by mutex_
+  // Of the serial calls alone.
+  std::int64_t end_position_ = 0;
   std::vector<std::int64_t> unsynced_;  // segments that hold what is not synced
   bool folder_unsynced_ = false;
   std::set<std::int64_t> sync_failed_;  // segments to rewrite before their next sync

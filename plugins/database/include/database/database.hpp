@@ -31,6 +31,7 @@ Logger log_to(const sdk::Host& host);
 class Database {
  public:
   using Visit = std::function<void(std::string_view key, std::string_view value)>;
+  using VisitWhile = std::function<bool(std::string_view key, std::string_view value)>;
 
   // Creates and locks the directory. `options` need only hold the tuning. `log` may be empty.
   Database(std::string folder, rocksdb::Options options, Logger log, std::string boot = boot_id());
@@ -55,6 +56,9 @@ class Database {
   rocksdb::Status get(std::string_view key, std::string& value) const;
   // Visits the keys in [first, last). `visit` must not call this object.
   rocksdb::Status scan(std::string_view first, std::string_view last, const Visit& visit) const;
+  // Like scan(), but stops when `visit` returns false.
+  rocksdb::Status scan_while(std::string_view first, std::string_view last,
+                             const VisitWhile& visit) const;
   // On success, calls `respond` before updating the ledger, which keeps that off the commit's
   // latency. No lock is held during the call.
   rocksdb::Status write(rocksdb::WriteBatch& batch, bool sync,
