@@ -15,7 +15,7 @@ bool ProducerReplay::load_snapshot(const std::string& folder, std::int64_t posit
   producers_.clear();
   open_starts_.clear();
   for (const ProducerEntry& producer : *snapshot) {
-    if (!expired(producer)) producers_[producer.producer_id] = producer;
+    producers_[producer.producer_id] = producer;
     if (producer.transaction_start >= 0) open_starts_.insert(producer.transaction_start);
   }
   return true;
@@ -24,6 +24,9 @@ bool ProducerReplay::load_snapshot(const std::string& folder, std::int64_t posit
 void ProducerReplay::apply(const IndexEntry& entry) {
   const std::int64_t id = entry.producer_id;
   if (id < 0) return;
+  // An idle log may hold very many producers that have expired.
+  if (entry.kind == BatchKind::plain && entry.written_ms < since_ms_ && !producers_.contains(id))
+    return;
   const BatchRange& range = entry.range;
   ProducerEntry& producer = producers_[id];
   producer.producer_id = id;
@@ -49,7 +52,6 @@ void ProducerReplay::apply(const IndexEntry& entry) {
       with_records_.insert(id);
     }
   }
-  if (expired(producer)) producers_.erase(id);
 }
 
 void ProducerReplay::apply_segment(const std::string& folder, const LogSurvey::Segment& segment) {
@@ -93,7 +95,9 @@ ProducerEntry ProducerReplay::find(std::int64_t id) const {
 std::vector<ProducerEntry> ProducerReplay::entries() const {
   std::vector<ProducerEntry> all;
   all.reserve(producers_.size());
-  for (const auto& [id, producer] : producers_) all.push_back(producer);
+  for (const auto& [id, producer] : producers_) {
+    if (!expired(producer)) all.push_back(producer);
+  }
   return all;
 }
 
