@@ -85,7 +85,17 @@ PluginDefinition built_in_plugin(std::string name, std::string id) {
   return PluginDefinition{std::move(name), std::move(id), {}, true, false, {}};
 }
 
-// With an upstream, the gateway replaces the embedded broker, and offsets are kept upstream.
+void remove_plugin(HostConfig& config, std::string_view id) {
+  const auto defined = std::ranges::find(config.plugins, id, &PluginDefinition::id);
+  if (defined == config.plugins.end()) return;
+  std::erase_if(config.bind.groups, [&](const BoundName& bound) {
+    return bound.name.substr(0, bound.name.find('/')) == defined->name;
+  });
+  config.plugins.erase(defined);
+}
+
+// With an upstream, the gateway replaces the embedded broker, and offsets and transactions are kept
+// upstream.
 void bind_gateway(HostConfig& config) {
   if (!has_option(config, "upstream.bootstrap.servers")) return;
   if (!replace_bound(config, config.bind.broker, "org.muster.broker.embedded",
@@ -96,6 +106,7 @@ void bind_gateway(HostConfig& config) {
     replace_bound(config, group, "org.muster.offsets",
                   built_in_plugin("upstream-offsets", "org.muster.upstream-offsets"));
   }
+  remove_plugin(config, "org.muster.transactions");
 }
 
 // The hosts of a deployment keep their state upstream.

@@ -65,7 +65,7 @@ TEST_F(Layers, ReleasedFilesKeepTheirMeaning) {
       const bool is_embedded = std::string_view(file) == "embedded";
       EXPECT_EQ(config->admin.has_value(), is_embedded);
       EXPECT_EQ(config->options.empty(), !is_embedded);
-      EXPECT_EQ(config->bind.groups.size(), 5U);
+      EXPECT_EQ(config->bind.groups.size(), 6U);
     }
   }
 }
