@@ -16,6 +16,7 @@ muster_add_plugin(embedded
     apis/list_offsets.cpp apis/metadata.cpp apis/offset_for_leader_epoch.cpp
     apis/partition_reassignments.cpp apis/produce.cpp apis/sasl.cpp apis/scram_credentials.cpp
     apis/topic_creation.cpp apis/transactions.cpp
+    apis/produce_appends.cpp apis/produce_waits.cpp apis/write_txn_markers.cpp
     broker.cpp core.cpp settings.cpp plugin.cpp
     log/disk_log.cpp log/disk_storage.cpp log/file_budget.cpp log/index_entry.cpp log/memory_log.cpp
     log/access_file.cpp log/producer_snapshot.cpp

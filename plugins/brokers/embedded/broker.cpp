@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "apis/produce_waits.hpp"
 #include "log/disk_storage.hpp"
 #include "security/logins.hpp"
 
@@ -32,6 +33,7 @@ void Broker::handle(const sdk::Request& request, sdk::Answer answer) {
 
 void Broker::gone(std::uint64_t connection) {
   core_.waits.gone(connection);
+  core_.produce_waits->gone(connection);
   core_.logins->gone(connection);
 }
 

@@ -5,6 +5,7 @@
 #include <initializer_list>
 
 #include "apis/fetch_sessions.hpp"
+#include "apis/produce_waits.hpp"
 #include "log/disk_storage.hpp"
 #include "log/memory_log.hpp"
 #include "security/logins.hpp"
@@ -53,7 +54,8 @@ Core::Core(const sdk::Host& host_, const Settings& settings_, const Storage& sto
               settings.producer_expiration_ms}),
       producer_ids(*metadata),
       retention({host, topics, settings.retention_check_interval_ms}),
-      fetch_sessions(std::make_unique<FetchSessions>(host, settings.fetch_session_slots)) {}
+      fetch_sessions(std::make_unique<FetchSessions>(host, settings.fetch_session_slots)),
+      produce_waits(std::make_unique<ProduceWaits>(host)) {}
 
 Core::~Core() = default;
 

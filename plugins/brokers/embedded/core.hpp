@@ -1,6 +1,7 @@
 // What every API of the broker works with, and the small things they all do. Any thread.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -41,6 +42,7 @@ class ProducerIds {
 class AccessControl;
 class FetchSessions;
 class Logins;
+class ProduceWaits;
 
 struct Core {
   Core(const sdk::Host& host, const sdk::Options& options);
@@ -80,6 +82,10 @@ struct Core {
   Retention retention;
   const std::unique_ptr<FetchSessions> fetch_sessions;
   FetchWaits waits;
+  // After `waits`, because its thread wakes fetches.
+  const std::unique_ptr<ProduceWaits> produce_waits;
+  // By the host's monotonic clock: when a missing transaction coordinator may be logged again.
+  std::atomic<std::int64_t> coordinator_warning_due_us{0};
 
  private:
   // One storage may be both.

@@ -20,6 +20,11 @@ target_link_libraries(embedded_security_test
   PRIVATE embedded_test_kit GTest::gmock_main muster_warnings)
 gtest_discover_tests(embedded_security_test TEST_PREFIX "embedded." PROPERTIES LABELS unit)
 
+add_executable(embedded_transactions_test transactions_test.cpp)
+target_link_libraries(embedded_transactions_test
+  PRIVATE embedded_test_kit GTest::gmock_main muster_warnings)
+gtest_discover_tests(embedded_transactions_test TEST_PREFIX "embedded." PROPERTIES LABELS unit)
+
 # What crash_test kills.
 add_executable(embedded_appender appender.cpp)
 target_link_libraries(embedded_appender PRIVATE embedded_test_kit muster_warnings)

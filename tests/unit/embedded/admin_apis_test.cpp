@@ -294,7 +294,7 @@ TEST_F(AdminApis, ThereAreNoTransactions) {
   protocol::DescribeTransactionsRequest described;
   described.transactional_ids = {"x", ""};
   const auto states = ask<protocol::DescribeTransactionsResponse>(described)->transaction_states;
-  EXPECT_EQ(states.at(0).error_code, code(Error::not_coordinator));
+  EXPECT_EQ(states.at(0).error_code, code(Error::transactional_id_not_found));
   EXPECT_EQ(states.at(1).error_code, code(Error::invalid_request));
 
   protocol::ListTransactionsRequest listed;

@@ -194,8 +194,10 @@ TEST_F(Authorisation, InitProducerIdNeedsWriteOnItsTransactionalId) {
   protocol::InitProducerIdRequest request;
   request.transactional_id = "tx";
   deny(write_op, transactional_type);
+  const auto logged = rig.host.log_lines();
   EXPECT_EQ(rig.ask<protocol::InitProducerIdResponse>(request, 4)->error_code,
             code(Error::transactional_id_authorization_failed));
+  EXPECT_EQ(rig.host.log_lines(), logged);  // a missing coordinator is not the cause
 }
 
 }  // namespace authorisation_test

@@ -196,7 +196,7 @@ TEST(InitProducerId, IdsAreNeverGivenTwice) {
   }
 }
 
-TEST(InitProducerId, ThereAreNoTransactions) {
+TEST(InitProducerId, WithoutACoordinatorATransactionalIdIsRefusedAndTheRemedyLogged) {
   BrokerRig rig;
   const auto error_of = [&](const InitProducerIdRequest& request) {
     const auto response = rig.ask<InitProducerIdResponse>(request, 5);
@@ -204,7 +204,15 @@ TEST(InitProducerId, ThereAreNoTransactions) {
     EXPECT_EQ(response->producer_epoch, -1);
     return response->error_code;
   };
-  EXPECT_EQ(error_of(initialising("tx")), code(Error::unsupported_version));
+  // The remedy is logged once a minute.
+  for (const int elapsed_ms : {0, 59'000, 1000}) {
+    rig.host.now_ms += elapsed_ms;
+    EXPECT_EQ(error_of(initialising("tx")), code(Error::transactional_id_authorization_failed));
+  }
+  const auto lines = rig.host.log_lines();
+  ASSERT_EQ(lines.size(), 2U);
+  EXPECT_TRUE(lines[0].contains("[[plugin]] with id = \"org.muster.transactions\"")) << lines[0];
+  EXPECT_TRUE(lines[0].contains("bind.groups")) << lines[0];
   EXPECT_EQ(error_of(initialising("")), code(Error::invalid_request));
   InitProducerIdRequest half = initialising(std::nullopt);
   half.producer_id = 5;

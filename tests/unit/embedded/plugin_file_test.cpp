@@ -36,7 +36,7 @@ TEST(PluginFile, ClaimsTheVersionsThatKafkaLists) {
   const muster_plugin& plugin = load();
   const auto* table = static_cast<const muster_broker_v1*>(plugin.exports[0].table);
   EXPECT_STREQ(plugin.exports[0].name, "embedded");
-  ASSERT_EQ(table->api_count, 41U);
+  ASSERT_EQ(table->api_count, 42U);
   for (std::uint32_t i = 0; i < table->api_count; ++i) {
     const muster_api_claim& claim = table->apis[i];
     const protocol::ApiInfo* listed = protocol::find_api(claim.key);

@@ -19,6 +19,7 @@ const void* RigHost::get_service(void* self, muster_str id) {
   if (view(id) == MUSTER_SERVICE_RANDOM) return &host.random_;
   if (view(id) == MUSTER_SERVICE_AUTHORIZE) return &host.authorize_;
   if (view(id) == MUSTER_SERVICE_NODE) return &host.node_;
+  if (view(id) == MUSTER_SERVICE_CALL) return host.calls;
   return nullptr;
 }
 

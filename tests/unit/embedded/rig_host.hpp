@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/broker.h>
+#include <muster/abi/call.h>
 #include <muster/abi/host.h>
 
 #include <atomic>
@@ -31,6 +32,8 @@ class RigHost {
   // Decides what `denials` do not deny.
   const muster_broker_v1* broker = nullptr;
   void* broker_self = nullptr;
+  // Serves the requests that the broker sends through the host. Null: no plugin serves them.
+  const muster_call_v1* calls = nullptr;
 
   const muster_host* table() const { return &host_; }
   std::vector<std::string> log_lines();

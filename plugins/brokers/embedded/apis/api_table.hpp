@@ -45,6 +45,7 @@
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
 #include <muster/protocol/messages/unregister_broker_request.hpp>
 #include <muster/protocol/messages/unregister_controller_request.hpp>
+#include <muster/protocol/messages/write_txn_markers_request.hpp>
 
 #include "apis/handlers.hpp"
 
@@ -74,6 +75,7 @@ inline constexpr Api api_table[] = {
     // The newest version of the schema is not stable, and not listed.
     {claim<protocol::InitProducerIdRequest>(0, 5), handle_init_producer_id},
     {claim<protocol::OffsetForLeaderEpochRequest>(), handle_offset_for_leader_epoch},
+    {claim<protocol::WriteTxnMarkersRequest>(), handle_write_txn_markers},
     {claim<protocol::DescribeAclsRequest>(), handle_describe_acls},
     {claim<protocol::CreateAclsRequest>(), handle_create_acls},
     {claim<protocol::DeleteAclsRequest>(), handle_delete_acls},

@@ -16,8 +16,6 @@ using protocol::DescribeProducersRequest;
 using protocol::DescribeProducersResponse;
 using Result = DescribeProducersResponse::PartitionResponse;
 
-constexpr std::int32_t no_coordinator = -1;  // of transactions
-
 void show_producers(const Core& core, Partition& partition, Result& result) {
   for (const auto& producer : partition.producers(BrokerTime(core.host))) {
     auto& shown = result.active_producers.emplace_back();
@@ -25,7 +23,8 @@ void show_producers(const Core& core, Partition& partition, Result& result) {
     shown.producer_epoch = producer.epoch;
     shown.last_sequence = producer.last_sequence;
     shown.last_timestamp = producer.last_timestamp;
-    shown.coordinator_epoch = no_coordinator;
+    shown.coordinator_epoch = producer.coordinator_epoch;
+    shown.current_txn_start_offset = producer.transaction_start;
   }
 }
 

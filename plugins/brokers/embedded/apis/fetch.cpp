@@ -49,7 +49,8 @@ class FetchWait final : public Waiting,
       Partition& partition = *slots_[i].partition;
       partition.arrivals().add(shared_from_this(), i);
       // What was appended between the first look and now was announced to nobody.
-      moved |= partition.closed() || partition.offsets().end != slots_[i].seen_end;
+      moved |= partition.closed() ||
+               partition.offsets().readable_end(plan_.read_committed) != slots_[i].seen_end;
     }
     if (moved) attempt();
     // Whoever ended the wait meanwhile may have been faster than the loop above.
@@ -57,10 +58,13 @@ class FetchWait final : public Waiting,
     if (done_) unregister();
   }
 
-  bool arrived(std::size_t slot, std::int64_t bytes) override {
+  bool arrived(std::size_t slot, const Arrival& arrival) override {
+    if (plan_.read_committed && arrival.stable != Arrival::Stable::these) {
+      return arrival.stable == Arrival::Stable::earlier;
+    }
     Slot& at = slots_[slot];
     // More than a partition may give does not count.
-    const std::int64_t counted = std::min(bytes, std::max<std::int64_t>(0, at.room));
+    const std::int64_t counted = std::min(arrival.bytes, std::max<std::int64_t>(0, at.room));
     at.room -= counted;
     return missing_.fetch_sub(counted) <= counted;
   }
@@ -108,7 +112,8 @@ class FetchWait final : public Waiting,
       for (const PlannedPartition& asked : topic.partitions) {
         const PartitionRead& read = first.partitions[next++];
         if (asked.partition == nullptr) continue;
-        slots_.push_back({asked.partition, read.offsets.end, asked.max_bytes - read.size});
+        slots_.push_back({asked.partition, read.offsets.readable_end(plan_.read_committed),
+                          asked.max_bytes - read.size});
       }
     }
   }

@@ -23,9 +23,12 @@ FetchResponse::PartitionData to_data(const FetchPlan& plan, const PlannedPartiti
   data.error_code = protocol::code(read.error);
   data.high_watermark = read.offsets.end;
   if (asked.partition == nullptr) return data;
-  data.last_stable_offset = read.offsets.end;
+  data.last_stable_offset = read.offsets.stable;
   data.log_start_offset = read.offsets.start;
   if (!plan.read_committed || read.error != Error::none) data.aborted_transactions.reset();
+  for (const AbortedRange& range : read.aborted) {
+    data.aborted_transactions->push_back({range.producer_id, range.first_offset});
+  }
   if (read.diverges) data.diverging_epoch = {Partition::leader_epoch, read.offsets.end};
   return data;
 }

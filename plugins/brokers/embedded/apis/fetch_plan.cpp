@@ -124,12 +124,56 @@ struct ReadBudget {
   bool at_least_one = true;  // batch, as long as nobody got any
 };
 
+// The offset after the batches that `bytes` from `offset` reach into, or `end` if that is lower.
+Stored<std::int64_t> reach_of(const PartitionLog& log, std::int64_t offset, std::int64_t end,
+                              std::int64_t bytes) {
+  for (std::size_t step = 64; offset < end; step = std::min<std::size_t>(2 * step, 4096)) {
+    const auto batches = log.index(offset, step);
+    if (!batches) return std::unexpected(batches.error());
+    if (batches->empty()) break;
+    for (const IndexedBatch& batch : *batches) {
+      offset = batch.range.last_offset + 1;
+      bytes -= batch.size;
+      if (bytes <= 0) return std::min(offset, end);
+    }
+  }
+  return end;
+}
+
+Stored<void> read_records(const PartitionLog& log, ReadLimits limits, bool read_committed,
+                          PartitionRead& read) {
+  // A reader that is far behind must not get the aborted transactions of the whole log each time.
+  constexpr std::int64_t few_offsets = 1000;
+  if (read_committed && limits.upper_bound - limits.offset > few_offsets) {
+    const auto reach = reach_of(log, limits.offset, limits.upper_bound, limits.max_bytes);
+    if (!reach) return std::unexpected(reach.error());
+    limits.upper_bound = *reach;
+  }
+  auto pieces = log.read(limits);
+  if (!pieces) return std::unexpected(std::move(pieces.error()));
+  read.pieces = *std::move(pieces);
+  for (const StoredPiece& piece : read.pieces) read.size += piece.size;
+  if (!read_committed || read.size == 0) return {};
+  auto aborted = log.aborted(limits.offset, limits.upper_bound);
+  if (!aborted) return std::unexpected(std::move(aborted.error()));
+  read.aborted = *std::move(aborted);
+  // Some clients rely on this order.
+  std::ranges::sort(read.aborted, {}, &AbortedRange::first_offset);
+  return {};
+}
+
+PartitionRead failed_read(Error error) {
+  PartitionRead read;
+  read.error = error;
+  return read;
+}
+
 PartitionRead read_one(const FetchPlan& plan, const PlannedPartition& asked, ReadBudget& budget,
                        std::string& storage_fault) {
   PartitionRead read;
   read.error = read_fault(plan, asked);
   if (read.error != Error::none) return read;
-  const LogOffsets offsets = asked.partition->offsets();
+  const PartitionOffsets offsets = asked.partition->offsets();
   const bool beyond = asked.offset > offsets.end;
   if (asked.offset < offsets.start || (beyond && asked.last_fetched_epoch < 0)) {
     read.error = Error::offset_out_of_range;
@@ -137,17 +181,20 @@ PartitionRead read_one(const FetchPlan& plan, const PlannedPartition& asked, Rea
   }
   read.offsets = offsets;
   read.diverges = beyond;
-  if (beyond || asked.offset == offsets.end) return read;
+  const std::int64_t end = offsets.readable_end(plan.read_committed);
+  if (asked.offset >= end) return read;
   const std::int64_t room = std::min<std::int64_t>(asked.max_bytes, budget.bytes);
-  auto pieces = asked.partition->log().read({asked.offset, offsets.end, room, budget.at_least_one});
-  if (!pieces) {
-    storage_fault = std::move(pieces.error().what);
-    read.error = plan.version <= 5 ? Error::not_leader_or_follower : Error::kafka_storage_error;
-    read.offsets = {-1, -1};
-    return read;
+  auto done = read_records(asked.partition->log(), {asked.offset, end, room, budget.at_least_one},
+                           plan.read_committed, read);
+  if (!done) {
+    storage_fault = std::move(done.error().what);
+    return failed_read(plan.version <= 5 ? Error::not_leader_or_follower
+                                         : Error::kafka_storage_error);
   }
-  read.pieces = *std::move(pieces);
-  for (const StoredPiece& piece : read.pieces) read.size += piece.size;
+  // A trim during the read may have taken the aborted ranges of these records.
+  if (plan.read_committed && asked.offset < asked.partition->offsets().start) {
+    return failed_read(Error::offset_out_of_range);
+  }
   return read;
 }
 
@@ -172,7 +219,8 @@ FetchReads read_all(const FetchPlan& plan) {
       reads.failed |= read.error != Error::none;
       reads.diverged |= read.diverges;
       reads.bytes += read.size;
-      if (read.size == 0 && asked.offset < read.offsets.end && !budget.at_least_one) {
+      const bool has_more = asked.offset < read.offsets.readable_end(plan.read_committed);
+      if (read.size == 0 && has_more && !budget.at_least_one) {
         reads.withheld_bytes += std::clamp<std::int64_t>(asked.max_bytes, 0, budget.bytes);
       }
       if (read.size > 0) budget.at_least_one = false;
@@ -185,7 +233,8 @@ FetchReads read_all(const FetchPlan& plan) {
 bool needs_reading(const FetchPlan& plan) {
   for (const PlannedTopic& topic : plan.topics) {
     for (const PlannedPartition& asked : topic.partitions) {
-      if (asked.partition != nullptr && asked.partition->offsets().end > asked.offset) return true;
+      if (asked.partition == nullptr) continue;
+      if (asked.partition->offsets().readable_end(plan.read_committed) > asked.offset) return true;
     }
   }
   return false;

@@ -76,7 +76,7 @@ void FetchSession::update(const FetchRequest& body) {
       Key key{topic.topic_id, std::string(topic.topic), asked.partition};
       const auto [at, is_new] = by_key_.try_emplace(key);
       if (is_new) {
-        partitions_.push_back({std::move(key), {}, {-1, -1}});
+        partitions_.push_back({std::move(key), {}, {}});
         at->second = std::prev(partitions_.end());
       }
       at->second->asked = asked;
@@ -106,11 +106,10 @@ std::vector<FetchRequest::FetchTopic> FetchSession::topics() const {
 }
 
 bool FetchSession::is_news(Remembered& partition, const PartitionRead& read) {
-  const LogOffsets told = std::exchange(partition.told, read.offsets);
+  const PartitionOffsets told = std::exchange(partition.told, read.offsets);
   // What ends an error is news as well.
   if (read.error != Error::none) partition.told.end = -1;
-  return read.size > 0 || read.error != Error::none || read.diverges ||
-         told.end != read.offsets.end || told.start != read.offsets.start;
+  return read.size > 0 || read.error != Error::none || read.diverges || told != read.offsets;
 }
 
 Error FetchSession::tell(const FetchPlan& plan, FetchReads& reads) {

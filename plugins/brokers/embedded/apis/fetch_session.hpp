@@ -50,7 +50,7 @@ class FetchSession {
   struct Remembered {
     Key key;
     protocol::FetchRequest::FetchPartition asked;
-    LogOffsets told{-1, -1};
+    PartitionOffsets told;
   };
   using Partitions = std::list<Remembered>;
 

@@ -20,6 +20,7 @@ void handle_delete_records(Core& core, const sdk::Request& request, sdk::Answer&
 void handle_delete_topics(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_init_producer_id(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_offset_for_leader_epoch(Core& core, const sdk::Request& request, sdk::Answer& answer);
+void handle_write_txn_markers(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_describe_acls(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_create_acls(Core& core, const sdk::Request& request, sdk::Answer& answer);
 void handle_delete_acls(Core& core, const sdk::Request& request, sdk::Answer& answer);

@@ -1,5 +1,5 @@
-// InitProducerId: ids for idempotent producers. There are no transactions here, and a producer that
-// wants one is told at once instead of being left to look for a coordinator.
+// InitProducerId: producer ids, for idempotent producers and for the transaction coordinator. A
+// request with a transactional id only gets here if the config has no such coordinator.
 #include "apis/handlers.hpp"
 
 #include <muster/protocol/messages/init_producer_id_request.hpp>
@@ -33,6 +33,22 @@ InitProducerIdResponse refused(Error error) {
   return response;
 }
 
+// Clients retry most errors until they time out. This one is fatal to the Java client and to
+// librdkafka alike, and Kafka also uses it for a kind of transaction that is switched off.
+InitProducerIdResponse refused_without_coordinator(Core& core, const sdk::Request& request) {
+  constexpr std::int64_t log_interval_us = 60'000'000;
+  const std::int64_t now_us = core.host.monotonic_us();
+  std::int64_t due_us = core.coordinator_warning_due_us;
+  if (now_us >= due_us &&
+      core.coordinator_warning_due_us.compare_exchange_strong(due_us, now_us + log_interval_us)) {
+    core.host.warn("refused a transactional producer from ", request.client_host(),
+                   " with TRANSACTIONAL_ID_AUTHORIZATION_FAILED because no plugin coordinates "
+                   "transactions; add a [[plugin]] with id = \"org.muster.transactions\" to the "
+                   "config, and add its name to bind.groups");
+  }
+  return refused(Error::transactional_id_authorization_failed);
+}
+
 InitProducerIdResponse decide(Core& core, const sdk::Request& request,
                               const InitProducerIdRequest& body) {
   if (body.transactional_id) {
@@ -47,8 +63,8 @@ InitProducerIdResponse decide(Core& core, const sdk::Request& request,
     return refused(Error::invalid_request);
   }
   if (body.transactional_id) {
-    return refused(body.transactional_id->empty() ? Error::invalid_request
-                                                  : Error::unsupported_version);
+    return body.transactional_id->empty() ? refused(Error::invalid_request)
+                                          : refused_without_coordinator(core, request);
   }
   const auto id = core.producer_ids.next();
   if (!id) {

@@ -118,16 +118,21 @@ Stored<Found> newest_by_timestamp(const Partition& partition) {
   }
 }
 
-Stored<Found> offset_at(const Partition& partition, std::int64_t timestamp) {
+Stored<Found> offset_at(const Partition& partition, std::int64_t timestamp, bool read_committed) {
+  const auto end = [&] { return partition.offsets().readable_end(read_committed); };
+  const auto if_readable = [&](Stored<Found> found) {
+    if (found && found->offset >= end()) found = Found{};
+    return found;
+  };
   switch (timestamp) {
-    case latest: return Found{partition.offsets().end, -1, Partition::leader_epoch};
+    case latest: return Found{end(), -1, Partition::leader_epoch};
     case earliest:
     case earliest_local: return Found{partition.offsets().start, -1, Partition::leader_epoch};
     // Nothing is tiered.
     case latest_tiered:
     case earliest_pending_upload: return Found{};
-    case max_timestamp: return newest_by_timestamp(partition);
-    default: return first_reaching(partition, timestamp);
+    case max_timestamp: return if_readable(newest_by_timestamp(partition));
+    default: return if_readable(first_reaching(partition, timestamp));
   }
 }
 
@@ -183,7 +188,7 @@ class Lookup {
     if (partition == nullptr || (*partition)->closed()) return Error::unknown_topic_or_partition;
     const Error fault = leader_epoch_fault(asked.current_leader_epoch);
     if (fault != Error::none) return fault;
-    const auto found = offset_at(**partition, asked.timestamp);
+    const auto found = offset_at(**partition, asked.timestamp, body_.isolation_level == 1);
     if (!found) {
       core_.host.error("cannot read the log: ", found.error().what);
       return Error::kafka_storage_error;

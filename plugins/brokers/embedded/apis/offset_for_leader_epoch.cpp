@@ -21,7 +21,7 @@ Error look_up(const Topic* topic, const Asked& asked, EpochEnd& out) {
   if (asked.leader_epoch == undefined_epoch || asked.leader_epoch > Partition::leader_epoch) {
     return Error::none;
   }
-  const LogOffsets offsets = (*partition)->offsets();
+  const PartitionOffsets offsets = (*partition)->offsets();
   out.leader_epoch = asked.leader_epoch;
   // An epoch before the first one ended where that began.
   out.end_offset = asked.leader_epoch == Partition::leader_epoch ? offsets.end : offsets.start;

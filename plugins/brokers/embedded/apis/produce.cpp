@@ -1,7 +1,8 @@
-// Produce: one batch a partition, checked outside the partition's lock, appended inside it.
+// Produce: one batch a partition, checked outside the partition's lock, appended inside it. A
+// request that needs the transaction coordinator, or follows one that does, is checked at once and
+// appended later.
 #include "apis/handlers.hpp"
 
-#include <deque>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -13,6 +14,8 @@
 #include <muster/protocol/response_budget.hpp>
 #include <muster/sdk/text.hpp>
 
+#include "apis/produce_appends.hpp"
+#include "apis/produce_waits.hpp"
 #include "records/batch_check.hpp"
 
 namespace muster::embedded {
@@ -49,16 +52,12 @@ TransactionalBatches find_transactional(const ProduceRequest& body) {
 
 class Production {
  public:
-  Production(Core& core, const sdk::Request& request, const ProduceRequest& body)
-      : core_(core),
-        request_(request),
-        body_(body),
-        topics_(core.topics.current()),
-        now_(core.host) {}
+  Production(Core& core, const sdk::Request& request, const ProduceRequest& body,
+             ProduceAppends& appends)
+      : core_(core), request_(request), body_(body), appends_(appends), now_(core.host) {}
 
   // The whole request is refused, whatever its partitions are.
-  Refusal request_fault() const {
-    const TransactionalBatches transactional = find_transactional(body_);
+  Refusal request_fault(const TransactionalBatches& transactional) const {
     if (!transactional.any) return {Error::none};
     const bool allowed = body_.transactional_id &&
                          core_.allowed(request_, sdk::Operation::write,
@@ -74,37 +73,35 @@ class Production {
     return {Error::none};
   }
 
-  ProduceResponse run(const Refusal& request_fault) {
-    ProduceResponse response;
+  // With `at_once`, each batch is appended as soon as it is checked.
+  void run(const Refusal& request_fault, bool at_once) {
+    ProduceResponse& response = appends_.response();
+    const bool refused = request_fault.error != Error::none;
+    const std::string_view why = appends_.keep_text(request_fault.message);
     for (const auto& topic_data : body_.topic_data) {
       auto& topic_response = response.responses.emplace_back();
-      topic_response.name = topic_data.name;
+      topic_response.name = at_once ? topic_data.name : appends_.keep_text(topic_data.name);
       topic_response.topic_id = topic_data.topic_id;
       const Topic* topic = find(topic_data);
-      const bool refused = request_fault.error != Error::none;
       const Error refusal = refused ? request_fault.error : refusal_of(topic_data, topic);
       for (const auto& data : topic_data.partition_data) {
         auto& out = topic_response.partition_responses.emplace_back();
         out.index = data.index;
         out.base_offset = -1;
         if (refusal == Error::none) {
-          produce(*topic, data, out);
+          produce(*topic, data, out, at_once);
         } else {
           out.error_code = protocol::code(refusal);
-          if (refused) out.error_message = request_fault.message;
+          if (refused) out.error_message = why;
         }
-        failed_ |= out.error_code != 0;
       }
     }
-    return response;
   }
-
-  bool failed() const { return failed_; }
 
  private:
   const Topic* find(const ProduceRequest::TopicProduceData& data) const {
-    return request_.version() >= first_produce_with_ids ? topics_->by_id(data.topic_id)
-                                                        : topics_->by_name(data.name);
+    return request_.version() >= first_produce_with_ids ? appends_.topics().by_id(data.topic_id)
+                                                        : appends_.topics().by_name(data.name);
   }
 
   Error refusal_of(const ProduceRequest::TopicProduceData& data, const Topic* topic) const {
@@ -118,42 +115,34 @@ class Production {
   }
 
   void produce(const Topic& topic, const ProduceRequest::PartitionProduceData& data,
-               PartitionResponse& out) {
+               PartitionResponse& out, bool at_once) {
     const auto* partition = topic.partition(data.index);
     if (partition == nullptr || (*partition)->closed()) {
       return refuse(out, Error::unknown_topic_or_partition);
     }
     const auto batch = produced_batch(data.records.value_or(protocol::Bytes{}), request_.version());
     if (!batch) return refuse(out, batch.error());
-    // No transaction was ever begun here, so nobody holds such a producer id.
-    if (batch->is_transactional()) return refuse(out, Error::invalid_producer_id_mapping);
+    if (batch->is_transactional() && !batch->has_producer_id()) {
+      return refuse(out, Error::invalid_producer_id_mapping);
+    }
     if (body_.acks < -1 || body_.acks > 1) return refuse(out, Error::invalid_required_acks);
     if (topic.internal && request_.client_id() != admin_client && request_.connection() != 0) {
       return refuse(out, Error::invalid_topic_exception);
     }
     const std::size_t most = codecs::max_unpacked_size(request_.body().size());
     if (cost_.unpacked_bytes > most) {
-      if (over_limit_.empty())
-        over_limit_ = sdk::text("The request exceeds the limit of ", most, " decompressed bytes.");
+      if (over_limit_.empty()) {
+        over_limit_ = appends_.keep_text(
+            sdk::text("The request exceeds the limit of ", most, " decompressed bytes."));
+      }
       out.error_message = over_limit_;
       return refuse(out, Error::message_too_large);
     }
     auto checked =
         check_batch(*batch, {*topic.config, topic.name, data.index, now_.wall_ms(), &cost_});
     if (!checked) return refuse(out, std::move(checked.error()), **partition);
-    append(**partition, *checked, topic.config->flush_messages, out);
-  }
-
-  void append(Partition& partition, const CheckedBatch& batch, std::int64_t flush_messages,
-              PartitionResponse& out) {
-    const Appended appended = partition.append(batch, {now_, flush_messages});
-    if (!appended.fault.empty()) {
-      core_.host.error("cannot write to the log: ", appended.fault);
-    }
-    out.error_code = protocol::code(appended.error);
-    out.base_offset = appended.base_offset;
-    out.log_append_time_ms = appended.append_time_ms;
-    out.log_start_offset = appended.log_start_offset;
+    appends_.add(topic, **partition, *std::move(checked));
+    if (at_once) appends_.append_all(now_);
   }
 
   static void refuse(PartitionResponse& out, Error error) {
@@ -167,8 +156,7 @@ class Production {
       out.log_start_offset = partition.offsets().start;
     }
     if (budget_.exhausted()) return;
-    // The response only points to texts.
-    Refusal& kept = refusals_.emplace_back(std::move(refusal));
+    const Refusal& kept = appends_.keep(std::move(refusal));
     if (!kept.message.empty()) out.error_message = kept.message;
     for (const RecordError& error : kept.record_errors) {
       out.record_errors.push_back({error.batch_index, error.message});
@@ -179,13 +167,11 @@ class Production {
   Core& core_;
   const sdk::Request& request_;
   const ProduceRequest& body_;
-  const Topics topics_;
+  ProduceAppends& appends_;
   const BrokerTime now_;
-  std::deque<Refusal> refusals_;
   CheckCost cost_;
-  std::string over_limit_;
+  std::string_view over_limit_;
   protocol::ResponseBudget budget_;  // for error messages
-  bool failed_ = false;
 };
 
 }  // namespace
@@ -194,11 +180,18 @@ void handle_produce(Core& core, const sdk::Request& request, sdk::Answer& answer
   // Versions 0 to 2 are only listed, for the sake of old clients; decode refuses them.
   const auto body = protocol::decode<ProduceRequest>(request.body(), request.version());
   if (!body) return answer.close();
-  Production production(core, request, *body);
-  const Refusal request_fault = production.request_fault();
-  const ProduceResponse response = production.run(request_fault);
-  if (body->acks != 0) return reply(request, answer, response);
-  return production.failed() ? answer.close() : answer.none();
+  const TransactionalBatches transactional = find_transactional(*body);
+  const bool follows = core.produce_waits->has(request.connection());
+  ProduceAppends appends(core, request.version(), body->acks != 0);
+  Production production(core, request, *body, appends);
+  production.run(production.request_fault(transactional), !transactional.any && !follows);
+  if (follows || appends.start_verification()) {
+    appends.set_transactional_id(body->transactional_id.value_or(""));
+    return core.produce_waits->add(request, body->timeout_ms, std::move(appends),
+                                   std::move(answer));
+  }
+  if (transactional.any) appends.append_all(BrokerTime(core.host));
+  appends.respond(answer);
 }
 
 }  // namespace muster::embedded

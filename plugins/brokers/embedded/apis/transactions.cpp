@@ -1,4 +1,5 @@
-// DescribeTransactions, ListTransactions: nobody coordinates transactions here, so there are none.
+// DescribeTransactions, ListTransactions: the fallback for a config without a transaction
+// coordinator, which has no transactions.
 #include "apis/handlers.hpp"
 
 #include <patterns/pattern.hpp>
@@ -21,7 +22,7 @@ Error judge(const Core& core, const sdk::Request& request, std::string_view id) 
   if (!core.allowed(request, sdk::Operation::describe, sdk::Resource::transactional_id, id)) {
     return Error::transactional_id_authorization_failed;
   }
-  return id.empty() ? Error::invalid_request : Error::not_coordinator;
+  return id.empty() ? Error::invalid_request : Error::transactional_id_not_found;
 }
 
 }  // namespace

@@ -15,12 +15,12 @@ void Arrivals::remove(const Waiting& waiting) {
   std::erase_if(entries_, [&](const Entry& entry) { return entry.waiting.get() == &waiting; });
 }
 
-void Arrivals::announce(std::int64_t bytes) {
+void Arrivals::announce(const Arrival& arrival) {
   std::vector<std::shared_ptr<Waiting>> ready;
   {
     const std::lock_guard lock(mutex_);
     for (const Entry& entry : entries_) {
-      if (entry.waiting->arrived(entry.slot, bytes)) ready.push_back(entry.waiting);
+      if (entry.waiting->arrived(entry.slot, arrival)) ready.push_back(entry.waiting);
     }
   }
   for (const auto& waiting : ready) waiting->attempt();

@@ -9,12 +9,25 @@
 
 namespace muster::embedded {
 
+// What an append added to a partition.
+struct Arrival {
+  // What it means to a reader with the isolation level read_committed.
+  enum class Stable {
+    none,     // it is behind an open transaction, or opens one
+    these,    // no transaction is open
+    earlier,  // it is the marker of the oldest transaction, which releases an unknown size
+  };
+
+  std::int64_t bytes = 0;
+  Stable stable = Stable::these;
+};
+
 // Somebody who waits for bytes of several partitions; `slot` is its own number for one of them.
 class Waiting {
  public:
   virtual ~Waiting() = default;
   // Called under the partition's list lock: counts, and says whether the sum may be enough now.
-  virtual bool arrived(std::size_t slot, std::int64_t bytes) = 0;
+  virtual bool arrived(std::size_t slot, const Arrival& arrival) = 0;
   // Called without any lock of the partition.
   virtual void attempt() = 0;
 };
@@ -23,7 +36,7 @@ class Arrivals {
  public:
   void add(std::shared_ptr<Waiting> waiting, std::size_t slot);
   void remove(const Waiting& waiting);
-  void announce(std::int64_t bytes);
+  void announce(const Arrival& arrival);
   // The partition will get no more: all of them look again.
   void announce_end();
 

@@ -15,71 +15,148 @@ constexpr std::int64_t expiry_interval_ms = 600'000;
 ProducedBatch to_produced(const protocol::RecordBatchView& batch, std::int64_t first_offset) {
   return {batch.producer_id(),
           batch.producer_epoch(),
-          {batch.base_sequence(), batch.last_sequence(), first_offset, batch.max_timestamp()}};
+          {batch.base_sequence(), batch.last_sequence(), first_offset, batch.max_timestamp()},
+          batch.is_transactional()};
+}
+
+CheckedBatch control_batch(const Marker& marker, std::int64_t timestamp) {
+  const auto bytes = std::make_shared<protocol::Buffer>();
+  protocol::append_marker(
+      *bytes, {marker.commit ? protocol::ControlType::commit : protocol::ControlType::abort,
+               marker.producer_id, marker.producer_epoch, marker.coordinator_epoch, timestamp});
+  return {std::shared_ptr<std::uint8_t[]>(bytes, bytes->data()), bytes->size()};
 }
 
 }  // namespace
 
-Appended Partition::append(const CheckedBatch& batch, const AppendTerms& terms) {
+template <class Write>
+Appended Partition::write_and_announce(std::size_t size, Write write) {
   Appended outcome;
+  Arrival arrival{static_cast<std::int64_t>(size)};
   {
     const std::lock_guard lock(append_mutex_);
-    outcome = append_locked(batch, terms);
+    if (closed()) return {.error = Error::unknown_topic_or_partition};
+    const std::int64_t before = oldest_transaction_;
+    outcome = write();
+    if (oldest_transaction_ > before) {
+      arrival.stable = Arrival::Stable::earlier;
+    } else if (oldest_transaction_ != no_transaction) {
+      arrival.stable = Arrival::Stable::none;
+    }
   }
   // Outside the lock: whoever waits answers on this thread.
-  if (outcome.stored) arrivals_.announce(static_cast<std::int64_t>(batch.size));
+  if (outcome.stored) arrivals_.announce(arrival);
   return outcome;
 }
 
+Appended Partition::append(const CheckedBatch& batch, const AppendTerms& terms) {
+  return write_and_announce(batch.size, [&] { return append_locked(batch, terms); });
+}
+
+Appended Partition::append_marker(const Marker& marker, const AppendTerms& terms) {
+  const CheckedBatch batch = control_batch(marker, terms.now.wall_ms());
+  return write_and_announce(batch.size, [&] { return append_marker_locked(marker, batch, terms); });
+}
+
+std::uint64_t Partition::start_verification(const CheckedBatch& batch, bool bumps_epoch,
+                                            const BrokerTime& now) {
+  const std::lock_guard lock(append_mutex_);
+  expire_producers(now);
+  return producers_.start_verification(to_produced(batch.view(), -1), bumps_epoch, now.wall_ms());
+}
+
 Appended Partition::append_locked(const CheckedBatch& batch, const AppendTerms& terms) {
-  if (closed()) return {.error = Error::unknown_topic_or_partition};
-  Appended outcome;
   const LogOffsets offsets = log_->offsets();
   const auto view = batch.view();
-  const ProducedBatch produced = to_produced(view, offsets.end);
-  std::optional<ProducerEntry> producer;
-  outcome.log_start_offset = offsets.start;
-  if (view.has_producer_id()) {
-    expire_producers(terms.now);
-    const auto verdict = producers_.judge(produced);
-    if (!verdict) {
-      outcome.error = verdict.error();
-      return outcome;
-    }
-    if (const auto* repeat = std::get_if<ProducerEntry::Batch>(&*verdict)) {
-      outcome.base_offset = repeat->first_offset;
-      outcome.append_time_ms = repeat->timestamp;
-      return outcome;
-    }
-    producer = producers_.after(produced, terms.now.wall_ms());
+  if (!view.has_producer_id()) return store(batch, {}, offsets, terms);
+
+  expire_producers(terms.now);
+  ProducedBatch produced = to_produced(view, offsets.end);
+  produced.guard = terms.guard;
+  const auto verdict = producers_.judge(produced);
+  if (!verdict) return {.error = verdict.error(), .log_start_offset = offsets.start};
+  if (const auto* repeat = std::get_if<ProducerEntry::Batch>(&*verdict)) {
+    return {.base_offset = repeat->first_offset,
+            .append_time_ms = repeat->timestamp,
+            .log_start_offset = offsets.start};
   }
-  protocol::stamp({batch.bytes.get(), batch.size}, offsets.end, leader_epoch);
-  LogAppend append{
-      .batch = {batch.bytes, protocol::Bytes{batch.bytes.get(), batch.size}},
-      .range = {offsets.end, offsets.end + view.last_offset_delta(), view.max_timestamp()},
-      .producer = producer ? &*producer : nullptr,
-      .written_ms = terms.now.wall_ms(),
-      .known = &producers_};
-  const std::int64_t unflushed = unflushed_ + view.record_count();
-  append.sync = unflushed >= terms.flush_messages;
-  const bool sync = append.sync;
-  if (auto done = log_->append(std::move(append)); !done) return failed(std::move(done.error()));
-  unflushed_ = sync ? 0 : unflushed;
-  if (producer) producers_.put(*producer);
-  outcome.base_offset = offsets.end;
-  outcome.append_time_ms = batch.append_time_ms;
-  outcome.stored = true;
+  const ProducerEntry producer = producers_.after(produced, terms.now.wall_ms());
+  LogAppend append;
+  append.producer = &producer;
+  if (!produced.transactional) return store(batch, std::move(append), offsets, terms);
+
+  append.kind = BatchKind::transactional;
+  if (oldest_transaction_ == no_transaction) oldest_transaction_ = offsets.end;
+  Appended outcome = store(batch, std::move(append), offsets, terms);
+  if (!outcome.stored) publish_oldest_transaction();
   return outcome;
+}
+
+Appended Partition::append_marker_locked(const Marker& marker, const CheckedBatch& batch,
+                                         const AppendTerms& terms) {
+  expire_producers(terms.now);
+  const auto producer = producers_.after_marker(marker, terms.now.wall_ms());
+  if (!producer) return {.error = producer.error()};
+  const LogOffsets offsets = log_->offsets();
+  LogAppend append;
+  append.producer = &*producer;
+  append.kind = marker.commit ? BatchKind::commit : BatchKind::abort;
+  const std::int64_t start = producers_.transaction_start(marker.producer_id);
+  if (!marker.commit && start >= 0) {
+    append.aborted = AbortedRange{marker.producer_id, start, offsets.end,
+                                  producers_.oldest_transaction(start).value_or(offsets.end + 1)};
+  }
+  Appended outcome = store(batch, std::move(append), offsets, terms);
+  publish_oldest_transaction();
+  return outcome;
+}
+
+Appended Partition::store(const CheckedBatch& batch, LogAppend append, const LogOffsets& offsets,
+                          const AppendTerms& terms) {
+  const auto view = batch.view();
+  protocol::stamp({batch.bytes.get(), batch.size}, offsets.end, leader_epoch);
+  const ProducerEntry* const producer = append.producer;
+  const std::int64_t unflushed = unflushed_ + view.record_count();
+  const bool sync = unflushed >= terms.flush_messages;
+  append.batch = {batch.bytes, view.bytes()};
+  append.range = {offsets.end, offsets.end + view.last_offset_delta(), view.max_timestamp()};
+  append.sync = sync;
+  append.written_ms = terms.now.wall_ms();
+  append.known = &producers_;
+  append.segment_bytes = terms.segment_bytes;
+  if (auto done = log_->append(std::move(append)); !done) {
+    return {.error = Error::kafka_storage_error, .fault = std::move(done.error().what)};
+  }
+  unflushed_ = sync ? 0 : unflushed;
+  if (producer != nullptr) producers_.put(*producer);
+  return {.base_offset = offsets.end,
+          .append_time_ms = batch.append_time_ms,
+          .log_start_offset = offsets.start,
+          .stored = true};
+}
+
+PartitionOffsets Partition::offsets() const {
+  // In this order: see oldest_transaction_.
+  const LogOffsets log = log_->offsets();
+  return {log.start, log.end, std::clamp(oldest_transaction_.load(), log.start, log.end)};
 }
 
 std::vector<ProducerStates::Summary> Partition::producers(const BrokerTime& now) {
   const std::lock_guard lock(append_mutex_);
-  expire_producers(now);
+  producers_.expire(now, producer_expiration_ms_);
   return producers_.summaries();
 }
 
-Appended Partition::failed(StorageError error) {
-  return {.error = Error::kafka_storage_error, .fault = std::move(error.what)};
+std::vector<ProducerEntry> Partition::producer_entries(const BrokerTime& now) {
+  const std::lock_guard lock(append_mutex_);
+  expire_producers(now);
+  return producers_.entries();
+}
+
+Stored<void> Partition::close_segment() {
+  const std::lock_guard lock(append_mutex_);
+  if (closed()) return {};
+  return log_->close_segment(&producers_);
 }
 
 void Partition::expire_producers(const BrokerTime& now) {

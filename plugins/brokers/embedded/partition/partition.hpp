@@ -31,6 +31,20 @@ struct AppendTerms {
   BrokerTime now = 0;
   // Records after which what was appended is forced to the disk.
   std::int64_t flush_messages = std::numeric_limits<std::int64_t>::max();
+  std::uint64_t guard = 0;  // from start_verification, once the coordinator has agreed
+  std::int64_t segment_bytes = largest_segment_bytes;  // as in LogAppend
+};
+
+// The offsets of a partition at one moment.
+struct PartitionOffsets {
+  std::int64_t start = -1;
+  std::int64_t end = -1;
+  std::int64_t stable = -1;  // the last stable offset: no transaction is open below it
+
+  // Where a reader with this isolation level has to stop.
+  std::int64_t readable_end(bool read_committed) const { return read_committed ? stable : end; }
+
+  friend bool operator==(const PartitionOffsets&, const PartitionOffsets&) = default;
 };
 
 // How a trim went.
@@ -48,16 +62,29 @@ class Partition {
   Partition(OpenedLog opened, std::int64_t producer_expiration_ms)
       : log_(std::move(opened.log)),
         producer_expiration_ms_(producer_expiration_ms),
-        producers_(opened.producers) {}
+        producers_(opened.producers) {
+    publish_oldest_transaction();
+  }
 
   // Stamps and stores; repeats of an idempotent producer are answered as the first time.
   Appended append(const CheckedBatch& batch, const AppendTerms& terms);
-  // Records below `offset` are gone from here on.
+  // As ProducerStates::start_verification, for a transactional batch.
+  std::uint64_t start_verification(const CheckedBatch& batch, bool bumps_epoch,
+                                   const BrokerTime& now);
+  // Appends the control batch that ends a transaction, whether or not that wrote here.
+  Appended append_marker(const Marker& marker, const AppendTerms& terms);
+  // Records below `offset` are gone from here on, even those of an open transaction.
   Trimmed trim(std::int64_t offset);
 
   std::vector<ProducerStates::Summary> producers(const BrokerTime& now);
 
-  LogOffsets offsets() const { return log_->offsets(); }
+  // For compaction, which must not append to the log or trim it.
+  PartitionLog& log_to_compact() { return *log_; }
+  Stored<void> close_segment();
+  std::vector<ProducerEntry> producer_entries(const BrokerTime& now);
+
+  PartitionOffsets offsets() const;
+  std::int64_t last_stable_offset() const { return offsets().stable; }
   const PartitionLog& log() const { return *log_; }
   Arrivals& arrivals() { return arrivals_; }
 
@@ -69,14 +96,29 @@ class Partition {
   void reopen();
 
  private:
+  static constexpr std::int64_t no_transaction = std::numeric_limits<std::int64_t>::max();
+
+  // Runs `write` under the append lock, and wakes the fetches that wait for what it stored.
+  template <class Write>
+  Appended write_and_announce(std::size_t size, Write write);
   Appended append_locked(const CheckedBatch& batch, const AppendTerms& terms);
-  static Appended failed(StorageError error);
+  Appended append_marker_locked(const Marker& marker, const CheckedBatch& batch,
+                                const AppendTerms& terms);
+  // `append` has what is known of the batch's producer; the rest is filled in here.
+  Appended store(const CheckedBatch& batch, LogAppend append, const LogOffsets& offsets,
+                 const AppendTerms& terms);
+  void publish_oldest_transaction() {
+    oldest_transaction_ = producers_.oldest_transaction().value_or(no_transaction);
+  }
   void expire_producers(const BrokerTime& now);
 
   const std::shared_ptr<PartitionLog> log_;
   const std::int64_t producer_expiration_ms_;
   Arrivals arrivals_;
   std::atomic<bool> closed_{false};
+  // The first offset of the oldest open transaction. It is set before that batch is in the log, and
+  // moves on after the marker is, so that a reader without the lock never sees too much as stable.
+  std::atomic<std::int64_t> oldest_transaction_{no_transaction};
 
   std::mutex append_mutex_;
   ProducerStates producers_;

@@ -1,9 +1,11 @@
-// What one partition remembers of the idempotent producers that wrote to it, and what it lets them
-// write next. Guarded by the partition's append lock.
+// What one partition remembers of the idempotent and transactional producers that wrote to it, and
+// what it lets them write next. Guarded by the partition's append lock.
 #pragma once
 
 #include <cstdint>
 #include <expected>
+#include <optional>
+#include <set>
 #include <unordered_map>
 #include <variant>
 #include <vector>
@@ -20,6 +22,17 @@ struct ProducedBatch {
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
   ProducerEntry::Batch batch;
+  bool transactional = false;
+  std::uint64_t guard = 0;  // from start_verification, if the coordinator has agreed since
+};
+
+// The end of a producer's transaction.
+struct Marker {
+  std::int64_t producer_id = -1;
+  std::int16_t producer_epoch = -1;
+  std::int32_t coordinator_epoch = -1;
+  bool commit = false;
+  bool bumps_epoch = false;  // transaction version 2: its epoch is above that of the records
 };
 
 class ProducerStates final : public KnownProducers {
@@ -35,10 +48,25 @@ class ProducerStates final : public KnownProducers {
   Verdict judge(const ProducedBatch& batch) const;
   // What its producer would be after this batch, which is in order.
   ProducerEntry after(const ProducedBatch& batch, std::int64_t now_ms) const;
+  // The same for a marker, or why the marker is refused.
+  std::expected<ProducerEntry, protocol::Error> after_marker(const Marker& marker,
+                                                             std::int64_t now_ms) const;
   // Once that is in the log.
-  void put(const ProducerEntry& entry) { producers_[entry.producer_id] = entry; }
-  // Forgets those that have not written for `idle_ms`. A write time in the future becomes `now`.
+  void put(const ProducerEntry& entry);
+  // Forgets those that have not written for `idle_ms` and have no open transaction. A write time in
+  // the future becomes `now`.
   void expire(const BrokerTime& now, std::int64_t idle_ms);
+
+  // The first batch of a transaction needs the coordinator's consent. Returns the guard to append
+  // `batch` with after that consent, or 0 if judge() can decide without it. A marker that arrives
+  // meanwhile voids the guard, so that a late batch cannot open a transaction that nobody will end.
+  std::uint64_t start_verification(const ProducedBatch& batch, bool bumps_epoch,
+                                   std::int64_t now_ms);
+
+  // The first offset of the producer's open transaction, or -1.
+  std::int64_t transaction_start(std::int64_t producer_id) const;
+  // The first offset of the oldest open transaction, not counting one that starts at `except`.
+  std::optional<std::int64_t> oldest_transaction(std::int64_t except = -1) const;
 
   std::size_t size() const { return producers_.size(); }
   // Ascending by id, as the summaries.
@@ -49,11 +77,29 @@ class ProducerStates final : public KnownProducers {
     std::int16_t epoch = -1;
     std::int32_t last_sequence = -1;
     std::int64_t last_timestamp = -1;
+    std::int32_t coordinator_epoch = -1;
+    std::int64_t transaction_start = -1;
   };
   std::vector<Summary> summaries() const;
 
  private:
+  // It lasts until a batch is appended, so that a later batch cannot overtake one that is retried.
+  struct Verification {
+    std::uint64_t guard = 0;
+    std::int16_t epoch = -1;
+    std::int32_t lowest_sequence = 0;
+    bool bumps_epoch = false;
+    std::int64_t started_ms = 0;
+  };
+
+  const ProducerEntry* find(std::int64_t producer_id) const;
+  ProducerEntry written_at(std::int64_t producer_id, std::int64_t now_ms) const;
+  protocol::Error judge_transaction(const ProducedBatch& batch, const ProducerEntry* known) const;
+
   std::unordered_map<std::int64_t, ProducerEntry> producers_;
+  std::set<std::int64_t> transaction_starts_;                     // of the open transactions
+  std::unordered_map<std::int64_t, Verification> verifications_;  // by producer id
+  std::uint64_t last_guard_ = 0;
 };
 
 }  // namespace muster::embedded
