@@ -2,15 +2,13 @@
 #include "bodies.hpp"
 
 #include <common/assignor_requests.hpp>
+#include <common/classic_requests.hpp>
 #include <common/descriptions.hpp>
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/coordinator_errors.hpp>
 #include <muster/sdk/failure.hpp>
 
-#include "classic/classic_answers.hpp"
-#include "classic/classic_join.hpp"
-#include "classic/classic_member.hpp"
 #include "classic/server_assignment.hpp"
 #include "membership/answer.hpp"
 #include "membership/describe.hpp"
@@ -49,41 +47,18 @@ protocol::Buffer refuse_description_request(const sdk::Request& request, const N
   return refuse_description(message, request.version(), error);
 }
 
-template <class Answer>
-protocol::Buffer to_body(const Answer& answer, std::int16_t version) {
-  protocol::Buffer body;
-  encode(answer, version, body);
-  return body;
-}
-
-// Only where no classic protocol is loaded: else that one routes and refuses.
-protocol::Buffer refuse_classic(const sdk::Request& request, Error error) {
-  const std::int16_t version = request.version();
-  switch (request.api_key()) {
-    case JoinRequest::api_key: return to_body(JoinRefusal{error, {}}, version);
-    case SyncRequest::api_key: return to_body(SyncRefusal{error}, version);
-    case LeaveRequest::api_key: return to_body(LeaveRefusal{error}, version);
-    default: break;
-  }
-  // As in Kafka: a member is not to rejoin because its coordinator loads.
-  const bool loads = error == Error::coordinator_load_in_progress;
-  return to_body(BeatAnswer{loads ? Error::none : error}, version);
-}
-
 }  // namespace
 
 void route(const sdk::Request& request, sdk::RouteSink& out) {
   if (groups::is_assignor_request(request)) {
     return out.key(groups::group_of_assignor_request(request));
   }
+  if (groups::is_classic_request(request))
+    return out.key(groups::group_of_classic_request(request));
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
     case ClassicDescribeRequest::api_key:
       throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "DescribeGroups requires the offsets plugin");
-    case JoinRequest::api_key: return out.key(groups::parse<JoinRequest>(request).group_id);
-    case SyncRequest::api_key: return out.key(groups::parse<SyncRequest>(request).group_id);
-    case BeatRequest::api_key: return out.key(groups::parse<BeatRequest>(request).group_id);
-    case LeaveRequest::api_key: return out.key(groups::parse<LeaveRequest>(request).group_id);
     default: return out.key(groups::parse<HeartbeatRequest>(request).group_id);
   }
 }
@@ -102,7 +77,7 @@ void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
       return out.write(sdk::Bytes(refuse_description_request(request, no, error)));
     case HeartbeatRequest::api_key:
       return out.write(sdk::Bytes(refuse_heartbeat(request, no, error)));
-    default: return out.write(sdk::Bytes(refuse_classic(request, error)));
+    default: return out.write(sdk::Bytes(groups::refuse_classic_request(request, error)));
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <muster/abi/partition_assignor.h>
 #include <common/group_settings.hpp>
+#include <common/migration_settings.hpp>
 #include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
@@ -69,28 +70,14 @@ inline constexpr muster_option declared_options[] = {
         .names(MUSTER_IFACE_PARTITION_ASSIGNOR)
         .doc("Assignors that members may choose; the first is the default.")
         .since(since_first),
-    sdk::string_option("group.consumer.migration.policy")
-        .by_default("bidirectional")
-        .one_of("bidirectional,upgrade,downgrade,disabled")
+    groups::migration_policy_option("group.consumer.migration.policy")
         .doc("Directions in which a non-empty group may migrate between the classic and consumer "
              "protocols.")
         .since(since_first),
     groups::assignor_classic_enable,
-    sdk::int_option("group.max.size")
-        .by_default(int_max)
-        .range("1", int_max)
-        .doc("Maximum number of members in a classic group.")
-        .since(since_first),
-    sdk::int_option("group.min.session.timeout.ms")
-        .by_default("6000")
-        .range("0", int_max)
-        .doc("Minimum session timeout that a classic group member may request.")
-        .since(since_first),
-    sdk::int_option("group.max.session.timeout.ms")
-        .by_default("1800000")
-        .range("0", int_max)
-        .doc("Maximum session timeout that a classic group member may request.")
-        .since(since_first),
+    groups::classic_max_size_option,
+    groups::classic_min_session_option,
+    groups::classic_max_session_option,
     sdk::int_option("group.consumer.regex.refresh.interval.ms")
         .internal()
         .by_default("600000")

@@ -1,4 +1,4 @@
-// Records in Kafka's formats, version 0 each but the classic protocol's. [shard]
+// Records in Kafka's formats, version 0 each. [shard]
 #include "record_batch.hpp"
 
 #include <muster/protocol/codec.hpp>
@@ -9,7 +9,6 @@
 #include <muster/protocol/records/consumer_group_regular_expression_key.hpp>
 #include <muster/protocol/records/consumer_group_regular_expression_value.hpp>
 #include <muster/protocol/records/consumer_group_target_assignment_member_value.hpp>
-#include <muster/protocol/records/group_metadata_key.hpp>
 
 #include <bit>
 
@@ -134,13 +133,5 @@ void RecordBatch::remove_empty_group(const Group& group) {
   remove_partition_metadata();
   remove_group_epoch();
 }
-
-void RecordBatch::classic_group(const protocol::GroupMetadataValue& value) {
-  constexpr std::int16_t written_version = 3;  // version 4 is only read
-  add({protocol::encode_key(protocol::GroupMetadataKey{group_}),
-       protocol::encode_value(value, written_version)});
-}
-
-void RecordBatch::remove_classic_group() { remove(protocol::GroupMetadataKey{group_}); }
 
 }  // namespace muster::consumer

@@ -9,7 +9,6 @@
 #include <muster/protocol/records/consumer_group_target_assignment_member_key.hpp>
 #include <muster/protocol/records/consumer_group_target_assignment_metadata_key.hpp>
 #include <muster/protocol/records/consumer_group_target_assignment_metadata_value.hpp>
-#include <muster/protocol/records/group_metadata_value.hpp>
 
 #include <cstdint>
 #include <string_view>
@@ -48,9 +47,8 @@ class RecordBatch : public groups::MemberRecords<RecordTypes> {
   void remove_whole_group(const Group& group);
   void remove_empty_group(const Group& group);
 
-  // The group of that name as the classic protocol stores it.
-  void classic_group(const protocol::GroupMetadataValue& value);
-  void remove_classic_group();
+  // Adds a record of the classic protocol.
+  using MemberRecords::add;
 };
 
 }  // namespace muster::consumer

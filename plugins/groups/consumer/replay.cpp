@@ -41,12 +41,8 @@ MemberMetadata to_metadata(const MemberValue& value) {
   metadata.rebalance_timeout_ms = value.rebalance_timeout_ms;
   metadata.server_assignor = groups::owned(value.server_assignor);
   if (const auto& classic = value.classic_member_metadata) {
-    auto& kept = metadata.classic.emplace();
-    kept.session_timeout_ms = classic->session_timeout_ms;
-    for (const auto& protocol : classic->supported_protocols) {
-      kept.supported_protocols.push_back(
-          {std::string(protocol.name), {protocol.metadata.begin(), protocol.metadata.end()}});
-    }
+    metadata.classic =
+        ClassicMemberMetadata::of(classic->session_timeout_ms, classic->supported_protocols);
   }
   return metadata;
 }

@@ -2,14 +2,16 @@
 #include "assignment/advance.hpp"
 
 #include <algorithm>
+#include <common/classic_answers.hpp>
 
 #include "assignment/reconcile.hpp"
-#include "classic/classic_answers.hpp"
 #include "membership/answer.hpp"
 
 namespace muster::consumer {
 namespace {
 
+using groups::JoinAnswer;
+using groups::JoinRefusal;
 using protocol::Error;
 
 // Existing topics the member subscribes to. An expression not matched yet stands for none.

@@ -15,13 +15,6 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int16_t join_member_id_required_version = 4;
-
-bool needs_member_id(const JoinRequest& join, std::int16_t version) {
-  return join.member_id.empty() && !join.group_instance_id &&
-         version >= join_member_id_required_version;
-}
-
 // One of its protocols must be known to every classic member there is.
 bool is_supported(const Group& group, const JoinRequest& join) {
   if (join.protocol_type != consumer_protocol_type) return false;
@@ -36,33 +29,19 @@ JoinRefusal to_join_refusal(const Refusal& refusal) { return {refusal.error, {}}
 
 }  // namespace
 
-Error check_join(const JoinRequest& join, const sdk::Request& request, const sdk::Host& host,
-                 const Settings& settings) {
-  const sdk::Principal who{request.principal(), request.client_host()};
-  if (!host.allowed(who, sdk::Operation::read, sdk::Resource::group, join.group_id)) {
-    return Error::group_authorization_failed;
-  }
-  if (join.group_id.empty()) return Error::invalid_group_id;
-  if (!settings.is_session_timeout(join.session_timeout_ms)) return Error::invalid_session_timeout;
-  return Error::none;
-}
-
 void ClassicJoin::respond(sdk::Decision& decision, const JoinAnswer& answer) const {
-  protocol::Buffer body;
-  encode(answer, request_.version(), body);
-  decision.respond_owned(std::move(body));
+  groups::respond(decision, request_, answer);
 }
 
 void ClassicJoin::respond(sdk::Decision& decision, const JoinRefusal& refusal) const {
-  protocol::Buffer body;
-  encode(refusal, request_.version(), body);
-  decision.respond_owned(std::move(body));
+  groups::respond(decision, request_, refusal);
 }
 
 void ClassicJoin::decide(sdk::Decision& decision) const {
-  const Error error = check_join(message_, request_, context_.host, context_.settings);
-  if (error == Error::group_authorization_failed) return respond(decision, {error, {}});
-  if (error != Error::none) return respond(decision, JoinRefusal{error, message_.member_id});
+  if (const auto refusal =
+          groups::check_join(message_, request_, context_.host, context_.settings)) {
+    return respond(decision, *refusal);
+  }
   const Group* group = context_.state.find(message_.group_id);
   if (group == nullptr) {
     // Asked in place of a classic protocol that is not loaded.
@@ -71,10 +50,10 @@ void ClassicJoin::decide(sdk::Decision& decision) const {
   // Without members it is anybody's: the classic protocol may take it over.
   if (group->members().empty()) return decision.hand_on();
 
-  const std::string member_id =
-      message_.member_id.empty() ? new_member_id(context_) : std::string(message_.member_id);
+  const std::string member_id = message_.member_id.empty() ? groups::new_member_id(context_.host)
+                                                           : std::string(message_.member_id);
   JoinRefusal refusal = check(*group);
-  if (refusal.error == Error::none && needs_member_id(message_, request_.version())) {
+  if (refusal.error == Error::none && groups::needs_member_id(message_, request_.version())) {
     refusal = {Error::member_id_required, member_id};
   }
   if (refusal.error != Error::none) return respond(decision, refusal);
@@ -117,19 +96,13 @@ std::optional<MemberMetadata> ClassicJoin::updated(const MemberMetadata& before)
   if (subscription->rack_id && !subscription->rack_id->empty()) {
     after.rack_id = std::string(*subscription->rack_id);
   }
-  const std::int32_t timeout_ms =
-      request_.version() == 0 ? message_.session_timeout_ms : message_.rebalance_timeout_ms;
+  const std::int32_t timeout_ms = groups::rebalance_timeout_of(message_, request_.version());
   if (timeout_ms != -1) after.rebalance_timeout_ms = timeout_ms;
   after.topic_names = std::make_shared<const TopicNames>(to_topic_names(subscription->topics));
   after.topic_regex = "";  // classic members have none
   after.client_id = request_.client_id();
   after.client_host = request_.client_host();
-  auto& classic = after.classic.emplace();
-  classic.session_timeout_ms = message_.session_timeout_ms;
-  for (const auto& protocol : message_.protocols) {
-    classic.supported_protocols.push_back(
-        {std::string(protocol.name), {protocol.metadata.begin(), protocol.metadata.end()}});
-  }
+  after.classic = ClassicMemberMetadata::of(message_.session_timeout_ms, message_.protocols);
   return after;
 }
 

@@ -1,24 +1,21 @@
 // JoinGroup of a classic member in a consumer group. Reads only. [shard]
 #pragma once
 
-#include <muster/protocol/messages/join_group_request.hpp>
+#include <common/classic_requests.hpp>
 #include <muster/sdk/request.hpp>
 
 #include <optional>
 #include <string>
 
-#include "classic/classic_answers.hpp"
 #include "context.hpp"
 #include "draft.hpp"
 #include "membership/subject.hpp"
 
 namespace muster::consumer {
 
-using JoinRequest = protocol::JoinGroupRequest;
-
-// What can be said against it without looking at any group.
-protocol::Error check_join(const JoinRequest& join, const sdk::Request& request,
-                           const sdk::Host& host, const Settings& settings);
+using groups::JoinAnswer;
+using groups::JoinRefusal;
+using groups::JoinRequest;
 
 class ClassicJoin {
  public:

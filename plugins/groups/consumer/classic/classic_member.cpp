@@ -1,27 +1,21 @@
 // SyncGroup, Heartbeat and LeaveGroup of classic members in a consumer group. [shard]
 #include "classic/classic_member.hpp"
 
-#include <muster/protocol/messages/leave_group_response.hpp>
-#include <muster/protocol/messages/sync_group_response.hpp>
-
 #include <algorithm>
-#include <expected>
 
-#include "classic/classic_answers.hpp"
 #include "classic/embedded_protocol.hpp"
 #include "classic/server_assignment.hpp"
 #include "draft.hpp"
 #include "membership/leave.hpp"
-#include "membership/subject.hpp"
 
 namespace muster::consumer {
 namespace {
 
+using groups::BeatAnswer;
+using groups::LeaveRefusal;
+using groups::respond;
+using groups::SyncRefusal;
 using protocol::Error;
-using LeaveResponse = protocol::LeaveGroupResponse;
-
-constexpr std::int16_t protocol_required_version = 5;  // of SyncGroup
-constexpr std::int16_t batch_version = 3;              // of LeaveGroup
 
 // A classic member of the generation it speaks of.
 struct Found {
@@ -31,16 +25,9 @@ struct Found {
 
 template <class Message>
 std::expected<Found, Error> find(const Group* group, const Message& message) {
-  if (group == nullptr) return std::unexpected(Error::unknown_member_id);
-  const auto id =
-      find_member_id(*group, {message.group_id, message.member_id, message.group_instance_id});
-  if (!id) return std::unexpected(id.error().error);
-  const Member* member = group->find_member(*id);
-  if (!member->metadata.classic) return std::unexpected(Error::unknown_member_id);
-  if (member->current.epoch != message.generation_id) {
-    return std::unexpected(Error::illegal_generation);
-  }
-  return Found{message.member_id, member};
+  const auto member = groups::find_classic_member(group, message);
+  if (!member) return std::unexpected(member.error());
+  return Found{message.member_id, *member};
 }
 
 // Whether it waits for partitions that nobody holds any more.
@@ -65,21 +52,6 @@ bool must_rejoin(const Group& group, const Found& found) {
          current.state == MemberState::unrevoked_partitions || may_have_more(group, found);
 }
 
-Error check_protocol(const SyncRequest& message, const Found& found) {
-  const std::string& name = found.member->metadata.classic->first_protocol().name;
-  const bool is_ours =
-      (!message.protocol_type || *message.protocol_type == consumer_protocol_type) &&
-      (!message.protocol_name || *message.protocol_name == name);
-  return is_ours ? Error::none : Error::inconsistent_group_protocol;
-}
-
-template <class Answer>
-void respond(sdk::Decision& decision, const sdk::Request& request, const Answer& answer) {
-  protocol::Buffer body;
-  encode(answer, request.version(), body);
-  decision.respond_owned(std::move(body));
-}
-
 // The partitions it holds, in the form and version that it speaks.
 protocol::Buffer assignment_of(const Context& context, const Member& member) {
   Partitions assigned;
@@ -88,40 +60,18 @@ protocol::Buffer assignment_of(const Context& context, const Member& member) {
                           context.metadata());
 }
 
-protocol::Buffer synced(const SyncRequest& message, const protocol::Buffer& assignment,
-                        std::int16_t version) {
-  protocol::SyncGroupResponse response;
-  response.protocol_type = message.protocol_type;
-  response.protocol_name = message.protocol_name;
-  response.assignment = assignment;
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
-}
-
-// Before version 3 one member leaves, and its error is the request's.
-void respond_left(const sdk::Request& request, LeaveResponse response, sdk::Decision& decision) {
-  if (request.version() < batch_version) response.error_code = response.members.front().error_code;
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  decision.respond_owned(std::move(body));
-}
-
 }  // namespace
 
 void sync(const Context& context, const sdk::Request& request, const SyncRequest& message,
           sdk::Decision& decision) {
-  if (request.version() >= protocol_required_version &&
-      (!message.protocol_type || !message.protocol_name)) {
-    return respond(decision, request, SyncRefusal{Error::inconsistent_group_protocol});
-  }
-  Error error = check_classic(message, request, context.host);
+  Error error = groups::check_sync(message, request, context.host);
   if (error != Error::none) return respond(decision, request, SyncRefusal{error});
   if (!request.owner().empty() && on_leader_sync(context, request, message, decision)) return;
   const Group* group = context.state.find(message.group_id);
   const auto found = find(group, message);
   if (!found) return respond(decision, request, SyncRefusal{found.error()});
-  error = check_protocol(message, *found);
+  if (!groups::names_protocol_of(message, *found->member->metadata.classic))
+    error = Error::inconsistent_group_protocol;
   // A member that joined before the upgrade names the protocol that the classic group selected.
   if (error != Error::none && !context.settings.assigns_classic_members(message.group_id)) {
     return respond(decision, request, SyncRefusal{error});
@@ -133,15 +83,14 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
   } else {
     draft.cancel_timer(Timer::sync, found->id);
     draft.start_session(found->id, found->member->metadata);
-    decision.respond_owned(
-        synced(message, assignment_of(context, *found->member), request.version()));
+    groups::respond_synced(decision, request, message, assignment_of(context, *found->member));
   }
   draft.emit(decision);
 }
 
 void beat(const Context& context, const sdk::Request& request, const BeatRequest& message,
           sdk::Decision& decision) {
-  const Error error = check_classic(message, request, context.host);
+  const Error error = groups::check_classic(message.group_id, request, context.host);
   if (error != Error::none) return respond(decision, request, BeatAnswer{error});
   const Group* group = context.state.find(message.group_id);
   const auto found = find(group, message);
@@ -157,30 +106,15 @@ void beat(const Context& context, const sdk::Request& request, const BeatRequest
 
 void leave(const Context& context, const sdk::Request& request, const LeaveRequest& message,
            sdk::Decision& decision) {
-  const Error error = check_classic(message, request, context.host);
+  const Error error = groups::check_classic(message.group_id, request, context.host);
   if (error != Error::none) return respond(decision, request, LeaveRefusal{error});
   const Group* group = context.state.find(message.group_id);
-  std::vector<LeaveRequest::MemberIdentity> members = message.members;
-  if (request.version() < batch_version) members.assign(1, {message.member_id, {}, {}});
-  LeaveResponse response;
-  LeavingMembers leaving;
-  for (const auto& member : members) {
-    auto& answer = response.members.emplace_back();
-    answer.member_id = member.member_id;
-    answer.group_instance_id = member.group_instance_id;
-    answer.error_code = static_cast<std::int16_t>(Error::unknown_member_id);
-    if (group == nullptr) continue;
-    const auto id = find_member_id(
-        *group, {message.group_id, member.member_id, member.group_instance_id, true});
-    answer.error_code = static_cast<std::int16_t>(id ? Error::none : id.error().error);
-    if (id) leaving.insert(group->members().find(*id)->first);
-  }
-  if (!leaving.empty()) {
-    Draft draft(context, message.group_id, *group);
-    remove_members(draft, leaving);
-    draft.emit(decision);
-  }
-  respond_left(request, std::move(response), decision);
+  const LeavingMembers leaving =
+      groups::accept_leave(decision, request, message, group, [](const Member&) { return true; });
+  if (leaving.empty()) return;
+  Draft draft(context, message.group_id, *group);
+  remove_members(draft, leaving);
+  draft.emit(decision);
 }
 
 }  // namespace muster::consumer

@@ -2,14 +2,13 @@
 // Reads only; what changes goes into the draft. [shard]
 #pragma once
 
-#include <set>
 #include <string_view>
 
 #include "draft.hpp"
 
 namespace muster::consumer {
 
-using LeavingMembers = std::set<std::string_view>;
+using groups::LeavingMembers;
 
 // Whether those who stay are classic members, the policy allows it, and they are not too many.
 bool may_downgrade(const Context& context, const Group& group, const LeavingMembers& leaving);

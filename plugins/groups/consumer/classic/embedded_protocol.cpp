@@ -2,36 +2,12 @@
 #include "classic/embedded_protocol.hpp"
 
 #include <muster/protocol/reader.hpp>
-#include <muster/protocol/writer.hpp>
-
-#include <algorithm>
 
 namespace muster::consumer {
 namespace {
 
 using Assignment = protocol::ConsumerProtocolAssignment;
 using Subscription = protocol::ConsumerProtocolSubscription;
-
-template <class Message>
-std::optional<Message> read(protocol::Bytes bytes) {
-  protocol::Reader in(bytes);
-  const std::int16_t version = in.read_int16();
-  if (!in.ok() || version < Message::min_version) return std::nullopt;
-  Message message;
-  message.read(in, std::min(version, Message::max_version));
-  return in.ok() ? std::optional(std::move(message)) : std::nullopt;
-}
-
-template <class Message>
-protocol::Buffer with_version(const Message& message, std::int16_t version) {
-  protocol::Buffer out;
-  {
-    protocol::Writer writer(out);
-    writer.write_int16(version);
-    message.write(writer, version);
-  }
-  return out;
-}
 
 }  // namespace
 
@@ -43,12 +19,6 @@ bool is_stock_assignor(std::string_view name) {
   return name == "range" || name == "roundrobin" || name == "RoundRobinAssigner" ||
          name == "rack-affinity" || is_sticky_assignor(name);
 }
-
-std::optional<Subscription> read_subscription(protocol::Bytes bytes) {
-  return read<Subscription>(bytes);
-}
-
-std::optional<Assignment> read_assignment(protocol::Bytes bytes) { return read<Assignment>(bytes); }
 
 std::optional<Subscription> read_subscription_leniently(protocol::Bytes bytes) {
   if (auto subscription = read_subscription(bytes)) return subscription;
@@ -62,14 +32,11 @@ std::optional<Subscription> read_subscription_leniently(protocol::Bytes bytes) {
 protocol::Buffer write_subscription(const groups::TopicNames& topics) {
   Subscription subscription;
   subscription.topics.assign(topics.begin(), topics.end());
-  return with_version(subscription, 0);
+  return groups::encode_subscription(subscription, 0);
 }
 
 protocol::Buffer write_assignment(const Partitions& partitions, protocol::Bytes member_metadata,
                                   const sdk::Metadata& topics) {
-  protocol::Reader in(member_metadata);
-  const std::int16_t version =
-      std::clamp(in.read_int16(), Assignment::min_version, Assignment::max_version);
   Assignment assignment;
   each_topic(std::span(partitions), [&](const TopicId& id, std::span<const TopicPartition> of) {
     const auto topic = topics.by_id(id.as<sdk::Uuid>());
@@ -78,7 +45,7 @@ protocol::Buffer write_assignment(const Partitions& partitions, protocol::Bytes 
     named.topic = topic->name();
     for (const TopicPartition& at : of) named.partitions.push_back(at.partition);
   });
-  return with_version(assignment, version);
+  return groups::encode_assignment(assignment, member_metadata);
 }
 
 }  // namespace muster::consumer

@@ -2,9 +2,9 @@
 // bytes that start with a version. Pure, any thread.
 #pragma once
 
+#include <common/classic_member.hpp>
+#include <common/embedded_protocol.hpp>
 #include <common/topic_names.hpp>
-#include <muster/protocol/messages/consumer_protocol_assignment.hpp>
-#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/sdk/metadata.hpp>
 
 #include <cstdint>
@@ -15,19 +15,17 @@
 
 namespace muster::consumer {
 
-// The protocol type of consumers; others elect over classic groups too (Connect, registries).
-inline constexpr std::string_view consumer_protocol_type = "consumer";
+using groups::consumer_protocol_type;
+using groups::read_assignment;
+using groups::read_subscription;
 
 // Whether client libraries ship an assignor of this name. None of those needs user data back.
 bool is_stock_assignor(std::string_view name);
 // In librdkafka and sarama these put user data into assignments, but it only repeats an assignment.
 bool is_sticky_assignor(std::string_view name);
 
-// A newer version than the newest known is read as that one, as in Kafka: it only adds fields.
-// Nothing: not readable. Views into the bytes.
-std::optional<protocol::ConsumerProtocolSubscription> read_subscription(protocol::Bytes bytes);
-std::optional<protocol::ConsumerProtocolAssignment> read_assignment(protocol::Bytes bytes);
-// Also accepts, unlike Kafka, the fields of version 0 under a higher version, which kafka-go sends.
+// Like read_subscription(), but also accepts, unlike Kafka, the fields of version 0 under a higher
+// version, which kafka-go sends.
 std::optional<protocol::ConsumerProtocolSubscription> read_subscription_leniently(
     protocol::Bytes bytes);
 

@@ -1,5 +1,7 @@
 #include "classic/server_assignment.hpp"
 
+#include <common/classic_answers.hpp>
+#include <common/classic_records.hpp>
 #include <common/descriptions.hpp>
 #include <common/scheduler.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
@@ -11,7 +13,6 @@
 #include <utility>
 
 #include "assignment/target.hpp"
-#include "classic/classic_answers.hpp"
 #include "classic/embedded_protocol.hpp"
 #include "classic/upgrade.hpp"
 
@@ -57,7 +58,7 @@ bool try_upgrade(const Context& context, std::string_view id, const SyncRequest*
   }
   context.host.info("group ", id, " is upgraded to a consumer group for server-side assignment");
   Draft draft(context, id, (*upgraded)->group);
-  draft.records.remove_classic_group();
+  draft.records.add(groups::classic_tombstone(draft.group_id));
   draft.records.whole_group(draft.group);
   draft.explain(Cause::assignor_change);
   draft.bump(draft.hash_after({}));
@@ -129,7 +130,7 @@ bool on_leader_sync(const Context& context, const sdk::Request& request, const S
   if (!is_upgrade_due(context, message.group_id, "CompletingRebalance")) return false;
   if (try_upgrade(context, message.group_id, &message, decision)) {
     protocol::Buffer body;
-    encode(SyncRefusal{protocol::Error::rebalance_in_progress}, request.version(), body);
+    encode(groups::SyncRefusal{protocol::Error::rebalance_in_progress}, request.version(), body);
     decision.respond_owned(std::move(body));
   } else {
     decision.hand_on();

@@ -1,11 +1,9 @@
 // A classic group that becomes a consumer group. [shard]
 #include "classic/upgrade.hpp"
 
+#include <common/claims.hpp>
+#include <common/classic_records.hpp>
 #include <common/metadata_hash.hpp>
-#include <muster/protocol/codec.hpp>
-#include <muster/protocol/records/consumer_group_member_metadata_value.hpp>
-#include <muster/protocol/records/group_metadata_key.hpp>
-#include <muster/protocol/records/group_metadata_value.hpp>
 #include <muster/sdk/text.hpp>
 
 #include <algorithm>
@@ -13,45 +11,13 @@
 #include <set>
 #include <vector>
 
-#include "assignment/claims.hpp"
 #include "classic/embedded_protocol.hpp"
 
 namespace muster::consumer {
 namespace {
 
 using protocol::Error;
-using protocol::GroupMetadataKey;
 using ClassicMember = protocol::GroupMetadataValue::MemberMetadata;
-using Details = protocol::ConsumerGroupMemberMetadataValue;
-
-// The classic group as its owner exports it: its record, and what that leaves out of each member.
-struct Exported {
-  protocol::Buffer group;
-  std::map<std::string, protocol::Buffer, std::less<>> members;
-};
-
-Exported export_of(std::string_view group_id, const sdk::GroupOwner& owner) {
-  const protocol::Buffer group_key = protocol::encode_key(GroupMetadataKey{group_id});
-  Exported out;
-  owner.export_group(group_id, [&](std::uint64_t, sdk::Bytes key, sdk::Bytes value) {
-    const protocol::Buffer copy(value.begin(), value.end());
-    if (std::ranges::equal(key, group_key)) {
-      out.group = copy;
-    } else if (key.size() > group_key.size()) {
-      protocol::Reader in(protocol::Bytes(key).subspan(group_key.size()));
-      out.members.emplace(in.read_string(false), copy);
-    }
-  });
-  return out;
-}
-
-template <class Value>
-Value decoded(const protocol::Buffer& bytes) {
-  auto value = protocol::decode_value<Value>(bytes);
-  if (!value)
-    throw sdk::Failure(MUSTER_CORRUPT, "the exported classic group has an unexpected format");
-  return std::move(*value);
-}
 
 Refusal cannot(std::string_view group_id, std::string_view why) {
   return {Error::group_id_not_found,
@@ -62,24 +28,6 @@ constexpr std::string_view malformed = "the embedded consumer protocol is malfor
 constexpr std::string_view custom_assignor =
     "an unsupported custom assignor is in use. Please refer to the documentation or switch to a "
     "default assignor before re-attempting the upgrade.";
-
-ClassicMemberMetadata classic_of(const Exported& exported, std::string_view member_id) {
-  const auto found = exported.members.find(member_id);
-  if (found == exported.members.end()) {
-    throw sdk::Failure(MUSTER_CORRUPT, "the exported classic group lacks the metadata of a member");
-  }
-  const auto details = decoded<Details>(found->second);
-  ClassicMemberMetadata out;
-  const auto& classic = details.classic_member_metadata;
-  if (!classic)
-    throw sdk::Failure(MUSTER_CORRUPT, "an exported classic member has no classic member metadata");
-  out.session_timeout_ms = classic->session_timeout_ms;
-  for (const auto& protocol : classic->supported_protocols) {
-    out.supported_protocols.push_back(
-        {std::string(protocol.name), {protocol.metadata.begin(), protocol.metadata.end()}});
-  }
-  return out;
-}
 
 // What is known about the assignments of the members that are converted.
 enum class Delivery {
@@ -207,7 +155,7 @@ class Upgrade {
   bool is_lenient_;  // only the upgrade by a KIP-848 member must refuse what Kafka refuses
   bool ignores_user_data_;
   std::vector<std::string_view> member_ids_;
-  std::vector<Claimant> claimants_;
+  std::vector<groups::Claimant<TopicPartition>> claimants_;
   std::set<TopicPartition> targeted_;
   bool is_outdated_ = false;  // somebody has partitions of a topic that is gone
 };
@@ -226,15 +174,15 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
   if (listed.protocol_type != consumer_protocol_type) {
     return refused("the group does not use the consumer embedded protocol.");
   }
-  const Exported exported = export_of(group_id, owner);
-  const auto value = decoded<protocol::GroupMetadataValue>(exported.group);
+  const groups::ExportedGroup exported(group_id, owner);
+  const protocol::GroupMetadataValue& value = exported.value;
   if (static_cast<std::int64_t>(value.members.size()) > context.settings.max_size()) {
     return refused("the group size exceeds the consumer group maximum size.");
   }
   auto upgraded = std::make_unique<Upgraded>(group_id);
   Upgrade conversion(context, upgraded->group, value, Delivery::unknown);
   for (const ClassicMember& member : value.members) {
-    const std::string_view why = conversion.add(member, classic_of(exported, member.member_id));
+    const std::string_view why = conversion.add(member, exported.classic_of(member.member_id));
     if (!why.empty()) return refused(why);
   }
   conversion.finish();
@@ -251,8 +199,8 @@ std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignm
   if (!settings.upgrade_allowed() || !settings.downgrade_allowed()) {
     return refused("group.consumer.migration.policy is not bidirectional.");
   }
-  const Exported exported = export_of(group_id, context.shard.find_group(group_id).value());
-  auto value = decoded<protocol::GroupMetadataValue>(exported.group);
+  groups::ExportedGroup exported(group_id, context.shard.find_group(group_id).value());
+  protocol::GroupMetadataValue& value = exported.value;
   if (value.protocol_type != consumer_protocol_type) {
     return refused("its protocol type is '", value.protocol_type, "'.");
   }
@@ -269,7 +217,7 @@ std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignm
   Upgrade conversion(context, upgraded->group, value,
                      leader_sync != nullptr ? Delivery::withheld : Delivery::delivered);
   for (const ClassicMember& member : value.members) {
-    ClassicMemberMetadata classic = classic_of(exported, member.member_id);
+    ClassicMemberMetadata classic = exported.classic_of(member.member_id);
     // A consumer group tells each member that its first protocol was selected.
     const std::string& preferred = classic.first_protocol().name;
     if (preferred != selected && !is_stock_assignor(preferred)) {

@@ -2,6 +2,8 @@
 // target, reconciliation. [shard]
 #include "membership/heartbeat.hpp"
 
+#include <common/classic_records.hpp>
+
 #include "expressions/regex.hpp"
 #include "membership/answer.hpp"
 #include "membership/leave.hpp"
@@ -165,7 +167,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   Draft draft(context_, message_.group_id, group);
   if (basis->emptied) draft.take_over(*basis->emptied);
   if (basis->upgraded) {
-    draft.records.remove_classic_group();
+    draft.records.add(groups::classic_tombstone(message_.group_id));
     draft.records.whole_group(group);
   }
   const auto changed =

@@ -3,6 +3,7 @@
 // state. [shard]
 #pragma once
 
+#include <common/classic_member.hpp>
 #include <common/group_core.hpp>
 #include <common/topic_names.hpp>
 
@@ -20,27 +21,10 @@ inline constexpr std::int32_t join_epoch = 0;
 using groups::leave_epoch;
 inline constexpr std::int32_t static_leave_epoch = -2;
 
+using groups::ClassicMemberMetadata;
 using groups::SharedTopicNames;
+using groups::to_timeout;
 using groups::TopicNames;
-
-// What a classic member brought along. Kept and written back as it is.
-struct ClassicMemberMetadata {
-  struct Protocol {
-    std::string name;
-    std::vector<std::uint8_t> metadata;
-    friend bool operator==(const Protocol&, const Protocol&) = default;
-  };
-  std::int32_t session_timeout_ms = 0;
-  std::vector<Protocol> supported_protocols;
-
-  // The one the member is told that its group uses.
-  [[nodiscard]] const Protocol& first_protocol() const {
-    static const Protocol none;
-    return supported_protocols.empty() ? none : supported_protocols.front();
-  }
-
-  friend bool operator==(const ClassicMemberMetadata&, const ClassicMemberMetadata&) = default;
-};
 
 struct MemberMetadata {
   std::optional<std::string> instance_id;
@@ -105,15 +89,14 @@ struct CurrentAssignment {
   friend bool operator==(const CurrentAssignment&, const CurrentAssignment&) = default;
 };
 
-// Clients send timeouts as they like.
-constexpr std::uint32_t to_timeout(std::int32_t ms) {
-  return ms < 0 ? 0 : static_cast<std::uint32_t>(ms);
-}
-
 struct Member {
   MemberMetadata metadata;
   CurrentAssignment current;
   std::string session_key;  // of its timer; made once, since every heartbeat needs it
 };
+
+inline const ClassicMemberMetadata* classic_of(const Member& member) {
+  return member.metadata.classic ? &*member.metadata.classic : nullptr;
+}
 
 }  // namespace muster::consumer

@@ -7,25 +7,12 @@
 namespace muster::consumer {
 namespace {
 
+using groups::MemberRef;
 using protocol::Error;
 using sdk::text;
 
 MemberRef ref_of(const HeartbeatRequest& heartbeat) {
   return {heartbeat.group_id, heartbeat.member_id, heartbeat.instance_id};
-}
-
-Refusal unknown_member(const MemberRef& ref) {
-  return {Error::unknown_member_id,
-          text("Member ", ref.member_id, " is not a member of group ", ref.group_id, ".")};
-}
-
-Refusal unknown_instance(std::string_view instance_id) {
-  return {Error::unknown_member_id, text("Instance id ", instance_id, " is unknown.")};
-}
-
-Refusal fenced_instance(const MemberRef& ref, std::string_view holder) {
-  return {Error::fenced_instance_id, text("Static member ", ref.member_id, " with instance id ",
-                                          *ref.instance_id, " was fenced by member ", holder, ".")};
 }
 
 Refusal unreleased_instance(const HeartbeatRequest& heartbeat, std::string_view holder) {
@@ -126,22 +113,13 @@ std::optional<Refusal> check_size(const Context& context, const Group& group,
       text("The consumer group has reached its maximum capacity of ", most, " members.")};
 }
 
-std::string new_member_id(const Context& context) {
-  protocol::Uuid id;
-  // A leading '-' would make a poor command-line argument; Kafka draws again too.
-  do {
-    id.bytes = context.host.random_uuid().bytes;
-  } while (id.to_string().starts_with('-'));
-  return id.to_string();
-}
-
 std::expected<Subject, Refusal> find_subject(const Context& context, const Group& group,
                                              const HeartbeatRequest& heartbeat) {
   if (auto refusal = check_size(context, group, heartbeat.member_id, heartbeat.instance_id)) {
     return std::unexpected(*refusal);
   }
   std::string id(heartbeat.member_id);
-  if (id.empty()) id = new_member_id(context);
+  if (id.empty()) id = groups::new_member_id(context.host);
   if (heartbeat.instance_id) return find_static(group, heartbeat, std::move(id));
   return find_dynamic(group, heartbeat, std::move(id));
 }
@@ -155,23 +133,9 @@ std::expected<Subject, Refusal> find_subject(const Group& group,
     return holder == nullptr ? new_or_known(group, std::move(id))
                              : replacing(group, holder, std::move(id));
   }
-  const auto known = find_member_id(group, {join.group_id, id, join.group_instance_id});
+  const auto known = find_member_id(group, MemberRef{join.group_id, id, join.group_instance_id});
   if (!known) return std::unexpected(known.error());
   return new_or_known(group, std::move(id));
-}
-
-std::expected<std::string, Refusal> find_member_id(const Group& group, const MemberRef& ref) {
-  if (!ref.instance_id) {
-    if (group.find_member(ref.member_id) == nullptr) return std::unexpected(unknown_member(ref));
-    return std::string(ref.member_id);
-  }
-  const std::string* holder = group.static_member(*ref.instance_id);
-  if (holder == nullptr) return std::unexpected(unknown_instance(*ref.instance_id));
-  const bool is_nameless = ref.may_be_nameless && ref.member_id.empty();
-  if (!is_nameless && *holder != ref.member_id) {
-    return std::unexpected(fenced_instance(ref, *holder));
-  }
-  return *holder;
 }
 
 std::expected<std::string, Refusal> find_leaving(const Group& group,

@@ -2,7 +2,7 @@
 // one's place. Reads only. [shard]
 #pragma once
 
-#include <muster/protocol/messages/join_group_request.hpp>
+#include <common/classic_requests.hpp>
 
 #include <expected>
 #include <optional>
@@ -31,17 +31,6 @@ std::expected<Subject, Refusal> find_subject(const Group& group,
 std::optional<Refusal> check_size(const Context& context, const Group& group,
                                   std::string_view member_id,
                                   std::optional<std::string_view> instance_id);
-std::string new_member_id(const Context& context);
-
-// Who the id or the instance id stands for; an empty member id with an instance id stands for
-// whoever has that.
-struct MemberRef {
-  std::string_view group_id;
-  std::string_view member_id;
-  std::optional<std::string_view> instance_id;
-  bool may_be_nameless = false;
-};
-std::expected<std::string, Refusal> find_member_id(const Group& group, const MemberRef& ref);
 
 // The member that leaves.
 std::expected<std::string, Refusal> find_leaving(const Group& group,

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace muster::consumer {
+namespace muster::groups {
 
 struct JoinAnswer {
   std::string_view member_id;
@@ -36,4 +36,4 @@ void encode(const SyncRefusal& refusal, std::int16_t version, protocol::Buffer& 
 void encode(const BeatAnswer& answer, std::int16_t version, protocol::Buffer& out);
 void encode(const LeaveRefusal& refusal, std::int16_t version, protocol::Buffer& out);
 
-}  // namespace muster::consumer
+}  // namespace muster::groups

@@ -1,14 +1,13 @@
 // The bodies that the classic protocol's requests are answered with. Pure, any thread.
-#include "classic/classic_answers.hpp"
+#include <common/classic_answers.hpp>
 
+#include <common/classic_member.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/leave_group_response.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 
-#include "classic/embedded_protocol.hpp"
-
-namespace muster::consumer {
+namespace muster::groups {
 namespace {
 
 template <class Response>
@@ -50,4 +49,4 @@ void encode(const LeaveRefusal& refusal, std::int16_t version, protocol::Buffer&
   encode_error<protocol::LeaveGroupResponse>(refusal.error, version, out);
 }
 
-}  // namespace muster::consumer
+}  // namespace muster::groups
