@@ -9,6 +9,8 @@ muster_add_plugin(streams
     shard_facet.cpp
     assignment/advance.cpp assignment/reconcile.cpp assignment/target.cpp
     assignment/task_owners.cpp assignment/task_view.cpp assignment/warmups.cpp
+    classic/classic_join.cpp classic/classic_member.cpp classic/downgrade.cpp classic/translation.cpp
+    classic/upgrade.cpp
     membership/answer.cpp membership/check_member.cpp membership/commit_fence.cpp membership/describe.cpp
     membership/described.cpp membership/endpoints.cpp membership/group.cpp membership/group_update.cpp
     membership/heartbeat.cpp membership/leave.cpp membership/status.cpp membership/subject.cpp

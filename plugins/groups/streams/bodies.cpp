@@ -2,6 +2,7 @@
 #include "bodies.hpp"
 
 #include <common/assignor_requests.hpp>
+#include <common/classic_requests.hpp>
 #include <common/descriptions.hpp>
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
@@ -57,6 +58,8 @@ void route(const sdk::Request& request, sdk::RouteSink& out) {
   if (groups::is_assignor_request(request)) {
     return out.key(groups::group_of_assignor_request(request));
   }
+  if (groups::is_classic_request(request))
+    return out.key(groups::group_of_classic_request(request));
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
     case DescriptionUpdate::api_key:
@@ -74,6 +77,8 @@ void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
   if (groups::is_assignor_request(request)) {
     return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
   }
+  if (groups::is_classic_request(request))
+    return out.write(sdk::Bytes(groups::refuse_classic_request(request, error)));
   switch (request.api_key()) {
     case DescribeRequest::api_key:
       return out.write(sdk::Bytes(refuse_describe(request, no, error)));

@@ -4,6 +4,7 @@
 
 #include <muster/abi/task_assignor.h>
 #include <common/group_settings.hpp>
+#include <common/migration_settings.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::streams {
@@ -127,6 +128,13 @@ inline constexpr muster_option declared_options[] = {
         .by_default("true")
         .doc("Accepted for Kafka compatibility; assignors always run on worker threads.")
         .since(since_first),
+    groups::migration_policy_option("group.streams.migration.policy")
+        .doc("Directions in which a non-empty group may migrate between the classic and streams "
+             "protocols.")
+        .since(since_first),
+    groups::classic_max_size_option,
+    groups::classic_min_session_option,
+    groups::classic_max_session_option,
     sdk::list_option("group.coordinator.rebalance.protocols")
         .by_default("classic,consumer,streams")
         .one_of("classic,consumer,share,streams")

@@ -14,6 +14,15 @@ void Draft::bump() {
 void Draft::cancel_timers(std::string_view member) {
   cancel_timer(Timer::session, member);
   cancel_timer(Timer::rebalance, member);
+  const Member* known = group.find_member(member);
+  if (known == nullptr || classic_of(*known) == nullptr) return;
+  cancel_timer(Timer::join, member);
+  cancel_timer(Timer::sync, member);
+}
+
+void Draft::start_session(std::string_view member, const MemberMetadata& of) {
+  if (!of.classic) return start_session(member);
+  start_timer(Timer::session, member, groups::to_timeout(of.classic->session_timeout_ms));
 }
 
 void Draft::put_offsets(std::string_view member, TaskOffsets offsets) {

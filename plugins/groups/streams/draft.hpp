@@ -30,6 +30,12 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void bump();
 
   void cancel_timers(std::string_view member);
+  using GroupDraft::start_session;
+  // A classic member's session lasts as long as it asked for, the others' as the group says.
+  void start_session(std::string_view member, const MemberMetadata& of);
+  void put_progress(std::string_view member, ClassicProgress progress) {
+    note(Notes::encode(group_id, ProgressNote{member, progress}));
+  }
   void put_offsets(std::string_view member, TaskOffsets offsets);
   void put_configured(TopicCounts counts) {
     note(Notes::encode(group_id, ConfiguredNote{std::move(counts)}));

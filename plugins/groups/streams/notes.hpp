@@ -117,6 +117,20 @@ struct Creation {
   friend bool operator==(const Creation&, const Creation&) = default;
 };
 
+// What a classic member has been told.
+struct ClassicProgress {
+  bool is_asked_to_rejoin = false;   // and has not done so yet
+  std::int32_t endpoint_epoch = -1;  // of the host maps in its last SyncGroup; -1 if unknown
+
+  static auto fields(auto& self) { return std::tie(self.is_asked_to_rejoin, self.endpoint_epoch); }
+  friend bool operator==(const ClassicProgress&, const ClassicProgress&) = default;
+};
+
+struct ProgressNote {
+  std::string_view member;
+  ClassicProgress progress;  // goes with the member
+  static auto fields(auto& self) { return std::tie(self.member, self.progress); }
+};
 struct OffsetsNote {
   std::string_view member;
   TaskOffsets offsets;  // go with the member
@@ -132,7 +146,8 @@ struct ConfiguredNote {
   static auto fields(auto& self) { return std::tie(self.counts); }
 };
 
-using Notes = groups::NoteCodec<std::variant<OffsetsNote, CreationNote, ConfiguredNote>,
-                                groups::first_protocol_note>;
+using Notes =
+    groups::NoteCodec<std::variant<OffsetsNote, CreationNote, ConfiguredNote, ProgressNote>,
+                      groups::first_protocol_note>;
 
 }  // namespace muster::streams

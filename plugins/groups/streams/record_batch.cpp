@@ -58,6 +58,24 @@ MemberValue to_value(const MemberMetadata& metadata) {
   return value;
 }
 
+// The schema has no tagged fields of its own, so `value` ends with a count of 0.
+void append_classic(const groups::ClassicMemberMetadata& classic, protocol::Buffer& value) {
+  protocol::Buffer field;
+  {
+    protocol::Writer out(field);
+    out.write_int32(classic.session_timeout_ms);
+    out.write_count(classic.supported_protocols.size(), true);
+    for (const auto& one : classic.supported_protocols) {
+      out.write_string(one.name, true);
+      out.write_bytes(one.metadata, true);
+    }
+  }
+  ++value.back();
+  protocol::Writer out(value);
+  out.write_tag(classic_member_tag, field.size());
+  out.write_raw(field);
+}
+
 GroupValue to_value(const GroupMetadata& metadata) {
   GroupValue value;
   value.epoch = metadata.epoch;
@@ -75,7 +93,9 @@ GroupValue to_value(const GroupMetadata& metadata) {
 }  // namespace
 
 void RecordBatch::member_metadata(std::string_view member, const MemberMetadata& metadata) {
-  put(MemberKey{group_, member}, to_value(metadata));
+  protocol::Buffer value = protocol::encode_value(to_value(metadata));
+  if (metadata.classic) append_classic(*metadata.classic, value);
+  add({protocol::encode_key(MemberKey{group_, member}), std::move(value)});
 }
 
 void RecordBatch::topology(const Topology& topology) {

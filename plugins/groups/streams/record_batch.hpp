@@ -18,6 +18,10 @@
 
 namespace muster::streams {
 
+// Kafka's member record has no field for what a classic member brings, so Muster adds this tagged
+// field: the session timeout, and the name and metadata of each protocol. Other readers skip it.
+inline constexpr std::uint32_t classic_member_tag = 32700;
+
 struct RecordTypes {
   static constexpr std::string_view name = "streams";
   using GroupKey = protocol::StreamsGroupMetadataKey;
@@ -39,6 +43,9 @@ class RecordBatch : public groups::MemberRecords<RecordTypes> {
   void target(std::string_view member, const TasksByRole& target);
   void current(std::string_view member, const CurrentAssignment& current);
   void description(const DescriptionUpdate& update);
+
+  // Adds a record of the classic protocol.
+  using MemberRecords::add;
 
   // A whole group as if written now, and its tombstones; in Kafka's order.
   void whole_group(const Group& group);

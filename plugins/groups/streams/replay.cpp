@@ -25,8 +25,31 @@ constexpr std::int16_t partition_metadata_type = 18;
 
 [[noreturn]] void corrupt(std::string_view what) { groups::corrupt("streams", what); }
 
-MemberMetadata to_metadata(const MemberValue& value) {
+// `value` is what `bytes` decode to.
+std::optional<groups::ClassicMemberMetadata> read_classic(const MemberValue& value,
+                                                          protocol::Bytes bytes) {
+  std::optional<groups::ClassicMemberMetadata> out;
+  // The encoding of `value` ends with the count of its tagged fields, which is one byte.
+  const std::size_t tags_at = sizeof(std::int16_t) + value.size(0) - 1;
+  if (bytes.size() <= tags_at + 1) return out;
+  protocol::Reader in(bytes.subspan(tags_at));
+  in.read_tagged_fields([&](std::uint32_t tag) {
+    if (tag != classic_member_tag) return false;
+    out.emplace().session_timeout_ms = in.read_int32();
+    for (std::int32_t left = in.read_count(true, 2); left > 0 && in.ok(); --left) {
+      const std::string_view name = in.read_string(true);
+      const protocol::Bytes metadata = in.read_bytes(true);
+      out->supported_protocols.push_back({std::string(name), {metadata.begin(), metadata.end()}});
+    }
+    return true;
+  });
+  if (out && !in.ok()) corrupt("invalid classic member metadata");
+  return out;
+}
+
+MemberMetadata to_metadata(const MemberValue& value, protocol::Bytes bytes) {
   MemberMetadata metadata;
+  metadata.classic = read_classic(value, bytes);
   metadata.instance_id = groups::owned(value.instance_id);
   metadata.rack_id = groups::owned(value.rack_id);
   metadata.client_id = value.client_id;
@@ -105,7 +128,7 @@ void State::replay_record(std::int16_t type, const sdk::Replayed& in, sdk::Direc
     case RecordTypes::MemberKey::record_type: {
       const auto key = key_of<RecordTypes::MemberKey>(in);
       return own(key.group_id, directory)
-          .put_metadata(key.member_id, to_metadata(value_of<MemberValue>(in)));
+          .put_metadata(key.member_id, to_metadata(value_of<MemberValue>(in), *in.value));
     }
     case RecordTypes::TargetKey::record_type: {
       const auto key = key_of<RecordTypes::TargetKey>(in);
@@ -150,6 +173,8 @@ void State::replay_note(const sdk::Replayed& in) {
   if (group == nullptr) return;  // the same decision removed it
   if (auto* offsets = std::get_if<OffsetsNote>(&change)) {
     group->put_offsets(offsets->member, std::move(offsets->offsets));
+  } else if (const auto* progress = std::get_if<ProgressNote>(&change)) {
+    group->put_progress(progress->member, progress->progress);
   } else if (auto* configured = std::get_if<ConfiguredNote>(&change)) {
     group->configured_with = std::move(configured->counts);
   } else if (auto& note = std::get<CreationNote>(change); note.creation) {

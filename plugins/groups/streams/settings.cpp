@@ -38,6 +38,7 @@ void check_tags(const sdk::Options& options) {
 
 Settings::Settings(const sdk::Options& options)
     : GroupSettings(options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR, "sticky"}),
+      MigrationSettings(options, "group.streams.migration.policy"),
       in_protocols_(groups::is_in_protocols(options, "streams")),
       feature_level_(options, "streams.version"),
       topology_updates_(read_topology_updates(options)),

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <common/group_settings.hpp>
+#include <common/migration_settings.hpp>
 #include <muster/sdk/options.hpp>
 
 #include <cstdint>
@@ -16,7 +17,7 @@
 
 namespace muster::streams {
 
-class Settings : public groups::GroupSettings {
+class Settings : public groups::GroupSettings, public groups::MigrationSettings {
  public:
   explicit Settings(const sdk::Options& options);
 

@@ -7,6 +7,7 @@
 
 #include "assignment/advance.hpp"
 #include "assignment/task_view.hpp"
+#include "classic/classic_member.hpp"
 #include "membership/describe.hpp"
 #include "membership/heartbeat.hpp"
 #include "membership/leave.hpp"
@@ -31,6 +32,10 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
   const Context context = this->context();
   Draft draft(context, id, group);
   for (const auto& [member_id, member] : group.members()) {
+    if (classic_of(member) != nullptr) {
+      draft.start_session(member_id, *member.metadata);
+      continue;
+    }
     draft.start_session(member_id);
     if (member.current.state != MemberState::unrevoked_tasks || !member.metadata) continue;
     draft.start_timer(
@@ -57,6 +62,7 @@ void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision)
 void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
   if (groups::is_assignor_request(request)) return decide_assignor_request(request, decision);
   const Context context = this->context();
+  if (groups::is_classic_request(request)) return decide_classic(context, request, decision);
   switch (request.api_key()) {
     case HeartbeatRequest::api_key: {
       const auto message = groups::parse<HeartbeatRequest>(request);
@@ -89,11 +95,16 @@ void end_delay(Draft& draft) {
 // Timers may fire late.
 bool is_still_due(Timer timer, const Member& member) {
   if (timer == Timer::session) return true;
-  return member.current.state == MemberState::unrevoked_tasks &&
+  if (classic_of(member) != nullptr) {
+    return timer == Timer::sync || (timer == Timer::join && member.progress.is_asked_to_rejoin);
+  }
+  return timer == Timer::rebalance && member.current.state == MemberState::unrevoked_tasks &&
          member.current.epoch != static_leave_epoch;
 }
 
 std::string_view reason(Timer timer) {
+  if (timer == Timer::join) return "it did not rejoin in time";
+  if (timer == Timer::sync) return "it did not fetch its assignment in time";
   return timer == Timer::rebalance ? "it did not revoke its tasks in time" : "its session expired";
 }
 
@@ -103,7 +114,7 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
   if (key.timer == Timer::delay) return end_delay(draft);
   const Member* member = draft.group.find_member(key.member);
   if (member == nullptr || !is_still_due(key.timer, *member)) return;
-  if (draft.times_out(key, reason(key.timer))) remove_member(draft, key.member);
+  if (draft.times_out(key, reason(key.timer))) remove_members(draft, {key.member});
 }
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/plugin.h>
+#include <common/classic_requests.hpp>
 #include <muster/sdk/coordinator_metrics.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
@@ -27,6 +28,10 @@ class StreamsGroups {
        DescribeRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
       {DescriptionUpdate::api_key, DescriptionUpdate::min_version, DescriptionUpdate::max_version,
        DescriptionUpdate::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
+      groups::classic_claim<groups::JoinRequest>,
+      groups::classic_claim<groups::SyncRequest>,
+      groups::classic_claim<groups::BeatRequest>,
+      groups::classic_claim<groups::LeaveRequest>,
       groups::rebalance_group_claim,
       groups::describe_assignor_claim,
   };

@@ -16,3 +16,12 @@ target_link_libraries(streams_test PRIVATE
   streams_test_kit muster_host_config muster::sdk_testing muster::protocol muster_test_allocations muster_warnings GTest::gmock_main ZLIB::ZLIB)
 muster_doors_of(streams_test streams)
 gtest_discover_tests(streams_test TEST_PREFIX "unit." PROPERTIES LABELS unit)
+
+# Runs the classic plugin beside this one.
+muster_tests_of(classic)
+add_executable(migration_test beat.cpp streams_rig.cpp migration_world.cpp migration_test.cpp)
+target_link_libraries(migration_test PRIVATE
+  streams_test_kit muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
+muster_doors_of(migration_test streams)
+add_dependencies(migration_test classic)
+gtest_discover_tests(migration_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

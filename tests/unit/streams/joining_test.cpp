@@ -164,6 +164,7 @@ TEST_P(StreamsGroupHeartbeat, AForeignGroupIsNotJoinedUnlessItIsAnEmptyClassicOn
   EXPECT_EQ(beat(join), "error 69");
   owner.type = "classic";
   owner.state = "Stable";
+  owner.protocol_type = "connect";
   EXPECT_EQ(beat(join), "error 69");
   EXPECT_THAT(owner.removed, IsEmpty());
   owner.state = "Empty";

@@ -77,6 +77,7 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
                          step.owned, draft.group.owners()});
   if (!next || *next == step.current) return next;
   draft.records.current(step.member_id, *next);
+  if (step.metadata.classic) return next;  // revokes by rejoining, which has timers of its own
   if (next->state == MemberState::unrevoked_tasks) {
     draft.start_timer(Timer::rebalance, step.member_id,
                       static_cast<std::uint32_t>(std::max(step.metadata.rebalance_timeout_ms, 0)));

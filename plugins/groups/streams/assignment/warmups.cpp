@@ -32,6 +32,21 @@ bool is_near(const TaskOffsets& offsets, const TaskId& task, std::int64_t accept
   return current && end && *end - *current <= acceptable_lag;
 }
 
+// A classic member reports no end offsets, so the furthest offset that any member has reported
+// takes their place. Without one the lag is unknown, and waiting would not reveal it.
+bool is_caught_up(const Group& group, const Member* member, const TaskOffsets& offsets,
+                  const TaskId& task, std::int64_t acceptable_lag) {
+  if (member == nullptr || classic_of(*member) == nullptr)
+    return is_near(offsets, task, acceptable_lag);
+  const std::int64_t reached = offset_of(offsets.current, task).value_or(0);
+  return std::ranges::none_of(group.members(), [&](const auto& entry) {
+    const TaskOffsets& other = entry.second.offsets;
+    const std::int64_t end = std::max(offset_of(other.current, task).value_or(0),
+                                      offset_of(other.end, task).value_or(0));
+    return end - reached > acceptable_lag;
+  });
+}
+
 std::int64_t patience_ms(const Draft& draft) {
   return patient_intervals *
          std::int64_t{draft.context.settings.task_offset_interval_ms(draft.group_id)};
@@ -171,11 +186,13 @@ class Refinement {
     const TaskId task = id_of(move.task);
     for (const std::uint32_t index : members_of_[process_of(move.to)]) {
       const Member* of = member(index);
-      if (of != nullptr && is_near(of->offsets, task, acceptable_lag_)) return false;
+      if (of != nullptr && is_caught_up(draft_.group, of, of->offsets, task, acceptable_lag_))
+        return false;
     }
     return true;
   }
   [[nodiscard]] bool reports(const Move& move) const {
+    if (classic_of(*member(move.to)) != nullptr) return true;  // it can be asked to rejoin
     if (is_recent(draft_, member(move.to)->offsets.reported_at_ms)) return true;
     const HeldBackTask* held = held_back(move);
     return held != nullptr && is_recent(draft_, held->since_ms);
@@ -279,7 +296,9 @@ bool may_promote(const Draft& draft, std::string_view member_id, const TaskOffse
   return std::ranges::any_of(draft.notes.held_back, [&](const HeldBackTask& one) {
     if (one.member_id != member_id) return false;
     const std::int64_t heard_ms = std::max(one.since_ms, offsets.reported_at_ms);
-    return is_near(offsets, one, acceptable_lag) || !is_recent(draft, heard_ms);
+    return is_caught_up(draft.group, draft.group.find_member(member_id), offsets, one,
+                        acceptable_lag) ||
+           !is_recent(draft, heard_ms);
   });
 }
 

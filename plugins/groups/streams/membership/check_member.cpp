@@ -54,7 +54,8 @@ std::expected<const Member*, Refusal> find_known(const Group& group,
                                                  const HeartbeatRequest& heartbeat) {
   if (!heartbeat.instance_id) {
     const Member* member = group.find_member(heartbeat.member_id);
-    if (member == nullptr) return std::unexpected(unknown_member(heartbeat));
+    if (member == nullptr || classic_of(*member) != nullptr)
+      return std::unexpected(unknown_member(heartbeat));
     return member;
   }
   const std::string* holder = group.static_member(*heartbeat.instance_id);
@@ -79,7 +80,9 @@ std::expected<const Member*, Refusal> find_joining(const Group& group,
   // The holder itself joins again after a lost response or after it was fenced.
   if (*holder == heartbeat.member_id) return group.find_member(*holder);
   const Member* departed = group.find_member(*holder);
-  if (departed->current.epoch == static_leave_epoch) return departed;
+  // A static member of the classic protocol does not announce that it leaves.
+  if (departed->current.epoch == static_leave_epoch || classic_of(*departed) != nullptr)
+    return departed;
   return std::unexpected(Refusal{
       Error::unreleased_instance_id,
       text("Static member ", heartbeat.member_id, " with instance id ", *heartbeat.instance_id,

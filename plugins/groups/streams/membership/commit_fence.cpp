@@ -56,6 +56,10 @@ protocol::Error check_commit(const Group& group, const sdk::Commit& commit) {
   if (is_transactional(commit) && names_nobody(commit)) return Error::none;
   const Member* member = group.find_member(commit.member());
   if (member == nullptr) return Error::unknown_member_id;
+  // A classic member has a generation instead of an epoch, in any version of the request.
+  if (classic_of(*member) != nullptr) {
+    return may_commit_at(group, member->current, commit) ? Error::none : Error::illegal_generation;
+  }
   if (!is_transactional(commit) && commit.version() < member_epoch_version) {
     return Error::unsupported_version;
   }

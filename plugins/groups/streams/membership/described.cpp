@@ -94,6 +94,7 @@ DescribeResponse::Member describe(std::string_view id, const Member& member,
     out.client_host = metadata.client_host;
     out.topology_epoch = metadata.topology_epoch;
     out.process_id = metadata.process_id;
+    out.is_classic = metadata.classic.has_value();
     if (metadata.user_endpoint) {
       auto& endpoint = out.user_endpoint.emplace();
       endpoint.host = metadata.user_endpoint->host;

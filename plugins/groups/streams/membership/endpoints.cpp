@@ -35,6 +35,12 @@ std::vector<PartitionsOfTopic> partitions_of(const std::vector<Entry>& tasks,
 
 }  // namespace
 
+std::vector<PartitionsOfTopic> input_partitions(const Tasks& tasks,
+                                                const ConfiguredTopology& topology,
+                                                const PartitionCounts& existing) {
+  return partitions_of(tasks, topology, existing);
+}
+
 std::optional<EndpointPartitions> partitions_at_endpoint(const Member& member,
                                                          const ConfiguredTopology& topology,
                                                          const PartitionCounts& existing) {

@@ -28,7 +28,12 @@ struct EndpointPartitions {
   friend bool operator==(const EndpointPartitions&, const EndpointPartitions&) = default;
 };
 
-// Nothing: the member has no endpoint. A task reads partition p of each source topic that has one.
+// A task reads partition p of each source topic that has one.
+std::vector<PartitionsOfTopic> input_partitions(const Tasks& tasks,
+                                                const ConfiguredTopology& topology,
+                                                const PartitionCounts& existing);
+
+// Nothing: the member has no endpoint.
 std::optional<EndpointPartitions> partitions_at_endpoint(const Member& member,
                                                          const ConfiguredTopology& topology,
                                                          const PartitionCounts& existing);

@@ -24,6 +24,8 @@ void Group::put_metadata(std::string_view member_id, MemberMetadata next) {
   disown(of);
   change_instance(member_id, of.metadata ? of.metadata->instance_id : std::nullopt,
                   next.instance_id);
+  if (classic_of(of) != nullptr) --classic_members_;
+  if (next.classic) ++classic_members_;
   of.metadata = std::move(next);
   own(of);
 }
@@ -50,11 +52,16 @@ void Group::drop_member(std::string_view member_id) {
   Member& of = member(member_id);
   disown(of);
   if (of.metadata) change_instance(member_id, of.metadata->instance_id, std::nullopt);
+  if (classic_of(of) != nullptr) --classic_members_;
   erase_member(member_id);
 }
 
 void Group::put_offsets(std::string_view member_id, TaskOffsets offsets) {
   if (find_member(member_id) != nullptr) member(member_id).offsets = std::move(offsets);
+}
+
+void Group::put_progress(std::string_view member_id, ClassicProgress progress) {
+  if (find_member(member_id) != nullptr) member(member_id).progress = progress;
 }
 
 GroupState state_of(const Group& group) {

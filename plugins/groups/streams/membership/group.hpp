@@ -51,6 +51,8 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
 
   [[nodiscard]] const TaskOwners& owners() const { return owners_; }
 
+  [[nodiscard]] std::size_t classic_members() const { return classic_members_; }
+
   // What only replay calls.
   void put_metadata(std::string_view member_id, MemberMetadata next);
   void put_current(std::string_view member_id, CurrentAssignment current);
@@ -58,12 +60,14 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   void drop_current(std::string_view member_id);
   void drop_member(std::string_view member_id);
   void put_offsets(std::string_view member_id, TaskOffsets offsets);
+  void put_progress(std::string_view member_id, ClassicProgress progress);
 
  private:
   void own(const Member& of);
   void disown(const Member& of);
 
   TaskOwners owners_;
+  std::size_t classic_members_ = 0;
 };
 
 enum class GroupState { empty, not_ready, assigning, reconciling, stable };

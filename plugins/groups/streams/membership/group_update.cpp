@@ -58,6 +58,11 @@ std::expected<SettledTopology, Refusal> settle_topology(Draft& draft,
   if (*step == TopologyStep::keep || *step == TopologyStep::stale) {
     return SettledTopology{group.topology, false};
   }
+  if (group.classic_members() > 0) {
+    return std::unexpected(Refusal{Error::streams_invalid_topology_epoch,
+                                   "The topology cannot be updated while the group has members "
+                                   "that use the classic protocol. Finish the migration first."});
+  }
   draft.records.topology(sent);
   if (*step == TopologyStep::replace) remember_topology(draft, *group.topology);
   return SettledTopology{std::make_shared<const Topology>(std::move(sent)), true};

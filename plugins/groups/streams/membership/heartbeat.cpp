@@ -2,6 +2,7 @@
 // reconciliation. [shard]
 #include "membership/heartbeat.hpp"
 
+#include "classic/upgrade.hpp"
 #include "membership/check_member.hpp"
 #include "membership/leave.hpp"
 #include "membership/validate.hpp"
@@ -52,9 +53,9 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
 }
 
 std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
-  if (const Group* known = context_.state.find(message_.group_id)) return Basis{known, {}};
+  if (const Group* known = context_.state.find(message_.group_id)) return Basis{known, {}, {}};
   if (request_.owner().empty()) {
-    if (joins()) return Basis{&context_.state.not_yet(), {}};
+    if (joins()) return Basis{&context_.state.not_yet(), {}, {}};
     const std::string_view what = message_.member_epoch < join_epoch ? "Group " : "Streams group ";
     return std::unexpected(
         Refusal{Error::group_id_not_found, sdk::text(what, message_.group_id, " not found.")});
@@ -63,10 +64,17 @@ std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
   const auto owner = context_.shard.find_group(message_.group_id);
   const auto listed =
       owner && owner->has_facet() ? owner->describe_listed(message_.group_id) : std::nullopt;
-  if (!listed || listed->type != "classic" || listed->state != "Empty") {
+  if (!listed || listed->type != "classic") {
     return std::unexpected(not_a_streams_group(message_.group_id));
   }
-  return Basis{&context_.state.not_yet(), owner};
+  if (listed->state == "Empty") return Basis{&context_.state.not_yet(), owner, {}};
+  if (listed->protocol_type != groups::consumer_protocol_type) {
+    return std::unexpected(not_a_streams_group(message_.group_id));
+  }
+  auto upgraded = upgrade(context_, message_, *owner);
+  if (!upgraded) return std::unexpected(std::move(upgraded.error()));
+  const Group* group = upgraded->get();
+  return Basis{group, {}, std::move(*upgraded)};
 }
 
 // Whether the group wants nothing of anybody, and nobody of it.
@@ -92,7 +100,8 @@ bool Heartbeat::says_nothing_new(const Member& member) const {
          (!message_.process_id || *message_.process_id == known.process_id) &&
          !message_.active_tasks && !message_.user_endpoint && !message_.client_tags &&
          !message_.task_offsets && !message_.task_end_offsets && !message_.shutdown_application &&
-         request_.client_id() == known.client_id && request_.client_host() == known.client_host;
+         request_.client_id() == known.client_id && request_.client_host() == known.client_host &&
+         !known.classic;
 }
 
 // The heartbeat that nearly all are: everything is as it was, so only the session starts anew. What
@@ -126,16 +135,20 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   if (!subject) return subject.error();
   Draft draft(context_, message_.group_id, *basis->group);
   if (basis->emptied) draft.take_over(*basis->emptied);
+  if (basis->upgraded) write_upgraded(draft);
   const MemberMetadata after = updated(subject->metadata, message_, request_);
   const MemberUpdate update{*subject, after, message_};
   const auto group = update_group(draft, update);
   if (!group) {
     if (!joins()) leave_configured(context_, message_.group_id, *basis->group, decision);
-    if (draft.makes_group()) context_.configured.forget(message_.group_id);
+    if (draft.makes_group() || basis->upgraded) context_.configured.forget(message_.group_id);
     return group.error();
   }
   const auto moved = move(draft, update, *group);
   if (!moved) return moved.error();
+  if (basis->upgraded) {
+    context_.host.info("group ", message_.group_id, " is upgraded to a streams group");
+  }
   draft.emit(decision);
   return std::nullopt;
 }
@@ -216,7 +229,7 @@ std::optional<Refusal> Heartbeat::leave(sdk::Decision& decision) const {
   if (message_.instance_id && message_.member_epoch == static_leave_epoch) {
     leave_for_a_while(draft, message_.member_id);
   } else {
-    remove_member(draft, message_.member_id);
+    remove_members(draft, {message_.member_id});
   }
   draft.emit(decision);
   HeartbeatAnswer answer;

@@ -4,6 +4,7 @@
 #include <muster/sdk/request.hpp>
 
 #include <expected>
+#include <memory>
 #include <optional>
 
 #include "assignment/advance.hpp"
@@ -23,10 +24,11 @@ class Heartbeat {
 
  private:
   // What the heartbeat starts from. The id may be that of another protocol's group without members,
-  // which we take.
+  // which we take, or of a classic group that the heartbeat converts.
   struct Basis {
     const Group* group;
     std::optional<sdk::GroupOwner> emptied;
+    std::unique_ptr<const Group> upgraded;  // `group`, while it is not part of the state
   };
 
   std::optional<Refusal> refuse_or_decide(sdk::Decision& decision) const;

@@ -1,14 +1,24 @@
 // Members that go. [shard]
 #include "membership/leave.hpp"
 
+#include "classic/downgrade.hpp"
+
 namespace muster::streams {
 
-void remove_member(Draft& draft, std::string_view member_id) {
-  draft.records.remove_member(member_id);
-  draft.cancel_timers(member_id);
+void remove_members(Draft& draft, const groups::LeavingMembers& leaving) {
+  const Group& group = draft.group;
+  if (try_downgrade(draft, leaving)) return;
+  for (const std::string_view id : leaving) {
+    draft.records.remove_member(id);
+    draft.cancel_timers(id);
+    // Classic members expect the host maps to lose an endpoint with its member.
+    const auto& metadata = group.find_member(id)->metadata;
+    if (group.classic_members() > 0 && metadata && metadata->user_endpoint)
+      ++draft.notes.endpoint_epoch;
+  }
   draft.bump();
-  draft.explain_removal(member_id);
-  if (draft.group.members().size() > 1) return;
+  draft.explain_removal(*leaving.begin());
+  if (group.members().size() > leaving.size()) return;
   draft.records.target_metadata(draft.epoch(), 0);
   draft.notes.shutdown_requested_by.clear();
 }

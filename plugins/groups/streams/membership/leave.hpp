@@ -8,9 +8,10 @@
 
 namespace muster::streams {
 
-// Removes the member and bumps the group epoch. An empty group's assignment is up to date at once,
-// the next one may be made without waiting, and nobody's shutdown is asked for any more.
-void remove_member(Draft& draft, std::string_view member_id);
+// Removes at least one member, and downgrades the group or bumps its epoch. An empty group's
+// assignment is up to date at once, the next one may be made without waiting, and nobody's shutdown
+// is asked for any more.
+void remove_members(Draft& draft, const groups::LeavingMembers& leaving);
 
 // A static member that will be back within its session: it keeps its tasks, no bump.
 void leave_for_a_while(Draft& draft, std::string_view member_id);

@@ -2,6 +2,7 @@
 // (22) and, in the group, what it is meant to have (21). Owner: the group's state. [shard]
 #pragma once
 
+#include <common/classic_member.hpp>
 #include <common/group_core.hpp>
 
 #include <cstdint>
@@ -36,6 +37,7 @@ struct MemberMetadata {
   std::string process_id;
   std::optional<UserEndpoint> user_endpoint;
   ClientTags client_tags;
+  std::optional<groups::ClassicMemberMetadata> classic;  // set if it uses the classic protocol
 
   friend bool operator==(const MemberMetadata&, const MemberMetadata&) = default;
 };
@@ -70,8 +72,14 @@ struct Member {
   // Nothing while a load has shown no more than its assignment.
   std::optional<MemberMetadata> metadata;
   CurrentAssignment current;
-  TaskOffsets offsets;      // as noted
-  std::string session_key;  // of its timer
+  TaskOffsets offsets;       // as noted
+  ClassicProgress progress;  // as noted
+  std::string session_key;   // of its timer
 };
+
+// Null for a member of the streams protocol.
+inline const groups::ClassicMemberMetadata* classic_of(const Member& member) {
+  return member.metadata && member.metadata->classic ? &*member.metadata->classic : nullptr;
+}
 
 }  // namespace muster::streams

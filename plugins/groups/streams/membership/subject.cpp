@@ -18,7 +18,7 @@ const std::string* replaced(const Group& group, const HeartbeatRequest& heartbea
   if (sender == nullptr || heartbeat.member_epoch != join_epoch || !heartbeat.instance_id) {
     return nullptr;
   }
-  if (sender->current.epoch != static_leave_epoch) return nullptr;
+  if (sender->current.epoch != static_leave_epoch && classic_of(*sender) == nullptr) return nullptr;
   const std::string* holder = group.static_member(*heartbeat.instance_id);
   return holder != nullptr && group.find_member(*holder) == sender ? holder : nullptr;
 }
@@ -73,10 +73,17 @@ MemberMetadata updated(const MemberMetadata& before, const HeartbeatRequest& hea
   }
   after.client_id = request.client_id();
   after.client_host = request.client_host();
+  after.classic.reset();
   return after;
 }
 
 bool wants_rebalance(const MemberMetadata& before, const MemberMetadata& after, bool by_instance) {
+  if (!by_instance && after.classic && before.classic) {
+    // The subscription of a classic member differs in every JoinGroup.
+    MemberMetadata comparable = after;
+    comparable.classic = before.classic;
+    return comparable != before;
+  }
   if (!by_instance) return after != before;
   return after.topology_epoch != before.topology_epoch || after.rack_id != before.rack_id ||
          after.client_tags != before.client_tags || after.process_id != before.process_id;
