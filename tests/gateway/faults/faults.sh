@@ -13,20 +13,14 @@ if [ "$2" != --beside-cluster ]; then
     "$2" 3 "$here/faults.sh" "$build" --beside-cluster
 fi
 
-work=$(mktemp -d)
-# The pid file outlives Muster, so the process must still be the one that uses this folder.
-end_muster() {
-  local pid
-  pid=$(cat "$work/pid" 2>/dev/null) && grep -qsaF "$work/data" "/proc/$pid/cmdline" || return 0
-  kill -9 "$pid"
-}
-trap end_muster EXIT
+# shellcheck source=tests/gateway/faults/work_folder.sh
+. "$here/work_folder.sh"
 # Muster's bootstrap and node ports are the unused ones of the block that the cluster has reserved.
 if KIT_TIMEOUT=600 KIT_LOG=$work/clients.log "$here/../../clients/run-java.sh" "$here" kit.GatewayFaults \
   "$build/bin/muster" $((KAFKA_BASE + 24)) "$work" "$here/../../peers/kafka/cluster.sh"; then
   rm -rf "$work"
 else
-  grep -svE ' info |^(listening|admin) on ' "$work/host.log" | tail -n 40 | sed 's/^/  muster: /' || true
+  show_muster_warnings
   echo "FAIL: the logs are in $work"
   exit 1
 fi
