@@ -31,8 +31,6 @@ OWN_APIS: dict[str, tuple[int, dict[str, int]]] = {
 KNOWN_DIFFERENCES: dict[str, dict[tuple[str, str], str]] = {
     'kafka': {},
     'embedded': {
-        # It has no transactions.
-        ('ListTransactions', 'transaction'): '-',
         # It refuses the whole request without repeating its partitions.
         ('AlterPartitionReassignments', ':31 absent:31 hidden:31 open:31'): ':31',
         ('ListPartitionReassignments', ':31 absent hidden open'): ':31',

@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from kafka_wire import SCRAM_ITERATIONS, Connection, LoginError, Message, api_key, salted_password
+from kafka_wire import SCRAM_ITERATIONS, Connection, LoginError, Message, salted_password
 
 TOPIC, GROUP, CLUSTER, TRANSACTION = 2, 3, 4, 5
 TYPES = (TOPIC, GROUP, CLUSTER, TRANSACTION)
@@ -183,11 +183,10 @@ class World:
             self.ids[short] = self.must('Metadata', request)['Topics'][0]['TopicId']
         self.create_users([*USERS, 'probe'])
         self.create_groups()
-        if api_key('EndTxn') in self.admin.versions:  # The embedded broker has no transactions.
-            name = self.name('transaction')
-            self.until_served('FindCoordinator', {'Key': name, 'KeyType': 1}, 3)
-            self.until_served('InitProducerId',
-                              {'TransactionalId': name, 'TransactionTimeoutMs': 60_000}, 2)
+        name = self.name('transaction')
+        self.until_served('FindCoordinator', {'Key': name, 'KeyType': 1}, 3)
+        self.until_served('InitProducerId',
+                          {'TransactionalId': name, 'TransactionTimeoutMs': 60_000}, 2)
 
     def grant_rights(self) -> None:
         acls = [acl('User:' + self.name(user),
