@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 
+#include "assignment/tasks.hpp"
 #include "classic/assignment_info.hpp"
 #include "streams_rig.hpp"
 
