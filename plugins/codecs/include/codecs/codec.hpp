@@ -1,4 +1,4 @@
-// Decompression of record batches: the one place that knows zlib, snappy, lz4 and zstd. Streams,
+// Decompression of record batches with zlib, snappy, lz4 and zstd. It streams,
 // so that memory does not grow with what a batch unpacks to. One thread at a time.
 #pragma once
 
