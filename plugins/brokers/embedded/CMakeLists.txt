@@ -31,5 +31,7 @@ muster_add_plugin(embedded
     security/users_file.cpp
     topics/announcer.cpp topics/retention.cpp topics/topic_config.cpp
     topics/topic_config_words.cpp topics/topic_name.cpp topics/topic_registry.cpp
+    compaction/batch_filter.cpp compaction/cleaner.cpp compaction/key_map.cpp compaction/pass.cpp
+    compaction/schedule.cpp
   LIBRARIES record_codecs muster::protocol plugin_database name_patterns muster_acls muster_client
     Threads::Threads)

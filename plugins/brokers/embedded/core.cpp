@@ -6,6 +6,7 @@
 
 #include "apis/fetch_sessions.hpp"
 #include "apis/produce_waits.hpp"
+#include "compaction/cleaner.hpp"
 #include "log/disk_storage.hpp"
 #include "log/memory_log.hpp"
 #include "security/logins.hpp"
@@ -54,6 +55,7 @@ Core::Core(const sdk::Host& host_, const Settings& settings_, const Storage& sto
               settings.producer_expiration_ms}),
       producer_ids(*metadata),
       retention({host, topics, settings.retention_check_interval_ms}),
+      cleaner(std::make_unique<Cleaner>(host, topics, settings.cleaner)),
       fetch_sessions(std::make_unique<FetchSessions>(host, settings.fetch_session_slots)),
       produce_waits(std::make_unique<ProduceWaits>(host)) {}
 

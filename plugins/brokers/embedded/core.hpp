@@ -40,6 +40,7 @@ class ProducerIds {
 };
 
 class AccessControl;
+class Cleaner;
 class FetchSessions;
 class Logins;
 class ProduceWaits;
@@ -80,6 +81,7 @@ struct Core {
   TopicRegistry topics;
   ProducerIds producer_ids;
   Retention retention;
+  const std::unique_ptr<Cleaner> cleaner;
   const std::unique_ptr<FetchSessions> fetch_sessions;
   FetchWaits waits;
   // After `waits`, because its thread wakes fetches.

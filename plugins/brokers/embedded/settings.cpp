@@ -16,6 +16,10 @@ Integer integer(const sdk::Options& options, std::string_view name) {
 
 // The options that topics fall back to; the rest of their configs has Kafka's defaults.
 constexpr std::string_view topic_options[] = {
+    "log.cleaner.delete.retention.ms",
+    "log.cleaner.max.compaction.lag.ms",
+    "log.cleaner.min.cleanable.ratio",
+    "log.cleaner.min.compaction.lag.ms",
     "log.cleanup.policy",
     "log.flush.interval.messages",
     "log.message.timestamp.after.max.ms",
@@ -25,6 +29,8 @@ constexpr std::string_view topic_options[] = {
     "log.retention.hours",
     "log.retention.minutes",
     "log.retention.ms",
+    "log.roll.hours",
+    "log.roll.ms",
     "log.segment.bytes",
     "max.decompressed.message.bytes",
     "message.max.bytes",
@@ -56,7 +62,24 @@ TopicDefaults read_topic_defaults(const sdk::Options& options) {
     if (value != declared_default(name)) defaults.options.emplace(name, value);
   }
   check_retention(defaults);
+  if (integer<std::int64_t>(options, "log.cleaner.min.compaction.lag.ms") >
+      integer<std::int64_t>(options, "log.cleaner.max.compaction.lag.ms")) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                       "log.cleaner.min.compaction.lag.ms must not be greater than "
+                       "log.cleaner.max.compaction.lag.ms");
+  }
   return defaults;
+}
+
+CleanerSettings read_cleaner(const sdk::Options& options) {
+  constexpr std::string_view rate = "log.cleaner.io.max.bytes.per.second";
+  return {.enabled = sdk::BoolOption(options, "log.cleaner.enable")(),
+          .backoff_ms = std::min(integer<std::int64_t>(options, "log.cleaner.backoff.ms"),
+                                 integer<std::int64_t>(options, "log.retention.check.interval.ms")),
+          .map_bytes = integer<std::size_t>(options, "log.cleaner.dedupe.buffer.size"),
+          .map_load_factor = sdk::Float64Option(options, "log.cleaner.io.buffer.load.factor")(),
+          .bytes_per_second =
+              sdk::StringOption(options, rate)().empty() ? 0 : sdk::Float64Option(options, rate)()};
 }
 
 std::vector<std::string> read_mechanisms(const sdk::Options& options) {
@@ -96,6 +119,7 @@ Settings::Settings(const sdk::Options& options)
       log_folder(sdk::StringOption(options, "log.dir")()),
       retention_check_interval_ms(
           integer<std::int64_t>(options, "log.retention.check.interval.ms")),
+      cleaner(read_cleaner(options)),
       topic_defaults(read_topic_defaults(options)),
       sasl_mechanisms(read_mechanisms(options)),
       users_file(sdk::StringOption(options, "sasl.users.file")()),

@@ -85,8 +85,61 @@ inline constexpr muster_option declared_options[] = {
     sdk::int_option("log.segment.bytes")
         .by_default("1073741824")
         .range("1048576", "2147483647")
-        .doc("Maximum segment size in bytes, which also limits the batch size; the topic config "
-             "segment.bytes overrides it"),
+        .doc("Size in bytes, up to 64 MiB, at which a compacted topic's segment closes; it also "
+             "limits "
+             "the batch size; the topic config segment.bytes overrides it"),
+    sdk::long_option("log.roll.ms")
+        .range("1", nullptr)
+        .doc("Age at which a compacted topic's segment closes, so that it can be compacted; the "
+             "topic config "
+             "segment.ms overrides it"),
+    sdk::int_option("log.roll.hours")
+        .by_default("168")
+        .range("1", "2147483647")
+        .doc("The same age in hours, used if log.roll.ms is not set"),
+    sdk::bool_option("log.cleaner.enable")
+        .by_default("true")
+        .doc("Whether topics whose cleanup.policy includes 'compact' are compacted"),
+    sdk::long_option("log.cleaner.backoff.ms")
+        .by_default("15000")
+        .range("0", nullptr)
+        .doc("How long the cleaner waits when no log needs compaction, or "
+             "log.retention.check.interval.ms if that is shorter"),
+    sdk::long_option("log.cleaner.dedupe.buffer.size")
+        .by_default("134217728")
+        .range("1024", "68719476736")
+        .doc(
+            "Maximum size in bytes of the cleaner's key map, at 20 bytes per slot; a log with more "
+            "new keys than fit takes several passes"),
+    sdk::double_option("log.cleaner.io.buffer.load.factor")
+        .by_default("0.9")
+        .range("0.1", "0.99")
+        .doc("Fraction of the key map's slots that may be used"),
+    sdk::double_option("log.cleaner.io.max.bytes.per.second")
+        .range("1", nullptr)
+        .doc("Limit on the bytes that the cleaner reads and writes per second; unlimited if not "
+             "set"),
+    sdk::double_option("log.cleaner.min.cleanable.ratio")
+        .by_default("0.5")
+        .range("0", "1")
+        .doc("Fraction of a log that must be uncompacted before it is compacted; the topic config "
+             "min.cleanable.dirty.ratio overrides it"),
+    sdk::long_option("log.cleaner.delete.retention.ms")
+        .by_default("86400000")
+        .range("0", nullptr)
+        .doc("How long compaction retains tombstones and transaction markers; the topic config "
+             "delete.retention.ms overrides it"),
+    sdk::long_option("log.cleaner.min.compaction.lag.ms")
+        .by_default("0")
+        .range("0", nullptr)
+        .doc("Minimum age of a record before it is compacted; the topic config "
+             "min.compaction.lag.ms overrides it"),
+    sdk::long_option("log.cleaner.max.compaction.lag.ms")
+        .by_default("9223372036854775807")
+        .range("1", nullptr)
+        .doc("Age of a record at which its log is compacted regardless of the dirty ratio; the "
+             "topic "
+             "config max.compaction.lag.ms overrides it"),
     sdk::int_option("max.decompressed.message.bytes")
         .by_default("2147483639")
         .range("1", "2147483639")
@@ -132,6 +185,14 @@ inline constexpr muster_option declared_options[] = {
     acls::allow_everyone_option,
 };
 
+struct CleanerSettings {
+  bool enabled = true;
+  std::int64_t backoff_ms = 0;
+  std::size_t map_bytes = 0;
+  double map_load_factor = 0;
+  double bytes_per_second = 0;  // 0: unlimited
+};
+
 struct Settings {
   explicit Settings(const sdk::Options& options);
 
@@ -149,6 +210,7 @@ struct Settings {
   bool durable;
   std::string log_folder;  // empty: the host's
   std::int64_t retention_check_interval_ms;
+  CleanerSettings cleaner;
   TopicDefaults topic_defaults;
   std::vector<std::string> sasl_mechanisms;
   std::string users_file;                  // empty: none

@@ -148,8 +148,9 @@ void ProduceAppends::append_all(const BrokerTime& now) {
   for (const Append& append : appends_) {
     auto& out = result_of(append);
     if (out.error_code != 0) continue;
+    const TopicConfig& config = *append.topic->config;
     const Appended appended = append.partition->append(
-        append.batch, {now, append.topic->config->flush_messages, append.guard});
+        append.batch, {now, config.flush_messages, append.guard, config.roll_bytes});
     if (!appended.fault.empty()) host_.error("cannot write to the log: ", appended.fault);
     out.error_code = protocol::code(appended.error);
     out.base_offset = appended.base_offset;

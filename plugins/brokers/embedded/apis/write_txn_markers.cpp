@@ -16,7 +16,10 @@ Error write_marker(const Core& core, const Topic* topic, std::int32_t index, con
   if (partition == nullptr) return Error::unknown_topic_or_partition;
   if (marker.producer_id < 0 || marker.producer_epoch < 0) return Error::invalid_request;
   const Appended appended =
-      (*partition)->append_marker(marker, {BrokerTime(core.host), topic->config->flush_messages});
+      (*partition)
+          ->append_marker(marker, {.now = BrokerTime(core.host),
+                                   .flush_messages = topic->config->flush_messages,
+                                   .segment_bytes = topic->config->roll_bytes});
   if (!appended.fault.empty()) core.host.error("cannot write to the log: ", appended.fault);
   return appended.error;
 }

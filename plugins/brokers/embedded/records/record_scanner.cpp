@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 namespace muster::embedded {
 
@@ -10,6 +11,19 @@ RecordScanner::RecordScanner(const ScannedBatch& batch)
     : batch_(batch), source_(codecs::open_stream(batch.codec, batch.records)) {
   if (source_ == nullptr) fail(RecordFault::stream);
   if (batch.record_count < 0) fail(RecordFault::structure);
+}
+
+RecordScanner::RecordScanner(const protocol::RecordBatchView& stored, KeySink keys)
+    : RecordScanner(ScannedBatch{
+          .codec = static_cast<std::uint8_t>(stored.compression()),
+          .records = stored.records(),
+          .record_count = stored.record_count(),
+          .base_timestamp = stored.base_timestamp(),
+          .append_time = stored.timestamp_type() == protocol::TimestampType::log_append_time
+                             ? std::optional(stored.max_timestamp())
+                             : std::nullopt,
+          .max_record_size = std::numeric_limits<std::int32_t>::max()}) {
+  keys_ = std::move(keys);
 }
 
 std::expected<std::optional<ScannedRecord>, RecordFault> RecordScanner::next() {
@@ -40,7 +54,7 @@ ScannedRecord RecordScanner::read_record() {
   if (batch_.append_time) record.timestamp = *batch_.append_time;
   record.offset_delta = read_varint();
   record.key_size = read_varint();
-  skip_field(record.key_size);
+  skip_field(record.key_size, keys_ ? &keys_ : nullptr);
   record.value_size = read_varint();
   skip_field(record.value_size);
   read_headers();
@@ -108,17 +122,18 @@ std::int32_t RecordScanner::read_varint() {
   return static_cast<std::int32_t>((raw >> 1) ^ (0U - (raw & 1U)));
 }
 
-void RecordScanner::skip_field(std::int32_t size) {
+void RecordScanner::skip_field(std::int32_t size, const KeySink* sink) {
   if (size < -1) return fail(RecordFault::structure);
-  if (size > 0) skip(size);
+  if (size > 0) skip(size, sink);
 }
 
-void RecordScanner::skip(std::int64_t count) {
+void RecordScanner::skip(std::int64_t count, const KeySink* sink) {
   if (count > left_) return fail(RecordFault::structure);
   left_ -= count;
   while (count > 0) {
     if (at_ == end_ && !refill()) return fail(RecordFault::structure);
     const std::int64_t step = std::min<std::int64_t>(count, end_ - at_);
+    if (sink != nullptr) (*sink)(protocol::Bytes{at_, static_cast<std::size_t>(step)});
     at_ += step;
     count -= step;
   }

@@ -5,9 +5,11 @@
 #include <codecs/codec.hpp>
 #include <cstdint>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <optional>
 
+#include <muster/protocol/record_batch.hpp>
 #include <muster/protocol/types.hpp>
 
 namespace muster::embedded {
@@ -36,7 +38,12 @@ struct ScannedBatch {
 
 class RecordScanner {
  public:
+  // Receives the key of the record that next() is reading, in any number of pieces.
+  using KeySink = std::function<void(protocol::Bytes)>;
+
   explicit RecordScanner(const ScannedBatch& batch);
+  // For a batch in the log, to which no limit on the record size applies.
+  explicit RecordScanner(const protocol::RecordBatchView& stored, KeySink keys = {});
 
   // The next record; nothing after the last, which is also where the batch must end.
   std::expected<std::optional<ScannedRecord>, RecordFault> next();
@@ -54,10 +61,11 @@ class RecordScanner {
   std::int64_t read_varlong();
   std::int32_t read_varint();
   std::uint64_t read_unsigned(int max_bytes);
-  void skip(std::int64_t count);
-  void skip_field(std::int32_t size);
+  void skip(std::int64_t count, const KeySink* sink);
+  void skip_field(std::int32_t size, const KeySink* sink = nullptr);
 
   ScannedBatch batch_;
+  KeySink keys_;
   std::unique_ptr<codecs::ByteSource> source_;
   const std::uint8_t* at_ = nullptr;
   const std::uint8_t* end_ = nullptr;

@@ -1,8 +1,6 @@
 // See retention.hpp.
 #include "topics/retention.hpp"
 
-#include <algorithm>
-#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -11,18 +9,14 @@ namespace {
 
 // Batches that are looked at in one step.
 constexpr std::size_t batches_per_step = 1000;
-// So that a very long interval is no overflow of the clock.
-constexpr std::int64_t longest_sleep_ms = 86'400'000;
 
-}  // namespace
-
-Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& config,
-                                   const BrokerTime& now) {
+Stored<std::int64_t> first_retained(const PartitionLog& log, std::int64_t bytes,
+                                    const TopicConfig& config, const BrokerTime& now) {
   const LogOffsets offsets = log.offsets();
   std::int64_t start = offsets.start;
   if (!config.cut_by_retention) return start;
   const bool by_size = config.retention_bytes >= 0;
-  std::int64_t too_many = by_size ? log.bytes() - config.retention_bytes : 0;
+  std::int64_t too_many = by_size ? bytes - config.retention_bytes : 0;
   const auto due = [&](const IndexedBatch& batch) {
     // A batch without timestamps ages from its append, where Kafka uses the file's mtime.
     const std::int64_t written_ms =
@@ -45,33 +39,27 @@ Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& c
   }
 }
 
-Retention::Retention(RetentionParts parts) : parts_(std::move(parts)), thread_([this] { run(); }) {}
+}  // namespace
 
-Retention::~Retention() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  woken_.notify_one();
-  thread_.join();
-}
-
-void Retention::run() {
-  const std::chrono::milliseconds interval(std::min(parts_.check_interval_ms, longest_sleep_ms));
+Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& config,
+                                   const BrokerTime& now) {
   for (;;) {
-    {
-      std::unique_lock lock(mutex_);
-      if (woken_.wait_for(lock, interval, [this] { return stopping_.load(); })) return;
-    }
-    check();
+    const std::int64_t bytes = log.bytes();
+    auto start = first_retained(log, bytes, config, now);
+    // If compaction shrank the log meanwhile, the old size would cut too much.
+    if (!start || config.retention_bytes < 0 || log.bytes() >= bytes) return start;
   }
 }
 
-void Retention::check() {
+Retention::Retention(RetentionParts parts)
+    : parts_(std::move(parts)),
+      task_(parts_.check_interval_ms, [this](const PeriodicTask& task) { check(task); }) {}
+
+void Retention::check(const PeriodicTask& task) {
   const Topics topics = parts_.topics.current();
   for (const TopicPtr& topic : topics->all()) {
     for (const auto& partition : topic->partitions) {
-      if (stopping_) return;
+      if (task.stopping()) return;
       cut(*topic, *partition);
     }
   }

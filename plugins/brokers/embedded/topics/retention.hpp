@@ -2,13 +2,10 @@
 // Has a thread of its own.
 #pragma once
 
-#include <atomic>
-#include <condition_variable>
 #include <cstdint>
-#include <mutex>
-#include <thread>
 
 #include "log/log.hpp"
+#include "topics/periodic_task.hpp"
 #include "topics/topic_config.hpp"
 #include "topics/topic_registry.hpp"
 
@@ -27,20 +24,13 @@ struct RetentionParts {
 class Retention {
  public:
   explicit Retention(RetentionParts parts);
-  ~Retention();
-  Retention(const Retention&) = delete;
-  Retention& operator=(const Retention&) = delete;
 
  private:
-  void run();
-  void check();
+  void check(const PeriodicTask& task);
   void cut(const Topic& topic, Partition& partition);
 
   RetentionParts parts_;
-  std::atomic<bool> stopping_{false};
-  std::mutex mutex_;
-  std::condition_variable woken_;
-  std::thread thread_;
+  PeriodicTask task_;
 };
 
 }  // namespace muster::embedded

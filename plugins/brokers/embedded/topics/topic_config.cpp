@@ -324,6 +324,16 @@ std::expected<TopicConfig, std::string> TopicConfig::make(ConfigOverrides overri
   config.retention_ms = effective.integer("retention.ms");
   config.retention_bytes = effective.integer("retention.bytes");
   config.flush_messages = effective.integer("flush.messages");
+  config.roll_bytes = overrides.contains("internal.segment.bytes")
+                          ? effective.integer("internal.segment.bytes")
+                          : config.segment_bytes;
+  if (!config.compacted) config.roll_bytes = int64_max;
+  config.segment_ms = effective.integer("segment.ms");
+  config.delete_retention_ms = effective.integer("delete.retention.ms");
+  config.min_compaction_lag_ms = effective.integer("min.compaction.lag.ms");
+  config.max_compaction_lag_ms = effective.integer("max.compaction.lag.ms");
+  config.min_cleanable_ratio =
+      number<double>(effective.text("min.cleanable.dirty.ratio")).value_or(0);
   config.overrides_ = std::move(overrides);
   return config;
 }

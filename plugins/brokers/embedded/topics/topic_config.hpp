@@ -74,6 +74,13 @@ class TopicConfig {
   std::int64_t retention_ms = -1;
   std::int64_t retention_bytes = -1;
   std::int64_t flush_messages = 0;
+  // The size at which a segment closes. Only compaction gains from segments smaller than the log's.
+  std::int64_t roll_bytes = 0;
+  std::int64_t segment_ms = 0;
+  std::int64_t delete_retention_ms = 0;
+  std::int64_t min_compaction_lag_ms = 0;
+  std::int64_t max_compaction_lag_ms = 0;
+  double min_cleanable_ratio = 0;
 
  private:
   TopicConfig() = default;

@@ -31,6 +31,7 @@ struct CoarserOption {
 inline constexpr CoarserOption coarser_options[] = {
     {"retention.ms", "log.retention.minutes", 60'000, ""},
     {"retention.ms", "log.retention.hours", 3'600'000, "168"},
+    {"segment.ms", "log.roll.hours", 3'600'000, "168"},
 };
 
 }  // namespace muster::embedded

@@ -1,0 +1,1 @@
+muster_fuzz(compaction_fuzz 200000 embedded_test_kit)
