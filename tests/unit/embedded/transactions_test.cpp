@@ -148,8 +148,13 @@ TEST_P(CoordinatorCalls, ErrorsBecomeOnesThatProducersExpect) {
 TEST_P(CoordinatorCalls, ConcurrentTransactionsIsRetriedByTheBroker) {
   coordinator.result = Error::concurrent_transactions;
   EXPECT_EQ(write({7, 0, 0}), Error::concurrent_transactions);
-  EXPECT_GE(coordinator.calls, 2);
-  EXPECT_LE(coordinator.calls, 7);
+  EXPECT_EQ(coordinator.calls, 6);
+
+  coordinator.holds = true;
+  const auto pending = send({7, 0, 0});
+  coordinator.next().respond(Error::concurrent_transactions);
+  coordinator.next().respond(Error::none);
+  EXPECT_EQ(error_of(pending), Error::none);
 }
 
 TEST_P(CoordinatorCalls, RequestsOfAConnectionKeepTheirOrderAndOthersPass) {

@@ -13,9 +13,9 @@
 namespace muster::embedded {
 namespace {
 
-// After CONCURRENT_TRANSACTIONS: Kafka's add.partitions.to.txn.retry.backoff.ms and .max.ms.
+// After CONCURRENT_TRANSACTIONS. Kafka's defaults also retry every 20 ms for 100 ms.
 constexpr std::chrono::milliseconds add_retry_backoff{20};
-constexpr std::chrono::milliseconds add_retry_limit{100};
+constexpr int add_retries = 5;
 
 // The host's own requests all have the connection 0, and no order: each gets its own queue.
 std::uint64_t queue_key_of(const sdk::Request& request) {
@@ -29,7 +29,7 @@ struct ProduceWaits::Waiter {
   Clock::time_point deadline;
   ProduceAppends appends;
   sdk::Answer answer;
-  std::optional<Clock::time_point> retry_until{};  // set by the first call
+  int retries_left = add_retries;
   // From a call until its result is used. It says MUSTER_UNAVAILABLE until the callback has run.
   std::optional<CoordinatorReply> reply{};
 };
@@ -105,14 +105,11 @@ void ProduceWaits::advance(const WaiterPtr& waiter) {
     lock.unlock();
     const Clock::time_point now = Clock::now();
     if (reply) {
-      if (!waiter->appends.verified(*reply, now < *waiter->retry_until)) return finish(waiter);
+      if (!waiter->appends.verified(*reply, waiter->retries_left-- > 0)) return finish(waiter);
       lock.lock();
       return schedule(queue_led_by(*waiter), now + add_retry_backoff);
     }
-    if (!waiter->retry_until) {
-      if (!waiter->appends.start_verification()) return finish(waiter);
-      waiter->retry_until = now + add_retry_limit;
-    }
+    if (!waiter->appends.start_verification()) return finish(waiter);
     if (now < waiter->deadline) return call_coordinator(waiter);
     waiter->appends.verified({}, false);
     finish(waiter);
