@@ -41,6 +41,7 @@ stop_kafka
 [ -z "${BENCH_HEARTBEATS_ONLY:-}" ] || exit 0
 
 "$here/log.sh"
+"$here/transactions.sh"
 "$here/footprint.sh"
 "$here/groups.sh"
 "$here/share.sh"
