@@ -55,8 +55,11 @@ while(class_of_each_test)
 endwhile()
 muster_conformance_command(conformance.streams-smoke "full;streams" 30
   "${here}/../with-muster.sh" --build "${CMAKE_BINARY_DIR}" "${here}/conform.sh" smoke {} streams at_least_once)
+muster_conformance_command(conformance.streams-smoke.exactly-once "full;streams;transactions" 30
+  "${here}/../with-muster.sh" --build "${CMAKE_BINARY_DIR}" "${here}/conform.sh" smoke {} streams exactly_once_v2)
 
 # The longest test by far, mostly waiting.
 set_tests_properties(conformance.ShareConsumerTest PROPERTIES COST 1000)
 # These keep a core busy.
-set_tests_properties(conformance.tools conformance.streams-smoke PROPERTIES PROCESSORS 2)
+set_tests_properties(conformance.tools conformance.streams-smoke conformance.streams-smoke.exactly-once
+  PROPERTIES PROCESSORS 2)
