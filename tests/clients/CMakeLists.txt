@@ -26,6 +26,7 @@ set_tests_properties(client.consumer-848 client.classic client.streams client.sh
 
 # ./dev full
 muster_client_test("full;classic;consumer" migration)
+muster_client_test("full;streams;transactions" streams-eos)
 muster_client_test("full;classic" kafkajs)
 muster_client_test("full;classic;consumer" platformatic)
 foreach(protocol classic consumer share)

@@ -3,6 +3,7 @@
 # The scenario live-swap reloads the host KILLS times instead.
 # The host gets a data folder and a port of its own. Ends as kit.sh does; where it fails, the folder stays.
 # CRASH_HOST: the program to kill, with its arguments, one a line, instead of Muster (../peers/kafka/host.sh).
+# CRASH_SOURCES: a folder of Java files outside the kit; SCENARIO is then the class to run.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 build=$1 kills=$2 scenario=${3:-crash} seed=${4:-$RANDOM}
@@ -28,7 +29,11 @@ end() {
 trap end EXIT
 export CRASH_COMMAND=${CRASH_HOST:-$build/bin/muster$'\n'serve$'\n'$here/../../config/embedded.toml$'\n'--set$'\n'group.initial.rebalance.delay.ms=0}
 export CRASH_WORK=$work CRASH_KILLS=$kills CRASH_SEED=$seed KIT_TIMEOUT=$((180 + kills * 20))
-"$here/kit.sh" "127.0.0.1:$port" "$scenario"
+if [ -n "${CRASH_SOURCES:-}" ]; then
+  "$here/run-java.sh" "$CRASH_SOURCES" "$scenario" "127.0.0.1:$port"
+else
+  "$here/kit.sh" "127.0.0.1:$port" "$scenario"
+fi
 status=$?
 end
 if [ $status = 0 ] || [ $status = 77 ]; then
