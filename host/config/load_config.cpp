@@ -85,17 +85,29 @@ PluginDefinition built_in_plugin(std::string name, std::string id) {
   return PluginDefinition{std::move(name), std::move(id), {}, true, false, {}};
 }
 
-void remove_plugin(HostConfig& config, std::string_view id) {
-  const auto defined = std::ranges::find(config.plugins, id, &PluginDefinition::id);
-  if (defined == config.plugins.end()) return;
-  std::erase_if(config.bind.groups, [&](const BoundName& bound) {
-    return bound.name.substr(0, bound.name.find('/')) == defined->name;
+// Another broker has transactions of its own or none, so it does not get the default coordinator.
+// With an upstream, a file that is a copy of the defaults loses it too.
+void unbind_transactions(HostConfig& config) {
+  const auto plugin_of = [&](const BoundName& bound) {
+    return std::ranges::find(config.plugins, bound.name.substr(0, bound.name.find('/')),
+                             &PluginDefinition::name);
+  };
+  const auto has_id = [&](const BoundName& bound, std::string_view id) {
+    return plugin_of(bound) != config.plugins.end() && plugin_of(bound)->id == id;
+  };
+  const auto bound = std::ranges::find_if(config.bind.groups, [&](const BoundName& group) {
+    return has_id(group, "org.muster.transactions");
   });
-  config.plugins.erase(defined);
+  if (bound == config.bind.groups.end() || has_id(config.bind.broker, "org.muster.broker.embedded"))
+    return;
+  if (bound->origin.layer() != Layer::defaults &&
+      !has_id(config.bind.broker, "org.muster.broker.gateway"))
+    return;
+  config.plugins.erase(plugin_of(*bound));
+  config.bind.groups.erase(bound);
 }
 
-// With an upstream, the gateway replaces the embedded broker, and offsets and transactions are kept
-// upstream.
+// With an upstream, the gateway replaces the embedded broker, and offsets are kept upstream.
 void bind_gateway(HostConfig& config) {
   if (!has_option(config, "upstream.bootstrap.servers")) return;
   if (!replace_bound(config, config.bind.broker, "org.muster.broker.embedded",
@@ -106,7 +118,6 @@ void bind_gateway(HostConfig& config) {
     replace_bound(config, group, "org.muster.offsets",
                   built_in_plugin("upstream-offsets", "org.muster.upstream-offsets"));
   }
-  remove_plugin(config, "org.muster.transactions");
 }
 
 // The hosts of a deployment keep their state upstream.
@@ -172,6 +183,7 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   reader.read_environment(source.environment);
   reader.read_command_line(source);
   bind_gateway(config);
+  unbind_transactions(config);
   bind_kafka_store(config);
   reader.finish();
   if (errors.errors.empty()) return config;

@@ -65,9 +65,20 @@ TEST_F(Layers, ReleasedFilesKeepTheirMeaning) {
       const bool is_embedded = std::string_view(file) == "embedded";
       EXPECT_EQ(config->admin.has_value(), is_embedded);
       EXPECT_EQ(config->options.empty(), !is_embedded);
-      EXPECT_EQ(config->bind.groups.size(), 6U);
+      EXPECT_EQ(config->bind.groups.size(), 5U);
     }
   }
+}
+
+TEST_F(Layers, OnlyTheEmbeddedBrokerGetsTheTransactionCoordinatorByDefault) {
+  const std::string own_broker =
+      "[[plugin]]\nname = 'b'\nid = 'org.example.b'\n[bind]\nbroker = 'b'\n";
+  EXPECT_EQ(load("").bind.groups.back().name, "transactions");
+  EXPECT_EQ(load(own_broker).bind.groups.back().name, "share");
+  EXPECT_EQ(load(own_broker + "groups = ['transactions']\n").bind.groups.size(), 1U);
+  const HostConfig gateway = load("[options]\nupstream.bootstrap.servers = ['kafka:9092']\n");
+  EXPECT_EQ(gateway.bind.groups.back().name, "share");
+  EXPECT_FALSE(plugin_names(gateway).contains("transactions"));
 }
 
 TEST_F(Layers, AFileWithItsOwnStoreAndBrokerGetsNoDefaults) {
