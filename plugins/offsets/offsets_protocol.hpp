@@ -16,6 +16,7 @@
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
 #include <muster/protocol/messages/write_txn_markers_request.hpp>
 #include <muster/sdk/coordinator_metrics.hpp>
+#include <muster/sdk/coordinators.hpp>
 #include <muster/sdk/group_protocol.hpp>
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/options.hpp>
@@ -62,7 +63,9 @@ class OffsetsProtocol : public OffsetApis {
         expirations(sdk::coordinator_counter(host, "offset_expiration_count", "Expired offsets")),
         deletions(sdk::coordinator_counter(host, "offset_deletion_count",
                                            "Offsets deleted by OffsetDelete")),
-        count(sdk::coordinator_gauge(host, "offset_count", "Offsets currently stored")) {}
+        count(sdk::coordinator_gauge(host, "offset_count", "Offsets currently stored")) {
+    sdk::declare_coordinator(host, sdk::group_coordinator);
+  }
 
   void route(const sdk::Request& request, sdk::RouteSink& out) const;
   void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;

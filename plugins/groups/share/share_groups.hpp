@@ -4,6 +4,7 @@
 
 #include <muster/abi/plugin.h>
 #include <muster/sdk/coordinator_metrics.hpp>
+#include <muster/sdk/coordinators.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
 #include "bodies.hpp"
@@ -56,6 +57,9 @@ class ShareGroups {
         rebalances_(sdk::coordinator_counter(host_, "share_group_rebalance_count",
                                              "Share group rebalances")) {
     sdk::declare_groups(host_, "share", {"Empty", "Stable", "Dead"});
+    const sdk::Int64Option partitions(values, "share.coordinator.state.topic.num.partitions");
+    sdk::declare_coordinator(host_,
+                             sdk::share_coordinator(static_cast<std::uint32_t>(partitions())));
   }
 
   [[nodiscard]] const sdk::Host& host() const { return host_; }
