@@ -11,5 +11,6 @@ muster_add_plugin(offsets ID org.muster.offsets VERSION 0.1.0 LICENSE Apache-2.0
     committed_offsets.cpp delete_groups.cpp describe_groups.cpp list_groups.cpp offset_commit.cpp
     offset_delete.cpp offset_fetch.cpp offsets_protocol.cpp offsets_shard.cpp plugin.cpp
     records.cpp sweep.cpp
-    transactions/commit.cpp transactions/markers.cpp transactions/records.cpp transactions/state.cpp
+    transactions/commit.cpp transactions/markers.cpp transactions/state.cpp
+    transactions/state_records.cpp
   LIBRARIES offsets_common)

@@ -22,7 +22,7 @@
 #include <muster/sdk/options.hpp>
 
 #include "offset_apis.hpp"
-#include "transactions/records.hpp"
+#include "transactions/state_records.hpp"
 
 namespace muster::offsets {
 

@@ -6,7 +6,7 @@
 #include "sweep.hpp"
 #include "transactions/commit.hpp"
 #include "transactions/markers.hpp"
-#include "transactions/records.hpp"
+#include "transactions/state_records.hpp"
 
 namespace muster::offsets {
 

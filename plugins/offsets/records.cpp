@@ -9,7 +9,7 @@
 #include <muster/protocol/records/offset_commit_value.hpp>
 #include <muster/sdk/failure.hpp>
 
-#include "transactions/records.hpp"
+#include "transactions/state_records.hpp"
 
 namespace muster::offsets {
 

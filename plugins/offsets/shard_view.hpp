@@ -16,7 +16,7 @@
 #include "committed_offsets.hpp"
 #include "offsets_protocol.hpp"
 #include "records.hpp"
-#include "transactions/records.hpp"
+#include "transactions/state_records.hpp"
 
 namespace muster::offsets {
 

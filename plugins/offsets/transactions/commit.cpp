@@ -6,9 +6,9 @@
 #include <muster/protocol/messages/add_partitions_to_txn_request.hpp>
 #include <muster/protocol/messages/add_partitions_to_txn_response.hpp>
 
-#include "../commit_check.hpp"
-#include "../records.hpp"
+#include "commit_check.hpp"
 #include "records.hpp"
+#include "state_records.hpp"
 
 namespace muster::offsets {
 

@@ -6,8 +6,8 @@
 
 #include <muster/protocol/messages/write_txn_markers_response.hpp>
 
-#include "../records.hpp"
 #include "records.hpp"
+#include "state_records.hpp"
 
 namespace muster::offsets {
 

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "../shard_view.hpp"
+#include "shard_view.hpp"
 
 namespace muster::offsets {
 

@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "../committed_offsets.hpp"
+#include "committed_offsets.hpp"
 
 namespace muster::offsets {
 

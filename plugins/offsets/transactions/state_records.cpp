@@ -1,4 +1,4 @@
-#include "records.hpp"
+#include "state_records.hpp"
 
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/records/offset_commit_value.hpp>
