@@ -28,9 +28,9 @@ class ScriptedCoordinator {
     // Gives every partition this result.
     void respond(Error error) const {
       protocol::AddPartitionsToTxnResponse response;
-      auto& result = response.results_by_transaction.emplace_back();
+      auto& outcome = response.results_by_transaction.emplace_back();
       for (const auto& topic : transaction().topics) {
-        auto& results = result.topic_results.emplace_back();
+        auto& results = outcome.topic_results.emplace_back();
         results.name = topic.name;
         for (const std::int32_t index : topic.partitions) {
           results.results_by_partition.push_back({index, code(error)});
