@@ -62,7 +62,8 @@ class Host {
 
 struct Protocol : Host {
   explicit Protocol(const std::string& fixture)
-      : Host(fixture, R"(groups = ["offsets", "classic", "consumer", "streams", "share"])",
+      : Host(fixture,
+             R"(groups = ["offsets", "classic", "consumer", "streams", "share", "transactions"])",
              R"(groups = ["offsets", "classic", "consumer", "streams", "bad"])") {}
 
   // The body of the private API's answer; nothing: the connection was closed.

@@ -1,5 +1,7 @@
 #include "valid_frames.hpp"
 
+#include <muster/protocol/messages/add_offsets_to_txn_request.hpp>
+#include <muster/protocol/messages/add_partitions_to_txn_request.hpp>
 #include <muster/protocol/messages/add_raft_voter_request.hpp>
 #include <muster/protocol/messages/alter_client_quotas_request.hpp>
 #include <muster/protocol/messages/alter_configs_request.hpp>
@@ -34,6 +36,7 @@
 #include <muster/protocol/messages/describe_transactions_request.hpp>
 #include <muster/protocol/messages/describe_user_scram_credentials_request.hpp>
 #include <muster/protocol/messages/elect_leaders_request.hpp>
+#include <muster/protocol/messages/end_txn_request.hpp>
 #include <muster/protocol/messages/expire_delegation_token_request.hpp>
 #include <muster/protocol/messages/fetch_request.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
@@ -68,10 +71,12 @@
 #include <muster/protocol/messages/streams_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/streams_group_topology_description_update_request.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
+#include <muster/protocol/messages/txn_offset_commit_request.hpp>
 #include <muster/protocol/messages/unregister_broker_request.hpp>
 #include <muster/protocol/messages/unregister_controller_request.hpp>
 #include <muster/protocol/messages/update_features_request.hpp>
 #include <muster/protocol/messages/write_share_group_state_request.hpp>
+#include <muster/protocol/messages/write_txn_markers_request.hpp>
 
 namespace muster::sockets {
 namespace {
@@ -161,6 +166,11 @@ std::vector<ValidFrame> valid_frames() {
   add<protocol::ConsumerGroupHeartbeatRequest>(all);
   add<protocol::ConsumerGroupDescribeRequest>(all);
   add_share_groups(all);
+  add<protocol::AddPartitionsToTxnRequest>(all);
+  add<protocol::AddOffsetsToTxnRequest>(all);
+  add<protocol::EndTxnRequest>(all);
+  add<protocol::WriteTxnMarkersRequest>(all);
+  add<protocol::TxnOffsetCommitRequest>(all);
   add<protocol::StreamsGroupHeartbeatRequest>(all);
   add<protocol::StreamsGroupDescribeRequest>(all);
   add<protocol::StreamsGroupTopologyDescriptionUpdateRequest>(all);

@@ -129,7 +129,7 @@ TEST_F(Deployment, StatusHasEveryHostAndShard) {
                     HasSubstr("org.muster.store.kafka")));
   const Ran alone = muster({"cluster", "status", "--server", address_of(upstream)});
   EXPECT_THAT(alone.out,
-              AllOf(HasSubstr("a store of its own\nhosts       1 up\nshards      1 active"),
+              AllOf(HasSubstr("a store of its own\nhosts       1 up\nshards      2 active"),
                     HasSubstr("org.muster.store.rocksdb")));
 }
 

@@ -106,10 +106,14 @@ class State : public ::testing::Test {
     ASSERT_EQ(ran.code, 0) << ran.err;
   }
 
+  // The shards of groups. Those of transactions follow them, and must be empty.
   [[nodiscard]] Shards exported(const std::string& data) const {
     const Ran ran = run("export", "out", data);
     EXPECT_EQ(ran.code, 0) << ran.err;
-    return decode(testing::contents(path("out"))).value();
+    Shards shards = decode(testing::contents(path("out"))).value();
+    EXPECT_EQ(Shards(shards.begin() + 2, shards.end()), Shards(2));
+    shards.resize(2);
+    return shards;
   }
 
   [[nodiscard]] int shell(const std::string& command) const {

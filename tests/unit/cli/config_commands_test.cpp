@@ -123,7 +123,7 @@ TEST_F(Configured, ALibraryWithTheIdOfADefaultPluginTakesItsPlace) {
 
 TEST_F(Configured, AnAddedGroupProtocolIsBound) {
   const std::string protocol = testing::bad_plugin_path("decide_nothing");
-  const json groups{"offsets", "classic", "consumer", "streams", "decide_nothing"};
+  const json groups{"offsets", "classic", "consumer", "streams", "transactions", "decide_nothing"};
   const std::string no_share = "[[plugin]]\nname = 'share'\nenabled = false\n";
   EXPECT_EQ(show({file(no_share), "--plugin", protocol})["settings"]["bind.groups"]["value"],
             groups);
