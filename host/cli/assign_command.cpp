@@ -1,9 +1,9 @@
 #include "cli/assign_command.hpp"
 
 #include "cli/assign_report.hpp"
-#include "cli/client/failure.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
+#include "inspect/failure.hpp"
 #include "observe/valid_text.hpp"
 #include "offline/group_file.hpp"
 

@@ -3,21 +3,12 @@
 #pragma once
 
 #include "config/host_config.hpp"
+#include "inspect/failure.hpp"
 
 #include <functional>
 #include <iosfwd>
 
 namespace muster::host {
-
-// Exit codes, as docs/command-line.md lists them.
-enum class ExitCode : int {
-  ok = 0,
-  failed = 1,         // it ran and failed
-  usage = 2,          // the command line makes no sense
-  configuration = 3,  // the configuration is wrong
-  plugin = 4,         // a plugin was refused
-  unreachable = 5,    // no host answers where the command looked for one
-};
 
 struct CliHooks {
   // Runs the host until it is told to stop; returns the exit code.

@@ -2,28 +2,15 @@
 #pragma once
 
 #include "cli/remote_scope.hpp"
+#include "inspect/group_assignor.hpp"
+#include "inspect/group_config.hpp"
+#include "inspect/group_reading.hpp"
 
 namespace muster::host {
-
-// Empty: all.
-struct GroupFilter {
-  std::vector<std::string> states;
-  std::vector<std::string> types;
-};
-
-struct ConfigChanges {
-  std::vector<std::string> set;     // NAME=VALUE
-  std::vector<std::string> remove;  // NAME
-};
 
 struct GroupConfigOptions {
   ConfigChanges changes;
   bool all_configs = false;
-};
-
-struct RebalanceOptions {
-  std::string assignor;  // empty for the group's own
-  bool dry_run = false;
 };
 
 [[nodiscard]] ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,

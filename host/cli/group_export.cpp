@@ -1,10 +1,10 @@
 #include "cli/group_export.hpp"
 
 #include "assignors/load_sum.hpp"
-#include "cli/group_assignor.hpp"
-#include "cli/group_reading.hpp"
 #include "config/name_list.hpp"
 #include "config/option_value.hpp"
+#include "inspect/group_assignor.hpp"
+#include "inspect/group_reading.hpp"
 #include "observe/valid_text.hpp"
 #include "offline/group_file.hpp"
 

@@ -2,9 +2,11 @@
 // Owner: host/cli.
 #pragma once
 
-#include "cli/client/client.hpp"
 #include "cli/commands.hpp"
 #include "cli/topic_report.hpp"
+#include "inspect/client.hpp"
+#include "inspect/group_config.hpp"
+#include "inspect/log_offsets.hpp"
 
 #include <map>
 
@@ -25,24 +27,5 @@ struct RemoteScope {
 
 // Says why on standard error; the exit code.
 [[nodiscard]] ExitCode complain(const Failure& failure, const Streams& streams);
-
-// Partitions of topics by name, and an offset of each, or the error's name instead of it.
-using TopicPartitions = std::map<std::string, std::vector<std::int32_t>>;
-using PartitionOffsets =
-    std::map<std::pair<std::string, std::int32_t>, std::expected<std::int64_t, std::string>>;
-
-inline constexpr std::int64_t earliest_timestamp = -2;
-inline constexpr std::int64_t latest_timestamp = -1;
-// Asks the leaders of the partitions that the connected broker does not lead.
-[[nodiscard]] Outcome<PartitionOffsets> list_offsets(Client& client,
-                                                     const TopicPartitions& partitions,
-                                                     std::int64_t timestamp);
-
-// The values are Kafka's resource types.
-enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
-
-// Returns all configs of a resource, including defaults, sorted by name.
-[[nodiscard]] Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
-                                                               const std::string& name);
 
 }  // namespace muster::host

@@ -1,6 +1,8 @@
 // What is known about topics, and how it is printed: for people or as JSON. Owner: host/cli. Pure.
 #pragma once
 
+#include "inspect/descriptions.hpp"
+
 #include <cstdint>
 #include <expected>
 #include <iosfwd>
@@ -17,9 +19,6 @@ struct TopicRow {
   bool internal = false;
 };
 
-// A number, or the name of the error that came instead.
-using Reading = std::expected<std::int64_t, std::string>;
-
 struct PartitionRow {
   std::int32_t partition = 0;
   std::int32_t leader = -1;  // -1: none
@@ -27,12 +26,6 @@ struct PartitionRow {
   std::vector<std::int32_t> in_sync;
   Reading start = std::unexpected("");
   Reading end = std::unexpected("");
-};
-
-struct ConfigRow {
-  std::string name;
-  std::optional<std::string> value;  // none: a secret, or null
-  bool overridden = false;           // set on the topic or group itself
 };
 
 struct TopicDescription {

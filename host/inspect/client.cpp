@@ -1,4 +1,4 @@
-#include "cli/client/client.hpp"
+#include "inspect/client.hpp"
 
 #include "config/local_socket.hpp"
 #include "config/muster_apis.hpp"
@@ -97,30 +97,33 @@ Outcome<Client*> Client::broker(const client::Address& address) {
 }
 
 bool Client::has_third_party_apis() const {
-  return std::ranges::any_of(connection_.versions().apis, [](const auto& api) {
-    return protocol::find_api(api.first) == nullptr;
-  });
+  return std::ranges::any_of(
+      versions().apis, [](const auto& api) { return protocol::find_api(api.first) == nullptr; });
 }
 
 Outcome<std::int16_t> Client::common_version(std::int16_t api_key,
                                              client::VersionRange ours) const {
   // These are not advertised. A server that lacks one closes the connection.
   if (is_muster_api(api_key)) return ours.min;
-  const client::BrokerVersions& theirs = connection_.versions();
-  if (const auto version = theirs.choose(api_key, ours, connection_.peer())) return *version;
-  return std::unexpected(Failure{
-      "the host at " + connection_.peer() + " does not support " + client::api_name(api_key) +
-      (theirs.apis.contains(api_key) ? " in any version that this command supports" : "")});
+  const client::BrokerVersions& theirs = versions();
+  if (const auto version = theirs.choose(api_key, ours, peer())) return *version;
+  return std::unexpected(
+      Failure{"the host at " + peer() + " does not support " + client::api_name(api_key) +
+              (theirs.apis.contains(api_key) ? " in any version that this command supports" : "")});
 }
 
-Failure Client::call_failure(const client::Failure& failure) const {
-  if (failure.cause == Cause::protocol) return {failure.what};
+Outcome<protocol::Buffer> Client::exchange(client::Call call, protocol::Buffer body) {
+  if (!connection_) return own_host_.exchange(call, std::move(body));
+  auto response = connection_->exchange(call, body);
+  if (response) return std::move(*response);
+  const client::Failure& failure = response.error();
+  if (failure.cause == Cause::protocol) return std::unexpected(Failure{failure.what});
   std::string what = failure.what;
-  if (connection_.closed_by_peer()) {
+  if (was_closed()) {
     what += "; check that it is a Kafka listener";
     if (may_need_login()) what += " and whether it requires a login (see --command-config)";
   }
-  return {what, ExitCode::unreachable};
+  return std::unexpected(Failure{what, ExitCode::unreachable});
 }
 
 }  // namespace muster::host

@@ -1,8 +1,6 @@
 // Why a command could not do what it was asked: one sentence and what the process ends with.
-// Owner: host/cli. Pure.
+// Owner: host/inspect. Pure.
 #pragma once
-
-#include "cli/cli.hpp"
 
 #include <cstdint>
 #include <expected>
@@ -12,9 +10,20 @@
 
 namespace muster::host {
 
+// Exit codes, as docs/command-line.md lists them.
+enum class ExitCode : int {
+  ok = 0,
+  failed = 1,         // it ran and failed
+  usage = 2,          // the command line makes no sense
+  configuration = 3,  // the configuration is wrong
+  plugin = 4,         // a plugin was refused
+  unreachable = 5,    // no host answers where the command looked for one
+};
+
 struct Failure {
   std::string what;
   ExitCode code = ExitCode::failed;
+  std::int16_t kafka_error = 0;  // if a response reported the failure
 };
 
 template <class Value>

@@ -1,11 +1,17 @@
 // Asks a host about its groups. Members are read as each type of group tells them; a type that is
-// not known here is told as far as ListGroups and OffsetFetch go. Owner: host/cli.
+// not known here is told as far as ListGroups and OffsetFetch go. Owner: host/inspect.
 #pragma once
 
-#include "cli/group_commands.hpp"
-#include "cli/group_report.hpp"
+#include "inspect/client.hpp"
+#include "inspect/descriptions.hpp"
 
 namespace muster::host {
+
+// Empty: all.
+struct GroupFilter {
+  std::vector<std::string> states;
+  std::vector<std::string> types;
+};
 
 [[nodiscard]] Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& filter);
 // Otherwise "there is no group ...", with the nearest name.

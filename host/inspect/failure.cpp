@@ -1,4 +1,4 @@
-#include "cli/client/failure.hpp"
+#include "inspect/failure.hpp"
 
 #include <muster/protocol/errors.hpp>
 
@@ -49,7 +49,7 @@ Failure kafka_failure(const std::string& what, std::int16_t code,
   const bool informative = message && !message->empty() && !message->ends_with("ization failed.");
   const std::string_view why = informative ? *message : meaning(static_cast<Error>(code));
   if (!why.empty()) text += ": " + std::string(why);
-  return {text};
+  return {text, ExitCode::failed, code};
 }
 
 }  // namespace muster::host

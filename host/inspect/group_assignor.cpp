@@ -1,8 +1,8 @@
-#include "cli/group_assignor.hpp"
+#include "inspect/group_assignor.hpp"
 
-#include "cli/group_config.hpp"
-#include "cli/group_reading.hpp"
 #include "config/nearest_name.hpp"
+#include "inspect/group_config.hpp"
+#include "inspect/group_reading.hpp"
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>

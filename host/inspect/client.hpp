@@ -1,8 +1,8 @@
-// Asks a host in Kafka's protocol, over its local socket or TCP: each request in the newest version
-// that both know. Owner: host/cli. One thread.
+// Asks a host in Kafka's protocol, over its local socket, TCP or calls within its process: each
+// request in the newest version that both know. Owner: host/inspect. One thread.
 #pragma once
 
-#include "cli/client/failure.hpp"
+#include "inspect/failure.hpp"
 
 #include <client/connection.hpp>
 
@@ -10,6 +10,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
+#include <optional>
 #include <thread>
 
 namespace muster::host {
@@ -26,10 +28,22 @@ struct Target {
   [[nodiscard]] std::string text() const;  // "127.0.0.1:9092", "data/muster.sock"
 };
 
+// The host in this process. Like the local socket, it grants every right and passes requests on to
+// the right broker or host.
+struct OwnHost {
+  client::BrokerVersions versions;
+  // Blocks until it has the response's body.
+  std::function<Outcome<protocol::Buffer>(client::Call, protocol::Buffer body)> exchange;
+};
+
 class Client {
  public:
   // Connects to the first server that is reachable.
   [[nodiscard]] static Outcome<Client> connect(const Target& target);
+  // `patience` limits how long requests are repeated while a shard loads.
+  Client(OwnHost host, std::chrono::milliseconds patience) : own_host_(std::move(host)) {
+    target_.patience = patience;
+  }
 
   // Over the local socket the host passes requests on to the right broker itself.
   [[nodiscard]] bool is_local() const { return target_.servers.empty(); }
@@ -47,7 +61,7 @@ class Client {
   // Whether the host lists an API that Kafka does not have.
   [[nodiscard]] bool has_third_party_apis() const;
   // Whether the server has closed the connection, as it does after a request that it does not know.
-  [[nodiscard]] bool was_closed() const { return connection_.closed_by_peer(); }
+  [[nodiscard]] bool was_closed() const { return connection_ && connection_->closed_by_peer(); }
   // Whether it may have done so for want of a login. A SASL listener responds to ApiVersions and
   // closes the connection at the next request.
   [[nodiscard]] bool may_need_login() const {
@@ -59,9 +73,17 @@ class Client {
                                              std::int16_t newest = Request::max_version) {
     const auto version = common_version(Request::api_key, {Request::min_version, newest});
     if (!version) return std::unexpected(version.error());
-    auto reply = connection_.call_in<Response>(request, *version);
-    if (!reply) return std::unexpected(call_failure(reply.error()));
-    return std::move(*reply);
+    protocol::Buffer body;
+    protocol::encode(request, *version, body);
+    auto bytes = exchange(client::call_of<Request>(*version), std::move(body));
+    if (!bytes) return std::unexpected(bytes.error());
+    Reply<Response> reply{std::move(*bytes)};
+    auto message = protocol::decode<Response>(reply.bytes, *version);
+    if (!message) {
+      return std::unexpected(Failure{client::unreadable_response(Request::api_key, peer()).what});
+    }
+    reply.message = std::move(*message);
+    return reply;
   }
 
   // As `ask`, again and again while the host still loads, for as long as one waits for an answer.
@@ -90,9 +112,14 @@ class Client {
            error == protocol::code(protocol::Error::coordinator_not_available);
   }
   Outcome<std::int16_t> common_version(std::int16_t api_key, client::VersionRange ours) const;
-  Failure call_failure(const client::Failure& failure) const;
+  Outcome<protocol::Buffer> exchange(client::Call call, protocol::Buffer body);
+  const client::BrokerVersions& versions() const {
+    return connection_ ? connection_->versions() : own_host_.versions;
+  }
+  std::string peer() const { return connection_ ? connection_->peer() : "this process"; }
 
-  client::Connection connection_;
+  std::optional<client::Connection> connection_;  // empty: own_host_ is used
+  OwnHost own_host_;
   Target target_;
   // A failure is kept too, so that a broker that is down costs one timeout.
   std::map<client::Address, Outcome<std::unique_ptr<Client>>> brokers_;

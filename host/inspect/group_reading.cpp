@@ -1,6 +1,7 @@
-#include "cli/group_reading.hpp"
+#include "inspect/group_reading.hpp"
 
 #include "config/nearest_name.hpp"
+#include "inspect/log_offsets.hpp"
 
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>

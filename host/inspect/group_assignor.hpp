@@ -1,10 +1,15 @@
 // Describes, runs and swaps a group's assignor through Muster's own requests.
 #pragma once
 
-#include "cli/group_commands.hpp"
-#include "cli/group_report.hpp"
+#include "inspect/client.hpp"
+#include "inspect/descriptions.hpp"
 
 namespace muster::host {
+
+struct RebalanceOptions {
+  std::string assignor;  // empty for the group's own
+  bool dry_run = false;
+};
 
 // Adds the status of the assignor, unless the server or the group's type does not report one.
 void read_assignor(Client& client, GroupDescription& description);

@@ -1,9 +1,44 @@
-#include "cli/group_config.hpp"
+#include "inspect/group_config.hpp"
 
+#include <muster/protocol/messages/describe_configs_request.hpp>
+#include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_request.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_response.hpp>
 
 namespace muster::host {
+
+Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
+                                                 const std::string& name) {
+  using Response = protocol::DescribeConfigsResponse;
+  constexpr std::int8_t dynamic_topic_config = 1;
+  constexpr std::int8_t dynamic_group_config = 8;
+
+  protocol::DescribeConfigsRequest request;
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = static_cast<std::int8_t>(type);
+  resource.resource_name = name;
+  resource.configuration_keys = std::nullopt;
+  const auto reply = client.ask_loaded<Response>(request, [](const Response& message) {
+    return message.results.empty() ? std::int16_t{0} : message.results.front().error_code;
+  });
+  if (!reply) return std::unexpected(reply.error());
+  std::vector<ConfigRow> rows;
+  for (const auto& result : reply->message.results) {
+    if (result.error_code != 0) {
+      return std::unexpected(
+          kafka_failure("DescribeConfigs", result.error_code, result.error_message));
+    }
+    for (const auto& config : result.configs) {
+      ConfigRow& row = rows.emplace_back();
+      row.name = config.name;
+      if (config.value) row.value = std::string(*config.value);
+      row.overridden = config.config_source == dynamic_topic_config ||
+                       config.config_source == dynamic_group_config;
+    }
+  }
+  std::ranges::sort(rows, {}, &ConfigRow::name);
+  return rows;
+}
 
 Outcome<void> check_changes(const std::string& id, const ConfigChanges& changes) {
   constexpr std::size_t max_bytes = 32767;  // the encoder would truncate a longer string

@@ -1,0 +1,124 @@
+// What the command line and the admin API know about groups of any type. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace muster::host {
+
+// A number, or the name of the error that came instead.
+using Reading = std::expected<std::int64_t, std::string>;
+
+struct ConfigRow {
+  std::string name;
+  std::optional<std::string> value;  // none: a secret, or null
+  bool overridden = false;           // set on the topic or group itself
+};
+
+struct GroupRow {
+  std::string id;
+  std::string type;           // "consumer", ...; empty if the host is too old to say
+  std::string protocol_type;  // of the classic protocol
+  std::string state;
+};
+
+using PartitionsByTopic = std::map<std::string, std::vector<std::int32_t>>;
+
+// Of a member of a streams group, by sub-topology.
+struct TaskRows {
+  PartitionsByTopic active;
+  PartitionsByTopic standby;
+  PartitionsByTopic warmup;
+
+  friend bool operator==(const TaskRows&, const TaskRows&) = default;
+};
+
+struct MemberRow {
+  std::string id;
+  std::optional<std::string> instance_id;
+  std::optional<std::string> rack;
+  std::string client_id;
+  std::string client_host;
+  std::optional<std::int32_t> epoch;
+  std::vector<std::string> topics;   // it subscribes to
+  std::optional<std::string> regex;  // the same
+  PartitionsByTopic assigned;
+  std::optional<PartitionsByTopic> target;
+  std::optional<TaskRows> tasks;  // instead of partitions
+  std::optional<TaskRows> target_tasks;
+};
+
+struct OffsetRow {
+  std::string topic;
+  std::int32_t partition = 0;
+  std::optional<std::int64_t> committed;
+  std::string metadata;
+  Reading end = std::unexpected("");
+  std::string member;  // who has it, with commas between several; empty: nobody
+  std::optional<std::int64_t> told_lag = {};  // where records behind the offset may be done with
+
+  [[nodiscard]] std::optional<std::int64_t> lag() const;
+};
+
+// A DescribeAssignor response. A field that is unknown or does not apply is empty.
+struct AssignorStatus {
+  std::string name;  // of the assignor that made the target
+  std::string version;
+  std::string options;
+  std::string wanted;  // the assignor that the group is to use
+  std::string fault;   // why `wanted` last failed
+};
+
+struct GroupDescription {
+  GroupRow group;
+  std::optional<std::int32_t> epoch;
+  std::optional<std::int32_t> assignment_epoch;
+  std::string assignor;
+  std::optional<AssignorStatus> assignor_status;
+  std::vector<MemberRow> members;
+  std::string members_unknown;  // why, if they cannot be told
+  std::vector<OffsetRow> offsets;
+  std::string offsets_unknown;  // the same
+};
+
+struct GroupConfigs {
+  std::string id;
+  std::vector<ConfigRow> configs;
+};
+
+// The effect of a rebalance on the target. In a streams group, it counts active tasks.
+struct RebalanceReport {
+  struct Member {
+    std::string id;
+    std::string client_id;
+    std::int32_t before = 0;
+    std::int32_t after = 0;
+  };
+  struct Move {
+    std::string topic;  // or sub-topology
+    std::int32_t partition = 0;
+    std::string from;  // a member id, or empty
+    std::string to;
+  };
+
+  GroupRow group;
+  std::string assignor;
+  bool dry_run = false;
+  bool predicted = false;  // the rebalance took place, but the moves are those of its dry run
+  std::string config_set;  // NAME=VALUE, if the command changed a group config
+  std::int32_t epoch = 0;
+  std::int64_t elapsed_us = 0;
+  std::int32_t unassigned = 0;
+  std::int32_t move_count = 0;  // can exceed the size of `moves`
+  std::vector<Member> members;
+  std::vector<Move> moves;
+
+  // Replaces the members and moves with the difference between two descriptions' targets.
+  void compare(const GroupDescription& before, const GroupDescription& after);
+};
+
+}  // namespace muster::host
