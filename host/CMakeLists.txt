@@ -1,6 +1,6 @@
 # The host: one static library a folder, and main.cpp that wires them.
-foreach(folder config plugins observe runtime assignors isolation dispatch cluster net inspect service cli
-    offline store_check state templates)
+foreach(folder config plugins observe runtime assignors isolation dispatch cluster net inspect history api service
+    cli offline store_check state templates)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()

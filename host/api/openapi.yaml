@@ -1,0 +1,457 @@
+openapi: 3.1.0
+info:
+  title: Muster admin API
+  version: "1"
+  description: >-
+    Served on admin.bind. Every host of a deployment responds for all groups. An error is one line of plain text.
+    An unknown, repeated or invalid query parameter gets a 400 that names it. Times are milliseconds since 1970.
+    Later releases may add fields.
+security: [{}, {token: []}]
+paths:
+  /healthz:
+    get:
+      summary: Whether no plugin callback hangs.
+      security: []
+      responses: {"200": {$ref: "#/components/responses/Text"}, "503": {$ref: "#/components/responses/Text"}}
+  /readyz:
+    get:
+      summary: Whether the host serves requests.
+      security: []
+      responses: {"200": {$ref: "#/components/responses/Text"}, "503": {$ref: "#/components/responses/Text"}}
+  /metrics:
+    get:
+      summary: Metrics in the Prometheus text format.
+      responses: {"200": {$ref: "#/components/responses/Text"}, default: {$ref: "#/components/responses/Error"}}
+  /api/v1/openapi.yaml:
+    get:
+      summary: This file.
+      responses:
+        "200": {description: The file., content: {application/yaml: {}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/status:
+    get:
+      summary: The responding host.
+      responses:
+        "200": {description: Its status., content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/hosts:
+    get:
+      summary: The hosts of the deployment and the owners of shards, as `muster cluster status --json` prints them.
+      responses:
+        "200": {description: The deployment., content: {application/json: {schema: {$ref: "#/components/schemas/Hosts"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/plugins:
+    get:
+      summary: The responding host's plugins and their health.
+      responses:
+        "200":
+          description: The plugins in the order of the configuration.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Plugin"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/assignors:
+    get:
+      summary: The responding host's assignors.
+      parameters:
+        - {name: type, in: query, description: Only those for this group type., schema: {type: string}}
+      responses:
+        "200":
+          description: The assignors by type and name.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Assignor"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups:
+    get:
+      summary: One page of the groups.
+      parameters:
+        - {name: search, in: query, description: Part of the id; ASCII case is ignored., schema: {type: string}}
+        - {name: type, in: query, schema: {type: string}}
+        - {name: state, in: query, schema: {type: string}}
+        - {name: sort, in: query, description: "`lag` puts the largest first.", schema: {enum: [id, lag], default: id}}
+        - $ref: "#/components/parameters/offset"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200": {description: The page., content: {application/json: {schema: {$ref: "#/components/schemas/GroupList"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: A group's state, its assignor and its protocol's report.
+      responses:
+        "200": {description: The group., content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/members:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: One page of the members, with their current and target assignments.
+      parameters:
+        - {name: search, in: query, description: "Part of the member, client or instance id, or of the host.", schema: {type: string}}
+        - {name: sort, in: query, description: "`lag` puts the largest first.", schema: {enum: [id, lag], default: id}}
+        - $ref: "#/components/parameters/offset"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200": {description: The page., content: {application/json: {schema: {$ref: "#/components/schemas/MemberList"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/offsets:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: One page of the partitions that have an offset or a member, with their lag.
+      parameters:
+        - {name: search, in: query, description: Part of the topic's name., schema: {type: string}}
+        - {name: sort, in: query, description: "`lag` puts the largest first.", schema: {enum: [partition, lag], default: partition}}
+        - $ref: "#/components/parameters/offset"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200": {description: The page., content: {application/json: {schema: {$ref: "#/components/schemas/OffsetList"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/history:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: The group's latest rebalances.
+      responses:
+        "200": {description: The history., content: {application/json: {schema: {$ref: "#/components/schemas/History"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/topology:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: The topology of a streams group. Other groups get 409.
+      responses:
+        "200": {description: The topology., content: {application/json: {schema: {$ref: "#/components/schemas/Topology"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/dry-run:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: What an assignor would do with the group now. Nothing changes.
+      parameters: [{$ref: "#/components/parameters/assignor"}]
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Rebalance"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/rebalance:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Reassigns the group, as `muster group rebalance` does. A named assignor is stored in the group's config.
+      security: [{token: []}]
+      parameters: [{$ref: "#/components/parameters/assignor"}]
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Rebalance"}}}}
+        default: {$ref: "#/components/responses/Error"}
+components:
+  securitySchemes:
+    token: {type: http, scheme: bearer, description: The contents of admin.token_file. Without that file nothing can be changed.}
+  parameters:
+    key:
+      name: key
+      in: path
+      required: true
+      description: The percent-encoded group id. Every group's `key` field has it in a form that is safe in any URL.
+      schema: {type: string}
+    offset: {name: offset, in: query, description: How many rows to skip., schema: {type: integer, minimum: 0, default: 0}}
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+    assignor: {name: assignor, in: query, description: The default is the group's own., schema: {type: string}}
+  responses:
+    Text: {description: Plain text., content: {text/plain: {}}}
+    Error:
+      description: >-
+        400 for a bad parameter, 401 without the token, 403 for a page of another origin, 404 for an unknown group,
+        405 for a change without admin.token_file, 409 if the group's type or state rules it out, and 503 if a shard,
+        host or broker is not available.
+      content: {text/plain: {}}
+  schemas:
+    Text: {type: [string, "null"]}
+    Number: {type: [integer, "null"], description: Null if it is not known.}
+    Partitions:
+      type: object
+      description: Partition numbers by topic, or by sub-topology.
+      additionalProperties: {type: array, items: {type: integer}}
+    Tasks:
+      type: object
+      required: [active, standby, warmup]
+      properties:
+        active: {$ref: "#/components/schemas/Partitions"}
+        standby: {$ref: "#/components/schemas/Partitions"}
+        warmup: {$ref: "#/components/schemas/Partitions"}
+    Status:
+      type: object
+      required: [version, mode, started_ms, now_ms, problem, accepts_changes]
+      properties:
+        version: {type: string}
+        mode: {enum: [embedded, gateway, cluster]}
+        started_ms: {type: integer}
+        now_ms: {type: integer}
+        problem: {$ref: "#/components/schemas/Text", description: Why /readyz fails.}
+        accepts_changes: {type: boolean, description: Whether admin.token_file is set.}
+    Hosts:
+      type: object
+      required: [name, hosts, differences, spaces]
+    Plugin:
+      type: object
+      required: [name, id, version, license, state, optional, file, exports, isolation, faults, problem]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        version: {type: string}
+        license: {type: string}
+        state: {type: string}
+        why: {type: string, description: Why it was not loaded.}
+        optional: {type: boolean}
+        file: {type: string}
+        exports: {type: array, items: {type: string}}
+        isolation: {enum: [none, process]}
+        faults: {type: integer, description: Failed callbacks and assignor runs since the start.}
+        last_fault: {type: object, required: [at_ms, why], properties: {at_ms: {type: integer}, why: {type: string}}}
+        problem: {$ref: "#/components/schemas/Text", description: "What is wrong now, such as a store that cannot write."}
+    Assignor:
+      type: object
+      required: [name, type, plugin, version]
+      properties: {name: {type: string}, type: {type: string}, plugin: {type: string}, version: {type: string}}
+    GroupList:
+      type: object
+      required: [total, matched, counts, groups, listed_ms, lag_surveyed_ms, incomplete]
+      properties:
+        total: {type: integer}
+        matched: {type: integer, description: Groups that pass the filters.}
+        counts:
+          type: array
+          description: All groups by type and state.
+          items:
+            type: object
+            required: [type, state, count]
+            properties: {type: {type: string}, state: {type: string}, count: {type: integer}}
+        groups:
+          type: array
+          items:
+            type: object
+            required: [id, key, type, protocol_type, state, members, lag]
+            properties:
+              id: {type: string}
+              key: {type: string}
+              type: {type: string}
+              protocol_type: {type: string}
+              state: {type: string}
+              members: {$ref: "#/components/schemas/Number"}
+              lag: {$ref: "#/components/schemas/Number"}
+        listed_ms: {type: integer, description: When the groups were listed.}
+        lag_surveyed_ms:
+          $ref: "#/components/schemas/Number"
+          description: The start of the survey that `sort=lag` uses. Null until the first one has ended.
+        incomplete: {$ref: "#/components/schemas/Text", description: "Why groups or figures are missing, such as a shard that is loading."}
+    Group:
+      type: object
+      required: [group, key, plugin, type, protocol_type, state, shard, assignor]
+      properties:
+        group: {type: string}
+        key: {type: string}
+        plugin: {type: string}
+        type: {type: string}
+        protocol_type: {type: string}
+        state: {type: string}
+        shard: {type: integer}
+        assignor:
+          type: [object, "null"]
+          description: Null if the group is not assigned on the server.
+          required: [name, version, options, wanted, fault]
+          properties:
+            name: {$ref: "#/components/schemas/Text"}
+            version: {$ref: "#/components/schemas/Text"}
+            options: {$ref: "#/components/schemas/Text"}
+            wanted: {$ref: "#/components/schemas/Text"}
+            fault: {$ref: "#/components/schemas/Text"}
+        report: {anyOf: [{$ref: "#/components/schemas/Report"}, {type: [string, "null"]}]}
+    Report:
+      type: object
+      description: Written by the group's protocol, which may leave out any field and add its own.
+      properties:
+        member_count: {type: integer}
+        epoch: {type: integer, description: The group epoch or generation.}
+        assignment_epoch: {type: integer}
+        blocker_count: {type: integer}
+        blockers:
+          type: array
+          description: The first 100 members that keep the rebalance from ending.
+          items:
+            type: object
+            required: [member, client_id, reason]
+            properties:
+              member: {type: string}
+              client_id: {type: string}
+              reason:
+                enum: [revoking, not-heard, not-joined, not-synced, warming-up]
+                description: >-
+                  It has yet to give up what it holds, to fetch its new assignment, to rejoin, to sync (the leader
+                  to send the assignment), or to catch up on a warm-up task.
+              holds: {$ref: "#/components/schemas/Partitions"}
+              waiting: {type: array, items: {type: string}, description: The first 20 members that wait for what it holds.}
+              deadline_ms: {type: integer, description: When it is removed from the group unless it acts.}
+        status:
+          type: array
+          description: What a streams group tells its members, such as MISSING_SOURCE_TOPICS.
+          items: {type: object, required: [code, detail], properties: {code: {type: string}, detail: {type: string}}}
+        share_partition_count: {type: integer}
+        share_partitions:
+          type: array
+          description: The first 1,000 partitions of a share group. Counts start when the partition is loaded.
+          items:
+            type: object
+            required: [topic, partition, start_offset, end_offset, in_flight, accepted, released, rejected, renewals,
+                       lock_timeouts, redeliveries, dead_letters]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              start_offset: {type: integer}
+              end_offset: {type: integer}
+              in_flight: {type: integer, description: Records that members have acquired.}
+              accepted: {type: integer}
+              released: {type: integer}
+              rejected: {type: integer}
+              renewals: {type: integer}
+              lock_timeouts: {type: integer}
+              redeliveries: {type: integer}
+              dead_letters: {type: integer}
+        dead_letter_topic: {type: string}
+    MemberList:
+      type: object
+      required: [total, matched, read_ms, lag, max_lag, lag_unknown, members, unowned_count, unowned]
+      properties:
+        total: {type: integer}
+        matched: {type: integer}
+        read_ms: {type: integer, description: When the group was read.}
+        lag: {$ref: "#/components/schemas/Number", description: Of the whole group.}
+        max_lag: {$ref: "#/components/schemas/Number", description: Of any one partition or task.}
+        lag_unknown: {$ref: "#/components/schemas/Text", description: Why lag is missing.}
+        members: {type: array, items: {$ref: "#/components/schemas/Member"}}
+        unowned_count: {type: integer}
+        unowned:
+          type: array
+          description: The first 1,000 partitions or tasks with an offset that no member has now.
+          items: {$ref: "#/components/schemas/Placement"}
+    Member:
+      type: object
+      required: [id, instance_id, rack, client_id, client_host, epoch, topics, regex, assigned, target, lag, placements]
+      properties:
+        id: {type: string}
+        instance_id: {$ref: "#/components/schemas/Text"}
+        rack: {$ref: "#/components/schemas/Text"}
+        client_id: {type: string}
+        client_host: {type: string}
+        epoch: {$ref: "#/components/schemas/Number"}
+        classic: {type: boolean, description: Whether it uses the classic protocol in a group of another type.}
+        process_id: {type: string}
+        topics: {type: array, items: {type: string}}
+        regex: {$ref: "#/components/schemas/Text"}
+        assigned: {$ref: "#/components/schemas/Partitions"}
+        target: {anyOf: [{$ref: "#/components/schemas/Partitions"}, {type: "null"}]}
+        tasks: {$ref: "#/components/schemas/Tasks"}
+        target_tasks: {$ref: "#/components/schemas/Tasks"}
+        lag: {$ref: "#/components/schemas/Number", description: Of its partitions or active tasks.}
+        placements: {type: array, items: {$ref: "#/components/schemas/Placement"}}
+    Placement:
+      type: object
+      description: A partition or task in a member's current or target assignment.
+      required: [name, partition, role, state, lag]
+      properties:
+        name: {type: string, description: The topic or sub-topology.}
+        partition: {type: integer}
+        role: {enum: [active, standby, warmup]}
+        state: {enum: [owned, gaining, losing, unowned], description: "In both assignments, only the target, only the current one, or neither."}
+        lag: {$ref: "#/components/schemas/Number", description: Of the partition or of the task's input.}
+        restored: {type: integer, description: The sum of changelog offsets that a task has reached.}
+        restore_end: {type: integer, description: The sum of its changelogs' end offsets.}
+    OffsetList:
+      type: object
+      required: [total, matched, read_ms, lag, offsets]
+      properties:
+        total: {type: integer}
+        matched: {type: integer}
+        read_ms: {type: integer}
+        lag: {$ref: "#/components/schemas/Number", description: Of the whole group.}
+        offsets:
+          type: array
+          items:
+            type: object
+            required: [topic, partition, committed, metadata, end, lag, member]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              committed: {$ref: "#/components/schemas/Number", description: The start offset in a share group.}
+              metadata: {type: string}
+              end: {$ref: "#/components/schemas/Number"}
+              lag: {$ref: "#/components/schemas/Number"}
+              member: {$ref: "#/components/schemas/Text", description: Several are separated by commas.}
+              error: {type: string, description: Why `end` is null.}
+    History:
+      type: object
+      required: [since_ms, dropped, rebalances]
+      properties:
+        since_ms: {type: integer, description: When this host began to record the group's shard.}
+        dropped: {type: integer, description: Rebalances of this group that no longer fit.}
+        rebalances:
+          type: array
+          description: The newest comes first.
+          items:
+            type: object
+            required: [at_ms, settled_ms, type, epoch, cause, member, detail, assignor, elapsed_us, member_count, move_count, moves]
+            properties:
+              at_ms: {type: integer}
+              settled_ms: {$ref: "#/components/schemas/Number", description: When every member had its assignment. Null if that has not happened or a later rebalance came first.}
+              type: {type: string}
+              epoch: {type: integer}
+              cause: {type: string, description: "As in the log: join, leave, timeout, assignor-change and so on."}
+              member: {$ref: "#/components/schemas/Text", description: The member that caused it.}
+              detail: {$ref: "#/components/schemas/Text", description: "More about the cause, such as the client's own reason."}
+              assignor: {$ref: "#/components/schemas/Text"}
+              elapsed_us: {$ref: "#/components/schemas/Number", description: The assignor's run time.}
+              member_count: {type: integer}
+              move_count: {$ref: "#/components/schemas/Number", description: It can exceed the length of `moves`.}
+              moves: {type: array, items: {$ref: "#/components/schemas/Move"}}
+    Move:
+      type: object
+      required: [partition, from, to]
+      properties:
+        topic: {type: string}
+        subtopology: {type: string, description: Replaces `topic` in a streams group.}
+        partition: {type: integer}
+        from: {$ref: "#/components/schemas/Text"}
+        to: {$ref: "#/components/schemas/Text"}
+    Rebalance:
+      type: object
+      required: [id, type, assignor, dry_run, predicted, config_set, epoch, elapsed_us, unassigned, move_count, members, moves]
+      properties:
+        id: {type: string}
+        type: {type: string}
+        assignor: {type: string}
+        dry_run: {type: boolean}
+        predicted: {type: boolean}
+        config_set: {$ref: "#/components/schemas/Text"}
+        epoch: {type: integer}
+        elapsed_us: {type: integer}
+        unassigned: {type: integer}
+        move_count: {type: integer}
+        members:
+          type: array
+          items:
+            type: object
+            required: [id, client_id, before, after]
+            properties:
+              id: {type: string}
+              client_id: {type: string}
+              before: {type: integer, description: Partitions or active tasks.}
+              after: {type: integer}
+              lag_before: {$ref: "#/components/schemas/Number"}
+              lag_after: {$ref: "#/components/schemas/Number", description: Null also if `moves` is incomplete.}
+        moves: {type: array, items: {$ref: "#/components/schemas/Move"}, description: "The first 10,000."}
+    Topology:
+      type: object
+      required: [epoch, subtopologies]
+      properties:
+        epoch: {$ref: "#/components/schemas/Number"}
+        subtopologies:
+          type: array
+          items:
+            type: object
+            required: [id, tasks, lag, source_topics, repartition_source_topics, repartition_sink_topics, changelog_topics]
+            properties:
+              id: {type: string}
+              tasks: {$ref: "#/components/schemas/Number"}
+              lag: {$ref: "#/components/schemas/Number"}
+              source_topics: {type: array, items: {type: string}}
+              repartition_source_topics: {type: array, items: {type: string}}
+              repartition_sink_topics: {type: array, items: {type: string}}
+              changelog_topics: {type: array, items: {type: string}}

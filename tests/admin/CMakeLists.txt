@@ -1,0 +1,2 @@
+# The admin API, the console and the metrics, against real hosts and clients.
+muster_test_subfolders()
