@@ -8,7 +8,6 @@ python_tools=(ruff==0.12.0 mypy==1.16.1)
 cache=${MUSTER_CACHE:-$HOME/.cache/muster}/lint
 use_cache=yes
 if [ "${1:-}" = --no-cache ]; then use_cache=no; shift; fi
-settings=$(cat .clang-tidy .clang-format tests/tidy/{lint.sh,checkstyle.xml} | sha256sum)
 
 # Git reports a moved file as renamed, not as added.
 new_files() {
@@ -64,22 +63,26 @@ lint_rust() {
       --target-dir build/lint-rust/target -- -D warnings
 }
 
-lint() {
-  case $1 in
-    *.c | *.cpp | *.h | *.hpp) lint_c "$1" ;;
-    *.sh) shellcheck --external-sources --source-path=SCRIPTDIR "$1" ;;
-    *.py) lint_python "$1" ;;
-    *.java) checkstyle -c tests/tidy/checkstyle.xml "$1" ;;
-    *.rs | *.rs.in) lint_rust "$1" ;;
-    *.go | *.js | *.mjs | *.ts) echo "add a linter for this language to tests/tidy/lint.sh"; return 1 ;;
-  esac
-}
+lint_shell() { shellcheck --external-sources --source-path=SCRIPTDIR "$1"; }
+lint_java() { checkstyle -c tests/tidy/checkstyle.xml "$1"; }
+lint_unknown() { echo "add a linter for this language to tests/tidy/lint.sh"; return 1; }
 
+# A result holds until the file, its language's function or that function's settings change.
 lint_if_changed() {
-  local stamp output
-  stamp=$cache/passed/$(cat - "$1" <<<"$settings $1" | sha256sum | cut -c1-64)
+  local linter settings='' stamp output
+  case $1 in
+    *.c | *.cpp | *.h | *.hpp) linter=lint_c settings=$(cat .clang-tidy .clang-format) ;;
+    *.sh) linter=lint_shell ;;
+    *.py) linter=lint_python settings=$python_versions ;;
+    *.java) linter=lint_java settings=$(cat tests/tidy/checkstyle.xml) ;;
+    *.rs | *.rs.in) linter=lint_rust ;;
+    host/console/* | tests/tidy/eslint.config.mjs) return 0 ;; # These are checked together, below.
+    *.go | *.js | *.mjs | *.ts) linter=lint_unknown ;;
+    *) return 0 ;;
+  esac
+  stamp=$cache/passed/$({ declare -f $linter; echo "$settings $1"; cat "$1"; } | sha256sum | cut -c1-64)
   if [ $use_cache = yes ] && [ -e "$stamp" ]; then return 0; fi
-  output=$(lint "$1" 2>&1) || { printf '%s\nlint: %s failed\n' "$output" "$1"; return 1; }
+  output=$($linter "$1" 2>&1) || { printf '%s\nlint: %s failed\n' "$output" "$1"; return 1; }
   touch "$stamp"
 }
 
@@ -87,8 +90,13 @@ if [ $# -gt 0 ]; then files=$(ls -d -- "$@"); else files=$(new_files | changed_f
 mkdir -p "$cache/passed"
 [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
 "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
-export cache use_cache settings
-export -f lint_c lint_python lint_rust lint lint_if_changed
+export cache use_cache python_versions=${python_tools[*]}
+export -f lint_c lint_python lint_rust lint_shell lint_java lint_unknown lint_if_changed
+status=0
 # shellcheck disable=SC2016  # The inner shell expands $1.
-xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files"
+xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files" || status=1
+if grep -qE '^(host/console|tests/tidy/(eslint|lint_console))' <<<"$files"; then
+  tests/tidy/lint_console.sh || { echo "lint: host/console failed"; status=1; }
+fi
+[ $status = 0 ] || exit 1
 echo "lint: no findings in $(wc -l <<<"$files") files"

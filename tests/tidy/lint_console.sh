@@ -1,0 +1,36 @@
+#!/bin/bash
+# Checks host/console as a whole, with ESLint and TypeScript, and that its libraries are unmodified. Run by lint.sh.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+# These versions run on Debian 12's Node.js.
+tools=(eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0 typescript@5.9.3)
+vendor=host/console/vendor
+command -v npm >/dev/null || { echo "lint: the console's linters need nodejs and npm"; exit 1; }
+
+# The libraries' packages provide their type declarations.
+mapfile -t libraries < <(awk '!/^#/ { print $2 }' $vendor/packages.txt)
+installed=${MUSTER_CACHE:-$HOME/.cache/muster}/lint/node-$(
+  { echo "${tools[@]}"; cat $vendor/packages.txt; } | sha256sum | cut -c1-12)
+if [ ! -e "$installed/complete" ]; then
+  mkdir -p "$installed"
+  npm install --prefix "$installed" --silent --ignore-scripts --no-audit --no-fund "${tools[@]}" "${libraries[@]}"
+  $vendor/fetch.sh "$installed/vendor"
+  touch "$installed/complete"
+fi
+diff -rq -x fetch.sh -x packages.txt "$installed/vendor" $vendor
+
+# A copy below node_modules' folder finds the packages. In it, each library gives way to its declarations.
+work=$(mktemp -d "$installed/work.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+cp -r host/console tests/tidy/eslint.config.mjs "$work"
+cd "$work"
+echo 'export * from "@dagrejs/dagre";' >console/vendor/dagre/dagre.esm.d.ts
+echo 'export { default } from "htm";' >console/vendor/htm/htm.module.d.ts
+echo 'export * from "preact";' >console/vendor/preact/preact.module.d.ts
+echo 'export { default } from "uplot";' >console/vendor/uplot/uPlot.esm.d.ts
+mapfile -t sources < <(find console -name '*.js' ! -path 'console/vendor/*')
+status=0
+"$installed/node_modules/.bin/eslint" --max-warnings 0 . || status=1
+"$installed/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+  --module es2022 --moduleResolution bundler "${sources[@]}" || status=1
+exit $status
