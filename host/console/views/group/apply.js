@@ -1,0 +1,80 @@
+// Applying an assignor: a new dry run, a confirmation, the request and its outcome.
+import { queryText, request } from "../../api.js";
+import { count, sentence } from "../../format.js";
+import { html } from "../../libraries.js";
+import { refresh } from "../../live.js";
+import { button, name, notice } from "../../parts/basics.js";
+import { dialog } from "../../parts/dialog.js";
+import { link } from "../../route.js";
+import { redraw } from "../../state.js";
+import { assignorTimeoutMs, dryRun } from "./dry_runs.js";
+
+/** @import {Context} from "./context.js" */
+
+/**
+ * @typedef {object} Change
+ * @property {string} assignor
+ * @property {"asking" | "sent" | "ended"} step
+ * @property {import("../../types.js").Rebalance} [result]
+ * @property {import("../../api.js").ApiError} [error]
+ */
+
+/** @param {Context} context @param {string} assignor */
+export function askToApply(context, assignor) {
+  context.memory.change = { assignor, step: "asking" };
+  void dryRun(context, [assignor]);
+}
+
+/** @param {Context} context @param {Change} change */
+async function apply({ group }, change) {
+  change.step = "sent";
+  redraw();
+  try {
+    const path = `groups/${group.key}/rebalance${queryText({ assignor: change.assignor })}`;
+    change.result = await request(path, { method: "POST", timeoutMs: assignorTimeoutMs });
+  } catch (error) {
+    change.error = /** @type {import("../../api.js").ApiError} */ (error);
+  }
+  change.step = "ended";
+  refresh();
+}
+
+/** @param {Context} context @param {Change} change */
+function confirmation(context, change) {
+  const { group, memory, unit } = context;
+  const { result, error } = memory.dryRuns.get(change.assignor) ?? {};
+  const cancel = () => {
+    if (change.step === "asking") memory.change = null;
+    redraw();
+  };
+  return dialog({ title: "Apply this assignor?", onClose: cancel }, html`
+    <p>The group <strong>${name(group.group)}</strong> will use <strong>${name(change.assignor)}</strong> from now
+      ${" "}on, and rebalances at once. The choice is stored in its config <code>${group.type}.assignor.name</code>.</p>
+    ${error ? notice("bad", `The dry run failed. ${sentence(error)}`) : !result ? notice("idle", "Making a dry run…")
+      : notice(result.unassigned > 0 ? "bad" : "idle", `A dry run moves ${count(result.move_count, unit)}` +
+        `${result.unassigned > 0 ? `, and leaves ${count(result.unassigned, unit)} without an owner` : ""}.`)}
+    <div class="actions">
+      ${button("Cancel", cancel)}
+      ${button("Apply", () => apply(context, change), { primary: true, unavailable: !result })}
+    </div>`);
+}
+
+/** The confirmation of a change, or how it went. @param {Context} context */
+export function changeProgress(context) {
+  const { change } = context.memory;
+  if (!change) return null;
+  if (change.step === "asking") return confirmation(context, change);
+  const { result, error } = change;
+  const assignor = name(change.assignor);
+  if (result) {
+    return notice("good", html`
+      <strong>Applied ${assignor}.</strong> The new target moves ${result.predicted && "about "}
+      ${count(result.move_count, context.unit)}. <a href=${link(context.path)}>Watch the members follow it</a>`);
+  }
+  if (!error) return notice("busy", html`Applying ${assignor}…`);
+  // A request that got no verdict may still have taken effect.
+  const isRefusal = error.status >= 400 && error.status < 500;
+  return notice("bad", html`
+    <strong>${assignor} ${isRefusal ? "was not applied" : "may not have been applied"}.</strong>
+    ${" "}${sentence(error.message)}`);
+}

@@ -1,0 +1,115 @@
+// What each assignor would do with the group, side by side.
+import { duration, largest, number, sentence, time } from "../../format.js";
+import { html } from "../../libraries.js";
+import { watch } from "../../live.js";
+import { badge, button, empty, loaded, name, notice, opener, panel } from "../../parts/basics.js";
+import { table } from "../../parts/table.js";
+import { isOpen } from "../../state.js";
+import { askToApply, changeProgress } from "./apply.js";
+import { dryRun, isRunning } from "./dry_runs.js";
+import { moveTable } from "./moves.js";
+
+/** @import {Assignor, Rebalance} from "../../types.js" */
+/** @import {Context} from "./context.js" */
+
+/** @typedef {{counts: number[], lags: number[] | null}} Loads What each member has. */
+
+const mostBars = 24;
+
+/** @param {Rebalance} result @param {"before" | "after"} when @returns {Loads} */
+function loads({ members }, when) {
+  const lags = members.flatMap((member) => member[when === "before" ? "lag_before" : "lag_after"] ?? []);
+  return { counts: members.map((member) => member[when]), lags: lags.length === members.length ? lags : null };
+}
+
+/**
+ * The range of `values`, and a bar for each, largest first. A large group is sampled evenly.
+ * @param {number[] | null} values
+ * @param {number} scale The value of a full bar.
+ */
+function spread(values, scale) {
+  if (!values?.length) return "–";
+  const sorted = [...values].sort((a, b) => b - a);
+  const [most, least] = [sorted[0], sorted[sorted.length - 1]];
+  const bars = Math.min(sorted.length, mostBars);
+  const pitch = Math.min(16, 120 / bars);
+  return html`
+    <span class="spread">
+      <svg width="120" height="24" aria-hidden="true">${Array.from({ length: bars }, (_, i) => {
+        const value = sorted[Math.round(i * (sorted.length - 1) / Math.max(bars - 1, 1))];
+        const height = Math.max(1, 24 * value / (scale || 1));
+        return html`<rect x=${i * pitch} y=${24 - height} width=${pitch * 0.8} height=${height} />`;
+      })}</svg>
+      ${least === most ? `${number(most)} each` : `${number(least)} to ${number(most)}`}
+    </span>`;
+}
+
+/** @param {Context} context @param {Assignor[]} assignors @param {string[]} names How to ask for each. */
+function comparison(context, assignors, names) {
+  const { group, report, memory, unit } = context;
+  const runs = names.map((one) => memory.dryRuns.get(one));
+  const newest = runs.filter((run) => run?.result).sort((a, b) => (b?.at ?? 0) - (a?.at ?? 0))[0];
+  const rows = [
+    { id: "", assignor: null, run: undefined, load: newest?.result && loads(newest.result, "before") },
+    ...assignors.map((assignor, i) => (
+      { id: names[i], assignor, run: runs[i], load: runs[i]?.result && loads(runs[i].result, "after") })),
+  ].filter(({ assignor, load }) => assignor || load);
+  const mostCount = largest(rows.map(({ load }) => largest(load?.counts ?? [])));
+  const mostLag = largest(rows.map(({ load }) => largest(load?.lags ?? [])));
+  const isBusy = memory.change?.step === "sent";
+
+  /** @param {typeof rows[0]} row */
+  const label = ({ id, assignor, run }) => (!assignor
+    ? html`<span class="below">Current target</span><small class="below">at ${time(newest?.at ?? 0)}</small>`
+    : html`
+      ${opener(id, name(id))} ${id === group.assignor?.name && badge("good", "in use")}
+      ${" "}${run?.result && run.epoch !== report.epoch && badge("busy", "outdated")}
+      <small class="below">${name(assignor.plugin)} ${assignor.version}</small>
+      ${run?.error && !isOpen(id) && html`<p class="below">${badge("bad", "failed")} ${sentence(run.error)}</p>`}`);
+  /** @param {typeof rows[0]} row */
+  const details = ({ run }) => (run?.result ? moveTable(context, run.result)
+    : run?.error ? notice("bad", sentence(run.error)) : html`<p class="muted">Make a dry run to see the moves.</p>`);
+
+  return html`<div class="comparison">${table(rows, { key: ({ id }) => id, details }, [
+    { title: "Assignor", cell: label },
+    { title: "Moves", kind: "number", cell: ({ run }) => (isRunning(run) ? "running…" : html`
+      ${number(run?.result?.move_count)}
+      ${Boolean(run?.result?.unassigned) && html`<p>${badge("bad", `${run?.result?.unassigned} unassigned`)}</p>`}`) },
+    { title: `${unit === "task" ? "Tasks" : "Partitions"} per member`,
+      cell: ({ load }) => spread(load?.counts ?? null, mostCount) },
+    { title: "Lag per member", cell: ({ load }) => spread(load?.lags ?? null, mostLag) },
+    { title: "Time", kind: "number", cell: ({ run }) => (run?.result ? duration(run.result.elapsed_us / 1000) : "–") },
+    { title: "", kind: "tight", cell: ({ id, assignor, run }) => assignor && html`<div class="actions">
+      ${button("Dry run", () => dryRun(context, [id]), { label: `Dry run ${id}`, unavailable: isRunning(run) })}
+      ${button("Apply…", () => askToApply(context, id),
+        { label: `Apply ${id}`, unavailable: !context.acceptsChanges || isBusy })}
+    </div>` },
+  ])}</div>`;
+}
+
+/** @param {Context} context */
+export function assignorsTab(context) {
+  const { group, members, memory } = context;
+  const title = "Assignors side by side";
+  if (group.type === "classic") {
+    return panel({ title }, empty("A classic group is assigned by its leader", html`
+      To compare assignors, have its clients use <code>group.protocol=consumer</code>.`));
+  }
+  if (members.data?.total === 0) {
+    return panel({ title }, empty("The group has no members", "An assignor needs members to assign to."));
+  }
+  /** @type {import("../../live.js").Reading<Assignor[]>} */
+  const reading = watch("assignors", { type: group.type });
+  const assignors = reading.data ?? [];
+  const names = assignors.map((one) =>
+    (assignors.some((other) => other !== one && other.name === one.name) ? `${one.plugin}/${one.name}` : one.name));
+  const unavailable = names.length === 0 || names.some((one) => isRunning(memory.dryRuns.get(one)));
+  const tools = button("Dry run all", () => dryRun(context, names), { primary: true, unavailable });
+  const note = "A dry run changes nothing. Each bar is a member. A result is outdated once the group's epoch changes.";
+  return html`
+    <div class="host-notice">${changeProgress(context)}</div>
+    ${!context.acceptsChanges && notice("idle", html`
+      This host accepts no changes. To apply an assignor here, set <code>admin.token_file</code>.`)}
+    ${panel({ title, tools, note }, loaded(reading, () => (assignors.length > 0 ? comparison(context, assignors, names)
+      : empty(`This host has no assignor for ${group.type} groups`))))}`;
+}

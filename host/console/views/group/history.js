@@ -1,0 +1,102 @@
+// The timeline of a group's rebalances, with their causes and moves.
+import { count, duration, number, time } from "../../format.js";
+import { html } from "../../libraries.js";
+import { watch } from "../../live.js";
+import { badge, empty, loaded, name, opener, panel } from "../../parts/basics.js";
+import { pagedHere, table } from "../../parts/table.js";
+import { link } from "../../route.js";
+import { memberLabel } from "./context.js";
+import { moveTable } from "./moves.js";
+
+/** @import {History, HistoryEntry} from "../../types.js" */
+/** @import {Context} from "./context.js" */
+
+const memberCauses = new Map([
+  ["join", "joined"],
+  ["leave", "left"],
+  ["timeout", "timed out"],
+  ["member-change", "changed its subscription or metadata"],
+  ["warmup", "caught up on a warm-up task"],
+]);
+const groupCauses = new Map([
+  ["metadata", "Topics changed"],
+  ["config", "A config changed"],
+  ["assignor-change", "The assignor changed"],
+  ["fallback", "The assignor failed, and a fallback took over"],
+  ["recovery", "The assignor recovered"],
+  ["load", "The load shifted"],
+  ["operator", "An operator asked for it"],
+  ["other", "The cause is not known"],
+]);
+
+/** @param {Context} context @param {HistoryEntry} entry */
+function cause({ memory }, entry) {
+  const member = entry.member != null && memberLabel(memory, entry.member);
+  const deed = memberCauses.get(entry.cause);
+  if (deed) return html`${member || "A member"} ${deed}`;
+  return html`${groupCauses.get(entry.cause) ?? entry.cause}${member && html` (${member})`}`;
+}
+
+/** @param {Context} context @param {History} history @param {HistoryEntry} entry */
+function outcome({ group }, { rebalances: [newest] }, entry) {
+  if (entry.settled_ms != null) {
+    const ms = entry.settled_ms - entry.at_ms;
+    return ms > 0 ? `settled in ${duration(ms)}` : "settled at once";
+  }
+  if (entry !== newest) return "superseded";
+  return /^(stable|empty)$/i.test(group.state) ? "ended" : badge("busy", "in progress");
+}
+
+/** @param {HistoryEntry} entry */
+const entryKey = ({ at_ms: at, type, epoch, cause: why }) => `${at} ${type} ${epoch} ${why}`;
+
+/** @param {History} history */
+const noRebalances = ({ since_ms: since }) =>
+  empty("No rebalances", `The host has recorded none since ${time(since)}.`);
+
+/** @param {Context} context @returns {import("../../live.js").Reading<History>} */
+const watchHistory = ({ path }) => watch(`${path}/history`);
+
+/** @param {Context} context */
+export function recentRebalances(context) {
+  /** @param {History} history */
+  const timeline = (history) => (history.rebalances.length === 0 ? noRebalances(history) : html`
+    <ol class="timeline">${history.rebalances.slice(0, 5).map((entry) => html`
+      <li key=${entryKey(entry)}>
+        <div>${cause(context, entry)}</div>
+        <small>
+          ${time(entry.at_ms)}${entry.move_count != null && ` · ${count(entry.move_count, "move")}`}${" · "}
+          ${outcome(context, history, entry)}
+        </small>
+      </li>`)}
+    </ol>`);
+  const tools = html`<a href=${link(`${context.path}/rebalances`)}>Show all</a>`;
+  return panel({ title: "Latest rebalances", tools }, loaded(watchHistory(context), timeline));
+}
+
+/** @param {Context} context @param {History} history */
+function historyTable(context, history) {
+  const options = { key: entryKey, details: (/** @type {HistoryEntry} */ entry) => moveTable(context, entry) };
+  return pagedHere(history.rebalances, { limit: 50, noun: "rebalances", none: noRebalances(history) }, (rows) =>
+    table(rows, options, [
+      { title: "Time", kind: "tight", cell: (entry) => opener(entryKey(entry), time(entry.at_ms)) },
+      { title: "Epoch", kind: "number tight", cell: ({ epoch, type }) =>
+        `${type === context.group.type ? "" : `${type} `}${number(epoch)}` },
+      { title: "Cause", cell: (entry) => html`
+        ${cause(context, entry)}${entry.detail && html`<p class="muted">${name(entry.detail)}</p>`}` },
+      { title: "Members", kind: "number", cell: (entry) => number(entry.member_count) },
+      { title: "Moves", kind: "number", cell: (entry) => number(entry.move_count) },
+      { title: "Assignor", cell: ({ assignor, elapsed_us: us }) => html`
+        ${assignor ? name(assignor) : "–"} <span class="muted">${us != null && duration(us / 1000)}</span>` },
+      { title: "Outcome", kind: "tight", cell: (entry) => outcome(context, history, entry) },
+    ]));
+}
+
+/** @param {Context} context */
+export function historyTab(context) {
+  const reading = watchHistory(context);
+  const { data } = reading;
+  const note = data && `The host has recorded this group's shard since ${time(data.since_ms)}.` +
+    (data.dropped > 0 ? ` It has dropped ${count(data.dropped, "older rebalance")}.` : "");
+  return panel({ title: "Rebalances", note }, loaded(reading, (history) => historyTable(context, history)));
+}

@@ -1,0 +1,101 @@
+// The group's lag since its page was opened, with a mark at each rebalance.
+import { largest, number, shortNumber, time } from "../../format.js";
+import { Component, createRef, h, html } from "../../libraries.js";
+import { watch } from "../../live.js";
+import { empty, panel } from "../../parts/basics.js";
+import uPlot from "../../vendor/uplot/uPlot.esm.js";
+
+/** @typedef {import("./context.js").Memory["samples"]} Samples */
+
+const height = 150;
+const shortestSpanMs = 30_000;
+// The line breaks where nothing was read for this long, as in a hidden tab.
+const longestGapMs = 30_000;
+
+/** @param {Samples} samples @returns {uPlot.AlignedData} */
+function plotData(samples) {
+  const points = samples.flatMap((sample, i) =>
+    (i > 0 && sample.at - samples[i - 1].at > longestGapMs ? [{ at: sample.at - 1, lag: null }, sample] : [sample]));
+  return [points.map(({ at }) => at), points.map(({ lag }) => lag)];
+}
+
+/** @extends {Component<{samples: Samples, marks: number[]}>} */
+class LagChart extends Component {
+  /** @type {{current: HTMLElement | null}} */
+  element = createRef();
+  /** @type {uPlot | null} */
+  plot = null;
+  resizing = new ResizeObserver(([{ contentRect }]) => this.plot?.setSize({ width: contentRect.width, height }));
+
+  componentDidMount() {
+    const element = /** @type {HTMLElement} */ (this.element.current);
+    // A canvas cannot use CSS variables, so the style sheet passes the theme's colours in these properties.
+    const style = getComputedStyle(element);
+    const axis = { stroke: () => style.color, font: `11px ${style.fontFamily}`, ticks: { show: false } };
+    this.plot = new uPlot({
+      width: element.clientWidth,
+      height,
+      ms: 1,
+      padding: [10, 24, 0, 0],
+      cursor: { y: false, drag: { x: false, y: false } },
+      scales: {
+        x: { range: (_, from, to) => [Math.min(from, to - shortestSpanMs), to] },
+        y: { range: (_, __, most) => [0, Math.max(10, (most ?? 0) * 1.15)] },
+      },
+      axes: [
+        { ...axis, size: 24, space: 90, grid: { show: false }, values: (_, ticks) => ticks.map(time) },
+        { ...axis, size: 48, grid: { stroke: () => style.borderTopColor, width: 1 },
+          values: (_, ticks) => ticks.map(shortNumber) },
+      ],
+      series: [
+        { label: "Time", value: (plot, at) => time(at ?? plot.data[0].at(-1) ?? 0) },
+        { label: "Lag", value: (plot, lag, _, index) => number(index == null ? plot.data[1].at(-1) : lag),
+          width: 2, stroke: () => style.outlineColor, fill: () => style.caretColor, points: { size: 3 } },
+      ],
+      hooks: { draw: [(plot) => this.drawMarks(plot, style.color)] },
+    }, plotData(this.props.samples), element);
+    this.resizing.observe(element);
+  }
+
+  /** @param {uPlot} plot @param {string} colour */
+  drawMarks(plot, colour) {
+    const { ctx, bbox } = plot;
+    ctx.save();
+    ctx.strokeStyle = colour;
+    ctx.lineWidth = devicePixelRatio;
+    ctx.setLineDash([3 * devicePixelRatio, 3 * devicePixelRatio]);
+    ctx.beginPath();
+    for (const x of this.props.marks.map((at) => plot.valToPos(at, "x", true))) {
+      if (x < bbox.left || x > bbox.left + bbox.width) continue;
+      ctx.moveTo(x, bbox.top);
+      ctx.lineTo(x, bbox.top + bbox.height);
+    }
+    ctx.stroke();
+    ctx.restore();
+  }
+
+  componentDidUpdate() {
+    this.plot?.setData(plotData(this.props.samples));
+  }
+
+  componentWillUnmount() {
+    this.resizing.disconnect();
+    this.plot?.destroy();
+  }
+
+  render() {
+    const lags = this.props.samples.flatMap(({ lag }) => lag ?? []);
+    const label = `Lag went from ${number(lags[0])} to ${number(lags.at(-1))}; at most ${number(largest(lags))}`;
+    return html`<div class="chart" role="img" aria-label=${label} ref=${this.element} />`;
+  }
+}
+
+/** @param {import("./context.js").Context} context */
+export function lagPanel({ path, memory: { samples } }) {
+  /** @type {import("../../live.js").Reading<import("../../types.js").History>} */
+  const history = watch(`${path}/history`);
+  const marks = history.data?.rebalances.map(({ at_ms: at }) => at) ?? [];
+  const hasLag = samples.some(({ lag }) => lag != null);
+  return panel({ title: "Lag over time", note: hasLag && "Since you opened this group. A dashed line is a rebalance." },
+    hasLag ? h(LagChart, { samples, marks }) : empty("No lag has been read yet"));
+}

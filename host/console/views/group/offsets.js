@@ -1,0 +1,40 @@
+// A group's offsets and lag by partition.
+import { number, sentence } from "../../format.js";
+import { html } from "../../libraries.js";
+import { watch } from "../../live.js";
+import { commas, empty, loaded, name, panel } from "../../parts/basics.js";
+import { lagFigure, lagLegend } from "../../parts/lag.js";
+import { listQuery, paged, searchBox, table } from "../../parts/table.js";
+import { memberLink } from "./context.js";
+
+const limit = 100;
+const mostMembers = 5;
+
+/** @param {import("./context.js").Context} context @param {string | null} member */
+function owners(context, member) {
+  if (!member) return html`<span class="muted">no owner</span>`;
+  // Only a share group gives a partition to several members. Elsewhere a comma is part of the id.
+  const ids = context.group.type === "share" ? member.split(",") : [member];
+  return html`${commas(ids.slice(0, mostMembers).map((id) => memberLink(context, id)))}
+    ${ids.length > mostMembers && ` and ${number(ids.length - mostMembers)} more`}`;
+}
+
+/** @param {import("./context.js").Context} context */
+export function offsetsTab(context) {
+  /** @type {import("../../live.js").Reading<import("../../types.js").OffsetList>} */
+  const reading = watch(`${context.path}/offsets`, listQuery(limit));
+  const none = empty("No offsets", "The group has committed no offset, and no member has a partition.");
+  return panel({ title: "Offsets", tools: searchBox("Search topics"), note: lagLegend() }, loaded(reading, (list) =>
+    paged(list, { limit, noun: "partitions", none }, () =>
+      table(list.offsets, { key: ({ topic, partition }) => `${partition} ${topic}` }, [
+        { title: "Topic", sort: "", cell: ({ topic }) => name(topic) },
+        { title: "Partition", kind: "number", cell: ({ partition }) => partition },
+        { title: context.group.type === "share" ? "Start" : "Committed", kind: "number",
+          cell: ({ committed }) => number(committed) },
+        { title: "End", kind: "number", cell: ({ end }) => number(end) },
+        { title: "Lag", kind: "number", sort: "lag", cell: ({ lag }) => lagFigure(lag) },
+        { title: "Member", cell: ({ member }) => owners(context, member) },
+        { title: "Metadata", kind: "muted", cell: ({ metadata, error }) => html`
+          ${metadata && html`<p class="clipped" title=${metadata}>${name(metadata)}</p>`}${error && sentence(error)}` },
+      ]))));
+}

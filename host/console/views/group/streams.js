@@ -1,0 +1,89 @@
+// A streams group's status, topology, standby tasks and warm-up progress.
+import { number } from "../../format.js";
+import { html } from "../../libraries.js";
+import { watch } from "../../live.js";
+import { badge, empty, loaded, name, notice, panel } from "../../parts/basics.js";
+import { lagFigure, lagLegend } from "../../parts/lag.js";
+import { paged, searchBox, table } from "../../parts/table.js";
+import { memberLink, membersPerPage } from "./context.js";
+import { restoredPercent } from "./member_map.js";
+import { topologyGraph } from "./topology_graph.js";
+
+/** @import {MemberList, Placement, Topology} from "../../types.js" */
+/** @import {Context} from "./context.js" */
+
+const mostRows = 500;
+
+/** @param {Context} context */
+export const streamsStatus = ({ report }) => report.status?.map(({ code, detail }) =>
+  notice(code === "ASSIGNMENT_DELAYED" ? "busy" : "bad", html`<strong>${code}</strong> ${name(detail)}`));
+
+/** @param {number} total */
+const overflow = (total) =>
+  total > mostRows && html`<div class="pager">This lists ${number(mostRows)} of ${number(total)}.</div>`;
+
+/** @param {string[]} topics */
+const topicList = (topics) => (topics.length === 0 ? "–" : topics.map((topic) => html`<p>${name(topic)}</p>`));
+
+/** @param {Topology} topology */
+const topologyView = ({ subtopologies }) => (subtopologies.length === 0 ? empty("The group has no topology yet") : html`
+  ${topologyGraph(subtopologies)}
+  ${table(subtopologies.slice(0, mostRows), { key: ({ id }) => id }, [
+    { title: "Sub-topology", cell: ({ id }) => name(id) },
+    { title: "Tasks", kind: "number", cell: ({ tasks }) => number(tasks) },
+    { title: "Lag", kind: "number", cell: ({ lag }) => lagFigure(lag) },
+    { title: "Reads", cell: (one) => topicList([...one.source_topics, ...one.repartition_source_topics]) },
+    { title: "Repartitions to", cell: (one) => topicList(one.repartition_sink_topics) },
+    { title: "Changelogs", cell: (one) => topicList(one.changelog_topics) },
+  ])}
+  ${overflow(subtopologies.length)}`);
+
+/** @param {Placement} task */
+function progress(task) {
+  const percent = restoredPercent(task);
+  return percent == null ? html`<span class="muted">not reported</span>`
+    : html`<progress max="100" value=${percent} aria-label="Restored" /> ${percent}%`;
+}
+
+/** @param {Context} context @param {MemberList} list */
+function copies(context, { members, matched }) {
+  const rows = members.flatMap(({ id, placements }) =>
+    placements.filter(({ role }) => role !== "active").map((task) => ({ id, task })));
+  rows.sort((a, b) => Number(b.task.role === "warmup") - Number(a.task.role === "warmup"));
+  if (rows.length === 0) {
+    return empty(`${members.length < matched ? "These members have no" : "No"} standby or warm-up tasks`,
+      html`The group config <code>streams.num.standby.replicas</code> sets the number of standbys.`);
+  }
+  /** @param {typeof rows[0]} row */
+  const key = ({ id, task }) => JSON.stringify([id, task.name, task.partition, task.role]);
+  return html`
+    ${table(rows.slice(0, mostRows), { key }, [
+      { title: "Task", cell: ({ task }) => name(`${task.name}_${task.partition}`) },
+      { title: "Role", cell: ({ task: { role, state } }) => html`
+        ${role === "warmup" ? badge("busy", "warm-up") : badge("idle", "standby")}
+        <span class="muted">
+          ${state === "gaining" ? " only in the target" : state === "losing" && " to be given up"}
+        </span>` },
+      { title: "Member", cell: ({ id }) => memberLink(context, id) },
+      { title: "Restored", cell: ({ task }) => progress(task) },
+      { title: "Records behind", kind: "number", cell: ({ task: { restored, restore_end: end } }) =>
+        number(restored == null || end == null ? null : Math.max(0, end - restored)) },
+    ])}
+    ${overflow(rows.length)}`;
+}
+
+/** @param {Context} context */
+export function streamsTab(context) {
+  /** @type {import("../../live.js").Reading<Topology>} */
+  const reading = watch(`${context.path}/topology`);
+  const epoch = reading.data?.epoch;
+  const tools = html`
+    ${context.report.status?.length === 0 && badge("good", "No status is reported to members")}
+    <span class="muted">${epoch != null && `topology epoch ${epoch}`}</span>`;
+  const options = { limit: membersPerPage, noun: "members", none: empty("The group has no members") };
+  return html`
+    ${streamsStatus(context)}
+    ${panel({ title: "Topology", tools, note: lagLegend() }, loaded(reading, topologyView))}
+    ${panel({ title: "Standby and warm-up tasks", tools: searchBox("Search members") },
+      loaded(context.members, (list) => paged(list, options, () => copies(context, list))))}`;
+}

@@ -1,0 +1,81 @@
+// The list of groups.
+import { largest, number, sentence, sum, time } from "../format.js";
+import { html } from "../libraries.js";
+import { watch } from "../live.js";
+import { empty, heading, loaded, name, notice, panel, stateBadge, tiles } from "../parts/basics.js";
+import { lagFigure, lagLegend } from "../parts/lag.js";
+import { filter, listQuery, paged, searchBox, sortOrder, table } from "../parts/table.js";
+import { link, parameter } from "../route.js";
+
+/** @import {GroupList} from "../types.js" */
+
+const limit = 50;
+
+/** @param {GroupList["counts"]} counts @param {"type" | "state"} field @returns {[string, number][]} */
+function countsBy(counts, field) {
+  const values = [...new Set(counts.filter(({ count }) => count > 0).map((row) => row[field]))].sort();
+  return values.map((value) => [value, sum(counts.filter((row) => row[field] === value).map(({ count }) => count))]);
+}
+
+/** @param {GroupList["counts"]} counts @param {"type" | "state"} field */
+const countFilter = (counts, field) => filter(field, `Filter by ${field}`, [
+  ["", `All ${field}s`],
+  ...countsBy(counts, field).map(([value, count]) => /** @type {[string, string]} */ (
+    [value, `${value} (${number(count)})`])),
+]);
+
+/** @param {GroupList} list */
+function summary({ total, counts }) {
+  /** @param {RegExp} state */
+  const inState = (state) => sum(counts.filter((row) => state.test(row.state)).map(({ count }) => count));
+  return tiles([
+    ["Groups", number(total)],
+    ["Stable", number(inState(/^stable$/i))],
+    ["Rebalancing", number(inState(/rebalance|assigning|reconciling/i))],
+    ["Not ready", number(inState(/^not_?ready$/i))],
+    ["Empty", number(inState(/^empty$/i))],
+  ]);
+}
+
+/** @param {GroupList} list */
+function groupTable({ groups }) {
+  const most = largest(groups.map(({ lag }) => lag ?? 0)) || 1;
+  return table(groups, { key: ({ key }) => key }, [
+    { title: "Group", sort: "", cell: ({ id, key }) => html`
+      <a data-row href=${link(`groups/${key}`)}>${name(id)}</a>` },
+    { title: "Type", cell: ({ type, protocol_type: protocol }) => html`
+      ${type}${protocol && protocol !== type && html` <span class="muted">${name(protocol)}</span>`}` },
+    { title: "State", cell: ({ state }) => stateBadge(state) },
+    { title: "Members", kind: "number", cell: ({ members }) => number(members) },
+    { title: "Lag", kind: "number", sort: "lag", cell: ({ lag }) => lagFigure(lag) },
+    { title: "", kind: "tight wide-only", cell: ({ lag }) => html`
+      <progress class="share" aria-hidden="true" max=${most} value=${lag ?? 0} />` },
+  ]);
+}
+
+/** @param {GroupList} list */
+function groupList(list) {
+  const none = list.incomplete ? empty("No groups are known yet")
+    : empty("There are no groups yet", "A group appears here when a client joins it or commits an offset.");
+  return html`
+    ${list.incomplete && notice("busy", html`<strong>This list is incomplete.</strong> ${sentence(list.incomplete)}`)}
+    ${sortOrder() === "lag" && list.lag_surveyed_ms == null && list.total > 0 &&
+      notice("busy", "The host is still measuring the lag of all groups, so this order is not final.")}
+    ${paged(list, { limit, noun: "groups", none }, () => groupTable(list))}`;
+}
+
+export function groupsView() {
+  /** @type {import("../live.js").Reading<GroupList>} */
+  const reading = watch("groups", { ...listQuery(limit), type: parameter("type"), state: parameter("state") });
+  const list = reading.data;
+  const counts = list?.counts ?? [];
+  const tools = [searchBox("Search groups"), countFilter(counts, "type"), countFilter(counts, "state")];
+  const surveyed = sortOrder() === "lag" && list?.lag_surveyed_ms;
+  const note = list && list.total > 0 && html`
+    ${lagLegend()}
+    <span>Listed at ${time(list.listed_ms)}${surveyed && `, ordered by the lag at ${time(surveyed)}`}</span>`;
+  return html`
+    ${heading("Groups")}
+    ${list && summary(list)}
+    ${panel({ title: "All groups", tools, note }, loaded(reading, groupList))}`;
+}
