@@ -265,7 +265,7 @@ components:
         blocker_count: {type: integer}
         blockers:
           type: array
-          description: The first 100 members that keep the rebalance from ending.
+          description: The first 100 members that keep the rebalance from ending. Those for which others wait come first.
           items:
             type: object
             required: [member, client_id, reason]
@@ -277,9 +277,12 @@ components:
                 description: >-
                   It has yet to give up what it holds, to fetch its new assignment, to rejoin, to sync (the leader
                   to send the assignment), or to catch up on a warm-up task.
-              holds: {$ref: "#/components/schemas/Partitions"}
+              hold_count: {type: integer}
+              holds: {$ref: "#/components/schemas/Partitions", description: The first 100 partitions or tasks.}
+              waiting_count: {type: integer}
               waiting: {type: array, items: {type: string}, description: The first 20 members that wait for what it holds.}
               deadline_ms: {type: integer, description: When it is removed from the group unless it acts.}
+              session_deadline_ms: {type: integer, description: "When it is removed unless it sends a heartbeat, which may be sooner."}
         status:
           type: array
           description: What a streams group tells its members, such as MISSING_SOURCE_TOPICS.
@@ -287,7 +290,7 @@ components:
         share_partition_count: {type: integer}
         share_partitions:
           type: array
-          description: The first 1,000 partitions of a share group. Counts start when the partition is loaded.
+          description: The first 1,000 partitions of a share group. Counts start when the shard is loaded or the offset is reset.
           items:
             type: object
             required: [topic, partition, start_offset, end_offset, in_flight, accepted, released, rejected, renewals,
@@ -295,8 +298,8 @@ components:
             properties:
               topic: {type: string}
               partition: {type: integer}
-              start_offset: {type: integer}
-              end_offset: {type: integer}
+              start_offset: {type: integer, description: It is -1 until the group has one.}
+              end_offset: {type: integer, description: The exclusive end of the delivered records from `start_offset` on.}
               in_flight: {type: integer, description: Records that members have acquired.}
               accepted: {type: integer}
               released: {type: integer}
@@ -306,6 +309,27 @@ components:
               redeliveries: {type: integer}
               dead_letters: {type: integer}
         dead_letter_topic: {type: string}
+        assignors:
+          type: object
+          description: The last runs of a group that has a shadow assignor.
+          properties:
+            used: {$ref: "#/components/schemas/AssignorRun"}
+            shadow: {$ref: "#/components/schemas/AssignorRun"}
+        generation: {type: integer, description: "Of a register group, the same as `epoch`."}
+        assigned_generation: {type: integer, description: "Of a register group, the same as `assignment_epoch`."}
+        consumers: {type: integer, description: "Of a register group, the same as `member_count`."}
+        waiting: {type: integer, description: The consumers of a register group that wait for their partitions.}
+    AssignorRun:
+      type: object
+      required: [name, epoch, failed]
+      properties:
+        name: {type: string}
+        epoch: {type: integer}
+        failed: {type: boolean}
+        moved_partitions: {type: integer}
+        moved_tasks: {type: integer}
+        spread: {type: integer, description: The most minus the fewest partitions or active tasks per member.}
+        ms: {type: integer}
     MemberList:
       type: object
       required: [total, matched, read_ms, lag, max_lag, lag_unknown, members, unowned_count, unowned]
