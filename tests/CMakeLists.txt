@@ -36,7 +36,7 @@ endif()
 add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:MUSTER_OPTIMIZE>>>:-O0>)
 
 foreach(folder support bad_plugins unit abi simulation vectors fuzz tidy docs sockets faults released commands differential clients
-    offline store_check rust authoring register gateway migration cluster security packaging transactions admin conformance bench)
+    offline store_check rust authoring register gateway migration cluster security packaging transactions admin demo conformance bench)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()
