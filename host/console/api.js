@@ -41,7 +41,8 @@ export async function request(path, { method = "GET", timeoutMs = 15_000 } = {})
   const signal = AbortSignal.timeout(timeoutMs);
   let response, body;
   try {
-    const headers = sent ? { Authorization: `Bearer ${sent}` } : undefined;
+    // A page of another origin cannot send this header, so it identifies the console behind a proxy that rewrites Host.
+    const headers = { "X-Muster-Console": "1", ...(sent && { Authorization: `Bearer ${sent}` }) };
     response = await fetch(`../api/v1/${path}`, { method, headers, signal, cache: "no-store", redirect: "error" });
     body = await response.text();
   } catch {

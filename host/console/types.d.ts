@@ -67,8 +67,11 @@ export interface Blocker {
   client_id: string;
   reason: string;
   holds?: Partitions;
+  hold_count?: number;
   waiting?: string[];
+  waiting_count?: number;
   deadline_ms?: number;
+  session_deadline_ms?: number;
 }
 
 export type ShareCounter =
@@ -192,6 +195,7 @@ export interface Subtopology {
   repartition_source_topics: string[];
   repartition_sink_topics: string[];
   changelog_topics: string[];
+  processors?: { name: string; source_topics: string[]; sink_topic: Text; stores: string[]; successors: string[] }[];
 }
 
 export interface Topology { epoch: Count; subtopologies: Subtopology[] }

@@ -35,7 +35,7 @@ function spread(values, scale) {
   const pitch = Math.min(16, 120 / bars);
   return html`
     <span class="spread">
-      <svg width="120" height="24" aria-hidden="true">${Array.from({ length: bars }, (_, i) => {
+      <svg width=${bars * pitch} height="24" aria-hidden="true">${Array.from({ length: bars }, (_, i) => {
         const value = sorted[Math.round(i * (sorted.length - 1) / Math.max(bars - 1, 1))];
         const height = Math.max(1, 24 * value / (scale || 1));
         return html`<rect x=${i * pitch} y=${24 - height} width=${pitch * 0.8} height=${height} />`;
@@ -64,7 +64,7 @@ function comparison(context, assignors, names) {
     : html`
       ${opener(id, name(id))} ${id === group.assignor?.name && badge("good", "in use")}
       ${" "}${run?.result && run.epoch !== report.epoch && badge("busy", "outdated")}
-      <small class="below">${name(assignor.plugin)} ${assignor.version}</small>
+      <small class="below">${assignor.plugin !== id && name(assignor.plugin)} version ${assignor.version}</small>
       ${run?.error && !isOpen(id) && html`<p class="below">${badge("bad", "failed")} ${sentence(run.error)}</p>`}`);
   /** @param {typeof rows[0]} row */
   const details = ({ run }) => (run?.result ? moveTable(context, run.result)

@@ -17,6 +17,9 @@ const reasons = new Map([
   ["warming-up", "Catch up on a warm-up task"],
 ]);
 
+/** @param {number | undefined} total @param {number} listed */
+const more = (total, listed) => total != null && total > listed && ` and ${number(total - listed)} more`;
+
 /** @param {Context} context */
 export function blockersPanel(context) {
   const { report: { blockers = [], blocker_count: total = blockers.length }, memory, now } = context;
@@ -25,14 +28,18 @@ export function blockersPanel(context) {
   const all = "all blockers";
   const note = total > shownAtFirst &&
     opener(all, `Show ${total > blockers.length ? "the first" : "all"} ${number(blockers.length)}`);
+  /** @param {number | undefined} deadline */
+  const left = (deadline) => (deadline == null ? "–" : deadline - now < 1000 ? "a moment" : duration(deadline - now));
   const tools = html`<span class="badge busy">Waiting for ${count(total, "member")}</span>`;
   return panel({ title: "What holds the rebalance back", tools, note },
     table(isOpen(all) ? blockers : blockers.slice(0, shownAtFirst), { key: ({ member }) => member }, [
       { title: "Member", cell: ({ member }) => memberLink(context, member) },
       { title: "Has yet to", cell: ({ reason }) => reasons.get(reason) ?? reason },
-      { title: "Holds", cell: ({ holds = {} }) => partitionList(context, Object.entries(holds)) },
-      { title: "Needed by", cell: ({ waiting = [] }) => commas(waiting.map((id) => memberLink(context, id))) },
-      { title: "Removed in", kind: "number", cell: ({ deadline_ms: deadline }) =>
-        (deadline == null ? "–" : deadline - now < 1000 ? "a moment" : duration(deadline - now)) },
+      { title: "Holds", cell: ({ holds = {}, hold_count: held }) =>
+        [partitionList(context, Object.entries(holds)), more(held, Object.values(holds).flat().length)] },
+      { title: "Needed by", cell: ({ waiting = [], waiting_count: waiters }) =>
+        [commas(waiting.map((id) => memberLink(context, id))), more(waiters, waiting.length)] },
+      { title: "Rebalance timeout in", kind: "number", cell: (blocker) => left(blocker.deadline_ms) },
+      { title: "Session ends in", kind: "number", cell: (blocker) => left(blocker.session_deadline_ms) },
     ]));
 }

@@ -96,6 +96,6 @@ export function lagPanel({ path, memory: { samples } }) {
   const history = watch(`${path}/history`);
   const marks = history.data?.rebalances.map(({ at_ms: at }) => at) ?? [];
   const hasLag = samples.some(({ lag }) => lag != null);
-  return panel({ title: "Lag over time", note: hasLag && "Since you opened this group. A dashed line is a rebalance." },
+  return panel({ title: "Lag over time", note: hasLag && "Since you opened it. Dashed lines are rebalances." },
     hasLag ? h(LagChart, { samples, marks }) : empty("No lag has been read yet"));
 }

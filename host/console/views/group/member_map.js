@@ -30,7 +30,7 @@ function cell({ unit }, placement) {
   const label = `${id}: ${isActive ? `lag ${lag == null ? "unknown" : number(lag)}` : role}${meanings[state]}`;
   return html`
     <li key="${partition} ${role}" class="cell ${state} ${isActive ? lagClass(lag) : "copy"}" title=${label}
-      aria-label=${label}><b>${marks[state]}${partition}</b><span>${figure}</span></li>`;
+      aria-label=${label}><b>${partition}<span>${marks[state]}</span></b><span>${figure}</span></li>`;
 }
 
 /** What is moving comes first, then the largest lag. @param {Placement[]} placements @param {number} limit */

@@ -18,12 +18,15 @@ const counters = [
   ["dead_letters", "Dead letters"],
 ];
 
+/** @param {number} value It is -1 until the first fetch. */
+const offset = (value) => number(value < 0 ? null : value);
+
 /** @param {SharePartition[]} rows */
 const partitionTable = (rows) => table(rows, { key: ({ topic, partition }) => `${partition} ${topic}` }, [
   { title: "Topic", cell: ({ topic }) => name(topic) },
   { title: "Partition", kind: "number", cell: ({ partition }) => partition },
-  { title: "Start", kind: "number", cell: (row) => number(row.start_offset) },
-  { title: "End", kind: "number", cell: (row) => number(row.end_offset) },
+  { title: "Start", kind: "number", cell: (row) => offset(row.start_offset) },
+  { title: "End", kind: "number", cell: (row) => offset(row.end_offset) },
   ...counters.map(([counter, title]) => (
     { title, kind: "number", cell: (/** @type {SharePartition} */ row) => number(row[counter]) })),
 ]);
@@ -31,9 +34,9 @@ const partitionTable = (rows) => table(rows, { key: ({ topic, partition }) => `$
 /** @param {import("./context.js").Context} context */
 export function shareTab({ report }) {
   const { share_partitions: partitions = [], share_partition_count: total = 0, dead_letter_topic: topic } = report;
-  const none = empty("No partition is loaded", "The host loads a partition when a member first fetches from it.");
+  const none = empty("No partitions yet", "A partition appears here once it has been assigned to a member.");
   const note = html`
-    <span>Counts start when the host loads the partition. Start and End bound the records that it tracks.</span>
+    <span>Counts start when the shard is loaded or the offset is reset. End is the end of the delivered records.</span>
     <span>${topic ? html`Dead letters go to ${name(topic)}.` : "The group has no dead-letter topic."}</span>`;
   return panel({ title: "Delivery", note }, html`
     ${partitions.length < total &&

@@ -2,14 +2,14 @@
 import { number } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
-import { badge, empty, loaded, name, notice, panel } from "../../parts/basics.js";
+import { badge, empty, loaded, name, notice, opener, panel } from "../../parts/basics.js";
 import { lagFigure, lagLegend } from "../../parts/lag.js";
 import { paged, searchBox, table } from "../../parts/table.js";
 import { memberLink, membersPerPage } from "./context.js";
 import { restoredPercent } from "./member_map.js";
-import { topologyGraph } from "./topology_graph.js";
+import { outputTopics, topologyGraph } from "./topology_graph.js";
 
-/** @import {MemberList, Placement, Topology} from "../../types.js" */
+/** @import {MemberList, Placement, Subtopology, Topology} from "../../types.js" */
 /** @import {Context} from "./context.js" */
 
 const mostRows = 500;
@@ -22,19 +22,29 @@ export const streamsStatus = ({ report }) => report.status?.map(({ code, detail 
 const overflow = (total) =>
   total > mostRows && html`<div class="pager">This lists ${number(mostRows)} of ${number(total)}.</div>`;
 
-/** @param {string[]} topics */
-const topicList = (topics) => (topics.length === 0 ? "–" : topics.map((topic) => html`<p>${name(topic)}</p>`));
+/** @param {string[]} names */
+const lines = (names) => (names.length === 0 ? "–" : names.map((text) => html`<p>${name(text)}</p>`));
+
+/** @param {Subtopology} subtopology */
+const processorTable = ({ processors = [] }) => (processors.length === 0
+  ? html`<p class="muted">No member has described its processors.</p>`
+  : table(processors, { key: (node) => node.name }, [
+    { title: "Processor", cell: (node) => name(node.name) },
+    { title: "Topics", cell: (node) => lines(node.sink_topic == null ? node.source_topics : [node.sink_topic]) },
+    { title: "Stores", cell: ({ stores }) => lines(stores) },
+    { title: "Forwards to", cell: ({ successors }) => lines(successors) },
+  ]));
 
 /** @param {Topology} topology */
 const topologyView = ({ subtopologies }) => (subtopologies.length === 0 ? empty("The group has no topology yet") : html`
   ${topologyGraph(subtopologies)}
-  ${table(subtopologies.slice(0, mostRows), { key: ({ id }) => id }, [
-    { title: "Sub-topology", cell: ({ id }) => name(id) },
+  ${table(subtopologies.slice(0, mostRows), { key: ({ id }) => id, details: processorTable }, [
+    { title: "Sub-topology", cell: ({ id }) => opener(id, name(id)) },
     { title: "Tasks", kind: "number", cell: ({ tasks }) => number(tasks) },
     { title: "Lag", kind: "number", cell: ({ lag }) => lagFigure(lag) },
-    { title: "Reads", cell: (one) => topicList([...one.source_topics, ...one.repartition_source_topics]) },
-    { title: "Repartitions to", cell: (one) => topicList(one.repartition_sink_topics) },
-    { title: "Changelogs", cell: (one) => topicList(one.changelog_topics) },
+    { title: "Reads", cell: (one) => lines([...one.source_topics, ...one.repartition_source_topics]) },
+    { title: "Writes", cell: (one) => lines([...one.repartition_sink_topics, ...outputTopics(one)]) },
+    { title: "Changelogs", cell: (one) => lines(one.changelog_topics) },
   ])}
   ${overflow(subtopologies.length)}`);
 
@@ -78,7 +88,7 @@ export function streamsTab(context) {
   const reading = watch(`${context.path}/topology`);
   const epoch = reading.data?.epoch;
   const tools = html`
-    ${context.report.status?.length === 0 && badge("good", "No status is reported to members")}
+    ${context.report.status?.length === 0 && badge("good", "No problems reported")}
     <span class="muted">${epoch != null && `topology epoch ${epoch}`}</span>`;
   const options = { limit: membersPerPage, noun: "members", none: empty("The group has no members") };
   return html`

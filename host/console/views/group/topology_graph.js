@@ -20,6 +20,14 @@ function shortened(title) {
   return characters.length > longestTitle ? `…${characters.slice(1 - longestTitle).join("")}` : title;
 }
 
+/**
+ * Only the members' description names these. It gives internal topics without the application's id.
+ * @param {Subtopology} subtopology
+ */
+export const outputTopics = ({ processors = [], repartition_sink_topics: internal }) =>
+  [...new Set(processors.flatMap(({ sink_topic: topic }) => topic ?? []))]
+    .filter((topic) => !internal.some((other) => other === topic || other.endsWith(`-${topic}`)));
+
 /** @param {Subtopology[]} subtopologies */
 function structure(subtopologies) {
   /** @type {Map<string, Node>} */
@@ -42,6 +50,7 @@ function structure(subtopologies) {
     connect(one.repartition_source_topics, "repartition", true);
     connect(one.repartition_sink_topics, "repartition", false);
     connect(one.changelog_topics, "changelog", false);
+    connect(outputTopics(one), "output", false);
   }
   return { nodes: [...nodes.values()], edges };
 }
