@@ -1,5 +1,7 @@
 #include "cluster/peer.hpp"
 
+#include "config/muster_apis.hpp"
+
 #include "cluster/link.hpp"
 #include "dispatch/dispatcher.hpp"
 
@@ -254,7 +256,7 @@ void Peer::take_response(RouterLock& lock, Lane& lane, const LinkResponse& respo
     }
     // Clients give up after UNSUPPORTED_VERSION, but this lasts only until the owner is upgraded.
     return refuse_routed(lock, std::move(request), Error::coordinator_not_available,
-                         "the host that owns the group's shard does not serve this API version");
+                         owner_lacks_api);
   }
   const AnswerKind kind = response.kind == Kind::body   ? AnswerKind::body
                           : response.kind == Kind::none ? AnswerKind::none

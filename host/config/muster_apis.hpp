@@ -1,17 +1,23 @@
-// The API keys 32700 to 32703 belong to Muster's own requests (protocol/schemas/extensions).
+// The API keys 32700 to 32704 belong to Muster's own requests (protocol/schemas/extensions).
 // ApiVersions does not list them, because Kafka's clients and tools do not know them.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 namespace muster::host {
 
 [[nodiscard]] constexpr bool is_muster_api(std::int16_t key) {
-  return key >= 32700 && key <= 32703;
+  return key >= 32700 && key <= 32704;
 }
 
-// The size limit of such a request's body, which holds a few strings and no arrays.
+// The size limit of such a request's body, which holds a few strings or a list of group ids.
 inline constexpr std::size_t muster_request_bytes = std::size_t{128} * 1024;
+inline constexpr std::size_t inspected_groups_max = 1000;
+
+// The message of a forwarded request's error if the other host does not know the request.
+inline constexpr std::string_view owner_lacks_api =
+    "the host that owns the group's shard does not serve this API version";
 
 }  // namespace muster::host

@@ -234,7 +234,11 @@ void Dispatcher::to_part(const Passing& whole, const RoutePart& part, const Repl
 
 void Dispatcher::to_group(Passing keyed) {
   Space* const space = keyed.api.space;
-  if (space == nullptr || !ready(*space)) {
+  // The host's own readings need no topic, and tell an unknown group from an unavailable one.
+  const auto only_reads = [&] {
+    return space->context().protocols->at(keyed.api.protocols->creator).read != nullptr;
+  };
+  if (space == nullptr || !(ready(*space) || only_reads())) {
     refuse(keyed, Error::not_coordinator, "the coordinator's topic does not exist");
     return;
   }

@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace muster::host {
@@ -14,6 +16,13 @@ struct GroupReading {
   std::string type, protocol_type, state;
   std::string report;  // a JSON object; empty: nothing more to tell
 };
+
+class Life;
+
+// Returns nothing if no loaded protocol owns the id. Call it in the shard's turn, between
+// callbacks.
+[[nodiscard]] std::optional<GroupReading> read_group_of(Life& life, std::string_view id,
+                                                        bool with_report);
 
 // By type and state, as they are listed.
 using GroupCounts = std::map<std::pair<std::string, std::string>, std::uint64_t>;

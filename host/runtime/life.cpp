@@ -25,7 +25,8 @@ Life::Life(const SpaceContext& its_space, std::uint32_t its_shard, std::uint64_t
       shard(its_shard),
       number(its_number),
       epoch(its_epoch),
-      snapshot(its_space.metadata->current()) {
+      snapshot(its_space.metadata->current()),
+      history(its_space.clock->wall_ms(), history_bytes_per_space / its_space.shard_count) {
   set_directory_table();
 }
 

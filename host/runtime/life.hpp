@@ -11,6 +11,7 @@
 #include <set>
 #include <vector>
 
+#include "history/recorder.hpp"
 #include "runtime/decision.hpp"
 #include "runtime/group_directory.hpp"
 #include "runtime/metadata.hpp"
@@ -83,6 +84,8 @@ class Life {
   std::forward_list<AssignorInfo> found_assignors;  // what find_assignor returned in this event
   GroupDirectory directory;
   std::vector<OwnerChange> owner_changes;
+  History history;
+  HistoryRecorder recorder;  // what the current decision adds to the history
   std::vector<std::unique_ptr<ProtocolShard>> protocols;
 
  private:

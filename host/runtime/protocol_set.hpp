@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,10 +12,15 @@
 
 namespace muster::host {
 
+class Life;
+
 struct Protocol {
   std::string name;  // the definition's name: "consumer"
   const muster_group_protocol_v1* table = nullptr;
   void* self = nullptr;
+  // A protocol of the host may set this to respond instead of `decide`. It runs between the shard's
+  // callbacks, where a facet's `report` may be called. It returns nothing for a malformed request.
+  std::optional<Buffer> (*read)(void* self, Life& life, const muster_request& request) = nullptr;
 };
 
 // Who serves one API in a shard space.

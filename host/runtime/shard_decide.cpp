@@ -26,6 +26,11 @@ void Shard::handle(PendingRequest pending, const ApiClaimants& api) {
     refuse(pending, api, error, why);
     return;
   }
+  if (const Protocol& creator = space_.protocols->at(api.creator); creator.read != nullptr) {
+    const std::optional<Buffer> body = creator.read(creator.self, *life_, *pending.request);
+    if (!body) return pending.to.deliver({AnswerKind::close, {}, {}});
+    return answer(std::move(pending), api, {AnswerKind::body, *body, {}});
+  }
   int owner = GroupDirectory::nobody;
   if (api.claim.scope == MUSTER_SCOPE_GROUP && pending.request->key.data != nullptr) {
     owner = life_->directory.find(from_abi(pending.request->key));
@@ -60,6 +65,8 @@ muster_code Shard::call_slot(ProtocolShard& by, const char* name, const void* co
   life.decision.clear();
   life.decision.max_record_bytes = space_.store->max_batch_bytes;
   life.owner_changes.clear();
+  life.recorder.clear();
+  const HistoryRecorder::Scope recording(life.recorder);
   life.deciding = true;
   ErrorText error;
   const muster_code code = guarded(site(by.protocol.name, name), error.sink(),
@@ -205,7 +212,9 @@ bool Shard::replay_decision() {
 bool Shard::hand_over() {
   Life& life = *life_;
   for (const OwnerChange& change : std::exchange(life.owner_changes, {})) {
+    if (change.after < 0) life.history.forget(change.group);
     if (change.before < 0 || change.after < 0 || change.before == change.after) continue;
+    const HistoryRecorder::Scope recording(life.recorder);
     for (const int mine : {0, 1}) {
       ProtocolShard& by =
           *life.protocols[static_cast<std::size_t>(mine != 0 ? change.after : change.before)];

@@ -7,6 +7,11 @@ namespace muster::host {
 
 void Shard::start_effects(const muster_request* caller) {
   Decision& decision = life_->decision;
+  if (!life_->recorder.empty()) {
+    life_->recorder.apply(life_->history, life_->now_ms(), [this](std::string_view group) {
+      return life_->directory.find(group) >= 0;
+    });
+  }
   if (!decision.timers.empty()) start_timers();
   if (!decision.parks.empty()) renew_parks();
   if (!decision.completions.empty()) complete_parked();

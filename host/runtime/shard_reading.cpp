@@ -42,17 +42,21 @@ std::string read_report(const ProtocolShard& owner, std::string_view group) {
 
 }  // namespace
 
+std::optional<GroupReading> read_group_of(Life& life, std::string_view id, bool with_report) {
+  const int owner = life.directory.find(id);
+  if (owner < 0) return std::nullopt;
+  life.begin_event();
+  const ProtocolShard& by = *life.protocols[static_cast<std::size_t>(owner)];
+  GroupReading reading;
+  reading.owner = by.protocol.name;
+  read_listed(by, id, reading);
+  if (with_report) reading.report = read_report(by, id);
+  return reading;
+}
+
 void Shard::read_group(std::string group, std::function<void(std::optional<GroupReading>)> then) {
   enqueue(Lane::ordinary, [this, id = std::move(group), tell = std::move(then)] {
-    const int owner = state_ == State::active ? life_->directory.find(id) : GroupDirectory::nobody;
-    if (owner < 0) return tell(std::nullopt);
-    life_->begin_event();
-    const ProtocolShard& by = *life_->protocols[static_cast<std::size_t>(owner)];
-    GroupReading reading;
-    reading.owner = by.protocol.name;
-    read_listed(by, id, reading);
-    reading.report = read_report(by, id);
-    tell(std::move(reading));
+    tell(state_ == State::active ? read_group_of(*life_, id, true) : std::nullopt);
   });
 }
 

@@ -2,6 +2,7 @@
 
 #include "dispatch/configs.hpp"
 #include "dispatch/features.hpp"
+#include "dispatch/inspect_groups.hpp"
 #include "dispatch/moved_apis.hpp"
 #include "dispatch/own_protocol.hpp"
 #include "plugins/create.hpp"
@@ -75,7 +76,7 @@ void Instances::switch_to(AssignorList assignors, std::shared_ptr<const Options>
 }
 
 std::string Instances::create_protocols() {
-  // The host's own come first: group configs and feature levels.
+  // The host's own come first: group configs, inspection and feature levels.
   auto service = std::make_shared<HostOptionsService>();
   service->struct_size = sizeof(HostOptionsService);
   service->options = &options_;
@@ -84,7 +85,7 @@ std::string Instances::create_protocols() {
   service->group_changed = group_changed_;
   service->start_validation = std::bind_front(&AssignorInstances::validate, &assignor_instances_);
   service->relays = broker_.relays();
-  std::vector<Protocol> owns{{"host", config_protocol(), nullptr}};
+  std::vector<Protocol> owns{{"host", config_protocol(), nullptr}, inspect_protocol()};
   // A relaying broker gets UpdateFeatures, and Muster's own levels are the configured ones.
   if (!service->relays) owns.push_back({"host.features", feature_protocol(), nullptr});
   for (Protocol& own : owns) {

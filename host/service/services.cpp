@@ -1,5 +1,7 @@
 #include "service/services.hpp"
 
+#include "history/recorder.hpp"
+
 #include <sys/random.h>
 
 #include <charconv>
@@ -169,6 +171,7 @@ Services::Owner Services::owner(std::string_view space, std::uint32_t shard) con
 const void* Services::find(std::string_view id) const {
   if (id == MUSTER_SERVICE_CALL) return parts_.call;
   if (id == MUSTER_SERVICE_CLOCK) return &clock_;
+  if (id == MUSTER_SERVICE_HISTORY) return HistoryRecorder::service();
   if (id == MUSTER_SERVICE_IO) return parts_.io;
   if (id == MUSTER_SERVICE_ROLLOUT) return parts_.rollout;
   if (id == MUSTER_SERVICE_TIMESTAMP_AGE) return parts_.timestamp_age;

@@ -68,6 +68,11 @@ typedef struct muster_shard {
   /* Reserves one reassignment within the host-wide rate, and returns the milliseconds until it may
    * start. Use it when a group's assignor has changed, not when its members or topics have. */
   uint32_t (*reserve_reassignment)(void* self);
+
+  /* Since ABI 0.7. */
+  /* Returns the milliseconds until this plugin's timer `key` fires, 0 if it is overdue, or -1 if it
+   * is not set. The timers of a decision count once its callback has returned. */
+  int64_t (*timer_remaining_ms)(void* self, muster_str key);
 } muster_shard;
 
 /* Frozen layout. */

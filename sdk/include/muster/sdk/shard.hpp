@@ -78,6 +78,15 @@ class ShardHost {
     return reserve == nullptr ? 0 : reserve(table_->self);
   }
 
+  // The wall time at which the timer fires. Nothing if it is not set, or the host is older than
+  // ABI 0.7.
+  std::optional<std::int64_t> timer_due_ms(std::string_view key) const {
+    const auto remaining = member_or(*table_, &muster_shard::timer_remaining_ms);
+    const std::int64_t ms = remaining == nullptr ? -1 : remaining(table_->self, to_str(key));
+    if (ms < 0) return std::nullopt;
+    return now_ms() + ms;
+  }
+
  private:
   const muster_shard* table_;
 };

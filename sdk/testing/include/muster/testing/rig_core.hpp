@@ -35,8 +35,8 @@ class RigCore {
   RigHost host{&metadata};
   RigOptions options;
   RigShard shard{&host, &metadata};
-  std::map<std::string, std::int64_t> timers;  // key -> when
-  Outcome loaded;                              // what on_loaded did
+  std::map<std::string, std::int64_t>& timers = shard.timers;  // key -> when
+  Outcome loaded;                                              // what on_loaded did
 
   // As if the record had been committed before: on open() it is replayed.
   void store(const Buffer& key, const std::optional<Buffer>& value) { shard.keep(key, value); }

@@ -4,6 +4,7 @@
 
 #include <muster/abi/group_protocol.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -50,6 +51,7 @@ class RigShard {
   Owner self;  // what the directory says of the protocol under test
   std::map<Buffer, std::pair<std::uint64_t, Buffer>> stored;  // key -> sequence, value
   std::uint64_t sequence = 0;
+  std::map<std::string, std::int64_t> timers;  // key -> when
 
   const muster_shard* table() const { return &shard_; }
   const muster_directory* directory() const { return &directory_; }
@@ -105,6 +107,12 @@ class RigShard {
     }
   }
 
+  static std::int64_t timer_remaining_ms(void* self, muster_str key) {
+    const auto found = of(self).timers.find(copy_of(key));
+    if (found == of(self).timers.end()) return -1;
+    return std::max<std::int64_t>(found->second - now_ms(self), 0);
+  }
+
   static muster_code own(void* self, muster_str group) {
     const auto [at, added] = of(self).owners.try_emplace(copy_of(group), of(self).self);
     return added || at->second.name == of(self).self.name ? MUSTER_OK : MUSTER_INVALID_ARGUMENT;
@@ -120,7 +128,7 @@ class RigShard {
   Outcome* outcome_ = nullptr;
   std::map<std::string, std::unique_ptr<FakeDecision>> decisions_;
   muster_shard shard_{sizeof shard_, this,        0,       1,       &now_ms, &metadata,
-                      &find_group,   &each_group, nullptr, nullptr, nullptr};
+                      &find_group,   &each_group, nullptr, nullptr, nullptr, &timer_remaining_ms};
   muster_directory directory_{sizeof directory_, this, &own, &disown};
 };
 

@@ -1,0 +1,188 @@
+#include "dispatch/inspect_groups.hpp"
+
+#include "config/muster_apis.hpp"
+#include "dispatch/own_protocol.hpp"
+#include "dispatch/permissions.hpp"
+#include "runtime/group_reading.hpp"
+#include "runtime/kafka_error.hpp"
+#include "runtime/life.hpp"
+
+#include <muster/protocol/codec.hpp>
+#include <muster/protocol/messages/inspect_groups_request.hpp>
+#include <muster/protocol/messages/inspect_groups_response.hpp>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <span>
+
+namespace muster::host {
+namespace inspection {
+namespace {
+
+using Request = protocol::InspectGroupsRequest;
+using Response = protocol::InspectGroupsResponse;
+
+constexpr muster_api_claim apis[] = {own_claim<Request>(MUSTER_SCOPE_GROUP)};
+
+auto request_in(const muster_request& frame) {
+  return protocol::decode<Request>(from_abi(frame.body), frame.version);
+}
+
+template <class Message>
+Buffer body_for(const muster_request& frame, const Message& message) {
+  Buffer body;
+  protocol::encode(message, frame.version, body);
+  return body;
+}
+
+muster_code write(const muster_bytes_sink& out, const Buffer& body) {
+  out.bytes(out.self, to_abi(Bytes(body)));
+  return MUSTER_OK;
+}
+
+Buffer refusal(const muster_request& frame, std::span<const std::string_view> ids,
+               std::int16_t error, std::string_view why) {
+  Response response;
+  for (const std::string_view id : ids) {
+    Response::Group& group = response.groups.emplace_back();
+    group.group_id = id;
+    group.error_code = error;
+    group.error_message = why;
+  }
+  return body_for(frame, response);
+}
+
+// One part for each group, so that the dispatcher paces them and limits the response.
+muster_code route(void*, const muster_request* frame, const muster_route_sink* out) {
+  const auto request = request_in(*frame);
+  if (!request) return MUSTER_INVALID_ARGUMENT;
+  if (request->group_ids.size() > inspected_groups_max) return MUSTER_OK;  // `join` refuses it
+  Request part;
+  part.include_report = request->include_report;
+  part.include_history = request->include_history;
+  for (const std::string_view id : request->group_ids) {
+    part.group_ids = {id};
+    out->part(out->self, MUSTER_SCOPE_GROUP, to_abi(id), to_abi(Bytes(body_for(*frame, part))));
+  }
+  return MUSTER_OK;
+}
+
+muster_code join(void*, const muster_request* frame, const muster_bytes* parts, std::uint32_t count,
+                 const muster_bytes_sink* out) {
+  const auto request = request_in(*frame);
+  if (!request) return MUSTER_INVALID_ARGUMENT;
+  Response whole;
+  std::string why;
+  if (request->group_ids.size() > inspected_groups_max) {
+    why = "the request names more than " + std::to_string(inspected_groups_max) + " groups";
+    whole.error_code = code_of(Error::invalid_request);
+    whole.error_message = why;
+  }
+  for (const muster_bytes& bytes : std::span(parts, count)) {
+    auto part = protocol::decode<Response>(from_abi(bytes), frame->version);
+    if (!part) return MUSTER_CORRUPT;
+    std::ranges::move(part->groups, std::back_inserter(whole.groups));
+  }
+  return write(*out, body_for(*frame, whole));
+}
+
+muster_code refuse(void*, const muster_request* frame, std::int16_t error, muster_str why,
+                   const muster_bytes_sink* out) {
+  const auto request = request_in(*frame);
+  if (!request) return MUSTER_INVALID_ARGUMENT;
+  return write(*out, refusal(*frame, request->group_ids, error, from_abi(why)));
+}
+
+template <class MayDescribe>
+void describe(const History::Entry& entry, const MayDescribe& may_describe, auto& out) {
+  const RebalanceStart& start = entry.start;
+  const RebalanceResult& result = entry.result;
+  out.at_ms = entry.at_ms;
+  out.settled_ms = entry.settled_ms;
+  out.group_type = start.texts[start.type];
+  out.epoch = start.epoch;
+  out.cause = start.texts[start.cause];
+  out.member_id = start.texts[start.member];
+  out.detail = start.texts[start.detail];
+  if (result.is_known()) out.assignor = result.texts[result.assignor];
+  out.elapsed_us = result.elapsed_us;
+  out.member_count =
+      static_cast<std::int32_t>(result.is_known() ? result.member_count : start.member_count);
+  out.move_count = result.move_count;
+  out.moves_tasks = result.moves_tasks;
+  for (const RebalanceResult::Move& move : result.moves) {
+    const std::string_view topic = result.texts[move.topic];
+    if (!result.moves_tasks && !may_describe(topic)) continue;
+    out.moves.push_back({topic, move.partition, result.texts[move.from], result.texts[move.to]});
+  }
+}
+
+std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) {
+  const auto request = request_in(frame);
+  if (!request || request->group_ids.size() != 1) return std::nullopt;
+  const std::string_view id = request->group_ids.front();
+  const auto refused = [&](Error error, std::string_view why) {
+    return refusal(frame, request->group_ids, code_of(error), why);
+  };
+  const auto may_describe = [&](std::int32_t acl, std::string_view name) {
+    const auto* const authorize = static_cast<OwnProtocol*>(self)->authorize;
+    return is_allowed(authorize, frame, {describe_operation, acl, name});
+  };
+  if (!may_describe(group_acl, id)) return refused(Error::group_authorization_failed, {});
+  if (request->include_report && !may_describe(cluster_acl, cluster_name)) {
+    return refused(Error::cluster_authorization_failed,
+                   "a group's report requires the DESCRIBE permission on the cluster");
+  }
+  const auto reading = read_group_of(life, id, request->include_report);
+  if (!reading) {
+    const bool has_records = life.directory.find(id) == GroupDirectory::unknown;
+    return refused(Error::group_id_not_found,
+                   has_records ? "the group's protocol is not loaded" : "");
+  }
+
+  Response response;
+  Response::Group& group = response.groups.emplace_back();
+  group.group_id = id;
+  group.plugin = reading->owner;
+  group.group_type = reading->type;
+  group.protocol_type = reading->protocol_type;
+  group.group_state = reading->state;
+  group.shard = static_cast<std::int32_t>(life.shard);
+  group.report = from_abi(muster_bytes{
+      reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
+  group.history_since_ms = life.history.since_ms();
+  if (const auto* past = request->include_history ? life.history.find(id) : nullptr) {
+    group.history_dropped = past->dropped;
+    std::map<std::string_view, bool> allowed;
+    const auto may_describe_topic = [&](std::string_view topic) {
+      const auto [at, is_new] = allowed.try_emplace(topic);
+      if (is_new) at->second = may_describe(topic_acl, topic);
+      return at->second;
+    };
+    for (auto entry = past->entries.rbegin(); entry != past->entries.rend(); ++entry) {
+      describe(**entry, may_describe_topic, group.rebalances.emplace_back());
+    }
+  }
+  return body_for(frame, response);
+}
+
+muster_group_protocol_v1 make_table() {
+  muster_group_protocol_v1 table = own_protocol_table(apis, {});
+  table.route = route;
+  table.join = join;
+  table.refuse = refuse;
+  table.shard_open = [](void* self, const muster_shard*, const muster_error_sink*) { return self; };
+  table.shard_close = [](void*) {};
+  return table;
+}
+
+}  // namespace
+}  // namespace inspection
+
+Protocol inspect_protocol() {
+  static const muster_group_protocol_v1 table = inspection::make_table();
+  return {"host.inspect", &table, nullptr, inspection::read};
+}
+
+}  // namespace muster::host
