@@ -28,6 +28,11 @@ std::uint64_t AnswerQueue::open(const ResponseShape& shape) {
   return head_ + waiting_.size() - 1;
 }
 
+const ResponseShape* AnswerQueue::awaited(std::uint64_t slot) const {
+  if (closing_ || slot < head_ || slot - head_ >= waiting_.size()) return nullptr;
+  return &waiting_[slot - head_].shape;
+}
+
 void AnswerQueue::append(const ResponseShape& shape, Answer answer, OutBuffer& out) {
   const bool shared = answer.kind == AnswerKind::shared;
   const std::size_t body = shared ? answer.shared.size() : answer.body.size();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "net/out_buffer.hpp"
+#include "net/request_stats.hpp"
 
 #include <deque>
 
@@ -13,6 +14,7 @@ struct ResponseShape {
   std::int32_t correlation_id = 0;
   bool flexible_header = false;
   std::size_t request_bytes = 0;
+  RequestStart start = {};
 };
 
 class AnswerQueue {
@@ -22,6 +24,9 @@ class AnswerQueue {
   // Its answer. Appends to `out` whatever is next in order now. False: the connection must close
   // after what was appended.
   [[nodiscard]] bool fill(std::uint64_t slot, Answer answer, OutBuffer& out);
+
+  // The request in `slot`, or null if fill() would drop its response.
+  const ResponseShape* awaited(std::uint64_t slot) const;
 
   std::size_t unanswered() const { return waiting_.size(); }
   std::size_t unanswered_bytes() const { return unanswered_bytes_; }

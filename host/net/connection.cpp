@@ -34,6 +34,7 @@ Connection::Connection(asio::io_context& context, StreamSocket socket,
       socket_(std::move(socket)),
       shared_(std::move(shared)),
       identity_(std::move(identity)),
+      tally_(shared_->parts.observer->tally_of(&context)),
       room_(context),
       stall_check_(context),
       login_timer_(context),
@@ -158,6 +159,7 @@ bool Connection::hung_up() {
 bool Connection::handle_frames() {
   handling_ = true;
   std::uint64_t count = 0;
+  std::int64_t read_us = 0;
   bool good = true;
   while (good) {
     stalled_frames_ = !may_read();
@@ -168,12 +170,12 @@ bool Connection::handle_frames() {
       frames_.put_back(*frame);
       break;
     }
-    ++count;
-    good = handle_frame(*frame) && !closing_;
+    if (count++ == 0) read_us = shared_->parts.clock->monotonic_us();
+    good = handle_frame(*frame, read_us) && !closing_;
   }
   handling_ = false;
   if (count != 0) {
-    active_ms_.store(shared_->parts.clock->monotonic_ms(), std::memory_order_relaxed);
+    active_ms_.store(read_us / 1000, std::memory_order_relaxed);
     shared_->parts.observer->requests(count);
     // What is still owed counts host-wide; what was answered at once never did.
     const std::size_t owed = answers_.unanswered_bytes();
@@ -195,7 +197,7 @@ bool Connection::handle_frames() {
   return good;
 }
 
-bool Connection::handle_frame(Bytes frame) {
+bool Connection::handle_frame(Bytes frame, std::int64_t read_us) {
   Dispatcher& dispatcher = *shared_->parts.dispatcher;
   const auto prefix = protocol::peek_request(frame);
   const ApiEntry* const api = prefix ? dispatcher.apis().find(prefix->api_key) : nullptr;
@@ -230,7 +232,10 @@ bool Connection::handle_frame(Bytes frame) {
   request.listener = to_abi(std::string_view(identity_.role.listener));
   const std::int16_t header = protocol::response_header_version(
       prefix->api_key, api->claim.first_flexible, prefix->api_version);
-  const std::uint64_t slot = answers_.open({prefix->correlation_id, header == 1, frame.size()});
+  const RequestStart start{prefix->api_key, prefix->api_version, read_us};
+  const std::uint64_t slot =
+      answers_.open({prefix->correlation_id, header == 1, frame.size(), start});
+  tally_.received(prefix->api_key);
   ReplyTo to{shared_from_this(), slot};
   if (!login_.ignores(request.api_key)) return dispatch_guarded(request, std::move(to));
   dispatcher.dispatch(request, std::move(to), &touched_);
@@ -267,6 +272,7 @@ void Connection::fetch_mailbox() {
 void Connection::take(std::uint64_t slot, Answer answer) {
   if (shut_) return;
   if (login_.awaits(slot)) return take_login_step(slot, std::move(answer));
+  if (const ResponseShape* shape = answers_.awaited(slot)) tally_.answered(shape->start, answer);
   if (!answers_.fill(slot, std::move(answer), out_)) closing_ = true;
   const std::size_t owed = answers_.unanswered_bytes();
   if (counted_bytes_ > owed) {

@@ -67,7 +67,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   boost::asio::awaitable<void> run();
   // Handles whole frames while the limits allow. False: an illegal one, nothing more may be read.
   bool handle_frames();
-  bool handle_frame(Bytes frame);
+  bool handle_frame(Bytes frame, std::int64_t read_us);
   // Within the limits of this connection; and of the host.
   bool has_room() const;
   bool may_read() const;
@@ -115,6 +115,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   StreamSocket socket_;
   std::shared_ptr<ConnectionShared> shared_;
   const ConnectionIdentity identity_;
+  RequestTally& tally_;
   boost::asio::steady_timer room_;  // cancelled when there is room to read again
   boost::asio::steady_timer stall_check_;
   boost::asio::steady_timer login_timer_;  // the time limit, or the delay after a failure

@@ -55,6 +55,7 @@ std::size_t send_file(int socket, const OutPiece& piece, boost::system::error_co
 }  // namespace
 
 void Connection::flush() {
+  tally_.stop_timing(*shared_->parts.clock);
   if (shut_) return;
   if (writing_) return count_unsent();
   while (!out_.empty()) {

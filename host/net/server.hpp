@@ -32,12 +32,16 @@ struct RefusedClient {
   std::string_view why;
 };
 
+class RequestTally;
+
 class NetObserver {
  public:
   virtual ~NetObserver() = default;
   virtual void opened() = 0;
   virtual void closed() = 0;
   virtual void requests(std::uint64_t count) = 0;
+  // Where the connections of one thread count their requests; see RequestStats::tally_of.
+  virtual RequestTally& tally_of(const void* thread) = 0;
   virtual void unread(int by) = 0;  // connections that are open but not read, more or less
   virtual void closed_idle() = 0;
   virtual void closed_by_limit(std::string_view client_host, std::string_view why) = 0;

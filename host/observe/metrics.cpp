@@ -7,6 +7,7 @@
 #include <prometheus/text_serializer.h>
 
 #include <algorithm>
+#include <cassert>
 #include <cctype>
 #include <map>
 #include <mutex>
@@ -207,19 +208,34 @@ std::uint64_t Counter::value() const noexcept {
 }
 
 Histogram::Histogram(std::span<const double> upper_bounds)
-    : upper_bounds_(upper_bounds.begin(), upper_bounds.end()), counts_(upper_bounds.size() + 1) {}
+    : upper_bounds_(upper_bounds.begin(), upper_bounds.end()) {
+  assert(upper_bounds.size() <= max_bounds);
+}
 
 void Histogram::observe(double value) noexcept {
   std::size_t bucket = 0;
   while (bucket < upper_bounds_.size() && value > upper_bounds_[bucket]) ++bucket;
-  counts_[bucket].fetch_add(1, std::memory_order_relaxed);
-  sum_.fetch_add(value, std::memory_order_relaxed);
+  Stripe& stripe = stripes_[metric_stripe()];
+  stripe.counts[bucket].fetch_add(1, std::memory_order_relaxed);
+  stripe.sum.fetch_add(value, std::memory_order_relaxed);
+}
+
+void Histogram::set(std::span<const std::uint64_t> counts, double sum) noexcept {
+  assert(counts.size() == upper_bounds_.size() + 1);
+  Stripe& stripe = stripes_.front();
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    stripe.counts[i].store(counts[i], std::memory_order_relaxed);
+  }
+  stripe.sum.store(sum, std::memory_order_relaxed);
 }
 
 Histogram::Reading Histogram::read() const {
-  Reading reading{upper_bounds_, {}, sum_.load(std::memory_order_relaxed)};
-  for (const auto& count : counts_) {
-    reading.counts.push_back(count.load(std::memory_order_relaxed));
+  Reading reading{upper_bounds_, std::vector<std::uint64_t>(upper_bounds_.size() + 1), 0};
+  for (const Stripe& stripe : stripes_) {
+    reading.sum += stripe.sum.load(std::memory_order_relaxed);
+    for (std::size_t i = 0; i < reading.counts.size(); ++i) {
+      reading.counts[i] += stripe.counts[i].load(std::memory_order_relaxed);
+    }
   }
   return reading;
 }
@@ -337,7 +353,7 @@ const muster_metrics_v1* Metrics::service() { return &impl_->table; }
 
 std::string Metrics::text() const {
   std::vector<prometheus::MetricFamily> families;
-  const std::lock_guard lock(impl_->mutex);
+  std::unique_lock lock(impl_->mutex);
   for (const auto& [name, family] : impl_->families) {
     if (family.series.empty() || is_histogram_sample(name, impl_->families)) continue;
     prometheus::MetricFamily& out = families.emplace_back();
@@ -346,6 +362,7 @@ std::string Metrics::text() const {
     out.type = family.type;
     for (const auto& [labels, series] : family.series) out.metric.push_back(metric_of(series));
   }
+  lock.unlock();  // Shards look up series, and must not wait for the formatting.
   return prometheus::TextSerializer().Serialize(families);
 }
 

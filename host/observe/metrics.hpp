@@ -50,6 +50,8 @@ class Gauge {
 // Bounds are fixed at birth and few: an observation searches them in order.
 class Histogram {
  public:
+  static constexpr std::size_t max_bounds = 22;
+
   explicit Histogram(std::span<const double> upper_bounds);
   void observe(double value) noexcept;
 
@@ -59,11 +61,16 @@ class Histogram {
     double sum = 0;
   };
   [[nodiscard]] Reading read() const;
+  // For a histogram that is counted elsewhere, instead of `observe`. `counts` is as in Reading.
+  void set(std::span<const std::uint64_t> counts, double sum) noexcept;
 
  private:
+  struct alignas(64) Stripe {
+    std::atomic<double> sum{0};
+    std::array<std::atomic<std::uint64_t>, max_bounds + 1> counts{};
+  };
   std::vector<double> upper_bounds_;
-  std::vector<std::atomic<std::uint64_t>> counts_;
-  std::atomic<double> sum_{0};
+  std::array<Stripe, metric_stripes> stripes_;
 };
 
 // Name, help, and labels as "state=Empty,type=consumer".

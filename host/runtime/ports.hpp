@@ -91,6 +91,9 @@ class Observer {
   // The time runs from the store's `gained`, or from the start of a reload, until the shard serves.
   virtual void shard_loaded(std::string_view /*space*/, std::uint32_t /*shard*/,
                             std::int64_t /*elapsed_us*/) {}
+  // The store has finished a batch, with MUSTER_OK or an error. This is called for every batch, so
+  // it must be cheap.
+  virtual void batch_committed(muster_code /*result*/, std::int64_t /*elapsed_us*/) {}
   virtual void log(int level, std::string_view message) = 0;  // MUSTER_LOG_...
 };
 

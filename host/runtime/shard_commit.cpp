@@ -14,6 +14,7 @@ struct Shard::CommitToken {
   Shard* shard;
   std::uint64_t life;
   std::uint64_t batch;
+  std::int64_t started_us;
   muster_code code = MUSTER_OK;
   std::atomic<Phase> phase{Phase::calling};
 };
@@ -35,7 +36,8 @@ void Shard::commit() {
   token->life = life.number;
   token->batch = ++queued_batch_;
   Uncommitted& batch = uncommitted_.emplace_back();
-  batch.started_ms = space_.clock->monotonic_ms();
+  token->started_us = space_.clock->monotonic_us();
+  batch.started_ms = token->started_us / 1000;
   batch.bytes = life.decision.record_bytes;
   if (space_.mirror != nullptr) batch.mirrored = mirrored();
 
@@ -67,6 +69,7 @@ void Shard::commit_done(void* owner, muster_code code) {
 }
 
 void Shard::committed(std::unique_ptr<CommitToken> token) {
+  space_.observer->batch_committed(token->code, space_.clock->monotonic_us() - token->started_us);
   if (!life_ || token->life != life_->number) return;
   if (token->code != MUSTER_OK) {
     fail(token->code, "the store could not commit");

@@ -347,6 +347,7 @@ std::string Host::Impl::not_ready() const {
 std::string Host::Impl::metrics_text() {
   if (groups) groups->count();
   deployment.update_metrics();
+  observer.update_metrics();
   const Server& server = listeners.server();
   metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
       .set(static_cast<double>(server.in_flight_bytes()));

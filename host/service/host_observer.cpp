@@ -1,8 +1,41 @@
 #include "service/host_observer.hpp"
 
 #include "net/io_pool.hpp"
+#include "observe/valid_text.hpp"
+
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/errors.hpp>
 
 namespace muster::host {
+namespace {
+
+constexpr auto latency_bounds = [] {
+  std::array<double, latency_bounds_us.size()> seconds{};
+  for (std::size_t i = 0; i < seconds.size(); ++i) {
+    seconds[i] = static_cast<double>(latency_bounds_us[i]) / 1e6;
+  }
+  return seconds;
+}();
+static_assert(latency_bounds.size() <= Histogram::max_bounds);
+
+Counter& commit_failures(Metrics& metrics, std::string_view labels) {
+  return metrics.counter(
+      {"muster_store_commit_failures_total", "Batches that the store did not commit", labels});
+}
+
+// Muster's own APIs and those of plugins are known by their key.
+std::string api_label(std::int16_t key) {
+  const protocol::ApiInfo* const api = protocol::find_api(key);
+  return metric_label("api", api != nullptr ? std::string(api->name) : std::to_string(key));
+}
+
+std::string error_label(std::int16_t code) {
+  return metric_label("error", code == ApiTotals::other_error
+                                   ? "OTHER"
+                                   : protocol::name(static_cast<protocol::Error>(code)));
+}
+
+}  // namespace
 
 HostObserver::HostObserver(Log& log, Metrics& metrics)
     : log_(log),
@@ -26,9 +59,64 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
           {"muster_tls_handshake_failures_total", "TLS handshakes of Kafka clients that failed"})),
       unauthenticated_(
           metrics.counter({"muster_connections_unauthenticated_closed_total",
-                           "Client connections closed because they had no valid login"})) {}
+                           "Client connections closed because they had no valid login"})),
+      commits_(metrics.histogram(
+          {"muster_store_commit_seconds", "Time until the store has committed a batch"},
+          latency_bounds)),
+      failed_commits_(commit_failures(metrics, "cause=error")),
+      fenced_commits_(commit_failures(metrics, "cause=fenced")),
+      process_(metrics) {
+  const std::string abi = std::to_string(MUSTER_ABI_MAJOR) + "." + std::to_string(MUSTER_ABI_MINOR);
+  metrics
+      .gauge({"muster_build_info", "Always 1; the labels describe the build",
+              metric_label("version", MUSTER_VERSION) + "," + metric_label("plugin_abi", abi)})
+      .set(1);
+}
 
-void HostObserver::count_fault(std::string_view plugin) {
+void HostObserver::update_metrics() {
+  const std::lock_guard lock(update_mutex_);
+  process_.update();
+  for (const auto& [key, totals] : request_stats_.totals()) {
+    const std::string api = api_label(key);
+    metrics_.fractional_counter({"muster_api_requests_total", "Requests of clients by API", api})
+        .set(static_cast<double>(totals.requests));
+    metrics_
+        .histogram({"muster_api_request_seconds",
+                    "Time from reading a request until its response is ready", api},
+                   latency_bounds)
+        .set(totals.latency_counts, static_cast<double>(totals.latency_sum_us) / 1e6);
+    for (const auto& [code, count] : totals.errors) {
+      metrics_
+          .fractional_counter({"muster_api_errors_total", "Responses that contained the error",
+                               api + "," + error_label(code)})
+          .set(static_cast<double>(count));
+    }
+  }
+}
+
+void HostObserver::batch_committed(muster_code result, std::int64_t elapsed_us) {
+  if (result == MUSTER_OK) {
+    commits_.observe(static_cast<double>(elapsed_us) / 1e6);
+  } else {
+    (result == MUSTER_FENCED ? fenced_commits_ : failed_commits_).add();
+  }
+}
+
+PluginFaults HostObserver::faults_of(std::string_view plugin) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = plugin_faults_.find(plugin);
+  return found == plugin_faults_.end() ? PluginFaults{} : found->second;
+}
+
+void HostObserver::count_fault(std::string_view plugin, std::string_view where,
+                               std::string_view why) {
+  constexpr std::size_t why_bytes_max = 1024;
+  std::string text = printable(where) + ": " + printable(why.substr(0, why_bytes_max));
+  {
+    const std::lock_guard lock(mutex_);
+    PluginFaults& faults = plugin_faults_[std::string(plugin)];
+    faults = {faults.count + 1, SystemClock().wall_ms(), std::move(text)};
+  }
   metrics_
       .counter({"muster_plugin_faults_total",
                 "Plugin callbacks that failed or violated the plugin ABI",
@@ -52,13 +140,14 @@ void HostObserver::assignor_ran(const AssignorReport& run) {
   if (run.fault.empty()) return;
   labels += "," + metric_label("kind", run.fault);
   metrics_.counter({"muster_assignor_faults_total", "Assignor runs that failed", labels}).add();
-  count_fault(run.plugin);
+  count_fault(run.plugin, "assignor " + std::string(run.assignor),
+              run.why.empty() ? run.fault : run.why);
 }
 
 void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
                               std::string_view why) {
   const std::string name(plugin);
-  count_fault(plugin);
+  count_fault(plugin, slot, why);
   std::uint64_t count = 0;
   {
     const std::lock_guard lock(mutex_);
