@@ -147,9 +147,9 @@ class LoginError(Exception):
 
 
 class Connection:
-    """Logs in with SASL, over TLS if `ca` names a file. A closed connection raises EOFError."""
+    """Logs in with SASL if there is a `user`, over TLS if `ca` names a file. A closed connection raises EOFError."""
 
-    def __init__(self, address: str, ca: str | None, user: str, scram: bool = True) -> None:
+    def __init__(self, address: str, ca: str | None, user: str | None, scram: bool = True) -> None:
         host, _, port = address.rpartition(':')
         self.socket = socket.create_connection((host, int(port)), timeout=60)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -159,6 +159,8 @@ class Connection:
         self.input = self.socket.makefile('rb')
         self.versions = {api['ApiKey']: range(api['MinVersion'], api['MaxVersion'] + 1)
                          for api in self.call('ApiVersions', {}, 0)['ApiKeys']}
+        if user is None:
+            return
         self.call('SaslHandshake', {'Mechanism': 'SCRAM-SHA-256' if scram else 'PLAIN'})
         if scram:
             self.log_in_with_scram(user)

@@ -1,0 +1,2 @@
+# The metrics of real hosts, and the dashboard and alert rules of monitoring/. See docs/metrics.md.
+muster_admin_test(metrics.counts counts_test.py)
