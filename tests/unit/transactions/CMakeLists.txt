@@ -1,5 +1,5 @@
 muster_tests_of(transactions)
-add_executable(transactions_test coordinator_test.cpp properties_test.cpp)
+add_executable(transactions_test coordinator_test.cpp properties_test.cpp requests_test.cpp)
 target_link_libraries(transactions_test PRIVATE
   muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
 muster_doors_of(transactions_test transactions)
