@@ -56,12 +56,21 @@ bool stands_alone(const TomlNode& root, const std::vector<std::string>& sets) {
   return binds_own("store") && binds_own("broker");
 }
 
+auto plugin_of(const HostConfig& config, const BoundName& bound) {
+  return std::ranges::find(config.plugins, bound.name.substr(0, bound.name.find('/')),
+                           &PluginDefinition::name);
+}
+
+bool is_bound_to(const HostConfig& config, const BoundName& bound, std::string_view id) {
+  const auto plugin = plugin_of(config, bound);
+  return plugin != config.plugins.end() && plugin->id == id;
+}
+
 // Puts a plugin in the place of the one with the id `former`, if `bound` names that one.
 bool replace_bound(HostConfig& config, BoundName& bound, std::string_view former,
                    const PluginDefinition& with) {
-  const std::string name = bound.name.substr(0, bound.name.find('/'));
-  const auto old = std::ranges::find(config.plugins, name, &PluginDefinition::name);
-  if (old == config.plugins.end() || old->id != former) return false;
+  if (!is_bound_to(config, bound, former)) return false;
+  const auto old = plugin_of(config, bound);
   const Origin origin = old->origin;
   config.plugins.erase(old);
   auto defined = std::ranges::find(config.plugins, with.id, &PluginDefinition::id);
@@ -88,22 +97,16 @@ PluginDefinition built_in_plugin(std::string name, std::string id) {
 // Another broker has transactions of its own or none, so it does not get the default coordinator.
 // With an upstream, a file that is a copy of the defaults loses it too.
 void unbind_transactions(HostConfig& config) {
-  const auto plugin_of = [&](const BoundName& bound) {
-    return std::ranges::find(config.plugins, bound.name.substr(0, bound.name.find('/')),
-                             &PluginDefinition::name);
-  };
-  const auto has_id = [&](const BoundName& bound, std::string_view id) {
-    return plugin_of(bound) != config.plugins.end() && plugin_of(bound)->id == id;
-  };
   const auto bound = std::ranges::find_if(config.bind.groups, [&](const BoundName& group) {
-    return has_id(group, "org.muster.transactions");
+    return is_bound_to(config, group, "org.muster.transactions");
   });
-  if (bound == config.bind.groups.end() || has_id(config.bind.broker, "org.muster.broker.embedded"))
+  if (bound == config.bind.groups.end() ||
+      is_bound_to(config, config.bind.broker, "org.muster.broker.embedded"))
     return;
   if (bound->origin.layer() != Layer::defaults &&
-      !has_id(config.bind.broker, "org.muster.broker.gateway"))
+      !is_bound_to(config, config.bind.broker, "org.muster.broker.gateway"))
     return;
-  config.plugins.erase(plugin_of(*bound));
+  config.plugins.erase(plugin_of(config, *bound));
   config.bind.groups.erase(bound);
 }
 

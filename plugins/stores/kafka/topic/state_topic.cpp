@@ -54,10 +54,7 @@ client::Result<void> StateTopic::check_partitions(std::uint32_t shards) const {
   if (shards == 0 || shards == partitions()) return {};
   return client::fail(client::Cause::settings,
                       sdk::text("the topic ", name_, " has ", partitions(),
-                                " partitions, but this host has ", shards,
-                                " shards; set offsets.topic.num.partitions to the value that the "
-                                "deployment was created with, "
-                                "or start a new deployment with another cluster.name"));
+                                " partitions, but this host has ", shards, " shards"));
 }
 
 client::Result<void> StateTopic::check_rights() const {
