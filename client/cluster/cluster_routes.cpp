@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include <muster/protocol/coordinator_partition.hpp>
 #include <muster/protocol/errors.hpp>
-#include <muster/protocol/java_string.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -76,10 +76,8 @@ const Topology::Topic* Topology::find(const protocol::Uuid& id) const {
 std::int32_t Topology::coordinator_of(std::string_view group) const {
   const Topic* const offsets = find("__consumer_offsets");
   if (offsets == nullptr) return -1;
-  // Kafka's absolute value of the smallest hash is 0.
-  const std::int32_t hash = protocol::java_hash(group);
-  const auto positive = static_cast<std::size_t>(hash == INT32_MIN ? 0 : std::abs(hash));
-  return offsets->partitions[positive % offsets->partitions.size()].leader;
+  const auto count = static_cast<std::uint32_t>(offsets->partitions.size());
+  return offsets->partitions[protocol::coordinator_partition(group, count)].leader;
 }
 
 std::shared_ptr<const Topology> Routes::topology() const {

@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <charconv>
 
-#include <muster/protocol/java_string.hpp>
+#include <muster/protocol/coordinator_partition.hpp>
 #include <muster/protocol/messages/init_producer_id_response.hpp>
 #include <muster/sdk/coordinators.hpp>
 #include <muster/sdk/keys.hpp>
+#include <muster/sdk/reply_body.hpp>
 
 #include "apis.hpp"
 #include "turn.hpp"
@@ -176,10 +177,9 @@ void serve_offsets(Turn& turn, const sdk::Request& request, const Checks& checks
   const auto message = parsed<protocol::AddOffsetsToTxnRequest>(request);
   Error error = checks.of(message);
   if (error == Error::none) {
-    // Kafka's partition of a group. Both shard spaces have the same size.
-    const std::int32_t hash = protocol::java_hash(message.group_id);
-    const std::int32_t partition = (hash == INT32_MIN ? 0 : std::abs(hash)) %
-                                   static_cast<std::int32_t>(turn.shard.shard_count());
+    // Both shard spaces have the same size.
+    const auto partition = static_cast<std::int32_t>(
+        protocol::coordinator_partition(message.group_id, turn.shard.shard_count()));
     error = add(turn, message.transactional_id, {message.producer_id, message.producer_epoch},
                 {{std::string{offsets_topic}, {partition}}}, 0);
   }
@@ -366,10 +366,7 @@ void Coordinator::on_expired(std::uint64_t token, sdk::Decision& out) const {
 
 void Coordinator::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const {
   Turn turn{*this, out};
-  protocol::Buffer body;  // stays empty if no response came
-  if (reply.kafka_error() == 0) {
-    for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
-  }
+  const protocol::Buffer body = sdk::body_of(reply);
   const Job& job = table_.job(token);
   if (job.kind == Job::Kind::markers) return on_markers_reply(turn, token, job, body);
   on_producer_id(turn, token, job, body);

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
+#include <muster/protocol/added_partitions.hpp>
 #include <muster/protocol/coordinator_errors.hpp>
 #include <muster/protocol/messages/add_partitions_to_txn_request.hpp>
-#include <muster/protocol/messages/add_partitions_to_txn_response.hpp>
+#include <muster/sdk/reply_body.hpp>
 
 #include "commit_check.hpp"
 #include "records.hpp"
@@ -14,10 +15,10 @@ namespace muster::offsets {
 
 namespace {
 
+using protocol::AddedPartitions;
 using protocol::Error;
 using protocol::TxnOffsetCommitRequest;
 
-constexpr std::int16_t add_partitions_version = 5;
 // Of TxnOffsetCommit.
 constexpr std::int16_t first_version_with_abortable = 4;
 constexpr std::int16_t first_version_that_adds = 5;
@@ -27,22 +28,10 @@ constexpr std::uint32_t parked_commit_ms = 35'000;
 constexpr std::size_t max_pending_bytes = std::size_t{4} << 20;
 constexpr std::size_t pending_overhead_bytes = 80;
 
-// The result for the one partition that was asked about.
-Error coordinator_error(const sdk::Reply& reply) {
+Error coordinator_error(const ShardView& view, const sdk::Reply& reply) {
   if (reply.kafka_error() != 0) return static_cast<Error>(reply.kafka_error());
-  protocol::Buffer body;
-  for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
-  const auto response =
-      protocol::decode<protocol::AddPartitionsToTxnResponse>(body, add_partitions_version);
-  if (!response) return Error::network_exception;
-  if (response->error_code != 0) return static_cast<Error>(response->error_code);
-  for (const auto& transaction : response->results_by_transaction) {
-    for (const auto& topic : transaction.topic_results) {
-      if (topic.results_by_partition.empty()) continue;
-      return static_cast<Error>(topic.results_by_partition.front().partition_error_code);
-    }
-  }
-  return Error::network_exception;
+  const protocol::Buffer body = sdk::body_of(reply);
+  return AddedPartitions(body).error(offsets_topic, static_cast<std::int32_t>(view.shard.shard()));
 }
 
 Error for_producer(Error error, std::int16_t version) {
@@ -161,7 +150,7 @@ void ask_coordinator(const ShardView& view, const sdk::Request& request,
                                {{offsets_topic, {static_cast<std::int32_t>(view.shard.shard())}}}});
   out.park(request.id(), parked_commit_ms);
   out.call({request.id(), true, protocol::AddPartitionsToTxnRequest::api_key,
-            add_partitions_version, encode_body(call, add_partitions_version)});
+            AddedPartitions::version, encode_body(call, AddedPartitions::version)});
 }
 
 }  // namespace
@@ -193,7 +182,7 @@ void resume_commit(const ShardView& view, std::uint64_t token, const sdk::Reply&
                       TxnOffsetCommitRequest::api_key,
                       waiting.version};
   TransactionalCommit commit{view, caller, message};
-  Error error = for_producer(coordinator_error(reply), waiting.version);
+  Error error = for_producer(coordinator_error(view, reply), waiting.version);
   if (error == Error::none && commit.is_fenced()) error = Error::invalid_producer_epoch;
   if (error == Error::none && waiting.overtaken) error = Error::invalid_txn_state;
   out.complete(token, error == Error::none ? commit.write(out) : commit.refuse(error));

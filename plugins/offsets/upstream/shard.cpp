@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/sdk/reply_body.hpp>
 
 #include "admission.hpp"
 #include "group_turn.hpp"
@@ -137,8 +138,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const {
   const OpenCall& call = state_.calls.at(token);
-  protocol::Buffer body;
-  for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
+  const protocol::Buffer body = sdk::body_of(reply);
   const Reply result{reply.kafka_error(), body};
   Turn turn{plugin_, host_, state_, out};
   note_call(token, nullptr, out);

@@ -6,52 +6,17 @@
 #include <set>
 #include <utility>
 
+#include <muster/protocol/added_partitions.hpp>
 #include <muster/protocol/messages/add_partitions_to_txn_request.hpp>
-#include <muster/protocol/messages/add_partitions_to_txn_response.hpp>
 
 namespace muster::embedded {
 namespace {
 
 using protocol::AddPartitionsToTxnRequest;
-using protocol::AddPartitionsToTxnResponse;
 
 constexpr std::int16_t first_produce_with_abortable = 11;
 // From here on, Produce adds the partition itself, and every transaction has its own epoch.
 constexpr std::int16_t first_produce_that_adds = 12;
-
-// The coordinator's decision for each partition. It points into the reply.
-class Consent {
- public:
-  explicit Consent(const CoordinatorReply& reply) {
-    // Without a coordinator, no transactional id has this producer id.
-    if (reply.code == MUSTER_INVALID_ARGUMENT) others_ = Error::invalid_producer_id_mapping;
-    if (reply.code != MUSTER_OK) return;
-    const auto response = protocol::decode<AddPartitionsToTxnResponse>(
-        reply.body, ProduceAppends::verification_version);
-    if (!response) return;
-    if (response->error_code != 0) {
-      others_ = static_cast<Error>(response->error_code);
-      return;
-    }
-    for (const auto& transaction : response->results_by_transaction) {
-      for (const auto& topic : transaction.topic_results) {
-        for (const auto& partition : topic.results_by_partition) {
-          errors_[{topic.name, partition.partition_index}] =
-              static_cast<Error>(partition.partition_error_code);
-        }
-      }
-    }
-  }
-
-  Error of(std::string_view topic, std::int32_t partition) const {
-    const auto found = errors_.find({topic, partition});
-    return found == errors_.end() ? others_ : found->second;
-  }
-
- private:
-  std::map<std::pair<std::string_view, std::int32_t>, Error> errors_;
-  Error others_ = Error::network_exception;
-};
 
 struct ProducerError {
   Error error = Error::none;
@@ -130,10 +95,15 @@ protocol::Buffer ProduceAppends::verification_request() const {
 }
 
 bool ProduceAppends::verified(const CoordinatorReply& reply, bool may_retry) {
-  const Consent consent(reply);
+  static_assert(verification_version == protocol::AddedPartitions::version);
+  const protocol::AddedPartitions added(reply.code == MUSTER_OK ? protocol::Bytes(reply.body)
+                                                                : protocol::Bytes());
   for (Append& append : appends_) {
     if (!append.needs_consent) continue;
-    const Error error = consent.of(append.topic->name, append.index);
+    // Without a coordinator, no transactional id has this producer id.
+    const Error error = reply.code == MUSTER_INVALID_ARGUMENT
+                            ? Error::invalid_producer_id_mapping
+                            : added.error(append.topic->name, append.index);
     append.needs_consent = may_retry && error == Error::concurrent_transactions;
     if (error == Error::none || append.needs_consent) continue;
     const ProducerError refusal = to_producer_error(error, version_);
