@@ -7,7 +7,8 @@ import { isOpen, toggle } from "../state.js";
 /** @typedef {"good" | "busy" | "bad" | "idle"} Tone Each has a shape as well as a colour. */
 
 /** A name that a user chose. Its direction does not affect the text around it. @param {string} text */
-export const name = (text) => (text === "" ? html`<i class="muted">empty</i>` : html`<bdi class="name">${text}</bdi>`);
+export const name = (text) => (text === "" ? html`<i class="muted">empty</i>`
+  : html`<bdi class=${text.length > 24 ? "name long" : "name"}>${text}</bdi>`);
 
 /** @param {Content[]} items */
 export const commas = (items) => items.map((item, i) => html`${i > 0 && ", "}${item}`);

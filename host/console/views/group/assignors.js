@@ -93,7 +93,7 @@ export function assignorsTab(context) {
   const title = "Assignors side by side";
   if (group.type === "classic") {
     return panel({ title }, empty("A classic group is assigned by its leader", html`
-      To compare assignors, have its clients use <code>group.protocol=consumer</code>.`));
+      To have Muster assign its partitions, set the group config <code>consumer.assignor.name</code>.`));
   }
   if (members.data?.total === 0) {
     return panel({ title }, empty("The group has no members", "An assignor needs members to assign to."));
@@ -108,7 +108,7 @@ export function assignorsTab(context) {
   const note = "A dry run changes nothing. Each bar is a member. A result is outdated once the group's epoch changes.";
   return html`
     <div class="host-notice">${changeProgress(context)}</div>
-    ${!context.acceptsChanges && notice("idle", html`
+    ${context.acceptsChanges === false && notice("idle", html`
       This host accepts no changes. To apply an assignor here, set <code>admin.token_file</code>.`)}
     ${panel({ title, tools, note }, loaded(reading, () => (assignors.length > 0 ? comparison(context, assignors, names)
       : empty(`This host has no assignor for ${group.type} groups`))))}`;

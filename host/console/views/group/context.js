@@ -16,7 +16,7 @@ import { link } from "../../route.js";
  * @property {Memory} memory
  * @property {"partition" | "task"} unit What the group assigns.
  * @property {number} now By the host's clock.
- * @property {boolean} acceptsChanges
+ * @property {boolean | undefined} acceptsChanges Undefined until the host has said.
  */
 
 export const membersPerPage = 50;

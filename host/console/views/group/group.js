@@ -111,7 +111,7 @@ export function groupView(key, status) {
       memory,
       unit: group.type === "streams" ? "task" : "partition",
       now: status.data ? status.data.now_ms : Date.now(),
-      acceptsChanges: status.data?.accepts_changes ?? false,
+      acceptsChanges: status.data?.accepts_changes,
     })),
   ];
 }

@@ -64,6 +64,7 @@ export function recentRebalances(context) {
     <ol class="timeline">${history.rebalances.slice(0, 5).map((entry) => html`
       <li key=${entryKey(entry)}>
         <div>${cause(context, entry)}</div>
+        ${entry.detail && html`<p class="clipped muted" title=${entry.detail}>${name(entry.detail)}</p>`}
         <small>
           ${time(entry.at_ms)}${entry.move_count != null && ` · ${count(entry.move_count, "move")}`}${" · "}
           ${outcome(context, history, entry)}

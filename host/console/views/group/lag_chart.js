@@ -19,6 +19,12 @@ function plotData(samples) {
   return [points.map(({ at }) => at), points.map(({ lag }) => lag)];
 }
 
+/** @param {ArrayLike<number>} times @returns {[number, number]} */
+function timeRange(times) {
+  const last = times[times.length - 1];
+  return [Math.min(times[0], last - shortestSpanMs), last];
+}
+
 /** @extends {Component<{samples: Samples, marks: number[]}>} */
 class LagChart extends Component {
   /** @type {{current: HTMLElement | null}} */
@@ -39,7 +45,7 @@ class LagChart extends Component {
       padding: [10, 24, 0, 0],
       cursor: { y: false, drag: { x: false, y: false } },
       scales: {
-        x: { range: (_, from, to) => [Math.min(from, to - shortestSpanMs), to] },
+        x: { range: ({ data: [times] }) => timeRange(times) },
         y: { range: (_, __, most) => [0, Math.max(10, (most ?? 0) * 1.15)] },
       },
       axes: [
@@ -50,7 +56,7 @@ class LagChart extends Component {
       series: [
         { label: "Time", value: (plot, at) => time(at ?? plot.data[0].at(-1) ?? 0) },
         { label: "Lag", value: (plot, lag, _, index) => number(index == null ? plot.data[1].at(-1) : lag),
-          width: 2, stroke: () => style.outlineColor, fill: () => style.caretColor, points: { size: 3 } },
+          width: 2, stroke: () => style.outlineColor, fill: () => style.caretColor, points: { size: 4 } },
       ],
       hooks: { draw: [(plot) => this.drawMarks(plot, style.color)] },
     }, plotData(this.props.samples), element);
