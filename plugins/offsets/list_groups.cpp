@@ -1,7 +1,6 @@
 // ListGroups, one shard's part of it: every owned id as its owner calls it, and the ids that are
 // nothing but offsets. [shard]
 #include <algorithm>
-#include <functional>
 #include <set>
 #include <string>
 
@@ -28,11 +27,18 @@ std::vector<ListedEntry> entries(const ShardView& view) {
     if (view.offsets.find_group(group) == nullptr) add_simple(group);
   }
   // In Kafka's order. Within a slot the newest comes first there; ids stand in for age here.
-  std::ranges::sort(out, std::greater{}, &ListedEntry::group);
-  std::ranges::stable_sort(out, {}, [count = out.size()](const ListedEntry& entry) {
-    return protocol::timeline_slot(entry.group, count);
+  std::vector<std::pair<std::uint64_t, ListedEntry*>> slots;
+  slots.reserve(out.size());
+  for (ListedEntry& entry : out) {
+    slots.emplace_back(protocol::timeline_slot(entry.group, out.size()), &entry);
+  }
+  std::ranges::sort(slots, [](const auto& a, const auto& b) {
+    return a.first != b.first ? a.first < b.first : a.second->group > b.second->group;
   });
-  return out;
+  std::vector<ListedEntry> sorted;
+  sorted.reserve(out.size());
+  for (const auto& [slot, entry] : slots) sorted.push_back(std::move(*entry));
+  return sorted;
 }
 
 }  // namespace
