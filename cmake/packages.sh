@@ -9,6 +9,8 @@ clang_packages=(clang-19 libclang-rt-19-dev clang-tidy-19 clang-format-19)
 
 has() { command -v "$1" >/dev/null; }
 
+as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
+
 name_requirements() {
   cat >&2 <<'H'
 dev: Muster needs GCC 12 or Clang 19 or later, CMake 3.25, Ninja, pkg-config and the development files of
@@ -20,7 +22,7 @@ H
 # install PACKAGE...: installs the missing ones with apt, through sudo if the user is not root.
 # Does nothing on a system without dpkg.
 install() {
-  local package installed missing=() apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
+  local package installed missing=() apt=(as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq)
   has dpkg-query || return 0
   # dpkg-query fails if it does not know one of the packages, but still reports the others.
   installed=$(dpkg-query -W -f=' ${Package}=${db:Status-Status}' "$@" 2>/dev/null || true)
@@ -28,8 +30,7 @@ install() {
     [[ $installed == *" $package=installed"* ]] || missing+=("$package")
   done
   [ ${#missing[@]} -gt 0 ] || return 0
-  if [ "$(id -u)" != 0 ]; then apt=(sudo "${apt[@]}"); fi
-  if has "${apt[0]}"; then
+  if [ "$(id -u)" = 0 ] || has sudo; then
     echo "dev: installing ${missing[*]}"
     "${apt[@]}" update &&
       "${apt[@]}" install -y --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}" >/dev/null &&
@@ -63,6 +64,19 @@ rust_packages() {
   fi
 }
 
+# Puts Debian's Prometheus on the PATH. It is only unpacked, because installing it starts a service
+# that listens on every interface.
+unpack_prometheus() {
+  local folder=${MUSTER_CACHE:-$HOME/.cache/muster}/prometheus
+  PATH=$PATH:$folder/usr/bin
+  if has prometheus && has promtool; then return 0; fi
+  has apt-get && mkdir -p "$folder" && (
+    cd "$folder" || exit
+    apt-get -qq download prometheus 2>/dev/null || { as_root apt-get -qq update && apt-get -qq download prometheus; } &&
+      dpkg-deb --extract prometheus_*.deb . && rm prometheus_*.deb
+  )
+}
+
 # install_for_tests [go]: toolchains of the client and ABI tests. A test whose toolchain is missing
 # is skipped, which is a failure with CI=true.
 install_for_tests() {
@@ -76,9 +90,11 @@ install_for_tests() {
   has dpkg-shlibdeps || want+=(dpkg-dev)
   has openssl || want+=(openssl)
   has file || want+=(file)
+  has chromium || has chromium-browser || want+=(chromium)
   has abidiff || want+=(abigail-tools)
   has_rust || mapfile -t -O ${#want[@]} want < <(rust_packages)
   [ "${1:-}" != go ] || has go || want+=(golang-go)
   [ ${#want[@]} = 0 ] || install ca-certificates "${want[@]}" ||
     echo "dev: the tests that need ${want[*]} cannot run" >&2
+  unpack_prometheus || echo "dev: the tests that need Prometheus cannot run" >&2
 }

@@ -5,6 +5,8 @@ install(FILES completion/muster.zsh RENAME _muster DESTINATION "${data}/zsh/vend
 install(FILES completion/muster.fish DESTINATION "${data}/fish/vendor_completions.d" COMPONENT host)
 install(DIRECTORY ../config DESTINATION "${data}/muster" COMPONENT host)
 install(DIRECTORY ../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
+install(DIRECTORY ../host/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
+  FILES_MATCHING PATTERN LICENSE.txt)
 install(FILES ../README.md ../LICENSE ../NOTICE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
 install(FILES muster.service muster.toml DESTINATION "${data}/muster/systemd" COMPONENT host)
 install(FILES ../LICENSE ../NOTICE DESTINATION "${data}/doc/muster-sdk" COMPONENT sdk)
