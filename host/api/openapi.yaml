@@ -181,6 +181,50 @@ components:
     Hosts:
       type: object
       required: [name, hosts, differences, spaces]
+      properties:
+        name: {$ref: "#/components/schemas/Text", description: The deployment's name. Null if the host has a store of its own.}
+        hosts:
+          type: array
+          items:
+            type: object
+            required: [id, address, version, state, problem, responded, shards, assignors, plugins]
+            properties:
+              id: {type: string}
+              address: {$ref: "#/components/schemas/Text", description: Of its peer listener.}
+              version: {type: string}
+              state: {enum: [up, leaving, unreachable]}
+              problem: {$ref: "#/components/schemas/Text", description: Why the responding host cannot reach it.}
+              responded: {type: boolean, description: Whether it is the responding host.}
+              shards: {type: integer, description: How many it owns.}
+              assignors: {type: string, description: A hash of its assignors and their options.}
+              plugins:
+                type: array
+                items:
+                  type: object
+                  required: [name, id, version]
+                  properties: {name: {type: string}, id: {type: string}, version: {type: string}}
+        differences:
+          type: array
+          description: "What the hosts disagree on: `version`, `assignors` or a plugin's id."
+          items: {type: string}
+        spaces:
+          type: array
+          items:
+            type: object
+            required: [name, generation, shards]
+            properties:
+              name: {type: string}
+              generation: {type: integer, description: Of the assignment of shards to hosts.}
+              shards:
+                type: array
+                items:
+                  type: object
+                  required: [shard, owner, epoch, state]
+                  properties:
+                    shard: {type: integer}
+                    owner: {$ref: "#/components/schemas/Text", description: A host's id.}
+                    epoch: {$ref: "#/components/schemas/Number"}
+                    state: {type: string}
     Plugin:
       type: object
       required: [name, id, version, license, state, optional, file, exports, isolation, faults, problem]

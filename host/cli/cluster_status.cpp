@@ -2,112 +2,36 @@
 
 #include "cli/remote_scope.hpp"
 #include "cli/text_table.hpp"
+#include "inspect/cluster_report.hpp"
 
 #include <muster/protocol/messages/describe_hosts_request.hpp>
 #include <muster/protocol/messages/describe_hosts_response.hpp>
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <ostream>
-#include <set>
-#include <sstream>
 
 namespace muster::host {
 namespace {
 
-class ClusterReport {
+class ClusterText : public ClusterReport {
  public:
-  explicit ClusterReport(const protocol::DescribeHostsResponse& status) : status_(status) {
-    for (const Host& host : status.hosts) hosts_.push_back(&host);
-    std::ranges::stable_sort(hosts_, {}, &Host::address);
-  }
+  using ClusterReport::ClusterReport;
 
   void print_text(std::ostream& out) const;
-  [[nodiscard]] nlohmann::ordered_json json() const;
 
  private:
-  using Json = nlohmann::ordered_json;
-  using Host = protocol::DescribeHostsResponse::Host;
-  using Shard = protocol::DescribeHostsResponse::Shard;
-
-  // Something that hosts should agree on, and the hosts that have each of its values.
-  struct Property {
-    std::string name;
-    std::map<std::string, std::vector<const Host*>> values = {};
-  };
-
   static std::string label(const Host& host) {
     return host.address.empty() ? "this host" : std::string(host.address);
   }
-  static std::string state(const Host& host) {
-    if (!host.problem.empty()) return "unreachable";
-    return host.leaving ? "leaving" : "up";
-  }
-  static std::string assignors(const Host& host) {
-    std::ostringstream hash;
-    hash << std::hex << static_cast<std::uint64_t>(host.assignors);
-    return hash.str();
-  }
-  [[nodiscard]] const Host* owner(const Shard& shard) const {
-    const bool is_known = shard.owner >= 0 && shard.owner < std::ssize(status_.hosts);
-    return is_known ? &status_.hosts[static_cast<std::size_t>(shard.owner)] : nullptr;
-  }
-  [[nodiscard]] std::size_t shard_count(const Host& host) const;
-  [[nodiscard]] std::vector<Property> plugins() const;
-  [[nodiscard]] std::vector<Property> differences() const;
   void print_summary(std::ostream& out) const;
   void print_hosts(std::ostream& out) const;
   void print_properties(const char* title, const char* value_title,
                         const std::vector<Property>& properties, std::ostream& out) const;
   void print_shards(std::ostream& out) const;
-
-  const protocol::DescribeHostsResponse& status_;
-  std::vector<const Host*> hosts_;  // by address
 };
 
-std::size_t ClusterReport::shard_count(const Host& host) const {
-  std::size_t count = 0;
-  for (const auto& space : status_.spaces) {
-    for (const Shard& shard : space.shards) count += owner(shard) == &host ? 1U : 0U;
-  }
-  return count;
-}
-
-// Plugins are compared by id, because their names are each configuration's own choice.
-std::vector<ClusterReport::Property> ClusterReport::plugins() const {
-  std::set<std::string_view> ids;
-  for (const Host* host : hosts_) {
-    for (const auto& plugin : host->plugins) ids.insert(plugin.id);
-  }
-  std::vector<Property> plugins;
-  for (const std::string_view id : ids) {
-    Property& property = plugins.emplace_back(Property{std::string(id)});
-    for (const Host* host : hosts_) {
-      std::set<std::string> versions;
-      for (const auto& plugin : host->plugins) {
-        if (plugin.id == id) versions.emplace(plugin.version);
-      }
-      std::string text;
-      for (const std::string& version : versions) text += (text.empty() ? "" : ",") + version;
-      property.values[versions.empty() ? "missing" : text].push_back(host);
-    }
-  }
-  return plugins;
-}
-
-std::vector<ClusterReport::Property> ClusterReport::differences() const {
-  std::vector<Property> properties{{"version"}, {"assignors"}};
-  for (const Host* host : hosts_) {
-    properties[0].values[std::string(host->version)].push_back(host);
-    properties[1].values[assignors(*host)].push_back(host);
-  }
-  std::ranges::move(plugins(), std::back_inserter(properties));
-  std::erase_if(properties, [](const Property& one) { return one.values.size() < 2; });
-  return properties;
-}
-
-void ClusterReport::print_summary(std::ostream& out) const {
+void ClusterText::print_summary(std::ostream& out) const {
   const auto counts = [](const std::map<std::string, int>& by_state) {
     std::string text;
     for (const auto& [state, count] : by_state) {
@@ -129,7 +53,7 @@ void ClusterReport::print_summary(std::ostream& out) const {
   if (!differing.empty()) out << "differences " << printable(differing) << "\n";
 }
 
-void ClusterReport::print_hosts(std::ostream& out) const {
+void ClusterText::print_hosts(std::ostream& out) const {
   TextTable table({{"HOST"}, {"VERSION"}, {"STATE"}, {"SHARDS", Align::right}, {"ID"}, {"NOTE"}});
   for (const Host* host : hosts_) {
     table.add({label(*host), std::string(host->version), state(*host),
@@ -140,9 +64,9 @@ void ClusterReport::print_hosts(std::ostream& out) const {
   table.print(out);
 }
 
-void ClusterReport::print_properties(const char* title, const char* value_title,
-                                     const std::vector<Property>& properties,
-                                     std::ostream& out) const {
+void ClusterText::print_properties(const char* title, const char* value_title,
+                                   const std::vector<Property>& properties,
+                                   std::ostream& out) const {
   if (properties.empty()) return;
   TextTable table({{title}, {value_title}, {"HOSTS"}});
   for (const Property& property : properties) {
@@ -156,7 +80,7 @@ void ClusterReport::print_properties(const char* title, const char* value_title,
   table.print(out);
 }
 
-void ClusterReport::print_shards(std::ostream& out) const {
+void ClusterText::print_shards(std::ostream& out) const {
   TextTable table({{"SHARD"}, {"OWNER"}, {"EPOCH", Align::right}, {"STATE"}});
   for (const auto& space : status_.spaces) {
     std::size_t index = 0;
@@ -171,7 +95,7 @@ void ClusterReport::print_shards(std::ostream& out) const {
   table.print(out);
 }
 
-void ClusterReport::print_text(std::ostream& out) const {
+void ClusterText::print_text(std::ostream& out) const {
   print_summary(out);
   print_hosts(out);
   print_properties("DIFFERENCE", "VALUE", differences(), out);
@@ -179,50 +103,11 @@ void ClusterReport::print_text(std::ostream& out) const {
   print_shards(out);
 }
 
-nlohmann::ordered_json ClusterReport::json() const {
-  const auto text_or_null = [](std::string_view text) {
-    return text.empty() ? Json() : Json(text);
-  };
-  Json report{{"name", text_or_null(status_.name)},
-              {"hosts", Json::array()},
-              {"differences", Json::array()},
-              {"spaces", Json::array()}};
-  for (const Host* host : hosts_) {
-    Json plugins = Json::array();
-    for (const auto& plugin : host->plugins) {
-      plugins.push_back({{"name", plugin.name}, {"id", plugin.id}, {"version", plugin.version}});
-    }
-    report["hosts"].push_back({{"id", host->id},
-                               {"address", text_or_null(host->address)},
-                               {"version", host->version},
-                               {"state", state(*host)},
-                               {"problem", text_or_null(host->problem)},
-                               {"responded", host->responded},
-                               {"shards", shard_count(*host)},
-                               {"assignors", assignors(*host)},
-                               {"plugins", std::move(plugins)}});
-  }
-  for (const Property& property : differences()) report["differences"].push_back(property.name);
-  for (const auto& space : status_.spaces) {
-    Json shards = Json::array();
-    for (const Shard& shard : space.shards) {
-      const Host* const host = owner(shard);
-      shards.push_back({{"shard", shards.size()},
-                        {"owner", host == nullptr ? Json() : Json(host->id)},
-                        {"epoch", shard.epoch == 0 ? Json() : Json(shard.epoch)},
-                        {"state", shard.state}});
-    }
-    report["spaces"].push_back(
-        {{"name", space.name}, {"generation", space.generation}, {"shards", std::move(shards)}});
-  }
-  return report;
-}
-
 }  // namespace
 
 void print_cluster_status(const protocol::DescribeHostsResponse& status, bool json,
                           std::ostream& out) {
-  const ClusterReport report(status);
+  const ClusterText report(status);
   if (!json) return report.print_text(out);
   out << report.json().dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
 }

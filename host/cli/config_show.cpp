@@ -32,6 +32,7 @@ Origin origin_of_setting(const HostConfig& config, std::string_view name) {
 
 // Where the text that was given is not yet the value, this is what the host makes of it.
 Shown setting_value(const HostConfig& config, const Setting& setting) {
+  if (setting.name == "admin.allowed_hosts") return config.admin_allowed_hosts;
   if (setting.name == "admin.bind") return config.admin ? host_and_port(*config.admin) : "";
   if (setting.name == "admin.certificate") return config.admin_tls.certificate.string();
   if (setting.name == "admin.key") return config.admin_tls.key.string();

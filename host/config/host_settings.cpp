@@ -89,6 +89,19 @@ SettingResult set_admin_token_file(HostConfig& config, const SettingValue& value
   return {};
 }
 
+SettingResult set_admin_allowed_hosts(HostConfig& config, const SettingValue& value) {
+  constexpr std::string_view name_characters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._";
+  for (const std::string& item : value.items) {
+    const std::string name = item.substr(item.starts_with("*.") ? 2 : 0);
+    if (item == "*" || (!name.empty() && name.find_first_not_of(name_characters) == name.npos))
+      continue;
+    return std::unexpected("must list host names without a scheme or port, not '" + item + "'");
+  }
+  config.admin_allowed_hosts = value.items;
+  return {};
+}
+
 consteval std::size_t listener_key(std::string_view key) {
   return static_cast<std::size_t>(std::ranges::find(listener_keys, key) - listener_keys.begin());
 }
@@ -139,9 +152,13 @@ using Config = HostConfig;
 using Limits = LimitsConfig;
 
 constexpr Setting settings[] = {
+    {"admin.allowed_hosts", list, 0, 0, "",
+     "Further DNS names under which the admin listener serves browsers without a token, such as a "
+     "reverse proxy's. `*.example.com` allows a domain, and `*` every name.",
+     set_admin_allowed_hosts},
     {"admin.bind", string, 0, 0, "",
-     "Address of the admin listener (/healthz, /readyz, /metrics, /api/v1/plugins, "
-     "/api/v1/groups/ID). An empty value disables it.",
+     "Address of the admin listener (/healthz, /readyz, /metrics, /api/v1 and /console). An empty "
+     "value disables it.",
      set_admin},
     {"admin.certificate", string, 0, 0, "",
      "PEM file with a certificate and its intermediates. If set, the admin listener serves HTTPS.",
@@ -150,8 +167,8 @@ constexpr Setting settings[] = {
      "PEM file with the certificate's private key. If empty, it is in the certificate's file.",
      set_admin_tls<&TlsConfig::key>},
     {"admin.token_file", string, 0, 0, "",
-     "File with the bearer token that the admin listener requires, except for /healthz and "
-     "/readyz.",
+     "File with the bearer token that the admin listener requires, except for /healthz, /readyz "
+     "and the console's files. Without it, the admin API changes nothing.",
      set_admin_token_file},
     {"bind.broker", string, 0, 0, "", "The broker plugin, which provides the data plane.",
      set_bound_broker},

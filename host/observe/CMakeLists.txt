@@ -5,7 +5,7 @@ find_package(nlohmann_json REQUIRED)
 find_package(Threads REQUIRED)
 find_library(PROMETHEUS_CORE_LIBRARY prometheus-cpp-core REQUIRED)
 
-add_library(muster_host_observe STATIC admin_server.cpp json_text.cpp log.cpp metrics.cpp valid_text.cpp)
+add_library(muster_host_observe STATIC admin_guard.cpp admin_route.cpp admin_server.cpp json_text.cpp log.cpp metrics.cpp valid_text.cpp)
 target_include_directories(muster_host_observe PUBLIC
   "${PROJECT_SOURCE_DIR}/host" "${PROJECT_SOURCE_DIR}/sdk/include")
 target_link_libraries(muster_host_observe PUBLIC muster_client PRIVATE

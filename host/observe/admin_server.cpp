@@ -2,7 +2,7 @@
 // stream operations would take this file a quarter of a minute to compile).
 #include "observe/admin_server.hpp"
 
-#include "observe/valid_text.hpp"
+#include "observe/task_queue.hpp"
 
 #include <client/stream.hpp>
 
@@ -15,11 +15,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <limits>
 #include <optional>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace muster::host {
@@ -31,149 +31,106 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr std::chrono::seconds patience{10};
-constexpr std::uint32_t most_header_bytes = 8192;
+// How long a request may wait for its handler's response.
+constexpr std::chrono::seconds handler_patience{60};
+constexpr std::uint32_t most_header_bytes = 8192;  // of the fields
+// It fits the longest group id, 32,767 bytes, with every byte escaped.
+constexpr std::uint32_t most_request_line_bytes = 100'000;
 // Between two tries to accept where the process has no file descriptor left, or the like.
 constexpr std::chrono::milliseconds accept_again{100};
 // The host reserves file descriptors for this many: see net/connection_quota.cpp.
 constexpr std::size_t most_sessions = 32;
 
-struct Answer {
-  http::status status = http::status::ok;
-  std::string_view type = "text/plain; charset=utf-8";
-  std::string body;
+constexpr std::size_t route_threads = 4;
+constexpr std::size_t most_scrapes = 8;
+// A new connection then replaces one that waits for no handler.
+static_assert(AdminServer::most_route_requests + most_scrapes < most_sessions);
+
+// What the sessions share.
+struct Serving {
+  explicit Serving(AdminHandlers given) : handlers(std::move(given)) {
+    add_own_route("/healthz", [this] { return probe_response(handlers.unhealthy(), "ok\n"); });
+    add_own_route("/readyz", [this] { return probe_response(handlers.not_ready(), "ready\n"); });
+    add_own_route("/metrics", [this] {
+      handlers.routes.update_metrics();
+      return AdminResponse{.type = "text/plain; version=0.0.4; charset=utf-8",
+                           .body = handlers.metrics_text()};
+    });
+  }
+
+  static AdminResponse probe_response(const std::string& problem, const char* fine) {
+    if (problem.empty()) return {.body = fine};
+    return error_response(HttpStatus::unavailable, problem);
+  }
+
+  void add_own_route(std::string path, std::function<AdminResponse()> respond) {
+    handlers.routes.add({.path = std::move(path),
+                         .ignores_query = true,
+                         .handler = [respond](const AdminRequest&) { return respond(); }});
+  }
+
+  AdminHandlers handlers;
+  // A scrape can enter a shard, whose clients must not wait for a thread of low priority.
+  TaskQueue scrapes{1, most_scrapes};
+  TaskQueue workers{route_threads, AdminServer::most_route_requests, lower_thread_priority};
 };
 
-constexpr std::string_view groups_path = "/api/v1/groups/";
-
-// Of a path: %2F and the like. What is no such escape stays.
-std::string unescaped(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned value = 0;
-    const char* digits = text.data() + i + 1;
-    if (text[i] == '%' && text.size() - i > 2 &&
-        std::from_chars(digits, digits + 2, value, 16).ptr == digits + 2) {
-      out += static_cast<char>(value);
-      i += 2;
-    } else {
-      out += text[i];
-    }
-  }
-  return out;
+HttpMethod method_of(http::verb verb) {
+  if (verb == http::verb::get || verb == http::verb::head) return HttpMethod::get;
+  return verb == http::verb::post ? HttpMethod::post : HttpMethod::other;
 }
 
-Answer group_answer(std::string_view path, const AdminHandlers& handlers) {
-  auto json = handlers.group_json(unescaped(path.substr(groups_path.size())));
-  if (!json) return {.status = http::status::not_found, .body = "group not found\n"};
-  return {.type = "application/json", .body = *std::move(json)};
+AdminResponse too_long(HttpStatus status, const std::string& what, std::uint32_t limit) {
+  return error_response(status, what + " exceeds the limit of " + std::to_string(limit) + " bytes");
 }
 
-Answer only_reads() {
-  return {.status = http::status::method_not_allowed, .body = "only GET and HEAD are supported\n"};
-}
-
-// Every request passes here before it is routed. Without a token only GET and HEAD do, so a route
-// that changes state must use another method.
-std::optional<Answer> refusal(bool reads, std::string_view path, std::string_view authorization,
-                              const AdminHandlers& handlers) {
-  constexpr std::string_view scheme = "Bearer ";
-  const bool is_open =
-      reads && (!handlers.accepts_token || path == "/healthz" || path == "/readyz");
-  if (is_open) return std::nullopt;
-  if (!handlers.accepts_token) return only_reads();
-  if (boost::beast::iequals({authorization.data(), std::min(scheme.size(), authorization.size())},
-                            {scheme.data(), scheme.size()})) {
-    const std::size_t token = authorization.find_first_not_of(' ', scheme.size());
-    if (handlers.accepts_token(authorization.substr(std::min(token, authorization.size()))))
-      return std::nullopt;
-  }
-  return Answer{.status = http::status::unauthorized,
-                .body = "send the token of admin.token_file as 'Authorization: Bearer TOKEN'\n"};
-}
-
-Answer route(bool reads, std::string_view path, const AdminHandlers& handlers) {
-  if (!reads) return only_reads();
-  if (path == "/healthz") {
-    const std::string why = handlers.unhealthy();
-    if (why.empty()) return {.body = "ok\n"};
-    return {.status = http::status::service_unavailable, .body = why + "\n"};
-  }
-  if (path == "/readyz") {
-    const std::string why = handlers.not_ready();
-    if (why.empty()) return {.body = "ready\n"};
-    return {.status = http::status::service_unavailable, .body = why + "\n"};
-  }
-  if (path == "/metrics") {
-    return {.type = "text/plain; version=0.0.4; charset=utf-8", .body = handlers.metrics_text()};
-  }
-  if (path == "/api/v1/plugins") {
-    return {.type = "application/json", .body = handlers.plugins_json()};
-  }
-  if (path.starts_with(groups_path)) return group_answer(path, handlers);
-  return {.status = http::status::not_found,
-          .body =
-              "not found; the routes are /healthz, /readyz, /metrics, /api/v1/plugins and "
-              "/api/v1/groups/ID\n"};
-}
-
-// Removes the query, and the scheme and authority of a target in absolute form.
-std::string_view path_of(std::string_view target) {
-  target = target.substr(0, target.find('?'));
-  if (!target.starts_with("http://") && !target.starts_with("https://")) return target;
-  return target.substr(std::min(target.find('/', target.find("//") + 2), target.size()));
-}
-
-Answer rejection(error_code error) {
-  if (error == http::error::header_limit) {
-    return {.status = http::status::request_header_fields_too_large,
-            .body = "the request header exceeds the limit of " + std::to_string(most_header_bytes) +
-                    " bytes\n"};
-  }
-  return {.status = http::status::bad_request,
-          .body = "malformed request: " + error.message() + "\n"};
-}
-
-std::string serialize(Answer answer, bool keep_alive, bool head) {
-  // The reason for an error can quote a path or a plugin's message.
-  if (answer.status != http::status::ok) answer.body = printable_lines(answer.body);
-  std::string text = "HTTP/1.1 " + std::to_string(static_cast<int>(answer.status)) + " ";
-  text += std::string(http::obsolete_reason(answer.status));
-  text += "\r\nContent-Type: " + std::string(answer.type);
-  text += "\r\nContent-Length: " + std::to_string(answer.body.size());
-  if (answer.status == http::status::method_not_allowed) text += "\r\nAllow: GET, HEAD";
-  if (answer.status == http::status::unauthorized) text += "\r\nWWW-Authenticate: Bearer";
-  text += keep_alive ? "\r\nConnection: keep-alive\r\n\r\n" : "\r\nConnection: close\r\n\r\n";
-  return head ? text : text + answer.body;
+std::string serialize(const AdminResponse& response, bool keep_alive, bool head) {
+  const auto status = static_cast<unsigned>(response.status);
+  std::string text = "HTTP/1.1 " + std::to_string(status) + " ";
+  text += std::string(http::obsolete_reason(http::int_to_status(status))) + "\r\n";
+  const auto add_field = [&](std::string_view name, std::string_view value) {
+    if (!value.empty()) text.append(name).append(": ").append(value).append("\r\n");
+  };
+  add_field("Content-Type", response.type);
+  add_field("Content-Length", std::to_string(response.body.size()));
+  add_field("Cache-Control", response.etag.empty() ? "no-store" : "no-cache");
+  add_field("ETag", response.etag);
+  add_field("Location", response.location);
+  add_field("Allow", response.allow);
+  if (response.status == HttpStatus::unauthorized) add_field("WWW-Authenticate", "Bearer");
+  text += security_header_lines;
+  add_field("Connection", keep_alive ? "keep-alive" : "close");
+  text += "\r\n";
+  if (!head && response.status != HttpStatus::not_modified) text += response.body;
+  return text;
 }
 
 // One client. Lives as long as one of its operations waits.
 class Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(tcp::socket socket, const AdminHandlers& handlers)
+  Session(tcp::socket socket, Serving& serving)
       : socket_(std::move(socket)),
         stream_(socket_.native_handle()),
         timer_(socket_.get_executor()),
-        handlers_(handlers) {}
+        serving_(serving) {}
 
   // The first read performs the TLS handshake.
   void open() {
     error_code error;
     socket_.non_blocking(true, error);
-    if (error || (handlers_.tls && !stream_.start_tls(handlers_.tls()))) return close();
+    const auto& tls = serving_.handlers.tls;
+    if (error || (tls && !stream_.start_tls(tls()))) return close();
     start();
   }
 
   // The time is for the whole request: a client that sends a byte now and then gets no more.
   void start() {
     parser_.emplace();
-    parser_->header_limit(most_header_bytes);
-    parser_->body_limit(std::numeric_limits<std::uint64_t>::max());  // A body is never parsed.
-    header_bytes_ = 0;
-    timer_.expires_after(patience);
-    timer_.async_wait([self = shared_from_this()](error_code error) {
-      if (!error) self->close();
-    });
-    if (filled_ > 0) return parse();
+    parser_->header_limit(std::numeric_limits<std::uint32_t>::max());  // `parse` has the limits.
+    parser_->body_limit(std::numeric_limits<std::uint64_t>::max());    // A body is never parsed.
+    input_.erase(0, std::exchange(parsed_, 0));
+    close_after(patience);
+    if (!input_.empty()) return parse();
     read();
   }
 
@@ -182,6 +139,13 @@ class Session : public std::enable_shared_from_this<Session> {
   void evict() { close(); }
 
  private:
+  void close_after(std::chrono::seconds limit) {
+    timer_.expires_after(limit);
+    timer_.async_wait([self = shared_from_this()](error_code error) {
+      if (!error) self->close();
+    });
+  }
+
   // Takes `step` once the socket is ready for what the stream wants; `ok` only yields the thread.
   void resume(client::IoStatus status, void (Session::*step)()) {
     const auto go_on = [self = shared_from_this(), step](error_code error = {}) {
@@ -198,8 +162,8 @@ class Session : public std::enable_shared_from_this<Session> {
 
   void read() {
     auto* const bytes = reinterpret_cast<std::uint8_t*>(buffer_.data());
-    const client::Io io = stream_.read(std::span(bytes, buffer_.size()).subspan(filled_));
-    filled_ += io.bytes;
+    const client::Io io = stream_.read(std::span(bytes, buffer_.size()));
+    input_.append(buffer_.data(), io.bytes);
     if (io.status == client::IoStatus::error &&
         stream_.failure().cause == client::Cause::protocol && !has_read_) {
       return refuse_plaintext();
@@ -211,50 +175,78 @@ class Session : public std::enable_shared_from_this<Session> {
   // Someone who forgot the s of https:// can read this, and a TLS client has failed anyway.
   void refuse_plaintext() {
     stream_ = client::Stream(socket_.native_handle());
-    send({.status = http::status::bad_request, .body = "this port uses TLS; use https://\n"},
-         false);
+    send(error_response(HttpStatus::bad_request, "this port uses TLS; use https://"), false);
   }
 
   void parse() {
-    if (header_bytes_ == 0) head_ = std::string_view(buffer_.data(), filled_).starts_with("HEAD ");
+    head_ = input_.starts_with("HEAD ");
     error_code error;
-    const std::size_t used = parser_->put(asio::buffer(buffer_.data(), filled_), error);
-    std::copy(buffer_.begin() + static_cast<std::ptrdiff_t>(used),
-              buffer_.begin() + static_cast<std::ptrdiff_t>(filled_), buffer_.begin());
-    filled_ -= used;
-    header_bytes_ += used;
+    parsed_ += parser_->put(asio::buffer(input_) + parsed_, error);
     const bool incomplete =
         error == http::error::need_more || (!error && !parser_->is_header_done());
-    // Beast's own limit does not count the lines that it consumed in earlier calls.
-    if (header_bytes_ + (incomplete ? filled_ : 0) > most_header_bytes) {
-      return send(rejection(http::error::header_limit), false);
+    // Beast has one limit for both, which does not count the lines of earlier calls.
+    const std::size_t header_bytes = incomplete ? input_.size() : parsed_;
+    const std::size_t line_bytes = std::min(input_.find('\n'), header_bytes);
+    if (line_bytes > most_request_line_bytes) {
+      return send(too_long(HttpStatus::uri_too_long, "the request line", most_request_line_bytes),
+                  false);
+    }
+    if (header_bytes - line_bytes > most_header_bytes) {
+      return send(too_long(HttpStatus::header_too_large, "the request header", most_header_bytes),
+                  false);
     }
     if (incomplete) return read();
-    if (error) return send(rejection(error), false);
-    respond();
+    if (!error) return route();
+    send(error_response(HttpStatus::bad_request, "malformed request: " + error.message()), false);
   }
 
-  void respond() {
+  std::optional<std::string_view> header(std::string_view name) const {
     const auto& request = parser_->get();
-    const std::string_view target(request.target().data(), request.target().size());
-    Answer answer;
-    try {
-      const bool reads =
-          request.method() == http::verb::get || request.method() == http::verb::head;
-      const auto field = request[http::field::authorization];
-      const std::string_view path = path_of(target);
-      auto refused = refusal(reads, path, {field.data(), field.size()}, handlers_);
-      answer = refused ? std::move(*refused) : route(reads, path, handlers_);
-    } catch (const std::exception& error) {
-      answer = {.status = http::status::internal_server_error,
-                .body = std::string(error.what()) + "\n"};
+    const auto field = request.find(boost::beast::string_view(name.data(), name.size()));
+    if (field == request.end()) return std::nullopt;
+    return std::string_view(field->value().data(), field->value().size());
+  }
+
+  void route() {
+    const auto& request = parser_->get();
+    const HttpMethod method = method_of(request.method());
+    const std::string target(request.target().data(), request.target().size());
+    const std::string_view path = path_of_target(target);
+    const AdminRoutes& routes = serving_.handlers.routes;
+    Audience audience = routes.is_static(target) ? Audience::browsers : Audience::token_holders;
+    if (path == "/healthz" || path == "/readyz") audience = Audience::probes;
+    if (auto refusal = admin_refusal(serving_.handlers.access, method, audience,
+                                     std::bind_front(&Session::header, this))) {
+      return respond(*std::move(refusal));
+    }
+    if (audience != Audience::token_holders) return respond(routes.respond(method, target));
+
+    // Only the listener's thread may own the session, which its timer keeps alive meanwhile.
+    auto task = [&routes, method, target, weak = weak_from_this(), own = socket_.get_executor()] {
+      if (weak.expired()) return;
+      asio::post(own, [weak, response = routes.respond(method, target)]() mutable {
+        const auto self = weak.lock();
+        if (!self || !self->is_open()) return;
+        self->close_after(patience);
+        self->respond(std::move(response));
+      });
+    };
+    TaskQueue& queue = path == "/metrics" ? serving_.scrapes : serving_.workers;
+    if (queue.post(std::move(task))) return close_after(handler_patience);
+    respond(error_response(HttpStatus::unavailable,
+                           "the admin listener has too many requests in progress; try again"));
+  }
+
+  void respond(AdminResponse response) {
+    if (!response.etag.empty() && header("If-None-Match").value_or("").contains(response.etag)) {
+      response.status = HttpStatus::not_modified;
     }
     // No route reads a body, so a request that has one is the last of its connection.
-    send(std::move(answer), request.keep_alive() && parser_->is_done());
+    send(response, parser_->get().keep_alive() && parser_->is_done());
   }
 
-  void send(Answer answer, bool keep_alive) {
-    out_ = serialize(std::move(answer), keep_alive, head_);
+  void send(const AdminResponse& response, bool keep_alive) {
+    out_ = serialize(response, keep_alive, head_);
     written_ = 0;
     keep_alive_ = keep_alive;
     write();
@@ -265,6 +257,7 @@ class Session : public std::enable_shared_from_this<Session> {
     const client::Io io = stream_.write(std::span(bytes, out_.size()).subspan(written_));
     written_ += io.bytes;
     if (written_ < out_.size()) return resume(io.status, &Session::write);
+    std::string().swap(out_);  // An idle connection does not keep a large response.
     if (keep_alive_) return resume(io.status, &Session::start);
     stream_.shutdown();
     error_code ignored;
@@ -291,11 +284,11 @@ class Session : public std::enable_shared_from_this<Session> {
   tcp::socket socket_;
   client::Stream stream_;
   asio::steady_timer timer_;
-  const AdminHandlers& handlers_;
+  Serving& serving_;
   std::optional<http::request_parser<http::empty_body>> parser_;
   std::array<char, 2 * most_header_bytes> buffer_{};
-  std::size_t filled_ = 0;
-  std::size_t header_bytes_ = 0;  // of the current request, consumed by the parser
+  std::string input_;  // from the start of the current request
+  std::size_t parsed_ = 0;
   bool head_ = false;
   bool has_read_ = false;
   bool keep_alive_ = false;
@@ -306,8 +299,10 @@ class Session : public std::enable_shared_from_this<Session> {
 }  // namespace
 
 struct AdminServer::Impl {
-  AdminHandlers handlers;
+  explicit Impl(AdminHandlers handlers) : serving(std::move(handlers)) {}
+
   asio::io_context context{1};
+  Serving serving;  // Its threads post to `context`, so they end first.
   tcp::acceptor acceptor{context};
   asio::steady_timer again{context};
   std::uint16_t port = 0;
@@ -323,7 +318,7 @@ struct AdminServer::Impl {
       const auto deadline = [](const auto& weak) { return weak.lock()->deadline(); };
       std::ranges::min_element(sessions, {}, deadline)->lock()->evict();
     }
-    const auto session = std::make_shared<Session>(std::move(socket), handlers);
+    const auto session = std::make_shared<Session>(std::move(socket), serving);
     sessions.push_back(session);
     session->open();
   }
@@ -355,8 +350,7 @@ struct AdminServer::Impl {
 
 std::expected<std::unique_ptr<AdminServer>, std::string> AdminServer::start(
     const std::string& host, std::uint16_t port, AdminHandlers handlers) {
-  auto impl = std::make_unique<Impl>();
-  impl->handlers = std::move(handlers);
+  auto impl = std::make_unique<Impl>(std::move(handlers));
   try {
     impl->listen(host, port);
   } catch (const boost::system::system_error& error) {
@@ -373,6 +367,8 @@ AdminServer::AdminServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 AdminServer::~AdminServer() {
   impl_->context.stop();
   impl_->thread.join();
+  error_code ignored;
+  impl_->acceptor.close(ignored);
 }
 
 std::uint16_t AdminServer::port() const { return impl_->port; }

@@ -1,8 +1,12 @@
-// The admin listener: /healthz, /readyz, /metrics, /api/v1/plugins, /api/v1/groups/ID. Owner:
-// host/observe.
+// The admin listener: HTTP, the probes /healthz and /readyz, /metrics, and a table of other routes.
 //
-// Threads: one of its own, small; the callbacks run on it. Answers one connection at a time.
+// Threads: one moves the bytes and serves the probes and static routes. Another serves /metrics,
+// and a few of low priority serve the remaining routes, so that neither can delay the other or a
+// probe.
 #pragma once
+
+#include "observe/admin_guard.hpp"
+#include "observe/admin_route.hpp"
 
 #include <client/tls.hpp>
 
@@ -10,32 +14,31 @@
 #include <expected>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
-#include <string_view>
 
 namespace muster::host {
 
 struct AdminHandlers {
   // Empty text: ready; otherwise what is missing, in one sentence.
   std::function<std::string()> not_ready;
+  // It has one caller at a time.
   std::function<std::string()> metrics_text;
-  std::function<std::string()> plugins_json;
-  // Nothing: no group of that id is known.
-  std::function<std::optional<std::string>(std::string_view id)> group_json;
   // Why /healthz fails; empty if the host is healthy.
   std::function<std::string()> unhealthy = [] { return std::string(); };
   // The context for a new connection. Empty: the listener serves plain HTTP.
   std::function<client::TlsContext()> tls = {};
-  // Whether a bearer token is the right one. Empty: none is configured.
-  std::function<bool(std::string_view token)> accepts_token = {};
+  AdminAccess access = {};
+  AdminRoutes routes = {};
 };
 
 class AdminServer {
  public:
+  // Requests for routes that may run or wait at one time. Further ones get 503.
+  static constexpr std::size_t most_route_requests = 20;
+
   [[nodiscard]] static std::expected<std::unique_ptr<AdminServer>, std::string> start(
       const std::string& host, std::uint16_t port, AdminHandlers handlers);
-  // Stops the thread and closes the listener.
+  // Closes the listener and waits for the handlers that run. Make them return first.
   ~AdminServer();
   AdminServer(const AdminServer&) = delete;
   AdminServer& operator=(const AdminServer&) = delete;

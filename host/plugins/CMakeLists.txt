@@ -8,7 +8,7 @@ add_library(muster_host_plugins STATIC
   configured_options.cpp inspect.cpp
   create.cpp descriptor_check.cpp library.cpp manifest.cpp private_copy.cpp probe.cpp probe_cache.cpp
   probe_child.cpp probe_host.cpp registry.cpp registry_environment.cpp registry_load.cpp
-  status_json.cpp table_check.cpp)
+  table_check.cpp)
 target_link_libraries(muster_host_plugins
   PUBLIC muster_host_config muster_host_isolation
   PRIVATE muster_warnings Boost::headers nlohmann_json::nlohmann_json "${XXHASH_LIBRARY}"

@@ -113,8 +113,6 @@ class Registry {
   [[nodiscard]] std::vector<OptionDeclarer> option_declarers() const;
 
   [[nodiscard]] std::vector<PluginStatus> statuses() const;
-  // The same as JSON, for /api/v1/plugins.
-  [[nodiscard]] std::string statuses_json() const;
   void quarantine(std::string_view definition, std::string why);
 
  private:

@@ -7,6 +7,7 @@
 #include "net/io_pool.hpp"
 #include "net/io_service.hpp"
 #include "runtime/tracked_clock.hpp"
+#include "service/admin_service.hpp"
 #include "service/deployment.hpp"
 #include "service/drain.hpp"
 #include "service/group_overview.hpp"
@@ -107,7 +108,7 @@ struct Host::Impl {
   std::unique_ptr<FindCoordinator> find_coordinator;
   std::unique_ptr<MirrorTopics> mirror;
   std::optional<Watchdog> watchdog;
-  std::unique_ptr<AdminServer> admin;
+  std::optional<AdminService> admin;
   std::atomic<bool> draining{false};
   std::function<void()> on_failure;
   std::mutex failure_mutex;  // guards `failure`
@@ -374,14 +375,19 @@ std::string Host::Impl::metrics_text() {
 }
 
 std::string Host::Impl::start_admin() {
-  auto started = listeners.open_admin(
-      {[this] { return not_ready(); }, [this] { return metrics_text(); },
-       [this] { return reloader->registry()->statuses_json(); },
-       [this](std::string_view id) { return groups ? groups->json_of(id) : std::nullopt; },
-       [this] { return watchdog->problem(); }});
-  if (!started) return started.error();
-  admin = std::move(*started);
-  return {};
+  if (!config.admin) return {};
+  admin.emplace(AdminService::Parts{config, clock, metrics, observer, listeners, *dispatcher,
+                                    deployment, *instances, *reloader});
+  AdminHandlers handlers{[this] { return not_ready(); }, [this] { return metrics_text(); },
+                         [this] { return watchdog->problem(); }};
+  handlers.routes.add({.path = "/api/v1/groups/{key}",
+                       .ignores_query = true,
+                       .handler = [this](const AdminRequest& request) -> AdminResponse {
+                         auto json = groups->json_of(request.id);
+                         if (!json) return error_response(HttpStatus::not_found, "group not found");
+                         return {.type = json_content_type, .body = *std::move(json)};
+                       }});
+  return admin->start(std::move(handlers));
 }
 
 std::pair<std::string, std::uint64_t> Host::Impl::shard_owner(std::string_view space,
@@ -408,9 +414,9 @@ void Host::Impl::fail(std::string why) {
 }
 
 void Host::Impl::stop() {
+  admin.reset();
   if (reloader) reloader->stop();
   deployment.stop();
-  admin.reset();
   watchdog.reset();
   pool.stop();
   calls.close();

@@ -4,10 +4,14 @@
 #include <gmock/gmock.h>
 
 #include <arpa/inet.h>
+#include <poll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <atomic>
+#include <deque>
+#include <thread>
 
 namespace muster::host {
 namespace {
@@ -32,6 +36,10 @@ class Client {
   Client& operator=(const Client&) = delete;
 
   [[nodiscard]] bool connected() const { return connected_; }
+  [[nodiscard]] bool has_input() const {
+    pollfd wanted{socket_, POLLIN, 0};
+    return ::poll(&wanted, 1, 1) == 1;
+  }
   void send(std::string_view text) const {
     EXPECT_EQ(::send(socket_, text.data(), text.size(), MSG_NOSIGNAL),
               static_cast<ssize_t>(text.size()));
@@ -53,27 +61,66 @@ class Client {
 class AdminServerTest : public ::testing::Test {
  protected:
   AdminServerTest() {
-    auto server = AdminServer::start(
-        "127.0.0.1", 0,
-        {[this] { return std::string(ready_ ? "" : "3 of 50 shards are loading"); },
-         [] { return std::string("metric 1\n"); }, [] { return std::string("[]"); },
-         [](std::string_view id) {
-           if (id == "throws") throw std::runtime_error("caf\xe9");
-           return id == "a/b %" ? std::optional<std::string>("{}\n") : std::nullopt;
-         }});
+    AdminHandlers handlers{
+        [this] { return std::string(ready_ ? "" : "3 of 50 shards are loading"); },
+        [this] { return scrape(); }};
+    AdminRoutes& routes = handlers.routes;
+    routes.before_scrape([this] { ++updates_; });
+    routes.add({.path = "/api/v1/groups/{key}", .handler = [](const AdminRequest& request) {
+                  if (request.id == "throws") throw std::runtime_error("caf\xe9");
+                  if (request.id == "a/b %" || request.id.size() == 32767)
+                    return AdminResponse{.type = json_content_type, .body = "{}\n"};
+                  return error_response(HttpStatus::not_found, "no such group");
+                }});
+    routes.add({.path = "/slow", .handler = [this](const AdminRequest&) {
+                  ++slow_calls_;
+                  released_.wait(false);
+                  return AdminResponse{.body = "late\n"};
+                }});
+    routes.add({.path = "/priority", .handler = [](const AdminRequest&) {
+                  return AdminResponse{.body = std::to_string(::getpriority(PRIO_PROCESS, 0))};
+                }});
+    routes.add({.path = "/file", .is_static = true, .handler = [](const AdminRequest&) {
+                  return AdminResponse{.body = "contents", .etag = "\"v1\""};
+                }});
+    auto server = AdminServer::start("127.0.0.1", 0, std::move(handlers));
     EXPECT_TRUE(server);
     if (server) server_ = std::move(*server);
+  }
+  ~AdminServerTest() override { release(); }
+
+  void release() {
+    released_ = true;
+    released_.notify_all();
+  }
+  std::string scrape() {
+    EXPECT_EQ(++scrapers_, 1);
+    std::this_thread::yield();
+    --scrapers_;
+    return "metric 1\n";
+  }
+  std::deque<Client> send_many(const std::string& path, std::size_t count) const {
+    std::deque<Client> clients;
+    while (clients.size() < count) clients.emplace_back(server_->port()).send(request(path));
+    return clients;
+  }
+  static std::string request(const std::string& path, const std::string& fields = "") {
+    return "GET " + path + " HTTP/1.1\r\nHost: x\r\n" + fields + "Connection: close\r\n\r\n";
   }
   std::string exchange(std::string_view text) const {
     const Client client(server_->port());
     client.send(text);
     return client.read_to_end();
   }
-  std::string get(const std::string& path) const {
-    return exchange("GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+  std::string get(const std::string& path, const std::string& fields = "") const {
+    return exchange(request(path, fields));
   }
 
   std::atomic<bool> ready_{true};
+  std::atomic<bool> released_{false};
+  std::atomic<int> slow_calls_{0};
+  std::atomic<int> scrapers_{0};
+  std::atomic<int> updates_{0};
   std::unique_ptr<AdminServer> server_;
 };
 
@@ -88,10 +135,10 @@ TEST_F(AdminServerTest, NotReadyIs503AndSaysWhy) {
   EXPECT_THAT(get("/readyz"), EndsWith("3 of 50 shards are loading\n"));
 }
 
-TEST_F(AdminServerTest, MetricsAndPluginsHaveTheirTypes) {
+TEST_F(AdminServerTest, MetricsHaveTheirTypeAndAcceptAnyQuery) {
   EXPECT_THAT(get("/metrics"), HasSubstr("Content-Type: text/plain; version=0.0.4"));
   EXPECT_THAT(get("/metrics?x=1"), EndsWith("metric 1\n"));
-  EXPECT_THAT(get("/api/v1/plugins"), HasSubstr("Content-Type: application/json"));
+  EXPECT_THAT(get("/healthz?%&&="), EndsWith("ok\n"));
 }
 
 TEST_F(AdminServerTest, AGroupIsAskedForByItsIdWhateverThatIs) {
@@ -147,6 +194,70 @@ TEST_F(AdminServerTest, AnAbsoluteTargetIsRoutedByItsPath) {
 TEST_F(AdminServerTest, AHandlerThatThrowsGives500) {
   EXPECT_THAT(get("/api/v1/groups/throws"),
               ::testing::AllOf(StartsWith("HTTP/1.1 500 "), EndsWith("caf\\xe9\n")));
+}
+
+TEST_F(AdminServerTest, SlowRoutesFillTheirQueueAndDelayNoProbeScrapeOrFile) {
+  const auto clients = send_many("/slow", AdminServer::most_route_requests + 1);
+  while (std::ranges::none_of(clients, &Client::has_input)) std::this_thread::yield();
+  for (const char* path : {"/healthz", "/readyz", "/metrics", "/file"}) {
+    EXPECT_THAT(get(path), StartsWith("HTTP/1.1 200 "));
+  }
+  EXPECT_THAT(get("/slow"), StartsWith("HTTP/1.1 503 "));
+  // Idle connections replace each other, not those that wait for a handler.
+  std::deque<Client> idle;
+  while (idle.size() < 40) idle.emplace_back(server_->port());
+  EXPECT_THAT(get("/healthz"), StartsWith("HTTP/1.1 200 "));
+  release();
+  const auto served = [](const Client& client) { return client.read_to_end().ends_with("late\n"); };
+  EXPECT_EQ(std::ranges::count_if(clients, served), std::ssize(clients) - 1);
+}
+
+TEST_F(AdminServerTest, ItClosesItsPortBeforeItWaitsForAHandler) {
+  const auto clients = send_many("/slow", 1);
+  while (slow_calls_ == 0) std::this_thread::yield();
+  const std::uint16_t port = server_->port();
+  const std::jthread stopping([this] { server_.reset(); });
+  while (Client(port).connected()) std::this_thread::yield();
+  release();
+  EXPECT_EQ(clients.front().read_to_end(), "");
+}
+
+TEST_F(AdminServerTest, ScrapesRunOneAtATimeAndEachUpdatesTheMetrics) {
+  for (const Client& client : send_many("/metrics", 6)) {
+    EXPECT_THAT(client.read_to_end(), EndsWith("metric 1\n"));
+  }
+  EXPECT_EQ(updates_, 6);
+}
+
+TEST_F(AdminServerTest, RoutesRunAtLowPriority) {
+  const int lower = std::min(::getpriority(PRIO_PROCESS, 0) + 10, 19);
+  EXPECT_THAT(get("/priority"), EndsWith("\r\n" + std::to_string(lower)));
+}
+
+TEST_F(AdminServerTest, TheLongestGroupIdFitsInARequest) {
+  const std::string path = "/api/v1/groups/" + encode_key(std::string(32767, '\xff'));
+  EXPECT_THAT(get(path), StartsWith("HTTP/1.1 200 "));
+  EXPECT_THAT(get(path + std::string(5000, 'x')), StartsWith("HTTP/1.1 414 "));
+  EXPECT_THAT(get(path, "X: " + std::string(8192, 'x') + "\r\n"), StartsWith("HTTP/1.1 431 "));
+}
+
+TEST_F(AdminServerTest, OnlyAResponseWithAnEtagMayBeKept) {
+  EXPECT_THAT(get("/metrics"), HasSubstr("\r\nCache-Control: no-store\r\n"));
+  EXPECT_THAT(get("/file"), HasSubstr("\r\nCache-Control: no-cache\r\nETag: \"v1\"\r\n"));
+  EXPECT_THAT(get("/file", "If-None-Match: \"v0\"\r\n"), EndsWith("contents"));
+  EXPECT_THAT(get("/file", "if-none-match: \"v0\", W/\"v1\"\r\n"),
+              ::testing::AllOf(StartsWith("HTTP/1.1 304 "), EndsWith("\r\n\r\n")));
+}
+
+TEST_F(AdminServerTest, EveryResponseKeepsOtherOriginsOut) {
+  const std::string refused = get("/slow", "origin: http://other.example\r\n");
+  EXPECT_THAT(refused, StartsWith("HTTP/1.1 403 "));
+  for (const std::string& response : {refused, get("/file"), get("/metrics"), get("/bad target")}) {
+    EXPECT_THAT(response, HasSubstr("frame-ancestors 'none'"));
+    EXPECT_THAT(response, HasSubstr("\r\nX-Content-Type-Options: nosniff\r\n"));
+    EXPECT_THAT(response, HasSubstr("\r\nCross-Origin-Resource-Policy: same-origin\r\n"));
+    EXPECT_THAT(response, ::testing::Not(HasSubstr("Access-Control")));
+  }
 }
 
 TEST_F(AdminServerTest, TakenPortIsOneSentence) {

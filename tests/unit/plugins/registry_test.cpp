@@ -160,8 +160,9 @@ TEST_F(RegistryTest, QuarantineShowsInTheStates) {
   registry->quarantine("nobody", "?");
 
   EXPECT_EQ(registry->statuses()[2].state, LoadState::quarantined);
-  EXPECT_THAT(registry->statuses_json(), HasSubstr("\"why\": \"it failed 8 times\""));
-  EXPECT_THAT(registry->statuses_json(), HasSubstr("\"state\": \"loaded\""));
+  EXPECT_EQ(registry->statuses()[2].why, "it failed 8 times");
+  EXPECT_THAT(registry->statuses(),
+              ::testing::Contains(::testing::Field(&PluginStatus::state, LoadState::loaded)));
 }
 
 TEST_F(RegistryTest, LibraryThatPassedIsNotTriedAgain) {

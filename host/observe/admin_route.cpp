@@ -1,0 +1,242 @@
+#include "observe/admin_route.hpp"
+
+#include "observe/valid_text.hpp"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+
+namespace muster::host {
+namespace {
+
+constexpr std::string_view key_placeholder = "{key}";
+
+// The byte that an escape at the start of `text` stands for.
+std::optional<char> leading_escape(std::string_view text) {
+  if (text.size() < 3 || text.front() != '%') return std::nullopt;
+  unsigned value = 0;
+  const char* const digits = &text[1];
+  if (std::from_chars(digits, digits + 2, value, 16).ptr != digits + 2) return std::nullopt;
+  return static_cast<char>(value);
+}
+
+// Decodes a name or value of a query. Returns nothing if it has an invalid escape.
+std::optional<std::string> decode_form_text(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const auto byte = leading_escape(text);
+    if (!byte && text.front() == '%') return std::nullopt;
+    out += byte.value_or(text.front() == '+' ? ' ' : text.front());
+    text.remove_prefix(byte ? 3 : 1);
+  }
+  return out;
+}
+
+// Browsers remove "." and ".." from a path, however they are escaped, and proxies remove "".
+bool is_dot_segment(std::string_view text) { return text.empty() || text == "." || text == ".."; }
+
+std::optional<std::int64_t> whole_integer(const std::string& text) {
+  std::int64_t value = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stop, error] = std::from_chars(text.data(), end, value);
+  return error == std::errc() && stop == end ? std::optional(value) : std::nullopt;
+}
+
+// Quotes a caller's text for a message of one line.
+std::string quoted_input(std::string_view text) {
+  constexpr std::size_t most_bytes = 100;
+  return "'" + printable(text.substr(0, most_bytes)) + (text.size() > most_bytes ? "...'" : "'");
+}
+
+template <class Items, class Text>
+std::string comma_separated(const Items& items, Text text) {
+  std::string all;
+  for (const auto& item : items) all += (all.empty() ? "" : ", ") + std::invoke(text, item);
+  return all;
+}
+
+// What the value must be, or "" if it is valid.
+std::string unmet_requirement(const QueryParameter& parameter, const std::string& value) {
+  if (parameter.kind == QueryParameter::Kind::text) return {};
+  if (parameter.kind == QueryParameter::Kind::choice) {
+    if (std::ranges::find(parameter.choices, value) != parameter.choices.end()) return {};
+    return "one of " + comma_separated(parameter.choices, std::identity());
+  }
+  const auto number = whole_integer(value);
+  if (number && *number >= parameter.min && *number <= parameter.max) return {};
+  return "an integer from " + std::to_string(parameter.min) + " to " +
+         std::to_string(parameter.max);
+}
+
+// If `path` fits `pattern`, returns the part that stands for {key}.
+std::optional<std::string_view> match_path(std::string_view pattern, std::string_view path) {
+  const std::size_t at = pattern.find(key_placeholder);
+  if (at == std::string_view::npos) {
+    return path == pattern ? std::optional(std::string_view()) : std::nullopt;
+  }
+  if (!path.starts_with(pattern.substr(0, at))) return std::nullopt;
+  path.remove_prefix(at);
+  const std::string_view suffix = pattern.substr(at + key_placeholder.size());
+  if (!path.ends_with(suffix)) return std::nullopt;
+  return path.substr(0, path.size() - suffix.size());
+}
+
+AdminResponse run_route(const AdminRoute& route, HttpMethod method, std::string_view key,
+                        std::string_view query_text) {
+  if (method != route.method) {
+    const bool reads = route.method == HttpMethod::get;
+    AdminResponse response =
+        error_response(HttpStatus::method_not_allowed,
+                       reads ? "only GET and HEAD are supported" : "only POST is supported");
+    response.allow = reads ? "GET, HEAD" : "POST";
+    return response;
+  }
+  auto query = Query::parse(route.ignores_query ? "" : query_text, route.parameters);
+  if (!query) return error_response(HttpStatus::bad_request, query.error());
+  try {
+    return route.handler({decode_key(key), *std::move(query)});
+  } catch (const std::exception& error) {
+    return error_response(HttpStatus::internal_error, error.what());
+  }
+}
+
+}  // namespace
+
+AdminResponse error_response(HttpStatus status, std::string_view why) {
+  // The reason can quote a path, a group id or a plugin's message.
+  return {.status = status, .body = printable(why) + "\n"};
+}
+
+QueryParameter text_parameter(std::string name) { return {.name = std::move(name)}; }
+
+QueryParameter choice_parameter(std::string name, std::vector<std::string> choices) {
+  std::string first = choices.at(0);
+  return {std::move(name), QueryParameter::Kind::choice, std::move(first), std::move(choices)};
+}
+
+QueryParameter integer_parameter(std::string name, std::int64_t fallback, std::int64_t min,
+                                 std::int64_t max) {
+  return {std::move(name), QueryParameter::Kind::integer, std::to_string(fallback), {}, min, max};
+}
+
+std::expected<Query, std::string> Query::parse(std::string_view text,
+                                               std::span<const QueryParameter> accepted) {
+  Query query;
+  while (!text.empty()) {
+    const std::string_view item = text.substr(0, text.find('&'));
+    text.remove_prefix(std::min(item.size() + 1, text.size()));
+    if (item.empty()) continue;
+    const std::string_view raw_name = item.substr(0, item.find('='));
+    const std::string name = decode_form_text(raw_name).value_or(std::string(raw_name));
+    const std::string subject = "query parameter " + quoted_input(name);
+    const auto parameter = std::ranges::find(accepted, name, &QueryParameter::name);
+    if (parameter == accepted.end()) {
+      return std::unexpected(
+          "unknown " + subject + "; this route accepts " +
+          (accepted.empty() ? "none" : comma_separated(accepted, &QueryParameter::name)));
+    }
+    if (raw_name.size() == item.size()) return std::unexpected(subject + " has no value");
+    const auto value = decode_form_text(item.substr(raw_name.size() + 1));
+    if (!value) return std::unexpected(subject + " has an invalid escape; write a % as %25");
+    if (const std::string wanted = unmet_requirement(*parameter, *value); !wanted.empty()) {
+      return std::unexpected(
+          std::string(subject).append(" must be " + wanted + ", not " + quoted_input(*value)));
+    }
+    if (!query.values_.emplace(name, *value).second) {
+      return std::unexpected(subject + " is given more than once");
+    }
+  }
+  for (const QueryParameter& parameter : accepted) {
+    query.values_.try_emplace(parameter.name, parameter.fallback);
+  }
+  return query;
+}
+
+std::int64_t Query::integer(const std::string& name) const {
+  return whole_integer(text(name)).value();
+}
+
+std::string encode_key(std::string_view id) {
+  if (is_dot_segment(id)) return "=" + std::string(id);
+  constexpr std::string_view hex = "0123456789ABCDEF";
+  std::string key;
+  for (const char c : id) {
+    if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+        std::string_view("-._~").contains(c)) {
+      key += c;
+    } else {
+      const auto byte = static_cast<unsigned char>(c);
+      key += {'%', hex[byte / 16], hex[byte % 16]};
+    }
+  }
+  return key;
+}
+
+std::string decode_key(std::string_view key) {
+  if (key.starts_with('=') && is_dot_segment(key.substr(1))) return std::string(key.substr(1));
+  std::string id;
+  while (!key.empty()) {
+    const auto byte = leading_escape(key);
+    id += byte.value_or(key.front());
+    key.remove_prefix(byte ? 3 : 1);
+  }
+  return id;
+}
+
+void AdminRoutes::add(AdminRoute route) {
+  const auto is_shorter = [&](const AdminRoute& other) {
+    return other.path.size() < route.path.size();
+  };
+  const auto place = std::ranges::find_if(routes_, is_shorter);
+  routes_.insert(place, std::move(route));
+}
+
+void AdminRoutes::update_metrics() const {
+  for (const auto& update : updates_) update();
+}
+
+AdminResponse AdminRoutes::respond(HttpMethod method, std::string_view target) const {
+  const std::string_view path = path_of_target(target);
+  const std::size_t mark = target.find('?');
+  const std::string_view query = mark == std::string_view::npos ? "" : target.substr(mark + 1);
+  std::optional<AdminResponse> first;
+  for (const AdminRoute& route : routes_) {
+    const auto key = match_path(route.path, path);
+    if (!key) continue;
+    AdminResponse response = run_route(route, method, *key, query);
+    const bool missed = response.status == HttpStatus::not_found ||
+                        response.status == HttpStatus::method_not_allowed;
+    if (first ? response.status == HttpStatus::ok : !missed) return response;
+    if (!first) first = std::move(response);
+  }
+  if (first) return *std::move(first);
+  return error_response(HttpStatus::not_found,
+                        "not found; the routes are " + comma_separated(routes_, &AdminRoute::path));
+}
+
+bool AdminRoutes::is_static(std::string_view target) const {
+  const std::string_view path = path_of_target(target);
+  return std::ranges::any_of(routes_, [&](const AdminRoute& route) {
+    return route.is_static && match_path(route.path, path);
+  });
+}
+
+std::string_view path_of_target(std::string_view target) {
+  target = target.substr(0, target.find('?'));
+  if (!target.starts_with("http://") && !target.starts_with("https://")) return target;
+  return target.substr(std::min(target.find('/', target.find("//") + 2), target.size()));
+}
+
+// Linux keeps a nice value for each thread. If the call fails, the thread only keeps its priority.
+void lower_thread_priority() {
+  constexpr int niceness = 10;
+  constexpr int lowest = 19;
+  const auto thread = static_cast<id_t>(::gettid());
+  const int of_process = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::getpid()));
+  ::setpriority(PRIO_PROCESS, thread, std::min(of_process + niceness, lowest));
+}
+
+}  // namespace muster::host

@@ -1,0 +1,1 @@
+muster_admin_test(http http_test.py)
