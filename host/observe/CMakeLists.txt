@@ -11,4 +11,4 @@ target_include_directories(muster_host_observe PUBLIC
 target_link_libraries(muster_host_observe PUBLIC muster_client PRIVATE
   muster_warnings Boost::headers spdlog::spdlog nlohmann_json::nlohmann_json
   "${PROMETHEUS_CORE_LIBRARY}" Threads::Threads)
-target_sources(muster_host_observe PRIVATE process_metrics.cpp)
+target_sources(muster_host_observe PRIVATE plugin_histograms.cpp process_metrics.cpp)

@@ -1,6 +1,7 @@
 // Metrics: who has which name, the border's table, the text form by prometheus-cpp.
 #include "observe/metrics.hpp"
 
+#include "observe/plugin_histograms.hpp"
 #include "observe/valid_text.hpp"
 
 #include <prometheus/metric_family.h>
@@ -363,6 +364,7 @@ std::string Metrics::text() const {
     for (const auto& [labels, series] : family.series) out.metric.push_back(metric_of(series));
   }
   lock.unlock();  // Shards look up series, and must not wait for the formatting.
+  join_plugin_histograms(families);
   return prometheus::TextSerializer().Serialize(families);
 }
 

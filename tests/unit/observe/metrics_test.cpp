@@ -52,6 +52,41 @@ TEST(Metrics, GaugeGoesUpAndDown) {
   EXPECT_THAT(metrics.text(), HasSubstr("# TYPE parked gauge\nparked 7"));
 }
 
+// The three metrics with which a plugin exports a histogram.
+std::string text_of_buckets(std::initializer_list<std::string> bounds,
+                            std::string_view sum_labels) {
+  Metrics metrics;
+  std::uint64_t count = 0;
+  for (const std::string& bound : bounds) {
+    metrics.counter({"s_bucket", "Time.", "k=v,le=" + bound}).add(++count);
+  }
+  metrics.counter({"s_count", "Time.", "k=v"}).add(count);
+  metrics.gauge({"s_sum", "Time.", sum_labels}).set(1.5);
+  return metrics.text();
+}
+
+TEST(Metrics, APluginsBucketsSumAndCountBecomeOneHistogram) {
+  EXPECT_EQ(text_of_buckets({"0.1", "2", "10", "+Inf"}, "k=v"), R"(# HELP s Time.
+# TYPE s histogram
+s_count{k="v"} 4
+s_sum{k="v"} 1.5
+s_bucket{k="v",le="0.1"} 1
+s_bucket{k="v",le="2"} 2
+s_bucket{k="v",le="10"} 3
+s_bucket{k="v",le="+Inf"} 4
+)");
+}
+
+TEST(Metrics, APluginsBucketsStayCountersIfAHistogramWouldHaveOtherSeries) {
+  for (const std::string& text :
+       {text_of_buckets({"1"}, "k=v"), text_of_buckets({"1.0", "+Inf"}, "k=v"),
+        text_of_buckets({"small", "+Inf"}, "k=v"), text_of_buckets({"", "+Inf"}, "k=v"),
+        text_of_buckets({"1", "+Inf"}, "k=other")}) {
+    EXPECT_THAT(text, ::testing::HasSubstr("# TYPE s_bucket counter\n"));
+    EXPECT_THAT(text, ::testing::HasSubstr("# TYPE s_sum gauge\n"));
+  }
+}
+
 TEST(Metrics, HistogramBucketsAreCumulativeInTheText) {
   Metrics metrics;
   const double bounds[] = {1, 10};
