@@ -1,0 +1,126 @@
+# Prometheus alerting rules for Muster; see docs/metrics.md. They expect a scrape job named "muster".
+# The thresholds are starting points.
+groups:
+  - name: muster-hosts
+    rules:
+      - alert: MusterDown
+        expr: up{job="muster"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus cannot scrape Muster on {{ $labels.instance }}.
+
+      - alert: MusterRestarting
+        expr: changes(process_start_time_seconds{job="muster"}[30m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: Muster on {{ $labels.instance }} restarted {{ $value }} times in 30 minutes.
+
+      - alert: MusterStoreCommitsFailing
+        expr: increase(muster_store_commit_failures_total{cause="error"}[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The store of {{ $labels.instance }} fails to commit. /readyz and the log give the cause.
+
+      - alert: MusterStoreCommitsSlow
+        expr: histogram_quantile(0.99, rate(muster_store_commit_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 1% of the store's commits on {{ $labels.instance }} take over 500 ms.
+
+      - alert: MusterHeartbeatsSlow
+        expr: histogram_quantile(0.99, rate(muster_api_request_seconds_bucket{api=~".*Heartbeat"}[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 1% of {{ $labels.api }} requests on {{ $labels.instance }} take over 1 s.
+
+      # These errors are the server's. Others, such as REBALANCE_IN_PROGRESS, are part of the protocols.
+      - alert: MusterServerErrors
+        expr: |
+          sum without (error) (rate(muster_api_errors_total{error=~"UNKNOWN_SERVER_ERROR|KAFKA_STORAGE_ERROR|COORDINATOR_NOT_AVAILABLE|COORDINATOR_LOAD_IN_PROGRESS"}[5m]))
+            / rate(muster_api_requests_total[5m]) > 0.05
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of {{ $labels.api }} requests on {{ $labels.instance }} get a server error."
+
+      # The series appears with the first fault, which increase() cannot see.
+      - alert: MusterPluginFaults
+        expr: |
+          increase(muster_plugin_faults_total[10m]) > 0
+            or (muster_plugin_faults_total unless last_over_time(muster_plugin_faults_total[1h] offset 10m))
+        labels: {severity: warning}
+        annotations:
+          summary: Plugin {{ $labels.plugin }} failed on {{ $labels.instance }}. /api/v1/plugins gives the last fault.
+
+      - alert: MusterReloadFailed
+        expr: muster_reload_last_successful == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejected its last reload and runs its previous configuration."
+
+      - alert: MusterConnectionsNearLimit
+        expr: muster_connections / muster_connections_max > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the connections that it accepts."
+
+      - alert: MusterCertificateExpiring
+        expr: muster_tls_certificate_expiry_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} has under 14 days left.
+
+      - alert: MusterUpstreamDown
+        expr: muster_gateway_upstream_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach its upstream Kafka cluster."
+
+      - alert: MusterShardsUnavailable
+        expr: muster_shards_unavailable > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach {{ $value }} shards. Run `muster cluster status`."
+
+  # These aggregate the instance away, so that an alert continues when its group moves to another host.
+  - name: muster-groups
+    rules:
+      - alert: MusterGroupLagGrowing
+        expr: |
+          max without (instance) (muster_group_lag) > 10000
+            and max without (instance) (muster_group_lag) > max without (instance) (muster_group_lag offset 10m)
+            and max without (instance) (muster_group_members) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} is {{ $value | humanize }} records behind, and its lag is growing.
+
+      - alert: MusterGroupLostItsMembers
+        expr: |
+          max without (instance) (muster_group_lag) > 0
+            and max without (instance) (muster_group_members) == 0
+            and max without (instance) (max_over_time(muster_group_members[6h])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} has records to read, but no members any more.
+
+      - alert: MusterRebalanceStuck
+        expr: max without (instance) (muster_group_rebalancing_seconds) > 360
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} has been rebalancing for {{ $value | humanizeDuration }}. The console shows for whom it waits.
+
+      - alert: MusterLagStale
+        expr: muster_lag_survey_age_seconds > 600 or muster_lag_survey_complete == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The lag that {{ $labels.instance }} reports is incomplete or over 10 minutes old.
