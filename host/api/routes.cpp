@@ -1,6 +1,7 @@
 #include "api/routes.hpp"
 
 #include "api/embedded_files.hpp"
+#include "api/history_routes.hpp"
 #include "api/host_routes.hpp"
 
 #include <algorithm>
@@ -43,6 +44,7 @@ void add_file_routes(AdminRoutes& routes) {
 
 void add_api_routes(AdminRoutes& routes, const ApiContext& context, const HostFacts& host) {
   add_file_routes(routes);
+  add_history_routes(routes, context);
   add_host_routes(routes, context, host);
 }
 

@@ -3,6 +3,7 @@
 
 #include "cli/group_commands.hpp"
 #include "cli/group_export.hpp"
+#include "cli/group_history.hpp"
 
 namespace muster::host {
 namespace {
@@ -10,11 +11,23 @@ namespace {
 struct GroupArguments {
   RemoteScope remote;
   std::string id;
+  bool with_moves = false;
   GroupFilter filter;
   GroupConfigOptions group_config;
   RebalanceOptions rebalance;
   std::uint32_t sample_ms = 1000;
 };
+
+void add_group_history(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  CLI::App* history =
+      group.add_subcommand("history", "Show a group's latest rebalances and their causes");
+  history->add_option("ID", args.id)->required()->option_text(" ");
+  history->add_flag("--moves", args.with_moves, "Show who lost and gained each partition or task");
+  add_remote_options(*history, args.remote);
+  grammar.on(*history, [&args](const Streams& streams) {
+    return group_history_command(args.remote, args.id, args.with_moves, streams);
+  });
+}
 
 void add_group_config(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   GroupConfigOptions& options = args.group_config;
@@ -96,6 +109,7 @@ void add_group_commands(Grammar& grammar) {
   };
   add("describe", "Show a group's members, assignment, offsets and lag", group_describe_command);
   add("offsets", "Show a group's offsets and lag", group_offsets_command);
+  add_group_history(grammar, *group, args);
   add("delete", "Delete an empty group and its offsets", group_delete_command);
   add_group_config(grammar, *group, args);
   add_group_rebalance(grammar, *group, args);

@@ -1,0 +1,112 @@
+#include "cli/group_history.hpp"
+
+#include "cli/group_report.hpp"
+#include "cli/text_table.hpp"
+#include "inspect/group_reading.hpp"
+#include "inspect/history_json.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+#include <map>
+#include <ostream>
+#include <utility>
+
+namespace muster::host {
+namespace {
+
+std::string history_time(std::int64_t ms) {
+  const std::time_t seconds = ms / 1000;
+  std::tm utc{};
+  std::array<char, 32> text{};
+  if (::gmtime_r(&seconds, &utc) == nullptr) return "-";
+  return {text.data(), std::strftime(text.data(), text.size(), "%F %T", &utc)};
+}
+
+std::string history_cell(const std::string& text) { return text.empty() ? "-" : text; }
+
+std::string time_to_settle(const PastRebalance& entry, bool is_newest) {
+  if (!entry.settled_ms) return is_newest ? "not yet" : "-";
+  return std::to_string(*entry.settled_ms - entry.at_ms) + " ms";
+}
+
+// Prints one row for each pair of members.
+void print_past_moves(const PastRebalance& entry, std::ostream& out) {
+  if (entry.move_count.value_or(0) == 0) return;
+  std::map<std::pair<std::string, std::string>, PartitionsByTopic> pairs;
+  for (const auto& move : entry.moves) {
+    pairs[{move.from, move.to}][move.topic].push_back(move.partition);
+  }
+  TextTable table({{"FROM"}, {"TO"}, {entry.moves_tasks ? "TASKS" : "PARTITIONS"}});
+  for (auto& [members, partitions] : pairs) {
+    for (auto& [topic, numbers] : partitions) std::ranges::sort(numbers);
+    table.add({history_cell(members.first), history_cell(members.second), text_of(partitions)});
+  }
+  out << "\nepoch " << entry.epoch << " at " << history_time(entry.at_ms) << "\n";
+  if (!pairs.empty()) table.print(out);
+  const auto omitted = *entry.move_count - std::ssize(entry.moves);
+  if (omitted > 0) out << "moves not listed: " << omitted << "\n";
+}
+
+void print_history(const GroupHistory& history, bool with_moves, std::ostream& out) {
+  out << "rebalances since " << history_time(history.since_ms)
+      << " UTC: " << std::ssize(history.rebalances) + history.dropped;
+  if (history.dropped != 0) out << " (" << history.dropped << " no longer kept)";
+  out << "\n";
+  if (history.rebalances.empty()) return;
+  TextTable table({{"TIME"},
+                   {"TYPE"},
+                   {"EPOCH", Align::right},
+                   {"CAUSE"},
+                   {"MEMBERS", Align::right},
+                   {"ASSIGNOR"},
+                   {"MOVES", Align::right},
+                   {"SETTLED", Align::right},
+                   {"MEMBER"},
+                   {"DETAIL"}});
+  for (const PastRebalance& entry : history.rebalances) {
+    table.add({history_time(entry.at_ms), entry.type, std::to_string(entry.epoch), entry.cause,
+               std::to_string(entry.member_count), history_cell(entry.assignor),
+               entry.move_count ? std::to_string(*entry.move_count) : "-",
+               time_to_settle(entry, &entry == &history.rebalances.front()),
+               history_cell(entry.member), history_cell(entry.detail)});
+  }
+  out << "\n";
+  table.print(out);
+  if (!with_moves) return;
+  for (const PastRebalance& entry : history.rebalances) print_past_moves(entry, out);
+}
+
+Failure history_failure(Client& client, const std::string& id, const Failure& failure) {
+  if (client.was_closed()) {
+    return {"cannot read the history of group '" + id +
+            "': the server closed the connection; it is Kafka or an older Muster, which keep none" +
+            (client.may_need_login() ? ", or it requires a login (see --command-config)" : "")};
+  }
+  if (failure.kafka_error == protocol::code(protocol::Error::group_id_not_found)) {
+    // Its message suggests a similar id.
+    if (const auto found = find_group(client, id); !found) return found.error();
+  }
+  return failure;
+}
+
+}  // namespace
+
+ExitCode group_history_command(const RemoteScope& scope, const std::string& id, bool with_moves,
+                               const Streams& streams) {
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  const auto group = inspect_group(*client, id, {.history = true});
+  if (!group) return complain(history_failure(*client, id, group.error()), streams);
+  if (scope.json) {
+    const nlohmann::ordered_json json = group->history;
+    streams.out << json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+  } else {
+    print_history(group->history, with_moves, streams.out);
+  }
+  return ExitCode::ok;
+}
+
+}  // namespace muster::host
