@@ -13,6 +13,7 @@ import { groupBy, memberLabel, membersPerPage, partitionList, partitionsOf, sour
 
 const cellsOfClosedRow = 40;
 const cellsOfOpenRow = 1000;
+const byName = new Intl.Collator("en", { numeric: true });
 const marks = { owned: "", unowned: "", gaining: "+", losing: "−" };
 const meanings = { owned: "", unowned: ", no owner", gaining: ", only in the target", losing: ", to be given up" };
 
@@ -45,8 +46,9 @@ function mostTelling(placements, limit) {
 function cells(context, row, placements, total) {
   const shown = mostTelling(placements, isOpen(row) ? cellsOfOpenRow : cellsOfClosedRow);
   if (total === 0) return html`<span class="muted">No ${context.unit}s</span>`;
+  const sources = groupBy(shown, (placement) => placement.name).sort(([a], [b]) => byName.compare(a, b));
   return html`
-    <div class="sources">${groupBy(shown, (placement) => placement.name).map(([source, some]) => html`
+    <div class="sources">${sources.map(([source, some]) => html`
       <div key=${source}>
         <small>${sourceName(context, source)}</small>
         <ul class="cells">${some.map((placement) => cell(context, placement))}</ul>

@@ -35,9 +35,9 @@ const processorTable = ({ processors = [] }) => (processors.length === 0
     { title: "Forwards to", cell: ({ successors }) => lines(successors) },
   ]));
 
-/** @param {Topology} topology */
-const topologyView = ({ subtopologies }) => (subtopologies.length === 0 ? empty("The group has no topology yet") : html`
-  ${topologyGraph(subtopologies)}
+/** @param {Topology} topology @param {string} group */
+const topologyView = ({ subtopologies }, group) => (subtopologies.length === 0 ? empty("No topology yet") : html`
+  ${topologyGraph(subtopologies, group)}
   ${table(subtopologies.slice(0, mostRows), { key: ({ id }) => id, details: processorTable }, [
     { title: "Sub-topology", cell: ({ id }) => opener(id, name(id)) },
     { title: "Tasks", kind: "number", cell: ({ tasks }) => number(tasks) },
@@ -93,7 +93,8 @@ export function streamsTab(context) {
   const options = { limit: membersPerPage, noun: "members", none: empty("The group has no members") };
   return html`
     ${streamsStatus(context)}
-    ${panel({ title: "Topology", tools, note: lagLegend() }, loaded(reading, topologyView))}
+    ${panel({ title: "Topology", tools, note: lagLegend() },
+      loaded(reading, (topology) => topologyView(topology, context.group.group)))}
     ${panel({ title: "Standby and warm-up tasks", tools: searchBox("Search members") },
       loaded(context.members, (list) => paged(list, options, () => copies(context, list))))}`;
 }

@@ -6,18 +6,18 @@ import { lagClass } from "../../parts/lag.js";
 import { Graph, layout } from "../../vendor/dagre/dagre.esm.js";
 
 /** @import {Subtopology} from "../../types.js" */
-/** @typedef {{id: string, title: string, kind: string}} Node */
+/** @typedef {{id: string, title: string, label: string, kind: string}} Node */
 /** @typedef {{from: string, to: string, kind: string}} Edge */
 
 // The layout blocks the page, and its time grows faster than the graph.
 const mostEdges = 300;
-const longestTitle = 28;
+const longestTitle = 32;
 const characterWidth = 7.3;
 
-/** Internal topics start with the application's id, so a long name keeps its end. @param {string} title */
-function shortened(title) {
-  const characters = [...title];
-  return characters.length > longestTitle ? `…${characters.slice(1 - longestTitle).join("")}` : title;
+/** Leaves out the group's id, which starts internal topics. @param {string} title @param {string} group */
+function shortened(title, group) {
+  const characters = [...(title.startsWith(`${group}-`) ? `…${title.slice(group.length)}` : title)];
+  return characters.length > longestTitle ? `…${characters.slice(1 - longestTitle).join("")}` : characters.join("");
 }
 
 /**
@@ -28,8 +28,8 @@ export const outputTopics = ({ processors = [], repartition_sink_topics: interna
   [...new Set(processors.flatMap(({ sink_topic: topic }) => topic ?? []))]
     .filter((topic) => !internal.some((other) => other === topic || other.endsWith(`-${topic}`)));
 
-/** @param {Subtopology[]} subtopologies */
-function structure(subtopologies) {
+/** @param {Subtopology[]} subtopologies @param {string} group */
+function structure(subtopologies, group) {
   /** @type {Map<string, Node>} */
   const nodes = new Map();
   /** @type {Edge[]} */
@@ -37,7 +37,7 @@ function structure(subtopologies) {
   /** @param {string} title @param {string} kind */
   const node = (title, kind) => {
     const key = `${kind === "sub-topology"} ${title}`;
-    const found = nodes.get(key) ?? { id: `n${nodes.size}`, title, kind };
+    const found = nodes.get(key) ?? { id: `n${nodes.size}`, title, label: shortened(title, group), kind };
     nodes.set(key, found);
     return found.id;
   };
@@ -59,9 +59,9 @@ function structure(subtopologies) {
 function place({ nodes, edges }) {
   const graph = new Graph();
   graph.setGraph({ rankdir: "LR", nodesep: 20, ranksep: 44, marginx: 16, marginy: 16 });
-  for (const { id, title, kind } of nodes) {
+  for (const { id, label, kind } of nodes) {
     const isTopic = kind !== "sub-topology";
-    const width = Math.max(isTopic ? 130 : 180, [...shortened(title)].length * characterWidth + (isTopic ? 24 : 120));
+    const width = Math.max(isTopic ? 130 : 180, [...label].length * characterWidth + (isTopic ? 24 : 120));
     graph.setNode(id, { width, height: isTopic ? 44 : 56 });
   }
   for (const { from, to } of edges) graph.setEdge(from, to, {});
@@ -73,19 +73,19 @@ function place({ nodes, edges }) {
 let placed = null;
 
 /** @param {Graph} graph @param {Node} node @param {Subtopology | undefined} subtopology */
-function drawNode(graph, { id, title, kind }, subtopology) {
+function drawNode(graph, { id, title, label, kind }, subtopology) {
   const { x, y, width, height } = graph.node(id);
   return html`
     <g key=${id} class="node ${kind}" transform="translate(${x - width / 2} ${y - height / 2})">
       <title>${title}</title>
       <rect width=${width} height=${height} rx=${subtopology ? 8 : 3} />
       ${subtopology ? html`
-        <text class="title" x="12" y="22">Sub-topology ${shortened(title)}</text>
+        <text class="title" x="12" y="22">Sub-topology ${label}</text>
         <rect class="swatch ${lagClass(subtopology.lag)}" x="12" y="32" width="11" height="11" rx="2" />
         <text x="29" y="42">
           lag ${number(subtopology.lag)}${subtopology.tasks != null && ` · ${count(subtopology.tasks, "task")}`}
         </text>` : html`
-        <text class="title" x="12" y="19">${shortened(title)}</text>
+        <text class="title" x="12" y="19">${label}</text>
         <text x="12" y="35">${kind} topic</text>`}
     </g>`;
 }
@@ -102,9 +102,9 @@ function drawEdge(graph, { from, to, kind }) {
   return html`<path class="edge ${kind}" d="M${first.x} ${first.y}${curves.join("")}" marker-end="url(#arrow)" />`;
 }
 
-/** @param {Subtopology[]} subtopologies */
-export function topologyGraph(subtopologies) {
-  const { nodes, edges } = structure(subtopologies);
+/** @param {Subtopology[]} subtopologies @param {string} group */
+export function topologyGraph(subtopologies, group) {
+  const { nodes, edges } = structure(subtopologies, group);
   if (Math.max(edges.length, nodes.length) > mostEdges) {
     return empty("This topology is too large to draw", "The table below lists its sub-topologies.");
   }
