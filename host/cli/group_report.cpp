@@ -1,6 +1,7 @@
 #include "cli/group_report.hpp"
 
 #include "cli/text_table.hpp"
+#include "inspect/group_json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,38 +13,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-template <class Value>
-Json json_of(const std::optional<Value>& value) {
-  return value ? Json(*value) : Json(nullptr);
-}
-
-Json json_of(const GroupRow& group) {
-  return {{"id", group.id},
-          {"type", group.type},
-          {"protocol_type", group.protocol_type},
-          {"state", group.state}};
-}
-
-Json json_of(const TaskRows& tasks) {
-  return {{"active", tasks.active}, {"standby", tasks.standby}, {"warmup", tasks.warmup}};
-}
-
-Json json_of(const MemberRow& member) {
-  Json json{{"id", member.id},
-            {"instance_id", json_of(member.instance_id)},
-            {"rack", json_of(member.rack)},
-            {"client_id", member.client_id},
-            {"client_host", member.client_host},
-            {"epoch", json_of(member.epoch)},
-            {"topics", member.topics},
-            {"regex", json_of(member.regex)},
-            {"assigned", member.assigned},
-            {"target", json_of(member.target)}};
-  if (member.tasks) json["tasks"] = json_of(*member.tasks);
-  if (member.target_tasks) json["target_tasks"] = json_of(*member.target_tasks);
-  return json;
-}
-
 std::string assigned_text(const MemberRow& member) {
   return member.tasks ? tasks_text(*member.tasks) : text_of(member.assigned);
 }
@@ -51,21 +20,10 @@ std::string target_text(const MemberRow& member) {
   if (member.target_tasks) return tasks_text(*member.target_tasks);
   return member.target ? text_of(*member.target) : "-";
 }
+bool is_classic_member(const MemberRow& member) { return member.classic.value_or(false); }
 bool is_moving(const MemberRow& member) {
   return (member.target && *member.target != member.assigned) ||
          (member.target_tasks && member.target_tasks != member.tasks);
-}
-
-Json json_of(const OffsetRow& row) {
-  Json json{{"topic", row.topic},
-            {"partition", row.partition},
-            {"committed", json_of(row.committed)},
-            {"metadata", row.metadata},
-            {"end", row.end ? Json(*row.end) : Json(nullptr)},
-            {"lag", json_of(row.lag())},
-            {"member", row.member.empty() ? Json(nullptr) : Json(row.member)}};
-  if (!row.end && !row.end.error().empty()) json["error"] = row.end.error();
-  return json;
 }
 
 // NULL and the reason, where it is not known.
@@ -75,7 +33,7 @@ void add_rows(Json& json, const std::string& name, const std::vector<Row>& rows,
   json[name] = unknown.empty() ? Json::array() : Json(nullptr);
   if (!unknown.empty()) json[name + "_unknown"] = unknown;
   if (!unknown.empty()) return;
-  for (const Row& row : rows) json[name].push_back(json_of(row));
+  for (const Row& row : rows) json[name].push_back(row);
 }
 
 void print_json(const Json& json, std::ostream& out) {
@@ -122,6 +80,8 @@ void print_members(const GroupDescription& description, std::ostream& out) {
   std::vector<Column> columns{{"MEMBER"},     {"CLIENT"},  {"HOST"}, {"EPOCH", Align::right},
                               {"SUBSCRIBED"}, {"ASSIGNED"}};
   if (moving) columns.push_back({"TARGET"});
+  const bool has_classic = std::ranges::any_of(description.members, is_classic_member);
+  if (has_classic) columns.push_back({"PROTOCOL"});
   TextTable table(std::move(columns));
   for (const MemberRow& member : description.members) {
     std::vector<std::string> cells{
@@ -132,6 +92,8 @@ void print_members(const GroupDescription& description, std::ostream& out) {
         subscription(member),
         assigned_text(member)};
     if (moving) cells.push_back(target_text(member));
+    if (has_classic)
+      cells.push_back(is_classic_member(member) ? "classic" : description.group.type);
     table.add(std::move(cells));
   }
   out << "\n";
@@ -161,8 +123,6 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
   table.print(out);
 }
 
-Json or_null(const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); }
-
 void print_assignor(const GroupDescription& description, std::ostream& out) {
   const auto line = [&](const char* label, const std::string& text) {
     if (!text.empty()) out << label << printable(text) << "\n";
@@ -178,35 +138,6 @@ void print_assignor(const GroupDescription& description, std::ostream& out) {
   } else if (!in_use) {
     line("next      ", status.wanted);
   }
-}
-
-Json json_of(const RebalanceReport& report) {
-  Json members = Json::array();
-  for (const auto& member : report.members) {
-    members.push_back({{"id", member.id},
-                       {"client_id", member.client_id},
-                       {"before", member.before},
-                       {"after", member.after}});
-  }
-  Json moves = Json::array();
-  for (const auto& move : report.moves) {
-    moves.push_back({{report.group.type == "streams" ? "subtopology" : "topic", move.topic},
-                     {"partition", move.partition},
-                     {"from", or_null(move.from)},
-                     {"to", or_null(move.to)}});
-  }
-  return {{"id", report.group.id},
-          {"type", report.group.type},
-          {"assignor", report.assignor},
-          {"dry_run", report.dry_run},
-          {"predicted", report.dry_run || report.predicted},
-          {"config_set", or_null(report.config_set)},
-          {"epoch", report.epoch},
-          {"elapsed_us", report.elapsed_us},
-          {"unassigned", report.unassigned},
-          {"move_count", report.move_count},
-          {"members", members},
-          {"moves", moves}};
 }
 
 void print_balance(const RebalanceReport& report, std::ostream& out) {
@@ -272,9 +203,7 @@ std::string tasks_text(const TaskRows& tasks) {
 
 void print(const std::vector<GroupRow>& groups, Form form, std::ostream& out) {
   if (form == Form::json) {
-    Json json = Json::array();
-    for (const GroupRow& group : groups) json.push_back(json_of(group));
-    print_json(json, out);
+    print_json(groups, out);
     return;
   }
   if (groups.empty()) {
@@ -291,15 +220,15 @@ void print(const std::vector<GroupRow>& groups, Form form, std::ostream& out) {
 void print(const GroupDescription& description, Form form, std::ostream& out) {
   const GroupRow& group = description.group;
   if (form == Form::json) {
-    Json json = json_of(group);
-    json["epoch"] = json_of(description.epoch);
-    json["assignment_epoch"] = json_of(description.assignment_epoch);
-    json["assignor"] = description.assignor.empty() ? Json(nullptr) : Json(description.assignor);
+    Json json = group;
+    json["epoch"] = json_or_null(description.epoch);
+    json["assignment_epoch"] = json_or_null(description.assignment_epoch);
+    json["assignor"] = json_or_null(description.assignor);
     const AssignorStatus status = description.assignor_status.value_or(AssignorStatus{});
-    json["assignor_version"] = or_null(status.version);
-    json["assignor_options"] = or_null(status.options);
-    json["assignor_wanted"] = or_null(status.wanted);
-    json["assignor_fault"] = or_null(status.fault);
+    json["assignor_version"] = json_or_null(status.version);
+    json["assignor_options"] = json_or_null(status.options);
+    json["assignor_wanted"] = json_or_null(status.wanted);
+    json["assignor_fault"] = json_or_null(status.fault);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
     print_json(json, out);
@@ -321,8 +250,9 @@ void print(const GroupConfigs& group, Form form, std::ostream& out) {
   if (form == Form::json) {
     Json configs = Json::array();
     for (const ConfigRow& row : group.configs) {
-      configs.push_back(
-          {{"name", row.name}, {"value", json_of(row.value)}, {"set_on_group", row.overridden}});
+      configs.push_back({{"name", row.name},
+                         {"value", json_or_null(row.value)},
+                         {"set_on_group", row.overridden}});
     }
     print_json({{"id", group.id}, {"configs", configs}}, out);
     return;
@@ -341,7 +271,7 @@ void print(const GroupConfigs& group, Form form, std::ostream& out) {
 
 void print(const RebalanceReport& report, Form form, std::ostream& out) {
   if (form == Form::json) {
-    print_json(json_of(report), out);
+    print_json(report, out);
     return;
   }
   if (report.dry_run) out << "dry run: nothing was changed\n";
@@ -360,7 +290,7 @@ void print_offsets(const GroupDescription& description, Form form, std::ostream&
     print_offset_table(description, out);
     return;
   }
-  Json json = json_of(description.group);
+  Json json = description.group;
   add_rows(json, "offsets", description.offsets, description.offsets_unknown);
   print_json(json, out);
 }

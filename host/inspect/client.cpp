@@ -80,6 +80,13 @@ Outcome<Client> Client::connect(const Target& target) {
   return std::unexpected(std::move(all));
 }
 
+Outcome<void> Client::reconnect() {
+  auto fresh = connect(target_);
+  if (!fresh) return std::unexpected(fresh.error());
+  connection_ = std::move(fresh->connection_);
+  return {};
+}
+
 Outcome<Client*> Client::broker(const client::Address& address) {
   const auto [at, is_new] = brokers_.try_emplace(address);
   Outcome<std::unique_ptr<Client>>& known = at->second;

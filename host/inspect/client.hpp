@@ -67,6 +67,8 @@ class Client {
   [[nodiscard]] bool may_need_login() const {
     return !is_local() && !uses_sasl(target_.settings.protocol);
   }
+  // Replaces a connection that the server has closed.
+  [[nodiscard]] Outcome<void> reconnect();
 
   template <class Response, class Request>
   [[nodiscard]] Outcome<Reply<Response>> ask(const Request& request,

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace muster::host {
@@ -37,6 +38,12 @@ struct TaskRows {
   friend bool operator==(const TaskRows&, const TaskRows&) = default;
 };
 
+// How far a member has restored a task, as sums over the task's changelog partitions.
+struct RestoreProgress {
+  std::optional<std::int64_t> reached;
+  std::optional<std::int64_t> end;
+};
+
 struct MemberRow {
   std::string id;
   std::optional<std::string> instance_id;
@@ -50,6 +57,36 @@ struct MemberRow {
   std::optional<PartitionsByTopic> target;
   std::optional<TaskRows> tasks;  // instead of partitions
   std::optional<TaskRows> target_tasks;
+  std::optional<bool> classic =
+      {};  // whether it uses the classic protocol in another type of group
+  std::string process_id = {};
+  std::map<std::pair<std::string, std::int32_t>, RestoreProgress> restoring = {};  // by task
+  // Partitions or active tasks that it must give up but still has. Kafka's requests leave them out.
+  PartitionsByTopic revoking = {};
+
+  // Its partitions or active tasks, without those that it is revoking.
+  [[nodiscard]] const PartitionsByTopic& active() const { return tasks ? tasks->active : assigned; }
+  // Null if the group's protocol does not report targets.
+  [[nodiscard]] const PartitionsByTopic* active_target() const;
+};
+
+struct SubtopologyRow {
+  struct Processor {
+    std::string name;
+    std::vector<std::string> source_topics;
+    std::optional<std::string> sink_topic;
+    std::vector<std::string> stores;
+    std::vector<std::string> successors;
+  };
+
+  std::vector<std::string> source_topics;
+  std::vector<std::string> repartition_source_topics;
+  std::vector<std::string> repartition_sink_topics;
+  std::vector<std::string> changelog_topics;
+  std::vector<Processor> processors;  // empty until a member has described them
+
+  // Task N reads partition N of each of these topics.
+  [[nodiscard]] std::vector<std::string> inputs() const;
 };
 
 struct OffsetRow {
@@ -83,6 +120,9 @@ struct GroupDescription {
   std::string members_unknown;  // why, if they cannot be told
   std::vector<OffsetRow> offsets;
   std::string offsets_unknown;  // the same
+  std::string ends_unknown;     // why, if no end offset could be read
+  std::optional<std::int32_t> topology_epoch;
+  std::map<std::string, SubtopologyRow> subtopologies;  // of a streams group, by id
 };
 
 struct GroupConfigs {

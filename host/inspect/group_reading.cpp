@@ -1,7 +1,8 @@
 #include "inspect/group_reading.hpp"
 
 #include "config/nearest_name.hpp"
-#include "inspect/log_offsets.hpp"
+#include "inspect/group_config.hpp"
+#include "inspect/group_inspection.hpp"
 
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>
@@ -9,16 +10,15 @@
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
-#include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
-#include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
-#include <muster/protocol/messages/offset_fetch_request.hpp>
-#include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/protocol/messages/share_group_describe_request.hpp>
 #include <muster/protocol/messages/share_group_describe_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
+
+#include <limits>
+#include <set>
 
 namespace muster::host {
 namespace {
@@ -26,14 +26,11 @@ namespace {
 using protocol::ConsumerGroupDescribeResponse;
 using protocol::DescribeGroupsResponse;
 using protocol::ListGroupsRequest;
-using protocol::OffsetFetchResponse;
 using protocol::StreamsGroupDescribeResponse;
 
 constexpr std::int16_t states_filter_version = 4;
 constexpr std::int16_t types_filter_version = 5;
-constexpr std::int16_t groups_version = 8;  // from which OffsetFetch takes groups
-constexpr std::int16_t newest_by_name = 9;  // the last one that names topics instead of their ids
-constexpr std::int64_t no_offset = -1;
+constexpr std::int16_t topology_description_version = 1;
 constexpr auto group_not_permitted = protocol::code(protocol::Error::group_authorization_failed);
 
 template <class Text>
@@ -90,16 +87,52 @@ const auto* described_group(const Outcome<Reply<Response>>& reply, const char* a
   return none;
 }
 
-template <class Response>
-std::int16_t error_of_group(const Response& message) {
-  return message.groups.empty() ? std::int16_t{0} : message.groups.front().error_code;
+std::vector<std::string> names_of(const std::vector<std::string_view>& names) {
+  return {names.begin(), names.end()};
 }
 
-// What the protocols with epochs tell alike. `add_rest(row, member, group)` adds what they do not.
+std::vector<std::string> names_of(
+    const std::vector<StreamsGroupDescribeResponse::TopicInfo>& topics) {
+  std::vector<std::string> names;
+  names.reserve(topics.size());
+  for (const auto& topic : topics) names.emplace_back(topic.name);
+  return names;
+}
+
+void add_topology(const StreamsGroupDescribeResponse::DescribedGroup& group,
+                  GroupDescription& description) {
+  if (!group.topology) return;
+  description.topology_epoch = group.topology->epoch;
+  if (!group.topology->subtopologies) return;
+  for (const auto& from : *group.topology->subtopologies) {
+    SubtopologyRow& row = description.subtopologies[std::string(from.subtopology_id)];
+    row.source_topics = names_of(from.source_topics);
+    row.repartition_source_topics = names_of(from.repartition_source_topics);
+    row.repartition_sink_topics = names_of(from.repartition_sink_topics);
+    row.changelog_topics = names_of(from.state_changelog_topics);
+  }
+  if (!group.topology_description) return;
+  for (const auto& from : group.topology_description->subtopologies) {
+    const auto row = description.subtopologies.find(std::string(from.subtopology_id));
+    if (row == description.subtopologies.end()) continue;
+    for (const auto& node : from.nodes) {
+      row->second.processors.push_back({std::string(node.name), names_of(node.source_topics),
+                                        copy(node.sink_topic), names_of(node.stores),
+                                        names_of(node.successors)});
+    }
+  }
+}
+
+// What the protocols with epochs tell alike. `add_rest(row, member)` adds what they do not.
 template <class Request, class Response, class AddRest>
 void read_epoch_members(Client& client, GroupDescription& description, const char* api,
                         AddRest add_rest) {
+  constexpr bool is_streams = std::is_same_v<Response, StreamsGroupDescribeResponse>;
   Request request;
+  if constexpr (is_streams) {
+    request.include_topology_description =
+        client.version_of<Request>() >= topology_description_version;
+  }
   request.group_ids.emplace_back(description.group.id);
   const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>);
   const auto* group = described_group(reply, api, description);
@@ -108,6 +141,8 @@ void read_epoch_members(Client& client, GroupDescription& description, const cha
   description.epoch = group->group_epoch;
   description.assignment_epoch = group->assignment_epoch;
   description.assignor = std::optional<std::string_view>(group->assignor_name).value_or("");
+  if constexpr (is_streams) add_topology(*group, description);
+  description.members.reserve(group->members.size());
   for (const auto& member : group->members) {
     MemberRow& row = description.members.emplace_back();
     row.id = member.member_id;
@@ -115,24 +150,26 @@ void read_epoch_members(Client& client, GroupDescription& description, const cha
     row.client_id = member.client_id;
     row.client_host = member.client_host;
     row.epoch = member.member_epoch;
-    add_rest(row, member, *group);
+    add_rest(row, member);
   }
 }
 
 void read_consumer_members(Client& client, GroupDescription& description) {
-  const auto add_rest = [](MemberRow& row, const auto& member, const auto&) {
+  const auto add_rest = [](MemberRow& row, const auto& member) {
     row.instance_id = copy(member.instance_id);
     row.topics.assign(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
     row.regex = copy(member.subscribed_topic_regex);
     row.assigned = partitions_of(member.assignment);
     row.target = partitions_of(member.target_assignment);
+    // The type is 0 for the classic protocol, and -1 if the server does not report it.
+    if (member.member_type >= 0) row.classic = member.member_type == 0;
   };
   read_epoch_members<protocol::ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
       client, description, "ConsumerGroupDescribe", add_rest);
 }
 
 void read_share_members(Client& client, GroupDescription& description) {
-  const auto add_rest = [](MemberRow& row, const auto& member, const auto&) {
+  const auto add_rest = [](MemberRow& row, const auto& member) {
     row.topics.assign(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
     row.assigned = partitions_of(member.assignment);
   };
@@ -164,7 +201,9 @@ void read_classic_members(Client& client, GroupDescription& description) {
 
 PartitionsByTopic tasks_of(const std::vector<StreamsGroupDescribeResponse::TaskIds>& tasks) {
   PartitionsByTopic all;
-  for (const auto& of : tasks) all[std::string(of.subtopology_id)] = of.partitions;
+  for (const auto& of : tasks) {
+    std::ranges::sort(all[std::string(of.subtopology_id)] = of.partitions);
+  }
   return all;
 }
 
@@ -173,88 +212,32 @@ TaskRows tasks_of(const StreamsGroupDescribeResponse::Assignment& assignment) {
           tasks_of(assignment.warmup_tasks)};
 }
 
-std::vector<std::string> source_topics(const StreamsGroupDescribeResponse::DescribedGroup& group) {
-  std::vector<std::string> all;
-  if (!group.topology || !group.topology->subtopologies) return all;
-  for (const auto& of : *group.topology->subtopologies) {
-    all.insert(all.end(), of.source_topics.begin(), of.source_topics.end());
+// A client reports a negative number or the largest one for an offset that it does not know.
+void add_progress(const std::vector<StreamsGroupDescribeResponse::TaskOffset>& offsets,
+                  std::optional<std::int64_t> RestoreProgress::* field, MemberRow& row) {
+  for (const auto& task : offsets) {
+    if (task.offset < 0 || task.offset == std::numeric_limits<std::int64_t>::max()) continue;
+    row.restoring[{std::string(task.subtopology_id), task.partition}].*field = task.offset;
   }
-  std::ranges::sort(all);
-  const auto repeated = std::ranges::unique(all);
-  all.erase(repeated.begin(), repeated.end());
-  return all;
 }
 
 void read_streams_members(Client& client, GroupDescription& description) {
-  const auto add_rest = [](MemberRow& row, const auto& member, const auto& group) {
+  const auto add_rest = [](MemberRow& row, const auto& member) {
     row.instance_id = copy(member.instance_id);
-    row.topics = source_topics(group);
     row.tasks = tasks_of(member.assignment);
     row.target_tasks = tasks_of(member.target_assignment);
+    row.classic = member.is_classic;
+    row.process_id = member.process_id;
+    add_progress(member.task_offsets, &RestoreProgress::reached, row);
+    add_progress(member.task_end_offsets, &RestoreProgress::end, row);
   };
   read_epoch_members<protocol::StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
       client, description, "StreamsGroupDescribe", add_rest);
-}
-
-// Committed offsets, and the partitions that somebody has without one.
-using OffsetRows = std::map<std::pair<std::string, std::int32_t>, OffsetRow>;
-
-OffsetRow& row_at(OffsetRows& rows, const std::string& topic, std::int32_t partition) {
-  OffsetRow& row = rows[{topic, partition}];
-  row.topic = topic;
-  row.partition = partition;
-  return row;
-}
-
-Outcome<OffsetRows> committed_offsets(Client& client, const std::string& id) {
-  protocol::OffsetFetchRequest request;
-  auto& group = request.groups.emplace_back();
-  group.group_id = id;
-  group.topics = std::nullopt;
-  const auto version = client.version_of<protocol::OffsetFetchRequest>(newest_by_name);
-  if (!version || *version < groups_version) {
-    return std::unexpected(Failure{"the host is too old to list all offsets of a group"});
+  std::set<std::string> topics;
+  for (const auto& [id, row] : description.subtopologies) {
+    topics.insert(row.source_topics.begin(), row.source_topics.end());
   }
-  const auto reply = client.ask_loaded<OffsetFetchResponse>(
-      request, error_of_group<OffsetFetchResponse>, newest_by_name);
-  if (!reply) return std::unexpected(reply.error());
-  OffsetRows rows;
-  for (const auto& told : reply->message.groups) {
-    if (told.error_code != 0) return std::unexpected(kafka_failure("OffsetFetch", told.error_code));
-    for (const auto& topic : told.topics) {
-      for (const auto& partition : topic.partitions) {
-        if (partition.error_code != 0 || partition.committed_offset == no_offset) continue;
-        OffsetRow& row = row_at(rows, std::string(topic.name), partition.partition_index);
-        row.committed = partition.committed_offset;
-        row.metadata = partition.metadata.value_or("");
-      }
-    }
-  }
-  return rows;
-}
-
-// Of a share group: all below its start offset is done with.
-Outcome<OffsetRows> start_offsets(Client& client, const std::string& id) {
-  using Response = protocol::DescribeShareGroupOffsetsResponse;
-  protocol::DescribeShareGroupOffsetsRequest request;
-  request.groups.push_back({id, std::nullopt});
-  const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>);
-  if (!reply) return std::unexpected(reply.error());
-  OffsetRows rows;
-  for (const auto& told : reply->message.groups) {
-    if (told.error_code != 0) {
-      return std::unexpected(kafka_failure("DescribeShareGroupOffsets", told.error_code));
-    }
-    for (const auto& topic : told.topics) {
-      for (const auto& partition : topic.partitions) {
-        if (partition.error_code != 0 || partition.start_offset == no_offset) continue;
-        OffsetRow& row = row_at(rows, std::string(topic.topic_name), partition.partition_index);
-        row.committed = partition.start_offset;
-        if (partition.lag >= 0) row.told_lag = partition.lag;
-      }
-    }
-  }
-  return rows;
+  for (MemberRow& row : description.members) row.topics.assign(topics.begin(), topics.end());
 }
 
 // ListGroups leaves out the groups that the user may not describe.
@@ -264,6 +247,26 @@ bool is_hidden_group(Client& client, const std::string& id) {
   request.groups.emplace_back(id);
   const auto reply = client.ask<DescribeGroupsResponse>(request);
   return reply && error_of_group(reply->message) == group_not_permitted;
+}
+
+// Returns nothing if the groups have to be listed instead. Kafka logs an error for a request that
+// it does not know, so InspectGroups is sent only if a group config shows that this is Muster.
+Outcome<std::optional<GroupRow>> look_up_group(Client& client, const std::string& id) {
+  if (!check_changes(id, {})) return std::nullopt;
+  const auto configs = describe_configs(client, ConfigResource::group, id);
+  if (!configs && configs.error().code == ExitCode::unreachable) {
+    return std::unexpected(configs.error());
+  }
+  const auto is_musters = [](const ConfigRow& row) {
+    return row.name.ends_with(".assignor.period.ms");
+  };
+  if (!configs || std::ranges::none_of(*configs, is_musters)) return std::nullopt;
+  const auto found = inspect_group(client, id);
+  if (found) return GroupRow{id, found->type, found->protocol_type, found->state};
+  if (client.was_closed()) {  // by an older release
+    if (const auto again = client.reconnect(); !again) return std::unexpected(again.error());
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -293,6 +296,9 @@ Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& fi
 }
 
 Outcome<GroupRow> find_group(Client& client, const std::string& id) {
+  const auto found = look_up_group(client, id);
+  if (!found) return std::unexpected(found.error());
+  if (*found) return **found;
   const auto groups = read_groups(client, {});
   if (!groups) return std::unexpected(groups.error());
   const auto at = std::ranges::find(*groups, id, &GroupRow::id);
@@ -319,35 +325,6 @@ void read_members(Client& client, GroupDescription& description) {
     read_classic_members(client, description);
   }
   std::ranges::sort(description.members, {}, &MemberRow::id);
-}
-
-void read_offsets(Client& client, GroupDescription& description) {
-  const GroupRow& group = description.group;
-  auto rows =
-      group.type == "share" ? start_offsets(client, group.id) : committed_offsets(client, group.id);
-  if (!rows) {
-    description.offsets_unknown = rows.error().what;
-    return;
-  }
-  for (const MemberRow& member : description.members) {
-    for (const auto& [topic, partitions] : member.assigned) {
-      for (const std::int32_t partition : partitions) {
-        std::string& members = row_at(*rows, topic, partition).member;
-        members += (members.empty() ? "" : ",") + member.id;
-      }
-    }
-  }
-  TopicPartitions asked;
-  for (const auto& [key, row] : *rows) asked[key.first].push_back(key.second);
-  const auto ends = list_offsets(client, asked, latest_timestamp);
-  for (auto& [key, row] : *rows) {
-    if (!ends) {
-      row.end = std::unexpected("not told");
-    } else if (const auto at = ends->find(key); at != ends->end()) {
-      row.end = at->second;
-    }
-    description.offsets.push_back(std::move(row));
-  }
 }
 
 }  // namespace muster::host

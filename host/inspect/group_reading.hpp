@@ -7,6 +7,12 @@
 
 namespace muster::host {
 
+// The error in a response about one group.
+template <class Response>
+std::int16_t error_of_group(const Response& message) {
+  return message.groups.empty() ? std::int16_t{0} : message.groups.front().error_code;
+}
+
 // Empty: all.
 struct GroupFilter {
   std::vector<std::string> states;
@@ -14,7 +20,8 @@ struct GroupFilter {
 };
 
 [[nodiscard]] Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& filter);
-// Otherwise "there is no group ...", with the nearest name.
+// The failure is "there is no group ...", with the nearest name. All groups are listed only for
+// that, or if the server does not have InspectGroups.
 [[nodiscard]] Outcome<GroupRow> find_group(Client& client, const std::string& id);
 
 // What they cannot tell they say in the description.
