@@ -143,7 +143,7 @@ components:
       required: true
       description: The percent-encoded group id. Every group's `key` field has it in a form that is safe in any URL.
       schema: {type: string}
-    offset: {name: offset, in: query, description: How many rows to skip., schema: {type: integer, minimum: 0, default: 0}}
+    offset: {name: offset, in: query, description: How many rows to skip., schema: {type: integer, minimum: 0, maximum: 2147483647, default: 0}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     assignor: {name: assignor, in: query, description: The default is the group's own., schema: {type: string}}
   responses:
@@ -388,7 +388,7 @@ components:
         unowned_count: {type: integer}
         unowned:
           type: array
-          description: The first 1,000 partitions or tasks with an offset that no member has now.
+          description: The first 1,000 partitions or tasks with an offset that no member has or is gaining.
           items: {$ref: "#/components/schemas/Placement"}
     Member:
       type: object
@@ -514,7 +514,7 @@ components:
           type: array
           items:
             type: object
-            required: [id, tasks, lag, source_topics, repartition_source_topics, repartition_sink_topics, changelog_topics]
+            required: [id, tasks, lag, source_topics, repartition_source_topics, repartition_sink_topics, changelog_topics, processors]
             properties:
               id: {type: string}
               tasks: {$ref: "#/components/schemas/Number"}
@@ -523,3 +523,15 @@ components:
               repartition_source_topics: {type: array, items: {type: string}}
               repartition_sink_topics: {type: array, items: {type: string}}
               changelog_topics: {type: array, items: {type: string}}
+              processors:
+                type: array
+                description: Its sources, processors and sinks. Empty until a member has described them.
+                items:
+                  type: object
+                  required: [name, source_topics, sink_topic, stores, successors]
+                  properties:
+                    name: {type: string}
+                    source_topics: {type: array, items: {type: string}}
+                    sink_topic: {$ref: "#/components/schemas/Text"}
+                    stores: {type: array, items: {type: string}}
+                    successors: {type: array, items: {type: string}}

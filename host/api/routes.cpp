@@ -1,6 +1,7 @@
 #include "api/routes.hpp"
 
 #include "api/embedded_files.hpp"
+#include "api/group_routes.hpp"
 #include "api/history_routes.hpp"
 #include "api/host_routes.hpp"
 
@@ -46,6 +47,7 @@ void add_api_routes(AdminRoutes& routes, const ApiContext& context, const HostFa
   add_file_routes(routes);
   add_history_routes(routes, context);
   add_host_routes(routes, context, host);
+  add_group_routes(routes, context);
 }
 
 }  // namespace muster::host

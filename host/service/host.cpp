@@ -380,13 +380,6 @@ std::string Host::Impl::start_admin() {
                                     deployment, *instances, *reloader});
   AdminHandlers handlers{[this] { return not_ready(); }, [this] { return metrics_text(); },
                          [this] { return watchdog->problem(); }};
-  handlers.routes.add({.path = "/api/v1/groups/{key}",
-                       .ignores_query = true,
-                       .handler = [this](const AdminRequest& request) -> AdminResponse {
-                         auto json = groups->json_of(request.id);
-                         if (!json) return error_response(HttpStatus::not_found, "group not found");
-                         return {.type = json_content_type, .body = *std::move(json)};
-                       }});
   return admin->start(std::move(handlers));
 }
 

@@ -9,10 +9,12 @@ Every response is checked against host/api/openapi.yaml. Run a script with run.s
 """
 # mypy: disable-error-code="import-not-found,import-untyped"
 import http.client
+import importlib
 import json
 import os
 import re
 import subprocess
+import sys
 import tempfile
 import threading
 import time
@@ -38,6 +40,9 @@ QUICK_SETTINGS = {"group.initial.rebalance.delay.ms": "0", "group.streams.initia
     for name, value in [("min.heartbeat.interval.ms", "100"), ("heartbeat.interval.ms", "100"),
                         ("assignment.interval.ms", "0")]
 }
+
+sys.path.append(str(CHECKOUT / "tests/security/acls"))
+KAFKA_WIRE = importlib.import_module("kafka_wire")
 
 T = TypeVar("T")
 
@@ -209,6 +214,12 @@ class Host:
         if self._admin_client is None:
             self._admin_client = AdminClient({"bootstrap.servers": self.bootstrap})
         return self._admin_client
+
+    def connect(self) -> Any:
+        """Returns a kafka_wire.Connection, for requests that no client library sends. It is closed with the host."""
+        connection = KAFKA_WIRE.Connection(self.bootstrap, None, None)
+        self._cleanup.callback(connection.close)
+        return connection
 
     def create_topic(self, name: str, partitions: int) -> None:
         self.admin_client().create_topics([NewTopic(name, partitions, 1)])[name].result(TIMEOUT_S)
