@@ -1,13 +1,15 @@
 """The routes about the host, the console's files and the rules for browsers, against a real host."""
 
 import json
+import signal
 import socket
 import unittest
-from contextlib import closing
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing
 from http.client import HTTPConnection
 
 from admin_contract import CHECKOUT
-from admin_host import Host
+from admin_host import BUILD, Host, wait_for
 
 BROWSER = {"Accept-Language": "en"}
 TYPES = {".css": "text/css", ".html": "text/html", ".js": "text/javascript", ".svg": "image/svg+xml"}
@@ -82,6 +84,40 @@ class WithToken(unittest.TestCase):
                         for path in paths]
             self.assertEqual(statuses, [302, 200, 401, 401])
             self.assertTrue(host.get("/api/v1/status")["accepts_changes"])
+
+
+class Health(unittest.TestCase):
+    def test_a_failed_assignor_run_shows_in_its_plugin(self) -> None:
+        library = BUILD / "bad_plugins/assign_fails/assign_fails.so"
+        with Host({"group.consumer.assignors": "assign_fails,uniform"}, arguments=["--plugin", str(library)]) as host:
+            host.create_topic("t", 1)
+            host.consumer("g", ["t"])
+            [plugin] = wait_for("a fault", lambda: [each for each in host.get("/api/v1/plugins") if each["faults"]])
+            self.assertEqual(plugin["name"], "assign_fails")
+            self.assertGreaterEqual(plugin["last_fault"]["at_ms"], host.get("/api/v1/status")["started_ms"])
+
+
+class Gateway(unittest.TestCase):
+    def test_groups_probes_and_the_shutdown_work_while_the_upstream_is_silent(self) -> None:
+        with Host() as upstream, ThreadPoolExecutor() as threads, ExitStack() as stack:
+            upstream.create_topic("t", 1)
+            gateway = stack.enter_context(
+                Host({"offsets.topic.num.partitions": 2}, arguments=["--upstream", upstream.bootstrap]))
+            self.assertEqual(gateway.get("/api/v1/status")["mode"], "gateway")
+            gateway.commit("g", "t", {0: 0})
+            member = gateway.consumer("g", ["t"])
+            wait_for("an assignment", lambda: member.owned)
+            member.close()
+            upstream.process.send_signal(signal.SIGSTOP)
+            try:
+                # This request waits for the upstream, which has the end of the log.
+                threads.submit(gateway.request, "GET", "/api/v1/groups/g/offsets")
+                self.assertEqual(gateway.get("/api/v1/groups/g")["state"], "Empty")
+                self.assertEqual(len(gateway.get("/api/v1/hosts")["hosts"]), 1)
+                gateway.get("/healthz")
+                stack.close()
+            finally:
+                upstream.process.send_signal(signal.SIGCONT)
 
 
 if __name__ == "__main__":
