@@ -42,7 +42,7 @@ class LagChart extends Component {
       width: element.clientWidth,
       height,
       ms: 1,
-      padding: [10, 24, 0, 0],
+      padding: [10, 30, 0, 0],
       cursor: { y: false, drag: { x: false, y: false } },
       scales: {
         x: { range: ({ data: [times] }) => timeRange(times) },

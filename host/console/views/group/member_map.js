@@ -3,7 +3,7 @@ import { count, number, sentence, shortNumber } from "../../format.js";
 import { html } from "../../libraries.js";
 import { badge, commas, empty, facts, loaded, name, notice, opener, panel } from "../../parts/basics.js";
 import { lagClass, lagFigure, lagLegend } from "../../parts/lag.js";
-import { paged, searchBox, table } from "../../parts/table.js";
+import { paged, searchBox, sortOrder, table } from "../../parts/table.js";
 import { pageRange, parameter } from "../../route.js";
 import { isOpen } from "../../state.js";
 import { groupBy, memberLabel, membersPerPage, partitionList, partitionsOf, sourceName } from "./context.js";
@@ -11,6 +11,8 @@ import { groupBy, memberLabel, membersPerPage, partitionList, partitionsOf, sour
 /** @import {Member, MemberList, Placement} from "../../types.js" */
 /** @import {Context} from "./context.js" */
 
+// The time to draw the page grows with its cells, so many rows get fewer each.
+const cellsOfPage = 600;
 const cellsOfClosedRow = 40;
 const cellsOfOpenRow = 1000;
 const byName = new Intl.Collator("en", { numeric: true });
@@ -44,7 +46,8 @@ function mostTelling(placements, limit) {
 
 /** @param {Context} context @param {string} row @param {Placement[]} placements @param {number} total */
 function cells(context, row, placements, total) {
-  const shown = mostTelling(placements, isOpen(row) ? cellsOfOpenRow : cellsOfClosedRow);
+  const share = Math.floor(cellsOfPage / (context.members.data?.members.length || 1));
+  const shown = mostTelling(placements, isOpen(row) ? cellsOfOpenRow : Math.min(cellsOfClosedRow, share));
   if (total === 0) return html`<span class="muted">No ${context.unit}s</span>`;
   const sources = groupBy(shown, (placement) => placement.name).sort(([a], [b]) => byName.compare(a, b));
   return html`
@@ -101,14 +104,18 @@ function map(context, list) {
   const none = empty("The group has no members");
   /** @param {Member} member */
   const details = (member) => memberDetails(context, member);
+  // The host pages by member id, which is often random. A single page can be ordered by the names that it shows.
+  const members = sortOrder() || list.matched > membersPerPage ? list.members
+    : [...list.members].sort((a, b) => byName.compare(a.instance_id ?? a.client_id, b.instance_id ?? b.client_id));
   return html`
     ${list.lag_unknown && notice("busy", html`<strong>Lag is missing.</strong> ${sentence(list.lag_unknown)}`)}
     ${paged(list, { limit: membersPerPage, noun: "members", none }, () =>
-      table(list.members, { key: ({ id }) => id, details }, [
+      table(members, { key: ({ id }) => id, details }, [
         { title: "Member", kind: "member", sort: "", cell: (member) => memberSummary(context, member) },
         { title: context.unit === "task" ? "Tasks" : "Partitions",
           cell: ({ id, placements }) => cells(context, id, placements, placements.length) },
-        { title: "Lag", kind: "number tight", sort: "lag", cell: ({ lag }) => lagFigure(lag) },
+        { title: "Lag", kind: "number tight", sort: "lag", cell: (member) =>
+          (assignment(member, "gaining").length > 0 ? lagFigure(member.lag) : "–") },
       ]))}
     ${showsUnowned && html`
       <div class="unowned-row">
