@@ -34,9 +34,13 @@ class DueTimes {
   }
 
   template <class Lookup>
-  bool armed(const Lookup& key) const {
+  std::int64_t deadline_of(const Lookup& key) const {
     const auto found = entries_.find(key);
-    return found != entries_.end() && found->second.deadline != no_deadline;
+    return found == entries_.end() ? no_deadline : found->second.deadline;
+  }
+  template <class Lookup>
+  bool armed(const Lookup& key) const {
+    return deadline_of(key) != no_deadline;
   }
 
   void clear() {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <forward_list>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -86,6 +87,8 @@ class Life {
   std::vector<OwnerChange> owner_changes;
   History history;
   HistoryRecorder recorder;  // what the current decision adds to the history
+  // As muster_shard::timer_remaining_ms. It is empty during the load, when there are no timers.
+  std::function<std::int64_t(std::uint32_t plugin, std::string_view key)> timer_remaining_ms;
   std::vector<std::unique_ptr<ProtocolShard>> protocols;
 
  private:

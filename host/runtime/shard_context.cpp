@@ -71,6 +71,10 @@ void bind_shard_context(ProtocolShard& protocol, std::uint32_t shard) {
     const SpaceContext& space = from(self).life.space;
     return space.assignors->reserve_reassignment(space.clock->monotonic_ms());
   };
+  context.timer_remaining_ms = [](void* self, muster_str key) -> std::int64_t {
+    const auto& remaining_ms = from(self).life.timer_remaining_ms;
+    return remaining_ms ? remaining_ms(from(self).index, from_abi(key)) : -1;
+  };
 }
 
 }  // namespace muster::host

@@ -1,6 +1,8 @@
 // Loading a shard: replay on the pool into a new life, then the fix-ups in the shard's turn.
 #include "runtime/shard.hpp"
 
+#include <algorithm>
+
 namespace muster::host {
 namespace {
 
@@ -73,6 +75,11 @@ void Shard::loaded(std::shared_ptr<Life> life, const LoadResult& result) {
   }
   if (life_->unknown_records != 0) log(MUSTER_LOG_WARN, about_unknown(*life_));
   life_->snapshot = space_.metadata->current();
+  life_->timer_remaining_ms = [this](std::uint32_t plugin, std::string_view key) -> std::int64_t {
+    const std::int64_t at_ms = timers_.deadline_of(TimerRef{plugin, key});
+    if (at_ms == no_deadline) return -1;
+    return std::max<std::int64_t>(at_ms - space_.clock->monotonic_ms(), 0);
+  };
   for (std::size_t i = 0; i < life_->protocols.size(); ++i) {
     ProtocolShard& by = *life_->protocols[i];
     if (!offers(by.protocol.table, &muster_group_protocol_v1::on_loaded)) continue;

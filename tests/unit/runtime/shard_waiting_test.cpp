@@ -19,6 +19,34 @@ TEST(Timers, FireOnceAtTheirTimeAndAreReplacedByKey) {
   EXPECT_THAT(rig.ask("state"), HasSubstr("g/fired=t;"));
 }
 
+TEST(Timers, APluginCanAskHowLongItsOwnHaveLeft) {
+  static const muster_shard* places[2];
+  static decltype(muster_group_protocol_v1::shard_open) shard_open;
+  static RuntimeRig* running;
+  RuntimeRig rig;
+  running = &rig;
+  shard_open = rig.a.table()->shard_open;
+  rig.a.table()->shard_open = rig.b.table()->shard_open = [](void* self, const muster_shard* shard,
+                                                             const muster_error_sink* error) {
+    places[self == &running->a ? 0 : 1] = shard;
+    EXPECT_EQ(shard->timer_remaining_ms(shard->self, host::to_abi(std::string_view("t"))), -1);
+    return shard_open(self, shard, error);
+  };
+  rig.open();
+  const auto left = [](int plugin) {
+    const muster_shard& place = *places[plugin];
+    return place.timer_remaining_ms(place.self, host::to_abi(std::string_view("t")));
+  };
+  rig.ask("timer t 50\nrespond ok");
+  rig.advance(20);
+  EXPECT_EQ(left(0), 30);
+  EXPECT_EQ(left(1), -1);
+  rig.clock.now_ms += 40;  // overdue, but not fired
+  EXPECT_EQ(left(0), 0);
+  rig.ask("cancel t\nrespond ok");
+  EXPECT_EQ(left(0), -1);
+}
+
 TEST(Timers, ThatAreDueDoNotKeepWakingADrainingShard) {
   RuntimeRig rig;
   rig.open();
