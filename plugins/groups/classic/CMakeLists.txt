@@ -9,4 +9,5 @@ muster_add_plugin(classic
     answers.cpp bodies.cpp describe.cpp draft.cpp export.cpp facet.cpp group.cpp heartbeat.cpp
     join.cpp join_static.cpp keys.cpp leave.cpp notes.cpp plugin.cpp rebalance.cpp records.cpp
     replay.cpp roster.cpp settings.cpp shard.cpp sync.cpp
+    report.cpp
   LIBRARIES group_common muster::protocol)

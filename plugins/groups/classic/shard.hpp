@@ -36,6 +36,7 @@ class Shard {
   bool subscribes(std::string_view group, std::string_view topic) const;
   std::int16_t remove(std::string_view group, sdk::Decision& decision) const;
   sdk::Expiry expires(std::string_view group) const;
+  void report(std::string_view id, sdk::BytesSink& out) const;
   void export_group(std::string_view group, sdk::Decision& decision, sdk::RecordSink& out) const;
 
  private:

@@ -10,15 +10,6 @@
 namespace muster::groups {
 namespace {
 
-// Names of assignors are words; what would break a JSON string is left out.
-std::string quoted(std::string_view name) {
-  std::string out(1, '"');
-  for (const char c : name) {
-    if (c != '"' && c != '\\' && static_cast<unsigned char>(c) >= ' ') out += c;
-  }
-  return out + '"';
-}
-
 std::int32_t spread_of(const Comparison& comparison) {
   if (comparison.members.empty()) return 0;
   const auto [fewest, most] =
@@ -41,12 +32,10 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
     context.host.counter(sdk::text("muster_", type.name, "_assignments", suffix), help, labels)
         .add(static_cast<double>(by));
   };
-  std::string& json = last_[std::string(key.group)][is_shadow ? 1 : 0];
-  json = sdk::text('"', role, R"(":{"name":)", groups::quoted(assignor), R"(,"epoch":)", task.epoch,
-                   R"(,"failed":)", !result.ok());
+  std::optional<Run>& run = last_[std::string(key.group)][is_shadow ? 1 : 0];
+  run = Run{std::string(assignor), task.epoch, !result.ok()};
   count("", "Assignor runs for groups that have a shadow assignor.", 1);
   if (!result.ok()) {
-    json += '}';
     return count("_failed", "Failed assignor runs for groups that have a shadow assignor.", 1);
   }
   const Comparison comparison = compare(type, result);
@@ -63,18 +52,28 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
         "over the measured assignments.",
         spread);
   count("_ms", "Total time spent computing the measured assignments.", ms);
-  json += sdk::text(R"(,"moved_)", units, R"(":)", moved, R"(,"spread":)", spread, R"(,"ms":)", ms,
-                    '}');
+  run = Run{std::string(assignor), task.epoch, false, units, moved, spread, ms};
   context.host.info("group ", key.group, ": epoch ", task.epoch, " by '", assignor, "' (", role,
                     "): moves ", moved, ' ', units, ", spread ", spread, ", ", ms, " ms");
 }
 
-void Measurements::write(std::string_view group, sdk::BytesSink& out) const {
+void Measurements::write(std::string_view group, sdk::JsonWriter& json) const {
   const auto found = last_.find(group);
   if (found == last_.end()) return;
-  const auto& [used, shadow] = found->second;
-  const std::string_view comma = used.empty() || shadow.empty() ? "" : ",";
-  out.write(sdk::as_bytes(sdk::text(R"({"assignors":{)", used, comma, shadow, "}}")));
+  const auto add = [&](std::string_view role, const std::optional<Run>& run) {
+    if (!run) return;
+    json.key(role).begin_object().field("name", run->assignor).field("epoch", run->epoch);
+    json.field("failed", run->has_failed);
+    if (!run->has_failed) {
+      json.field(sdk::text("moved_", run->units), run->moved);
+      json.field("spread", run->spread).field("ms", run->ms);
+    }
+    json.end_object();
+  };
+  json.key("assignors").begin_object();
+  add("used", found->second[0]);
+  add("shadow", found->second[1]);
+  json.end_object();
 }
 
 }  // namespace muster::groups

@@ -13,4 +13,5 @@ muster_add_plugin(consumer
     membership/answer.cpp membership/describe.cpp membership/group.cpp membership/heartbeat.cpp
     membership/leave.cpp membership/member_update.cpp membership/subject.cpp membership/validate.cpp
     expressions/regex.cpp expressions/regex_work.cpp
+    report.cpp
   LIBRARIES group_common muster::protocol name_patterns)

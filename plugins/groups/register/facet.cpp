@@ -2,6 +2,7 @@
 #include <muster/protocol/messages/consumer_protocol_assignment.hpp>
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/sdk/report.hpp>
 
 #include <algorithm>
 
@@ -40,6 +41,26 @@ Buffer assignment_of(const Member& member) {
     }
   }
   return protocol::encode_value(assignment, 0);
+}
+
+sdk::Blocker not_registered(const sdk::ShardHost& shard, const Group& group, std::string_view id,
+                            std::span<const std::string_view> waiting) {
+  const auto due_ms = [&](std::string_view timer) {
+    std::string key(timer);
+    sdk::append_key(key, {group.id, id});
+    return shard.timer_due_ms(key);
+  };
+  const Consumer& consumer = group.find(id)->consumer;
+  sdk::Blocker out{.member = id,
+                   .client_id = consumer.client_id,
+                   .reason = sdk::Blocker::Reason::not_joined,
+                   .waiting = waiting,
+                   .deadline_ms = due_ms(deadline_timer),
+                   .session_deadline_ms = due_ms(silence_timer)};
+  for (const auto& [topic, numbers] : consumer.partitions) {
+    for (const std::int32_t number : numbers) out.holds.push_back({topic, number});
+  }
+  return out;
 }
 
 }  // namespace
@@ -124,9 +145,23 @@ void RegisterGroups::Shard::export_group(std::string_view, sdk::Decision&, sdk::
 
 void RegisterGroups::Shard::report(std::string_view group, sdk::BytesSink& out) const {
   const Group& found = owned(group);
-  out.write(sdk::text(R"({"generation":)", found.header.generation, R"(,"assigned_generation":)",
-                      found.header.assigned_generation, R"(,"consumers":)", found.members.size(),
-                      R"(,"waiting":)", found.waiting, "}"));
+  const Header& header = found.header;
+  sdk::Report report(found.members.size(), header.generation, header.assigned_generation);
+  sdk::JsonWriter& json = report.json();
+  json.field("generation", header.generation);
+  json.field("assigned_generation", header.assigned_generation);
+  json.field("consumers", found.members.size()).field("waiting", found.waiting);
+  std::vector<std::string_view> late;
+  std::vector<std::string_view> waiting;
+  if (found.is_rebalancing()) {
+    for (const auto& [id, member] : found.members) {
+      (member.presence.waiting ? waiting : late).emplace_back(id);
+    }
+  }
+  report.blockers(late.size(), [&](std::size_t at) {
+    return not_registered(context_.shard, found, late[at], waiting);
+  });
+  report.write(out);
 }
 
 }  // namespace muster::registration

@@ -37,4 +37,6 @@ muster_add_plugin(share
     state/offsets_admin.cpp state/requests.cpp state/state_records.cpp state/state_writes.cpp
     state/stored_state.cpp state/stored_states.cpp state/topic_deletion.cpp
     state/waiting_descriptions.cpp
+
+    report.cpp
   LIBRARIES group_common record_codecs muster::protocol)

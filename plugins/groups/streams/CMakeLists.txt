@@ -20,4 +20,5 @@ muster_add_plugin(streams
     topology/internal_topics.cpp topology/metadata_hash.cpp topology/topology.cpp topology/topology_limits.cpp
     topology/topology_rules.cpp
     classic/assignment_info.cpp classic/subscription_info.cpp
+    report.cpp
   LIBRARIES group_common muster::protocol)

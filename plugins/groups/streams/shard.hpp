@@ -38,6 +38,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   bool subscribes(std::string_view group, std::string_view topic) const;
   std::int16_t remove(std::string_view group, sdk::Decision& decision) const;
   sdk::Expiry expires(std::string_view group) const;
+  void report(std::string_view id, sdk::BytesSink& out) const;
 
  private:
   friend ShardCore;

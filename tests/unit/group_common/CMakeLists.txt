@@ -1,5 +1,8 @@
 muster_tests_of(group_common)
-add_executable(group_common_test codecs_test.cpp metadata_hash_test.cpp rollout_test.cpp)
+find_package(nlohmann_json REQUIRED)
+add_executable(group_common_test codecs_test.cpp metadata_hash_test.cpp rollout_test.cpp
+  report_test.cpp)
 target_link_libraries(group_common_test PRIVATE
-  group_common muster::sdk_testing muster::protocol muster_warnings GTest::gmock_main)
+  group_common muster::sdk_testing muster::protocol muster_warnings nlohmann_json::nlohmann_json
+  GTest::gmock_main)
 gtest_discover_tests(group_common_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

@@ -5,6 +5,7 @@
 
 #include "scenario.hpp"
 #include "support/door.hpp"
+#include "support/report_text.hpp"
 
 namespace muster::registration {
 namespace {
@@ -41,6 +42,23 @@ class RegisterGroup : public ::testing::Test {
 };
 
 Buffer bytes(std::string_view text) { return {text.begin(), text.end()}; }
+
+TEST_F(RegisterGroup, TheReportNamesTheConsumerThatHasNotRegisteredAgain) {
+  start_two();
+  EXPECT_EQ(testing::report_text(rig),
+            "{member_count:2,epoch:2,assignment_epoch:2,generation:2,assigned_generation:2,"
+            "consumers:2,waiting:0,blocker_count:0,blockers:[]}");
+  b.topics = {"t", "u"};
+  rig.enter(b);
+  rig.pass(400);
+  EXPECT_EQ(testing::report_text(rig),
+            sdk::text("{member_count:2,epoch:3,assignment_epoch:2,generation:3,"
+                      "assigned_generation:2,consumers:2,waiting:1,blocker_count:1,blockers:[",
+                      "{member:", a.id, ",client_id:client,reason:not-joined,hold_count:2,",
+                      "holds:{t:[", a.owned.at(0).partition, ',', a.owned.at(1).partition,
+                      "]},waiting_count:1,waiting:[", b.id, "],deadline_ms:600,",
+                      "session_deadline_ms:", one_second.dead_after_ms() - 400, "}]}"));
+}
 
 TEST_F(RegisterGroup, MessagesHaveTheDocumentedBytes) {
   using std::string_view_literals::operator""sv;

@@ -292,30 +292,31 @@ TEST_P(StreamsGroupAssignment, AnAssignorInShadowIsMeasuredAndNeverUsed) {
 }
 
 TEST_P(StreamsGroupAssignment, TheLastRunsOfAssignorAndShadowAreReportedWithTheirEpochs) {
-  EXPECT_EQ(rig.report(), "");
   rig.set("streams.assignor.shadow", "rack-aware", "g");
   ASSERT_FALSE(rig.send(joins("m1", stateless)));
   rig.finish();
-  EXPECT_EQ(rig.report(), R"({"assignors":{"used":{"name":"sticky","epoch":2,"failed":false,)"
-                          R"("moved_tasks":0,"spread":0,"ms":0}}})");
+  EXPECT_THAT(rig.report(), ::testing::EndsWith(
+                                R"(,"assignors":{"used":{"name":"sticky","epoch":2,"failed":false,)"
+                                R"("moved_tasks":0,"spread":0,"ms":0}}})"));
   rig.finish();
   ASSERT_FALSE(rig.send(joins("m2", stateless)));
   rig.finish();
   rig.fail();
-  EXPECT_EQ(rig.report(), R"({"assignors":{"used":{"name":"sticky","epoch":3,"failed":false,)"
-                          R"("moved_tasks":1,"spread":1,"ms":0},)"
-                          R"("shadow":{"name":"rack-aware","epoch":3,"failed":true}}})");
+  EXPECT_THAT(rig.report(), ::testing::EndsWith(
+                                R"(,"assignors":{"used":{"name":"sticky","epoch":3,"failed":false,)"
+                                R"("moved_tasks":1,"spread":1,"ms":0},)"
+                                R"("shadow":{"name":"rack-aware","epoch":3,"failed":true}}})"));
 }
 
-TEST_P(StreamsGroupAssignment, WithoutAShadowOrWithoutTheGroupNothingIsReported) {
+TEST_P(StreamsGroupAssignment, WithoutAShadowNoRunIsReported) {
   rig.set("streams.assignor.shadow", "rack-aware", "g");
   ASSERT_FALSE(rig.send(joins("m1", stateless)));
   rig.finish();
   rig.finish();
-  EXPECT_NE(rig.report(), "");
+  EXPECT_THAT(rig.report(), HasSubstr("assignors"));
   rig.set("streams.assignor.shadow", "", "g");
   rig.beat(joins("m2", stateless));
-  EXPECT_EQ(rig.report(), "");
+  EXPECT_THAT(rig.report(), ::testing::Not(HasSubstr("assignors")));
 }
 
 TEST_P(StreamsGroupAssignment, EachEpochThatAHeartbeatBringsCountsAsARebalanceAndALeaveDoesNot) {

@@ -175,6 +175,9 @@ class Courier {
   void take_production(Error error) {
     if (error != Error::none) return fail(error);
     count_letters(step_.context.host, at_.first, box_.sending.records);
+    if (step_.stored(at_.second) != nullptr) {
+      step_.counts(at_.second).dead_letters += box_.sending.records;
+    }
     done(box_.sending.records);
   }
 

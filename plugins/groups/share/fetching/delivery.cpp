@@ -88,6 +88,7 @@ void Deliveries::forget_empty(std::string_view group) {
 }
 
 void Deliveries::drop_leader(std::string_view group, const TopicPartition& id) {
+  counters_.forget(group, id);
   const auto found = groups_.find(group);
   if (found == groups_.end()) return;
   found->second.leaders.erase(id);

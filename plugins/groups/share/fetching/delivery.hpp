@@ -13,6 +13,7 @@
 #include "fetching/delivery_notes.hpp"
 #include "fetching/waiting_fetch.hpp"
 #include "metrics/delivery_metrics.hpp"
+#include "metrics/record_counts.hpp"
 #include "partition/share_partition.hpp"
 #include "sessions/session.hpp"
 #include "sessions/session_count.hpp"
@@ -66,6 +67,8 @@ class Deliveries {
 
   [[nodiscard]] const Groups& groups() const { return groups_; }
   [[nodiscard]] const DeliveryMetrics& metrics() const { return metrics_; }
+  // Decisions add to them, as they do to the metrics.
+  [[nodiscard]] RecordCounters& counters() const { return counters_; }
   // What there is; nothing of a group without any.
   [[nodiscard]] const GroupDelivery& of(std::string_view group) const;
   // Of the fetch, or the call; NULL: gone.
@@ -92,6 +95,7 @@ class Deliveries {
 
   const sdk::Host& host_;
   DeliveryMetrics metrics_;
+  mutable RecordCounters counters_;
   SessionCount& session_count_;
   Groups groups_;
   std::map<std::uint64_t, std::string> fetches_;  // token -> group

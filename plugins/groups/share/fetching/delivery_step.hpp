@@ -67,6 +67,10 @@ class DeliveryStep {
   [[nodiscard]] const StoredState* stored(const TopicPartition& id) const {
     return context.stored.find(group_id, id);
   }
+  // The partition must have stored state, since its counts are forgotten with that.
+  [[nodiscard]] RecordCounts& counts(const TopicPartition& id) const {
+    return context.delivery.counters().of(group_id, id);
+  }
 
  private:
   std::uint64_t next_call_;

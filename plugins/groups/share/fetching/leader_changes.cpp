@@ -64,6 +64,14 @@ void count(const DeliveryMetrics& metrics, std::span<const AcknowledgeBatch> bat
   }
 }
 
+std::int64_t settled_records(const Outcome& outcome) {
+  std::int64_t records = 0;
+  for (const StateBatch& one : outcome.write.batches) {
+    records += one.last_offset - one.first_offset + 1;
+  }
+  return records;
+}
+
 // Noted only where it differs by more than reads leave room for.
 void measure(DeliveryStep& step, const TopicPartition& id, std::span<const ReadBatch> batches) {
   if (batches.empty()) return;
@@ -115,6 +123,9 @@ AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const Acq
   acquired.count = static_cast<std::int32_t>(acquisition.record_count);
   for (const AcquiredRecords& one : acquisition.records) {
     acquired.acquired.push_back({one.first_offset, one.last_offset, one.delivery_count});
+    if (one.delivery_count > 1) {
+      step.counts(id).redeliveries += one.last_offset - one.first_offset + 1;
+    }
   }
   acquired.records = slice(read.records, batches, acquired.acquired.front().first_offset,
                            acquired.acquired.back().last_offset);
@@ -134,6 +145,11 @@ Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id, const
   const bool releases = outcome.frees && has_type(batches, acknowledge_release);
   if (releases) step.take(id);
   if (releases || !has_room(step, *partition)) step.set_freed();
+  RecordCounts& counts = step.counts(id);
+  counts.accepted += outcome.acknowledged[acknowledge_accept];
+  counts.released += outcome.acknowledged[acknowledge_release];
+  counts.rejected += outcome.acknowledged[acknowledge_reject];
+  counts.renewals += outcome.acknowledged[acknowledge_renew];
   put(step, id, outcome);
   count(step.context.metrics(), batches);
   return Error::none;
@@ -144,6 +160,7 @@ void release_all(DeliveryStep& step, const TopicPartition& id, const SessionId& 
   if (partition == nullptr) return;
   Outcome& outcome = step.context.scratch.outcome;
   partition->release(session.member, rules_of(step, session.node), outcome);
+  step.counts(id).released += settled_records(outcome);
   if (outcome.frees) step.set_freed();
   put(step, id, outcome);
 }
@@ -157,10 +174,9 @@ void expire_locks(DeliveryStep& step, const TopicPartition& id) {
   Outcome& outcome = step.context.scratch.outcome;
   partition->expire(step.context.monotonic_ms(), rules_of(step), outcome);
   if (outcome.frees) step.set_freed();
-  const sdk::OwnedMetric& timeouts = step.group.find_leader(id)->metrics->lock_timeouts;
-  for (const StateBatch& one : outcome.write.batches) {
-    timeouts.add(static_cast<double>(one.last_offset - one.first_offset + 1));
-  }
+  const std::int64_t expired = settled_records(outcome);
+  step.group.find_leader(id)->metrics->lock_timeouts.add(static_cast<double>(expired));
+  step.counts(id).lock_timeouts += expired;
   put(step, id, outcome);
   // Which lock is the next is known once this holds.
   set_lock_timer(step, id, step.context.monotonic_ms());

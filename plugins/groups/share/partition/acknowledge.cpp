@@ -129,6 +129,7 @@ Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
     while (part.last_offset < run.last_offset && type_at(part.last_offset + 1) == type) {
       ++part.last_offset;
     }
+    state.out.acknowledged[static_cast<std::uint8_t>(type)] += part.size();
     if (type == acknowledge_renew) {
       if (!rules.renew_enabled) return Error::invalid_record_state;
       state.out.changes.member = state.member;

@@ -1,6 +1,7 @@
 // What is asked of a share partition, and what comes of it besides its changes. Values, any thread.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <tuple>
 #include <vector>
@@ -82,6 +83,7 @@ struct Outcome {
   PartitionChanges changes;
   StateWrite write;
   std::vector<DeadLetters> dead_letters;
+  std::array<std::int64_t, 5> acknowledged{};  // records, by Kafka's acknowledge type
   bool frees = false;  // a waiting fetch may get records: some are available, or the window moves
 
   void clear();

@@ -36,6 +36,8 @@ class SharePartition {
   [[nodiscard]] std::int64_t next_fetch_offset() const;
   // Gaps and settled ones inside the window included.
   [[nodiscard]] std::int64_t in_flight_records() const;
+  // Those that members hold.
+  [[nodiscard]] std::int64_t acquired_records() const { return acquired_; }
   [[nodiscard]] std::size_t in_flight_batches() const { return batches_.size(); }
   // Settled records from start to end offset.
   [[nodiscard]] std::int32_t delivery_complete_count() const;

@@ -19,13 +19,32 @@ void Group::disown(const Member& of) {
   owners_.remove(of.current.pending_revocation, of.metadata->process_id);
 }
 
+void Group::count(const MemberMetadata& of, std::ptrdiff_t by) {
+  const auto add = [by](auto& counts, const auto& key) {
+    if ((counts[key] += by) == 0) counts.erase(key);
+  };
+  if (of.classic) classic_members_ += static_cast<std::size_t>(by);
+  add(topology_epochs_, of.topology_epoch);
+  for (const auto& [key, value] : of.client_tags) add(tag_keys_, key);
+}
+
+std::optional<std::int32_t> Group::oldest_topology_epoch() const {
+  if (topology_epochs_.empty()) return std::nullopt;
+  return topology_epochs_.begin()->first;
+}
+
+bool Group::all_have_tag(std::string_view key) const {
+  const auto found = tag_keys_.find(key);
+  return (found == tag_keys_.end() ? 0 : found->second) == std::ssize(members());
+}
+
 void Group::put_metadata(std::string_view member_id, MemberMetadata next) {
   Member& of = member(member_id);
   disown(of);
   change_instance(member_id, of.metadata ? of.metadata->instance_id : std::nullopt,
                   next.instance_id);
-  if (classic_of(of) != nullptr) --classic_members_;
-  if (next.classic) ++classic_members_;
+  if (of.metadata) count(*of.metadata, -1);
+  count(next, 1);
   of.metadata = std::move(next);
   own(of);
 }
@@ -52,16 +71,16 @@ void Group::drop_member(std::string_view member_id) {
   Member& of = member(member_id);
   disown(of);
   if (of.metadata) change_instance(member_id, of.metadata->instance_id, std::nullopt);
-  if (classic_of(of) != nullptr) --classic_members_;
+  if (of.metadata) count(*of.metadata, -1);
   erase_member(member_id);
 }
 
 void Group::put_offsets(std::string_view member_id, TaskOffsets offsets) {
-  if (find_member(member_id) != nullptr) member(member_id).offsets = std::move(offsets);
+  if (Member* of = member_to_note(member_id)) of->offsets = std::move(offsets);
 }
 
 void Group::put_progress(std::string_view member_id, ClassicProgress progress) {
-  if (find_member(member_id) != nullptr) member(member_id).progress = progress;
+  if (Member* of = member_to_note(member_id)) of->progress = progress;
 }
 
 GroupState state_of(const Group& group) {

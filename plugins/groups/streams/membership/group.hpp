@@ -2,6 +2,7 @@
 // changed by replay only. [shard]
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -52,6 +53,9 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   [[nodiscard]] const TaskOwners& owners() const { return owners_; }
 
   [[nodiscard]] std::size_t classic_members() const { return classic_members_; }
+  // Of the members; nothing if there are none.
+  [[nodiscard]] std::optional<std::int32_t> oldest_topology_epoch() const;
+  [[nodiscard]] bool all_have_tag(std::string_view key) const;
 
   // What only replay calls.
   void put_metadata(std::string_view member_id, MemberMetadata next);
@@ -65,9 +69,13 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
  private:
   void own(const Member& of);
   void disown(const Member& of);
+  void count(const MemberMetadata& of, std::ptrdiff_t by);
 
   TaskOwners owners_;
   std::size_t classic_members_ = 0;
+  // How many members have each.
+  std::map<std::int32_t, std::ptrdiff_t> topology_epochs_;
+  std::map<std::string, std::ptrdiff_t, std::less<>> tag_keys_;
 };
 
 enum class GroupState { empty, not_ready, assigning, reconciling, stable };

@@ -84,9 +84,12 @@ class GroupCore : public AssignmentState {
   }
   // Whether every member has reached its target.
   [[nodiscard]] bool is_reconciled() const {
-    return std::ranges::all_of(members_, [&](const auto& entry) {
+    if (reconciled_at_ == assignment_epoch) return true;
+    const bool all_are = std::ranges::all_of(members_, [&](const auto& entry) {
       return entry.second.current.is_reconciled_to(assignment_epoch);
     });
+    if (all_are) reconciled_at_ = assignment_epoch;
+    return all_are;
   }
 
   void put_target(std::string_view member_id, Target target) {
@@ -97,11 +100,17 @@ class GroupCore : public AssignmentState {
  protected:
   // Adds the member if it is new.
   Member& member(std::string_view id) {
+    reconciled_at_.reset();
     if (const auto found = by_id_.find(id); found != by_id_.end()) return *found->second;
     auto& [key, added] = *members_.try_emplace(std::string(id)).first;
     added.session_key = to_text(TimerKey{Timer::session, id_, key});
     by_id_.emplace(key, &added);
     return added;
+  }
+  // For a change that leaves the member's assignment alone. Null if there is no such member.
+  Member* member_to_note(std::string_view id) {
+    const auto found = by_id_.find(id);
+    return found == by_id_.end() ? nullptr : found->second;
   }
   void erase_member(std::string_view id) {
     if (by_id_.erase(id) != 0) members_.erase(members_.find(id));
@@ -124,6 +133,9 @@ class GroupCore : public AssignmentState {
   std::unordered_map<std::string_view, Member*, IdHash> by_id_;  // for heartbeats
   Targets targets_;
   std::map<std::string, std::string, std::less<>> static_members_;  // member ids by instance id
+  // The assignment epoch that every member was found to have reached, until a member changes. It
+  // spares lists and reports a walk over the members of a stable group, and is not state.
+  mutable std::optional<std::int32_t> reconciled_at_;
 };
 
 }  // namespace muster::groups

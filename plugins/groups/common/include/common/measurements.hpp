@@ -3,9 +3,12 @@
 #pragma once
 
 #include <common/draft_core.hpp>
+#include <muster/sdk/json.hpp>
 
 #include <array>
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,12 +20,22 @@ class Measurements {
   void take(const CallbackContext& context, const GroupSettings& settings, const sdk::Task& task,
             const sdk::TaskResult& result);
   void forget(std::string_view group) { last_.erase(std::string(group)); }
-  // Writes the last run in each role as a JSON object, or nothing if there was none.
-  void write(std::string_view group, sdk::BytesSink& out) const;
+  // Adds the last run in each role to the open object as the field "assignors", if there was one.
+  void write(std::string_view group, sdk::JsonWriter& json) const;
 
  private:
-  // By group, the JSON members for the roles "used" and "shadow".
-  std::map<std::string, std::array<std::string, 2>, std::less<>> last_;
+  struct Run {
+    std::string assignor;
+    std::uint64_t epoch = 0;
+    bool has_failed = false;
+    std::string_view units{};  // "partitions" or "tasks"
+    std::int64_t moved = 0;
+    std::int32_t spread = 0;
+    std::int64_t ms = 0;
+  };
+
+  // By group, the runs in the roles "used" and "shadow".
+  std::map<std::string, std::array<std::optional<Run>, 2>, std::less<>> last_;
 };
 
 }  // namespace muster::groups

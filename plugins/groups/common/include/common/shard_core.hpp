@@ -69,7 +69,6 @@ class ShardCore {
       if (draft.is_assignable()) scheduler.run_shadow(draft.wanted_assignor());
     });
   }
-  void report(std::string_view id, sdk::BytesSink& out) const { measurements.write(id, out); }
   void export_group(std::string_view id, sdk::Decision& /*decision*/, sdk::RecordSink& out) const {
     records_of(id).emit(out);
   }

@@ -1,0 +1,60 @@
+// What the admin API shows of a consumer group. [shard]
+#include <common/blockers.hpp>
+#include <muster/protocol/types.hpp>
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "shard.hpp"
+
+namespace muster::consumer {
+namespace {
+
+// Names partitions by their topic, or by its id once it is deleted.
+class PartitionNames {
+ public:
+  explicit PartitionNames(const sdk::ShardHost& shard) : shard_(shard) {}
+
+  groups::Placement operator()(const TopicPartition& at) {
+    const auto [entry, is_new] = names_.try_emplace(at.topic);
+    if (is_new) {
+      const auto topic = shard_.metadata().by_id(at.topic.as<sdk::Uuid>());
+      entry->second =
+          topic ? std::string(topic->name()) : at.topic.as<protocol::Uuid>().to_string();
+    }
+    return {{entry->second, at.partition}};
+  }
+
+ private:
+  const sdk::ShardHost& shard_;
+  std::map<TopicId, std::string> names_;
+};
+
+}  // namespace
+
+void Shard::report(std::string_view id, sdk::BytesSink& out) const {
+  const Group& group = existing(id);
+  PartitionNames named(shard_);
+  const auto fill = [&](const Member& member, const Partitions& target, groups::Unreconciled& to) {
+    const CurrentAssignment& current = member.current;
+    to.client_id = member.metadata.client_id;
+    to.is_revoking = current.state == MemberState::unrevoked_partitions;
+    for (const AssignedPartition& one : current.pending_revocation) {
+      to.surplus.push_back(named(one.place()));
+    }
+    for (const AssignedPartition& one : current.assigned) {
+      if (!std::ranges::binary_search(target, one.place()))
+        to.surplus.push_back(named(one.place()));
+    }
+    for (const TopicPartition& at : target) {
+      if (!contains(current.assigned, at)) to.missing.push_back(named(at));
+    }
+  };
+  sdk::Report report(group.members().size(), group.epoch, group.assignment_epoch);
+  groups::report_blockers(report, shard_, id, groups::find_unreconciled(group, fill));
+  measurements.write(id, report.json());
+  report.write(out);
+}
+
+}  // namespace muster::consumer
