@@ -11,7 +11,7 @@ import urllib.request
 from pathlib import Path
 
 from admin_host import MUSTER, Host, wait_for
-from workloads import GROUPS, HERE, HOST_CONFIG, Workloads
+from workloads import GROUPS, HERE, HOST_CONFIG, Workloads, exit_without_java
 
 
 class Demo:
@@ -103,6 +103,5 @@ class DemoTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if subprocess.run(["bash", "-c", '. "$0"; [ -z "$(missing_java)" ]', HERE.parent / "clients/jvm.sh"]).returncode:
-        os.execv(HERE.parent / "skip.sh", ["skip.sh", "no JDK 17 or no Maven"])
+    exit_without_java()
     unittest.main()

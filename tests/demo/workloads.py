@@ -18,6 +18,13 @@ GROUPS = {
 SKIPPED = 77
 
 
+def exit_without_java() -> None:
+    """Ends the test as skipped if the Java toolchain is missing."""
+    why = subprocess.check_output(["bash", "-c", '. "$0"; missing_java', HERE.parent / "clients/jvm.sh"], text=True)
+    if why:
+        sys.exit(subprocess.call([HERE.parent / "skip.sh", why.strip()]))
+
+
 class Workloads:
     """The named workloads, or all. The constructor returns when each group is in its typical state."""
 

@@ -14,7 +14,7 @@ mkdir -p "$classes"
   flock 8
   [ -e "$classes/compiled" ] || javac "${jvm_flags[@]/#/-J}" -proc:none -d "$classes" -cp "$libs/*" "$here"/java/*.java
   touch "$classes/compiled"
-) 8<"$classes"
+) 8>"$classes.lock"
 
 exec java -Xmx384m "${jvm_flags[@]}" "-Djava.io.tmpdir=${TMPDIR:-/tmp}" -Dorg.slf4j.simpleLogger.showDateTime=true \
   "-Dorg.slf4j.simpleLogger.defaultLogLevel=${KIT_LOG_LEVEL:-warn}" -cp "$classes:$libs/*" demo.Main "$@"
