@@ -4,6 +4,7 @@
 #include "cli/group_commands.hpp"
 #include "cli/group_export.hpp"
 #include "cli/group_history.hpp"
+#include "cli/group_reset_command.hpp"
 
 namespace muster::host {
 namespace {
@@ -15,6 +16,7 @@ struct GroupArguments {
   GroupFilter filter;
   GroupConfigOptions group_config;
   RebalanceOptions rebalance;
+  ResetFlags reset;
   std::uint32_t sample_ms = 1000;
 };
 
@@ -60,6 +62,49 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
   add_remote_options(*rebalance, args.remote);
   grammar.on(*rebalance, [&args, &options](const Streams& streams) {
     return group_rebalance_command(args.remote, args.id, options, streams);
+  });
+}
+
+void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  ResetFlags& flags = args.reset;
+  CLI::App* reset = group.add_subcommand(
+      "reset-offsets", "Move the offsets of an empty group; a dry run without --execute");
+  reset->add_option("ID", args.id)->required()->option_text(" ");
+  const char* const position = "New position (exactly one)";
+  reset->add_flag("--to-earliest", flags.to_earliest, "The start of the log")->group(position);
+  reset->add_flag("--to-latest", flags.to_latest, "The end of the log")->group(position);
+  const auto add = [&](const char* name, const char* value, std::optional<std::string>& text,
+                       const char* what) {
+    reset
+        ->add_option_function<std::string>(
+            name, [&text](const std::string& typed) { text = typed; }, what)
+        ->option_text(value)
+        ->group(position);
+  };
+  add("--to-offset", "N", flags.to_offset, "This offset");
+  add("--to-datetime", "TIME", flags.to_datetime,
+      "The first record from this time on, such as 2026-03-01T14:30; UTC by default");
+  add("--by-duration", "DURATION", flags.by_duration,
+      "The first record from this long ago, such as 1h30m or PT1H30M");
+  add("--shift-by", "N", flags.shift_by, "The current offset plus N, which can be negative");
+  CLI::Option* topic =
+      reset
+          ->add_option(
+              "--topic", flags.topics,
+              "Such as orders or orders:0,4-7; can be repeated (default: all with offsets)")
+          ->allow_extra_args(false)
+          ->option_text("NAME[:PARTITIONS]");
+  reset->add_option("--create", flags.create, "Create the group if it does not exist")
+      ->check(CLI::IsMember({"classic", "consumer", "streams", "share"}))
+      ->needs(topic)
+      ->option_text("TYPE");
+  CLI::Option* execute = reset->add_flag("--execute", flags.execute, "Store the new offsets");
+  reset->add_flag("--dry-run")
+      ->description("Only show them, which is the default")
+      ->excludes(execute);
+  add_remote_options(*reset, args.remote);
+  grammar.on(*reset, [&args, &flags](const Streams& streams) {
+    return group_reset_command(args.remote, args.id, flags, streams);
   });
 }
 
@@ -113,6 +158,7 @@ void add_group_commands(Grammar& grammar) {
   add("delete", "Delete an empty group and its offsets", group_delete_command);
   add_group_config(grammar, *group, args);
   add_group_rebalance(grammar, *group, args);
+  add_group_reset(grammar, *group, args);
   add_group_export(grammar, *group, args);
 }
 

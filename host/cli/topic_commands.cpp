@@ -4,6 +4,8 @@
 #include "cli/topic_report.hpp"
 #include "config/nearest_name.hpp"
 
+#include <muster/protocol/messages/create_partitions_request.hpp>
+#include <muster/protocol/messages/create_partitions_response.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/delete_topics_request.hpp>
@@ -96,8 +98,9 @@ void read_configs(Client& client, TopicDescription& description) {
   }
 }
 
-Outcome<TopicDescription> describe(Client& client, const std::string& name) {
-  const auto reply = metadata(client, &name);
+// The response has the topic, without an error.
+Outcome<Reply<MetadataResponse>> existing_topic(Client& client, const std::string& name) {
+  auto reply = metadata(client, &name);
   if (!reply) return std::unexpected(reply.error());
   if (reply->message.topics.empty()) return std::unexpected(unknown_topic(client, name));
   const auto& topic = reply->message.topics.front();
@@ -106,6 +109,13 @@ Outcome<TopicDescription> describe(Client& client, const std::string& name) {
         kafka_failure("cannot describe topic '" + name + "'", topic.error_code);
     return std::unexpected(topic_failure(client, name, otherwise, topic.error_code));
   }
+  return reply;
+}
+
+Outcome<TopicDescription> describe(Client& client, const std::string& name) {
+  const auto reply = existing_topic(client, name);
+  if (!reply) return std::unexpected(reply.error());
+  const auto& topic = reply->message.topics.front();
   TopicDescription description;
   description.topic = row_of(topic);
   for (const auto& partition : topic.partitions) {
@@ -184,7 +194,41 @@ Outcome<void> remove_topic(Client& client, const std::string& name) {
   return std::unexpected(topic_failure(client, name, otherwise, result.error_code));
 }
 
+// Returns the previous number of partitions.
+Outcome<std::int32_t> add_partitions(Client& client, const std::string& name, std::int32_t total) {
+  const auto existing = existing_topic(client, name);
+  if (!existing) return std::unexpected(existing.error());
+  const auto& topic = existing->message.topics.front();
+  const auto before = static_cast<std::int32_t>(topic.partitions.size());
+  const std::string what = "cannot add partitions to topic '" + name + "'";
+  if (topic.is_internal) {
+    return std::unexpected(Failure{
+        what + ": it is internal, and its number of partitions decides where state is kept"});
+  }
+  if (total <= before) {
+    return std::unexpected(Failure{what + ": it already has " + std::to_string(before) +
+                                   ", and --total is the number afterwards, so it must be higher"});
+  }
+  protocol::CreatePartitionsRequest request;
+  request.timeout_ms = request_timeout_ms;
+  request.topics.push_back({name, total, std::nullopt});
+  const auto reply = ask_controller(client, request, &protocol::CreatePartitionsResponse::results);
+  if (!reply) return std::unexpected(reply.error());
+  if (reply->message.results.empty()) {
+    return std::unexpected(Failure{what + ": the response has no result for this topic"});
+  }
+  const auto& result = reply->message.results.front();
+  if (result.error_code == 0) return before;
+  return std::unexpected(kafka_failure(what, result.error_code, result.error_message));
+}
+
 }  // namespace
+
+Outcome<std::int32_t> count_partitions(Client& client, const std::string& name) {
+  const auto reply = existing_topic(client, name);
+  if (!reply) return std::unexpected(reply.error());
+  return static_cast<std::int32_t>(reply->message.topics.front().partitions.size());
+}
 
 ExitCode create_topic_command(const RemoteScope& scope, const NewTopic& topic,
                               const Streams& streams) {
@@ -225,6 +269,23 @@ ExitCode describe_topic_command(const RemoteScope& scope, const TopicAsked& aske
   const auto description = describe(*client, asked.name);
   if (!description) return complain(description.error(), streams);
   print(*description, {topic_form_of(scope), asked.all_configs}, streams.out);
+  return ExitCode::ok;
+}
+
+ExitCode add_partitions_command(const RemoteScope& scope, const std::string& name,
+                                std::int32_t total, const Streams& streams) {
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  const auto before = add_partitions(*client, name, total);
+  if (!before) return complain(before.error(), streams);
+  if (scope.json) {
+    const nlohmann::ordered_json json{
+        {"name", name}, {"partitions", total}, {"added", total - *before}};
+    streams.out << json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+  } else {
+    streams.out << "topic '" << printable(name) << "' now has " << total
+                << " partitions instead of " << *before << "\n";
+  }
   return ExitCode::ok;
 }
 

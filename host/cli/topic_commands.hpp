@@ -21,7 +21,12 @@ struct TopicAsked {
 };
 [[nodiscard]] ExitCode describe_topic_command(const RemoteScope& scope, const TopicAsked& asked,
                                               const Streams& streams);
+[[nodiscard]] ExitCode add_partitions_command(const RemoteScope& scope, const std::string& name,
+                                              std::int32_t total, const Streams& streams);
 [[nodiscard]] ExitCode delete_topic_command(const RemoteScope& scope, const std::string& name,
                                             const Streams& streams);
+
+// The failure for an unknown topic suggests the nearest name.
+[[nodiscard]] Outcome<std::int32_t> count_partitions(Client& client, const std::string& name);
 
 }  // namespace muster::host

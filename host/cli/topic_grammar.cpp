@@ -3,6 +3,8 @@
 
 #include "cli/topic_commands.hpp"
 
+#include <limits>
+
 namespace muster::host {
 namespace {
 
@@ -10,6 +12,7 @@ struct TopicArguments {
   RemoteScope remote;
   NewTopic new_topic;
   TopicAsked topic;
+  std::int32_t total = 0;
 };
 
 }  // namespace
@@ -53,6 +56,17 @@ void add_topic_commands(Grammar& grammar) {
   add_remote_options(*describe, args.remote);
   grammar.on(*describe, [&args](const Streams& streams) {
     return describe_topic_command(args.remote, args.topic, streams);
+  });
+
+  CLI::App* grow = topic->add_subcommand("add-partitions", "Raise a topic's number of partitions");
+  grow->add_option("NAME", args.topic.name)->required()->option_text(" ");
+  grow->add_option("--total", args.total, "Number of partitions afterwards; it cannot be lowered")
+      ->required()
+      ->check(CLI::Range(1, std::numeric_limits<std::int32_t>::max()))
+      ->option_text("N");
+  add_remote_options(*grow, args.remote);
+  grammar.on(*grow, [&args](const Streams& streams) {
+    return add_partitions_command(args.remote, args.topic.name, args.total, streams);
   });
 
   CLI::App* remove = topic->add_subcommand("delete", "Delete a topic and its records");

@@ -97,6 +97,83 @@ TEST_F(Groups, ShowTheirMembersAndWhatTheyHave) {
   EXPECT_THAT(text.out, HasSubstr("member-of-readers  sockets  /127.0.0.1"));
 }
 
+TEST_F(Groups, HaveTheirOffsetsResetOnlyWithExecute) {
+  commit("simple", 1);
+  const auto committed = [&] {
+    return group({"describe", "simple", "--json"}).json().at("offsets").at(0).at("committed");
+  };
+  const std::string table =
+      "TOPIC  PARTITION  OLD OFFSET  NEW OFFSET  OLD LAG  NEW LAG\n"
+      "t              0           1           0        0        1\n\n";
+  EXPECT_EQ(group({"reset-offsets", "simple", "--to-earliest"}).out,
+            table + "dry run: add --execute to reset 1 offset of group 'simple'\n");
+  EXPECT_EQ(committed(), 1);
+  EXPECT_EQ(group({"reset-offsets", "simple", "--shift-by", "-1", "--execute"}).out,
+            table + "reset 1 offset of group 'simple'\n");
+  EXPECT_EQ(committed(), 0);
+}
+
+TEST_F(Groups, AreResetToOffsetsWithinTheLog) {
+  commit("simple", 1);
+  EXPECT_THAT(group({"reset-offsets", "simple", "--shift-by", "-5"}).out,
+              HasSubstr("0        0        1  -4 is clamped to the log's start\n"));
+  EXPECT_THAT(group({"reset-offsets", "simple", "--shift-by", "9223372036854775807"}).out,
+              HasSubstr("is clamped to the log's end\n"));
+  EXPECT_THAT(group({"reset-offsets", "simple", "--to-datetime", "2999-01-01T01:00+01:00"}).out,
+              ::testing::AllOf(HasSubstr("no record at or after that time"),
+                               HasSubstr("'simple' to 2999-01-01T00:00:00.000Z\n")));
+  EXPECT_EQ(
+      group({"reset-offsets", "simple", "--to-offset", "7", "--topic", "t:1", "--json"}).json(),
+      nlohmann::json::parse(R"({"id": "simple", "type": "classic", "dry_run": true,
+        "new_group": false, "time": null, "offsets": [{"topic": "t", "partition": 1, "start": 0,
+        "end": 0, "old_offset": null, "new_offset": 0, "old_lag": null, "new_lag": 0,
+        "clamped": "end", "error": null}]})"));
+}
+
+TEST_F(Groups, AreCreatedByAResetOnlyOnRequest) {
+  for (const std::string type : {"classic", "share"}) {
+    std::vector<std::string> words{"reset-offsets", type, "--to-latest", "--topic", "t"};
+    EXPECT_THAT(group(words).err, HasSubstr("there is no group '" + type + "'"));
+    words.insert(words.end(), {"--create", type});
+    EXPECT_THAT(group(words).out, HasSubstr("2 offsets of the new group"));
+    EXPECT_EQ(group({"describe", type}).code, 1);
+    words.emplace_back("--execute");
+    EXPECT_EQ(group(words).code, 0);
+    const auto told = group({"describe", type, "--json"}).json();
+    EXPECT_EQ(told.at("type"), type);
+    EXPECT_EQ(told.at("offsets").at(0).at("committed"), 1);
+  }
+}
+
+TEST_F(Groups, RefuseAResetWithTheReason) {
+  Beating member(host_.port(), "readers", "uniform");
+  member.join();
+  commit("simple", 1);
+  const auto expect_refusal = [&](std::vector<std::string> words, int code, const char* reason) {
+    words.insert(words.begin(), {"reset-offsets", "--execute"});
+    const Ran ran = group(words);
+    EXPECT_EQ(ran.code, code) << reason;
+    EXPECT_THAT(ran.err, HasSubstr(reason));
+    EXPECT_EQ(ran.out, "");
+  };
+  expect_refusal({"readers", "--to-latest"}, 1, "it has 1 member (sockets at /127.0.0.1)");
+  expect_refusal({"simpel", "--to-latest"}, 1, "did you mean 'simple'?");
+  expect_refusal({"simple", "--to-earliest", "--topic", "t", "--topic", "u"}, 1, "no topic 'u'");
+  expect_refusal({"simple", "--to-earliest", "--topic", "t:0-2147483647"}, 1, "the last is 1");
+  expect_refusal({"simple", "--shift-by", "-1", "--topic", "t"}, 1,
+                 "no offset to shift for partition 1 of topic 't'");
+  expect_refusal({"simple", "--to-earliest", "--topic", "t", "--create", "share"}, 1,
+                 "it is a classic group");
+  expect_refusal({"simple"}, 2, "give exactly one of");
+  expect_refusal({"simple", "--to-earliest", "--shift-by", "1"}, 2, "give exactly one of");
+  expect_refusal({"simple", "--to-earliest", "--dry-run"}, 2, "excludes");
+  expect_refusal({"simple", "--to-offset", "-1"}, 2, "--to-offset '-1' is negative");
+  expect_refusal({"simple", "--by-duration", "5"}, 2, "--by-duration '5' is not a duration");
+  expect_refusal({"simple", "--to-datetime", "today"}, 2, "--to-datetime 'today' is not a time");
+  expect_refusal({"simple", "--to-earliest", "--topic", "t:"}, 2, "--topic 't:' must list");
+  EXPECT_EQ(group({"describe", "simple", "--json"}).json().at("offsets").at(0).at("committed"), 1);
+}
+
 TEST_F(Groups, OfStreamsShowTheTasksOfTheirMembers) {
   sockets::StreamsMember member(client_, "app");
   EXPECT_EQ(member.join().message.error_code, 0);

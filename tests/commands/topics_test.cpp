@@ -46,6 +46,33 @@ TEST_F(Topics, AreCreatedListedDescribedAndDeleted) {
   EXPECT_EQ(topic({"list"}).out, "no topics\n");
 }
 
+TEST_F(Topics, GrowToATotalNumberOfPartitions) {
+  ASSERT_EQ(topic({"create", "orders", "--partitions", "3"}).code, 0);
+  EXPECT_EQ(topic({"add-partitions", "orders", "--total", "5"}).out,
+            "topic 'orders' now has 5 partitions instead of 3\n");
+  EXPECT_EQ(topic({"add-partitions", "orders", "--total", "6", "--json"}).json(),
+            (nlohmann::json{{"name", "orders"}, {"partitions", 6}, {"added", 1}}));
+
+  for (const char* total : {"2", "6"}) {
+    const Ran fewer = topic({"add-partitions", "orders", "--total", total});
+    EXPECT_EQ(fewer.code, 1);
+    EXPECT_THAT(fewer.err, HasSubstr("it already has 6, and --total is the number afterwards"));
+  }
+  const Ran huge = topic({"add-partitions", "orders", "--total", "2000000000"});
+  EXPECT_EQ(huge.code, 1);
+  EXPECT_THAT(huge.err, StartsWith("cannot add partitions to topic 'orders': "));
+  EXPECT_EQ(topic({"add-partitions", "order", "--total", "9"}).err,
+            "there is no topic 'order'; did you mean 'orders'?\n");
+  EXPECT_THAT(topic({"add-partitions", "orders", "--partitions", "9"}).err,
+              HasSubstr("--total is required"));
+  EXPECT_EQ(topic({"describe", "orders", "--json"}).json().at("partitions").size(), 6U);
+
+  Client client(host_.port());
+  sockets::find_coordinator(client, "g");
+  EXPECT_THAT(topic({"add-partitions", "__consumer_offsets", "--total", "60"}).err,
+              HasSubstr("it is internal"));
+}
+
 TEST_F(Topics, AreJsonWhereItIsAsked) {
   const auto created = topic({"create", "a", "--partitions", "2", "--json"}).json();
   EXPECT_EQ(created.at("name"), "a");

@@ -27,7 +27,7 @@ TEST(Usage, AnUnknownCommandIsNamedWithTheValidOnes) {
   EXPECT_EQ(nested.code, 2);
   EXPECT_EQ(nested.err,
             "unknown command 'remove'\n"
-            "The commands of 'muster topic' are: create, list, describe, delete\n");
+            "The commands of 'muster topic' are: create, list, describe, add-partitions, delete\n");
   EXPECT_THAT(muster({"topic"}).err, StartsWith("a command is required\n"));
   EXPECT_THAT(muster({"topic", "--list"}).err, StartsWith("a command is required before '--list'"));
 }
@@ -36,6 +36,9 @@ TEST(Usage, CommandsAndFlagsAreCompleted) {
   EXPECT_EQ(muster({"--complete", "to"}).out, "topic\n");
   EXPECT_EQ(muster({"--complete", "topic", "de"}).out, "describe\ndelete\n");
   EXPECT_EQ(muster({"--complete", "group", "rebalance", "g", "--dr"}).out, "--dry-run\n");
+  EXPECT_EQ(muster({"--complete", "group", "reset-offsets", "g", "--to-"}).out,
+            "--to-earliest\n--to-latest\n--to-offset\n--to-datetime\n");
+  EXPECT_EQ(muster({"--complete", "topic", "add-partitions", "t", "--to"}).out, "--total\n");
   EXPECT_EQ(muster({"--complete", "plugin", "probe", "--he"}).out, "--help\n");
   EXPECT_EQ(muster({"--complete", "state", "import", "f", "--re"}).out, "--replace\n");
   EXPECT_EQ(muster({"--complete", "cluster", ""}).out, "status\n");

@@ -1,0 +1,295 @@
+#include "cli/group_reset.hpp"
+
+#include "cli/topic_commands.hpp"
+#include "inspect/group_reading.hpp"
+#include "inspect/log_offsets.hpp"
+
+#include <muster/protocol/messages/alter_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/alter_share_group_offsets_response.hpp>
+#include <muster/protocol/messages/find_coordinator_request.hpp>
+#include <muster/protocol/messages/find_coordinator_response.hpp>
+#include <muster/protocol/messages/offset_commit_request.hpp>
+#include <muster/protocol/messages/offset_commit_response.hpp>
+
+#include <limits>
+#include <set>
+
+namespace muster::host {
+namespace {
+
+using ResetKey = std::pair<std::string, std::int32_t>;
+using ResetErrors = std::map<ResetKey, std::int16_t>;
+
+constexpr std::int16_t newest_commit_by_name = 9;
+constexpr std::size_t members_named = 3;
+
+std::unexpected<Failure> reset_refusal(const std::string& group, const std::string& why) {
+  return std::unexpected(Failure{"cannot reset the offsets of group '" + group + "': " + why});
+}
+
+std::string partition_name(const ResetKey& key) {
+  return "partition " + std::to_string(key.second) + " of topic '" + key.first + "'";
+}
+
+std::string why_members_prevent_reset(const std::vector<MemberRow>& members) {
+  std::string text = "it has " + std::to_string(members.size());
+  text += members.size() == 1 ? " member (" : " members (";
+  for (std::size_t i = 0; i < std::min(members.size(), members_named); ++i) {
+    const MemberRow& member = members[i];
+    text += i == 0 ? "" : ", ";
+    text += member.client_id.empty() ? member.id : member.client_id;
+    text += " at " + member.client_host;
+  }
+  if (members.size() > members_named) text += ", ...";
+  return text +
+         "), and members would overwrite the new offsets. Stop them first; a static or crashed "
+         "member stays until its session times out";
+}
+
+// Returns nothing if the group does not exist and may be created.
+Outcome<std::optional<GroupDescription>> read_idle_group(Client& client, const OffsetReset& reset) {
+  const auto group = find_group(client, reset.group_id);
+  if (!group) {
+    const auto all =
+        reset.create.empty() ? std::unexpected(group.error()) : read_groups(client, {});
+    if (!all || group.error().kafka_error != 0 ||
+        std::ranges::find(*all, reset.group_id, &GroupRow::id) != all->end()) {
+      return std::unexpected(group.error());
+    }
+    return std::nullopt;
+  }
+  if (!reset.create.empty() && (reset.create == "share") != (group->type == "share")) {
+    return reset_refusal(group->id, "it is a " + group->type + " group, which does not match " +
+                                        "--create " + reset.create);
+  }
+  GroupDescription description;
+  description.group = *group;
+  // If the members cannot be read, the coordinator still refuses to store the offsets.
+  read_members(client, description);
+  if (!description.members.empty()) {
+    return reset_refusal(group->id, why_members_prevent_reset(description.members));
+  }
+  read_offsets(client, description);
+  if (!description.offsets_unknown.empty()) {
+    return reset_refusal(group->id, description.offsets_unknown);
+  }
+  return description;
+}
+
+Outcome<std::set<ResetKey>> named_partitions(Client& client, const OffsetReset& reset) {
+  std::set<ResetKey> keys;
+  for (const TopicSelection& topic : reset.topics) {
+    const auto count = count_partitions(client, topic.name);
+    if (!count) return std::unexpected(count.error());
+    const std::vector<TopicSelection::Range> all{{0, *count - 1}};
+    for (const auto [first, last] : topic.partitions.empty() ? all : topic.partitions) {
+      if (last >= *count) {
+        return reset_refusal(reset.group_id, "there is no " + partition_name({topic.name, last}) +
+                                                 "; the last is " + std::to_string(*count - 1));
+      }
+      for (std::int32_t partition = first; partition <= last; ++partition) {
+        keys.emplace(topic.name, partition);
+      }
+    }
+  }
+  return keys;
+}
+
+// Rewinding a repartition topic as well would make a Streams application process records twice.
+Outcome<std::set<ResetKey>> own_partitions(const GroupDescription& description) {
+  const bool streams = description.group.type == "streams";
+  std::set<std::string> sources;
+  for (const auto& [id, subtopology] : description.subtopologies) {
+    sources.insert(subtopology.source_topics.begin(), subtopology.source_topics.end());
+  }
+  std::set<ResetKey> keys;
+  for (const OffsetRow& row : description.offsets) {
+    if (!streams || sources.contains(row.topic)) keys.emplace(row.topic, row.partition);
+  }
+  if (!keys.empty()) return keys;
+  return reset_refusal(
+      description.group.id,
+      std::string(streams ? "it has no offsets of known source topics" : "it has no offsets") +
+          "; name the topics with --topic");
+}
+
+// Returns an offset for each key, in their order.
+Outcome<std::vector<std::int64_t>> offsets_at(Client& client, const std::string& group,
+                                              const std::set<ResetKey>& keys,
+                                              std::int64_t timestamp) {
+  TopicPartitions asked;
+  for (const auto& [topic, partition] : keys) asked[topic].push_back(partition);
+  const auto found = list_offsets(client, asked, timestamp);
+  if (!found) return std::unexpected(found.error());
+  std::vector<std::int64_t> offsets;
+  for (const ResetKey& key : keys) {
+    const auto at = found->find(key);
+    const Reading offset = at == found->end() ? std::unexpected("no result") : at->second;
+    if (!offset) {
+      return reset_refusal(group, "cannot read the log offsets of " + partition_name(key) + ": " +
+                                      offset.error() + "; --topic selects other partitions");
+    }
+    offsets.push_back(*offset);
+  }
+  return offsets;
+}
+
+Outcome<void> set_wanted_offsets(Client& client, const OffsetReset& reset,
+                                 const std::set<ResetKey>& keys, std::vector<ResetRow>& rows) {
+  if (reset.kind == OffsetReset::Kind::timestamp && reset.value >= 0) {
+    const auto found = offsets_at(client, reset.group_id, keys, reset.value);
+    if (!found) return std::unexpected(found.error());
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if ((*found)[i] >= 0) rows[i].wanted = (*found)[i];
+    }
+    return {};
+  }
+  for (ResetRow& row : rows) {
+    if (reset.kind == OffsetReset::Kind::timestamp) {
+      row.wanted = reset.value == earliest_timestamp ? row.start : row.end;
+    } else if (reset.kind == OffsetReset::Kind::offset) {
+      row.wanted = reset.value;
+    } else if (!row.old.committed) {
+      return reset_refusal(reset.group_id, "it has no offset to shift for " +
+                                               partition_name({row.old.topic, row.old.partition}));
+    } else if (std::int64_t sum = 0;
+               __builtin_add_overflow(*row.old.committed, reset.value, &sum)) {
+      row.wanted = reset.value < 0 ? std::numeric_limits<std::int64_t>::min()
+                                   : std::numeric_limits<std::int64_t>::max();
+    } else {
+      row.wanted = sum;
+    }
+  }
+  return {};
+}
+
+template <class Topics, class Name>
+ResetErrors errors_by_partition(const Topics& topics, Name name) {
+  ResetErrors errors;
+  for (const auto& topic : topics) {
+    for (const auto& partition : topic.partitions) {
+      errors[{std::string(topic.*name), partition.partition_index}] = partition.error_code;
+    }
+  }
+  return errors;
+}
+
+// Adds a partition to the last of `topics`, or to a new topic if that has another name.
+template <class Topics, class Name>
+auto& add_reset_partition(Topics& topics, Name name, const OffsetRow& row) {
+  if (topics.empty() || topics.back().*name != row.topic) topics.emplace_back().*name = row.topic;
+  auto& partition = topics.back().partitions.emplace_back();
+  partition.partition_index = row.partition;
+  return partition;
+}
+
+Outcome<ResetErrors> commit_planned_offsets(Client& client, const ResetPlan& plan) {
+  using Request = protocol::OffsetCommitRequest;
+  using Response = protocol::OffsetCommitResponse;
+  Request request;
+  request.group_id = plan.group.id;
+  for (const ResetRow& row : plan.rows) {
+    add_reset_partition(request.topics, &Request::OffsetCommitRequestTopic::name, row.old)
+        .committed_offset = row.offset();
+  }
+  const auto first_error = [](const Response& message) {
+    const bool none = message.topics.empty() || message.topics.front().partitions.empty();
+    return none ? std::int16_t{0} : message.topics.front().partitions.front().error_code;
+  };
+  const auto reply = client.ask_loaded<Response>(request, first_error, newest_commit_by_name);
+  if (!reply) return std::unexpected(reply.error());
+  return errors_by_partition(reply->message.topics, &Response::OffsetCommitResponseTopic::name);
+}
+
+Outcome<ResetErrors> alter_start_offsets(Client& client, const ResetPlan& plan) {
+  using Request = protocol::AlterShareGroupOffsetsRequest;
+  using Response = protocol::AlterShareGroupOffsetsResponse;
+  Request request;
+  request.group_id = plan.group.id;
+  for (const ResetRow& row : plan.rows) {
+    add_reset_partition(request.topics, &Request::AlterShareGroupOffsetsRequestTopic::topic_name,
+                        row.old)
+        .start_offset = row.offset();
+  }
+  const auto reply = client.ask_loaded<Response>(
+      request, [](const Response& message) { return message.error_code; });
+  if (!reply) return std::unexpected(reply.error());
+  if (const Response& message = reply->message; message.error_code != 0) {
+    return std::unexpected(
+        kafka_failure("cannot reset the offsets of group '" + plan.group.id + "'",
+                      message.error_code, message.error_message));
+  }
+  return errors_by_partition(reply->message.responses,
+                             &Response::AlterShareGroupOffsetsResponseTopic::topic_name);
+}
+
+// The first FindCoordinator of a cluster creates __consumer_offsets, without which no group exists.
+Outcome<void> wake_coordinator(Client& client, const std::string& group) {
+  using Response = protocol::FindCoordinatorResponse;
+  constexpr std::int16_t newest_with_one_key = 3;
+  protocol::FindCoordinatorRequest request;
+  request.key = group;
+  const auto reply = client.ask_loaded<Response>(
+      request, [](const Response& message) { return message.error_code; }, newest_with_one_key);
+  if (!reply) return std::unexpected(reply.error());
+  return {};
+}
+
+}  // namespace
+
+Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
+  const auto existing = read_idle_group(client, reset);
+  if (!existing) return std::unexpected(existing.error());
+  GroupDescription fresh;
+  fresh.group = {reset.group_id, reset.create == "share" ? "share" : "classic", "", "Empty"};
+  const GroupDescription& description = *existing ? **existing : fresh;
+  const auto keys =
+      reset.topics.empty() ? own_partitions(description) : named_partitions(client, reset);
+  if (!keys) return std::unexpected(keys.error());
+  // The ends are read before a time is looked up, so that a record which arrives between the two
+  // requests is not skipped.
+  const auto starts = offsets_at(client, reset.group_id, *keys, earliest_timestamp);
+  if (!starts) return std::unexpected(starts.error());
+  const auto ends = offsets_at(client, reset.group_id, *keys, latest_timestamp);
+  if (!ends) return std::unexpected(ends.error());
+
+  std::map<ResetKey, OffsetRow> old;
+  for (const OffsetRow& row : description.offsets) old[{row.topic, row.partition}] = row;
+  ResetPlan plan{description.group, !*existing, {}};
+  for (const ResetKey& key : *keys) {
+    const std::size_t index = plan.rows.size();
+    ResetRow row{std::move(old[key]), (*starts)[index], (*ends)[index], std::nullopt};
+    std::tie(row.old.topic, row.old.partition) = key;
+    row.old.end = row.end;
+    plan.rows.push_back(std::move(row));
+  }
+  if (const auto set = set_wanted_offsets(client, reset, *keys, plan.rows); !set) {
+    return std::unexpected(set.error());
+  }
+  return plan;
+}
+
+Outcome<void> apply_reset(Client& client, ResetPlan& plan) {
+  if (plan.is_new) {
+    if (auto woken = wake_coordinator(client, plan.group.id); !woken) return woken;
+  }
+  const auto errors = plan.group.type == "share" ? alter_start_offsets(client, plan)
+                                                 : commit_planned_offsets(client, plan);
+  if (!errors) return std::unexpected(errors.error());
+  std::set<std::int16_t> codes;
+  for (ResetRow& row : plan.rows) {
+    const auto at = errors->find({row.old.topic, row.old.partition});
+    const std::int16_t error =
+        at == errors->end() ? protocol::code(protocol::Error::unknown_server_error) : at->second;
+    if (error != 0) row.error = error_name(error);
+    codes.insert(error);
+  }
+  if (codes.contains(0)) return {};
+  if (codes.contains(protocol::code(protocol::Error::unknown_member_id))) {
+    return reset_refusal(plan.group.id, "it has members now; stop them first");
+  }
+  return std::unexpected(
+      kafka_failure("cannot reset the offsets of group '" + plan.group.id + "'", *codes.begin()));
+}
+
+}  // namespace muster::host
