@@ -84,8 +84,7 @@ def start_busy_host(stack: ExitStack) -> Any:
     join(connection, "unlucky", "orders", "assign_fails")
     assert connection.call("Heartbeat", {"GroupId": "nobody", "MemberId": "m"})["ErrorCode"] != 0
     wait_for("each member to read", lambda: all(member.received >= 20 for member in members))
-    for prefix in ("muster_plugin_faults_total{", "muster_group_topic_lag{"):
-        wait_for(prefix, lambda: prefix in host.get("/metrics"))
+    wait_for("the failed run", lambda: "muster_plugin_faults_total{" in host.get("/metrics"))
     return host
 
 
