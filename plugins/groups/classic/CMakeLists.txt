@@ -6,7 +6,7 @@ muster_add_plugin(classic
   VERSION 0.1.0
   LICENSE Apache-2.0
   SOURCES
-    answers.cpp bodies.cpp describe.cpp draft.cpp export.cpp facet.cpp group.cpp heartbeat.cpp
+    answers.cpp bodies.cpp describe.cpp draft.cpp export.cpp facet.cpp group.cpp heartbeat.cpp history.cpp
     join.cpp join_static.cpp keys.cpp leave.cpp notes.cpp plugin.cpp rebalance.cpp records.cpp
     replay.cpp roster.cpp settings.cpp shard.cpp sync.cpp
     report.cpp

@@ -60,6 +60,10 @@ struct Header {
   [[nodiscard]] bool wants_rebalance() const {
     return is(GroupState::stable) && state_since_ms < 0;
   }
+  // Wraps as Java's int does.
+  [[nodiscard]] std::int32_t next_generation() const {
+    return static_cast<std::int32_t>(static_cast<std::uint32_t>(generation) + 1);
+  }
   [[nodiscard]] bool is_consumers() const { return protocol_type == consumer_type; }
 
   friend bool operator==(const Header&, const Header&) = default;

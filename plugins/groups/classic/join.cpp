@@ -123,9 +123,11 @@ bool JoinGroup::fits(const Draft& draft) const {
          });
 }
 
-std::string JoinGroup::reason(std::string_view what) const {
+Trigger JoinGroup::trigger(std::string_view cause, const Member& member,
+                           std::string_view what) const {
   const std::string_view said = message_.reason.value_or(std::string_view());
-  return sdk::text(what, "; client reason: ", said.empty() ? "not provided" : said);
+  return {cause, sdk::text(what, "; client reason: ", said.empty() ? "not provided" : said),
+          member.id, said};
 }
 
 void JoinGroup::join(Draft& draft) const {
@@ -185,7 +187,7 @@ void JoinGroup::add(Draft& draft, std::string member_id) const {
   member.join = draft.request();
   draft.set_pending(member.id, false);
   draft.start_timer(Timer::session, member.id, new_member_join_timeout_ms);
-  const std::string why = reason(sdk::text("member ", member.id, " joined"));
+  const Trigger why = trigger("join", member, sdk::text("member ", member.id, " joined"));
   draft.put(std::move(member));
   rebalance_or_complete_join(draft, why);
 }
@@ -237,10 +239,11 @@ void JoinGroup::take_over(Member& member) const {
 }
 
 void JoinGroup::update(Draft& draft, Member member, std::string_view why) const {
+  const std::string_view cause = *member.protocols == *protocols_ ? "rejoin" : "member-change";
   overtake_join(draft, member);
   take_over(member);
   member.join = draft.request();
-  const std::string because = reason(sdk::text("member ", member.id, " ", why));
+  const Trigger because = trigger(cause, member, sdk::text("member ", member.id, " ", why));
   draft.put(std::move(member));
   rebalance_or_complete_join(draft, because);
 }

@@ -9,6 +9,7 @@
 
 #include "answers.hpp"
 #include "draft.hpp"
+#include "history.hpp"
 
 namespace muster::classic {
 
@@ -32,7 +33,8 @@ class JoinGroup {
   [[nodiscard]] bool may_take_over() const;
   [[nodiscard]] bool has_room(const Draft& draft) const;
   [[nodiscard]] bool fits(const Draft& draft) const;
-  [[nodiscard]] std::string reason(std::string_view what) const;
+  [[nodiscard]] Trigger trigger(std::string_view cause, const Member& member,
+                                std::string_view what) const;
 
   void join(Draft& draft) const;
   void refuse_as_full(Draft& draft) const;

@@ -39,8 +39,9 @@ void JoinGroup::replace(Draft& draft, const Member& departed, std::string member
   draft.erase(old_id);
 
   const bool was_stable = draft.header.is(GroupState::stable);
-  const std::string why =
-      reason(sdk::text("static member ", member.id, " replaced its previous member ID"));
+  const Trigger why =
+      trigger("member-change", member,
+              sdk::text("static member ", member.id, " replaced its previous member ID"));
   draft.put(member);
   if (was_stable && draft.header.protocol_name == select_protocol(draft.roster())) {
     draft.store();

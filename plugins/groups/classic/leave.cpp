@@ -29,21 +29,27 @@ std::vector<Identity> leaving(const LeaveGroupRequest& message, std::int16_t ver
   return one;
 }
 
-void remove(Draft& draft, const std::string& member_id, const Identity& identity) {
+// `trigger` gets the first member that leaves.
+void remove(Draft& draft, const std::string& member_id, const Identity& identity,
+            Trigger& trigger) {
+  if (trigger.member.empty()) {
+    trigger.member = member_id;
+    trigger.detail = identity.reason.value_or("");
+  }
   draft.context.host.info("group ", draft.group_id, ": member ", member_id,
                           " left: ", identity.reason.value_or("not provided"));
   draft.cancel_timer(Timer::session, member_id);
   remove_member(draft, member_id);
 }
 
-Error leave(Draft& draft, const Identity& identity) {
+Error leave(Draft& draft, const Identity& identity, Trigger& trigger) {
   if (identity.member_id.empty()) {
     // An administrator knows members by their instances only.
     const Member* member = identity.group_instance_id
                                ? draft.roster().find_static(*identity.group_instance_id)
                                : nullptr;
     if (member == nullptr) return Error::unknown_member_id;
-    remove(draft, std::string(member->id), identity);
+    remove(draft, std::string(member->id), identity, trigger);
     return Error::none;
   }
   if (draft.is_pending(identity.member_id)) {
@@ -53,7 +59,7 @@ Error leave(Draft& draft, const Identity& identity) {
   }
   const Error error =
       check_member(draft.roster(), {identity.member_id, identity.group_instance_id});
-  if (error == Error::none) remove(draft, std::string(identity.member_id), identity);
+  if (error == Error::none) remove(draft, std::string(identity.member_id), identity, trigger);
   return error;
 }
 
@@ -101,13 +107,14 @@ void leave_group(const Context& context, const sdk::Request& request,
   }
   Draft draft(context, request, message.group_id, *group);
   bool has_left = false;
+  Trigger trigger{"leave", "members have left"};
   draft.answer(answer(message, request.version(), [&](const Identity& identity) {
-    const Error error = leave(draft, identity);
+    const Error error = leave(draft, identity, trigger);
     has_left = has_left || error == Error::none;
     return error;
   }));
   if (has_left && !draft.header.is(GroupState::empty)) {
-    rebalance_or_complete_join(draft, "members have left");
+    rebalance_or_complete_join(draft, trigger);
   }
   draft.emit(decision);
 }

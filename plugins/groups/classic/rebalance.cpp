@@ -59,6 +59,7 @@ void become_empty(Draft& draft) {
   draft.header.protocol_name.reset();
   draft.move_to(GroupState::empty);
   draft.store();
+  record_emptied(draft);
   draft.context.host.info("group ", draft.group_id, ": empty with generation ",
                           draft.header.generation);
 }
@@ -96,7 +97,7 @@ void complete_if_all_joined(Draft& draft) {
 
 }  // namespace
 
-void prepare_rebalance(Draft& draft, std::string_view reason) {
+void prepare_rebalance(Draft& draft, const Trigger& trigger) {
   Header& header = draft.header;
   if (header.is(GroupState::completing_rebalance)) {
     break_off_sync(draft);
@@ -105,7 +106,8 @@ void prepare_rebalance(Draft& draft, std::string_view reason) {
   }
   draft.cancel_timer(Timer::sync);
   draft.context.host.info("group ", draft.group_id, ": rebalance after generation ",
-                          header.generation, ": ", reason);
+                          header.generation, ": ", trigger.log_text);
+  record_start(draft, trigger);
   draft.move_to(GroupState::preparing_rebalance);
   if (header.from_empty) {
     const std::int32_t delay_ms = draft.context.settings.initial_rebalance_delay_ms;
@@ -117,9 +119,9 @@ void prepare_rebalance(Draft& draft, std::string_view reason) {
   draft.start_timer(Timer::join, {}, rebalance_timeout_ms(draft));
 }
 
-void rebalance_or_complete_join(Draft& draft, std::string_view reason) {
+void rebalance_or_complete_join(Draft& draft, const Trigger& trigger) {
   if (draft.header.is(GroupState::preparing_rebalance)) return maybe_complete_join(draft);
-  prepare_rebalance(draft, reason);
+  prepare_rebalance(draft, trigger);
 }
 
 void maybe_complete_join(Draft& draft) {
@@ -135,9 +137,7 @@ void complete_join(Draft& draft) {
     draft.header.initial_delay.reset();
     return draft.start_timer(Timer::join, {}, rebalance_timeout_ms(draft));
   }
-  // Wraps as Java's int does.
-  draft.header.generation =
-      static_cast<std::int32_t>(static_cast<std::uint32_t>(draft.header.generation) + 1);
+  draft.header.generation = draft.header.next_generation();
   draft.roster().empty() ? become_empty(draft) : begin_sync(draft);
 }
 
@@ -181,7 +181,9 @@ void on_session_end(Draft& draft, std::string_view member_id) {
                           " is removed: its session expired");
   remove_member(draft, member_id);
   if (draft.header.is(GroupState::preparing_rebalance)) return complete_if_all_joined(draft);
-  if (!draft.header.is(GroupState::empty)) prepare_rebalance(draft, "a session expired");
+  if (draft.header.is(GroupState::empty)) return;
+  prepare_rebalance(
+      draft, {"timeout", "a session expired", std::string(member_id), "its session expired"});
 }
 
 void on_join_end(Draft& draft) {
@@ -212,7 +214,9 @@ void on_sync_end(Draft& draft) {
     draft.cancel_timer(Timer::session, id);
     remove_member(draft, id);
   }
-  prepare_rebalance(draft, "members did not sync in time");
+  prepare_rebalance(draft,
+                    {"timeout", "members did not sync in time", late.empty() ? "" : late.front(),
+                     "it did not fetch its assignment in time"});
 }
 
 std::string select_protocol(const RosterDraft& roster) {

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "draft.hpp"
+#include "history.hpp"
 
 namespace muster::classic {
 
@@ -13,9 +14,9 @@ namespace muster::classic {
 inline constexpr std::int32_t new_member_join_timeout_ms = 5 * 60 * 1000;
 
 // Starts a join phase, which may end at once.
-void prepare_rebalance(Draft& draft, std::string_view reason);
+void prepare_rebalance(Draft& draft, const Trigger& trigger);
 // Starts a join phase, or goes on with the one that runs.
-void rebalance_or_complete_join(Draft& draft, std::string_view reason);
+void rebalance_or_complete_join(Draft& draft, const Trigger& trigger);
 // Ends the join phase if everybody is here.
 void maybe_complete_join(Draft& draft);
 // Ends the join phase: its time is over, or everybody is here.

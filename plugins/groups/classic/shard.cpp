@@ -39,7 +39,8 @@ namespace {
 
 void rebalance_if_wanted(Draft& draft) {
   if (!draft.header.wants_rebalance()) return;
-  prepare_rebalance(draft, "the group was converted from another protocol");
+  constexpr const char* why = "the group was converted from another protocol";
+  prepare_rebalance(draft, {"conversion", why, {}, why});
 }
 
 }  // namespace
@@ -50,7 +51,8 @@ void Shard::on_loaded(sdk::Decision& decision) const {
     Draft draft(context, id, *group);
     for (const auto& [member_id, member] : group->roster.members()) draft.start_session(member);
     if (group->roster.members().size() > settings_.max_size) {
-      prepare_rebalance(draft, "the group exceeds its maximum size");
+      constexpr const char* why = "the group exceeds its maximum size";
+      prepare_rebalance(draft, {"config", why, {}, why});
     }
     rebalance_if_wanted(draft);
     draft.emit(decision);

@@ -51,6 +51,7 @@ void assign(Draft& draft, const SyncGroupRequest& message) {
   for (const auto& one : message.assignments) {
     assignments.insert_or_assign(one.member_id, one.assignment);
   }
+  record_assignment(draft, assignments);
   const protocol::Bytes own = share_of(assignments, message.member_id);
   Member leader = *draft.roster().find(message.member_id);
   // The note is replayed after the record, so it must say the same.
@@ -122,6 +123,7 @@ void sync_group(const Context& context, const sdk::Request& request,
     return decision.hand_on();
   }
   sync(draft, message);
+  record_if_settled(draft);
   draft.emit(decision);
 }
 

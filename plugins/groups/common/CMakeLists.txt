@@ -2,7 +2,7 @@
 find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
 
 add_library(group_common STATIC assignor_choice.cpp assignor_requests.cpp comparison.cpp digest.cpp
-  group_settings.cpp keys.cpp measurements.cpp metadata_hash.cpp partition_view.cpp provenance.cpp
+  group_settings.cpp history.cpp keys.cpp measurements.cpp metadata_hash.cpp partition_view.cpp provenance.cpp
   scheduler.cpp subscriptions.cpp
   classic_answers.cpp classic_records.cpp classic_requests.cpp embedded_protocol.cpp
   blockers.cpp)

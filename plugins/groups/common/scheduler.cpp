@@ -1,6 +1,7 @@
 #include <common/scheduler.hpp>
 
 #include <common/comparison.hpp>
+#include <common/history.hpp>
 #include <common/run_lost.hpp>
 #include <muster/sdk/rollout.hpp>
 
@@ -16,12 +17,6 @@ namespace {
 
 // Between a run that brought nothing and the next trial.
 constexpr std::int64_t retry_pause_ms = 1'000;
-
-constexpr std::string_view cause_names[] = {"other",           "join",     "leave",    "timeout",
-                                            "member-change",   "metadata", "config",   "warmup",
-                                            "assignor-change", "fallback", "recovery", "load",
-                                            "operator"};
-static_assert(std::size(cause_names) == static_cast<std::size_t>(Cause::operator_request) + 1);
 
 // Returns whether a run was in flight.
 bool abandon(RunInFlight& run) {
@@ -313,13 +308,15 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const T
   if (!state_.made_by) return;
 
   const std::string& assignor = state_.made_by->name;
-  const std::size_t moves = compare(settings_.type(), result).moves.size();
+  const Comparison comparison = compare(settings_.type(), result);
+  const std::size_t moves = comparison.moves.size();
   const std::int64_t elapsed_us = context_.shard.assignor_outcome()->elapsed_us;
-  context_.host.info("rebalanced group=", draft_.group_id, " epoch=", epoch,
-                     " cause=", cause_names[static_cast<std::size_t>(trigger.cause)],
-                     " member=", trigger.member.empty() ? "-" : trigger.member,
-                     " assignor=", assignor, " moves=", moves, " ms=", elapsed_us / 1000, '.',
-                     elapsed_us / 100 % 10);
+  GroupHistory(context_.host, settings_.type(), draft_.group_id)
+      .add_target(state_, trigger, comparison, elapsed_us);
+  context_.host.info(
+      "rebalanced group=", draft_.group_id, " epoch=", epoch, " cause=", name_of(trigger.cause),
+      " member=", trigger.member.empty() ? "-" : trigger.member, " assignor=", assignor,
+      " moves=", moves, " ms=", elapsed_us / 1000, '.', elapsed_us / 100 % 10);
   context_.host
       .counter("muster_assignor_moves_total",
                "Partitions or active tasks that changed their member",

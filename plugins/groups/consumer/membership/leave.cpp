@@ -28,7 +28,7 @@ void remove_members(Draft& draft, const LeavingMembers& leaving) {
     }
   }
   draft.bump(draft.hash_after(change));
-  draft.explain_removal(*leaving.begin());
+  draft.explain_removal(*leaving.begin(), leaving.size());
   if (group.members().size() > leaving.size()) keep_target_current(draft);
   if (group.members().size() == leaving.size()) draft.records.target_metadata(draft.epoch(), 0);
 }

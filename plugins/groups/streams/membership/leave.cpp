@@ -17,7 +17,7 @@ void remove_members(Draft& draft, const groups::LeavingMembers& leaving) {
       ++draft.notes.endpoint_epoch;
   }
   draft.bump();
-  draft.explain_removal(*leaving.begin());
+  draft.explain_removal(*leaving.begin(), leaving.size());
   if (group.members().size() > leaving.size()) return;
   draft.records.target_metadata(draft.epoch(), 0);
   draft.notes.shutdown_requested_by.clear();

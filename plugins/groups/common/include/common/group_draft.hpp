@@ -4,6 +4,7 @@
 
 #include <common/draft_core.hpp>
 #include <common/group_core.hpp>
+#include <common/history.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -85,12 +86,23 @@ class GroupDraft : public DraftCore {
       return false;
     }
     context.host.info("group ", group_id, ": member ", key.member, " is removed: ", reason);
-    has_timed_out_ = true;
+    expired_ = key.timer;
     return true;
   }
 
-  void explain_removal(std::string_view member) {
-    explain(has_timed_out_ ? Cause::timeout : Cause::leave, member);
+  // `member` is the first of the `count` members for which the epoch was bumped.
+  void explain_removal(std::string_view member, std::size_t count = 1) {
+    explain(expired_ ? Cause::timeout : Cause::leave, member);
+    if (expired_) next.schedule.pending.expired = *expired_;
+    const auto& metadata = group.find_member(member)->metadata;
+    if constexpr (requires { metadata.client_id; }) {
+      next.schedule.pending.client_id = metadata.client_id;
+    } else if (metadata) {
+      next.schedule.pending.client_id = metadata->client_id;
+    }
+    if (count != group.members().size()) return;
+    GroupHistory(context.host, context.settings.type(), group_id)
+        .add_emptied(epoch(), next.schedule.pending);
   }
 
   void emit(sdk::Decision& decision) const {
@@ -106,6 +118,11 @@ class GroupDraft : public DraftCore {
     }
     for (const NoteBytes& bytes : more_notes_) groups::emit(decision, bytes);
     effects.emit(decision, epoch());
+    // Whether the group has settled is known only after replay. One timer serves many changes.
+    if (!records.entries().empty() && assignment_epoch() == epoch() &&
+        sdk::History(context.host).is_kept()) {
+      decision.timer(to_text(TimerKey{Timer::settle, group_id, {}}), 0);
+    }
   }
 
  protected:
@@ -164,7 +181,7 @@ class GroupDraft : public DraftCore {
   }
 
   std::optional<sdk::GroupOwner> taken_over_;
-  bool has_timed_out_ = false;
+  std::optional<Timer> expired_;
   std::vector<NoteBytes> more_notes_;
   std::unordered_map<std::string_view, Target> new_targets_;
 };

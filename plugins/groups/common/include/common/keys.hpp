@@ -17,6 +17,7 @@ enum class Timer : std::uint8_t {
   initialize,  // partitions of a share group wait for their state
   review,      // the Scheduler has background work for the group
   adopt,       // the stored target does not name its assignor
+  settle,      // the members may all have reached the target
 };
 
 // "session 8 my-group member", where the number is the size of the group id.

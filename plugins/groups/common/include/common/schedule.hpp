@@ -2,6 +2,7 @@
 // schedule are monotonic, and 0 means never. [shard]
 #pragma once
 
+#include <common/keys.hpp>
 #include <common/provenance.hpp>
 
 #include <cstdint>
@@ -32,8 +33,12 @@ enum class Cause : std::uint8_t {
 struct Trigger {
   Cause cause = Cause::other;
   std::string member;
+  Timer expired = Timer::session;  // with Cause::timeout
+  std::string client_id = {};      // of a member that has gone
 
-  static auto fields(auto& self) { return std::tie(self.cause, self.member); }
+  static auto fields(auto& self) {
+    return std::tie(self.cause, self.member, self.expired, self.client_id);
+  }
   friend bool operator==(const Trigger&, const Trigger&) = default;
 };
 

@@ -6,7 +6,9 @@
 #include <common/group_core.hpp>
 #include <common/measurements.hpp>
 #include <common/scheduler.hpp>
+#include <muster/sdk/history.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -22,6 +24,7 @@ class ShardCore {
  public:
   void on_timer(std::string_view text, sdk::Decision& decision) const {
     const TimerKey key = parse_timer_key(text);
+    if (key.timer == Timer::settle) return record_if_settled(key.group);
     edit(key.group, decision, [&](Draft& draft) {
       if (key.timer == Timer::review || key.timer == Timer::adopt) {
         return Scheduler(draft).on_timer(key.timer);
@@ -122,6 +125,21 @@ class ShardCore {
   mutable Measurements measurements;
 
  private:
+  void record_if_settled(std::string_view id) const {
+    const auto* group = table().find(id);
+    if (group == nullptr) return;
+    const auto is_behind = [&](const auto& entry) {
+      return !entry.second.current.is_reconciled_to(group->assignment_epoch);
+    };
+    const auto& members = group->members();
+    auto behind = std::find_if(members.lower_bound(last_behind_), members.end(), is_behind);
+    if (behind == members.end()) behind = std::ranges::find_if(members, is_behind);
+    if (behind == members.end()) {
+      sdk::History(self().context().host).settled(id, group->assignment_epoch);
+    } else {
+      last_behind_ = behind->first;
+    }
+  }
   template <class Use>
   void with_requests(std::string_view id, sdk::Decision& decision, const Use& use) const {
     const auto context = self().context();
@@ -137,6 +155,10 @@ class ShardCore {
     records.whole_group(existing(id));
     return records;
   }
+
+  // Where record_if_settled starts to search, so that a large group is not walked again after each
+  // member's change. Any value gives the same result, so it is not state.
+  mutable std::string last_behind_;
 };
 
 }  // namespace muster::groups
