@@ -1,0 +1,2 @@
+muster_admin_test(reports blockers_test.py)
+muster_admin_test(reports.share share_test.py LABELS full console)
