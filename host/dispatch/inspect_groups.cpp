@@ -134,24 +134,26 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
     return refused(Error::cluster_authorization_failed,
                    "a group's report requires the DESCRIBE permission on the cluster");
   }
-  const auto reading = read_group_of(life, id, request->include_report);
-  if (!reading) {
-    const bool has_records = life.directory.find(id) == GroupDirectory::unknown;
-    return refused(Error::group_id_not_found,
-                   has_records ? "the group's protocol is not loaded" : "");
-  }
 
   Response response;
   Response::Group& group = response.groups.emplace_back();
   group.group_id = id;
+  group.shard = static_cast<std::int32_t>(life.shard);
+  group.history_since_ms = life.history.since_ms();
+  const auto reading = read_group_of(life, id, request->include_report);
+  if (!reading) {
+    group.error_code = code_of(Error::group_id_not_found);
+    if (life.directory.find(id) == GroupDirectory::unknown) {
+      group.error_message = "the group's protocol is not loaded";
+    }
+    return body_for(frame, response);
+  }
   group.plugin = reading->owner;
   group.group_type = reading->type;
   group.protocol_type = reading->protocol_type;
   group.group_state = reading->state;
-  group.shard = static_cast<std::int32_t>(life.shard);
   group.report = from_abi(muster_bytes{
       reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
-  group.history_since_ms = life.history.since_ms();
   if (const auto* past = request->include_history ? life.history.find(id) : nullptr) {
     group.history_dropped = past->dropped;
     std::map<std::string_view, bool> allowed;

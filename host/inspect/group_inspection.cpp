@@ -3,6 +3,8 @@
 #include "config/muster_apis.hpp"
 #include "inspect/client.hpp"
 
+#include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/inspect_groups_request.hpp>
 #include <muster/protocol/messages/inspect_groups_response.hpp>
 
@@ -82,6 +84,26 @@ Outcome<GroupInspection> inspection_in(const Outcome<Reply<InspectResponse>>& re
                          history_in(group)};
 }
 
+// No protocol owns a group that has only offsets, but DescribeGroups knows it.
+std::optional<GroupInspection> group_of_offsets(Client& client,
+                                                const InspectResponse::Group& unowned) {
+  if (unowned.error_code != protocol::code(protocol::Error::group_id_not_found)) return {};
+  protocol::DescribeGroupsRequest request;
+  request.groups = {unowned.group_id};
+  const auto reply = client.ask<protocol::DescribeGroupsResponse>(request);
+  if (!reply || reply->message.groups.empty()) return {};
+  const auto& described = reply->message.groups.front();
+  if (described.error_code != 0 || described.group_state == "Dead") return {};
+  GroupInspection group;
+  group.id = unowned.group_id;
+  group.type = "classic";
+  group.protocol_type = described.protocol_type;
+  group.state = described.group_state;
+  group.shard = unowned.shard;
+  group.history = history_in(unowned);
+  return group;
+}
+
 // No request can carry a longer id, so no such group exists.
 bool is_too_long_to_inspect(std::string_view id) { return id.size() > INT16_MAX; }
 
@@ -102,7 +124,13 @@ Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
         !response.groups.empty() && response.groups.front().error_message != owner_lacks_api;
     return may_pass ? response.groups.front().error_code : response.error_code;
   };
-  return inspection_in(client.ask_loaded<InspectResponse>(request, error_of), 0, id);
+  const auto reply = client.ask_loaded<InspectResponse>(request, error_of);
+  if (reply && !reply->message.groups.empty()) {
+    if (auto group = group_of_offsets(client, reply->message.groups.front())) {
+      return std::move(*group);
+    }
+  }
+  return inspection_in(reply, 0, id);
 }
 
 std::vector<Outcome<GroupInspection>> inspect_groups(Client& client,

@@ -63,11 +63,12 @@ struct InspectOptions {
 
 // Waits for a shard that is loading. Failure::kafka_error is GROUP_ID_NOT_FOUND for an unknown
 // group, and COORDINATOR_NOT_AVAILABLE if its shard is on a host of an older release.
+// A group that has only offsets is an empty classic group without a plugin.
 [[nodiscard]] Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
                                                      InspectOptions options = {});
 
 // Returns one result for each id, in the same order. It takes any number of ids, and reports a
-// shard that is loading as a failure of its groups.
+// shard that is loading as a failure of its groups. A group that has only offsets is not found.
 [[nodiscard]] std::vector<Outcome<GroupInspection>> inspect_groups(Client& client,
                                                                    std::span<const std::string> ids,
                                                                    InspectOptions options = {});

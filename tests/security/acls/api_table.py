@@ -22,6 +22,9 @@ OWN_APIS: dict[str, tuple[int, dict[str, int]]] = {
     'RebalanceGroup/share': (GROUP_DENIED, dict.fromkeys(OWNERS, 0) | BLIND),
     'RebalanceGroup/streams': (GROUP_DENIED, dict.fromkeys(OWNERS, 0)),
     'DescribeAssignor': (GROUP_DENIED, dict.fromkeys(DESCRIBERS, 0)),
+    'InspectGroups': (GROUP_DENIED, dict.fromkeys(DESCRIBERS, 0)),
+    'InspectGroups/report': (GROUP_DENIED, dict.fromkeys(DESCRIBERS, 0) | dict.fromkeys(
+        ('groups', 'sees-topics', 'partial'), CLUSTER_DENIED)),
     'RegisterLookup': (GROUP_DENIED, dict.fromkeys(DESCRIBERS, 0)),
     'RegisterConsumer': (GROUP_DENIED, dict.fromkeys(READERS, 0) | BLIND),
     'RegisterHeartbeat': (GROUP_DENIED, dict.fromkeys(READERS, 0)),
@@ -220,6 +223,8 @@ def own_requests(world: World) -> Table:
         'RebalanceGroup/share': group | {'GroupId': world.name('share')},
         'RebalanceGroup/streams': group | {'GroupId': world.name('streams')},
         'DescribeAssignor': group,
+        'InspectGroups': {'GroupIds': [group['GroupId']], 'IncludeHistory': True},
+        'InspectGroups/report': {'GroupIds': [group['GroupId']], 'IncludeReport': True},
         'RegisterLookup': group,
         'RegisterConsumer': group | {
             'SessionTimeout': 30_000, 'HeartbeatFrequency': 3, 'FailedHeartbeatThreshold': 3,

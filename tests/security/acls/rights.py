@@ -91,7 +91,7 @@ def run_table(world: World, is_muster: bool) -> Outcomes:
                 outcomes[row, version, user] = 'closed'
                 continue
             if row in OWN_APIS:
-                code = response['ErrorCode']
+                code = response.get('Groups', [response])[0]['ErrorCode']
                 outcomes[row, version, user] = str(code if code in REFUSALS else 0)
             else:
                 outcomes[row, version, user] = outcome_of(world, api, response)
@@ -145,6 +145,18 @@ def check_regex(world: World) -> list[str]:
         return bool(assigned)
     wait_for('assignment by regular expression', has_assignment)
     return [] if assigned == [world.ids['open']] else ['a pattern matched a hidden topic']
+
+
+def check_history(world: World) -> list[str]:
+    """A group's history lists the moves of only those topics that the user may describe."""
+    def topics_for(user: str) -> set[str]:
+        request = {'GroupIds': [world.name('consumer')], 'IncludeHistory': True}
+        group = world.connection(user).call('InspectGroups', request, 0)['Groups'][0]
+        return {move['Topic'].removeprefix(world.prefix)
+                for rebalance in group['Rebalances'] for move in rebalance['Moves']}
+    expected = {'all': {'open', 'hidden'}, 'partial': {'open'}, 'groups': set()}
+    return [f'the history shows {user} the topics {topics_for(user)}'
+            for user, topics in expected.items() if topics_for(user) != topics]
 
 
 def check_internal_topics(world: World) -> list[str]:
@@ -208,6 +220,8 @@ def main() -> None:
             RECORDING.write_text(''.join(line + '\n' for line in lines_of(outcomes)))
         differences = compare(outcomes, KNOWN_DIFFERENCES[arguments.server])
         differences += check_regex(world) + check_internal_topics(world)
+        if arguments.server != 'kafka':
+            differences += check_history(world)
         if arguments.server == 'gateway':
             differences += check_random_sets(world, 30)
     finally:
