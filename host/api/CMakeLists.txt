@@ -20,4 +20,4 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_library(muster_host_api STATIC ${sources})
 target_link_libraries(muster_host_api
   PUBLIC muster_host_inspect muster_host_observe muster_host_plugins muster_host_runtime nlohmann_json::nlohmann_json
-  PRIVATE muster_host_embedded_files muster_warnings)
+  PRIVATE muster_host_dispatch muster_host_embedded_files muster_warnings)

@@ -31,6 +31,13 @@ class Pace {
     Clock::duration longest_wait = std::chrono::seconds(30);
   };
 
+  // Elapsed time includes the wait for a busy machine, which must not make a small deployment's
+  // readings stale. So work on `items` groups, members or partitions counts only up to this.
+  [[nodiscard]] static Clock::duration capped(Clock::duration elapsed, std::size_t items) {
+    constexpr std::chrono::microseconds per_item{20};
+    return std::min<Clock::duration>(elapsed, per_item * static_cast<std::int64_t>(items));
+  }
+
   Pace() = default;
   explicit Pace(Limits limits) : limits_(limits) {}
 
@@ -57,6 +64,7 @@ class Paced {
 
   // Returns the last reading, or calls `read`, which returns an Outcome<Value>, if one is due.
   // Callers that arrive meanwhile wait and share its result. A failure is not reused after that.
+  // If the value has a method `items()`, its cost is limited as by Pace::capped.
   template <class Read>
   [[nodiscard]] Shared get(Read&& read) {
     const std::uint64_t readings_on_arrival = readings_;
@@ -66,8 +74,10 @@ class Paced {
     const auto started = Pace::Clock::now();
     Outcome<Value> value = std::forward<Read>(read)();
     if (value) {
+      auto cost = Pace::Clock::now() - started;
+      if constexpr (requires { value->items(); }) cost = Pace::capped(cost, value->items());
+      pace_.charge(cost);
       last_ = std::make_shared<const Value>(std::move(*value));
-      pace_.charge(Pace::Clock::now() - started);
     } else {
       last_ = std::unexpected(std::move(value.error()));
     }

@@ -176,6 +176,7 @@ struct HostConfig {
   TlsConfig admin_tls;           // plain HTTP without a certificate
   std::filesystem::path admin_token_file;
   std::vector<std::string> admin_allowed_hosts;
+  std::uint32_t admin_lag_groups = 1000;
   // For the other hosts of a deployment. It is opened only if the store is shared.
   ListenerConfig peer{"peer", {"127.0.0.1", 9645}, {}};
   std::filesystem::path data_dir = "data";

@@ -166,6 +166,9 @@ constexpr Setting settings[] = {
     {"admin.key", string, 0, 0, "",
      "PEM file with the certificate's private key. If empty, it is in the certificate's file.",
      set_admin_tls<&TlsConfig::key>},
+    {"admin.lag_groups", integer, 0, 100000, "1000",
+     "Maximum number of groups with lag metrics of their own. 0 turns all lag metrics off.",
+     set_number<&Config::admin_lag_groups>},
     {"admin.token_file", string, 0, 0, "",
      "File with the bearer token that the admin listener requires, except for /healthz, /readyz "
      "and the console's files. Without it, the admin API changes nothing.",

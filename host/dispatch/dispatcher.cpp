@@ -337,7 +337,7 @@ bool Dispatcher::join(const ApiEntry& api, const muster_request& request,
   return code == MUSTER_OK;
 }
 
-void Dispatcher::call(InternalCall call, ReplyTo to) {
+muster_request Dispatcher::request_of(const InternalCall& call) const {
   muster_request request{};
   request.struct_size = sizeof request;
   request.api_key = call.api_key;
@@ -352,6 +352,11 @@ void Dispatcher::call(InternalCall call, ReplyTo to) {
   request.client_host = or_host(call.client_host, "/127.0.0.1");
   request.listener = to_abi(std::string_view());
   request.node = call.node;
+  return request;
+}
+
+void Dispatcher::call(InternalCall call, ReplyTo to) {
+  const muster_request request = request_of(call);
   if (call.to_broker && parts_.broker.table != nullptr) return to_broker(request, std::move(to));
   const ApiEntry* const api = apis_.find(call.api_key);
   if (api == nullptr || call.version < api->claim.min || call.version > api->claim.max) {

@@ -83,6 +83,10 @@ class Dispatcher : public Caller {
   // The version must be one that the table has (ApiVersions: any).
   void dispatch(const muster_request& request, ReplyTo to, TouchedShards* touched = nullptr);
   void call(InternalCall call, ReplyTo to) override;
+  // For a call that every shard serves: sends it to one shard, and merges such responses.
+  void call_shard(const InternalCall& call, std::uint32_t shard, ReplyTo to);
+  [[nodiscard]] bool join_shards(const InternalCall& call, const std::vector<muster_bytes>& parts,
+                                 Buffer& out) const;
   void close_connection(std::uint64_t connection) override;
   void disconnected(std::uint64_t connection, const TouchedShards& touched);
   // Called with each new snapshot, before the shards are.
@@ -111,6 +115,7 @@ class Dispatcher : public Caller {
     TouchedShards* touched;
   };
 
+  muster_request request_of(const InternalCall& call) const;  // it points into `call`
   const std::string& creator_name(const ApiEntry& api) const;
   // dispatcher_built_in.cpp
   void serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to);

@@ -8,6 +8,7 @@ bool GroupDirectory::own(std::string_view group, int protocol) {
   const auto found = owners_.find(group);
   if (found == owners_.end()) {
     owners_.emplace(group, protocol);
+    is_sorted_ = false;
     return true;
   }
   return found->second == protocol;
@@ -15,13 +16,18 @@ bool GroupDirectory::own(std::string_view group, int protocol) {
 
 void GroupDirectory::disown(std::string_view group, int protocol) {
   const auto found = owners_.find(group);
-  if (found != owners_.end() && found->second == protocol) owners_.erase(found);
+  if (found == owners_.end() || found->second != protocol) return;
+  owners_.erase(found);
+  is_sorted_ = false;
 }
 
-std::vector<std::pair<std::string_view, int>> GroupDirectory::sorted() const {
-  std::vector<std::pair<std::string_view, int>> all(owners_.begin(), owners_.end());
-  std::ranges::sort(all);
-  return all;
+const std::vector<std::pair<std::string_view, int>>& GroupDirectory::sorted() const {
+  if (!is_sorted_) {
+    sorted_.assign(owners_.begin(), owners_.end());
+    std::ranges::sort(sorted_);
+    is_sorted_ = true;
+  }
+  return sorted_;
 }
 
 }  // namespace muster::host

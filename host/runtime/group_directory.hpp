@@ -28,12 +28,16 @@ class GroupDirectory {
   // False: another protocol owns it.
   bool own(std::string_view group, int protocol);
   void disown(std::string_view group, int protocol);
-  // Every id with its owner, ascending by id.
-  std::vector<std::pair<std::string_view, int>> sorted() const;
+  // Every id with its owner, ascending by id. It is sorted again only after a change.
+  const std::vector<std::pair<std::string_view, int>>& sorted() const;
+  // The same in no particular order.
+  const auto& unsorted() const { return owners_; }
   std::size_t size() const { return owners_.size(); }
 
  private:
   std::unordered_map<std::string, int, TextHash, std::equal_to<>> owners_;
+  mutable std::vector<std::pair<std::string_view, int>> sorted_;  // points into owners_
+  mutable bool is_sorted_ = true;
 };
 
 }  // namespace muster::host

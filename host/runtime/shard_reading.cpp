@@ -65,7 +65,7 @@ void Shard::count_groups(std::function<void(GroupCounts)> then) {
     GroupCounts counts;
     if (state_ != State::active) return tell(std::move(counts));
     life_->begin_event();
-    for (const auto& [group, owner] : life_->directory.sorted()) {
+    for (const auto& [group, owner] : life_->directory.unsorted()) {
       if (owner < 0) continue;
       GroupReading reading;
       read_listed(*life_->protocols[static_cast<std::size_t>(owner)], group, reading);

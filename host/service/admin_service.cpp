@@ -1,6 +1,8 @@
 #include "service/admin_service.hpp"
 
 #include "api/host_routes.hpp"
+#include "api/list_routes.hpp"
+#include "api/list_shards.hpp"
 #include "api/own_calls.hpp"
 #include "api/routes.hpp"
 #include "config/muster_apis.hpp"
@@ -49,19 +51,24 @@ struct AdminService::Impl {
   explicit Impl(const Parts& given)
       : parts(given),
         calls(parts.dispatcher, parts.clock, served_versions(parts.dispatcher.apis())),
+        lister(parts.dispatcher, parts.deployment.is_shared(), parts.instances.broker().relays()),
         context{[this] { return calls.client(); }, parts.metrics,
                 [this] { return parts.clock.wall_ms(); },
                 [this] { return parts.clock.monotonic_ms(); }} {}
 
   Parts parts;
   OwnCalls calls;
+  ShardLister lister;
   ApiContext context;
   std::unique_ptr<AdminServer> server;  // null in a rehearsal
 };
 
 AdminService::AdminService(const Parts& parts) : impl_(std::make_unique<Impl>(parts)) {}
 
-AdminService::~AdminService() { impl_->calls.close(); }
+AdminService::~AdminService() {
+  impl_->calls.close();
+  impl_->lister.close();
+}
 
 std::string AdminService::start(AdminHandlers handlers) {
   const Parts& parts = impl_->parts;
@@ -71,6 +78,11 @@ std::string AdminService::start(AdminHandlers handlers) {
                   .accepts_changes = !parts.config.admin_token_file.empty(),
                   .not_ready = handlers.not_ready,
                   .plugins = [&parts] { return plugin_health(parts); }});
+  handlers.metrics_text = [others = std::move(handlers.metrics_text),
+                           lag = add_list_routes(handlers.routes, impl_->context, impl_->lister,
+                                                 parts.config.admin_lag_groups)] {
+    return lag() + others();
+  };
   auto server = parts.listeners.open_admin(std::move(handlers));
   if (!server) return server.error();
   impl_->server = std::move(*server);

@@ -4,13 +4,10 @@
 
 #include <chrono>
 #include <condition_variable>
-#include <future>
 #include <mutex>
 #include <vector>
 
-#include "observe/json_text.hpp"
 #include "runtime/shard.hpp"
-#include "runtime/shard_of.hpp"
 
 namespace muster::host {
 namespace {
@@ -49,6 +46,8 @@ GroupOverview::GroupOverview(Metrics& metrics, Space& space)
 }
 
 void GroupOverview::count() {
+  if (!pace_.is_due()) return;
+  const auto started = Pace::Clock::now();
   std::uint64_t round = 0;
   {
     const std::lock_guard lock(counts_->mutex);
@@ -61,7 +60,14 @@ void GroupOverview::count() {
   }
   const GroupCounts now = counts_->sum();
   std::map<std::string, std::uint64_t> by_type;
-  for (const auto& [of, count] : now) shown_.insert(of);
+  std::size_t total = 0;
+  for (const auto& [of, count] : now) {
+    shown_.insert(of);
+    total += count;
+  }
+  // Counting a group takes far less than reading it.
+  constexpr std::size_t groups_per_item = 20;
+  pace_.charge(Pace::capped(Pace::Clock::now() - started, total / groups_per_item));
   for (const auto& of : shown_) {
     const auto found = now.find(of);
     const std::uint64_t count = found == now.end() ? 0 : found->second;
@@ -77,24 +83,6 @@ void GroupOverview::count() {
                 metric_label("protocol", type)})
         .set(static_cast<double>(count));
   }
-}
-
-std::optional<std::string> GroupOverview::json_of(std::string_view id) const {
-  const auto told = std::make_shared<std::promise<std::optional<GroupReading>>>();
-  std::future<std::optional<GroupReading>> future = told->get_future();
-  space_.shard(shard_of(id, space_.size()))
-      .read_group(std::string(id), [told](std::optional<GroupReading> reading) {
-        told->set_value(std::move(reading));
-      });
-  if (future.wait_for(patience) != std::future_status::ready) return std::nullopt;
-  const std::optional<GroupReading> reading = future.get();
-  if (!reading) return std::nullopt;
-  return json_object({{"group", id},
-                      {"plugin", reading->owner},
-                      {"type", reading->type},
-                      {"protocol_type", reading->protocol_type},
-                      {"state", reading->state}},
-                     {"report", reading->report});
 }
 
 }  // namespace muster::host

@@ -47,6 +47,7 @@ stop_kafka
 "$here/share.sh"
 "$here/growth.sh"
 "$here/lag.sh"
+"$here/console.sh"
 "$here/gateway.sh"
 "$here/cluster.sh"
 

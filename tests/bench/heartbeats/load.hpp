@@ -36,6 +36,9 @@ class Load {
   void settle();
   void run(double seconds, bool measure);
   void report();
+  // After `prepare`.
+  [[nodiscard]] const std::string& topic() const { return topic_; }
+  [[nodiscard]] const std::vector<std::string>& groups() const { return groups_; }
 
  private:
   using Member = typename Protocol::Member;
@@ -50,6 +53,7 @@ class Load {
 
   Setting setting_;
   std::string topic_ = fresh("bench-");
+  std::vector<std::string> groups_;
   std::vector<Member> members_;
   std::vector<Lane> lanes_;
   std::vector<Turn> turns_;
@@ -65,7 +69,7 @@ void Load<Protocol>::prepare() {
   KafkaConnection control(setting_.host, setting_.port);
   create_topic(control, topic_, setting_.members / setting_.groups);
   for (int g = 0; g < setting_.groups; ++g) {
-    const std::string group = fresh("group-");
+    const std::string group = groups_.emplace_back(fresh("group-"));
     find_coordinator(control, group);
     for (int m = 0; m < setting_.members / setting_.groups; ++m) {
       members_.emplace_back(group, fresh("member-"), topic_);
@@ -119,6 +123,7 @@ int Load<Protocol>::take_answers(Lane& lane) {
 template <class Protocol>
 void Load<Protocol>::run(double seconds, bool measure) {
   measuring_ = measure;
+  latencies_ = {};
   const double cpu_before = cpu_seconds(setting_.pid);
   const auto start = Clock::now();
   for (std::size_t i = 0; i < lanes_.size(); ++i) send_some(i, setting_.in_flight);

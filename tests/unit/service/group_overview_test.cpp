@@ -1,4 +1,4 @@
-// The groups as the admin listener shows them: counts under Kafka's names, and one by its id.
+// The groups as the admin listener shows them: counts under Kafka's names.
 #include "service/group_overview.hpp"
 
 #include "unit/runtime/runtime_rig.hpp"
@@ -45,16 +45,6 @@ TEST_F(GroupOverviewTest, AStateThatItsLastGroupHasLeftIsShownAtZero) {
   ASSERT_EQ(rig.ask("tombstone own\nrespond ok"), "ok");
   EXPECT_THAT(metrics_text(), HasSubstr(prefix + "group_count{protocol=\"script\"} 0"));
 }
-
-TEST_F(GroupOverviewTest, AGroupIsShownWithWhatItsOwnerReports) {
-  own("g", "Fine");
-  EXPECT_EQ(overview.json_of("g"),
-            "{\n  \"group\": \"g\",\n  \"plugin\": \"a\",\n  \"type\": \"script\",\n"
-            "  \"protocol_type\": \"scripted\",\n  \"state\": \"Fine\",\n"
-            "  \"report\": {\n    \"of\": \"g\"\n  }\n}\n");
-}
-
-TEST_F(GroupOverviewTest, AnUnknownIdIsNothing) { EXPECT_FALSE(overview.json_of("g")); }
 
 }  // namespace
 }  // namespace muster::host

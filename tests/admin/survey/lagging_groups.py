@@ -1,0 +1,45 @@
+"""Makes groups with a known lag, and reads the lag metrics."""
+import re
+from collections.abc import Mapping
+from typing import Any
+
+FEW_SHARDS = {"offsets.topic.num.partitions": 4}
+LOADING = (14, 15, 16)
+
+
+def commit(connection: Any, group: str, offsets: Mapping[str, Mapping[int, int]]) -> bool:
+    """Commits offsets[topic][partition] for a group without members. Returns False while its shard is not ready."""
+    response = connection.call("OffsetCommit", {"GroupId": group, "GenerationIdOrMemberEpoch": -1, "Topics": [
+        {"Name": topic, "Partitions": [{"PartitionIndex": index, "CommittedOffset": offset}
+                                       for index, offset in partitions.items()]}
+        for topic, partitions in offsets.items()]}, version=9)
+    errors = {partition["ErrorCode"] for topic in response["Topics"] for partition in topic["Partitions"]}
+    assert errors <= {0, *LOADING}, response
+    if errors != {0}:
+        connection.call("FindCoordinator", {"CoordinatorKeys": [group]})
+    return errors == {0}
+
+
+def join(connection: Any, group: str, member: str, topic: str) -> None:
+    """Adds a member that never heartbeats again, so that a second one leaves the group rebalancing."""
+    response = connection.call("ConsumerGroupHeartbeat", {
+        "GroupId": group, "MemberId": member, "RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": [topic],
+        "TopicPartitions": []})
+    assert response["ErrorCode"] == 0, response
+
+
+class Scrape:
+    def __init__(self, host: Any) -> None:
+        self.text: str = host.get("/metrics")
+
+    def value(self, name: str) -> float | None:
+        found = re.search(rf"^{name} (\S+)$", self.text, re.MULTILINE)
+        return float(found[1]) if found else None
+
+    def by_group(self, name: str) -> dict[str, float]:
+        return {group: value for (group, _), value in self.by_labels(name).items()}
+
+    def by_labels(self, name: str) -> dict[tuple[str, str], float]:
+        """The key is the group and its type or topic, escaped as in the scrape."""
+        found = re.findall(rf'^{name}{{group="(.*)",(?:type|topic)="(.*)"}} (\S+)$', self.text, re.MULTILINE)
+        return {(group, other): float(value) for group, other, value in found}
