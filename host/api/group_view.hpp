@@ -40,6 +40,8 @@ struct GroupView {
   std::vector<std::size_t> members_by_lag;
   std::vector<std::size_t> offsets_by_lag;
 
+  // Paced limits the cost that it charges for a reading by this size.
+  [[nodiscard]] std::size_t items() const { return members_by_lag.size() + offsets_by_lag.size(); }
   [[nodiscard]] std::optional<std::int64_t> lag_of(const Unit& unit) const;
   [[nodiscard]] std::optional<std::int64_t> lag_of(const PartitionsByTopic& units) const;
 };

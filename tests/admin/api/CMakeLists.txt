@@ -1,0 +1,3 @@
+muster_admin_test(api routes_test.py)
+muster_admin_test(api.modes modes_test.py LABELS full console)
+muster_admin_test(api.streams streams_test.py LABELS full console)

@@ -1,0 +1,76 @@
+"""The routes about groups through a gateway, and from each host of a deployment."""
+import unittest
+
+from admin_host import Host, group_path, wait_for
+from wire_members import StreamsMember
+
+SHARDS = {"offsets.topic.num.partitions": 4}
+TOKEN = "test-token-" * 3
+
+
+class Modes(unittest.TestCase):
+    def setUp(self):
+        self.upstream = self.enterContext(Host(SHARDS))
+        self.upstream.create_topic("orders", 4)
+        self.upstream.produce("orders", {0: 10, 1: 20, 2: 30, 3: 40})
+
+    def start(self, settings):
+        return self.enterContext(Host(SHARDS | settings, token=TOKEN, arguments=["--upstream", self.upstream.bootstrap]))
+
+    def test_through_a_gateway(self):
+        self.check_routes([self.start({})], "gateway")
+
+    def test_from_each_host_of_a_deployment(self):
+        hosts = [self.start({"cluster.name": "admin-api", "peer.bind": "127.0.0.1:0"}) for _ in range(3)]
+        wait_for("the hosts to share the shards", lambda: all(
+            "\nmuster_hosts 3\n" in (metrics := host.get("/metrics"))
+            and '\nmuster_shards_active{space="groups"} 0\n' not in metrics for host in hosts))
+        self.check_routes(hosts, "cluster")
+
+    def check_routes(self, hosts, mode):
+        # These ids differ by one in their last byte, so each shard has one.
+        groups = [f"readers-{number}" for number in range(4)]
+        for group in groups:
+            hosts[0].commit(group, "orders", {0: 1, 2: 5})
+            for _ in range(2):
+                hosts[0].consumer(group, ["orders"])
+        hosts[0].commit("classic", "orders", {3: 33})
+        hosts[0].consumer("classic", ["orders"], "classic")
+        hosts[0].set_group_config("share", "share.auto.offset.reset", "earliest")
+        hosts[0].consumer("share", ["orders"], "share")
+        hosts[0].commit("streams", "orders", {1: 18})
+        streams = StreamsMember(hosts[0].connect(), "streams", "m", [{"SubtopologyId": "0", "SourceTopics": ["orders"]}])
+
+        def shape(host, group):
+            streams.heartbeat()
+            page = host.get(group_path(group, "members"))
+            return page["lag"], [[each["state"] for each in member["placements"]] for member in page["members"]]
+        shapes = {group: (34, [["owned"] * 2] * 2) for group in groups}
+        shapes |= {group: (lag, [["owned"] * 4]) for group, lag in [("classic", 7), ("share", 0), ("streams", 2)]}
+        for group, wanted in shapes.items():
+            wait_for(f"{group} to settle", lambda: shape(hosts[0], group) == wanted)
+
+        for host in hosts:
+            self.assertEqual(host.get("/api/v1/status")["mode"], mode)
+            self.assertTrue(host.get("/api/v1/hosts")["hosts"])
+            wait_for("the list", lambda: {row["id"] for row in host.get("/api/v1/groups")["groups"]} == set(shapes))
+            self.assertEqual({host.get(group_path(group))["shard"] for group in groups}, {0, 1, 2, 3})
+            for group, wanted in shapes.items():
+                self.assertEqual(shape(host, group), wanted, group)
+                self.assertEqual(host.get(group_path(group, "offsets"))["lag"], wanted[0], group)
+                self.assertEqual(host.get(group_path(group))["report"]["member_count"], len(wanted[1]), group)
+                self.assertTrue(host.get(group_path(group, "history"))["rebalances"], group)
+            self.assertEqual(host.get(group_path("streams", "topology"))["subtopologies"][0]["tasks"], 4)
+            self.assertEqual(host.request("GET", group_path("nobody")).status, 404)
+            for group in groups:
+                self.assertEqual(host.get(group_path(group, "dry-run"), assignor="failover")["move_count"], 2)
+
+        for host, assignor in zip(hosts, ["failover", "range", "uniform"]):
+            for group in groups:
+                host.post(group_path(group, "rebalance"), assignor=assignor)
+                self.assertEqual({other.get(group_path(group))["assignor"]["name"] for other in hosts}, {assignor})
+                self.assertRegex(host.command("group", "describe", group).stdout, f"assignor  {assignor}\n")
+
+
+if __name__ == "__main__":
+    unittest.main()
