@@ -42,7 +42,11 @@ export class Memory {
 
   /** @param {MemberList} list */
   record({ members, read_ms: at, lag }) {
-    for (const member of members) this.addName(member.id, member.instance_id ?? member.client_id);
+    for (const { id, instance_id: instance, client_id: client } of members) {
+      // Only this list has instance ids, so its names replace the others.
+      this.names.delete(id);
+      this.addName(id, instance ?? client);
+    }
     if (at <= (this.samples.at(-1)?.at ?? 0)) return;
     this.samples = [...this.samples.slice(1 - mostSamples), { at, lag }];
   }

@@ -29,8 +29,15 @@ const groupCauses = new Map([
   ["other", "The cause is not known"],
 ]);
 
+/** The detail "client ID" names a member that may have left long ago. @param {HistoryEntry} entry */
+const clientOf = ({ member, detail }) => (member == null ? undefined : /^client (\S+)$/.exec(detail ?? "")?.[1]);
+
+/** @param {HistoryEntry} entry */
+const detailOf = (entry) => (clientOf(entry) ? null : entry.detail);
+
 /** @param {Context} context @param {HistoryEntry} entry */
 function cause({ memory }, entry) {
+  memory.addName(entry.member ?? "", clientOf(entry) ?? "");
   const member = entry.member != null && memberLabel(memory, entry.member);
   const deed = memberCauses.get(entry.cause);
   if (deed) return html`${member || "A member"} ${deed}`;
@@ -64,7 +71,7 @@ export function recentRebalances(context) {
     <ol class="timeline">${history.rebalances.slice(0, 5).map((entry) => html`
       <li key=${entryKey(entry)}>
         <div>${cause(context, entry)}</div>
-        ${entry.detail && html`<p class="clipped muted" title=${entry.detail}>${name(entry.detail)}</p>`}
+        ${detailOf(entry) && html`<p class="clipped muted" title=${entry.detail}>${name(entry.detail ?? "")}</p>`}
         <small>
           ${time(entry.at_ms)}${entry.move_count != null && ` · ${count(entry.move_count, "move")}`}${" · "}
           ${outcome(context, history, entry)}
@@ -84,7 +91,7 @@ function historyTable(context, history) {
       { title: "Epoch", kind: "number tight", cell: ({ epoch, type }) =>
         `${type === context.group.type ? "" : `${type} `}${number(epoch)}` },
       { title: "Cause", cell: (entry) => html`
-        ${cause(context, entry)}${entry.detail && html`<p class="muted">${name(entry.detail)}</p>`}` },
+        ${cause(context, entry)}${detailOf(entry) && html`<p class="muted">${name(entry.detail ?? "")}</p>`}` },
       { title: "Members", kind: "number", cell: (entry) => number(entry.member_count) },
       { title: "Moves", kind: "number", cell: (entry) => number(entry.move_count) },
       { title: "Assignor", cell: ({ assignor, elapsed_us: us }) => html`
