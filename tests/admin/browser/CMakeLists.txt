@@ -1,0 +1,4 @@
+# The console in headless Chromium.
+muster_admin_test(browser.tour tour_test.py)
+muster_admin_test(browser.states states_test.py LABELS full console)
+muster_admin_test(browser.java_groups java_groups_test.py LABELS full console)
