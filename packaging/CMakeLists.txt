@@ -3,7 +3,7 @@ set(data "${CMAKE_INSTALL_DATADIR}")
 install(FILES completion/muster.bash RENAME muster DESTINATION "${data}/bash-completion/completions" COMPONENT host)
 install(FILES completion/muster.zsh RENAME _muster DESTINATION "${data}/zsh/vendor-completions" COMPONENT host)
 install(FILES completion/muster.fish DESTINATION "${data}/fish/vendor_completions.d" COMPONENT host)
-install(DIRECTORY ../config DESTINATION "${data}/muster" COMPONENT host)
+install(DIRECTORY ../config ../monitoring DESTINATION "${data}/muster" COMPONENT host)
 install(DIRECTORY ../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
 install(DIRECTORY ../host/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
   FILES_MATCHING PATTERN LICENSE.txt)
