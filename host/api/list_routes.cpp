@@ -2,6 +2,7 @@
 
 #include "api/survey.hpp"
 #include "inspect/client.hpp"
+#include "inspect/group_json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -84,11 +85,6 @@ class GroupQuery {
   std::size_t limit_;
 };
 
-template <class Value>
-nlohmann::ordered_json value_or_json_null(const std::optional<Value>& value) {
-  return value ? nlohmann::ordered_json(*value) : nlohmann::ordered_json();
-}
-
 nlohmann::ordered_json group_counts_json(const GroupListing& listing) {
   std::map<std::pair<std::string, std::string>, std::size_t> counts;
   for (const auto& [kind, count] : *listing.kinds) counts[{kind.type, kind.state}] += count;
@@ -108,8 +104,8 @@ nlohmann::ordered_json listed_groups_json(const std::vector<GroupFigures>& page)
                    {"type", group.kind->type},
                    {"protocol_type", group.kind->protocol_type},
                    {"state", group.kind->state},
-                   {"members", value_or_json_null(figures.members)},
-                   {"lag", value_or_json_null(figures.lag)}});
+                   {"members", json_or_null(figures.members)},
+                   {"lag", json_or_null(figures.lag)}});
   }
   return all;
 }
@@ -169,8 +165,8 @@ class GroupListRoute {
                            {"counts", group_counts_json(listing)},
                            {"groups", listed_groups_json(page)},
                            {"listed_ms", listing.wall_ms},
-                           {"lag_surveyed_ms", value_or_json_null(surveyed_ms)},
-                           {"incomplete", value_or_json_null(incomplete)}}),
+                           {"lag_surveyed_ms", json_or_null(surveyed_ms)},
+                           {"incomplete", json_or_null(incomplete)}}),
             result.items};
   }
 
