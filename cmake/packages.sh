@@ -49,6 +49,7 @@ install_for_build() {
 }
 
 # The Rust crate is of edition 2024, which needs Rust 1.85. Lint needs rustfmt and Clippy.
+# shellcheck disable=SC2030  # The change of PATH is meant to be local.
 has_rust() (
   PATH=$PATH:$HOME/.cargo/bin
   minor=$(cargo -V 2>/dev/null | cut -d. -f2)
@@ -66,6 +67,7 @@ rust_packages() {
 
 # Puts Debian's Prometheus on the PATH. It is only unpacked, because installing it starts a service
 # that listens on every interface.
+# shellcheck disable=SC2031  # has_rust changes only its own PATH.
 unpack_prometheus() {
   local folder=${MUSTER_CACHE:-$HOME/.cache/muster}/prometheus
   PATH=$PATH:$folder/usr/bin

@@ -50,10 +50,14 @@ class Modes(unittest.TestCase):
         for group, wanted in shapes.items():
             wait_for(f"{group} to settle", lambda: shape(hosts[0], group) == wanted)
 
+        # The hosts of a deployment form a group on the upstream.
+        listed = set(shapes) | ({"__muster_admin-api"} if mode == "cluster" else set())
         for host in hosts:
             self.assertEqual(host.get("/api/v1/status")["mode"], mode)
             self.assertTrue(host.get("/api/v1/hosts")["hosts"])
-            wait_for("the list", lambda: {row["id"] for row in host.get("/api/v1/groups")["groups"]} == set(shapes))
+            wait_for("the list", lambda: {row["id"] for row in host.get("/api/v1/groups")["groups"]} == listed)
+            for group in listed:
+                self.assertEqual(host.get(group_path(group))["group"], group)
             self.assertEqual({host.get(group_path(group))["shard"] for group in groups}, {0, 1, 2, 3})
             for group, wanted in shapes.items():
                 self.assertEqual(shape(host, group), wanted, group)
