@@ -3,7 +3,7 @@
 # do to heartbeats. The goals are 1 s for a view, and less than 1.2 times the p99 without them.
 #   groups   BENCH_GROUPS (100000) groups with a member and offsets, beside 1,000 members that heartbeat
 #   members  one group of BENCH_GROUP_MEMBERS (10000) members that heartbeat, with as many partitions
-# Prints figures and ratios, and fails only if a request does. Needs Python 3 and `./dev build release console_load`.
+# Prints figures and ratios, and fails only if a request does. Needs Python 3, Chromium and `./dev build release console_load`.
 # Each of BENCH_ROUNDS (3) rounds measures BENCH_ROUND_SECONDS (6) without observers, and as long with them.
 set -eu
 # shellcheck source=/dev/null

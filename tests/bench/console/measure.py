@@ -46,14 +46,14 @@ class Host:
     def __init__(self, log: Path, pid: int) -> None:
         announced = re.search(r"^admin on (\S+)", log.read_text(), re.MULTILINE)
         assert announced, f"{log} names no admin listener"
-        self._url = f"http://{announced[1]}"
+        self.url = f"http://{announced[1]}"
         self._pid = pid
         self._opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
     def load_ms(self, targets: Sequence[str]) -> float:
         started = time.monotonic()
         for target in targets:
-            with self._opener.open(self._url + target, timeout=60) as response:
+            with self._opener.open(self.url + target, timeout=60) as response:
                 response.read()
         return (time.monotonic() - started) * 1000
 
@@ -107,6 +107,14 @@ def print_view_times(host: Host, all_views: dict[str, list[str]]) -> None:
         print(f"  {name:<28}{first:8.0f}{host.load_ms(targets):8.0f}{cpu_ms:18.0f}", flush=True)
 
 
+def print_render_times(host: Host, part: str, group: str, build: Path) -> None:
+    here = Path(__file__).parent
+    panels = {"groups": "All groups", "groups?sort=lag": "All groups"} if part == "groups" else {}
+    panels |= {f"groups/{group}": "Assignment", f"groups/{group}/offsets": "Offsets"}
+    subprocess.run([here / "../../admin/run.sh", build, here / "render.py", host.url,
+                    *(word for view in panels.items() for word in view)], check=True)
+
+
 def main() -> None:
     part, log, pid, *command = sys.argv[1:]
     silent, members, groups = map(int, command[-3:])
@@ -133,6 +141,7 @@ def main() -> None:
             before = host.cpu_s()
             time.sleep(ROUND_S)
             share = (host.cpu_s() - before) / ROUND_S
+        print_render_times(host, part, group, Path(command[0]).parents[1])
     p99, rate = (statistics.median(observed[name] / alone[name] for alone, observed in pairs)
                  for name in ("p99_us", "per_second"))
     print(f"  with an open console and a scrape each second, the median of {ROUNDS} rounds: p99 {p99:.2f} times, "
