@@ -46,9 +46,9 @@ inline protocol::WriteTxnMarkersRequest marker_request(const MarkerSpec& marker)
             marker.transaction_version}}};
 }
 
-inline Buffer coordinator_response(Error error) {
+inline Buffer coordinator_response(Error error, std::int32_t partition = 0) {
   protocol::AddPartitionsToTxnResponse response;
-  response.results_by_transaction.push_back({"tx", {{internal_topic, {{0, code(error)}}}}});
+  response.results_by_transaction.push_back({"tx", {{internal_topic, {{partition, code(error)}}}}});
   Buffer body;
   protocol::encode(response, 5, body);
   return body;

@@ -40,8 +40,9 @@ class TransactionalOffsets : public OffsetsTest {
     spec.id = ++token;
     return rig.decide(spec);
   }
-  Errors finish(Error from_coordinator = Error::none, std::int16_t version = 5) {
-    const Outcome outcome = reply_with(rig, token, coordinator_response(from_coordinator));
+  Errors finish(Error from_coordinator = Error::none, std::int16_t version = 5,
+                std::int32_t shard = 0) {
+    const Outcome outcome = reply_with(rig, token, coordinator_response(from_coordinator, shard));
     return errors_of(outcome.completions.at(0).body, version);
   }
   Errors send(const protocol::TxnOffsetCommitRequest& request, std::int16_t version = 5) {
@@ -136,7 +137,7 @@ TEST_P(TransactionalOffsets, TheCoordinatorIsAskedOncePerTransaction) {
     EXPECT_EQ(asked.verify_only, version == 4);
     EXPECT_EQ(asked.topics.at(0).name, internal_topic);
     EXPECT_THAT(asked.topics.at(0).partitions, ElementsAre(13));
-    EXPECT_THAT(finish(Error::none, version), ElementsAre(Error::none));
+    EXPECT_THAT(finish(Error::none, version, 13), ElementsAre(Error::none));
     EXPECT_THAT(begin(one({7, version}, 11), version).calls, IsEmpty());
     end({7, version}, true);
     EXPECT_EQ(stable(), 11);
