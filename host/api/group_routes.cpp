@@ -5,6 +5,7 @@
 #include "inspect/group_assignor.hpp"
 #include "inspect/group_inspection.hpp"
 #include "inspect/group_json.hpp"
+#include "observe/ascii_case.hpp"
 #include "observe/json_text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -24,11 +25,6 @@ constexpr std::size_t small_members = 100;
 constexpr std::size_t small_partitions = 1000;
 constexpr std::size_t kept_readings = 8;
 constexpr std::size_t max_listed_unowned = 1000;
-
-bool has_part(std::string_view text, std::string_view part) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  return part.empty() || !std::ranges::search(text, part, {}, lower, lower).empty();
-}
 
 struct RowPage {
   std::size_t matched = 0;

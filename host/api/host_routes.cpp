@@ -2,6 +2,7 @@
 
 #include "inspect/client.hpp"
 #include "inspect/cluster_report.hpp"
+#include "inspect/group_json.hpp"
 
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>
@@ -15,8 +16,6 @@ namespace host_routes {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-Json text_or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
 
 AdminResponse hosts(const ApiContext& context) {
   const auto reply =
@@ -48,7 +47,7 @@ AdminResponse plugins(const std::vector<PluginHealth>& all) {
     if (health.faults != 0) {
       plugin["last_fault"] = {{"at_ms", health.last_fault_ms}, {"why", health.last_fault}};
     }
-    plugin["problem"] = text_or_null(health.problem);
+    plugin["problem"] = json_or_null(health.problem);
     list.push_back(std::move(plugin));
   }
   return json_response(list);
@@ -92,7 +91,7 @@ AdminResponse status(const ApiContext& context, const HostFacts& host, std::int6
                         {"mode", host.mode},
                         {"started_ms", started_ms},
                         {"now_ms", context.wall_ms()},
-                        {"problem", text_or_null(host.not_ready())},
+                        {"problem", json_or_null(host.not_ready())},
                         {"accepts_changes", host.accepts_changes}});
 }
 

@@ -3,6 +3,7 @@
 #include "api/survey.hpp"
 #include "inspect/client.hpp"
 #include "inspect/group_json.hpp"
+#include "observe/ascii_case.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,11 +13,6 @@ namespace {
 constexpr std::size_t most_kept_pages = 16;
 // A page's figures are left out from this time on, so that a silent upstream costs one timeout.
 constexpr std::chrono::seconds page_patience{5};
-
-bool same_ascii_letter(char a, char b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  return lower(a) == lower(b);
-}
 
 class GroupQuery {
  public:
@@ -74,7 +70,7 @@ class GroupQuery {
       return wanted.empty() || std::ranges::equal(wanted, value, same_ascii_letter);
     };
     return fits(type_, group.kind->type) && fits(state_, group.kind->state) &&
-           (search_.empty() || !std::ranges::search(group.id, search_, same_ascii_letter).empty());
+           has_part(group.id, search_);
   }
 
   std::string search_;

@@ -1,17 +1,11 @@
 #include "observe/admin_guard.hpp"
 
+#include "observe/ascii_case.hpp"
+
 #include <algorithm>
 
 namespace muster::host {
 namespace {
-
-std::string ascii_lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
 
 bool has_token(const AdminAccess& access, const HeaderLookup& header) {
   constexpr std::string_view scheme = "bearer ";
