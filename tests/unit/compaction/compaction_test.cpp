@@ -4,6 +4,7 @@
 #include <random>
 #include <thread>
 
+#include "apis/fetch_plan.hpp"
 #include "compacted_log.hpp"
 #include "compaction/batch_filter.hpp"
 
@@ -149,6 +150,55 @@ TEST_P(Compaction, StopsAtAnOpenTransactionAndThenDropsItIfAborted) {
   log.end_transaction(7, false);
   log.clean();  // The marker is still in the active segment.
   EXPECT_EQ(log.text(), "1:a=2 | empty 7 | 4:b=2 | abort 7");
+}
+
+// Runs `interrupt` once, just before or just after the next read.
+class InterruptedLog : public MemoryLog {
+ public:
+  Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const override {
+    const auto now = std::exchange(interrupt, nullptr);
+    if (now && !after_read) now();
+    auto pieces = MemoryLog::read(limits);
+    if (now && after_read) now();
+    return pieces;
+  }
+
+  mutable std::function<void()> interrupt;
+  bool after_read = false;
+};
+
+// Old records without their range would pass for committed, and the range without its marker would
+// hide the committed record.
+TEST(CompactionDuringAFetch, LeavesRecordsAndAbortedRangesThatBelongTogether) {
+  for (const bool after_read : {false, true}) {
+    SCOPED_TRACE(after_read ? "after the read" : "before the read");
+    const auto stored = std::make_shared<InterruptedLog>();
+    CompactedLog log(false);
+    log.partition.emplace(OpenedLog{stored, {}}, CompactedLog::producer_expiration_ms);
+    log.append(batch_of({{"a", "aborted"}}, from(7, 0)));
+    log.end_transaction(7, false);
+    log.append(batch_of({{"b", "1"}}, from(7, 1)));
+    log.end_transaction(7, true);
+    stored->after_read = after_read;
+    stored->interrupt = [&] {
+      log.close_and_clean();
+      log.now_ms += 2000;
+      log.clean();
+    };
+
+    FetchPlan plan;
+    plan.read_committed = true;
+    plan.max_bytes = 1 << 20;
+    PlannedPartition& asked = plan.topics.emplace_back().partitions.emplace_back();
+    asked.max_bytes = 1 << 20;
+    asked.partition = std::shared_ptr<Partition>(stored, &*log.partition);
+    const PartitionRead read = read_all(plan).partitions.at(0);
+
+    ASSERT_EQ(log.text(), "2:b=1 | commit 7");
+    EXPECT_EQ(read.error, Error::none);
+    EXPECT_EQ(bytes_of(read.pieces), log.all_bytes());
+    EXPECT_TRUE(read.aborted.empty());
+  }
 }
 
 TEST_P(Compaction, AMarkerOutlastsItsTransactionByDeleteRetention) {

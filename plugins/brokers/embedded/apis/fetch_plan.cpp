@@ -140,23 +140,42 @@ Stored<std::int64_t> reach_of(const PartitionLog& log, std::int64_t offset, std:
   return end;
 }
 
+Stored<void> read_pieces(const PartitionLog& log, const ReadLimits& limits, PartitionRead& read) {
+  auto pieces = log.read(limits);
+  if (!pieces) return std::unexpected(std::move(pieces.error()));
+  read.pieces = *std::move(pieces);
+  read.size = 0;
+  for (const StoredPiece& piece : read.pieces) read.size += piece.size;
+  return {};
+}
+
+// Compaction may drop an aborted range at any time, so the records and the ranges belong together
+// only if the ranges are the same before and after the read. Below the last stable offset none is
+// ever added, which bounds the repeats.
+Stored<void> read_with_aborted(const PartitionLog& log, const ReadLimits& limits,
+                               PartitionRead& read) {
+  for (bool has_read = false;; has_read = true) {
+    auto aborted = log.aborted(limits.offset, limits.upper_bound);
+    if (!aborted) return std::unexpected(std::move(aborted.error()));
+    if (has_read && *aborted == read.aborted) return {};
+    read.aborted = *std::move(aborted);
+    if (auto done = read_pieces(log, limits, read); !done) return done;
+    if (read.size == 0) read.aborted.clear();
+    if (read.aborted.empty()) return {};
+  }
+}
+
 Stored<void> read_records(const PartitionLog& log, ReadLimits limits, bool read_committed,
                           PartitionRead& read) {
+  if (!read_committed) return read_pieces(log, limits, read);
   // A reader that is far behind must not get the aborted transactions of the whole log each time.
   constexpr std::int64_t few_offsets = 1000;
-  if (read_committed && limits.upper_bound - limits.offset > few_offsets) {
+  if (limits.upper_bound - limits.offset > few_offsets) {
     const auto reach = reach_of(log, limits.offset, limits.upper_bound, limits.max_bytes);
     if (!reach) return std::unexpected(reach.error());
     limits.upper_bound = *reach;
   }
-  auto pieces = log.read(limits);
-  if (!pieces) return std::unexpected(std::move(pieces.error()));
-  read.pieces = *std::move(pieces);
-  for (const StoredPiece& piece : read.pieces) read.size += piece.size;
-  if (!read_committed || read.size == 0) return {};
-  auto aborted = log.aborted(limits.offset, limits.upper_bound);
-  if (!aborted) return std::unexpected(std::move(aborted.error()));
-  read.aborted = *std::move(aborted);
+  if (auto done = read_with_aborted(log, limits, read); !done) return done;
   // Some clients rely on this order.
   std::ranges::sort(read.aborted, {}, &AbortedRange::first_offset);
   return {};

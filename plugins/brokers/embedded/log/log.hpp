@@ -154,7 +154,7 @@ class PartitionLog {
   // The batches from the one that holds `offset`, at most so many.
   virtual Stored<std::vector<IndexedBatch>> index(std::int64_t offset, std::size_t most) const = 0;
   // The aborted ranges with last_offset >= from and first_offset < to, by ascending last offset.
-  // A fetch calls this after read().
+  // Compaction and trims remove ranges, also between this call and a read().
   virtual Stored<std::vector<AbortedRange>> aborted(std::int64_t from, std::int64_t to) const = 0;
   // The next two skip batches without records.
   // The first batch that reaches to `from` or beyond and has a maximum timestamp of at least this.
