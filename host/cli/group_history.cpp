@@ -25,8 +25,6 @@ std::string history_time(std::int64_t ms) {
   return {text.data(), std::strftime(text.data(), text.size(), "%F %T", &utc)};
 }
 
-std::string history_cell(const std::string& text) { return text.empty() ? "-" : text; }
-
 std::string time_to_settle(const PastRebalance& entry, bool is_newest) {
   if (!entry.settled_ms) return is_newest ? "not yet" : "-";
   return std::to_string(*entry.settled_ms - entry.at_ms) + " ms";
@@ -42,7 +40,7 @@ void print_past_moves(const PastRebalance& entry, std::ostream& out) {
   TextTable table({{"FROM"}, {"TO"}, {entry.moves_tasks ? "TASKS" : "PARTITIONS"}});
   for (auto& [members, partitions] : pairs) {
     for (auto& [topic, numbers] : partitions) std::ranges::sort(numbers);
-    table.add({history_cell(members.first), history_cell(members.second), text_of(partitions)});
+    table.add({or_dash(members.first), or_dash(members.second), text_of(partitions)});
   }
   out << "\nepoch " << entry.epoch << " at " << history_time(entry.at_ms) << "\n";
   if (!pairs.empty()) table.print(out);
@@ -68,10 +66,10 @@ void print_history(const GroupHistory& history, bool with_moves, std::ostream& o
                    {"DETAIL"}});
   for (const PastRebalance& entry : history.rebalances) {
     table.add({history_time(entry.at_ms), entry.type, std::to_string(entry.epoch), entry.cause,
-               std::to_string(entry.member_count), history_cell(entry.assignor),
+               std::to_string(entry.member_count), or_dash(entry.assignor),
                entry.move_count ? std::to_string(*entry.move_count) : "-",
-               time_to_settle(entry, &entry == &history.rebalances.front()),
-               history_cell(entry.member), history_cell(entry.detail)});
+               time_to_settle(entry, &entry == &history.rebalances.front()), or_dash(entry.member),
+               or_dash(entry.detail)});
   }
   out << "\n";
   table.print(out);

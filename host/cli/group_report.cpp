@@ -45,8 +45,6 @@ std::string number_text(const std::optional<Number>& number) {
   return number ? std::to_string(*number) : "-";
 }
 
-std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
-
 // "0-3,5" of ascending numbers.
 std::string ranges(const std::vector<std::int32_t>& numbers) {
   std::string text;

@@ -1,5 +1,7 @@
 #include "cli/reset_arguments.hpp"
 
+#include "observe/ascii_case.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -20,10 +22,9 @@ class ArgumentScanner {
 
   [[nodiscard]] bool at_end() const { return rest_.empty(); }
 
-  // `word` is in lower case, and matches either case.
+  // `word` matches in either case.
   bool skip(std::string_view word) {
-    const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-    if (!std::ranges::equal(rest_.substr(0, word.size()), word, {}, lower)) return false;
+    if (!std::ranges::equal(rest_.substr(0, word.size()), word, same_ascii_letter)) return false;
     rest_.remove_prefix(word.size());
     return true;
   }

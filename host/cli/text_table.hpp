@@ -17,6 +17,10 @@ struct Column {
   Align align = Align::left;
 };
 
+[[nodiscard]] inline std::string or_dash(const std::string& text) {
+  return text.empty() ? "-" : text;
+}
+
 class TextTable {
  public:
   explicit TextTable(std::vector<Column> columns) : columns_(std::move(columns)) {}

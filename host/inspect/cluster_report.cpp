@@ -1,5 +1,7 @@
 #include "inspect/cluster_report.hpp"
 
+#include "inspect/group_json.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -72,10 +74,7 @@ std::vector<ClusterReport::Property> ClusterReport::differences() const {
 
 nlohmann::ordered_json ClusterReport::json() const {
   using Json = nlohmann::ordered_json;
-  const auto text_or_null = [](std::string_view text) {
-    return text.empty() ? Json() : Json(text);
-  };
-  Json report{{"name", text_or_null(status_.name)},
+  Json report{{"name", json_or_null(std::string(status_.name))},
               {"hosts", Json::array()},
               {"differences", Json::array()},
               {"spaces", Json::array()}};
@@ -85,10 +84,10 @@ nlohmann::ordered_json ClusterReport::json() const {
       plugins.push_back({{"name", plugin.name}, {"id", plugin.id}, {"version", plugin.version}});
     }
     report["hosts"].push_back({{"id", host->id},
-                               {"address", text_or_null(host->address)},
+                               {"address", json_or_null(std::string(host->address))},
                                {"version", host->version},
                                {"state", state(*host)},
-                               {"problem", text_or_null(host->problem)},
+                               {"problem", json_or_null(std::string(host->problem))},
                                {"responded", host->responded},
                                {"shards", shard_count(*host)},
                                {"assignors", assignors(*host)},
