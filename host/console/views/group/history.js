@@ -57,9 +57,8 @@ function outcome({ group }, { rebalances: [newest] }, entry) {
 /** @param {HistoryEntry} entry */
 const entryKey = ({ at_ms: at, type, epoch, cause: why }) => `${at} ${type} ${epoch} ${why}`;
 
-/** `since_ms` is 0 for a group that has only offsets. @param {History} history */
-const noRebalances = ({ since_ms: since }) =>
-  empty("No rebalances", since > 0 && `The host has recorded none since ${time(since)}.`);
+/** @param {History} history */
+const noRebalances = ({ since_ms: since }) => empty("No rebalances", `The host has recorded none since ${time(since)}.`);
 
 /** @param {Context} context @returns {import("../../live.js").Reading<History>} */
 const watchHistory = ({ path }) => watch(`${path}/history`);
@@ -104,7 +103,7 @@ function historyTable(context, history) {
 export function historyTab(context) {
   const reading = watchHistory(context);
   const { data } = reading;
-  const note = data && data.since_ms > 0 && `The host has recorded this group's shard since ${time(data.since_ms)}.` +
+  const note = data && `The host has recorded this group's shard since ${time(data.since_ms)}.` +
     (data.dropped > 0 ? ` It has dropped ${count(data.dropped, "older rebalance")}.` : "");
   return panel({ title: "Rebalances", note }, loaded(reading, (history) => historyTable(context, history)));
 }
