@@ -42,6 +42,7 @@ stop_kafka
 
 "$here/log.sh"
 "$here/transactions.sh"
+"$here/compaction.sh"
 "$here/footprint.sh"
 "$here/groups.sh"
 "$here/share.sh"
@@ -51,8 +52,8 @@ stop_kafka
 "$here/gateway.sh"
 "$here/cluster.sh"
 
-if [ -x "$build/bin/assignors_bench" ] && command -v python3 >/dev/null; then
-  python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter 'uniform.*homogeneous.*members 10000 --topics 1000' || true
-  python3 "$here/assignors/compare.py" "$build/bin/task_assignors_bench" --filter 'sticky' || true
-fi
+python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter 'uniform.*homogeneous.*members 10000 --topics 1000'
+python3 "$here/assignors/compare.py" "$build/bin/task_assignors_bench" --filter 'sticky'
+"$build/bin/assignors_bench" --benchmark_filter=policy
+"$build/bin/isolation_bench"
 "$here/streams.sh"
