@@ -23,6 +23,7 @@ TITLES = {
     "org.muster.streams-group": "Streams groups",
     "org.muster.share-group": "Share groups",
     "org.muster.offsets": "Offsets",
+    "org.muster.transactions": "Transactions",
     "org.muster.assignor.": "Assignors",
     "org.muster.store.": "Stores",
     "org.muster.broker.embedded": "Embedded broker",
