@@ -25,11 +25,12 @@ Ran check(const std::string& library, Words more = {}) {
 }
 
 // Checks every shipped library that has an export of such an interface, and returns their ids.
+// The Kafka store needs a cluster, so tests/cluster/store checks it.
 std::set<std::string> check_shipped(const std::string& interface_end, const Words& flags) {
   std::set<std::string> ids;
   for (const auto& folder : std::filesystem::directory_iterator(testing::build_path("plugins"))) {
     const auto manifest = folder.path() / "plugin.toml";
-    if (!exists(manifest)) continue;
+    if (!exists(manifest) || folder.path().filename() == "kafka") continue;
     if (!testing::contents(manifest).contains(interface_end + "\"\nname = ")) continue;
     const Ran ran = check(folder.path(), flags);
     EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
