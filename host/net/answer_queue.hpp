@@ -15,6 +15,7 @@ struct ResponseShape {
   bool flexible_header = false;
   std::size_t request_bytes = 0;
   RequestStart start = {};
+  bool in_broker_order = false;
 };
 
 class AnswerQueue {

@@ -39,6 +39,7 @@ Connection::Connection(asio::io_context& context, StreamSocket socket,
       stall_check_(context),
       login_timer_(context),
       login_(identity_.role.uses_sasl),
+      broker_order_(shared_->parts.broker_relays),
       frames_(shared_->parts.limits.max_frame_bytes),
       active_ms_(shared_->parts.clock->monotonic_ms()) {
   // Only the user that runs the host can open the local socket.
@@ -95,7 +96,8 @@ asio::awaitable<void> Connection::run() {
 
 bool Connection::has_room() const {
   const LimitsConfig& limits = shared_->parts.limits;
-  return !draining_ && !login_.blocks() && answers_.unanswered() < limits.connection_requests &&
+  return !draining_ && !login_.blocks() && !broker_order_.blocks() &&
+         answers_.unanswered() < limits.connection_requests &&
          answers_.unanswered_bytes() < limits.connection_bytes &&
          out_.size() + answers_.held_bytes() < limits.connection_bytes &&
          reservation_ != Reservation::queued && (unsent_bytes_ == 0 || !shared_->unsent_full());
@@ -124,7 +126,8 @@ asio::awaitable<void> Connection::wait_for_room() {
       });
     });
   }
-  shared_->parts.observer->unread(1);
+  const int limited = broker_order_.blocks() ? 0 : 1;
+  shared_->parts.observer->unread(limited);
   while (waits_for_room_ && !closing_) {
     room_.expires_after(hang_up_check);
     co_await room_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
@@ -133,7 +136,7 @@ asio::awaitable<void> Connection::wait_for_room() {
   }
   if (reservation_ == Reservation::granted) excuse_stall();
   waits_for_room_ = false;
-  shared_->parts.observer->unread(-1);
+  shared_->parts.observer->unread(-limited);
 }
 
 // The host-wide limit is looked at by who wakes: if it is full again, that one asks anew.
@@ -166,7 +169,8 @@ bool Connection::handle_frames() {
     if (stalled_frames_) break;
     const auto frame = frames_.next();
     if (!frame) break;
-    if (defers(*frame)) {
+    stalled_frames_ = waits_for_broker(*frame);
+    if (stalled_frames_ || defers(*frame)) {
       frames_.put_back(*frame);
       break;
     }
@@ -195,6 +199,14 @@ bool Connection::handle_frames() {
     return false;
   }
   return good;
+}
+
+bool Connection::waits_for_broker(Bytes frame) {
+  if (broker_order_.is_idle()) return false;
+  const auto prefix = protocol::peek_request(frame);
+  const ApiEntry* const api =
+      prefix ? shared_->parts.dispatcher->apis().find(prefix->api_key) : nullptr;
+  return api != nullptr && !broker_order_.admits(*api);
 }
 
 bool Connection::handle_frame(Bytes frame, std::int64_t read_us) {
@@ -233,8 +245,10 @@ bool Connection::handle_frame(Bytes frame, std::int64_t read_us) {
   const std::int16_t header = protocol::response_header_version(
       prefix->api_key, api->claim.first_flexible, prefix->api_version);
   const RequestStart start{prefix->api_key, prefix->api_version, read_us};
+  const bool ordered = broker_order_.covers(*api);
+  if (ordered) broker_order_.started(*api);
   const std::uint64_t slot =
-      answers_.open({prefix->correlation_id, header == 1, frame.size(), start});
+      answers_.open({prefix->correlation_id, header == 1, frame.size(), start, ordered});
   tally_.received(prefix->api_key);
   ReplyTo to{shared_from_this(), slot};
   if (!login_.ignores(request.api_key)) return dispatch_guarded(request, std::move(to));
@@ -272,7 +286,10 @@ void Connection::fetch_mailbox() {
 void Connection::take(std::uint64_t slot, Answer answer) {
   if (shut_) return;
   if (login_.awaits(slot)) return take_login_step(slot, std::move(answer));
-  if (const ResponseShape* shape = answers_.awaited(slot)) tally_.answered(shape->start, answer);
+  if (const ResponseShape* shape = answers_.awaited(slot)) {
+    tally_.answered(shape->start, answer);
+    if (shape->in_broker_order) broker_order_.answered();
+  }
   if (!answers_.fill(slot, std::move(answer), out_)) closing_ = true;
   const std::size_t owed = answers_.unanswered_bytes();
   if (counted_bytes_ > owed) {

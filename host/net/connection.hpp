@@ -7,6 +7,7 @@
 
 #include "dispatch/dispatcher.hpp"
 #include "net/answer_queue.hpp"
+#include "net/broker_order.hpp"
 #include "net/frame_budget.hpp"
 #include "net/frames.hpp"
 #include "net/in_flight.hpp"
@@ -68,6 +69,8 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   // Handles whole frames while the limits allow. False: an illegal one, nothing more may be read.
   bool handle_frames();
   bool handle_frame(Bytes frame, std::int64_t read_us);
+  // Whether `frame` must wait until the broker has answered the earlier requests.
+  bool waits_for_broker(Bytes frame);
   // Within the limits of this connection; and of the host.
   bool has_room() const;
   bool may_read() const;
@@ -120,6 +123,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   boost::asio::steady_timer stall_check_;
   boost::asio::steady_timer login_timer_;  // the time limit, or the delay after a failure
   Login login_;
+  BrokerOrder broker_order_;
   std::unique_ptr<client::Stream> tls_;  // null without TLS
   Frames frames_;
   AnswerQueue answers_;

@@ -59,6 +59,7 @@ struct ServerParts {
   std::atomic<std::uint64_t>* request_ids = nullptr;
   LimitsConfig limits = {};
   std::uint64_t connection_capacity = 0;  // what the open file limit allows
+  bool broker_relays = false;
 };
 
 // What the connections to one port are.

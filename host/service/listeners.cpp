@@ -85,6 +85,7 @@ std::string Listeners::open(ServerParts server, const Broker& broker, const Opti
   const HostConfig& config = parts_.config;
   relays_ = broker.relays();
   server.limits = config.limits;
+  server.broker_relays = relays_;
   server.connection_capacity = connection_capacity(open_files_, config, relays_);
   const std::uint64_t wanted = config.limits.max_connections;
   if (wanted > server.connection_capacity && wanted != LimitsConfig{}.max_connections) {

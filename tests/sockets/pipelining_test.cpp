@@ -4,6 +4,8 @@
 
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
+#include <muster/protocol/messages/list_offsets_request.hpp>
+#include <muster/protocol/messages/list_offsets_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 
@@ -48,6 +50,28 @@ TEST(Pipelining, WhatWaitsHoldsBackLaterAnswersOfItsConnectionOnly) {
   other.ask<protocol::ApiVersionsResponse>(protocol::ApiVersionsRequest{}, 0);
   EXPECT_EQ(next_correlation_id(client), 1);
   EXPECT_EQ(next_correlation_id(client), 2);
+}
+
+// The Java consumer takes the end offset from the last response, and computes its lag from it.
+TEST(Pipelining, ARequestBehindALongPollSeesWhatEndedThePoll) {
+  Served host({"host.threads=1"});
+  Client client(host.port());
+  create_topic(client, "t", 1);
+  protocol::ListOffsetsRequest latest;
+  latest.replica_id = -1;
+  auto& topic = latest.topics.emplace_back();
+  topic.name = "t";
+  topic.partitions.emplace_back().timestamp = -1;
+  ASSERT_TRUE(client.send(joined({long_poll("t", 600000, 1), request(latest, 7, 2)})));
+  // The host has one thread, so it has read both requests when it serves a later connection.
+  ASSERT_TRUE(host.answers());
+  EXPECT_EQ(host.metric("muster_connections_unread"), 0);
+
+  const Client producer(host.port());
+  ASSERT_TRUE(producer.send(produce("t", 1, 1)));
+  EXPECT_EQ(next_correlation_id(client), 1);
+  const auto listed = client.receive_as<protocol::ListOffsetsResponse>(7, 2);
+  EXPECT_EQ(listed.message.topics.at(0).partitions.at(0).offset, 1);
 }
 
 TEST(Pipelining, FarMoreThanTheLimitOfAConnectionIsAnsweredInOrder) {

@@ -1,6 +1,8 @@
 // Slow senders and readers hold a bounded amount of memory and do not stop other clients.
 #include "traffic.hpp"
 
+#include <muster/protocol/messages/api_versions_request.hpp>
+
 #include <thread>
 
 namespace muster::sockets {
@@ -67,19 +69,34 @@ TEST(NetworkBuffers, ClientsThatNeverReadAreBoundedAndClosed) {
 }
 
 TEST(NetworkBuffers, ResponsesBehindALongPollCountAgainstTheConnectionsLimit) {
-  const Served host({"limits.connection_bytes=500000", "log.storage=memory"});
+  const Served host({"limits.connection_bytes=100000", "limits.connection_requests=1000"});
   Client client(host.port());
-  create_topic(client, "t", 1);
   create_topic(client, "empty", 1);
-  append_records(client, 1, 1000000);
-  const Buffer fetch = request(fetch_of(1), 12, 2);
-  ASSERT_TRUE(client.send(joined({long_poll("empty", 600000, 1), fetch, fetch, fetch})));
+  constexpr int behind = 900;
+  Buffer frames = long_poll("empty", 600000, 1);
+  const Buffer versions = request(protocol::ApiVersionsRequest{}, 0, 2);
+  for (int i = 0; i < behind; ++i) frames.insert(frames.end(), versions.begin(), versions.end());
+  ASSERT_TRUE(client.send(frames));
   await_metric(host, "muster_connections_unread", 1);
-  EXPECT_NEAR(host.metric("muster_unsent_bytes"), 1000000, 1000);
+  EXPECT_NEAR(host.metric("muster_unsent_bytes"), 100000, 1000);
   const Client producer(host.port());
   ASSERT_TRUE(producer.send(produce("empty", 1, 1)));
-  for (int i = 0; i < 4; ++i) ASSERT_TRUE(client.receive());
+  for (int i = 0; i <= behind; ++i) ASSERT_TRUE(client.receive());
   await_metric(host, "muster_unsent_bytes", 0, 0);
+}
+
+TEST(NetworkBuffers, ALargeRequestBehindALongPollYieldsToAnother) {
+  const Served host({"limits.in_flight_bytes=1048576"});
+  Client waiting(host.port());
+  create_topic(waiting, "empty", 1);
+  Buffer frame = long_poll("empty", 0, 2);
+  frame.resize(3U << 20);
+  ASSERT_TRUE(
+      waiting.send(joined({long_poll("empty", 600000, 1), framed(Bytes(frame).subspan(4))})));
+  await_metric(host, "muster_receiving_bytes", static_cast<double>(frame.size()));
+  const Client other(host.port());
+  EXPECT_TRUE(other.send(padded_request(3U << 20)) && other.receive());
+  EXPECT_EQ(waiting.read_to_end(), 0U);
 }
 
 }  // namespace
