@@ -96,19 +96,28 @@ public final class UpstreamShare {
         return values;
     }
 
-    /** Checks that the consumer gets exactly these sorted values, and acknowledges them. */
-    private static void expect(KafkaShareConsumer<String, String> consumer, List<String> expected,
-            AcknowledgeType type, String what) {
+    /** Polls until there are count values or none comes within patienceMs, and acknowledges them. */
+    private static List<String> take(KafkaShareConsumer<String, String> consumer, int count, int patienceMs,
+            AcknowledgeType type) {
         List<String> values = new ArrayList<>();
         for (;;) {
-            var records = Share.poll(consumer, values.size() < expected.size() ? 60_000 : 2_000);
-            if (records.isEmpty()) break;
+            var records = Share.poll(consumer, values.size() < count ? patienceMs : 2_000);
+            if (records.isEmpty()) return values;
             for (var record : records) {
                 values.add(record.value());
                 consumer.acknowledge(record, type);
             }
             Share.commit(consumer);
         }
+    }
+
+    /** Checks that the consumer gets exactly these sorted values, and acknowledges them. */
+    private static void expect(KafkaShareConsumer<String, String> consumer, List<String> expected,
+            AcknowledgeType type, String what) {
+        compare(expected, take(consumer, expected.size(), 60_000, type), what);
+    }
+
+    private static void compare(List<String> expected, List<String> values, String what) {
         Collections.sort(values);
         if (!values.equals(expected)) throw new Kit.Fail(what + ": want " + expected + ", got " + values);
         Kit.say("ok: " + what + ": " + values.size() + " records");
@@ -201,11 +210,15 @@ public final class UpstreamShare {
                     .leader().id();
             });
             send(topic, 10, 20, "none");
+            List<String> unlocked = Kit.values(held.size(), 20), values;
             try (var other = Share.consumer(group, topic)) {
-                expect(other, Kit.values(held.size(), 20), AcknowledgeType.ACCEPT, "what is not locked");
+                values = take(other, unlocked.size(), 20_000, AcknowledgeType.ACCEPT);
             }
             held.forEach(consumer::acknowledge);
             Share.commit(consumer);
+            // The first client may have sent another ShareFetch while its records were arriving.
+            values.addAll(take(consumer, unlocked.size() - values.size(), 20_000, AcknowledgeType.ACCEPT));
+            compare(unlocked, values, "what is not locked");
             awaitNoLag(group);
         }
     }
