@@ -13,7 +13,7 @@ muster_add_plugin(streams
     classic/upgrade.cpp
     membership/answer.cpp membership/check_member.cpp membership/commit_fence.cpp membership/describe.cpp
     membership/described.cpp membership/endpoints.cpp membership/group.cpp membership/group_update.cpp
-    membership/heartbeat.cpp membership/leave.cpp membership/status.cpp membership/subject.cpp
+    membership/heartbeat.cpp membership/leave.cpp membership/status.cpp membership/subject.cpp membership/task_report.cpp
     membership/validate.cpp
     topology/configured_topologies.cpp topology/configured_topology.cpp topology/copartitioning.cpp
     topology/decided_counts.cpp topology/description.cpp topology/description_record.cpp

@@ -36,6 +36,9 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void put_progress(std::string_view member, ClassicProgress progress) {
     note(Notes::encode(group_id, ProgressNote{member, progress}));
   }
+  void put_silence(std::string_view member, std::optional<std::int64_t> since_ms) {
+    note(Notes::encode(group_id, SilenceNote{member, since_ms}));
+  }
   void put_offsets(std::string_view member, TaskOffsets offsets);
   void put_configured(TopicCounts counts) {
     note(Notes::encode(group_id, ConfiguredNote{std::move(counts)}));

@@ -131,6 +131,11 @@ struct ProgressNote {
   ClassicProgress progress;  // goes with the member
   static auto fields(auto& self) { return std::tie(self.member, self.progress); }
 };
+struct SilenceNote {
+  std::string_view member;
+  std::optional<std::int64_t> since_ms;  // as Member::silent_since_ms
+  static auto fields(auto& self) { return std::tie(self.member, self.since_ms); }
+};
 struct OffsetsNote {
   std::string_view member;
   TaskOffsets offsets;  // go with the member
@@ -146,8 +151,8 @@ struct ConfiguredNote {
   static auto fields(auto& self) { return std::tie(self.counts); }
 };
 
-using Notes =
-    groups::NoteCodec<std::variant<OffsetsNote, CreationNote, ConfiguredNote, ProgressNote>,
-                      groups::first_protocol_note>;
+using Notes = groups::NoteCodec<
+    std::variant<OffsetsNote, CreationNote, ConfiguredNote, ProgressNote, SilenceNote>,
+    groups::first_protocol_note>;
 
 }  // namespace muster::streams

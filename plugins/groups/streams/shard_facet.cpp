@@ -20,6 +20,7 @@ void add_noted(groups::Digest& digest, const std::string& id, const Group& group
   for (const auto& [member_id, member] : group.members()) {
     digest.add(Notes::encode(id, OffsetsNote{member_id, member.offsets}));
     digest.add(Notes::encode(id, ProgressNote{member_id, member.progress}));
+    digest.add(Notes::encode(id, SilenceNote{member_id, member.silent_since_ms}));
   }
 }
 

@@ -183,6 +183,41 @@ TEST_P(StreamsGroupAssignment, AMemberThatOwnsWhatItIsToGiveUpIsToldAgain) {
   EXPECT_EQ(beat(beats("m1", 2).owns("A0:0 A0:1")), "3");
 }
 
+TEST_P(StreamsGroupAssignment, AMemberThatIsSilentAboutARevocationIsMadeToReport) {
+  rig.beat(joins("m1", stateless).with_timeout(300'000));
+  rig.beat(joins("m2", stateless));
+  EXPECT_EQ(beat(beats("m1", 2)), "2 [A0:0 A0:1]");
+  EXPECT_EQ(beat(beats("m1", 2)), "2");
+  rig.pass(9'999);
+  EXPECT_EQ(beat(beats("m1", 2)), "2");
+  rig.pass(1);
+  EXPECT_EQ(beat(beats("m1", 2)), "error 14");
+  EXPECT_EQ(beat(beats("m1", 2).owns("A0:0 A0:1")), "3");
+  EXPECT_EQ(beat(beats("m2", 3)), "3 [A0:2]");
+  rig.pass(10'000);
+  EXPECT_EQ(beat(beats("m1", 3)), "3");
+}
+
+TEST_P(StreamsGroupAssignment, AReportEndsTheSilence) {
+  rig.beat(joins("m1", stateless).with_timeout(300'000));
+  rig.beat(joins("m2", stateless));
+  rig.beat(beats("m1", 2));
+  rig.beat(beats("m1", 2));
+  rig.pass(10'000);
+  EXPECT_EQ(beat(beats("m1", 2).owns("A0:0 A0:1 A0:2")), "2 [A0:0 A0:1]");
+  EXPECT_EQ(beat(beats("m1", 2)), "2");
+}
+
+TEST_P(StreamsGroupAssignment, InKafkasWayNobodyIsMadeToReport) {
+  open_with("streams.topology.updates", "kafka");
+  rig.beat(joins("m1", stateless).with_timeout(300'000));
+  rig.beat(joins("m2", stateless));
+  rig.beat(beats("m1", 2));
+  rig.beat(beats("m1", 2));
+  rig.pass(10'000);
+  EXPECT_EQ(beat(beats("m1", 2)), "2");
+}
+
 TEST_P(StreamsGroupAssignment, AMemberThatMissedItsNewEpochIsToldItsTasks) {
   rig.beat(joins("m1", stateless));
   rig.topic("a", 4);

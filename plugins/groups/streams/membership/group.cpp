@@ -83,6 +83,10 @@ void Group::put_progress(std::string_view member_id, ClassicProgress progress) {
   if (Member* of = member_to_note(member_id)) of->progress = progress;
 }
 
+void Group::put_silence(std::string_view member_id, std::optional<std::int64_t> since_ms) {
+  if (Member* of = member_to_note(member_id)) of->silent_since_ms = since_ms;
+}
+
 GroupState state_of(const Group& group) {
   if (group.members().empty()) return GroupState::empty;
   if (!group.topology || group.topology->epoch != group.metadata.validated_topology_epoch) {

@@ -5,6 +5,7 @@
 #include "classic/upgrade.hpp"
 #include "membership/check_member.hpp"
 #include "membership/leave.hpp"
+#include "membership/task_report.hpp"
 #include "membership/validate.hpp"
 #include "topology/description.hpp"
 #include "topology/internal_topics.hpp"
@@ -134,6 +135,10 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const auto subject = find_subject(context_, *basis->group, message_);
   if (!subject) return subject.error();
   Draft draft(context_, message_.group_id, *basis->group);
+  if (auto retry = ask_for_task_report(draft, *subject, message_)) {
+    draft.emit(decision);
+    return retry;
+  }
   if (basis->emptied) draft.take_over(*basis->emptied);
   if (basis->upgraded) write_upgraded(draft);
   const MemberMetadata after = updated(subject->metadata, message_, request_);

@@ -1,0 +1,27 @@
+#include "membership/task_report.hpp"
+
+namespace muster::streams {
+
+std::optional<Refusal> ask_for_task_report(Draft& draft, const Subject& subject,
+                                           const HeartbeatRequest& heartbeat) {
+  // Long enough for a client to have started the tasks, or it would report too few.
+  constexpr std::int64_t longest_silence_ms = 10'000;
+  const Member* member = draft.group.find_member(subject.id);
+  if (member == nullptr || draft.context.settings.topology_updates() != TopologyUpdates::kip) {
+    return std::nullopt;
+  }
+  const std::optional<std::int64_t>& since_ms = member->silent_since_ms;
+  if (heartbeat.active_tasks || subject.current.state != MemberState::unrevoked_tasks) {
+    if (since_ms) draft.put_silence(subject.id, std::nullopt);
+    return std::nullopt;
+  }
+  const std::int64_t now_ms = draft.context.monotonic_ms();
+  if (!since_ms) draft.put_silence(subject.id, now_ms);
+  if (!since_ms || now_ms - *since_ms < longest_silence_ms) return std::nullopt;
+  draft.put_silence(subject.id, std::nullopt);
+  draft.start_session(subject.id);
+  return Refusal{protocol::Error::coordinator_load_in_progress,
+                 "The member has tasks to revoke; retry with the tasks that it owns."};
+}
+
+}  // namespace muster::streams
