@@ -58,7 +58,8 @@ function outcome({ group }, { rebalances: [newest] }, entry) {
 const entryKey = ({ at_ms: at, type, epoch, cause: why }) => `${at} ${type} ${epoch} ${why}`;
 
 /** @param {History} history */
-const noRebalances = ({ since_ms: since }) => empty("No rebalances", `The host has recorded none since ${time(since)}.`);
+const noRebalances = ({ since_ms: since }) =>
+  empty("No rebalances", `The host has recorded none since ${time(since)}.`);
 
 /** @param {Context} context @returns {import("../../live.js").Reading<History>} */
 const watchHistory = ({ path }) => watch(`${path}/history`);
