@@ -155,14 +155,13 @@ class GroupListRoute {
       // The survey chose the page's groups, but their lag has been read again since.
       std::ranges::stable_sort(page, std::greater{}, &GroupFigures::lag);
     }
-    const auto incomplete = result.problem.empty() ? std::nullopt : std::optional(result.problem);
     return {json_response({{"total", listing.groups.size()},
                            {"matched", matched},
                            {"counts", group_counts_json(listing)},
                            {"groups", listed_groups_json(page)},
                            {"listed_ms", listing.wall_ms},
                            {"lag_surveyed_ms", json_or_null(surveyed_ms)},
-                           {"incomplete", json_or_null(incomplete)}}),
+                           {"incomplete", json_or_null(result.problem)}}),
             result.items};
   }
 
