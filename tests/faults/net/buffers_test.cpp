@@ -1,8 +1,6 @@
 // Slow senders and readers hold a bounded amount of memory and do not stop other clients.
 #include "traffic.hpp"
 
-#include <muster/protocol/messages/api_versions_request.hpp>
-
 #include <thread>
 
 namespace muster::sockets {
@@ -73,10 +71,8 @@ TEST(NetworkBuffers, ResponsesBehindALongPollCountAgainstTheConnectionsLimit) {
   Client client(host.port());
   create_topic(client, "empty", 1);
   constexpr int behind = 900;
-  Buffer frames = long_poll("empty", 600000, 1);
-  const Buffer versions = request(protocol::ApiVersionsRequest{}, 0, 2);
-  for (int i = 0; i < behind; ++i) frames.insert(frames.end(), versions.begin(), versions.end());
-  ASSERT_TRUE(client.send(frames));
+  const Buffer quick = many_requests(behind * many_requests(1).size());
+  ASSERT_TRUE(client.send(joined({long_poll("empty", 600000, 1), quick})));
   await_metric(host, "muster_connections_unread", 1);
   EXPECT_NEAR(host.metric("muster_unsent_bytes"), 100000, 1000);
   const Client producer(host.port());
