@@ -7,7 +7,7 @@ from typing import Any
 from admin_host import Host, group_path, wait_for
 from browser import TOKEN, Console, chromium, web_server
 from playwright.sync_api import expect
-from streams_member import join_streams_group
+from wire_members import join_streams_group
 
 # The tests that show that nothing is requested wait for more than two polls.
 TWO_POLLS_MS = 5000
@@ -77,7 +77,7 @@ def a_link_holds_search_sort_and_page(browser: Any, host: Host) -> None:
 
 def a_large_group_is_paged(browser: Any, host: Host) -> None:
     host.create_topic("wide", 60)
-    join_streams_group(host.bootstrap, "crowd", "member-00", "0", "wide")
+    join_streams_group(host, "crowd", "member-00", "0", "wide")
     with Console(browser, host.url) as console:
         cells = console.panel("Assignment").locator(".cell")
         console.open("groups/crowd")
@@ -86,7 +86,7 @@ def a_large_group_is_paged(browser: Any, host: Host) -> None:
         console.rows("Assignment").get_by_role("button").click()
         expect(cells).to_have_count(60)
         for number in range(1, 55):
-            join_streams_group(host.bootstrap, "crowd", f"member-{number:02}", "0", "wide")
+            join_streams_group(host, "crowd", f"member-{number:02}", "0", "wide")
         console.link("Next").click()
         expect(console.rows("Assignment")).to_contain_text([f"member-{number}" for number in range(50, 55)])
         console.page.get_by_label("Search members").fill("member-07")

@@ -7,7 +7,7 @@ from urllib.parse import quote
 from admin_host import Host, Member, group_path, wait_for
 from browser import TOKEN, Console, chromium, web_server
 from playwright.sync_api import expect
-from streams_member import join_streams_group
+from wire_members import join_streams_group
 
 
 def markup(name: str) -> str:
@@ -155,7 +155,7 @@ def another_origin_gets_nothing(browser: Any, host: Host) -> None:
 def main() -> None:
     with chromium() as browser, Host(token=TOKEN) as host:
         members = start_readers(host)
-        join_streams_group(host.bootstrap, STREAMS_GROUP, markup("member"), markup("sub"), "absent")
+        join_streams_group(host, STREAMS_GROUP, markup("member"), markup("sub"), "absent")
         with Console(browser, host.url, failures="401") as console:
             signing_in_needs_the_right_token(console)
             the_list_leads_to_the_map(console)

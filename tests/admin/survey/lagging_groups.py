@@ -20,14 +20,6 @@ def commit(connection: Any, group: str, offsets: Mapping[str, Mapping[int, int]]
     return errors == {0}
 
 
-def join(connection: Any, group: str, member: str, topic: str) -> None:
-    """Adds a member that never heartbeats again, so that a second one leaves the group rebalancing."""
-    response = connection.call("ConsumerGroupHeartbeat", {
-        "GroupId": group, "MemberId": member, "RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": [topic],
-        "TopicPartitions": []})
-    assert response["ErrorCode"] == 0, response
-
-
 class Scrape:
     def __init__(self, host: Any) -> None:
         self.text: str = host.get("/metrics")

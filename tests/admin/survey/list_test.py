@@ -3,7 +3,8 @@ import random
 import unittest
 
 from admin_host import Host, wait_for
-from lagging_groups import FEW_SHARDS, Scrape, commit, join
+from lagging_groups import FEW_SHARDS, Scrape, commit
+from wire_members import join_consumer_group
 
 
 class SmallHost(unittest.TestCase):
@@ -43,7 +44,7 @@ class SmallHost(unittest.TestCase):
         for group, lag in lags.items():
             self.commit(group, {"orders": {0: 100 - lag}})
             if group in joined:
-                join(self.connection, group, "m", "orders")
+                join_consumer_group(self.connection, group, "m", "orders")
         self.assertEqual(self.host.get("/api/v1/groups", type="none")["counts"], [
             {"type": "classic", "state": "Empty", "count": 60}, {"type": "consumer", "state": "Stable", "count": 20}])
         for _ in range(40):
@@ -67,7 +68,7 @@ class SmallHost(unittest.TestCase):
         self.host.produce("gone", {0: 9})
         self.commit('a,b="c\\"', {"orders": {0: 90, 1: 47}, "gone": {0: 4}})
         self.commit("ahead", {"orders": {0: 2**62, 1: -2**63}})
-        join(self.connection, "no-offsets", "m", "orders")
+        join_consumer_group(self.connection, "no-offsets", "m", "orders")
         odd = r'a,b=\"c\\\"'
         scrape = Scrape(self.host)
         self.assertEqual(scrape.by_labels("muster_group_lag"), {(odd, "classic"): 18, ("ahead", "classic"): 50})
@@ -101,7 +102,7 @@ class SmallHost(unittest.TestCase):
 
         for group in ("stuck-1", "stuck-2"):
             for member in "mn":
-                join(self.connection, group, member, "orders")
+                join_consumer_group(self.connection, group, member, "orders")
         wait_for("a stuck group", lambda: Scrape(self.host).by_group("muster_group_rebalancing_seconds").get("stuck-1", 0) > 0.2)
         self.assertEqual(Scrape(self.host).by_group("muster_group_members"), {"stuck-1": 2, "b": 0})
         for group in ("stuck-1", "stuck-2"):

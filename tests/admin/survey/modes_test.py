@@ -4,7 +4,8 @@ import unittest
 from contextlib import contextmanager
 
 from admin_host import Host, wait_for
-from lagging_groups import FEW_SHARDS, Scrape, commit, join
+from lagging_groups import FEW_SHARDS, Scrape, commit
+from wire_members import join_consumer_group
 
 # The ids differ by one in their last byte, so each shard has two.
 LAGS = {f"g{number}": 10 + number for number in range(8)}
@@ -42,7 +43,7 @@ class Modes(unittest.TestCase):
         connection = hosts[0].connect()
         for group, lag in LAGS.items():
             wait_for("a commit", lambda: commit(connection, group, {"orders": {0: 100 - lag}}))
-            join(connection, group, "m", "orders")
+            join_consumer_group(connection, group, "m", "orders")
         self.groups = {group: ("consumer", 1, lag) for group, lag in LAGS.items()} | {"upstream-only": ("classic", 0, 99)}
         for host in hosts:
             wait_for("the whole list", lambda: listed(host) == (None, self.groups))

@@ -149,6 +149,8 @@ class LoginError(Exception):
 class Connection:
     """Logs in with SASL if there is a `user`, over TLS if `ca` names a file. A closed connection raises EOFError."""
 
+    client_id = b'acls'
+
     def __init__(self, address: str, ca: str | None, user: str | None, scram: bool = True) -> None:
         host, _, port = address.rpartition(':')
         self.socket = socket.create_connection((host, int(port)), timeout=60)
@@ -194,7 +196,7 @@ class Connection:
         if version is None:
             version = self.versions[api_key(api)][-1]
         codec = Codec(api + 'Request', version)
-        frame = struct.pack('>hhih4s', api_key(api), version, 1, 4, b'acls')
+        frame = struct.pack('>hhih', api_key(api), version, 1, len(self.client_id)) + self.client_id
         frame += b'\0' * codec.flexible + codec.encode(request)
         self.socket.sendall(struct.pack('>i', len(frame)) + frame)
         size = self.input.read(4)

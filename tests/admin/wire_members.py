@@ -35,3 +35,10 @@ class StreamsMember:
         def offsets(offset: int) -> list[Message]:
             return [{"SubtopologyId": subtopology, "Partition": task, "Offset": offset} for task in range(tasks)]
         self.heartbeat(TaskOffsets=offsets(reached), TaskEndOffsets=offsets(end))
+
+
+def join_streams_group(host: Any, group: str, member: str, subtopology: str, topic: str) -> None:
+    """Joins with one heartbeat, which can carry names that Kafka Streams would never send."""
+    connection = host.connect()
+    connection.client_id = member.encode()
+    StreamsMember(connection, group, member, [{"SubtopologyId": subtopology, "SourceTopics": [topic]}])
