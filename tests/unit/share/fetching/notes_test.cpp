@@ -87,17 +87,21 @@ TEST(ShareDeliveryNotes, CutAndChangedBytesAreRefusedOrReadAsSomethingElse) {
 }
 
 TEST(ShareDeliveryKeys, TimersAreToldApart) {
-  const auto wake = parse_delivery_timer(wake_key("my group"));
+  // A parsed timer points into its key.
+  const std::string of_wake = wake_key("my group");
+  const auto wake = parse_delivery_timer(of_wake);
   ASSERT_TRUE(wake);
   EXPECT_EQ(wake->group, "my group");
   EXPECT_FALSE(wake->locks_of);
 
-  const auto locks = parse_delivery_timer(locks_key("wake 3 g", at(12)));
+  const std::string of_locks = locks_key("wake 3 g", at(12));
+  const auto locks = parse_delivery_timer(of_locks);
   ASSERT_TRUE(locks);
   EXPECT_EQ(locks->group, "wake 3 g");
   EXPECT_EQ(locks->locks_of, at(12));
 
-  const auto letters = parse_letters_timer(letters_key("letters 3 g", at(12)));
+  const std::string of_letters = letters_key("letters 3 g", at(12));
+  const auto letters = parse_letters_timer(of_letters);
   ASSERT_TRUE(letters);
   EXPECT_EQ(letters->group, "letters 3 g");
   EXPECT_EQ(letters->id, at(12));
