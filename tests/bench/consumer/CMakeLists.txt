@@ -6,5 +6,6 @@ endif()
 muster_tests_of(consumer)
 
 add_executable(consumer_bench EXCLUDE_FROM_ALL bench_shard.cpp consumer_bench.cpp)
+target_include_directories(consumer_bench PRIVATE "${PROJECT_SOURCE_DIR}/host")
 target_link_libraries(consumer_bench PRIVATE
   muster::sdk_testing muster::protocol consumer_static benchmark::benchmark_main muster_warnings)

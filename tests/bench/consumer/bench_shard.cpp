@@ -234,19 +234,8 @@ void BenchShard::capture_view(std::uint32_t moved) {
   sink.self = this;
   sink.partitions = [](void* self, const muster_partition_assignor_view* view) {
     BenchShard& shard = of(self);
-    const auto numbers = [&](const std::uint32_t* from, std::size_t count) {
-      return shard.numbers_.emplace_back(from, from + count).data();
-    };
-    const auto strings = [&](const muster_str* from, std::size_t count) {
-      return shard.strings_.emplace_back(from, from + count).data();
-    };
     shard.captured_ = *view;
-    shard.captured_.topic_names = strings(view->topic_names, view->topic_count);
-    shard.ids_.assign(view->topic_ids, view->topic_ids + view->topic_count);
-    shard.captured_.topic_ids = shard.ids_.data();
-    shard.captured_.topic_first = numbers(view->topic_first, view->topic_count + 1);
-    shard.captured_.member_ids = strings(view->member_ids, view->member_count);
-    shard.captured_.instance_ids = strings(view->instance_ids, view->member_count);
+    shard.copy_.emplace([&](auto& visit) { host::each_array(shard.captured_, visit); });
     const std::uint32_t partitions = view->topic_first[view->topic_count];
     shard.owner_.assign(view->current_owner, view->current_owner + partitions);
   };

@@ -6,9 +6,12 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "assignors/view_copy.hpp"
 
 namespace muster::consumer {
 
@@ -68,11 +71,9 @@ class BenchShard {
   std::vector<std::string> groups_;
   std::vector<std::string> members_;
 
-  std::deque<std::vector<std::uint32_t>> numbers_;
-  std::deque<std::vector<muster_str>> strings_;
-  std::vector<muster_uuid> ids_;
   std::vector<std::uint32_t> owner_;
   muster_partition_assignor_view captured_{};
+  std::optional<host::ViewCopy> copy_;
 
   muster_host host_{};
   muster_options options_{};

@@ -7,6 +7,7 @@ add_executable(consumer_test
   garbage_test.cpp join_test.cpp mixed_walk_test.cpp random_walk_test.cpp
   reconciliation_test.cpp records_test.cpp regex_test.cpp static_members_test.cpp steady_test.cpp
   timers_test.cpp topic_changes_test.cpp upgrade_test.cpp validation_test.cpp report_test.cpp)
+target_include_directories(consumer_test PRIVATE "${PROJECT_SOURCE_DIR}/host")
 target_link_libraries(consumer_test PRIVATE
   muster::sdk_testing muster::protocol muster_test_allocations muster_warnings GTest::gmock_main)
 muster_doors_of(consumer_test consumer)

@@ -81,45 +81,9 @@ std::vector<std::uint32_t> evenly(const muster_partition_assignor_view& view) {
 }
 
 Run::Run(testing::Offload of, const muster_partition_assignor_view& view)
-    : task(std::move(of)), view_(view) {
-  const auto strings = [&](const muster_str* from, std::size_t count) {
-    std::vector<muster_str> copy;
-    for (std::size_t i = 0; i < count; ++i) {
-      if (from[i].data == nullptr) {
-        copy.push_back({nullptr, 0});
-        continue;
-      }
-      const std::string& text = texts_.emplace_back(from[i].data, from[i].size);
-      copy.push_back({text.data(), text.size()});
-    }
-    strings_.push_back(std::move(copy));
-    return strings_.back().data();
-  };
-  const auto numbers = [&](const std::uint32_t* from, std::size_t count) {
-    numbers_.emplace_back(from, from + count);
-    return numbers_.back().data();
-  };
-  strings_.reserve(5);
-  numbers_.reserve(9);
-  const std::size_t partitions = view.topic_first[view.topic_count];
-  view_.group_id = *strings(&view.group_id, 1);
-  view_.topic_names = strings(view.topic_names, view.topic_count);
-  ids_.assign(view.topic_ids, view.topic_ids + view.topic_count);
-  view_.topic_ids = ids_.data();
-  view_.topic_first = numbers(view.topic_first, view.topic_count + 1);
-  view_.member_ids = strings(view.member_ids, view.member_count);
-  view_.instance_ids = strings(view.instance_ids, view.member_count);
-  view_.instance_rank = numbers(view.instance_rank, view.member_count);
-  view_.member_racks = numbers(view.member_racks, view.member_count);
-  view_.member_subscription = numbers(view.member_subscription, view.member_count);
-  view_.subscription_first = numbers(view.subscription_first, view.subscription_count + 1);
-  view_.subscription_topics =
-      numbers(view.subscription_topics, view.subscription_first[view.subscription_count]);
-  view_.current_owner = numbers(view.current_owner, partitions);
-  view_.racks = strings(view.racks, view.rack_count);
-  view_.partition_rack_first = numbers(view.partition_rack_first, partitions + 1);
-  view_.partition_racks = numbers(view.partition_racks, view.partition_rack_first[partitions]);
-}
+    : task(std::move(of)),
+      view_(view),
+      copy_([this](auto& visit) { host::each_array(view_, visit); }) {}
 
 ConsumerRig::ConsumerRig(Door door, bool opened)
     : ProtocolRig(testing::plugin_behind(door), "consumer") {

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "assignors/view_copy.hpp"
 #include "beat.hpp"
 #include "record_text.hpp"
 #include "support/door.hpp"
@@ -39,11 +40,8 @@ class Run {
   [[nodiscard]] const muster_partition_assignor_view& view() const { return view_; }
 
  private:
-  std::deque<std::string> texts_;  // a deque: its strings stay where they are
-  std::vector<std::vector<std::uint32_t>> numbers_;
-  std::vector<std::vector<muster_str>> strings_;
-  std::vector<muster_uuid> ids_;
   muster_partition_assignor_view view_;
+  host::ViewCopy copy_;
 };
 
 // A match of regular expressions in flight, with the input it was started with.

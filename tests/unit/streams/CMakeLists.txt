@@ -1,6 +1,7 @@
 muster_tests_of(streams)
 # Also used by the fuzz targets.
 add_library(streams_test_kit STATIC notation.cpp task_run.cpp)
+target_include_directories(streams_test_kit PUBLIC "${PROJECT_SOURCE_DIR}/host")
 target_link_libraries(streams_test_kit
   PUBLIC streams_static muster::sdk_testing muster_test_support PRIVATE muster_warnings)
 

@@ -109,63 +109,8 @@ AssignTasks dealt(std::map<std::string, std::string> tasks_of) {
 }
 
 TaskRun::TaskRun(testing::Offload of, const muster_task_assignor_view& view)
-    : task(std::move(of)), view_(view) {
-  view_.subtopology_ids = strings(view.subtopology_ids, view.subtopology_count);
-  view_.task_first = numbers(view.task_first, view.subtopology_count + 1);
-  view_.stateful = flags(view.stateful, view.subtopology_count);
-  view_.member_ids = strings(view.member_ids, view.member_count);
-  view_.instance_ids = strings(view.instance_ids, view.member_count);
-  view_.member_racks = numbers(view.member_racks, view.member_count);
-  view_.member_processes = numbers(view.member_processes, view.member_count);
-  view_.racks = strings(view.racks, view.rack_count);
-  view_.process_ids = strings(view.process_ids, view.process_count);
-  view_.tag_keys = strings(view.tag_keys, view.tag_key_count);
-  view_.tag_values = strings(view.tag_values, view.tag_value_count);
-  const std::size_t tags = view.member_tag_first[view.member_count];
-  view_.member_tag_first = numbers(view.member_tag_first, view.member_count + 1);
-  view_.member_tag_keys = numbers(view.member_tag_keys, tags);
-  view_.member_tag_values = numbers(view.member_tag_values, tags);
-  view_.member_topology = numbers(view.member_topology, view.member_count);
-  view_.topology_runs =
-      flags(view.topology_runs, std::size_t{view.topology_count} * view.subtopology_count);
-  for (auto* lists : {&view_.active, &view_.standby, &view_.warmup}) copy(*lists);
-  for (auto* lists : {&view_.task_offsets, &view_.task_end_offsets}) copy(*lists);
-  view_.rack_aware_tags = numbers(view.rack_aware_tags, view.rack_aware_tag_count);
-  view_.group_id = *strings(&view.group_id, 1);
-}
-
-const muster_str* TaskRun::strings(const muster_str* from, std::size_t count) {
-  auto& copy = strings_.emplace_back();
-  for (std::size_t i = 0; i < count; ++i) {
-    if (from[i].data == nullptr) {
-      copy.push_back({nullptr, 0});
-      continue;
-    }
-    const std::string& text = texts_.emplace_back(from[i].data, from[i].size);
-    copy.push_back({text.data(), text.size()});
-  }
-  return copy.data();
-}
-
-const std::uint32_t* TaskRun::numbers(const std::uint32_t* from, std::size_t count) {
-  return numbers_.emplace_back(from, from + count).data();
-}
-
-const std::uint8_t* TaskRun::flags(const std::uint8_t* from, std::size_t count) {
-  return flags_.emplace_back(from, from + count).data();
-}
-
-void TaskRun::copy(muster_member_tasks& lists) {
-  const std::size_t count = lists.first[view_.member_count];
-  lists.first = numbers(lists.first, view_.member_count + 1);
-  lists.tasks = numbers(lists.tasks, count);
-}
-
-void TaskRun::copy(muster_member_offsets& lists) {
-  const std::size_t count = lists.first[view_.member_count];
-  lists.offsets = offsets_.emplace_back(lists.offsets, lists.offsets + count).data();
-  lists.first = numbers(lists.first, view_.member_count + 1);
-  lists.tasks = numbers(lists.tasks, count);
-}
+    : task(std::move(of)),
+      view_(view),
+      copy_([this](auto& visit) { host::each_array(view_, visit); }) {}
 
 }  // namespace muster::streams

@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "assignors/view_copy.hpp"
+
 namespace muster::streams {
 
 using AssignTasks = std::function<testing::TasksAssigned(const muster_task_assignor_view&)>;
@@ -30,19 +32,8 @@ class TaskRun {
   [[nodiscard]] const muster_task_assignor_view& view() const { return view_; }
 
  private:
-  const muster_str* strings(const muster_str* from, std::size_t count);
-  const std::uint32_t* numbers(const std::uint32_t* from, std::size_t count);
-  const std::uint8_t* flags(const std::uint8_t* from, std::size_t count);
-  void copy(muster_member_tasks& lists);
-  void copy(muster_member_offsets& lists);
-
-  // Deques: what is in them stays where it is.
-  std::deque<std::string> texts_;
-  std::deque<std::vector<muster_str>> strings_;
-  std::deque<std::vector<std::uint32_t>> numbers_;
-  std::deque<std::vector<std::uint8_t>> flags_;
-  std::deque<std::vector<std::int64_t>> offsets_;
   muster_task_assignor_view view_;
+  host::ViewCopy copy_;
 };
 
 }  // namespace muster::streams

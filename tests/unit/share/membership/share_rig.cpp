@@ -69,73 +69,42 @@ struct InputSink {
   }
 };
 
-template <class Value>
-void copy(std::vector<Value>& into, const Value* from, std::size_t count) {
-  into.assign(from, from + count);
-}
-
 }  // namespace
 
 AssignorRun::AssignorRun(testing::Offload of, const muster_share_assignor_view& view)
-    : task(std::move(of)), group_(*view.group), table_(view) {
-  const auto keep = [&](std::vector<muster_str>& into, const muster_str* from, std::uint32_t n) {
-    for (std::uint32_t i = 0; i < n; ++i) {
-      into.push_back(testing::to_str(texts_.emplace_back(testing::copy_of(from[i]))));
-    }
-  };
-  const std::uint32_t members = group_.member_count;
-  keep(topic_names_, group_.topic_names, group_.topic_count);
-  keep(member_ids_, group_.member_ids, members);
-  copy(topic_ids_, group_.topic_ids, group_.topic_count);
-  copy(topic_first_, group_.topic_first, group_.topic_count + 1);
-  copy(member_subscription_, group_.member_subscription, members);
-  copy(subscription_first_, group_.subscription_first, group_.subscription_count + 1);
-  copy(subscription_topics_, group_.subscription_topics, subscription_first_.back());
-  copy(assignable_, view.assignable, topic_first_.back());
-  copy(current_first_, view.current.first, members + 1);
-  copy(current_partitions_, view.current.partitions, current_first_.back());
-  instance_ids_.resize(members, muster_str{nullptr, 0});
-  group_.topic_names = topic_names_.data();
-  group_.member_ids = member_ids_.data();
-  group_.instance_ids = instance_ids_.data();
-  group_.topic_ids = topic_ids_.data();
-  group_.topic_first = topic_first_.data();
-  group_.member_subscription = member_subscription_.data();
-  group_.subscription_first = subscription_first_.data();
-  group_.subscription_topics = subscription_topics_.data();
-  table_.group = &group_;
-  table_.assignable = assignable_.data();
-  table_.current = {current_first_.data(), current_partitions_.data()};
-}
+    : task(std::move(of)),
+      group_(*view.group),
+      table_(view),
+      copy_([this](auto& visit) { host::each_array(table_, group_, visit); }) {}
 
 std::string AssignorRun::to_text(const std::vector<std::uint32_t>& partitions) const {
   std::vector<std::string> words;
   for (std::uint32_t topic = 0; topic < group_.topic_count; ++topic) {
     std::vector<std::uint32_t> numbers;
     for (const std::uint32_t partition : partitions) {
-      if (partition >= topic_first_[topic] && partition < topic_first_[topic + 1]) {
-        numbers.push_back(partition - topic_first_[topic]);
+      if (partition >= group_.topic_first[topic] && partition < group_.topic_first[topic + 1]) {
+        numbers.push_back(partition - group_.topic_first[topic]);
       }
     }
     if (!numbers.empty())
-      words.push_back(share::to_text(testing::copy_of(topic_names_[topic]), numbers));
+      words.push_back(share::to_text(testing::copy_of(group_.topic_names[topic]), numbers));
   }
   return joined(std::move(words));
 }
 
 std::string AssignorRun::assignable() const {
   std::vector<std::uint32_t> partitions;
-  for (std::uint32_t i = 0; i < assignable_.size(); ++i) {
-    if (assignable_[i] != 0) partitions.push_back(i);
+  for (std::uint32_t i = 0; i < group_.topic_first[group_.topic_count]; ++i) {
+    if (table_.assignable[i] != 0) partitions.push_back(i);
   }
   return to_text(partitions);
 }
 
 std::string AssignorRun::current(std::string_view member) const {
   for (std::uint32_t i = 0; i < group_.member_count; ++i) {
-    if (testing::copy_of(member_ids_[i]) != member) continue;
-    return to_text({current_partitions_.begin() + current_first_[i],
-                    current_partitions_.begin() + current_first_[i + 1]});
+    if (testing::copy_of(group_.member_ids[i]) != member) continue;
+    return to_text({table_.current.partitions + table_.current.first[i],
+                    table_.current.partitions + table_.current.first[i + 1]});
   }
   return "nobody";
 }

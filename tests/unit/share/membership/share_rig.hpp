@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "assignors/view_copy.hpp"
 #include "beat.hpp"
 #include "support/door.hpp"
 
@@ -40,14 +41,9 @@ class AssignorRun {
  private:
   [[nodiscard]] std::string to_text(const std::vector<std::uint32_t>& partitions) const;
 
-  std::deque<std::string> texts_;
-  std::vector<muster_str> topic_names_, member_ids_, instance_ids_;
-  std::vector<muster_uuid> topic_ids_;
-  std::vector<std::uint32_t> topic_first_, member_subscription_, subscription_first_,
-      subscription_topics_, current_first_, current_partitions_;
-  std::vector<std::uint8_t> assignable_;
   muster_partition_assignor_view group_{};
   muster_share_assignor_view table_{};
+  host::ViewCopy copy_;
 };
 
 class ShareRig : public testing::ProtocolRig {
