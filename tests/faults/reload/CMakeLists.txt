@@ -12,4 +12,5 @@ set_target_properties(tunable3 PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RP
 add_executable(reload_test reload_test.cpp)
 target_link_libraries(reload_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)
 add_dependencies(reload_test tunable1 tunable2 tunable3)
-gtest_discover_tests(reload_test TEST_PREFIX "sockets." PROPERTIES LABELS sockets TIMEOUT 120)
+# One test reloads 100 times. Each reload reads every plugin, and under ASan and UBSan they are huge.
+gtest_discover_tests(reload_test TEST_PREFIX "sockets." PROPERTIES LABELS sockets TIMEOUT 600)
