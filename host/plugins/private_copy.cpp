@@ -76,7 +76,13 @@ std::expected<std::shared_ptr<const PrivateCopy>, std::string> PrivateCopy::of(
   std::string image;
   std::optional<std::uint64_t> needed;
   const auto hash = content_hash(original, [&](std::string_view block) {
-    if (image.empty()) needed = end_of_segments(block);
+    if (image.empty()) {
+      needed = end_of_segments(block);
+      // The headers may claim any size, so the file's own size limits it.
+      std::error_code unknown;
+      const std::uint64_t size = fs::file_size(original, unknown);
+      if (!unknown) image.reserve(std::min(needed.value_or(size), size));
+    }
     image += needed ? block.substr(0, *needed - image.size()) : block;
   });
   if (!hash) return std::unexpected(hash.error());
