@@ -2,3 +2,5 @@
 set(ENV{TSAN_OPTIONS} "$ENV{TSAN_OPTIONS} suppressions=${CMAKE_CURRENT_LIST_DIR}/thread.supp")
 # See address.cmake.
 set(ENV{TSAN_OPTIONS} "handle_segv=0 $ENV{TSAN_OPTIONS}")
+# A suppression cannot match a stack that has left the history.
+set(ENV{TSAN_OPTIONS} "history_size=7 $ENV{TSAN_OPTIONS}")
