@@ -1,4 +1,5 @@
 """The list of groups and the lag metrics for every type of group, through a gateway and in a deployment."""
+import os
 import signal
 import unittest
 from contextlib import contextmanager
@@ -15,6 +16,8 @@ LAGS = {f"g{number}": 10 + number for number in range(8)}
 def paused(host):
     host.process.send_signal(signal.SIGSTOP)
     try:
+        # Its threads may still serve a request until the last of them has stopped.
+        os.waitid(os.P_PID, host.process.pid, os.WSTOPPED)
         yield
     finally:
         host.process.send_signal(signal.SIGCONT)
