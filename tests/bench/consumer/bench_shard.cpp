@@ -15,9 +15,11 @@
 #include <muster/protocol/records/consumer_group_target_assignment_metadata_key.hpp>
 #include <muster/protocol/records/consumer_group_target_assignment_metadata_value.hpp>
 
+#include <muster/testing/rig_host.hpp>
 #include <muster/testing/rig_sinks.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <cstring>
 #include <stdexcept>
 
@@ -31,52 +33,75 @@ constexpr std::string_view task_kind = "muster.consumer.partition-assignor/1 uni
 muster_str str(std::string_view text) { return {text.data(), text.size()}; }
 muster_bytes bytes(const std::vector<std::uint8_t>& of) { return {of.data(), of.size()}; }
 
-std::int64_t value_of(std::string_view option) {
-  if (option.ends_with("session.timeout.ms")) return option.contains("max") ? 60000 : 45000;
-  if (option.ends_with("heartbeat.interval.ms")) return option.contains("max") ? 15000 : 5000;
-  if (option.ends_with("assignment.interval.ms")) return option.contains("max") ? 15000 : 0;
-  if (option == "group.version") return 1;
-  if (option == "group.consumer.regex.refresh.interval.ms") return 600000;
-  return option == "assignor.wait.ms" ? 0 : 1 << 30;
+std::int64_t stopped_time(void*) { return 1'700'000'000'000; }
+constexpr muster_clock_v1 stopped_clock{sizeof stopped_clock, nullptr, stopped_time, stopped_time};
+
+// An option's default, parsed once so that reading it costs no more than in the host.
+struct OptionValue {
+  std::string text;
+  std::int64_t number = 0;
+  std::vector<std::string> items;
+  std::vector<muster_str> list;
+};
+std::deque<OptionValue> known_options;
+
+const OptionValue& option_at(std::int32_t index) {
+  return known_options[static_cast<std::size_t>(index)];
 }
 
-std::deque<std::string> known_options;
+std::int32_t find_option(void*, muster_str name) {
+  testing::RigOptions defaults(muster_plugin_entry(MUSTER_ABI_MAJOR)->exports[0]);
+  const muster_options& from = *defaults.table();
+  const std::int32_t index = from.find(from.self, name);
+  if (index < 0) return index;
+  OptionValue& value = known_options.emplace_back();
+  value.text = testing::copy_of(from.string(from.self, index, {}));
+  // No heartbeat waits for an assignment, and none is held back.
+  const std::string_view id(name.data, name.size);
+  if (id != "assignor.wait.ms" && !id.ends_with("consumer.assignment.interval.ms")) {
+    std::from_chars(value.text.data(), value.text.data() + value.text.size(), value.number);
+  }
+  const muster_str* items = nullptr;
+  const std::uint32_t count = from.list(from.self, index, {}, &items);
+  for (std::uint32_t i = 0; i < count; ++i) value.items.push_back(testing::copy_of(items[i]));
+  for (const std::string& item : value.items) value.list.push_back(str(item));
+  return static_cast<std::int32_t>(known_options.size()) - 1;
+}
 
 }  // namespace
 
 void BenchShard::make_tables() {
-  options_ = {sizeof options_, this,
-              [](void*, muster_str name) {
-                known_options.emplace_back(name.data, name.size);
-                return static_cast<std::int32_t>(known_options.size()) - 1;
-              },
-              [](void*, std::int32_t, muster_str) { return 1; },
-              [](void*, std::int32_t option, muster_str) {
-                static std::vector<std::int64_t> values;
-                while (values.size() < known_options.size()) {
-                  values.push_back(value_of(known_options[values.size()]));
-                }
-                return values[static_cast<std::size_t>(option)];
-              },
-              nullptr, nullptr,
-              [](void*, std::int32_t option, muster_str, const muster_str** items) {
-                static const muster_str assignors[] = {str("uniform")};
-                static const muster_str protocols[] = {str("consumer")};
-                const bool is_assignors =
-                    known_options[static_cast<std::size_t>(option)].contains("assignors");
-                *items = is_assignors ? assignors : protocols;
-                return 1U;
-              }};
-  authorize_ = {sizeof authorize_, this,
-                [](void*, muster_str, muster_str, std::int32_t, std::int32_t, muster_str) {
-                  return 1;
-                }};
-  host_ = {sizeof host_, MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, "bench", this,
+  options_ = {
+      sizeof options_,
+      this,
+      find_option,
+      [](void*, std::int32_t option, muster_str) -> std::int32_t {
+        return option_at(option).text == "true";
+      },
+      [](void*, std::int32_t option, muster_str) { return option_at(option).number; },
+      [](void*, std::int32_t option, muster_str) { return std::stod(option_at(option).text); },
+      [](void*, std::int32_t option, muster_str) { return str(option_at(option).text); },
+      [](void*, std::int32_t option, muster_str, const muster_str** items) {
+        *items = option_at(option).list.data();
+        return static_cast<std::uint32_t>(option_at(option).list.size());
+      }};
+  authorize_ = {
+      sizeof authorize_, this,
+      [](void*, muster_str, muster_str, std::int32_t, std::int32_t, muster_str) { return 1; }};
+  host_ = {sizeof host_,
+           MUSTER_ABI_MAJOR,
+           MUSTER_ABI_MINOR,
+           "bench",
+           this,
            [](void* self, muster_str id) -> const void* {
-             const bool asks = std::string_view(id.data, id.size) == MUSTER_SERVICE_AUTHORIZE;
-             return asks ? &of(self).authorize_ : nullptr;
+             const std::string_view service(id.data, id.size);
+             if (service == MUSTER_SERVICE_CLOCK) return &stopped_clock;
+             return service == MUSTER_SERVICE_AUTHORIZE ? &of(self).authorize_ : nullptr;
            }};
-  metadata_ = {sizeof metadata_, this, 1, static_cast<std::uint32_t>(topics_.size()),
+  metadata_ = {sizeof metadata_,
+               this,
+               1,
+               static_cast<std::uint32_t>(topics_.size()),
                [](void* self, muster_str name) -> const muster_topic* {
                  auto& topics = of(self).topics_;
                  const auto at = std::ranges::lower_bound(
@@ -87,13 +112,19 @@ void BenchShard::make_tables() {
                [](void* self, std::uint32_t i) -> const muster_topic* {
                  return &of(self).topics_[i].table;
                }};
-  shard_host_ = {sizeof shard_host_, this, 0, 1,
-                 [](void*) -> std::int64_t { return 1'700'000'000'000; },
-                 [](void* self) -> const muster_metadata_view* { return &of(self).metadata_; },
-                 [](void*, muster_str, muster_group_owner*) -> muster_code {
-                   return MUSTER_UNAVAILABLE;
-                 },
-                 nullptr};
+  shard_host_ = {
+      sizeof shard_host_,
+      this,
+      0,
+      1,
+      stopped_time,
+      [](void* self) -> const muster_metadata_view* { return &of(self).metadata_; },
+      [](void*, muster_str, muster_group_owner*) -> muster_code { return MUSTER_UNAVAILABLE; },
+      nullptr,
+      nullptr,
+      nullptr,
+      nullptr,
+      nullptr};
   directory_ = {sizeof directory_, this, [](void*, muster_str) -> muster_code { return MUSTER_OK; },
                 [](void*, muster_str) {}};
   decision_.struct_size = sizeof decision_;
@@ -120,15 +151,17 @@ BenchShard::BenchShard(std::uint32_t topics, std::uint32_t partitions) {
   }
   std::uint64_t number = 0;
   for (Topic& topic : topics_) {
-    topic.table = {sizeof topic.table, str(topic.name), {}, partitions, 0, ++number,
-                   topic.rack_offsets.data(), nullptr};
+    topic.table = {sizeof topic.table, str(topic.name),           {},     partitions, 0,
+                   ++number,           topic.rack_offsets.data(), nullptr};
     topic.table.id.bytes[0] = static_cast<std::uint8_t>(number * 37);
     topic.table.id.bytes[15] = static_cast<std::uint8_t>(number);
   }
   make_tables();
   const muster_plugin* entry = muster_plugin_entry(MUSTER_ABI_MAJOR);
   table_ = static_cast<const muster_group_protocol_v1*>(entry->exports[0].table);
-  plugin_ = table_->create(&host_, &options_, nullptr);
+  testing::ErrorText error;
+  plugin_ = table_->create(&host_, &options_, error.table());
+  if (plugin_ == nullptr) throw std::runtime_error("cannot create the plugin: " + error.text);
   shard_ = table_->shard_open(plugin_, &shard_host_, nullptr);
 }
 
@@ -146,7 +179,9 @@ void BenchShard::replay(std::int32_t kind, const std::vector<std::uint8_t>& key,
 
 void BenchShard::keep(std::int32_t kind, muster_bytes key, muster_bytes value) {
   if (!keeps_) return;
-  entries_.push_back({kind, {key.data, key.data + key.size}, {value.data, value.data + value.size},
+  entries_.push_back({kind,
+                      {key.data, key.data + key.size},
+                      {value.data, value.data + value.size},
                       value.data == nullptr});
 }
 
@@ -195,8 +230,8 @@ void BenchShard::assign_round_robin() {
     }
   }
   for (std::size_t i = 0; i < members_.size(); ++i) {
-    replay(0, protocol::encode_key(
-                  protocol::ConsumerGroupTargetAssignmentMemberKey{"g", members_[i]}),
+    replay(0,
+           protocol::encode_key(protocol::ConsumerGroupTargetAssignmentMemberKey{"g", members_[i]}),
            protocol::encode_value(values[i]));
   }
   set_epochs();
@@ -265,9 +300,10 @@ void BenchShard::ask_for_assignment() {
 
 void BenchShard::apply_captured() {
   const muster_partition_assignment result{sizeof result, &captured_, owner_.data()};
-  table_->on_task(shard_, str(task_key), stable_epoch + 1, str(task_kind), MUSTER_OK,
-                  {reinterpret_cast<const std::uint8_t*>(&result), sizeof result}, &decision_,
-                  nullptr);
+  const muster_code code = table_->on_task(
+      shard_, str(task_key), stable_epoch + 1, str(task_kind), MUSTER_OK,
+      {reinterpret_cast<const std::uint8_t*>(&result), sizeof result}, &decision_, nullptr);
+  if (code != MUSTER_OK) throw std::logic_error("on_task failed");
 }
 
 }  // namespace muster::consumer
