@@ -13,13 +13,14 @@ import importlib
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from contextlib import ExitStack
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Self, TypeVar
@@ -179,6 +180,16 @@ class Host:
             self.process.terminate()
             assert self.process.wait(TIMEOUT_S) == 0, f"the host failed to stop:\n{self.log()[-6000:]}"
             assert not re.search("runtime error: |Sanitizer: ", self.log()), self.log()
+
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        self.process.send_signal(signal.SIGSTOP)
+        try:
+            # Its threads may still serve a request until the last of them has stopped.
+            os.waitid(os.P_PID, self.process.pid, os.WSTOPPED)
+            yield
+        finally:
+            self.process.send_signal(signal.SIGCONT)
 
     def log(self) -> str:
         return (self.work / "log").read_text(errors="replace")

@@ -1,7 +1,6 @@
 """The routes about the host, the console's files and the rules for browsers, against a real host."""
 
 import json
-import signal
 import socket
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -108,16 +107,13 @@ class Gateway(unittest.TestCase):
             member = gateway.consumer("g", ["t"])
             wait_for("an assignment", lambda: member.owned)
             member.close()
-            upstream.process.send_signal(signal.SIGSTOP)
-            try:
+            with upstream.paused():
                 # This request waits for the upstream, which has the end of the log.
                 threads.submit(gateway.request, "GET", "/api/v1/groups/g/offsets")
                 self.assertEqual(gateway.get("/api/v1/groups/g")["state"], "Empty")
                 self.assertEqual(len(gateway.get("/api/v1/hosts")["hosts"]), 1)
                 gateway.get("/healthz")
                 stack.close()
-            finally:
-                upstream.process.send_signal(signal.SIGCONT)
 
 
 if __name__ == "__main__":

@@ -1,8 +1,5 @@
 """The list of groups and the lag metrics for every type of group, through a gateway and in a deployment."""
-import os
-import signal
 import unittest
-from contextlib import contextmanager
 
 from admin_host import Host, wait_for
 from lagging_groups import FEW_SHARDS, Scrape, commit
@@ -10,17 +7,6 @@ from wire_members import join_consumer_group
 
 # The ids differ by one in their last byte, so each shard has two.
 LAGS = {f"g{number}": 10 + number for number in range(8)}
-
-
-@contextmanager
-def paused(host):
-    host.process.send_signal(signal.SIGSTOP)
-    try:
-        # Its threads may still serve a request until the last of them has stopped.
-        os.waitid(os.P_PID, host.process.pid, os.WSTOPPED)
-        yield
-    finally:
-        host.process.send_signal(signal.SIGCONT)
 
 
 def listed(host, **query):
@@ -70,7 +56,7 @@ class Modes(unittest.TestCase):
         [gateway] = self.start_with_groups(1, {})
         self.assertEqual(list(listed(gateway, sort="lag", limit=3)[1]), ["upstream-only", "g7", "g6"])
         wait_for("the lag", lambda: Scrape(gateway).by_group("muster_group_lag") == LAGS | {"upstream-only": 99})
-        with paused(self.upstream):
+        with self.upstream.paused():
             incomplete, groups = listed(gateway)
             self.assertRegex(incomplete, "1 of 4 shards .* only on the upstream")
             self.assertEqual(list(groups.values()), [("consumer", 1, None)] * 6)
@@ -89,7 +75,7 @@ class Modes(unittest.TestCase):
         self.assertEqual(sum(Scrape(host).value("muster_total_lag") for host in hosts), sum(dict(wanted).values()))
 
         lost = set(Scrape(hosts[2]).by_group("muster_group_lag"))
-        with paused(hosts[2]):
+        with hosts[2].paused():
             incomplete, groups = listed(hosts[0])
             self.assertRegex(incomplete, "[12] of 4 shards are missing")
             self.assertEqual(set(groups) & set(LAGS), set(LAGS) - lost)
