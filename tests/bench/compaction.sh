@@ -13,8 +13,7 @@ keys=${BENCH_KEYS:-10000000}
 serve() {
   muster_command "$work/data" 0
   for option in log.cleanup.policy=compact "$@"; do command+=(--set "$option"); done
-  : >"$work/muster.log"
-  "${command[@]}" >"$work/muster.log" 2>&1 &
+  launch "$work/muster.log" "${command[@]}"
   muster=$!
   until own=$(grep -oP '^listening on .*:\K[0-9]+$' "$work/muster.log") && grep -q '^admin on' "$work/muster.log"; do
     kill -0 "$muster" || { cat "$work/muster.log" >&2; exit 1; }

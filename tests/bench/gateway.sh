@@ -20,8 +20,8 @@ if [ -z "$broker" ]; then
   broker=$own
 fi
 
-"$build/bin/muster" serve --upstream "127.0.0.1:$broker" --set listener.bind=127.0.0.1:0 --set admin.bind=127.0.0.1:0 \
-  --set "host.data_dir=$work/gateway" >"$work/gateway.log" 2>&1 &
+launch "$work/gateway.log" "$build/bin/muster" serve --upstream "127.0.0.1:$broker" --set listener.bind=127.0.0.1:0 \
+  --set admin.bind=127.0.0.1:0 --set "host.data_dir=$work/gateway"
 gateway=$!
 others+=("$gateway")
 

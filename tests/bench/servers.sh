@@ -28,11 +28,17 @@ muster_command() {
   command=("$build/bin/muster" serve "$here/../../config/kafka-defaults.toml" --set "listener.bind=127.0.0.1:$2"
     --set admin.bind=127.0.0.1:0 --set "host.data_dir=$1" --set group.initial.rebalance.delay.ms=0)
 }
+# launch LOG COMMAND...: starts the command in the background. The log is emptied first, because the
+# caller may read it before the new process has opened it.
+launch() {
+  : >"$1"
+  "${@:2}" >"$1" 2>&1 &
+}
 # start_muster [ARGUMENT]...: with nothing stored yet.
 start_muster() {
   rm -rf "$work/data"
   muster_command "$work/data" 0
-  "${command[@]}" "$@" >"$work/muster.log" 2>&1 &
+  launch "$work/muster.log" "${command[@]}" "$@"
   muster=$!
   for _ in $(seq 100); do
     own=$(sed -n 's/^listening on .*:\([0-9]*\)$/\1/p' "$work/muster.log")

@@ -27,7 +27,7 @@ echo "$groups streams groups of 100 members: $(du -sh "$work/data" | cut -f1) in
 for _ in 1 2 3; do
   began=$(date +%s%N)
   muster_command "$work/data" 0
-  "${command[@]}" >"$work/muster.log" 2>&1 &
+  launch "$work/muster.log" "${command[@]}"
   muster=$!
   until [ -n "$(admin)" ] && ready "$(admin)"; do sleep 0.01; done
   echo "muster serves all of them $((($(date +%s%N) - began) / 1000000)) ms after its start, $(resident "$muster")"
