@@ -45,6 +45,7 @@ stop_kafka
 "$here/compaction.sh"
 "$here/footprint.sh"
 "$here/groups.sh"
+"$here/allocator.sh"
 "$here/share.sh"
 "$here/growth.sh"
 "$here/lag.sh"
