@@ -9,7 +9,9 @@
 namespace muster::host {
 namespace {
 
-std::size_t edit_distance(std::string_view a, std::string_view b) {
+// Stops early, and returns at least `limit`, once the distance cannot be below `limit`.
+std::size_t edit_distance(std::string_view a, std::string_view b, std::size_t limit) {
+  if (std::max(a.size(), b.size()) - std::min(a.size(), b.size()) >= limit) return limit;
   std::vector<std::size_t> row(b.size() + 1);
   std::iota(row.begin(), row.end(), std::size_t{0});
   for (std::size_t i = 0; i < a.size(); ++i) {
@@ -20,6 +22,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
       diagonal = row[j + 1];
       row[j + 1] = std::min({replaced, diagonal + 1, row[j] + 1});
     }
+    if (std::ranges::min(row) >= limit) return limit;
   }
   return row.back();
 }
@@ -32,7 +35,7 @@ std::string nearest_name(std::string_view mistyped, std::span<const std::string>
   std::size_t best = std::min(std::max<std::size_t>(2, mistyped.size() / 3), max_edits) + 1;
   std::string nearest;
   for (const std::string& name : known) {
-    const std::size_t distance = edit_distance(mistyped, name);
+    const std::size_t distance = edit_distance(mistyped, name, best);
     if (distance < best) {
       best = distance;
       nearest = name;
