@@ -52,8 +52,8 @@ BrokerAnswer::BrokerAnswer(ReplyTo to) : to_(std::move(to)) {
   };
   table_.pieces = &finish_pieces;
   table_.authenticated = [](void* self, muster_str principal, std::int64_t lifetime_ms) {
-    const ReplyTo& to = static_cast<BrokerAnswer*>(self)->to_;
-    if (to.sink) to.sink->authenticated(to.slot, from_abi(principal), lifetime_ms);
+    const ReplyTo& reply = static_cast<BrokerAnswer*>(self)->to_;
+    if (reply.sink) reply.sink->authenticated(reply.slot, from_abi(principal), lifetime_ms);
   };
   table_.none = [](void* self) { finish(self, {AnswerKind::none, {}, {}}); };
   table_.close = [](void* self) { finish(self, {AnswerKind::close, {}, {}}); };

@@ -39,7 +39,7 @@ void connect_sink(muster_task_sink& sink, ResultWriter& to) {
 
 class CommandLoop {
  public:
-  explicit CommandLoop(LoadLibrary load) : load_(load) {}
+  explicit CommandLoop(LoadLibrary loader) : load_(loader) {}
 
   // Serves until the host closes the channel, then destroys the assignor.
   void run() {

@@ -1,6 +1,7 @@
 #include "service/services.hpp"
 
 #include "history/recorder.hpp"
+#include "runtime/protocol_set.hpp"
 
 #include <sys/random.h>
 
