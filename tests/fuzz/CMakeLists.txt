@@ -2,7 +2,7 @@
 # and embedded_test replay mutations. They see where they get only if all they run is instrumented;
 # that is what the preset fuzz does, and `./dev soak` runs it.
 #   ./dev build fuzz fuzz_targets
-#   ctest --test-dir build/fuzz -L fuzz    a minute or two, from one seed
+#   ctest --test-dir build/fuzz -L fuzz    a fixed number of inputs each, from one seed
 #   ctest --test-dir build/fuzz -L soak -R fuzz    five minutes each, another way every time
 # What a run finds lies in build/fuzz/tests/fuzz as crash-*: bin/protocol_fuzz FILE repeats it.
 muster_tests_of(protocol_probes embedded_test_kit rocksdb_static streams_static share_fake_broker)
