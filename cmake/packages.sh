@@ -45,7 +45,7 @@ install_for_build() {
   # Another distribution may have the libraries under other names, so CMake has the last word.
   install "${build_packages[@]}" || has cmake
   install libjemalloc-dev ||
-    echo "dev: building with glibc's allocator; commits and joins take about 15% more CPU" >&2
+    echo "dev: building with glibc's allocator; commits and joins take more CPU" >&2
 }
 
 # The Rust crate is of edition 2024, which needs Rust 1.85. Lint needs rustfmt and Clippy.
