@@ -17,8 +17,8 @@ const LogSettings small_trims{.trim_slack_bytes = 2'000, .trim_step_bytes = 100}
 
 // Drives one ShardLog as the store does, and records what it reports.
 struct Host {
-  explicit Host(Kafka& kafka, const LogSettings& settings = {})
-      : kafka(kafka), connection(std::make_shared<Connection>(kafka)) {
+  explicit Host(Kafka& broker, const LogSettings& settings = {})
+      : kafka(broker), connection(std::make_shared<Connection>(kafka)) {
     log.emplace(connection, settings,
                 LogEvents{.gained = [this](std::uint64_t at, auto) { epoch = at; },
                           .lost = [this](const Loss& why) { loss = why; },

@@ -32,10 +32,11 @@ client::IoStatus RequestQueue::flush(client::Stream& stream) {
     if (written.status != client::IoStatus::ok) return written.status;
     sent_ += written.bytes;
     if (sent_ < unsent_.front().bytes.size()) continue;
-    auto unanswered = std::move(unsent_.front().unanswered);
-    unsent_.pop_front();
+    // GCC 12 at -O1 would report a moved optional as uninitialized, so this takes the node.
+    std::list<Unsent> finished;
+    finished.splice(finished.end(), unsent_, unsent_.begin());
     sent_ = 0;
-    if (unanswered) unanswered->none();
+    if (auto& unanswered = finished.front().unanswered) unanswered->none();
   }
   return client::IoStatus::ok;
 }

@@ -6,6 +6,7 @@
 #include <muster/protocol/messages/create_topics_response.hpp>
 
 #include <algorithm>
+#include <map>
 
 namespace muster::streams {
 namespace {
@@ -112,13 +113,13 @@ void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
     if (!decoded) throw sdk::Failure(MUSTER_CORRUPT, std::string(decoded.error().what));
     response = std::move(*decoded);
   }
-  constexpr auto name = &CreateTopicsResponse::CreatableTopicResult::name;
-  std::ranges::sort(response.topics, {}, name);
+  std::map<std::string_view, const CreateTopicsResponse::CreatableTopicResult*> results;
+  for (const auto& result : response.topics) results.emplace(result.name, &result);
   for (const auto& [topic, creation] : draft.group.creations) {
     if (creation.token != token) continue;
-    const auto result =
-        std::ranges::lower_bound(response.topics, std::string_view(topic), {}, name);
-    const bool is_told = result != response.topics.end() && result->name == topic;
+    const auto found = results.find(topic);
+    const bool is_told = found != results.end();
+    const auto* result = is_told ? found->second : nullptr;
     const Error error = is_told ? static_cast<Error>(result->error_code) : failed;
     // Somebody else was faster: the metadata will say so.
     if (error == Error::none || error == Error::topic_already_exists) {

@@ -8,8 +8,8 @@
 
 namespace muster::kafka_store {
 
-LogTask::LogTask(std::shared_ptr<Partition> partition, LogSettings settings)
-    : partition(std::move(partition)), settings(std::move(settings)) {
+LogTask::LogTask(std::shared_ptr<Partition> target, LogSettings options)
+    : partition(std::move(target)), settings(std::move(options)) {
   note_progress();
 }
 
@@ -107,8 +107,8 @@ namespace {
 // floor has counted, so the range then includes the write with that floor.
 class StateReader final : public LogTask {
  public:
-  StateReader(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done)
-      : LogTask(std::move(partition), std::move(settings)), done_(std::move(done)) {}
+  StateReader(std::shared_ptr<Partition> target, LogSettings options, StateCallback done)
+      : LogTask(std::move(target), std::move(options)), done_(std::move(done)) {}
 
   void start() {
     watch();

@@ -9,7 +9,7 @@ namespace muster::kafka_store {
 // A task lives in a shared_ptr. It ends once, and no callback of the partition reaches it then.
 class LogTask : public std::enable_shared_from_this<LogTask> {
  public:
-  LogTask(std::shared_ptr<Partition> partition, LogSettings settings);
+  LogTask(std::shared_ptr<Partition> target, LogSettings options);
   virtual ~LogTask() = default;
   LogTask(const LogTask&) = delete;
   LogTask& operator=(const LogTask&) = delete;

@@ -49,8 +49,8 @@ EncodedCommit EncodedCommit::of(std::uint64_t sequence, const sdk::Records& reco
 // One operation on the partition is in flight at a time, apart from DeleteRecords.
 class ShardLog::Owner final : public LogTask {
  public:
-  Owner(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events)
-      : LogTask(std::move(partition), std::move(settings)), events_(std::move(events)) {}
+  Owner(std::shared_ptr<Partition> target, LogSettings options, LogEvents events)
+      : LogTask(std::move(target), std::move(options)), events_(std::move(events)) {}
 
   void take() {
     watch();
