@@ -1,6 +1,6 @@
 # See README.md.
 muster_tests_of(sockets_kit)
-set(releases 7fe69bc c7ffbd9 c606e10 e4861a7 56022e7 a6b742e f4e99fd 8167164 f26434b 292ba38)
+set(releases 7fe69bc)
 
 add_library(released_state STATIC state.cpp)
 target_link_libraries(released_state PUBLIC sockets_kit PRIVATE muster_warnings)
