@@ -23,6 +23,7 @@ void ConsumerMember::finish_revocation() {
   pending_.reset();
   tells_owned_ = true;
   next_at_ = now();
+  if (std::exchange(is_gaining_, false)) take(assigned_);
 }
 
 void ConsumerMember::act() {
@@ -33,7 +34,9 @@ void ConsumerMember::act() {
   message.instance_id = spec_.instance;
   // Requests are ordered only within a connection, as in Kafka. A late heartbeat from a closed one
   // restores an older subscription, and only a full heartbeat corrects that.
-  const bool everything = sends_everything_ || epoch_ == join_epoch || !is_in_order();
+  // librdkafka sends full heartbeats until it has an assignment.
+  const bool everything = sends_everything_ || epoch_ == join_epoch || !is_in_order() ||
+                          (is_gaining_ && owned().empty());
   if (everything || subscription_changed_) {
     message.subscribed_topic_names.emplace(spec_.topics.begin(), spec_.topics.end());
   }
@@ -45,7 +48,7 @@ void ConsumerMember::act() {
   if (everything || tells_owned_) {
     message.topic_partitions = to_grouped<Beat::TopicPartitions>(owned());
   }
-  Sent sent{now(), std::nullopt};
+  Sent sent{now(), std::nullopt, is_gaining_};
   if (message.topic_partitions) sent.told = owned();
   sends_everything_ = subscription_changed_ = tells_owned_ = false;
   if (!unsure_since_) unsure_since_ = now();

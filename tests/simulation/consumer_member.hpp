@@ -24,6 +24,7 @@ class ConsumerMember final : public Member {
   struct Sent {
     std::int64_t at;
     std::optional<Partitions> told;  // what it said it owns
+    bool was_gaining = false;
   };
 
   void act() override;
@@ -44,6 +45,7 @@ class ConsumerMember final : public Member {
   bool sends_everything_ = true;
   bool subscription_changed_ = false;
   bool tells_owned_ = false;
+  bool is_gaining_ = false;  // `pending_` is applied late, whatever it is told meanwhile
   std::int32_t epoch_ = join_epoch;
   std::int32_t highest_epoch_ = 0;
   Partitions assigned_;                       // newest the coordinator told

@@ -42,28 +42,33 @@ void ConsumerMember::on_success(std::int32_t epoch, const Sent& sent,
   const std::int64_t since = counts_from(unsure_since_.value_or(sent.at));
   unsure_since_.reset();
   // What it said it owns was all that it may keep: the coordinator waits no longer.
-  if (sent.told && std::ranges::includes(assigned_, *sent.told)) revoking_since_.reset();
+  if (sent.told && !sent.was_gaining && std::ranges::includes(assigned_, *sent.told))
+    revoking_since_.reset();
   if (assigned) take(*assigned);
-  if (!std::ranges::includes(assigned_, owned()) && !revoking_since_) revoking_since_ = since;
+  const Partitions& claimed = is_gaining_ ? *pending_ : owned();
+  if (!std::ranges::includes(assigned_, claimed) && !revoking_since_) revoking_since_ = since;
 }
 
 void ConsumerMember::take(const Partitions& assigned) {
   assigned_ = assigned;
+  if (is_gaining_) return;
   if (assigned == owned()) {
     pending_.reset();
     return;
   }
   const bool must_revoke = !std::ranges::includes(assigned, owned());
   if (!pending_) {
-    revoked_at_ = now() + (must_revoke ? time_to_revoke() : 0);
+    revoked_at_ = now() + (must_revoke ? time_to_revoke() : time_to_gain());
+    is_gaining_ = !must_revoke && revoked_at_ > now();
   }
   pending_ = assigned;
-  if (!must_revoke) finish_revocation();
+  if (!must_revoke && !is_gaining_) finish_revocation();
 }
 
 void ConsumerMember::rejoin() {
   own({});
   assigned_.clear();
+  is_gaining_ = false;
   pending_.reset();
   revoking_since_.reset();
   unsure_since_.reset();

@@ -96,6 +96,12 @@ std::int64_t Member::time_to_revoke() {
                                    : around_.random.between(0, 1500);
 }
 
+std::int64_t Member::time_to_gain() {
+  if (!around_.random.chance(200)) return 0;
+  tell("applies its assignment late");
+  return around_.random.between(1, 7000);
+}
+
 void Member::find_coordinator() {
   protocol::FindCoordinatorRequest message;
   message.coordinator_keys = {spec_.group};

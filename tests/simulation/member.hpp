@@ -106,6 +106,8 @@ class Member {
   void lose_membership() { ++membership_; }
   // How long it takes to give partitions up: now and then too long.
   std::int64_t time_to_revoke();
+  // How long it takes to apply what it gains, as when it waits for metadata or for the next poll.
+  std::int64_t time_to_gain();
   // A question whose answer is awaited; there is one at a time.
   template <class Message>
   void ask(const Message& message, std::int16_t version,

@@ -47,13 +47,27 @@ void expect_to_see(std::initializer_list<const char*> events, Populace populace)
 }
 
 TEST(SimulationReach, EverythingThatMayHappenDoes) {
-  expect_to_see(
-      {"has committed", "its session expired", "did not revoke", "waited too long", "error 14",
-       "error 15", "error 16", "error 25", "error 111", "leaves for a while", "the task timed out",
-       "timed out waiting for a free worker", "crossed the plugin ABI", "two members",
-       "partition that does not", "closed: the store could not load", "could not commit",
-       "but has landed", "deleted"},
-      Populace::consumers);
+  expect_to_see({"has committed",
+                 "its session expired",
+                 "did not revoke",
+                 "waited too long",
+                 "error 14",
+                 "error 15",
+                 "error 16",
+                 "error 25",
+                 "error 111",
+                 "leaves for a while",
+                 "the task timed out",
+                 "timed out waiting for a free worker",
+                 "crossed the plugin ABI",
+                 "two members",
+                 "partition that does not",
+                 "closed: the store could not load",
+                 "could not commit",
+                 "but has landed",
+                 "deleted",
+                 "applies its assignment late"},
+                Populace::consumers);
 }
 
 TEST(SimulationReach, EverythingThatMayHappenToApplicationsDoes) {
@@ -76,6 +90,7 @@ TEST(SimulationReach, EverythingThatMayHappenToApplicationsDoes) {
                  "status 5",
                  "status 6",
                  "dies",
+                 "applies its assignment late",
                  "topics cannot be created",
                  "streams.assignor.name rack-aware",
                  "streams.assignor.shadow",

@@ -73,6 +73,7 @@ void StreamsMember::finish_revocation() {
   own_tasks(*std::exchange(pending_, std::nullopt));
   tells_owned_ = true;
   next_at_ = now();
+  if (std::exchange(is_gaining_, false)) take(assigned_);
 }
 
 StreamsMember::Request StreamsMember::basic_request() const {
@@ -122,7 +123,7 @@ void StreamsMember::act() {
   Request message = basic_request();
   const bool joins = epoch_ == join_epoch;
   if (joins) introduce(message);
-  Sent sent{now(), std::nullopt};
+  Sent sent{now(), std::nullopt, is_gaining_};
   if (joins || sends_everything_ || tells_owned_) {
     message.active_tasks = to_ids(tasks_.active);
     message.standby_tasks = to_ids(tasks_.standby);

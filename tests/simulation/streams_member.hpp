@@ -45,6 +45,7 @@ class StreamsMember final : public Member {
   struct Sent {
     std::int64_t at;
     std::optional<OwnedTasks> told;  // what it said it owns
+    bool was_gaining = false;
   };
   struct Answered {
     std::int32_t epoch;
@@ -76,6 +77,7 @@ class StreamsMember final : public Member {
   StreamsApp& app_;
   bool sends_everything_ = true;
   bool tells_owned_ = false;
+  bool is_gaining_ = false;  // `pending_` is applied late, whatever it is told meanwhile
   bool shuts_down_ = false;
   std::int32_t epoch_ = join_epoch;
   std::int32_t highest_epoch_ = 0;

@@ -75,27 +75,33 @@ void StreamsMember::on_success(const Answered& answer, const Sent& sent) {
   const std::int64_t since = counts_from(unsure_since_.value_or(sent.at));
   unsure_since_.reset();
   // What it said it has was all that it may keep: the coordinator waits no longer.
-  if (sent.told && assigned_.includes(*sent.told)) revoking_since_.reset();
+  if (sent.told && !sent.was_gaining && assigned_.includes(*sent.told)) revoking_since_.reset();
   if (answer.assigned) take(*answer.assigned);
-  if (!assigned_.includes(tasks_) && !revoking_since_) revoking_since_ = since;
+  if (!assigned_.includes(is_gaining_ ? *pending_ : tasks_) && !revoking_since_)
+    revoking_since_ = since;
 }
 
 void StreamsMember::take(const OwnedTasks& assigned) {
   assigned_ = assigned;
+  if (is_gaining_) return;
   if (assigned == tasks_) {
     pending_.reset();
     return;
   }
   const bool must_revoke = !assigned.includes(tasks_);
-  if (!pending_) revoked_at_ = now() + (must_revoke ? time_to_revoke() : 0);
+  if (!pending_) {
+    revoked_at_ = now() + (must_revoke ? time_to_revoke() : time_to_gain());
+    is_gaining_ = !must_revoke && revoked_at_ > now();
+  }
   pending_ = assigned;
-  if (!must_revoke) finish_revocation();
+  if (!must_revoke && !is_gaining_) finish_revocation();
 }
 
 void StreamsMember::rejoin() {
   lose_membership();
   own_tasks({});
   assigned_ = {};
+  is_gaining_ = false;
   pending_.reset();
   revoking_since_.reset();
   unsure_since_.reset();

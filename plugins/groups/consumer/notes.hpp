@@ -3,6 +3,7 @@
 #pragma once
 
 #include <common/group_core.hpp>
+#include <common/revocation.hpp>
 #include <muster/protocol/types.hpp>
 
 #include <cstdint>
@@ -45,10 +46,12 @@ struct WaitingHeartbeat : groups::ParkedHeartbeat {
   bool wants_assignment = false;  // joined, or sent everything
   std::optional<Partitions> owned;
   bool is_join = false;  // JoinGroup
+  groups::HeartbeatOrigin origin;
 
   static auto fields(auto& self) {
     return std::tie(self.member_id, self.wanted_epoch, self.member_epoch, self.version,
-                    self.subscription_changed, self.wants_assignment, self.owned, self.is_join);
+                    self.subscription_changed, self.wants_assignment, self.owned, self.is_join,
+                    self.origin);
   }
 };
 
@@ -58,13 +61,18 @@ struct RejoinNote {
   bool asked = false;
   static auto fields(auto& self) { return std::tie(self.member, self.asked); }
 };
+struct RevocationNote {
+  std::string_view member;
+  groups::Revocation revocation;
+  static auto fields(auto& self) { return std::tie(self.member, self.revocation); }
+};
 // The newest metadata that brought a new topic.
 struct NewTopicsNote {
   std::int64_t version = 0;
   static auto fields(auto& self) { return std::tie(self.version); }
 };
 
-using Notes =
-    groups::NoteCodec<std::variant<RejoinNote, NewTopicsNote>, groups::first_protocol_note>;
+using Notes = groups::NoteCodec<std::variant<RejoinNote, RevocationNote, NewTopicsNote>,
+                                groups::first_protocol_note>;
 
 }  // namespace muster::consumer

@@ -140,8 +140,12 @@ void State::replay_note(const sdk::Replayed& in) {
   if (const auto* topics = std::get_if<NewTopicsNote>(&change)) {
     new_topics_version_ = topics->version;
   } else if (Group* group = known(id)) {
-    const auto& rejoin = std::get<RejoinNote>(change);
-    group->put_rejoin(rejoin.member, rejoin.asked);
+    if (const auto* rejoin = std::get_if<RejoinNote>(&change)) {
+      group->put_rejoin(rejoin->member, rejoin->asked);
+    } else {
+      const auto& noted = std::get<RevocationNote>(change);
+      group->put_revocation(noted.member, noted.revocation);
+    }
   }
 }
 

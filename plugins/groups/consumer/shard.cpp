@@ -98,7 +98,7 @@ bool is_still_due(const Group& group, const TimerKey& key, const Member& member)
   switch (key.timer) {
     case Timer::rebalance:
       return !is_classic && member.current.state == MemberState::unrevoked_partitions &&
-             member.current.epoch != static_leave_epoch;
+             member.current.epoch != static_leave_epoch && !member.revocation.released_since_ms;
     case Timer::join: return is_classic && group.asked_to_rejoin().contains(key.member);
     case Timer::sync: return is_classic;
     default: break;

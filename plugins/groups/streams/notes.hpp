@@ -3,6 +3,7 @@
 #pragma once
 
 #include <common/group_core.hpp>
+#include <common/revocation.hpp>
 #include <muster/protocol/types.hpp>
 
 #include <cstdint>
@@ -83,11 +84,12 @@ struct WaitingHeartbeat : groups::ParkedHeartbeat {
   bool endpoint_changed = false;
   std::int32_t endpoint_epoch = 0;  // that the member knows
   std::optional<TasksByRole> owned;
+  std::uint64_t connection = 0;
 
   static auto fields(auto& self) {
     return std::tie(self.member_id, self.wanted_epoch, self.member_epoch, self.version, self.joins,
                     self.makes_group, self.ends_shutdown, self.endpoint_changed,
-                    self.endpoint_epoch, self.owned);
+                    self.endpoint_epoch, self.owned, self.connection);
   }
 };
 
@@ -136,6 +138,11 @@ struct SilenceNote {
   std::optional<std::int64_t> since_ms;  // as Member::silent_since_ms
   static auto fields(auto& self) { return std::tie(self.member, self.since_ms); }
 };
+struct RevocationNote {
+  std::string_view member;
+  groups::Revocation revocation;
+  static auto fields(auto& self) { return std::tie(self.member, self.revocation); }
+};
 struct OffsetsNote {
   std::string_view member;
   TaskOffsets offsets;  // go with the member
@@ -151,8 +158,8 @@ struct ConfiguredNote {
   static auto fields(auto& self) { return std::tie(self.counts); }
 };
 
-using Notes = groups::NoteCodec<
-    std::variant<OffsetsNote, CreationNote, ConfiguredNote, ProgressNote, SilenceNote>,
-    groups::first_protocol_note>;
+using Notes = groups::NoteCodec<std::variant<OffsetsNote, CreationNote, ConfiguredNote,
+                                             ProgressNote, SilenceNote, RevocationNote>,
+                                groups::first_protocol_note>;
 
 }  // namespace muster::streams

@@ -177,6 +177,8 @@ void State::replay_note(const sdk::Replayed& in) {
     group->put_progress(progress->member, progress->progress);
   } else if (const auto* silence = std::get_if<SilenceNote>(&change)) {
     group->put_silence(silence->member, silence->since_ms);
+  } else if (const auto* noted = std::get_if<RevocationNote>(&change)) {
+    group->put_revocation(noted->member, noted->revocation);
   } else if (auto* configured = std::get_if<ConfiguredNote>(&change)) {
     group->configured_with = std::move(configured->counts);
   } else if (auto& note = std::get<CreationNote>(change); note.creation) {

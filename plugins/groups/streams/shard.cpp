@@ -99,7 +99,7 @@ bool is_still_due(Timer timer, const Member& member) {
     return timer == Timer::sync || (timer == Timer::join && member.progress.is_asked_to_rejoin);
   }
   return timer == Timer::rebalance && member.current.state == MemberState::unrevoked_tasks &&
-         member.current.epoch != static_leave_epoch;
+         member.current.epoch != static_leave_epoch && !member.revocation.released_since_ms;
 }
 
 std::string_view reason(Timer timer) {

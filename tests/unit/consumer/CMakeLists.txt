@@ -5,7 +5,7 @@ add_executable(consumer_test
   assignor_run_test.cpp assignor_view_test.cpp bodies_test.cpp classic_join_test.cpp
   classic_member_test.cpp describe_test.cpp downgrade_test.cpp facet_test.cpp fencing_test.cpp
   garbage_test.cpp join_test.cpp mixed_walk_test.cpp random_walk_test.cpp
-  reconciliation_test.cpp records_test.cpp regex_test.cpp static_members_test.cpp steady_test.cpp
+  reconciliation_test.cpp records_test.cpp regex_test.cpp revocation_test.cpp static_members_test.cpp steady_test.cpp
   timers_test.cpp topic_changes_test.cpp upgrade_test.cpp validation_test.cpp report_test.cpp)
 target_include_directories(consumer_test PRIVATE "${PROJECT_SOURCE_DIR}/host")
 target_link_libraries(consumer_test PRIVATE

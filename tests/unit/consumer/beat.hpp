@@ -41,6 +41,7 @@ struct Beat {
   std::optional<std::string> assignor;
   std::optional<std::string> owned;
   std::int16_t version = 1;
+  std::uint64_t connection = 1;
   std::string client_id = "client";
   std::string client_host = "/127.0.0.1";
   std::string principal = "User:test";

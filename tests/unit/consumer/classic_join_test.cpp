@@ -197,6 +197,7 @@ class StaticClassicMember : public ClassicMemberJoins {
     ClassicMemberJoins::SetUp();
     const std::string answer = rig.join(join_of("").with_instance("i1"));
     c1 = answer.substr(0, answer.find(' '));
+    rig.beat(beats("m1", 2));
     rig.beat(beats("m1", 2).owns("foo:0,1"));
     rig.join(join_of(c1).with_instance("i1"));
     ASSERT_EQ(rig.sync(Of(c1, 3).with_instance("i1")), "foo:2,3 v3");

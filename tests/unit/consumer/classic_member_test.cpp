@@ -16,6 +16,7 @@ class ClassicMember : public ::testing::TestWithParam<Door> {
     rig.beat(joins("m1", {"foo"}));
     rig.pass(1000);
     rig.join(join_of("c1"));
+    rig.beat(beats("m1", 2));
     rig.beat(beats("m1", 2).owns("foo:0,1,2"));
     rig.join(join_of("c1"));
     ASSERT_EQ(rig.sync({"c1", 3}), "foo:3,4,5 v3");

@@ -23,6 +23,7 @@ class Downgrade : public ::testing::TestWithParam<Door> {
     rig.beat(joins("m1", {"foo"}).with_instance("i1"));
     rig.pass(1000);
     rig.join(join_of("c1").with_protocols({"range", "cooperative"}));
+    rig.beat(beats("m1", 2).with_instance("i1"));
     rig.beat(beats("m1", 2).with_instance("i1").owns("foo:0,1"));
     rig.join(join_of("c1").with_protocols({"range", "cooperative"}));
     ASSERT_EQ(rig.sync({"c1", 3}), "foo:2,3 v3");

@@ -39,6 +39,7 @@ class ConsumerGroupFacet : public ::testing::TestWithParam<Door> {
     rig.beat(joins("m1", {"foo"}));
     rig.pass(1000);
     rig.beat(joins("m2", {"foo"}));
+    rig.beat(beats("m1", 2));
     rig.beat(beats("m1", 2).owns("foo:0,1"));
     rig.beat(beats("m2", 3));
   }

@@ -85,17 +85,23 @@ TEST_P(ConsumerGroupReconciliation, UnsubscribedAtTheTargetEpochIsRevokedBeforeA
                    "8 m9 at 2 after 2 unrevoked bar:0@2 revoking foo:0@2,1@2,2@2,3@2"}));
 }
 
-TEST_P(ConsumerGroupReconciliation, UnsubscribedAndNotOwnedShrinksWithoutRevoking) {
+TEST_P(ConsumerGroupReconciliation, UnsubscribedAndNotListedIsStillRevoked) {
   rig.topic("bar", 1);
   rig.beat(joins("m9", {"bar", "foo"}).in("h"));
   EXPECT_EQ(rig.send(beats("m9", 2).with_topics({"bar"}).owns("bar:0").in("h")),
             ok("m9", 2, "bar:0"));
-  EXPECT_EQ(rig.stored(), (Lines{"5 m9 [bar]", "3 epoch 3", "8 m9 at 2 after 2 stable bar:0@2"}));
+  EXPECT_EQ(rig.stored().back(),
+            "8 m9 at 2 after 2 unrevoked bar:0@2 revoking foo:0@2,1@2,2@2,3@2");
 }
 
-TEST_P(ConsumerGroupReconciliation, WhatItAlreadyLetGoNeedsNoRevocation) {
-  EXPECT_EQ(rig.beat(beats("m1", 2).owns("foo:0,1")), ok("m1", 3, "foo:0,1"));
-  EXPECT_EQ(rig.stored(), (Lines{"8 m1 at 3 after 2 stable foo:0@2,1@2"}));
+TEST_P(ConsumerGroupReconciliation, WhatItHadAndLetGoByItselfIsFreeAtItsNextHeartbeat) {
+  rig.beat(joins("m8", {"foo"}).in("h"));
+  rig.beat(beats("m8", 2).owns("foo:0,1,2,3").in("h"));
+  rig.pass(1000);
+  rig.beat(joins("m9", {"foo"}).in("h"));
+  EXPECT_EQ(rig.beat(beats("m8", 2).owns("foo:0,1").in("h")), ok("m8", 2, "foo:0,1"));
+  EXPECT_EQ(rig.beat(beats("m8", 2).in("h")), ok("m8", 3, std::nullopt));
+  EXPECT_EQ(rig.stored(), (Lines{"8 m8 at 3 after 2 stable foo:0@2,1@2"}));
 }
 
 TEST_P(ConsumerGroupReconciliation, WaitingForOthersRewritesTheRecordOnlyOnce) {
@@ -126,6 +132,7 @@ TEST_P(ConsumerGroupReconciliation, ATargetThatMovesOnWhileUnrevokedIsTheOneThat
 TEST_P(ConsumerGroupReconciliation, AWaitingHeartbeatChangesNothingOnceALaterOneCame) {
   rig.pass(1000);
   ASSERT_EQ(rig.send(beats("m2", 3).with_assignor("range").owns("")), std::nullopt);
+  rig.send(beats("m1", 2));
   rig.send(beats("m1", 2).owns("foo:0,1"));
   // Over another connection it is given what it waited for; its epoch stays.
   EXPECT_EQ(rig.send(beats("m2", 3)), ok("m2", 3, "foo:2,3"));

@@ -30,6 +30,7 @@ TEST_P(ConsumerGroupSteady, ItEmitsOneTimerAndNothingElse) {
 }
 
 TEST_P(ConsumerGroupSteady, ToSayWhatIsKnownAlreadyIsSteadyToo) {
+  rig.beat(beats("m1", 2).owns("foo:0,1"));
   EXPECT_EQ(rig.send(beats("m1", 2).with_instance("i1").with_rack("r1").with_timeout(5000).owns(
                 "foo:0,1")),
             ok("m1", 2, std::nullopt));

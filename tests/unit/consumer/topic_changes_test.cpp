@@ -17,6 +17,7 @@ class ConsumerGroupTopicChanges : public ::testing::TestWithParam<Door> {
     rig.beat(joins("m1", {"foo", "later"}));
     rig.pass(1000);
     rig.beat(joins("m2", {"foo", "later"}));
+    rig.beat(beats("m1", 2));
     rig.beat(beats("m1", 2).owns("foo:0"));
     rig.beat(beats("m2", 3));
     rig.pass(1000);

@@ -257,6 +257,7 @@ TEST_P(StreamsGroupAssignment, MoreStandbysAreAssignedAtTheNextHeartbeatOfAnybod
   const Topology stateful{0, {Shape("0").reads({"a"}).keeps("c")}};
   rig.beat(joins("m1", stateful));
   rig.beat(joins("m2", stateful));
+  rig.beat(beats("m1", 2));
   rig.beat(beats("m1", 2).owns("A0:0 A0:1"));
   EXPECT_EQ(beat(beats("m2", 3)), "3 [A0:2]");
   rig.set("streams.num.standby.replicas", "0", "g");

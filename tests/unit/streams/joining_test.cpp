@@ -110,6 +110,7 @@ TEST_P(StreamsGroupHeartbeat, ARejoinOfAMemberWithTasksKeepsEpochAndTasks) {
 TEST_P(StreamsGroupHeartbeat, AMemberThatLeavesBumpsTheGroup) {
   rig.beat(joins("m1", stateless));
   rig.beat(joins("m2", stateless));
+  rig.beat(beats("m1", 2));
   rig.beat(beats("m1", 2).owns("A0:0 A0:1"));
   const Answer left = rig.beat(leaves("m2"));
   EXPECT_EQ(left.text(), "-1");
@@ -194,6 +195,7 @@ TEST_P(StreamsGroupHeartbeat, MissingTagsAreToldToVersionOneOnly) {
 TEST_P(StreamsGroupHeartbeat, ShutdownIsToldToAllUntilTheGroupIsEmpty) {
   rig.beat(joins("m1", stateless));
   rig.beat(joins("m2", stateless));
+  rig.beat(beats("m1", 2));
   rig.beat(beats("m1", 2).owns("A0:0 A0:1"));
   EXPECT_EQ(beat(beats("m1", 3).shutting_down()), "3 4");
   const Answer told = rig.beat(beats("m2", 3));

@@ -12,6 +12,7 @@ namespace {
 
 using groups::JoinAnswer;
 using groups::JoinRefusal;
+using groups::Listed;
 using protocol::Error;
 
 // Existing topics the member subscribes to. An expression not matched yet stands for none.
@@ -27,6 +28,52 @@ std::vector<TopicId> subscribed_ids(const Draft& draft, const MemberMetadata& me
   if (const ResolvedRegex* resolved = draft.group.resolved(metadata.regex())) add(resolved->topics);
   std::ranges::sort(ids);
   return ids;
+}
+
+Listed compare_list(const Partitions* owned, const CurrentAssignment& current,
+                    const sdk::Metadata& topics) {
+  if (owned == nullptr) return Listed::nothing;
+  if (std::ranges::includes(*owned, current.held())) return Listed::all;
+  const auto is_pending = [&](const TopicPartition& at) {
+    return contains(current.pending_revocation, at);
+  };
+  if (std::ranges::any_of(*owned, is_pending)) return Listed::other;
+  // No client will ever list a partition of a deleted topic.
+  const auto exists = [&](const AssignedPartition& one) {
+    return topics.by_id(one.topic.as<sdk::Uuid>()).has_value();
+  };
+  return owned->empty() && std::ranges::any_of(current.assigned, exists) ? Listed::other
+                                                                         : Listed::released;
+}
+
+std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& step,
+                                           const groups::Revocation& revocation) {
+  if (!step.subscription_changed && step.current.is_reconciled_to(step.target_epoch)) {
+    return step.current;
+  }
+  const std::vector<TopicId> subscribed = subscribed_ids(draft, step.metadata);
+  ReconcileInput input{step.current,        step.target_epoch,         step.target,
+                       subscribed,          step.subscription_changed, step.owned,
+                       draft.group.owners()};
+  // A member that joins has no earlier assignment left to apply.
+  if (!step.metadata.classic && !step.origin.joins && step.current.state != MemberState::unknown) {
+    input.owned = nullptr;
+    input.has_revoked =
+        revocation.is_proved(compare_list(step.owned, step.current, draft.context.metadata()),
+                             step.origin, draft.context.monotonic_ms());
+  }
+  return reconcile(input);
+}
+
+groups::AssignmentStep step_between(const CurrentAssignment& before,
+                                    const CurrentAssignment& after) {
+  const auto has_more = [](const AssignedPartitions& now, const AssignedPartitions& then) {
+    return !std::ranges::includes(then, now, {}, &AssignedPartition::place,
+                                  &AssignedPartition::place);
+  };
+  return {has_more(after.assigned, before.assigned),
+          after.state == MemberState::unrevoked_partitions,
+          has_more(after.pending_revocation, before.pending_revocation)};
 }
 
 protocol::Buffer to_body(const Refusal& refusal, const WaitingHeartbeat& waiting) {
@@ -48,16 +95,22 @@ protocol::Buffer to_body(const JoinAnswer& answer, std::int16_t version) {
 }  // namespace
 
 std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
-  if (!step.subscription_changed && step.current.is_reconciled_to(step.target_epoch)) {
-    return step.current;
-  }
-  const std::vector<TopicId> subscribed = subscribed_ids(draft, step.metadata);
-  auto next = reconcile({step.current, step.target_epoch, step.target, subscribed,
-                         step.subscription_changed, step.owned, draft.group.owners()});
-  if (!next || *next == step.current) return next;
-  draft.records.current(step.member_id, *next);
+  const Member* member = draft.group.find_member(step.member_id);
+  const groups::Revocation before = member == nullptr ? groups::Revocation{} : member->revocation;
+  auto next = next_step(draft, step, before);
+  if (!next) return next;
+  const bool has_moved = *next != step.current;
+  if (has_moved) draft.records.current(step.member_id, *next);
   if (step.metadata.classic) return next;  // revokes by rejoining, which has timers of its own
-  if (next->state == MemberState::unrevoked_partitions) {
+  const groups::Revocation after =
+      before.after(compare_list(step.owned, *next, draft.context.metadata()), step.origin,
+                   step_between(step.current, *next), draft.context.monotonic_ms());
+  if (after != before) {
+    draft.note(Notes::encode(draft.group_id, RevocationNote{step.member_id, after}));
+  }
+  if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
+  // A member that says that it has revoked owes nothing more, even if that is no proof yet.
+  if (next->state == MemberState::unrevoked_partitions && !after.released_since_ms) {
     draft.start_timer(Timer::rebalance, step.member_id,
                       to_timeout(step.metadata.rebalance_timeout_ms));
   } else {
@@ -84,10 +137,10 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
   // A later heartbeat came, or one has moved it on: what this one said it owns is out of date.
   const bool is_outdated = member->current.epoch != waiting.member_epoch;
   if (!is_outdated) {
-    next =
-        advance(draft, {waiting.member_id, member->metadata, member->current,
-                        draft.assignment_epoch(), draft.target_of(waiting.member_id),
-                        waiting.subscription_changed, waiting.owned ? &*waiting.owned : nullptr});
+    next = advance(draft,
+                   {waiting.member_id, member->metadata, member->current, draft.assignment_epoch(),
+                    draft.target_of(waiting.member_id), waiting.subscription_changed,
+                    waiting.owned ? &*waiting.owned : nullptr, waiting.origin});
   }
   if (!next) {
     return refuse(Error::fenced_member_epoch, std::string(unknown_state_message));

@@ -19,6 +19,7 @@ struct Advance {
   const Partitions& target;
   bool subscription_changed;
   const Partitions* owned;  // NULL: not given
+  groups::HeartbeatOrigin origin;
 };
 
 inline constexpr std::string_view unknown_state_message =

@@ -98,7 +98,9 @@ std::optional<CurrentAssignment> reconcile(const ReconcileInput& input) {
       if (current.epoch != input.target_epoch) return next_assignment(input);
       return drop_unsubscribed(input);
     case MemberState::unrevoked_partitions:
-      if (!owns_any(input, current.pending_revocation)) return next_assignment(input);
+      if (input.has_revoked || !owns_any(input, current.pending_revocation)) {
+        return next_assignment(input);
+      }
       return input.subscription_changed ? drop_unsubscribed(input) : current;
     case MemberState::unreleased_partitions: return next_assignment(input);
     case MemberState::unknown:

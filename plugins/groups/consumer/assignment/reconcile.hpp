@@ -19,6 +19,7 @@ struct ReconcileInput {
   bool subscription_changed;
   const Partitions* owned;  // what the member says it owns; NULL: it did not say
   const Ownership& owners;
+  bool has_revoked = false;  // what was pending, whatever `owned` says
 };
 
 // Nothing: the member must be fenced, since its state comes from a newer version and cannot be

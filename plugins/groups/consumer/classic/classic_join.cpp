@@ -192,9 +192,14 @@ std::optional<JoinRefusal> ClassicJoin::take_last_place(const Group& group, cons
   std::int32_t generation = subject.member.current.epoch;
   if (!rebalance) {
     const Partitions owned = this->owned();
-    const auto next =
-        advance(thought, {subject.id, after, subject.member.current, group.assignment_epoch,
-                          group.target_of(*holder), changed->subscription_changed, &owned});
+    const auto next = advance(thought, {subject.id,
+                                        after,
+                                        subject.member.current,
+                                        group.assignment_epoch,
+                                        group.target_of(*holder),
+                                        changed->subscription_changed,
+                                        &owned,
+                                        {}});
     if (!next) return JoinRefusal{Error::fenced_member_epoch, {}};
     generation = next->epoch;
   }

@@ -112,6 +112,10 @@ void Group::put_rejoin(std::string_view member_id, bool asked) {
   if (found != asked_to_rejoin_.end()) asked_to_rejoin_.erase(found);
 }
 
+void Group::put_revocation(std::string_view member_id, const groups::Revocation& revocation) {
+  if (find_member(member_id) != nullptr) member(member_id).revocation = revocation;
+}
+
 GroupState state_of(const Group& group) {
   if (group.members().empty()) return GroupState::empty;
   if (group.epoch > group.assignment_epoch) return GroupState::assigning;

@@ -106,6 +106,7 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
   const Member* member = group.find_member(message_.member_id);
   if (member == nullptr || message_.member_epoch != member->current.epoch ||
       !member->current.is_reconciled_to(group.assignment_epoch) || sends_everything() ||
+      (message_.topic_partitions && !member->revocation.has_listed_all) ||
       !brings_nothing_new(message_, request_, member->metadata)) {
     return false;
   }
@@ -181,6 +182,9 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   WaitingHeartbeat waiting;
   waiting.wants_assignment = message_.member_epoch == join_epoch || sends_everything();
   waiting.version = request_.version();
+  // Clients send every field after a timeout or an error.
+  waiting.origin = {request_.connection(), !sends_everything(),
+                    message_.member_epoch == join_epoch};
   if (message_.topic_partitions) waiting.owned = to_partitions(*message_.topic_partitions);
   const bool wants_assignment = waiting.wants_assignment;
   const auto next =

@@ -5,6 +5,7 @@
 
 #include <common/classic_member.hpp>
 #include <common/group_core.hpp>
+#include <common/revocation.hpp>
 #include <common/topic_names.hpp>
 
 #include <cstdint>
@@ -93,6 +94,7 @@ struct Member {
   MemberMetadata metadata;
   CurrentAssignment current;
   std::string session_key;  // of its timer; made once, since every heartbeat needs it
+  groups::Revocation revocation;
 };
 
 inline const ClassicMemberMetadata* classic_of(const Member& member) {

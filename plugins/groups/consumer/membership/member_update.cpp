@@ -98,9 +98,10 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
   const std::string_view target_holder =
       subject.replaces != nullptr ? std::string_view(*subject.replaces) : subject.id;
   const auto& owned = move.waiting.owned;
-  auto next = advance(draft, {subject.id, move.after, subject.member.current,
-                              group.assignment_epoch, group.target_of(target_holder),
-                              move.updated.subscription_changed, owned ? &*owned : nullptr});
+  auto next =
+      advance(draft, {subject.id, move.after, subject.member.current, group.assignment_epoch,
+                      group.target_of(target_holder), move.updated.subscription_changed,
+                      owned ? &*owned : nullptr, move.waiting.origin});
   if (!next) {
     return std::unexpected(
         Refusal{protocol::Error::fenced_member_epoch, std::string(unknown_state_message)});

@@ -11,6 +11,7 @@
 namespace muster::streams {
 namespace {
 
+using groups::Listed;
 using protocol::Error;
 
 // Everybody's, in Kafka's order: the others', then the member's own as it is from now on.
@@ -49,7 +50,37 @@ void tell_endpoints(Draft& draft, const Answering& of, HeartbeatAnswer& answer) 
 // know of are run by nobody, and those it should give up cost it its membership.
 bool has_missed_tasks(const Draft& draft, const Answering& of) {
   return draft.context.settings.topology_updates() == TopologyUpdates::kip && of.owned != nullptr &&
-         !are_same(*of.owned, of.next.assigned);
+         (!are_same(*of.owned, of.next.assigned) || of.next.state == MemberState::unrevoked_tasks);
+}
+
+Listed compare_list(const TasksByRole* owned, const CurrentAssignment& current) {
+  if (owned == nullptr) return Listed::nothing;
+  if (includes(*owned, current.assigned) && includes(*owned, current.pending_revocation)) {
+    return Listed::all;
+  }
+  const bool is_behind = owned->empty() && !current.assigned.empty();
+  return is_behind || intersects(*owned, current.pending_revocation) ? Listed::other
+                                                                     : Listed::released;
+}
+
+// A classic member has applied its last assignment before it rejoins.
+bool needs_proof(const Draft& draft, const Advance& step) {
+  return !step.metadata.classic &&
+         draft.context.settings.topology_updates() == TopologyUpdates::kip;
+}
+
+std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& step,
+                                           const groups::Revocation& revocation) {
+  if (step.current.is_reconciled_to(step.target_epoch)) return step.current;
+  ReconcileInput input{step.current, step.metadata.process_id, step.target_epoch, step.target,
+                       step.owned,   draft.group.owners()};
+  if (needs_proof(draft, step) && !step.origin.joins &&
+      step.current.state != MemberState::unknown) {
+    input.owned = nullptr;
+    input.has_revoked = revocation.is_proved(compare_list(step.owned, step.current), step.origin,
+                                             draft.context.monotonic_ms());
+  }
+  return reconcile(input);
 }
 
 protocol::Buffer to_body(const Refusal& refusal, std::int16_t version) {
@@ -72,13 +103,27 @@ std::vector<Status> first_statuses(const Group& group, const MemberMetadata& mem
 }  // namespace
 
 std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
-  if (step.current.is_reconciled_to(step.target_epoch)) return step.current;
-  auto next = reconcile({step.current, step.metadata.process_id, step.target_epoch, step.target,
-                         step.owned, draft.group.owners()});
-  if (!next || *next == step.current) return next;
-  draft.records.current(step.member_id, *next);
+  const Member* member = draft.group.find_member(step.member_id);
+  const groups::Revocation before = member == nullptr ? groups::Revocation{} : member->revocation;
+  auto next = next_step(draft, step, before);
+  if (!next) return next;
+  const bool has_moved = *next != step.current;
+  if (has_moved) draft.records.current(step.member_id, *next);
   if (step.metadata.classic) return next;  // revokes by rejoining, which has timers of its own
-  if (next->state == MemberState::unrevoked_tasks) {
+  const bool revokes = next->state == MemberState::unrevoked_tasks;
+  groups::Revocation after;
+  if (needs_proof(draft, step)) {
+    after = before.after(compare_list(step.owned, *next), step.origin,
+                         {!includes(step.current.assigned, next->assigned), revokes,
+                          !includes(step.current.pending_revocation, next->pending_revocation)},
+                         draft.context.monotonic_ms());
+  }
+  if (after != before) {
+    draft.note(Notes::encode(draft.group_id, RevocationNote{step.member_id, after}));
+  }
+  if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
+  // A member that says that it has revoked owes nothing more, even if that is no proof yet.
+  if (revokes && !after.released_since_ms) {
     draft.start_timer(Timer::rebalance, step.member_id,
                       static_cast<std::uint32_t>(std::max(step.metadata.rebalance_timeout_ms, 0)));
   } else {
@@ -133,9 +178,9 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
   // A later heartbeat came, or one has moved it on: what this one said it owns is out of date.
   const bool is_outdated = member->current.epoch != waiting.member_epoch;
   if (!is_outdated) {
-    next = advance(draft,
-                   {waiting.member_id, *member->metadata, member->current, draft.assignment_epoch(),
-                    draft.target_of(waiting.member_id), waiting.owned ? &*waiting.owned : nullptr});
+    next = advance(draft, {waiting.member_id, *member->metadata, member->current,
+                           draft.assignment_epoch(), draft.target_of(waiting.member_id),
+                           waiting.owned ? &*waiting.owned : nullptr, origin_of(waiting)});
   }
   if (!next) return draft.complete(token, to_body(unknown_state(), waiting.version));
   const bool tasks_changed = next->assigned != member->current.assigned;

@@ -22,7 +22,13 @@ struct Advance {
   std::int32_t target_epoch;
   const TasksByRole& target;
   const TasksByRole* owned;  // NULL: not given
+  groups::HeartbeatOrigin origin;
 };
+
+// Nothing in a streams heartbeat shows whether the client has read the previous response.
+inline groups::HeartbeatOrigin origin_of(const WaitingHeartbeat& heartbeat) {
+  return {heartbeat.connection, false, heartbeat.joins};
+}
 
 // What the member holds from now on; nothing: it must be fenced.
 std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step);

@@ -159,7 +159,7 @@ std::optional<CurrentAssignment> reconcile(const ReconcileInput& input) {
       if (current.epoch == input.target_epoch) return current;
       return next_assignment(input, current.epoch);
     case MemberState::unrevoked_tasks:
-      if (owns_any(input, current.pending_revocation)) return current;
+      if (!input.has_revoked && owns_any(input, current.pending_revocation)) return current;
       return next_assignment(input, current.epoch + 1);
     case MemberState::unreleased_tasks: return next_assignment(input, current.epoch);
     case MemberState::unknown:

@@ -18,6 +18,7 @@ struct ReconcileInput {
   const TasksByRole& target;
   const TasksByRole* owned;  // what the member says it owns; NULL: it did not say
   const TaskOwners& owners;
+  bool has_revoked = false;  // what was pending, whatever `owned` says
 };
 
 // Nothing: the member must be fenced, since its state comes from a newer version and cannot be

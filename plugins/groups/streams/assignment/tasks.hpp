@@ -79,6 +79,13 @@ inline bool intersects(const TasksByRole& some, const HeldTasks& in) {
          intersects(some.warmup, in.warmup);
 }
 
+// Whether `all` has each of `some` in the same role. Either may be HeldTasks or TasksByRole.
+bool includes(const auto& all, const auto& some) {
+  return std::ranges::includes(all.active, some.active, comes_before) &&
+         std::ranges::includes(all.standby, some.standby) &&
+         std::ranges::includes(all.warmup, some.warmup);
+}
+
 inline bool are_same(const TasksByRole& some, const HeldTasks& held) {
   return std::ranges::equal(some.active, held.active, is_same_task) &&
          some.standby == held.standby && some.warmup == held.warmup;

@@ -117,8 +117,8 @@ class ClassicJoin {
     // Standbys count as released at once. The next SyncGroup closes them, and a classic client
     // expects no more order than that between its threads.
     const TasksByRole owned{subscribed.owned, {}, {}};
-    const auto next =
-        advance(draft, {subject.id, after, subject.current, target.epoch, target.tasks, &owned});
+    const auto next = advance(
+        draft, {subject.id, after, subject.current, target.epoch, target.tasks, &owned, {}});
     if (!next) return refuse(Error::unknown_member_id, message_.member_id);
 
     if (after.user_endpoint != subject.metadata.user_endpoint ||

@@ -27,16 +27,6 @@ Refusal fenced_epoch(const HeartbeatRequest& heartbeat, std::string_view how, st
                "). The member must abandon all its partitions and rejoin.")};
 }
 
-template <class Entry>
-bool is_within(const Tasks& owned, const std::vector<Entry>& assigned) {
-  return std::ranges::all_of(owned, [&](const TaskId& task) { return contains(assigned, task); });
-}
-
-bool is_within(const std::optional<TasksByRole>& owned, const HeldTasks& assigned) {
-  return owned && is_within(owned->active, assigned.active) &&
-         is_within(owned->standby, assigned.standby) && is_within(owned->warmup, assigned.warmup);
-}
-
 // The answer with the new epoch may have been lost: who holds on to no more than it was given may
 // go on.
 std::optional<Refusal> check_epoch(const CurrentAssignment& current,
@@ -44,8 +34,9 @@ std::optional<Refusal> check_epoch(const CurrentAssignment& current,
   const std::int32_t epoch = heartbeat.member_epoch;
   if (epoch == join_epoch || epoch == current.epoch) return std::nullopt;
   if (epoch > current.epoch) return fenced_epoch(heartbeat, "greater", current.epoch);
-  if (epoch == current.previous_epoch && is_within(owned_tasks(heartbeat), current.assigned)) {
-    return std::nullopt;
+  if (epoch == current.previous_epoch) {
+    const auto owned = owned_tasks(heartbeat);
+    if (owned && includes(current.assigned, *owned)) return std::nullopt;
   }
   return fenced_epoch(heartbeat, "smaller", current.epoch);
 }

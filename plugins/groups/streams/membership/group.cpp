@@ -87,6 +87,10 @@ void Group::put_silence(std::string_view member_id, std::optional<std::int64_t> 
   if (Member* of = member_to_note(member_id)) of->silent_since_ms = since_ms;
 }
 
+void Group::put_revocation(std::string_view member_id, const groups::Revocation& revocation) {
+  if (Member* of = member_to_note(member_id)) of->revocation = revocation;
+}
+
 GroupState state_of(const Group& group) {
   if (group.members().empty()) return GroupState::empty;
   if (!group.topology || group.topology->epoch != group.metadata.validated_topology_epoch) {

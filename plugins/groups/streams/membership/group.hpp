@@ -66,6 +66,7 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   void put_offsets(std::string_view member_id, TaskOffsets offsets);
   void put_progress(std::string_view member_id, ClassicProgress progress);
   void put_silence(std::string_view member_id, std::optional<std::int64_t> since_ms);
+  void put_revocation(std::string_view member_id, const groups::Revocation& revocation);
 
  private:
   void own(const Member& of);

@@ -171,6 +171,7 @@ WaitingHeartbeat Heartbeat::to_waiting(const Draft& draft, const MemberUpdate& u
   waiting.endpoint_epoch = message_.endpoint_information_epoch;
   waiting.owned = owned_tasks(message_);
   waiting.version = request_.version();
+  waiting.connection = request_.connection();
   return waiting;
 }
 
@@ -189,8 +190,9 @@ std::expected<bool, Refusal> Heartbeat::move(Draft& draft, const MemberUpdate& u
     draft.park(request_.id(), wait_ms, std::move(waiting));
     return false;
   }
-  const auto next = advance(draft, {subject.id, update.after, subject.current, target.epoch,
-                                    target.tasks, waiting.owned ? &*waiting.owned : nullptr});
+  const auto next =
+      advance(draft, {subject.id, update.after, subject.current, target.epoch, target.tasks,
+                      waiting.owned ? &*waiting.owned : nullptr, origin_of(waiting)});
   if (!next) return std::unexpected(unknown_state());
   const bool tasks_changed = next->assigned != subject.current.assigned;
   respond(draft,

@@ -4,6 +4,7 @@
 
 #include <common/classic_member.hpp>
 #include <common/group_core.hpp>
+#include <common/revocation.hpp>
 
 #include <cstdint>
 #include <optional>
@@ -78,6 +79,7 @@ struct Member {
   // As noted: the first of its heartbeats in a row that listed no tasks while it had to revoke
   // some.
   std::optional<std::int64_t> silent_since_ms;
+  groups::Revocation revocation;
 };
 
 // Null for a member of the streams protocol.
