@@ -219,11 +219,10 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
   description.group = {id, found->type, found->protocol_type, found->state};
   read_assignor(client, description);
   if (const auto& status = description.assignor_status) {
-    json["assignor"] = {{"name", json_or_null(status->name)},
-                        {"version", json_or_null(status->version)},
-                        {"options", json_or_null(status->options)},
-                        {"wanted", json_or_null(status->wanted)},
-                        {"fault", json_or_null(status->fault)}};
+    json["assignor"] = {
+        {"name", json_or_null(status->name)},       {"version", json_or_null(status->version)},
+        {"options", json_or_null(status->options)}, {"wanted", json_or_null(status->wanted)},
+        {"fault", json_or_null(status->fault)},     {"warning", json_or_null(status->warning)}};
   }
   const auto exceeds = [&](const char* field, std::size_t size) {
     return json.contains("report") && json["report"].contains(field) &&

@@ -71,6 +71,16 @@ void note_unknown_names(Client& client, const GroupConfigs& group, const ConfigC
   }
 }
 
+void warn_of_new_assignment(Client& client, const std::string& id, const ConfigChanges& changes,
+                            std::ostream& err) {
+  const auto selects = [](std::string_view change) {
+    return change.starts_with("consumer.assignor.name=");
+  };
+  if (std::ranges::none_of(changes.set, selects)) return;
+  const std::string warning = warning_after_swap(client, id);
+  if (!warning.empty()) err << "warning: " << printable(warning) << "\n";
+}
+
 }  // namespace
 
 ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
@@ -135,6 +145,7 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   if (!configs) return complain(configs.error(), streams);
   GroupConfigs group{id, std::move(*configs)};
   note_unknown_names(*client, group, changes, streams.err);
+  warn_of_new_assignment(*client, id, changes, streams.err);
   if (!options.all_configs) {
     std::erase_if(group.configs, [](const ConfigRow& row) { return !row.overridden; });
   }

@@ -136,6 +136,7 @@ void print_assignor(const GroupDescription& description, std::ostream& out) {
   } else if (!in_use) {
     line("next      ", status.wanted);
   }
+  line("warning   ", status.warning);
 }
 
 void print_balance(const RebalanceReport& report, std::ostream& out) {
@@ -227,6 +228,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out) {
     json["assignor_options"] = json_or_null(status.options);
     json["assignor_wanted"] = json_or_null(status.wanted);
     json["assignor_fault"] = json_or_null(status.fault);
+    json["assignor_warning"] = json_or_null(status.warning);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
     print_json(json, out);
@@ -279,6 +281,7 @@ void print(const RebalanceReport& report, Form form, std::ostream& out) {
   out << "group     " << printable(report.group.id) << "\nepoch     " << report.epoch
       << "\nassignor  " << printable(report.assignor) << "\nmoves     " << report.move_count
       << (report.predicted ? " (from the dry run before the change)\n" : "\n");
+  if (!report.warning.empty()) out << "warning   " << printable(report.warning) << "\n";
   print_balance(report, out);
   print_moves(report, out);
 }

@@ -104,7 +104,7 @@ export interface Group {
   protocol_type: string;
   state: string;
   shard: number;
-  assignor: { name: Text; version: Text; options: Text; wanted: Text; fault: Text } | null;
+  assignor: { name: Text; version: Text; options: Text; wanted: Text; fault: Text; warning: Text } | null;
   report?: Report | Text;
 }
 
@@ -179,6 +179,7 @@ export interface Rebalance {
   assignor: string;
   predicted: boolean;
   config_set: Text;
+  warning: Text;
   epoch: number;
   elapsed_us: number;
   unassigned: number;

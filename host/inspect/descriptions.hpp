@@ -106,8 +106,9 @@ struct AssignorStatus {
   std::string name;  // of the assignor that made the target
   std::string version;
   std::string options;
-  std::string wanted;  // the assignor that the group is to use
-  std::string fault;   // why `wanted` last failed
+  std::string wanted;   // the assignor that the group is to use
+  std::string fault;    // why `wanted` last failed
+  std::string warning;  // about the target
 };
 
 struct GroupDescription {
@@ -150,6 +151,7 @@ struct RebalanceReport {
   bool dry_run = false;
   bool predicted = false;  // the rebalance took place, but the moves are those of its dry run
   std::string config_set;  // NAME=VALUE, if the command changed a group config
+  std::string warning;
   std::int32_t epoch = 0;
   std::int64_t elapsed_us = 0;
   std::int32_t unassigned = 0;

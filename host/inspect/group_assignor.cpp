@@ -17,6 +17,9 @@
 namespace muster::host {
 namespace {
 
+constexpr std::chrono::seconds swap_patience{2};
+constexpr std::chrono::milliseconds swap_poll_interval{20};
+
 std::string cannot_rebalance(const GroupRow& group) {
   return "cannot rebalance group '" + group.id + "'";
 }
@@ -58,9 +61,9 @@ Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
       client, request, "cannot describe the assignor of group '" + group.id + "'");
   if (!reply) return std::unexpected(reply.error());
   const auto& status = reply->message;
-  return AssignorStatus{std::string(status.name), std::string(status.plugin_version),
+  return AssignorStatus{std::string(status.name),    std::string(status.plugin_version),
                         std::string(status.options), std::string(status.wanted),
-                        std::string(status.fault)};
+                        std::string(status.fault),   std::string(status.warning)};
 }
 
 // A group protocol cannot list the loaded assignors, but the host does when it rejects a config
@@ -100,6 +103,7 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
   report.elapsed_us = result.elapsed_us;
   report.unassigned = result.unassigned;
   report.move_count = result.move_count;
+  report.warning = result.warning;
   for (const auto& member : result.members) {
     report.members.push_back({std::string(member.member_id), std::string(member.client_id),
                               member.before, member.after});
@@ -126,12 +130,12 @@ Outcome<GroupDescription> read_targets(Client& client, const GroupRow& group) {
 // The config change starts the swap by itself, and a second run could move partitions again. A run
 // is forced only if the swap is held up, as by the reassignment rate.
 Outcome<void> await_swap(Client& client, const GroupRow& group, const std::string& assignor) {
-  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  const auto until = std::chrono::steady_clock::now() + swap_patience;
   do {
     const auto status = assignor_status(client, group);
     if (!status) return std::unexpected(status.error());
     if (status->name == assignor) return {};
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    std::this_thread::sleep_for(swap_poll_interval);
   } while (std::chrono::steady_clock::now() < until);
   const auto forced = request_rebalance(client, group, {});
   if (!forced) return std::unexpected(forced.error());
@@ -187,6 +191,23 @@ void read_assignor(Client& client, GroupDescription& description) {
   if (!status) return;
   if (!status->name.empty()) description.assignor = status->name;
   description.assignor_status = std::move(*status);
+}
+
+std::string warning_after_swap(Client& client, const std::string& id) {
+  const auto until = std::chrono::steady_clock::now() + swap_patience;
+  do {
+    const auto group = find_group(client, id);
+    if (!group || group->state == "Empty" || group->protocol_type != "consumer") return {};
+    GroupDescription description;
+    description.group = *group;
+    read_assignor(client, description);
+    const auto& status = description.assignor_status;
+    if (status && (status->name == status->wanted || !status->fault.empty())) {
+      return status->warning;
+    }
+    std::this_thread::sleep_for(swap_poll_interval);
+  } while (std::chrono::steady_clock::now() < until);
+  return {};
 }
 
 Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,

@@ -76,6 +76,7 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
           {"dry_run", report.dry_run},
           {"predicted", report.dry_run || report.predicted},
           {"config_set", json_or_null(report.config_set)},
+          {"warning", json_or_null(report.warning)},
           {"epoch", report.epoch},
           {"elapsed_us", report.elapsed_us},
           {"unassigned", report.unassigned},

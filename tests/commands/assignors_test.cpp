@@ -7,7 +7,10 @@
 
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
+#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/share_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/share_group_heartbeat_response.hpp>
 
@@ -106,6 +109,40 @@ TEST_F(Assignors, DryRunChangesNothingAndPredictsTheSwap) {
   EXPECT_EQ(after.at("assignment_epoch"), done.at("epoch"));
   EXPECT_TRUE(after.at("assignor_version").is_string());
   EXPECT_EQ(group({"rebalance", "g", "--json"}).json().at("move_count"), 0);
+}
+
+TEST_F(Assignors, CommandsWarnOfSplitPairsIfAClassicMemberPrefersRange) {
+  join_two_consumers();
+  EXPECT_EQ(described().at("assignor_warning"), nullptr);
+  protocol::Buffer subscription{0, 0};
+  protocol::encode(protocol::ConsumerProtocolSubscription{{"t", "u"}}, 0, subscription);
+  protocol::JoinGroupRequest join{"g", 60000, 60000};
+  join.protocol_type = "consumer";
+  join.protocols.push_back({"range", subscription});
+  ASSERT_EQ(client_.ask<protocol::JoinGroupResponse>(join, 3).message.error_code, 0);
+
+  const auto warns = HasSubstr("splits 1 of 1 co-partitioned pairs");
+  EXPECT_THAT(group({"describe", "g"}).out, warns);
+  EXPECT_THAT(group({"rebalance", "g", "--assignor", "uniform", "--dry-run"}).out, warns);
+  EXPECT_EQ(group({"rebalance", "g", "--assignor", "range", "--json"}).json().at("warning"),
+            nullptr);
+  EXPECT_THAT(group({"config", "g", "--set", "consumer.assignor.name=uniform"}).err, warns);
+  EXPECT_EQ(group({"config", "g", "--set", "consumer.assignor.name=range"}).err, "");
+}
+
+TEST_F(Assignors, ADryRunRefusesAStreamsAssignorThatCannotBeApplied) {
+  const sockets::Served host(
+      {"group.streams.initial.rebalance.delay.ms=0", "group.streams.assignors=sticky"});
+  sockets::Client client(host.port());
+  sockets::create_topic(client, "t", 1);
+  sockets::find_loaded_coordinator(client, "g");
+  sockets::StreamsMember(client, "g").join();
+  const Ran ran = muster({"group", "rebalance", "g", "--assignor", "rack-aware", "--dry-run",
+                          "--data-dir", host.data_dir().string()});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_THAT(
+      ran.err,
+      HasSubstr("'rack-aware' cannot be applied, because it is not in group.streams.assignors"));
 }
 
 TEST_F(Assignors, AnUnknownOrFailingAssignorIsNotStored) {

@@ -133,7 +133,15 @@ Trigger JoinGroup::trigger(std::string_view cause, const Member& member,
 void JoinGroup::join(Draft& draft) const {
   if (!has_room(draft)) return refuse_as_full(draft);
   if (!fits(draft)) {
-    return draft.answer(error(Error::inconsistent_group_protocol, message_.member_id));
+    // Clients give up on an inconsistent protocol, and a server-side assignor needs no common one.
+    const bool fits_soon = !draft.header.is(GroupState::empty) &&
+                           !draft.header.is(GroupState::stable) &&
+                           draft.roster().find(message_.member_id) == nullptr &&
+                           draft.header.protocol_type == message_.protocol_type &&
+                           prefers_stock_assignor(*protocols_) && awaits_server_assignment(draft);
+    return draft.answer(
+        error(fits_soon ? Error::coordinator_load_in_progress : Error::inconsistent_group_protocol,
+              message_.member_id));
   }
   is_new() ? join_new(draft) : join_existing(draft);
 }

@@ -1,5 +1,10 @@
 // Static members that come back: JoinGroup without a member id, with an instance id that a member
 // has. [shard]
+#include <common/classic_member.hpp>
+#include <common/embedded_protocol.hpp>
+#include <common/subscriptions.hpp>
+
+#include <optional>
 #include <utility>
 
 #include "join.hpp"
@@ -22,6 +27,17 @@ void fence(Draft& draft, const Member& departed) {
   draft.cancel_timer(Timer::session, departed.id);
 }
 
+// Nothing if the member is no consumer. The rest of its metadata changes with every restart.
+std::optional<groups::TopicNames> subscribed_topics(const Header& header, const Member& member) {
+  const protocol::Buffer* metadata = member.metadata(header.protocol_name.value_or(""));
+  if (header.protocol_type != groups::consumer_protocol_type || metadata == nullptr) {
+    return std::nullopt;
+  }
+  const auto subscription = groups::read_subscription_leniently(*metadata);
+  if (!subscription) return std::nullopt;
+  return groups::to_topic_names(subscription->topics);
+}
+
 }  // namespace
 
 void JoinGroup::replace(Draft& draft, const Member& departed, std::string member_id) const {
@@ -36,6 +52,8 @@ void JoinGroup::replace(Draft& draft, const Member& departed, std::string member
   if (old_leader == old_id) draft.header.leader = member.id;
   draft.start_session(member);
   take_over(member);
+  const bool has_same_topics =
+      subscribed_topics(draft.header, member) == subscribed_topics(draft.header, departed);
   draft.erase(old_id);
 
   const bool was_stable = draft.header.is(GroupState::stable);
@@ -43,7 +61,8 @@ void JoinGroup::replace(Draft& draft, const Member& departed, std::string member
       trigger("member-change", member,
               sdk::text("static member ", member.id, " replaced its previous member ID"));
   draft.put(member);
-  if (was_stable && draft.header.protocol_name == select_protocol(draft.roster())) {
+  if (was_stable && has_same_topics &&
+      draft.header.protocol_name == select_protocol(draft.roster())) {
     draft.store();
     return answer_replaced(draft, member, old_leader);
   }

@@ -1,5 +1,8 @@
 #include "rebalance.hpp"
 
+#include <common/classic_member.hpp>
+#include <common/embedded_protocol.hpp>
+
 #include <algorithm>
 #include <utility>
 
@@ -97,6 +100,22 @@ void complete_if_all_joined(Draft& draft) {
 
 }  // namespace
 
+bool awaits_server_assignment(const Draft& draft) {
+  if (draft.header.protocol_type != groups::consumer_protocol_type ||
+      !draft.context.settings.server_assigns(draft.group_id)) {
+    return false;
+  }
+  bool all_stock = true;
+  draft.roster().each([&](const Member& member) {
+    all_stock = all_stock && prefers_stock_assignor(*member.protocols);
+  });
+  return all_stock;
+}
+
+bool prefers_stock_assignor(const Protocols& protocols) {
+  return !protocols.empty() && groups::is_stock_assignor(protocols.front().name);
+}
+
 void prepare_rebalance(Draft& draft, const Trigger& trigger) {
   Header& header = draft.header;
   if (header.is(GroupState::completing_rebalance)) {
@@ -109,6 +128,8 @@ void prepare_rebalance(Draft& draft, const Trigger& trigger) {
                           header.generation, ": ", trigger.log_text);
   record_start(draft, trigger);
   draft.move_to(GroupState::preparing_rebalance);
+  // A server-side assignor takes in later members without the delay.
+  header.from_empty = header.from_empty && !awaits_server_assignment(draft);
   if (header.from_empty) {
     const std::int32_t delay_ms = draft.context.settings.initial_rebalance_delay_ms;
     header.initial_delay =

@@ -37,4 +37,8 @@ void on_sync_end(Draft& draft);
 // The name that all support and that most would choose first; of several the smallest.
 std::string select_protocol(const RosterDraft& roster);
 
+// Whether the consumer protocol is to take the group over at its leader's next SyncGroup.
+bool awaits_server_assignment(const Draft& draft);
+bool prefers_stock_assignor(const Protocols& protocols);
+
 }  // namespace muster::classic

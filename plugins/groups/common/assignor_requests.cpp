@@ -122,6 +122,8 @@ void AssignorRequests::describe() {
   const AssignorChoice& choice = scheduler.choice();
   response.wanted = short_name(choice.wanted().name);
   response.fault = choice.fault_of(choice.wanted());
+  const std::string warning = draft_->warning(nullptr);
+  response.warning = warning;
   decision_.respond(body_of(response));
 }
 
@@ -137,6 +139,11 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
   if (!assignor) {
     return Refusal{Error::unsupported_assignor,
                    sdk::text("No assignor '", name, "' is loaded for ", type_.name, " groups.")};
+  }
+  if (!draft_->may_select(name)) {
+    return Refusal{Error::unsupported_assignor,
+                   sdk::text("Assignor '", name, "' cannot be applied, because it is not in group.",
+                             type_.name, ".assignors.")};
   }
   if (!message.dry_run && assignor != identify(wanted)) {
     return Refusal{Error::invalid_request,
@@ -182,6 +189,8 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   response.assignor = assignor;
   response.epoch = draft_->epoch();
   response.elapsed_us = outcome->elapsed_us;
+  const std::string warning = draft_->warning(&result);
+  response.warning = warning;
   decision_.complete(key.id, body_of(response));
 }
 

@@ -38,6 +38,24 @@ std::optional<Subscription> read_subscription(protocol::Bytes bytes) {
   return read_embedded<Subscription>(bytes);
 }
 
+bool is_sticky_assignor(std::string_view name) {
+  return name == "sticky" || name == "cooperative-sticky";
+}
+
+bool is_stock_assignor(std::string_view name) {
+  return name == "range" || name == "roundrobin" || name == "RoundRobinAssigner" ||
+         name == "rack-affinity" || is_sticky_assignor(name);
+}
+
+std::optional<Subscription> read_subscription_leniently(protocol::Bytes bytes) {
+  if (auto subscription = read_subscription(bytes)) return subscription;
+  protocol::Reader in(bytes);
+  if (in.read_int16() < 0) return std::nullopt;
+  Subscription subscription;
+  subscription.read(in, 0);
+  return in.ok() && in.remaining() == 0 ? std::optional(std::move(subscription)) : std::nullopt;
+}
+
 std::optional<Assignment> read_assignment(protocol::Bytes bytes) {
   return read_embedded<Assignment>(bytes);
 }

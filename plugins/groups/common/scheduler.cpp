@@ -57,21 +57,22 @@ bool Scheduler::is_running(const RunInFlight& run) const {
   return run.epoch != 0 && !run_is_lost(run.since_ms, context_.monotonic_ms());
 }
 
-bool Scheduler::is_due() const {
+bool Scheduler::is_due(bool skips_interval) const {
   if (!is_behind()) return false;
   const std::int64_t interval_ms = settings_.assignment_interval_ms(draft_.group_id);
   const std::int64_t failed_ms = schedule_.failed_at_ms;
   if (failed_ms != 0 && context_.monotonic_ms() - failed_ms < interval_ms) return false;
   const std::int64_t assigned_ms = state_.assignment_timestamp_ms;
-  return assigned_ms == 0 || since_last_run_ms(context_.host, assigned_ms) >= interval_ms;
+  return skips_interval || assigned_ms == 0 ||
+         since_last_run_ms(context_.host, assigned_ms) >= interval_ms;
 }
 
-bool Scheduler::request() {
-  if (!is_due()) return false;
+bool Scheduler::request(bool skips_interval) {
+  if (!is_due(skips_interval)) return false;
   choice().retry_fallbacks();
   if (is_running(schedule_.assignment)) {
     // The result starts the next interval, so only a group without one queues another run.
-    const bool at_once = settings_.assignment_interval_ms(draft_.group_id) == 0;
+    const bool at_once = skips_interval || settings_.assignment_interval_ms(draft_.group_id) == 0;
     if (!at_once || schedule_.assignment.epoch >= draft_.epoch()) return false;
   }
   start_assignment();

@@ -8,7 +8,7 @@ muster_add_plugin(consumer
     shard.cpp shard_facet.cpp
     assignment/advance.cpp assignment/ownership.cpp
     assignment/reconcile.cpp assignment/target.cpp
-    classic/classic_join.cpp classic/classic_member.cpp classic/downgrade.cpp
+    classic/classic_join.cpp classic/classic_member.cpp classic/co_partitioning.cpp classic/downgrade.cpp
     classic/embedded_protocol.cpp classic/server_assignment.cpp classic/upgrade.cpp
     membership/answer.cpp membership/describe.cpp membership/group.cpp membership/heartbeat.cpp
     membership/leave.cpp membership/member_update.cpp membership/subject.cpp membership/validate.cpp

@@ -41,6 +41,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::string_view wanted_assignor() const override;
   // A group on its way back to client-side assignment does not swap to the default assignor first.
   [[nodiscard]] bool is_assignable() const override;
+  [[nodiscard]] std::string warning(const sdk::TaskResult* result) const override;
 
  private:
   void bump_epoch() override { bump(group.metadata_hash); }

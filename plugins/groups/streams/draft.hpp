@@ -51,6 +51,9 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void call(std::uint64_t token, std::int16_t api_key, std::int16_t version, protocol::Buffer body);
   void answer(std::uint64_t token) override;
   [[nodiscard]] std::string_view wanted_assignor() const override;
+  [[nodiscard]] bool may_select(std::string_view assignor) const override {
+    return !context.settings.listed_assignor(assignor).empty();
+  }
   [[nodiscard]] bool is_assignable() const override;
 
  private:

@@ -96,13 +96,16 @@ bool Settings::has_assignment_configs(std::string_view group,
   return configs == assignment_configs(group);
 }
 
-std::string_view Settings::wanted_assignor(std::string_view group) const {
-  const std::string_view chosen = configured_assignor(group);
-  const auto listed = assignors();
-  for (const std::string_view name : listed) {
+std::string_view Settings::listed_assignor(std::string_view chosen) const {
+  for (const std::string_view name : assignors()) {
     if (is_same_assignor(chosen, name)) return name;
   }
-  return listed.front();
+  return {};
+}
+
+std::string_view Settings::wanted_assignor(std::string_view group) const {
+  const std::string_view listed = listed_assignor(configured_assignor(group));
+  return listed.empty() ? assignors().front() : listed;
 }
 
 }  // namespace muster::streams

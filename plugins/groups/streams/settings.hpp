@@ -53,6 +53,8 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
 
   // The entry of assignors() that the group config names, or else the first.
   [[nodiscard]] std::string_view wanted_assignor(std::string_view group) const;
+  // The entry of group.streams.assignors that `chosen` means; empty if there is none.
+  [[nodiscard]] std::string_view listed_assignor(std::string_view chosen) const;
 
  private:
   bool in_protocols_;

@@ -11,6 +11,8 @@
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/create_partitions_request.hpp>
 #include <muster/protocol/messages/create_partitions_response.hpp>
+#include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
@@ -27,6 +29,7 @@
 #include <algorithm>
 #include <future>
 #include <list>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -51,12 +54,16 @@ Buffer embedded(const Message& message, std::int16_t version) {
   return bytes;
 }
 
-Numbers partitions_in(Bytes bytes) {
-  if (bytes.empty()) return {};
+std::map<std::string, Numbers> topics_in(Bytes bytes) {
+  std::map<std::string, Numbers> topics;
+  if (bytes.empty()) return topics;
   const auto read = protocol::decode<protocol::ConsumerProtocolAssignment>(bytes.subspan(2), 0);
-  const auto& topics = read.value().assigned_partitions;
-  return topics.empty() ? Numbers() : topics.front().partitions;
+  for (const auto& one : read.value().assigned_partitions)
+    topics.emplace(one.topic, one.partitions);
+  return topics;
 }
+
+Numbers partitions_in(Bytes bytes) { return topics_in(bytes)["t"]; }
 
 struct Kind {
   std::vector<std::string> protocols = {"range"};  // "sticky" and "stateful" assign user data
@@ -66,6 +73,7 @@ struct Kind {
   bool overstates_version = false;  // of its subscription, as kafka-go does
   bool broadcasts = false;          // as the leader, it gives every member everything
   std::optional<std::string> instance_id = std::nullopt;
+  std::vector<std::string> topics = {"t"};
 };
 
 // A member of group "g". Being fenced fails the test.
@@ -91,6 +99,11 @@ class ClassicMember {
     return false;
   }
 
+  void subscribe(std::vector<std::string> topics) {
+    kind_.topics = std::move(topics);
+    must_join_ = true;
+  }
+
   void leave() {
     protocol::LeaveGroupRequest request;
     request.group_id = "g";
@@ -101,6 +114,8 @@ class ClassicMember {
   std::string id;
   std::int32_t generation = -1;
   Numbers owned;
+  std::map<std::string, Numbers> by_topic;  // the last assignment
+  int assignments = 0;
   int assignments_by_leader = 0;
 
  private:
@@ -127,7 +142,7 @@ class ClassicMember {
 
   std::optional<Numbers> rebalance() {
     protocol::ConsumerProtocolSubscription subscription;
-    subscription.topics = {"t"};
+    subscription.topics.assign(kind_.topics.begin(), kind_.topics.end());
     if (!owned.empty()) subscription.owned_partitions.push_back({"t", owned});
     Buffer metadata = embedded(subscription, kind_.cooperative ? 1 : 0);
     if (kind_.overstates_version) metadata[1] = 1;
@@ -137,6 +152,7 @@ class ClassicMember {
     for (const auto& name : kind_.protocols) request.protocols.push_back({name, metadata});
     const auto joined = client_->ask<protocol::JoinGroupResponse>(request, kind_.version);
     if (!joined.message.member_id.empty()) id = joined.message.member_id;
+    if (joined.message.error_code == code(Error::coordinator_load_in_progress)) return std::nullopt;
     if (!succeeded(joined.message.error_code)) return std::nullopt;
     generation = joined.message.generation_id;
     return sync(joined.message);
@@ -160,6 +176,8 @@ class ClassicMember {
     const auto synced = client_->ask<protocol::SyncGroupResponse>(request, kind_.version);
     if (!succeeded(synced.message.error_code)) return std::nullopt;
     if (joined.leader == id) ++assignments_by_leader;
+    ++assignments;
+    by_topic = topics_in(synced.message.assignment);
     return partitions_in(synced.message.assignment);
   }
 
@@ -187,7 +205,7 @@ class ServerAssignment : public ::testing::Test {
   // Starts the host, or restarts it on the same data.
   void start(std::vector<std::string> sets = {}) {
     const bool is_first = !host;
-    sets.insert(sets.end(),
+    sets.insert(sets.begin(),
                 {"host.data_dir=" + data.path().string(), "group.initial.rebalance.delay.ms=0",
                  "group.consumer.assignment.interval.ms=50"});
     admin.reset();
@@ -243,6 +261,41 @@ class ServerAssignment : public ::testing::Test {
           << host->log();
       std::this_thread::sleep_for(5ms);
     }
+  }
+
+  // Adds three members of the topics t and u, one by one. Returns whether each has the same
+  // partitions of both.
+  bool joins_topics(Kind kind) {
+    create_topic(*admin, "u", 6);
+    kind.topics = {"t", "u"};
+    for (int i = 0; i < 3; ++i) {
+      add(kind);
+      settle_on(12);
+    }
+    return is_co_partitioned();
+  }
+  bool is_co_partitioned() {
+    return std::ranges::all_of(members, [](ClassicMember& member) {
+      return member.by_topic["t"] == member.by_topic["u"];
+    });
+  }
+  // Polls until the members rest with equal shares of this many partitions.
+  void settle_on(std::size_t partitions) {
+    const auto deadline = std::chrono::steady_clock::now() + patience;
+    for (bool rests = false; !rests && !HasFailure(); std::this_thread::sleep_for(5ms)) {
+      ASSERT_LT(std::chrono::steady_clock::now(), deadline) << host->log();
+      rests = true;
+      for (ClassicMember& member : members) rests = member.poll() && rests;
+      rests = rests && std::ranges::all_of(members, [&](const ClassicMember& member) {
+                std::size_t count = 0;
+                for (const auto& [topic, numbers] : member.by_topic) count += numbers.size();
+                return count * members.size() == partitions;
+              });
+    }
+  }
+  Answered<protocol::DescribeAssignorResponse> describe_assignor() {
+    return admin->ask<protocol::DescribeAssignorResponse>(protocol::DescribeAssignorRequest{"g"},
+                                                          0);
   }
 
   void turn_on_and_off(const Kind& kind) {
@@ -374,6 +427,72 @@ TEST_F(ServerAssignment, PausesWhileAMemberNeedsItsOwnAssignor) {
   settle({0, 0, 6}, "prefers the assignor 'stateful'");
   remove_last();
   settle({3, 3});
+}
+
+TEST_F(ServerAssignment, MembersThatPreferRangeKeepCoPartitionedTopicsTogether) {
+  start({for_all_groups});
+  EXPECT_TRUE(joins_topics({.protocols = {"range", "cooperative-sticky"}}));
+  EXPECT_EQ(describe_assignor().message.name, "range");
+  EXPECT_EQ(describe_assignor().message.warning, "");
+  EXPECT_THAT(host->log(), ::testing::Not(HasSubstr("assignor=uniform")));
+}
+
+TEST_F(ServerAssignment, RangeNeedNotBeListedAndEndsWithItsLastMember) {
+  start({for_all_groups, "group.consumer.assignors=uniform"});
+  add({.protocols = {"roundrobin", "range"}});
+  settle({6}, "assignor=uniform");
+  add();
+  settle({3, 3}, "assignor=range");
+  remove_last();
+  settle({6});
+  EXPECT_EQ(describe_assignor().message.wanted, "uniform");
+}
+
+TEST_F(ServerAssignment, AnotherDefaultWinsOverRange) {
+  start({for_all_groups, "group.consumer.assignors=failover,uniform,range"});
+  add();
+  add();
+  settle({0, 6}, "assignor=failover");
+}
+
+TEST_F(ServerAssignment, TheGroupsAssignorWinsOverRangeAndSplitPairsAreReported) {
+  start({for_all_groups});
+  select("uniform");
+  ASSERT_FALSE(joins_topics({}));
+  EXPECT_THAT(host->log(), HasSubstr("of 6 co-partitioned pairs"));
+  EXPECT_THAT(describe_assignor().message.warning, HasSubstr("of 6 co-partitioned pairs"));
+}
+
+TEST_F(ServerAssignment, AChangedSubscriptionTakesOneRebalanceWhateverTheAssignmentInterval) {
+  start({for_all_groups, "group.consumer.assignment.interval.ms=15000"});
+  create_topic(*admin, "u", 6);
+  ClassicMember& member = add();
+  settle({6});
+  member.subscribe({"t", "u"});
+  settle_on(12);
+  EXPECT_EQ(member.assignments, 2);
+}
+
+TEST_F(ServerAssignment, ANewGroupDoesNotWaitForMoreMembers) {
+  start({for_all_groups, "group.initial.rebalance.delay.ms=600000"});
+  add();
+  settle({6});
+}
+
+TEST_F(ServerAssignment, StockAssignorsNeedNotAgreeUntilTheServerStopsAssigning) {
+  start();
+  select("uniform");
+  add({.protocols = {"range"}});
+  add({.protocols = {"range"}});
+  add({.protocols = {"cooperative-sticky"}, .cooperative = true});
+  settle({2, 2, 2});
+  select(std::nullopt);
+  add({.protocols = {"roundrobin"}});
+  settle({1, 1, 2, 2});
+  remove_last();
+  settle({2, 2, 2});
+  remove_last();
+  settle({0, 6}, "is downgraded");
 }
 
 TEST_F(ServerAssignment, LeavesOtherProtocolTypesAlone) {

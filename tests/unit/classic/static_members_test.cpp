@@ -73,6 +73,25 @@ TEST_P(ClassicStatic, OtherMetadataUnderTheSameChoiceDoesNot) {
   EXPECT_EQ(rig.state(), "Stable");
 }
 
+// A subscription of version 0 to topics with names of one letter.
+std::string subscription(std::string_view topics, char user_data) {
+  std::string bytes{0, 0, 0, 0, 0, static_cast<char>(topics.size())};
+  for (const char topic : topics) bytes += {0, 1, topic};
+  return bytes + std::string{0, 0, 0, 1, user_data};
+}
+
+TEST_P(ClassicStatic, OtherTopicsStartARebalanceButTheirOrderAndUserDataDoNot) {
+  const auto state_after = [&](const std::string& group, std::string_view topics) {
+    rig.stable(
+        {by(group).with_instance(group).in(group).offering({{"range", subscription("ab", 1)}})});
+    rig.join(comes(group).in(group).offering({{"range", subscription(topics, 2)}}));
+    return rig.state(group);
+  };
+  EXPECT_EQ(state_after("p", "ba"), "Stable");
+  EXPECT_EQ(state_after("q", "abc"), "CompletingRebalance");
+  EXPECT_EQ(state_after("r", "a"), "CompletingRebalance");
+}
+
 TEST_P(ClassicStatic, BeforeTheSyncItsReturnBreaksTheRebalanceOff) {
   rig.join(back("i1").with_instance("i"));
   rig.join(back("j1").with_instance("j"));

@@ -198,6 +198,40 @@ TEST_P(StreamsGroupAssignment, AMemberThatIsSilentAboutARevocationIsMadeToReport
   EXPECT_EQ(beat(beats("m1", 3)), "3");
 }
 
+TEST_P(StreamsGroupAssignment, AnEmptyListFreesNothingWhileTheMemberHasTasks) {
+  rig.beat(joins("m1", stateless));
+  rig.beat(joins("m2", stateless));
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_EQ(beat(beats("m1", 2).owns("")), "2 [A0:0 A0:1]");
+    EXPECT_EQ(beat(beats("m2", 3)), "3");
+  }
+  EXPECT_EQ(beat(beats("m1", 2).owns("A0:0 A0:1")), "3");
+  EXPECT_EQ(beat(beats("m2", 3)), "3 [A0:2]");
+}
+
+TEST_P(StreamsGroupAssignment, AListFromBeforeTheRevocationCountsIfItStandsForTenSeconds) {
+  rig.beat(joins("m1", stateless));
+  rig.beat(joins("m2", stateless));
+  EXPECT_EQ(beat(beats("m1", 2).owns("A0:0 A0:1")), "2 [A0:0 A0:1]");
+  rig.pass(9'999);
+  EXPECT_EQ(beat(beats("m1", 2)), "2");
+  EXPECT_EQ(beat(beats("m2", 3)), "3");
+  rig.pass(1);
+  EXPECT_EQ(beat(beats("m1", 2)), "3");
+  EXPECT_EQ(beat(beats("m2", 3)), "3 [A0:2]");
+}
+
+TEST_P(StreamsGroupAssignment, AListAfterALostResponseIsNoProofOfARevocation) {
+  rig.beat(joins("m1", stateless));
+  rig.beat(joins("m2", stateless));
+  rig.beat(beats("m1", 2));  // its response is lost
+  Beat reconnected = beats("m1", 2).owns("A0:0 A0:1");
+  reconnected.connection = 2;
+  EXPECT_EQ(beat(reconnected), "2 [A0:0 A0:1]");
+  EXPECT_EQ(beat(beats("m2", 3)), "3");
+  EXPECT_EQ(beat(reconnected), "3");
+}
+
 TEST_P(StreamsGroupAssignment, AReportEndsTheSilence) {
   rig.beat(joins("m1", stateless).with_timeout(300'000));
   rig.beat(joins("m2", stateless));

@@ -38,6 +38,7 @@ struct Beat {
   bool shutdown = false;
   std::int32_t endpoint_epoch = 0;
   std::int16_t version = 1;
+  std::uint64_t connection = 1;
   std::string client_id = "client";
   std::string client_host = "/127.0.0.1";
   std::string owner;  // the foreign owner of the group id

@@ -186,6 +186,7 @@ testing::RequestSpec StreamsRig::spec_of(const Beat& beat) {
   spec.version = beat.version;
   spec.body = body_of(beat);
   spec.id = next_id_++;
+  spec.connection = beat.connection;
   spec.client_id = beat.client_id;
   spec.client_host = beat.client_host;
   spec.key = beat.group;

@@ -74,7 +74,8 @@ function comparison(context, assignors, names) {
     { title: "Assignor", cell: label },
     { title: "Moves", kind: "number", cell: ({ run }) => (isRunning(run) ? "running…" : html`
       ${number(run?.result?.move_count)}
-      ${Boolean(run?.result?.unassigned) && html`<p>${badge("bad", `${run?.result?.unassigned} unassigned`)}</p>`}`) },
+      ${Boolean(run?.result?.unassigned) && html`<p>${badge("bad", `${run?.result?.unassigned} unassigned`)}</p>`}
+      ${run?.result?.warning && html`<p title=${run.result.warning}>${badge("bad", "splits pairs")}</p>`}`) },
     { title: `${unit === "task" ? "Tasks" : "Partitions"} per member`,
       cell: ({ load }) => spread(load?.counts ?? null, mostCount) },
     { title: "Lag per member", cell: ({ load }) => spread(load?.lags ?? null, mostLag) },

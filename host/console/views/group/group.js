@@ -59,6 +59,7 @@ function assignorNotice({ assignor }) {
     return notice("bad", html`<strong>The assignor ${name(assignor.wanted ?? assignor.name ?? "")} failed.</strong>
       ${" "}${sentence(assignor.fault)}`);
   }
+  if (assignor?.warning) return notice("bad", sentence(assignor.warning));
   return assignor?.wanted && assignor.name && assignor.wanted !== assignor.name &&
     notice("busy", html`The assignor ${name(assignor.wanted)} has yet to take over from ${name(assignor.name)}.`);
 }

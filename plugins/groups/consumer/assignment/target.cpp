@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "classic/co_partitioning.hpp"
+
 namespace muster::consumer {
 namespace {
 
@@ -35,31 +37,9 @@ struct ByMember {
   }
 };
 
-}  // namespace
-
-std::string_view preferred_assignor(const Settings& settings, const Group& group,
-                                    const std::optional<std::string>& from,
-                                    const std::optional<std::string>& to) {
-  const auto listed = settings.assignors();
-  std::vector<std::int32_t> votes(listed.size());
-  const auto vote = [&](std::string_view name, std::int32_t count) {
-    const auto found = std::ranges::find_if(listed, [&](auto entry) { return means(name, entry); });
-    if (found != listed.end()) votes[static_cast<std::size_t>(found - listed.begin())] += count;
-  };
-  for (const auto& [name, members] : group.server_assignors()) vote(name, members);
-  if (from) vote(*from, -1);
-  if (to) vote(*to, 1);
-  return listed[static_cast<std::size_t>(std::ranges::max_element(votes) - votes.begin())];
-}
-
-std::string_view wanted_assignor(const Settings& settings, std::string_view id,
-                                 const Group& group) {
-  const std::string_view configured = settings.configured_assignor(id);
-  return configured.empty() ? preferred_assignor(settings, group) : configured;
-}
-
-void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
-                sdk::InputSink& out) {
+template <class Use>
+auto with_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+               const Use& use) {
   groups::PartitionViewBuilder builder(group.subscribed_topics(), metadata);
   std::vector<std::uint32_t> owners(builder.partition_count(), MUSTER_NONE);
   std::vector<std::uint32_t> owned;
@@ -79,12 +59,58 @@ void write_view(std::string_view id, const Group& group, const sdk::Metadata& me
   }
   muster_partition_assignor_view view = builder.finish(id);
   view.current_owner = owners.data();
-  out.partitions(view);
+  return use(view);
+}
+
+}  // namespace
+
+std::string_view preferred_assignor(const Context& context, std::string_view id, const Group& group,
+                                    const MemberMetadata& from, const MemberMetadata& to) {
+  auto listed = context.settings.assignors();
+  const std::int32_t for_range =
+      group.range_members() - (from.prefers_range() ? 1 : 0) + (to.prefers_range() ? 1 : 0);
+  const bool range_counts = for_range > 0 && follows_range_preference(context, id);
+  if (range_counts) listed.emplace_back("range");  // an earlier entry for it gets the votes
+  std::vector<std::int32_t> votes(listed.size());
+  const auto vote = [&](std::string_view name, std::int32_t count) {
+    const auto found = std::ranges::find_if(listed, [&](auto entry) { return means(name, entry); });
+    if (found != listed.end()) votes[static_cast<std::size_t>(found - listed.begin())] += count;
+  };
+  for (const auto& [name, members] : group.server_assignors()) vote(name, members);
+  if (from.server_assignor) vote(*from.server_assignor, -1);
+  if (to.server_assignor) vote(*to.server_assignor, 1);
+  if (range_counts) vote("range", for_range);
+  return listed[static_cast<std::size_t>(std::ranges::max_element(votes) - votes.begin())];
+}
+
+std::string_view wanted_assignor(const Context& context, std::string_view id, const Group& group) {
+  const std::string_view configured = context.settings.configured_assignor(id);
+  return configured.empty() ? preferred_assignor(context, id, group) : configured;
+}
+
+void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+                sdk::InputSink& out) {
+  with_view(id, group, metadata,
+            [&](const muster_partition_assignor_view& view) { out.partitions(view); });
 }
 
 std::string_view Draft::wanted_assignor() const {
-  return voted_assignor.empty() ? consumer::wanted_assignor(context.settings, group_id, group)
+  return voted_assignor.empty() ? consumer::wanted_assignor(context, group_id, group)
                                 : voted_assignor;
+}
+
+std::string Draft::warning(const sdk::TaskResult* result) const {
+  if (group.range_members() == 0) return {};
+  if (result != nullptr) {
+    return split_pairs_warning(result->partitions().input, result->partitions().owner);
+  }
+  // An older target has gaps where the group has changed since.
+  if (group.assignment_epoch < group.epoch || group.notes.refresh_wanted) return {};
+  return with_view(group_id, group, context.metadata(),
+                   [](const muster_partition_assignor_view& table) {
+                     const sdk::PartitionView view(&table);
+                     return split_pairs_warning(view, view.current_owner());
+                   });
 }
 
 groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {
@@ -96,6 +122,10 @@ void Draft::write_targets(const sdk::TaskResult& result) {
   const ByMember by_member(result.partitions());
   for (std::uint32_t member = 0; member < view.member_count(); ++member) {
     set_target(recipient(view, member), groups::numbered_partitions(view, by_member.of(member)));
+  }
+  if (!has_new_targets()) return;
+  if (const std::string text = warning(&result); !text.empty()) {
+    context.host.warn("group ", group_id, ": ", text);
   }
 }
 

@@ -12,14 +12,14 @@
 
 namespace muster::consumer {
 
-// The listed assignor that most members ask for, after one of them has changed its vote `from` one
+// The listed assignor that most members ask for, after one of them has changed `from` one metadata
 // `to` another. A tie goes to the earlier entry, and names that are not listed do not count.
-std::string_view preferred_assignor(const Settings& settings, const Group& group,
-                                    const std::optional<std::string>& from = {},
-                                    const std::optional<std::string>& to = {});
+// Classic members ask for nothing, except for `range` where follows_range_preference() holds.
+std::string_view preferred_assignor(const Context& context, std::string_view id, const Group& group,
+                                    const MemberMetadata& from = {}, const MemberMetadata& to = {});
 
 // The group config if it is set, and otherwise the members' preference.
-std::string_view wanted_assignor(const Settings& settings, std::string_view id, const Group& group);
+std::string_view wanted_assignor(const Context& context, std::string_view id, const Group& group);
 
 // Gives `out` the view of the group that its assignor gets.
 void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,

@@ -68,9 +68,21 @@ JoinRefusal ClassicJoin::check(const Group& group) const {
           check_size(context_, group, message_.member_id, message_.group_instance_id)) {
     return to_join_refusal(*full);
   }
-  if (!is_supported(group, message_)) return {Error::inconsistent_group_protocol, {}};
+  if (!is_supported(group, message_) && !needs_no_common_protocol(group)) {
+    return {Error::inconsistent_group_protocol, {}};
+  }
   if (is_lost(group)) return {Error::unknown_member_id, message_.member_id};
   return {};
+}
+
+// Only client-side assignors must agree. A custom one may have to run, so it still must.
+bool ClassicJoin::needs_no_common_protocol(const Group& group) const {
+  if (message_.protocol_type != consumer_protocol_type || message_.protocols.empty() ||
+      !is_server_assigned(context_, message_.group_id, group)) {
+    return false;
+  }
+  const std::string_view preferred = message_.protocols.front().name;
+  return is_stock_assignor(preferred) || is_preferred_by_a_member(group, preferred);
 }
 
 // Removed, and does not know it yet: what it owns may be another's by now, and it gives that up
@@ -140,7 +152,8 @@ std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string mem
       context_.settings.assigns_classic_members(message_.group_id)) {
     return JoinRefusal{Error::group_max_size_reached, {}};
   }
-  if (holder != nullptr && may_downgrade_replacing(context_, group, *group.find_member(*holder))) {
+  if (holder != nullptr && is_supported(group, message_) &&
+      may_downgrade_replacing(context_, group, *group.find_member(*holder))) {
     return take_last_place(group, *subject, *after, decision);
   }
   Draft draft(context_, message_.group_id, group);
@@ -170,6 +183,8 @@ std::optional<JoinRefusal> ClassicJoin::stay(Draft& draft, const Subject& subjec
       move_member(draft, {subject, after, *changed, request_.id(), std::move(waiting)});
   if (!next) return to_join_refusal(next.error());
   keep_target_current(draft);
+  // This join may give the members the common assignor that a downgrade has waited for.
+  if (!share_protocol(draft.group, {})) draft.start_timer(Timer::convert, {}, 0);
   draft.emit(decision);
   if (*next)
     respond(decision, JoinAnswer{subject.id, (*next)->epoch, message_.protocols.front().name});

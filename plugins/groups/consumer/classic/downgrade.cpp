@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <common/classic_answers.hpp>
 #include <common/classic_records.hpp>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "classic/embedded_protocol.hpp"
@@ -63,6 +65,22 @@ std::string_view become_classic(Draft& draft, const AllStaying& members, std::in
 
 }  // namespace
 
+bool share_protocol(const Group& group, const LeavingMembers& leaving) {
+  std::size_t staying = group.classic_members();
+  std::map<std::string_view, std::int32_t> gone;
+  for (const std::string_view id : leaving) {
+    const auto& classic = group.find_member(id)->metadata.classic;
+    if (!classic) continue;
+    --staying;
+    for (const auto& protocol : classic->supported_protocols) ++gone[protocol.name];
+  }
+  return staying == 0 || std::ranges::any_of(group.classic_protocols(), [&](const auto& entry) {
+           const auto found = gone.find(entry.first);
+           return std::cmp_greater_equal(entry.second - (found == gone.end() ? 0 : found->second),
+                                         staying);
+         });
+}
+
 bool may_downgrade(const Context& context, const Group& group, const LeavingMembers& leaving) {
   const std::size_t staying = group.members().size() - leaving.size();
   const auto classic_leaving =
@@ -70,7 +88,7 @@ bool may_downgrade(const Context& context, const Group& group, const LeavingMemb
         return group.find_member(id)->metadata.classic.has_value();
       }));
   return staying > 0 && group.classic_members() - classic_leaving == staying &&
-         context.settings.may_become_classic(staying);
+         context.settings.may_become_classic(staying) && share_protocol(group, leaving);
 }
 
 bool may_downgrade_replacing(const Context& context, const Group& group, const Member& replaced) {

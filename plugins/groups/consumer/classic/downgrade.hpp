@@ -10,7 +10,10 @@ namespace muster::consumer {
 
 using groups::LeavingMembers;
 
-// Whether those who stay are classic members, the policy allows it, and they are not too many.
+// Whether the classic members that stay have a client-side assignor in common.
+bool share_protocol(const Group& group, const LeavingMembers& leaving);
+// Whether those who stay are classic members with a common assignor, the policy allows it, and they
+// are not too many.
 bool may_downgrade(const Context& context, const Group& group, const LeavingMembers& leaving);
 // The same if a classic member takes the place of this static one.
 bool may_downgrade_replacing(const Context& context, const Group& group, const Member& replaced);

@@ -1,8 +1,6 @@
 // What classic members carry in JoinGroup and SyncGroup. Pure, any thread.
 #include "classic/embedded_protocol.hpp"
 
-#include <muster/protocol/reader.hpp>
-
 namespace muster::consumer {
 namespace {
 
@@ -10,24 +8,6 @@ using Assignment = protocol::ConsumerProtocolAssignment;
 using Subscription = protocol::ConsumerProtocolSubscription;
 
 }  // namespace
-
-bool is_sticky_assignor(std::string_view name) {
-  return name == "sticky" || name == "cooperative-sticky";
-}
-
-bool is_stock_assignor(std::string_view name) {
-  return name == "range" || name == "roundrobin" || name == "RoundRobinAssigner" ||
-         name == "rack-affinity" || is_sticky_assignor(name);
-}
-
-std::optional<Subscription> read_subscription_leniently(protocol::Bytes bytes) {
-  if (auto subscription = read_subscription(bytes)) return subscription;
-  protocol::Reader in(bytes);
-  if (in.read_int16() < 0) return std::nullopt;
-  Subscription subscription;
-  subscription.read(in, 0);
-  return in.ok() && in.remaining() == 0 ? std::optional(std::move(subscription)) : std::nullopt;
-}
 
 protocol::Buffer write_subscription(const groups::TopicNames& topics) {
   Subscription subscription;

@@ -16,18 +16,11 @@
 namespace muster::consumer {
 
 using groups::consumer_protocol_type;
+using groups::is_sticky_assignor;
+using groups::is_stock_assignor;
 using groups::read_assignment;
 using groups::read_subscription;
-
-// Whether client libraries ship an assignor of this name. None of those needs user data back.
-bool is_stock_assignor(std::string_view name);
-// In librdkafka and sarama these put user data into assignments, but it only repeats an assignment.
-bool is_sticky_assignor(std::string_view name);
-
-// Like read_subscription(), but also accepts, unlike Kafka, the fields of version 0 under a higher
-// version, which kafka-go sends.
-std::optional<protocol::ConsumerProtocolSubscription> read_subscription_leniently(
-    protocol::Bytes bytes);
+using groups::read_subscription_leniently;
 
 protocol::Buffer write_subscription(const groups::TopicNames& topics);
 

@@ -138,6 +138,10 @@ bool on_leader_sync(const Context& context, const sdk::Request& request, const S
   return true;
 }
 
+bool is_server_assigned(const Context& context, std::string_view group_id, const Group& group) {
+  return context.settings.assigns_classic_members(group_id) || !share_protocol(group, {});
+}
+
 bool awaits_downgrade(const Context& context, std::string_view group_id, const Group& group) {
   return may_downgrade(context, group, {}) && !context.settings.assigns_classic_members(group_id);
 }
@@ -156,21 +160,27 @@ bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
          });
 }
 
+bool is_preferred_by_a_member(const Group& group, std::string_view assignor) {
+  return std::ranges::any_of(group.members(), [&](const auto& entry) {
+    const auto& classic = entry.second.metadata.classic;
+    return classic && classic->first_protocol().name == assignor;
+  });
+}
+
 bool needs_client_assignor(const Draft& draft, const MemberMetadata& joining) {
   const std::string& preferred = joining.classic->first_protocol().name;
   return !is_stock_assignor(preferred) &&
          draft.context.settings.assigns_classic_members(draft.group_id) &&
          may_downgrade(draft.context, draft.group, {}) &&
-         std::ranges::none_of(draft.group.members(), [&](const auto& entry) {
-           return entry.second.metadata.classic->first_protocol().name == preferred;
-         });
+         !is_preferred_by_a_member(draft.group, preferred);
 }
 
 void keep_target_current(Draft& draft) {
   const Context& context = draft.context;
   if (draft.group.classic_members() == 0 ||
-      !context.settings.assigns_classic_members(draft.group_id))
+      !is_server_assigned(context, draft.group_id, draft.group)) {
     return;
+  }
   // A draft that has bumped the epoch has a current hash already.
   if (std::exchange(draft.notes.refresh_wanted, false) && draft.epoch() == draft.group.epoch) {
     if (const std::uint64_t hash = draft.hash_after({}); hash != draft.metadata_hash()) {
@@ -190,7 +200,7 @@ void describe_as_classic(const Context& context, const sdk::Request& request,
   const Group* group = context.state.find(id);
   const sdk::Principal who{request.principal(), request.client_host()};
   if (group == nullptr || (group->classic_members() == 0 && !group->members().empty()) ||
-      !(context.settings.assigns_classic_members(id) || awaits_downgrade(context, id, *group)) ||
+      !(is_server_assigned(context, id, *group) || awaits_downgrade(context, id, *group)) ||
       !context.host.allowed(who, sdk::Operation::describe, sdk::Resource::group, id)) {
     return decision.hand_on();
   }
@@ -200,7 +210,7 @@ void describe_as_classic(const Context& context, const sdk::Request& request,
   out.group_state = classic_state_of(*group);
   out.protocol_type = consumer_protocol_type;
   if (!group->members().empty()) {
-    out.protocol_data = group->described_assignor(wanted_assignor(context.settings, id, *group));
+    out.protocol_data = group->described_assignor(wanted_assignor(context, id, *group));
   }
   std::deque<protocol::Buffer> buffers;
   describe_members(context, *group, buffers, out);

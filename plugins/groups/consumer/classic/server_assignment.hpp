@@ -30,10 +30,13 @@ void on_conversion_timer(const Context& context, std::string_view group_id,
 bool on_leader_sync(const Context& context, const sdk::Request& request, const SyncRequest& message,
                     sdk::Decision& decision);
 
+// Whether an option says so, or the group's classic members have no client-side assignor in common.
+bool is_server_assigned(const Context& context, std::string_view group_id, const Group& group);
 // Whether the option was removed and the conversion timer has yet to downgrade the group.
 bool awaits_downgrade(const Context& context, std::string_view group_id, const Group& group);
 // Whether the group remains a consumer group although only classic members stay.
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving);
+bool is_preferred_by_a_member(const Group& group, std::string_view assignor);
 // Whether the group must be downgraded because the joining member prefers an unknown assignor.
 bool needs_client_assignor(const Draft& draft, const MemberMetadata& joining);
 

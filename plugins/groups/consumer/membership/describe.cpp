@@ -107,7 +107,7 @@ class Description {
     out.group_state = to_text(state_of(group));
     out.group_epoch = group.epoch;
     out.assignment_epoch = group.assignment_epoch;
-    out.assignor_name = group.described_assignor(wanted_assignor(context_.settings, id, group));
+    out.assignor_name = group.described_assignor(wanted_assignor(context_, id, group));
     for (const auto* entry : groups::in_kafka_order(group.members())) {
       const auto& [member_id, member] = *entry;
       out.members.push_back(describe(member_id, member, group.target_of(member_id)));

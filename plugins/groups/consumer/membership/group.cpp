@@ -33,6 +33,7 @@ void Group::count(const MemberMetadata& metadata, std::int32_t delta) {
   if (metadata.server_assignor) add(server_assignors_, *metadata.server_assignor, delta);
   if (!metadata.classic) return;
   classic_members_ += static_cast<std::size_t>(delta);
+  if (metadata.prefers_range()) range_members_ += delta;
   for (const auto& protocol : metadata.classic->supported_protocols) {
     add(classic_protocols_, protocol.name, delta);
   }

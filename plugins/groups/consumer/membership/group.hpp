@@ -46,6 +46,8 @@ class Group : public groups::GroupCore<Member, Partitions, GroupNotes, WaitingHe
   // Members that use the classic protocol, and how many of them support each of its protocols.
   [[nodiscard]] std::size_t classic_members() const { return classic_members_; }
   [[nodiscard]] const Counts& classic_protocols() const { return classic_protocols_; }
+  // Classic members whose first protocol is `range`.
+  [[nodiscard]] std::int32_t range_members() const { return range_members_; }
   // Classic members that were told to rejoin and have not done so.
   [[nodiscard]] const MemberIds& asked_to_rejoin() const { return asked_to_rejoin_; }
 
@@ -76,6 +78,7 @@ class Group : public groups::GroupCore<Member, Partitions, GroupNotes, WaitingHe
   Counts server_assignors_;
   std::size_t classic_members_ = 0;
   Counts classic_protocols_;
+  std::int32_t range_members_ = 0;
   MemberIds asked_to_rejoin_;
 };
 

@@ -42,6 +42,10 @@ struct MemberMetadata {
     static const TopicNames none;
     return topic_names ? *topic_names : none;
   }
+  [[nodiscard]] bool prefers_range() const {
+    return classic && !classic->supported_protocols.empty() &&
+           classic->first_protocol().name == "range";
+  }
   // Empty: not subscribed to a regular expression.
   [[nodiscard]] std::string_view regex() const {
     return topic_regex ? std::string_view(*topic_regex) : std::string_view();

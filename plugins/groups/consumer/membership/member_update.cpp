@@ -3,8 +3,11 @@
 
 #include <common/scheduler.hpp>
 
+#include <algorithm>
+
 #include "assignment/advance.hpp"
 #include "assignment/target.hpp"
+#include "classic/server_assignment.hpp"
 
 namespace muster::consumer {
 namespace {
@@ -54,11 +57,12 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
   const bool names_changed = after.names() != before.names();
   out.subscription_changed = names_changed || *regexes != RegexUpdate::unchanged;
   bool assignor_changed = false;
-  if (after.server_assignor != before.server_assignor &&
+  if ((after.server_assignor != before.server_assignor ||
+       after.prefers_range() != before.prefers_range()) &&
       settings.configured_assignor(draft.group_id).empty()) {
-    draft.voted_assignor =
-        preferred_assignor(settings, group, before.server_assignor, after.server_assignor);
-    assignor_changed = draft.voted_assignor != preferred_assignor(settings, group);
+    draft.voted_assignor = preferred_assignor(draft.context, draft.group_id, group, before, after);
+    assignor_changed =
+        draft.voted_assignor != preferred_assignor(draft.context, draft.group_id, group);
   }
   const bool bump =
       names_changed || *regexes == RegexUpdate::changed_and_resolved || assignor_changed;
@@ -79,14 +83,21 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
                                                                      MemberMove move) {
   const Group& group = draft.group;
   const Subject& subject = move.subject;
-  const std::uint32_t wait_ms = draft.context.settings.assignor_wait_ms();
+  std::uint32_t wait_ms = draft.context.settings.assignor_wait_ms();
   draft.start_session(subject.id, move.after);
   draft.overtake_waiting(subject.id);
-  // Waiting for a run that is already in flight saves a classic member a whole rejoin.
-  const bool joins_run = move.waiting.is_join && group.schedule.assignment.epoch >= draft.epoch() &&
-                         group.assignment_epoch < draft.epoch() &&
-                         draft.context.settings.assigns_classic_members(draft.group_id);
-  if ((groups::Scheduler(draft).request() || joins_run) && wait_ms > 0) {
+  // An outdated target would cost a classic member a second rebalance, so its join skips the
+  // assignment interval and waits for as long as its timeouts safely allow.
+  const bool needs_current =
+      move.waiting.is_join && is_server_assigned(draft.context, draft.group_id, group);
+  const bool joins_run = needs_current && group.schedule.assignment.epoch >= draft.epoch() &&
+                         group.assignment_epoch < draft.epoch();
+  if (needs_current && wait_ms > 0) {
+    const std::int32_t timeout_ms =
+        std::min(move.after.classic->session_timeout_ms, move.after.rebalance_timeout_ms);
+    wait_ms = std::max(wait_ms, to_timeout(timeout_ms) / 2);
+  }
+  if ((groups::Scheduler(draft).request(needs_current) || joins_run) && wait_ms > 0) {
     WaitingHeartbeat& waiting = move.waiting;
     waiting.member_id = subject.id;
     waiting.wanted_epoch = draft.epoch();

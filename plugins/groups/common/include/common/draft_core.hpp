@@ -67,6 +67,10 @@ class DraftCore {
   }
   // The assignor that the group is to use unless it fails.
   [[nodiscard]] virtual std::string_view wanted_assignor() const = 0;
+  // Whether the group config can name this assignor, given that it is loaded.
+  [[nodiscard]] virtual bool may_select(std::string_view /*assignor*/) const { return true; }
+  // What the operator should know about `result`, or about the target if that is null.
+  [[nodiscard]] virtual std::string warning(const sdk::TaskResult* /*result*/) const { return {}; }
   // Whether the group, as replayed, has all that an assignor needs.
   [[nodiscard]] virtual bool is_assignable() const = 0;
   // Whether `who` may describe every topic that an assignment of this group can name.

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 namespace muster::groups {
 
@@ -14,6 +15,16 @@ namespace muster::groups {
 // Nothing: not readable. Views into the bytes.
 std::optional<protocol::ConsumerProtocolSubscription> read_subscription(protocol::Bytes bytes);
 std::optional<protocol::ConsumerProtocolAssignment> read_assignment(protocol::Bytes bytes);
+
+// Whether client libraries ship an assignor of this name. None of those needs user data back.
+bool is_stock_assignor(std::string_view name);
+// In librdkafka and sarama these put user data into assignments, but it only repeats an assignment.
+bool is_sticky_assignor(std::string_view name);
+
+// Like read_subscription(), but also accepts, unlike Kafka, the fields of version 0 under a higher
+// version, which kafka-go sends.
+std::optional<protocol::ConsumerProtocolSubscription> read_subscription_leniently(
+    protocol::Bytes bytes);
 
 protocol::Buffer encode_subscription(const protocol::ConsumerProtocolSubscription& subscription,
                                      std::int16_t version);

@@ -150,6 +150,7 @@ class GroupDraft : public DraftCore {
     records.target(member_id, target);
     new_targets_.emplace(member_id, std::move(target));
   }
+  [[nodiscard]] bool has_new_targets() const override { return !new_targets_.empty(); }
 
  private:
   using Codec = typename Group::Codec;
@@ -170,7 +171,6 @@ class GroupDraft : public DraftCore {
     note(Codec::encode(group_id, WaitingNote<Waiting>{token, std::move(waiting)}));
   }
   [[nodiscard]] bool is_reconciled() const override { return group.is_reconciled(); }
-  [[nodiscard]] bool has_new_targets() const override { return !new_targets_.empty(); }
   void write_target_metadata() override {
     records.target_metadata(next.assignment_epoch, next.assignment_timestamp_ms, next.made_by);
   }

@@ -31,9 +31,9 @@ class Scheduler {
         schedule_(draft.next.schedule) {}
 
   // Whether the group epoch is ahead of the target and the assignment interval has passed.
-  [[nodiscard]] bool is_due() const;
+  [[nodiscard]] bool is_due(bool skips_interval = false) const;
   // Starts an assignment if one is due. Returns whether this call started it.
-  bool request();
+  bool request(bool skips_interval = false);
   // A known member has new metadata, which may matter to the assignor even without a new epoch.
   template <class Metadata>
   void on_member_updated(std::string_view member, const Metadata& before, const Metadata& after) {

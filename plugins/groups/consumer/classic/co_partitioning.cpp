@@ -1,0 +1,51 @@
+#include "classic/co_partitioning.hpp"
+
+#include <muster/sdk/text.hpp>
+
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace muster::consumer {
+
+bool follows_range_preference(const Context& context, std::string_view group_id) {
+  const Settings& settings = context.settings;
+  if (!settings.assigns_classic_members(group_id)) return false;
+  const std::string_view first = settings.assignors().front();
+  if (groups::short_name(first) != "uniform") return false;
+  const auto* loaded = context.shard.find_assignor(settings.type().kind_of(first), group_id);
+  return loaded == nullptr || loaded->build == 0;
+}
+
+std::string split_pairs_warning(const sdk::PartitionView& view,
+                                std::span<const std::uint32_t> owners) {
+  using Subscriptions = std::vector<std::uint32_t>;
+  std::vector<Subscriptions> of_topic(view.topic_count());
+  for (std::uint32_t subscription = 0; subscription < view.subscription_count(); ++subscription) {
+    for (const std::uint32_t topic : view.subscription(subscription)) {
+      of_topic[topic].push_back(subscription);
+    }
+  }
+  // Each topic is paired with the first one that is like it.
+  std::map<std::pair<std::uint32_t, Subscriptions>, std::uint32_t> first_alike;
+  std::uint64_t pairs = 0;
+  std::uint64_t split = 0;
+  for (std::uint32_t topic = 0; topic < view.topic_count(); ++topic) {
+    const std::uint32_t first = view.topic_first()[topic];
+    const std::uint32_t count = view.topic_first()[topic + 1] - first;
+    const auto [alike, is_new] =
+        first_alike.try_emplace({count, std::move(of_topic[topic])}, first);
+    if (is_new) continue;
+    pairs += count;
+    for (std::uint32_t partition = 0; partition < count; ++partition) {
+      if (owners[first + partition] != owners[alike->second + partition]) ++split;
+    }
+  }
+  if (split == 0) return {};
+  return sdk::text("classic members prefer 'range', but this assignment splits ", split, " of ",
+                   pairs,
+                   " co-partitioned pairs of partitions; if the application joins its topics by "
+                   "partition, set the group config consumer.assignor.name=range");
+}
+
+}  // namespace muster::consumer
