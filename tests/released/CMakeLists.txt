@@ -1,8 +1,8 @@
 # See README.md.
 muster_tests_of(sockets_kit)
-set(releases 7fe69bc)
+set(releases 7fe69bc a4d2570)
 
-add_library(released_state STATIC state.cpp)
+add_library(released_state STATIC access.cpp state.cpp)
 target_link_libraries(released_state PUBLIC sockets_kit PRIVATE muster_warnings)
 add_executable(write_released_state write_state.cpp)
 target_link_libraries(write_released_state PRIVATE released_state muster_warnings)

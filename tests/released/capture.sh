@@ -7,15 +7,22 @@ out=tests/released/$commit
 work=$(mktemp -d)
 host=
 trap '[ -z "$host" ] || kill "$host"; rm -rf "$work"' EXIT
-mkdir "$out"
+mkdir -p "$out"
 git archive "$commit" sdk/include sdk/examples plugins/stores/memory tests/abi/every_kind | xz >"$out/sdk.tar.xz"
-for signal in TERM KILL; do
-  exec 3< <(exec "$muster" serve --set listener.bind=127.0.0.1:0 --set admin.bind= --set "host.data_dir=$work/$signal")
+
+# fill FOLDER SIGNAL WHAT [FLAG]...: serves FOLDER, writes the state or the access rules, and stops the host.
+fill() {
+  exec 3< <(exec "$muster" serve --set listener.bind=127.0.0.1:0 --set admin.bind= --data-dir "$work/$1" "${@:4}")
   host=$!
   read -r listening <&3
-  build/release/bin/write_released_state "${listening##*:}"
-  kill -s $signal "$host"
-  wait "$host" || [ $signal = KILL ]
+  build/release/bin/write_released_state "${listening##*:}" ${3:+"$3"}
+  kill -s "$2" "$host"
+  wait "$host" || [ "$2" = KILL ]
   host=
-done
-tar -C "$work" --numeric-owner --exclude='*.sock' -cJf "$out/data.tar.xz" TERM KILL
+}
+fill TERM TERM ''
+fill KILL KILL ''
+fill ACCESS TERM access --set authorizer.class.name=standard --set super.users=User:ANONYMOUS
+tar -C "$work" --numeric-owner --exclude='*.sock' -cJf "$out/data.tar.xz" TERM KILL ACCESS
+"$muster" state export "$out/TERM.state" --data-dir "$work/TERM"
+chmod 644 "$out/TERM.state"

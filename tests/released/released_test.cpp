@@ -6,6 +6,7 @@
 
 #include <thread>
 
+#include "access.hpp"
 #include "heartbeats.hpp"
 #include "state.hpp"
 #include "streams_member.hpp"
@@ -96,5 +97,18 @@ TEST_P(Release, PluginsBuiltOnItsSdkServe) {
 }
 
 INSTANTIATE_TEST_SUITE_P(, Release, ::testing::Values(RELEASES));
+
+class ReleaseWithAcls : public Release {};
+
+TEST_P(ReleaseWithAcls, ItsAclsAndCredentialsOpenWhole) {
+  unpack_data();
+  for (int start = 0; start < 2; ++start) {
+    const Served host({"host.data_dir=" + (folder.path() / "ACCESS").string(),
+                       "authorizer.class.name=standard", "super.users=User:ANONYMOUS"});
+    expect_access(host.port());
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(, ReleaseWithAcls, ::testing::Values("a4d2570"));
 
 }  // namespace muster::sockets::released

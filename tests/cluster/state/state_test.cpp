@@ -168,12 +168,11 @@ TEST_P(ReleasedState, MovesToANewStoreAfterACrash) {
   expect_restored("file", "KILL");
 }
 
-INSTANTIATE_TEST_SUITE_P(, ReleasedState, ::testing::Values("7fe69bc", "e4861a7"));
+INSTANTIATE_TEST_SUITE_P(, ReleasedState, ::testing::Values("7fe69bc", "a4d2570"));
 
-// version1.state is an export of this release's directory TERM. It is never changed.
 TEST_F(State, AFileOfVersion1IsImported) {
-  unpack("e4861a7");
-  expect_restored(testing::source_path("tests/cluster/state/version1.state"), "TERM");
+  unpack("a4d2570");
+  expect_restored(testing::source_path("tests/released/a4d2570/TERM.state"), "TERM");
 }
 
 TEST_F(State, RecordsKeepTheirOrderInShardsLargerThanABatch) {
