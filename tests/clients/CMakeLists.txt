@@ -23,6 +23,8 @@ foreach(protocol classic streams share)
 endforeach()
 muster_client_command(client.crash "broker;offsets" "${here}/crash.sh" "${CMAKE_BINARY_DIR}" 5 crash)
 set_tests_properties(client.consumer-848 client.classic client.streams client.share client.crash PROPERTIES COST 40)
+muster_client_command(client.late-metadata consumer ${with_muster} --set group.consumer.min.heartbeat.interval.ms=1
+  "${here}/kit.sh" {} late-metadata)
 
 # ./dev full
 muster_client_test("full;classic;consumer" migration)

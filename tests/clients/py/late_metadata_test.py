@@ -1,0 +1,92 @@
+"""A librdkafka member that applies its first assignment late shares no partition: late_metadata_test.py BOOTSTRAP
+
+A proxy holds the Metadata request with which the first member resolves its assignment, so its next heartbeat owns nothing.
+A second member joins meanwhile. The host must allow a heartbeat interval of 500 ms, and have a single broker on 127.0.0.1.
+"""
+import contextlib
+import socket
+import struct
+import sys
+import threading
+import time
+
+from confluent_kafka import Consumer
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
+
+NAME = "late-metadata"
+METADATA, HEARTBEAT = 3, 68
+INTERVAL = 0.5
+
+
+def read_frame(stream):
+    size = stream.read(4)
+    return size + stream.read(struct.unpack(">i", size)[0])
+
+
+def start_proxy(server_port, holding):
+    listener = socket.create_server(("127.0.0.1", 0))
+    port = listener.getsockname()[1]
+    real, own = (b"127.0.0.1" + struct.pack(">i", number) for number in (server_port, port))
+
+    def relay(client):
+        with contextlib.suppress(OSError, struct.error), client, socket.create_connection(("127.0.0.1", server_port)) as server:
+            requests, responses, joined = client.makefile("rb"), server.makefile("rb"), False
+            while True:
+                request = read_frame(requests)
+                key = struct.unpack_from(">h", request, 4)[0]
+                joined |= key == HEARTBEAT
+                if key == METADATA and joined and not holding.is_set():
+                    holding.set()
+                    time.sleep(1.5 * INTERVAL)
+                server.sendall(request)
+                client.sendall(read_frame(responses).replace(real, own))
+
+    def accept():
+        while True:
+            threading.Thread(target=relay, args=(listener.accept()[0],), daemon=True).start()
+
+    threading.Thread(target=accept, daemon=True).start()
+    return port
+
+
+def main(bootstrap):
+    admin = AdminClient({"bootstrap.servers": bootstrap})
+    admin.create_topics([NewTopic(NAME, 4)])[NAME].result(60)
+    configs = {"consumer.heartbeat.interval.ms": str(int(INTERVAL * 1000)), "consumer.assignment.interval.ms": "0"}
+    group = ConfigResource("group", NAME, incremental_configs=[
+        ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET) for name, value in configs.items()])
+    admin.incremental_alter_configs([group])[group].result(60)
+
+    holding, owned, shared = threading.Event(), [set(), set()], set()
+    addresses = f"127.0.0.1:{start_proxy(int(bootstrap.rpartition(':')[2]), holding)}", bootstrap
+    first, second = (Consumer({"bootstrap.servers": one, "group.id": NAME, "group.protocol": "consumer"}) for one in addresses)
+
+    def subscribe(consumer, mine):
+        def assigned(_, partitions):
+            mine.update(p.partition for p in partitions)
+            shared.update(owned[0] & owned[1])
+
+        def revoked(_, partitions):
+            mine.difference_update(p.partition for p in partitions)
+
+        consumer.subscribe([NAME], on_assign=assigned, on_revoke=revoked, on_lost=revoked)
+
+    second.list_topics(NAME, timeout=60)
+    subscribe(first, owned[0])
+    assert holding.wait(60), "the first member asked for no metadata"
+    subscribe(second, owned[1])
+    deadline, busy_until = time.monotonic() + 60, 0
+    while [len(partitions) for partitions in owned] != [2, 2]:
+        assert time.monotonic() < deadline, f"the members own {owned}"
+        second.poll(0.02)
+        if time.monotonic() >= busy_until:
+            first.poll(0.02)
+            busy_until = time.monotonic() + 5 * INTERVAL if owned[0] else 0
+    assert not shared, f"partitions {shared} had two owners"
+    first.close()
+    second.close()
+    print("PASS late-metadata")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
