@@ -50,20 +50,29 @@ TEST_F(Idempotence, GapsAndPartialOverlapsAreOutOfOrder) {
   EXPECT_EQ(send({7, 0, 3}).error_code, 0);
 }
 
-TEST_F(Idempotence, AnUnknownProducerMayBeginAnywhere) {
+TEST_F(Idempotence, ASecondBatchCannotOvertakeTheFirstInANewPartition) {
+  EXPECT_EQ(send({7, 0, 17}, 5).error_code, code(Error::out_of_order_sequence_number));
+  EXPECT_EQ(send({7, 0, 0}, 17).base_offset, 0);
+  EXPECT_EQ(send({7, 0, 17}, 5).base_offset, 17);
+}
+
+TEST_F(Idempotence, AnUnknownProducerMayBeginAnywhereOnceThereWasARecord) {
+  send({});
   EXPECT_EQ(send({9, 4, 7}).error_code, 0);
   EXPECT_EQ(send({9, 4, 8}).error_code, 0);
 }
 
 TEST_F(Idempotence, SequencesWrapToZero) {
+  send({});
   EXPECT_EQ(send({7, 0, last_sequence - 1}, 2).error_code, 0);
   EXPECT_EQ(send({7, 0, 1}).error_code, code(Error::out_of_order_sequence_number));
   EXPECT_EQ(send({7, 0, 0}).error_code, 0);
 }
 
 TEST_F(Idempotence, ABatchMayWrapInside) {
+  send({});
   EXPECT_EQ(send({7, 0, last_sequence}, 3).error_code, 0);
-  EXPECT_EQ(send({7, 0, last_sequence}, 3).base_offset, 0);
+  EXPECT_EQ(send({7, 0, last_sequence}, 3).base_offset, 1);
   EXPECT_EQ(send({7, 0, 2}).error_code, 0);
 }
 

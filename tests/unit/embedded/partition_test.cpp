@@ -64,5 +64,22 @@ TEST(Partition, RemembersNothingOfAFailedAppend) {
   EXPECT_TRUE(partition.append(checked(first), {start_ms}).stored);
 }
 
+TEST(Partition, LetsNoBatchOvertakeAFirstOneThatCouldNotBeStored) {
+  for (const std::int32_t first : {0, 40}) {
+    const auto log = std::make_shared<WatchedLog>();
+    Partition partition({log, {}}, 1000);
+    const auto append = [&](const Producer& producer) {
+      return partition.append(checked(batch(2, producer)), {start_ms}).error;
+    };
+    append({});
+    log->fails = true;
+    EXPECT_EQ(append({7, 0, first}), Error::kafka_storage_error);
+    log->fails = false;
+    EXPECT_EQ(append({7, 0, first + 2}), Error::out_of_order_sequence_number);
+    EXPECT_EQ(append({7, 0, first}), Error::none);
+    EXPECT_EQ(append({7, 0, first + 2}), Error::none);
+  }
+}
+
 }  // namespace
 }  // namespace muster::embedded::test

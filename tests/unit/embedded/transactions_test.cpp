@@ -117,6 +117,7 @@ TEST_P(CoordinatorCalls, OneCallAddsThePartitionsOfARequestAndLaterBatchesNeedNo
 }
 
 TEST_P(CoordinatorCalls, BeforeVersion12ThePartitionIsOnlyVerified) {
+  produce(*rig, "t", batch());  // From here on, a producer may begin with any sequence.
   coordinator.holds = true;
   const auto pending = send({7, 0, 5}, 11);
   const auto call = coordinator.next();
@@ -173,6 +174,7 @@ TEST_P(CoordinatorCalls, RequestsOfAConnectionKeepTheirOrderAndOthersPass) {
 }
 
 TEST_P(CoordinatorCalls, ALaterBatchCannotOvertakeOneThatWillBeRetried) {
+  produce(*rig, "t", batch());  // From here on, a producer may begin with any sequence.
   coordinator.holds = true;
   const auto first = send({7, 0, 4}, 11);
   const auto second = send({7, 0, 5}, 11);
@@ -444,6 +446,28 @@ TEST_P(StoredTransactions, ATransactionStaysOpenWhenRetentionTakesAllItsRecords)
   EXPECT_EQ(stable_offset(), 1);
   mark({.commit = false});
   EXPECT_THAT(aborted_in(fetch(committed_from(1))), ElementsAre(Pair(7, 0)));
+}
+
+TEST_P(StoredTransactions, AnEmptiedPartitionKeepsItsProducersAcrossRestarts) {
+  write({7, 0, 0});
+  write({8, 0, 0});
+  mark({.producer_id = 8});
+  produce(*rig, "t", batch(1, {9, 0, 0}));
+  protocol::DeleteRecordsRequest request;
+  request.topics.push_back({"t", {{0, 4}}});
+  rig->ask<protocol::DeleteRecordsResponse>(request, 2);
+  const auto before = producers();
+  ASSERT_EQ(before.size(), 3U);
+  start();
+  start();
+  EXPECT_EQ(producers(), before);
+  EXPECT_EQ(produce(*rig, "t", batch(1, {9, 0, 0})).base_offset, 3) << "a retry is recognized";
+  EXPECT_EQ(write({8, 0, 1}), Error::invalid_producer_epoch);
+  EXPECT_EQ(write({7, 0, 1}), Error::none);
+  start();
+  EXPECT_EQ(stable_offset(), 4);
+  mark({.commit = false});
+  EXPECT_THAT(aborted_in(fetch(committed_from(4))), ElementsAre(Pair(7, 0)));
 }
 
 // On disk, the broker is also restarted now and then.

@@ -248,8 +248,8 @@ TEST_P(RandomHistory, MatchesTheModel) {
     } else if (choice < 90) {
       replace_any(on_disk() && step > 100 + 80 * crashed_);
     } else if (choice < 93) {
-      const std::int64_t offset = start + below((end - start + 2) / 3);
-      value_or_throw(log_->trim(offset));
+      const std::int64_t offset = below(6) == 0 ? end : start + below((end - start + 2) / 3);
+      value_or_throw(log_->trim(offset, &model_));
       model_.trim(offset);
     } else if (choice < 96) {
       value_or_throw(log_->mark_cleaned(model_.cleaned_to = below(end)));

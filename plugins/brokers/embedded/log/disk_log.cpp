@@ -8,6 +8,7 @@
 #include <database/faults.hpp>
 
 #include "log/producer_replay.hpp"
+#include "log/producer_snapshot.hpp"
 
 namespace muster::embedded {
 namespace {
@@ -73,9 +74,20 @@ std::vector<ProducerEntry> DiskLog::restore_producers(const LogSurvey& survey,
     if (range.last_offset >= from && !aborted_.has_marker_at(range.last_offset))
       aborted_.add(range);
   });
+  if (survey.segments.empty()) replay.load(producers_of_emptied_log());
   replay.replay(parts_.folder, survey, from);
   if (record_.aborts_end > offsets.end) value_or_throw(record_end(offsets.end, false, true));
   return replay.entries();
+}
+
+std::vector<ProducerEntry> DiskLog::producers_of_emptied_log() const {
+  const auto stored = value_or_throw(parts_.database->get(parts_.keys.producers()));
+  const std::string end = to_value(state_.offsets.end);
+  // With another end offset, they are those of an earlier trim.
+  if (!stored || !stored->starts_with(end)) return {};
+  auto producers = producer_snapshot(protocol::as_bytes(*stored).subspan(end.size()));
+  if (!producers) throw std::runtime_error(parts_.database->unreadable("invalid producers").what);
+  return *std::move(producers);
 }
 
 void DiskLog::restore_cleaned_mark() {
@@ -172,7 +184,7 @@ Stored<void> DiskLog::append(LogAppend append) {
   return {};
 }
 
-Stored<void> DiskLog::trim(std::int64_t offset) {
+Stored<void> DiskLog::trim(std::int64_t offset, const KnownProducers* known) {
   const std::lock_guard writing(write_mutex_);
   const LogOffsets before = offsets();
   if (offset <= before.start) return {};
@@ -180,9 +192,15 @@ Stored<void> DiskLog::trim(std::int64_t offset) {
   if (!bytes) return std::unexpected(bytes.error());
   // Without a durable start offset, a deleted segment would look lost after a power failure.
   const bool sync = segments_.has_segment_below(offset);
-  auto done =
-      parts_.database->put(parts_.keys.bounds(), to_value(LogOffsets{offset, before.end}), sync);
-  if (!done) return done;
+  rocksdb::WriteBatch batch;
+  batch.Put(parts_.keys.bounds(), to_value(LogOffsets{offset, before.end})).PermitUncheckedError();
+  // No segment will be left to have a snapshot.
+  if (offset == before.end && known != nullptr) {
+    const protocol::Buffer snapshot = to_bytes(known->entries());
+    batch.Put(parts_.keys.producers(), to_value(offset).append(protocol::as_text(snapshot)))
+        .PermitUncheckedError();
+  }
+  if (auto done = parts_.database->write(batch, sync); !done) return done;
   {
     const std::unique_lock lock(mutex_);
     state_.offsets.start = offset;

@@ -1,5 +1,5 @@
-// One partition's log: segments, and in the database where it starts, its aborted ranges and how
-// far it is compacted. Threads: as the port says.
+// One partition's log: segments, and in the database where it starts, its aborted ranges, how
+// far it is compacted, and its producers while it has no segments. Threads: as the port says.
 #pragma once
 
 #include <memory>
@@ -33,7 +33,7 @@ class DiskLog final : public PartitionLog {
   LogOffsets offsets() const override;
   std::int64_t bytes() const override;
   Stored<void> append(LogAppend append) override;
-  Stored<void> trim(std::int64_t offset) override;
+  Stored<void> trim(std::int64_t offset, const KnownProducers* known = nullptr) override;
   Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const override;
   Stored<std::vector<IndexedBatch>> index(std::int64_t offset, std::size_t most) const override;
   Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,
@@ -55,9 +55,10 @@ class DiskLog final : public PartitionLog {
     std::int64_t cleaned_to = 0;
   };
 
-  // These three throw on errors.
+  // These four throw on errors.
   DiskLog(Parts parts, const LogSurvey& survey);
   std::vector<ProducerEntry> restore_producers(const LogSurvey& survey, std::int64_t since_ms);
+  std::vector<ProducerEntry> producers_of_emptied_log() const;
   void restore_cleaned_mark();
 
   Stored<void> record_end(std::int64_t end, bool synced, bool sync_database = false);

@@ -19,7 +19,7 @@ using protocol::Reader;
 using protocol::Writer;
 
 // Topics are 't' and their id, 'x' where their segments are not removed yet; what logs have begins
-// with 'b', 'e', 'k', 's' and 'v'.
+// with 'b', 'e', 'k', 'r', 's' and 'v'.
 constexpr std::string_view format_key = "format";
 constexpr std::string_view cluster_id_key = "cluster.id";
 constexpr std::string_view producer_ids_key = "producer.ids";
@@ -190,7 +190,7 @@ Stored<void> DiskStorage::apply(const StoredChange& change) {
     const KeyRange range = keys_of(id);
     batch.Delete(topic_key(id)).PermitUncheckedError();
     batch.Put(removal_key(id), "").PermitUncheckedError();
-    for (const char kind : {'b', 'e', 'k', 's', 'v'}) {
+    for (const char kind : {'b', 'e', 'k', 'r', 's', 'v'}) {
       // Not DeleteRange: after each one, the next read sorts all range tombstones again.
       auto listed = database_->scan(kind + range.first, kind + range.last,
                                     [&](std::string_view key, std::string_view) {

@@ -146,8 +146,9 @@ class PartitionLog {
   // again once the cause has passed.
   virtual Stored<void> append(LogAppend append) = 0;
   // The log starts at `offset` from now on, which is not beyond its end; batches that lie below as
-  // a whole are gone. Nothing happens where it starts there or later already.
-  virtual Stored<void> trim(std::int64_t offset) = 0;
+  // a whole are gone. Nothing happens where it starts there or later already. `known` has the
+  // current producers, which outlive their batches; null: none.
+  virtual Stored<void> trim(std::int64_t offset, const KnownProducers* known = nullptr) = 0;
 
   // In pieces that follow each other; perhaps fewer than there are.
   virtual Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const = 0;

@@ -47,7 +47,7 @@ Stored<void> MemoryLog::append(LogAppend append) {
   return {};
 }
 
-Stored<void> MemoryLog::trim(std::int64_t offset) {
+Stored<void> MemoryLog::trim(std::int64_t offset, const KnownProducers*) {
   const std::unique_lock lock(mutex_);
   if (offset <= offsets_.start) return {};
   offsets_.start = offset;

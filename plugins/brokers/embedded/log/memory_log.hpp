@@ -15,7 +15,7 @@ class MemoryLog : public PartitionLog {
   LogOffsets offsets() const override;
   std::int64_t bytes() const override;
   Stored<void> append(LogAppend append) override;
-  Stored<void> trim(std::int64_t offset) override;
+  Stored<void> trim(std::int64_t offset, const KnownProducers* known = nullptr) override;
   Stored<std::vector<StoredPiece>> read(const ReadLimits& limits) const override;
   Stored<std::vector<IndexedBatch>> index(std::int64_t offset, std::size_t most) const override;
   Stored<std::optional<StoredBatch>> first_reaching(std::int64_t timestamp,

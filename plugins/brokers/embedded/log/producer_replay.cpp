@@ -9,16 +9,19 @@ bool ProducerReplay::expired(const ProducerEntry& producer) const {
   return producer.last_write_ms < since_ms_ && producer.transaction_start < 0;
 }
 
-bool ProducerReplay::load_snapshot(const std::string& folder, std::int64_t position) {
-  const auto snapshot = read_snapshot(folder, position);
-  if (!snapshot) return false;
+void ProducerReplay::load(const std::vector<ProducerEntry>& producers) {
   producers_.clear();
   open_starts_.clear();
-  for (const ProducerEntry& producer : *snapshot) {
+  for (const ProducerEntry& producer : producers) {
     producers_[producer.producer_id] = producer;
     if (producer.transaction_start >= 0) open_starts_.insert(producer.transaction_start);
   }
-  return true;
+}
+
+bool ProducerReplay::load_snapshot(const std::string& folder, std::int64_t position) {
+  const auto snapshot = read_snapshot(folder, position);
+  if (snapshot) load(*snapshot);
+  return snapshot.has_value();
 }
 
 void ProducerReplay::apply(const IndexEntry& entry) {

@@ -18,6 +18,8 @@ class ProducerReplay final : public KnownProducers {
   explicit ProducerReplay(std::int64_t since_ms, OnAbort on_abort = {})
       : since_ms_(since_ms), on_abort_(std::move(on_abort)) {}
 
+  // Replaces the state with these producers.
+  void load(const std::vector<ProducerEntry>& producers);
   // Replaces the state with the snapshot at `position`, if that is intact. Throws on I/O errors.
   bool load_snapshot(const std::string& folder, std::int64_t position);
   void apply(const IndexEntry& entry);

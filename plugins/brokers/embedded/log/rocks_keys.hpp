@@ -26,6 +26,8 @@ class PartitionKeys {
   std::string boot() const { return 'v' + prefix_; }
   // How far it is compacted.
   std::string cleaned() const { return 'k' + prefix_; }
+  // The producers when a trim last emptied the log: its end offset, and then a producer snapshot.
+  std::string producers() const { return 'r' + prefix_; }
   // The aborted range whose marker has this offset.
   std::string aborted(std::int64_t offset) const;
 

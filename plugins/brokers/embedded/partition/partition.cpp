@@ -83,12 +83,15 @@ Appended Partition::append_locked(const CheckedBatch& batch, const AppendTerms& 
   const ProducerEntry producer = producers_.after(produced, terms.now.wall_ms());
   LogAppend append;
   append.producer = &producer;
-  if (!produced.transactional) return store(batch, std::move(append), offsets, terms);
-
-  append.kind = BatchKind::transactional;
-  if (oldest_transaction_ == no_transaction) oldest_transaction_ = offsets.end;
+  if (produced.transactional) {
+    append.kind = BatchKind::transactional;
+    if (oldest_transaction_ == no_transaction) oldest_transaction_ = offsets.end;
+  }
   Appended outcome = store(batch, std::move(append), offsets, terms);
-  if (!outcome.stored) publish_oldest_transaction();
+  if (!outcome.stored) {
+    producers_.expect_retry(produced, terms.now.wall_ms());
+    publish_oldest_transaction();
+  }
   return outcome;
 }
 
@@ -170,7 +173,7 @@ Trimmed Partition::trim(std::int64_t offset) {
   if (closed()) return {.error = Error::unknown_topic_or_partition};
   const LogOffsets offsets = log_->offsets();
   if (offset > offsets.end) return {.error = Error::offset_out_of_range};
-  if (auto done = log_->trim(offset); !done) {
+  if (auto done = log_->trim(offset, &producers_); !done) {
     return {.error = Error::kafka_storage_error, .fault = std::move(done.error().what)};
   }
   return {.start = std::max(offset, offsets.start)};

@@ -27,12 +27,10 @@ const ProducerEntry::Batch* repeated_by(const ProducedBatch& produced, const Pro
   return nullptr;
 }
 
-bool is_next(const ProducedBatch& produced, const ProducerEntry* known) {
-  // Its state may have expired: any sequence may be the next one.
-  if (known == nullptr) return true;
+bool is_next(const ProducedBatch& produced, const ProducerEntry& known) {
   const std::int32_t sequence = produced.batch.first_sequence;
-  if (produced.producer_epoch > known->epoch || known->count == 0) return sequence == 0;
-  return follows(known->batches[known->count - 1].last_sequence, sequence);
+  if (produced.producer_epoch > known.epoch || known.count == 0) return sequence == 0;
+  return follows(known.batches[known.count - 1].last_sequence, sequence);
 }
 
 bool is_fenced(const ProducedBatch& produced, const ProducerEntry* known) {
@@ -63,11 +61,28 @@ ProducerStates::Verdict ProducerStates::judge(const ProducedBatch& produced) con
     const Error error = judge_transaction(produced, known);
     if (error != Error::none) return std::unexpected(error);
   }
-  if (!is_next(produced, known)) return std::unexpected(Error::out_of_order_sequence_number);
+  if (known == nullptr ? !may_be_first(produced) : !is_next(produced, *known))
+    return std::unexpected(Error::out_of_order_sequence_number);
   if (!produced.transactional && known != nullptr && known->transaction_start >= 0) {
     return std::unexpected(Error::invalid_txn_state);
   }
   return InOrder{};
+}
+
+bool ProducerStates::may_be_first(const ProducedBatch& produced) const {
+  const std::int32_t sequence = produced.batch.first_sequence;
+  // A partition that has never had a record cannot have forgotten the producer.
+  if (produced.batch.first_offset == 0) return sequence == 0;
+  // Otherwise its state may have expired, and any sequence may be the next one.
+  const auto failed = failed_firsts_.find(produced.producer_id);
+  return failed == failed_firsts_.end() || failed->second.epoch != produced.producer_epoch ||
+         sequence <= failed->second.sequence;
+}
+
+void ProducerStates::expect_retry(const ProducedBatch& produced, std::int64_t now_ms) {
+  if (find(produced.producer_id) != nullptr) return;
+  failed_firsts_[produced.producer_id] = {produced.producer_epoch, produced.batch.first_sequence,
+                                          now_ms};
 }
 
 Error ProducerStates::judge_transaction(const ProducedBatch& produced,
@@ -145,6 +160,7 @@ void ProducerStates::put(const ProducerEntry& entry) {
     if (entry.transaction_start >= 0) transaction_starts_.insert(entry.transaction_start);
   }
   kept = entry;
+  failed_firsts_.erase(entry.producer_id);
   const auto found = verifications_.find(entry.producer_id);
   if (found == verifications_.end()) return;
   // In transaction version 2, a marker with the verified epoch ends the previous transaction.
@@ -175,10 +191,13 @@ void ProducerStates::expire(const BrokerTime& now, std::int64_t idle_ms) {
     const bool idle = idle_since(at->second.last_write_ms) && at->second.transaction_start < 0;
     at = idle ? producers_.erase(at) : std::next(at);
   }
-  // A verification that is in flight must survive a short producer.id.expiration.ms.
+  // A verification or retry that is in flight must survive a short producer.id.expiration.ms.
   idle_ms = std::max<std::int64_t>(idle_ms, 600'000);
   for (auto at = verifications_.begin(); at != verifications_.end();) {
     at = idle_since(at->second.started_ms) ? verifications_.erase(at) : std::next(at);
+  }
+  for (auto at = failed_firsts_.begin(); at != failed_firsts_.end();) {
+    at = idle_since(at->second.failed_ms) ? failed_firsts_.erase(at) : std::next(at);
   }
 }
 

@@ -53,6 +53,8 @@ class ProducerStates final : public KnownProducers {
                                                              std::int64_t now_ms) const;
   // Once that is in the log.
   void put(const ProducerEntry& entry);
+  // For a batch that was in order but could not be stored. Later ones must not overtake its retry.
+  void expect_retry(const ProducedBatch& batch, std::int64_t now_ms);
   // Forgets those that have not written for `idle_ms` and have no open transaction. A write time in
   // the future becomes `now`.
   void expire(const BrokerTime& now, std::int64_t idle_ms);
@@ -92,13 +94,23 @@ class ProducerStates final : public KnownProducers {
     std::int64_t started_ms = 0;
   };
 
+  // The batch with which an unknown producer has tried to begin.
+  struct FailedFirst {
+    std::int16_t epoch = -1;
+    std::int32_t sequence = 0;
+    std::int64_t failed_ms = 0;
+  };
+
   const ProducerEntry* find(std::int64_t producer_id) const;
+  // Whether an unknown producer may begin with this batch.
+  bool may_be_first(const ProducedBatch& batch) const;
   ProducerEntry written_at(std::int64_t producer_id, std::int64_t now_ms) const;
   protocol::Error judge_transaction(const ProducedBatch& batch, const ProducerEntry* known) const;
 
   std::unordered_map<std::int64_t, ProducerEntry> producers_;
   std::set<std::int64_t> transaction_starts_;                     // of the open transactions
   std::unordered_map<std::int64_t, Verification> verifications_;  // by producer id
+  std::unordered_map<std::int64_t, FailedFirst> failed_firsts_;   // by producer id
   std::uint64_t last_guard_ = 0;
 };
 
