@@ -154,6 +154,27 @@ TEST(CreatePartitions, WhatIsNoIncreaseIsRefusedInKafkasWords) {
   expect(twice, Error::invalid_request, "Duplicate topic name.");
 }
 
+TEST(CreatePartitions, InternalTopicsAreRefusedAndTheOthersGrow) {
+  BrokerRig rig;
+  for (const char* name : {"__consumer_offsets", "__transaction_state", "__share_group_state"}) {
+    const std::string other = std::string(name) + "_copy";
+    create(rig, name);
+    create(rig, other);
+    CreatePartitionsRequest request = growing(name, 2);
+    request.topics.push_back(growing(other, 2).topics.at(0));
+    for (const bool validate_only : {true, false}) {
+      request.validate_only = validate_only;
+      const auto response = rig.ask<CreatePartitionsResponse>(request, 3);
+      EXPECT_EQ(response->results.at(0).error_code, code(Error::invalid_topic_exception));
+      EXPECT_THAT(response->results.at(0).error_message.value(), ::testing::HasSubstr(name));
+      EXPECT_EQ(response->results.at(1).error_code, 0);
+    }
+    const auto fetched = rig.ask<protocol::FetchResponse>(fetch_request(name, 0, 1), 12);
+    EXPECT_EQ(fetched->responses.at(0).partitions.at(0).error_code,
+              code(Error::unknown_topic_or_partition));
+  }
+}
+
 TEST(CreatePartitions, ValidateOnlyChangesNothing) {
   BrokerRig rig;
   create(rig, "t");

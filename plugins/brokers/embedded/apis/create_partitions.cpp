@@ -51,6 +51,11 @@ class Growing {
   TopicFault grow(const CreatePartitionsRequest::CreatePartitionsTopic& asked) {
     const Topic* topic = change_.before().by_name(asked.name);
     if (topic == nullptr) return {Error::unknown_topic_or_partition, {}};
+    if (topic->internal) {
+      return {Error::invalid_topic_exception,
+              sdk::text("Cannot add partitions to the internal topic ", asked.name,
+                        ", because its number of partitions decides where each key is kept.")};
+    }
     const auto now = static_cast<std::int32_t>(topic->partitions.size());
     if (asked.count == now) {
       return {Error::invalid_partitions, sdk::text("Topic already has ", now, " partition(s).")};
