@@ -67,6 +67,11 @@ foreach(client java librdkafka kafka-python kafkajs sarama kafka-go)
     ${with_muster} --config "${lopsided_folder}/muster.toml" "${here}/kit.sh" {} server-assignment ${client})
 endforeach()
 
+foreach(client java librdkafka kafka-python kafkajs platformatic franz-go sarama kafka-go)
+  muster_client_command(client.compacted.${client} "full;compaction;transactions"
+    "${here}/compacted.sh" "${CMAKE_BINARY_DIR}" ${client})
+endforeach()
+
 # Two builds of one plugin, which live-swap copies over each other.
 foreach(start 0 1)
   add_library(rotate_${start} MODULE rotate_assignor.cpp)

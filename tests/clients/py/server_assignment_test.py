@@ -36,7 +36,7 @@ def kafka_python_member(boot, name, strategy):
     assignor = {"range": RangePartitionAssignor, "sticky": StickyPartitionAssignor}[strategy]
     for record in KafkaConsumer(name, bootstrap_servers=boot, group_id=name, partition_assignment_strategy=[assignor],
                                 auto_offset_reset="earliest", auto_commit_interval_ms=500, heartbeat_interval_ms=500,
-                                session_timeout_ms=10000):
+                                session_timeout_ms=10000, isolation_level="read_committed"):
         print(record.partition, record.offset, flush=True)
 
 

@@ -30,6 +30,27 @@ class Compaction : public ::testing::TestWithParam<bool> {
     log.append(batch_of(entries, options));
   }
 
+  FetchPlan plan_at(std::int64_t offset, std::int32_t max_bytes = 1 << 20) {
+    FetchPlan plan;
+    plan.read_committed = true;
+    plan.min_bytes = 1;
+    plan.max_bytes = max_bytes;
+    PlannedPartition& asked = plan.topics.emplace_back().partitions.emplace_back();
+    asked.offset = offset;
+    asked.max_bytes = max_bytes;
+    asked.partition = std::shared_ptr<Partition>(std::shared_ptr<void>(), &*log.partition);
+    return plan;
+  }
+  // The last offset of each batch that a fetch gets, with "empty" where it has no records.
+  static std::string fetched(const FetchPlan& plan) {
+    std::string out;
+    const Buffer bytes = bytes_of(read_all(plan).partitions.at(0).pieces);
+    for (const auto& batch : protocol::Batches(bytes))
+      out += sdk::text(out.empty() ? "" : " ", batch.record_count() == 0 ? "empty:" : "",
+                       batch.last_offset());
+    return out;
+  }
+
   CompactedLog log{GetParam()};
 };
 
@@ -199,6 +220,68 @@ TEST(CompactionDuringAFetch, LeavesRecordsAndAbortedRangesThatBelongTogether) {
     EXPECT_EQ(bytes_of(read.pieces), log.all_bytes());
     EXPECT_TRUE(read.aborted.empty());
   }
+}
+
+TEST_P(Compaction, AFetchGetsNoEmptyBatchBeforeTheEnd) {
+  log.merged_bytes = 1;
+  for (int i = 0; i < 3; ++i) put({{"a", "old"}});
+  put({{"b", "1"}});
+  for (int producer = 0; producer < 3; ++producer) put({{"a", "old"}}, from(producer, 0, false));
+  put({{"a", "new"}});
+  log.close_and_clean();
+  log.restart();
+  EXPECT_EQ(fetched(plan_at(0)), "3 7");
+  EXPECT_EQ(fetched(plan_at(0, 1)), "3");
+  EXPECT_EQ(fetched(plan_at(4, 1)), "7");
+  ASSERT_EQ(log.partition->trim(5).error, Error::none);
+  EXPECT_EQ(fetched(plan_at(5)), "7");
+}
+
+TEST_P(Compaction, EmptyBatchesDoNotUseUpAFetchThatIsFarBehind) {
+  log.configure({{"internal.segment.bytes", "100000"}});
+  for (int producer = 0; producer < 1500; ++producer) put({{"a", "old"}}, from(producer, 0, false));
+  log.close_and_clean();
+  EXPECT_EQ(fetched(plan_at(0, 200)), "1499");
+}
+
+TEST_P(Compaction, AnEmptyEndTakesAConsumerToTheEndButDoesNotCutItsWaitShort) {
+  log.merged_bytes = 1;
+  log.configure({{"delete.retention.ms", "0"}});
+  put({{"a", "1"}});
+  put({{"b", "1"}});
+  put({{"b", null}});
+  log.close_and_clean();
+  EXPECT_EQ(fetched(plan_at(0)), "0 empty:2");
+  EXPECT_TRUE(satisfied(plan_at(0), read_all(plan_at(0))));
+  EXPECT_EQ(fetched(plan_at(1)), "empty:2");
+  EXPECT_FALSE(satisfied(plan_at(1), read_all(plan_at(1))));
+
+  // Nor does it take from the next partition the right to one batch beyond the limit.
+  FetchPlan two = plan_at(1, 1);
+  two.topics.push_back(plan_at(0, 1).topics.at(0));
+  EXPECT_GT(read_all(two).partitions.at(1).size, 0);
+
+  put({{"c", "1"}});
+  EXPECT_EQ(fetched(plan_at(1)), "3");
+}
+
+TEST_P(Compaction, AnAbortedRangeBeginsAtItsFirstRemainingBatchOrIsNotListed) {
+  log.map_bytes = 50;  // two keys, so that the first pass ends at offset 4
+  put({{"x", "aborted"}}, from(7, 0));
+  put({{"y", "aborted"}}, from(8, 0));
+  for (const char* key : {"a", "b", "c"}) put({{key, "1"}});
+  put({{"z", "aborted"}}, from(8, 1));
+  log.end_transaction(8, false);
+  log.end_transaction(7, false);
+  ASSERT_TRUE(log.partition->close_segment());
+  ASSERT_TRUE(log.pass());
+  ASSERT_EQ(fetched(plan_at(0)), "2 3 4 5 6 7");
+  using ::testing::_;
+  EXPECT_THAT(read_all(plan_at(0)).partitions.at(0).aborted,
+              ::testing::ElementsAre(::testing::FieldsAre(8, 5, 6, _)));
+  log.clean();
+  EXPECT_EQ(fetched(plan_at(0)), "2 3 4 6 7");
+  EXPECT_THAT(read_all(plan_at(0)).partitions.at(0).aborted, ::testing::IsEmpty());
 }
 
 TEST_P(Compaction, AMarkerOutlastsItsTransactionByDeleteRetention) {

@@ -104,6 +104,18 @@ inline protocol::Buffer read_from(const PartitionLog& log, std::int64_t offset,
   return {read->bytes.begin(), read->bytes.end()};
 }
 
+inline protocol::Buffer read_as_consumer(const PartitionLog& log, std::int64_t offset,
+                                         std::int64_t bound) {
+  const auto read = copy_pieces(log.read({offset, bound, 1 << 30, true, true}).value()).value();
+  return {read.bytes.begin(), read.bytes.end()};
+}
+
+inline int empty_batches_in(const protocol::Buffer& bytes) {
+  int count = 0;
+  for (const auto& batch : protocol::Batches(bytes)) count += batch.record_count() == 0 ? 1 : 0;
+  return count;
+}
+
 inline std::int64_t last_offset_of(const Stored<std::optional<StoredBatch>>& found) {
   if (!found) throw std::runtime_error(found.error().what);
   return *found ? protocol::RecordBatchView::first((*found)->bytes)->last_offset() : -1;
@@ -113,13 +125,15 @@ inline std::int64_t last_offset_of(const Stored<std::optional<StoredBatch>>& fou
 inline void expect_same(const PartitionLog& log, const LogModel& model, std::int64_t from,
                         std::int64_t to, std::int64_t timestamp) {
   ASSERT_EQ(log.offsets(), model.offsets);
-  protocol::Buffer below;
+  protocol::Buffer below, for_consumer;
   std::vector<std::int64_t> lasts;
   std::int64_t bytes = 0, reaching = -1, newest = -1, greatest = -1;
   for (const auto& [last, batch] : model.batches) {
     bytes += std::ssize(batch.bytes);
     if (last < from) continue;
     if (last < to) below.insert(below.end(), batch.bytes.begin(), batch.bytes.end());
+    if (last + 1 == to || (last < to && batch.view().record_count() > 0))
+      for_consumer.insert(for_consumer.end(), batch.bytes.begin(), batch.bytes.end());
     lasts.push_back(last);
     if (batch.view().record_count() == 0) continue;
     const std::int64_t own = batch.view().max_timestamp();
@@ -129,6 +143,7 @@ inline void expect_same(const PartitionLog& log, const LogModel& model, std::int
   }
   EXPECT_EQ(log.bytes(), bytes);
   EXPECT_TRUE(read_from(log, from, to) == below) << from << " to " << to;
+  EXPECT_TRUE(read_as_consumer(log, from, to) == for_consumer) << from << " to " << to;
   EXPECT_EQ(last_offset_of(log.first_reaching(timestamp, from)), reaching);
   EXPECT_EQ(last_offset_of(log.newest_by_timestamp(from)), newest);
   const auto index = log.index(from, lasts.size() + 1).value();

@@ -378,6 +378,44 @@ TEST_F(StoredTransactions, DropAnAbortedRangeWithItsMarkerOrByATrim) {
   EXPECT_THAT(all_aborted(), IsEmpty());
 }
 
+TEST_F(StoredTransactions, KeepTheirProducersIfKilledAtAnyStepOfATrimThatEmptiesTheLog) {
+  std::list<ScratchFolder> crashes;
+  before_step = [&] {
+    copy_at_once(folder_.path(), crashes.emplace_back().path());
+    return true;
+  };
+  const auto trimmed = log_->trim(13, &model_);
+  before_step = nullptr;
+  ASSERT_TRUE(trimmed);
+  model_.trim(13);
+  EXPECT_GE(crashes.size(), 9U);
+  for (const ScratchFolder& crash : crashes)
+    EXPECT_EQ(open_in(crash.path(), "reboot").producers, model_.entries());
+  EXPECT_THAT(files(".log"), IsEmpty());
+  kill();
+  reopen();
+  EXPECT_EQ(check(true), "");
+  reopen();
+  log_.reset();
+  EXPECT_THAT(open_in(folder_.path(), "", 1000).producers, ElementsAre(model_.producers.at(1)));
+}
+
+TEST_F(StoredTransactions, IgnoreTheProducersOfAnEarlierEmptying) {
+  ASSERT_TRUE(log_->trim(13, &model_));
+  append(commit, 1);
+  ASSERT_TRUE(log_->trim(14));  // as release a4d2570 does
+  log_.reset();
+  EXPECT_THAT(open_in(folder_.path()).producers, IsEmpty());
+}
+
+TEST_F(StoredTransactions, ShowAConsumerNoEmptyBatchOfARepair) {
+  fs::remove(files(".log").at(1));
+  EXPECT_THAT(check(true), HasSubstr("offsets 7 to 8"));
+  log_ = open_in(folder_.path()).log;
+  EXPECT_GT(empty_batches_in(read_from(*log_, 0, 13)), 0);
+  EXPECT_EQ(empty_batches_in(read_as_consumer(*log_, 0, 13)), 0);
+}
+
 TEST_F(StoredTransactions, RefuseAReplacementThatDoesNotFit) {
   for (const LogOffsets range : {LogOffsets{1, 6}, {0, 7}, {6, 13}, {6, 6}})
     EXPECT_EQ(log_->replace(range).value(), nullptr);

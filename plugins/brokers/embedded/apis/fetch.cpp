@@ -185,6 +185,9 @@ void handle_fetch(Core& core, const sdk::Request& request, sdk::Answer& answer) 
   if (plan.max_wait_ms <= 0 || plan.tried == 0 || satisfied(plan, reads)) {
     return answer_reads(core, plan, std::move(reads), answer);
   }
+  // kafka-go starts over at offset 1 if a lone empty batch arrives before its own deadline, which
+  // it has rounded down to get max_wait_ms.
+  if (reads.has_lone_empty_batch && plan.max_wait_ms < INT32_MAX) ++plan.max_wait_ms;
   std::make_shared<FetchWait>(core, request.connection(), std::move(plan), std::move(answer))
       ->start(reads);
 }

@@ -2,6 +2,7 @@
 #include "apis/fetch_plan.hpp"
 
 #include <algorithm>
+#include <map>
 #include <unordered_map>
 #include <utility>
 
@@ -133,6 +134,7 @@ Stored<std::int64_t> reach_of(const PartitionLog& log, std::int64_t offset, std:
     if (batches->empty()) break;
     for (const IndexedBatch& batch : *batches) {
       offset = batch.range.last_offset + 1;
+      if (is_empty_batch(batch.size)) continue;
       bytes -= batch.size;
       if (bytes <= 0) return std::min(offset, end);
     }
@@ -165,6 +167,32 @@ Stored<void> read_with_aborted(const PartitionLog& log, const ReadLimits& limits
   }
 }
 
+// Compaction removes the records of an aborted transaction long before its marker and range.
+// KafkaJS takes up one range for each record that it sees, so such ranges would make it hide
+// committed records or deliver aborted ones. This starts each range below `cleaned_to` at its first
+// batch in the read, and drops it if there is none.
+Stored<void> fit_aborted_to_records(std::int64_t cleaned_to, PartitionRead& read) {
+  std::map<std::pair<std::int64_t, std::int64_t>, AbortedRange> unseen;  // by producer and marker
+  std::erase_if(read.aborted, [&](const AbortedRange& range) {
+    if (range.first_offset >= cleaned_to) return false;
+    unseen[{range.producer_id, range.last_offset}] = range;
+    return true;
+  });
+  if (unseen.empty()) return {};
+  const auto copy = copy_pieces(read.pieces);
+  if (!copy) return std::unexpected(copy.error());
+  for (const auto& batch : protocol::Batches(copy->bytes)) {
+    if (!batch.is_transactional() || batch.is_control()) continue;
+    const auto at = unseen.lower_bound({batch.producer_id(), batch.base_offset()});
+    if (at == unseen.end() || at->second.producer_id != batch.producer_id() ||
+        at->second.first_offset > batch.base_offset())
+      continue;
+    read.aborted.emplace_back(at->second).first_offset = batch.base_offset();
+    unseen.erase(at);
+  }
+  return {};
+}
+
 Stored<void> read_records(const PartitionLog& log, ReadLimits limits, bool read_committed,
                           PartitionRead& read) {
   if (!read_committed) return read_pieces(log, limits, read);
@@ -176,6 +204,7 @@ Stored<void> read_records(const PartitionLog& log, ReadLimits limits, bool read_
     limits.upper_bound = *reach;
   }
   if (auto done = read_with_aborted(log, limits, read); !done) return done;
+  if (auto done = fit_aborted_to_records(log.cleaned_to(), read); !done) return done;
   // Some clients rely on this order.
   std::ranges::sort(read.aborted, {}, &AbortedRange::first_offset);
   return {};
@@ -203,8 +232,8 @@ PartitionRead read_one(const FetchPlan& plan, const PlannedPartition& asked, Rea
   const std::int64_t end = offsets.readable_end(plan.read_committed);
   if (asked.offset >= end) return read;
   const std::int64_t room = std::min<std::int64_t>(asked.max_bytes, budget.bytes);
-  auto done = read_records(asked.partition->log(), {asked.offset, end, room, budget.at_least_one},
-                           plan.read_committed, read);
+  const ReadLimits limits{asked.offset, end, room, budget.at_least_one, /*skip_empty=*/true};
+  auto done = read_records(asked.partition->log(), limits, plan.read_committed, read);
   if (!done) {
     storage_fault = std::move(done.error().what);
     return failed_read(plan.version <= 5 ? Error::not_leader_or_follower
@@ -237,12 +266,14 @@ FetchReads read_all(const FetchPlan& plan) {
           reads.partitions.emplace_back(read_one(plan, asked, budget, reads.fault));
       reads.failed |= read.error != Error::none;
       reads.diverged |= read.diverges;
-      reads.bytes += read.size;
+      const bool is_lone_empty_batch = is_empty_batch(read.size);
+      reads.has_lone_empty_batch |= is_lone_empty_batch;
+      if (!is_lone_empty_batch) reads.bytes += read.size;
       const bool has_more = asked.offset < read.offsets.readable_end(plan.read_committed);
       if (read.size == 0 && has_more && !budget.at_least_one) {
         reads.withheld_bytes += std::clamp<std::int64_t>(asked.max_bytes, 0, budget.bytes);
       }
-      if (read.size > 0) budget.at_least_one = false;
+      if (read.size > 0 && !is_lone_empty_batch) budget.at_least_one = false;
       budget.bytes = std::max<std::int64_t>(0, budget.bytes - read.size);
     }
   }

@@ -67,6 +67,9 @@ struct FetchReads {
   std::int64_t bytes = 0;
   // Room left empty because the next batch did not fit. As in Kafka, it counts towards min_bytes.
   std::int64_t withheld_bytes = 0;
+  // A partition has nothing left but the empty batch at its end. That does not count as `bytes`,
+  // so the fetch waits: KafkaJS never moves past it, and would ask again at once.
+  bool has_lone_empty_batch = false;
   bool failed = false;    // somebody must hear of an error now
   bool diverged = false;  // or of another history
   std::string fault;      // of the storage, for the log

@@ -1,4 +1,4 @@
-// See batches.hpp. Also has copy_batches of log.hpp.
+// See batches.hpp. Also has copy_pieces and copy_batches of log.hpp.
 #include "log/batches.hpp"
 
 #include <unistd.h>
@@ -104,26 +104,33 @@ protocol::Buffer batch_without_records(std::int64_t first, std::int64_t count) {
   return batch;
 }
 
+Stored<StoredBatch> copy_pieces(const std::vector<StoredPiece>& pieces) {
+  std::size_t size = 0;
+  for (const StoredPiece& piece : pieces) size += static_cast<std::size_t>(piece.size);
+  const auto bytes = std::make_shared_for_overwrite<std::uint8_t[]>(size);
+  std::uint8_t* into = bytes.get();
+  for (const StoredPiece& piece : pieces) {
+    if (auto done = copy_piece(piece, into); !done) return std::unexpected(done.error());
+    into += piece.size;
+  }
+  return StoredBatch{bytes, {bytes.get(), size}};
+}
+
 Stored<StoredBatch> copy_batches(const PartitionLog& log, std::int64_t offset,
                                  std::int64_t upper_bound, std::int64_t max_bytes) {
   const auto pieces = log.read({offset, upper_bound, max_bytes, true});
   if (!pieces) return std::unexpected(pieces.error());
-  std::size_t size = 0;
-  for (const StoredPiece& piece : *pieces) size += static_cast<std::size_t>(piece.size);
-  const auto bytes = std::make_shared_for_overwrite<std::uint8_t[]>(size);
-  std::uint8_t* into = bytes.get();
-  for (const StoredPiece& piece : *pieces) {
-    if (auto done = copy_piece(piece, into); !done) return std::unexpected(done.error());
-    into += piece.size;
-  }
-  auto at = protocol::Batches({bytes.get(), size}).begin();
+  const auto copy = copy_pieces(*pieces);
+  if (!copy) return std::unexpected(copy.error());
+  const std::size_t size = copy->bytes.size();
+  auto at = protocol::Batches(copy->bytes).begin();
   while (at != std::default_sentinel) ++at;
   // Only the last batch may be cut off, and never the first.
   const bool cut_off = at.rest().size() < size && std::cmp_greater_equal(size, max_bytes);
   if (!at.rest().empty() && !cut_off)
     return std::unexpected(
         StorageError{sdk::text("a batch at or after offset ", offset, " is corrupt")});
-  return StoredBatch{bytes, {bytes.get(), size - at.rest().size()}};
+  return StoredBatch{copy->owner, copy->bytes.first(size - at.rest().size())};
 }
 
 }  // namespace muster::embedded

@@ -112,7 +112,7 @@ std::int64_t DiskLog::cleaned_to() const { return state().cleaned_to; }
 Stored<std::vector<StoredPiece>> DiskLog::read(const ReadLimits& limits) const {
   const LogOffsets now = offsets();
   return segments_.read({std::max(limits.offset, now.start), std::min(limits.upper_bound, now.end),
-                         limits.max_bytes, limits.at_least_one});
+                         limits.max_bytes, limits.at_least_one, limits.skip_empty});
 }
 
 Stored<std::vector<IndexedBatch>> DiskLog::index(std::int64_t offset, std::size_t most) const {

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include <muster/protocol/record_batch.hpp>
 #include <muster/protocol/types.hpp>
 
 #include "log/producer_entry.hpp"
@@ -43,6 +44,11 @@ struct BatchRange {
 
   friend bool operator==(const BatchRange&, const BatchRange&) = default;
 };
+
+// Whether a batch of this size has no records.
+constexpr bool is_empty_batch(std::int64_t size) {
+  return size == std::int64_t{protocol::batch_header_size};
+}
 
 struct IndexedBatch {
   BatchRange range;
@@ -105,6 +111,13 @@ struct ReadLimits {
   std::int64_t upper_bound = 0;
   std::int64_t max_bytes = 0;
   bool at_least_one = false;  // even if it does not fit
+  // Leaves out the batches without records, on which some clients crash or stall. One that ends at
+  // `upper_bound` stays, because nothing else would take a consumer's position there.
+  bool skip_empty = false;
+
+  bool skips(const BatchRange& range, std::int64_t size) const {
+    return skip_empty && is_empty_batch(size) && range.last_offset + 1 < upper_bound;
+  }
 };
 
 // A sentence for the log, empty where it was said before: the client learns KAFKA_STORAGE_ERROR.
@@ -176,6 +189,9 @@ class PartitionLog {
   virtual std::int64_t cleaned_to() const = 0;
   virtual Stored<void> mark_cleaned(std::int64_t offset) = 0;
 };
+
+// Copies the pieces into memory, back to back.
+Stored<StoredBatch> copy_pieces(const std::vector<StoredPiece>& pieces);
 
 // Copies whole batches into memory, back to back: those that read() gives with `at_least_one`.
 // The bytes are empty if there are none. Iterate over them with protocol::Batches.

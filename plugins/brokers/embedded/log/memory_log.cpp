@@ -84,6 +84,7 @@ Stored<std::vector<StoredPiece>> MemoryLog::read(const ReadLimits& limits) const
   for (auto at = holding(limits.offset);
        at != entries_.end() && at->range.base_offset < limits.upper_bound; ++at) {
     const std::int64_t size = size_of(at->batch);
+    if (limits.skips(at->range, size)) continue;
     if (pieces.empty() && size > left) {
       if (!limits.at_least_one) break;
       left = size;

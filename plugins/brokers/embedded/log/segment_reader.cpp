@@ -113,6 +113,7 @@ SegmentReader::Run SegmentReader::scan(std::int64_t limit, std::optional<IndexEn
     if (visit) visit(*indexed);
     if (!run.first) run.first = indexed;
     previous = run.last = indexed;
+    run.has_empty_batch |= is_empty_batch(indexed->size);
     run.bytes += indexed->size;
     ++run.entries;
   }

@@ -50,6 +50,7 @@ class SegmentReader {
     std::int64_t entries = 0;
     std::optional<IndexEntry> first, last;
     bool index_matches = true;
+    bool has_empty_batch = false;  // only scan() finds out
   };
 
   SegmentReader(const std::string& folder, const SegmentName& name);

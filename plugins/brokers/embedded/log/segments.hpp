@@ -74,8 +74,9 @@ class Segments {
   struct DeferredCheck {
     explicit DeferredCheck(std::int64_t size) : bytes(size) {}
     const std::int64_t bytes;
-    std::mutex mutex;  // guards intact_bytes
+    std::mutex mutex;  // guards the rest, which never changes once intact_bytes is set
     std::optional<std::int64_t> intact_bytes;
+    bool has_empty_batch = false;
   };
   struct Segment {
     SegmentName name;
@@ -84,7 +85,12 @@ class Segments {
     std::int64_t first_written_ms = 0;
     IndexEntry last{};
     std::shared_ptr<DeferredCheck> check{};
+    bool has_empty_batch = false;  // as far as startup has found: a repair writes them too
 
+    // Requires that verify() has succeeded.
+    bool may_have_empty_batch() const {
+      return name.cleaned() || has_empty_batch || (check && check->has_empty_batch);
+    }
     std::int64_t bytes() const { return entries == 0 ? 0 : last.end() - name.base; }
     std::int64_t end_position() const {
       return name.cleaned() ? name.end_position : name.base + bytes();

@@ -1,5 +1,6 @@
 // See segments.hpp. Reading, beside appends, trims and replacements.
 #include <algorithm>
+#include <iterator>
 #include <mutex>
 
 #include "log/segment_index.hpp"
@@ -104,18 +105,45 @@ Stored<std::vector<StoredPiece>> Segments::read(const ReadLimits& limits) const 
   if (limits.offset >= limits.upper_bound) return pieces;
   std::int64_t left = limits.max_bytes;
   const auto done = visit_from(limits.offset, [&](const Segment& segment, std::int64_t offset) {
-    const IndexEntry first = entry_for(segment, offset);
-    if (pieces.empty() && first.size > left && !limits.at_least_one) return false;
-    const std::int64_t room = pieces.empty() ? std::max<std::int64_t>(left, first.size) : left;
-    const std::int64_t end = limits.upper_bound < segment.offsets.end
-                                 ? entry_for(segment, limits.upper_bound).position
-                                 : segment.last.end();
-    const std::int64_t size = std::min(room, end - first.position);
-    if (size <= 0) return false;
-    pieces.push_back(
-        value_or_throw(open_verified_log(segment)->read(first.position - segment.name.base, size)));
-    left = room - size;
-    return left > 0 && limits.upper_bound > segment.offsets.end;
+    const SegmentFilePtr file = open_verified_log(segment);
+    std::vector<std::pair<std::int64_t, std::int64_t>> stretches;  // from and to a position
+    std::int64_t room = left;
+    // Takes the batches from `first` to the position `end`. Returns whether there is room for more.
+    const auto take = [&](const IndexEntry& first, std::int64_t end) {
+      if (pieces.empty() && stretches.empty() && first.size > room) {
+        if (!limits.at_least_one) return false;
+        room = first.size;
+      }
+      const std::int64_t size = std::min(room, end - first.position);
+      if (size <= 0) return false;
+      if (stretches.empty() || stretches.back().second != first.position)
+        stretches.emplace_back(first.position, first.position);
+      stretches.back().second += size;
+      room -= size;
+      return room > 0;
+    };
+    bool goes_on = false;
+    if (limits.skip_empty && segment.may_have_empty_batch()) {
+      goes_on = walk(
+          segment, [&](const IndexEntry& entry) { return entry.range.last_offset < offset; },
+          [&](const IndexEntry& entry) {
+            if (entry.range.last_offset >= limits.upper_bound) return false;
+            return limits.skips(entry.range, entry.size) || take(entry, entry.end());
+          });
+    } else {
+      const std::int64_t end = limits.upper_bound < segment.offsets.end
+                                   ? entry_for(segment, limits.upper_bound).position
+                                   : segment.last.end();
+      goes_on = take(entry_for(segment, offset), end);
+    }
+    // A visit that throws is repeated, so it must not have added anything.
+    std::vector<StoredPiece> more;
+    more.reserve(stretches.size());
+    for (const auto& [from, to] : stretches)
+      more.push_back(value_or_throw(file->read(from - segment.name.base, to - from)));
+    std::ranges::move(more, std::back_inserter(pieces));
+    left = room;
+    return goes_on && limits.upper_bound > segment.offsets.end;
   });
   // An error in a later segment is reported when the client gets there.
   if (!done && pieces.empty()) return std::unexpected(done.error());

@@ -41,6 +41,7 @@ void Segments::restore(const LogSurvey& survey) {
       log.sync();
     }
     segments_.push_back({name, found.offsets(), run.entries, run.first->written_ms, *run.last});
+    segments_.back().has_empty_batch = run.has_empty_batch;
     if (!verified) segments_.back().check = std::make_shared<DeferredCheck>(run.bytes);
     end_position_ = found.end_position();
     if (!name.cleaned() && found.offsets().end > survey.record.synced_end)
@@ -64,6 +65,7 @@ Stored<void> Segments::verify(const Segment& segment) const {
     });
     if (!run) return std::unexpected(run.error());
     check.intact_bytes = run->bytes;
+    check.has_empty_batch = run->has_empty_batch;
   }
   if (*check.intact_bytes == check.bytes) return {};
   const std::string path = log_path(segment.name);

@@ -12,6 +12,7 @@ public final class PrintingMember {
     public static void main(String[] args) {
         Kit.boot = args[0];
         var config = Consumers.config(true, args[1], "enable.auto.commit", true, "auto.commit.interval.ms", 500,
+            "isolation.level", "read_committed",
             "partition.assignment.strategy", "org.apache.kafka.clients.consumer." + args[2]);
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(args[1]));
