@@ -280,15 +280,10 @@ Turn::Turn(const Coordinator& coordinator, sdk::Decision& decision)
 
 std::size_t Turn::store(std::string_view id, const Transaction& next) {
   if (table.all().empty()) schedule_checks(*this);
-  const Transaction* current = table.find(id);
   std::size_t bytes = 0;
   // Readers of the mirror topic see every transition, as they do in Kafka.
-  if (table.unstored().contains(id)) bytes += emit_record(*this, id, *current);
-  bytes += emit_record(*this, id, next);
-  if (next.last_epoch != (current == nullptr ? no_epoch : current->last_epoch)) {
-    note_last_epoch(id, next.last_epoch, out);
-  }
-  return bytes;
+  if (table.unstored().contains(id)) bytes += emit_record(*this, id, *table.find(id));
+  return bytes + emit_record(*this, id, next);
 }
 
 std::int64_t Turn::age_ms(std::int64_t timestamp_ms) const {

@@ -61,6 +61,8 @@ Verdict end_keeping_epoch(const Transaction& current, Producer producer, bool co
 
 // Handles a request with the epoch from before the last bump.
 Verdict repeat_end(const Transaction& current, bool commit, const Context& context) {
+  // The coordinator has aborted the transaction. Kafka Streams recovers only from this error.
+  if (commit && !current.is_commit()) return {Error::producer_fenced};
   if (current.is_commit() != commit) return {Error::invalid_txn_state};
   if (current.is_prepared()) return {Error::concurrent_transactions};
   if (current.producer.epoch <= exhausted_epoch) return {.producer = current.producer};

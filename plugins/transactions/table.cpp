@@ -12,7 +12,7 @@ namespace muster::transactions {
 namespace {
 
 // A note's key is its type followed by an id or a token.
-enum class Note : std::int8_t { last_epoch, completion, job };
+enum class Note : std::int8_t { completion, job };
 
 template <class Write>
 protocol::Buffer written(Write&& write) {
@@ -89,7 +89,6 @@ void Table::replay_record(std::string_view id, std::optional<sdk::Bytes> value) 
   }
   count(found->second, -1);
   if (next) {
-    next->last_epoch = found->second.last_epoch;
     found->second = *std::move(next);
   } else {
     all_.erase(found);
@@ -113,10 +112,6 @@ void Table::replay_note(sdk::Bytes key, std::optional<sdk::Bytes> value) {
   const auto found = all_.find(protocol::as_text(name.rest()));
   if (found == all_.end()) throw sdk::Failure(MUSTER_CORRUPT, "a note names an unknown id");
   Transaction& transaction = found->second;
-  if (type == Note::last_epoch) {
-    transaction.last_epoch = in.read_int16();
-    return;
-  }
   count(transaction, -1);
   unstored_[found->first] = std::exchange(transaction, completed(transaction, in.read_int64()));
   count(transaction, 1);
@@ -131,7 +126,6 @@ void Table::digest(sdk::Digest part, sdk::BytesSink& out) const {
       if (part == sdk::Digest::durable) {
         writer.write_bytes(record_value(is_ahead ? stored->second : transaction, 1), true);
       } else {
-        writer.write_int16(transaction.last_epoch);
         writer.write_int64(is_ahead ? transaction.updated_ms : -1);
       }
     }
@@ -141,11 +135,6 @@ void Table::digest(sdk::Digest part, sdk::BytesSink& out) const {
       write_job(job, writer);
     }
   }));
-}
-
-void note_last_epoch(std::string_view id, std::int16_t epoch, sdk::Decision& out) {
-  out.note(note_key(Note::last_epoch, id),
-           written([&](protocol::Writer& value) { value.write_int16(epoch); }));
 }
 
 void note_completion(std::string_view id, std::int64_t now_ms, sdk::Decision& out) {

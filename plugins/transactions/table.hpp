@@ -71,7 +71,6 @@ class Table {
 };
 
 // The id must be known by then.
-void note_last_epoch(std::string_view id, std::int16_t epoch, sdk::Decision& out);
 // Completes a prepared transaction in memory.
 void note_completion(std::string_view id, std::int64_t now_ms, sdk::Decision& out);
 void note_job(std::uint64_t token, const Job& job, sdk::Decision& out);

@@ -1,6 +1,7 @@
 #include "transaction.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/records/transaction_log_key.hpp>
@@ -18,8 +19,40 @@ sdk::Failure corrupt_record(std::string_view why) {
 // Whether version 0 of the value, which has no tagged fields, would lose anything that matters.
 bool needs_tags(const Transaction& transaction) {
   return transaction.version != 0 || transaction.next_producer_id != no_producer_id ||
+         transaction.last_epoch != no_epoch ||
          (transaction.previous_producer_id != no_producer_id &&
           transaction.previous_producer_id != transaction.producer.id);
+}
+
+// Kafka 4.5 stores the last epoch under this tag, which the schema of 4.4 lacks.
+constexpr std::uint8_t last_epoch_tag = 4;
+
+// The position of the count of tagged fields, which are the last part of version 1.
+std::size_t tags_position(protocol::TransactionLogValue value) {
+  value.previous_producer_id = value.next_producer_id = no_producer_id;
+  value.next_producer_epoch = no_epoch;
+  value.client_transaction_version = 0;
+  return protocol::encode_value(value, 1).size() - 1;
+}
+
+void add_last_epoch(protocol::Buffer& bytes, std::size_t tags_at, std::int16_t epoch) {
+  ++bytes[tags_at];
+  protocol::Writer out{bytes};
+  out.write_uvarint(last_epoch_tag);
+  out.write_uvarint(sizeof epoch);
+  out.write_int16(epoch);
+}
+
+std::int16_t read_last_epoch(protocol::Bytes bytes, std::size_t tags_at) {
+  protocol::Reader in{bytes};
+  if (in.read_int16() == 0) return no_epoch;
+  in.read_raw(tags_at - sizeof(std::int16_t));
+  std::int16_t epoch = no_epoch;
+  in.read_tagged_fields([&](std::uint32_t tag) {
+    if (tag == last_epoch_tag) epoch = in.read_int16();
+    return tag == last_epoch_tag;
+  });
+  return in.ok() && in.remaining() == 0 ? epoch : no_epoch;
 }
 
 }  // namespace
@@ -59,7 +92,11 @@ protocol::Buffer record_value(const Transaction& transaction, std::int16_t featu
     topics.reserve(transaction.partitions.size());
     for (const auto& [topic, numbers] : transaction.partitions) topics.push_back({topic, numbers});
   }
-  return protocol::encode_value(value, feature_level > 0 || needs_tags(transaction) ? 1 : 0);
+  protocol::Buffer bytes =
+      protocol::encode_value(value, feature_level > 0 || needs_tags(transaction) ? 1 : 0);
+  if (transaction.last_epoch != no_epoch)
+    add_last_epoch(bytes, tags_position(std::move(value)), transaction.last_epoch);
+  return bytes;
 }
 
 std::string_view parse_key(protocol::Bytes key) {
@@ -82,6 +119,7 @@ Transaction parse_value(protocol::Bytes value) {
   out.producer = {decoded->producer_id, decoded->producer_epoch};
   out.previous_producer_id = decoded->previous_producer_id;
   out.next_producer_id = std::max(decoded->next_producer_id, no_producer_id);
+  out.last_epoch = read_last_epoch(value, tags_position(*decoded));
   out.version = decoded->client_transaction_version;
   out.timeout_ms = decoded->transaction_timeout_ms;
   out.started_ms = decoded->transaction_start_timestamp_ms;

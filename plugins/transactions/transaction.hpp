@@ -55,7 +55,7 @@ struct Transaction {
   Producer producer;
   std::int64_t previous_producer_id = no_producer_id;  // before the last transition
   std::int64_t next_producer_id = no_producer_id;      // takes over when the transaction completes
-  // The epoch with which a producer retries the last bump. Kafka's record has no field for it.
+  // The epoch with which a producer retries the last bump.
   std::int16_t last_epoch = no_epoch;
   std::int16_t version = 0;  // the transaction version of the last transition
   std::int32_t timeout_ms = 0;

@@ -44,6 +44,25 @@ TEST_F(Coordinator, TwoFirstInitsAtOnceShareOneProducerId) {
   EXPECT_EQ(grant<InitProducerIdResponse>(completions.at(parked)), (Grant{100, 1}));
 }
 
+TEST_F(Coordinator, InitRecognizesItsRetryAfterAReload) {
+  for (const char* level : {"2", "0"}) {
+    options.set("transaction.version", level);
+    for (const std::int16_t epoch : {std::int16_t{3}, std::int16_t{32'766}}) {
+      const Grant old = restart_at_epoch(epoch);
+      const Grant bumped = init(old);
+      ASSERT_EQ(bumped.error, Error::none);
+      // The last tagged field: tag 4, of two bytes.
+      EXPECT_THAT(Buffer(values.back().end() - 4, values.back().end()),
+                  ElementsAre(4, 2, epoch >> 8, epoch & 0xff));
+      restart();
+      EXPECT_EQ(init(old), bumped);
+      init();
+      restart();
+      EXPECT_EQ(init(bumped), refused(Error::producer_fenced));
+    }
+  }
+}
+
 TEST_F(Coordinator, InitIsRetriableWhenTheBrokerGivesNoId) {
   holds_calls = true;
   EXPECT_FALSE(send(init_spec()));
@@ -337,9 +356,26 @@ TEST_F(Coordinator, TimeoutCountsFromTheStartAlsoAcrossAReload) {
                                    Marker{"orders-1", 100, 1, abort, 2}));
   EXPECT_EQ(add(producer), Error::producer_fenced);
   EXPECT_EQ(end(producer, commit, 4), refused(Error::producer_fenced));
-  EXPECT_EQ(end(producer, commit), refused(Error::invalid_txn_state));
+  EXPECT_EQ(end(producer, commit), refused(Error::producer_fenced));
   EXPECT_EQ(end(producer, abort), (Grant{100, 1}));
   EXPECT_EQ(host.metrics["muster_transactions_total{outcome=timed_out}"], 1);
+}
+
+TEST_F(Coordinator, CommitThatRacesWithATimeoutIsFenced) {
+  for (const std::int16_t epoch : {std::int16_t{3}, std::int16_t{32'766}}) {
+    const Grant producer = restart_at_epoch(epoch);
+    add(producer);
+    refuse_markers(Error::not_leader_or_follower);
+    pass(70'000);
+    EXPECT_EQ(state(), "PrepareAbort");
+    EXPECT_EQ(end(producer, commit), refused(Error::producer_fenced));
+    refuse_markers(Error::none);
+    pass(1000);
+    EXPECT_EQ(state(), "CompleteAbort");
+    EXPECT_EQ(end(producer, commit), refused(Error::producer_fenced));
+    EXPECT_EQ(end(producer, abort).error, Error::none);
+    EXPECT_EQ(end(producer, commit), refused(Error::producer_fenced));
+  }
 }
 
 TEST_F(Coordinator, PreparedTransactionNeitherTimesOutNorExpires) {
