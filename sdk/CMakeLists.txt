@@ -22,6 +22,8 @@ if(NOT PROJECT_NAME STREQUAL "muster" OR NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 
+add_subdirectory(base)
+
 # cmake --install BUILD --component sdk: nothing has to be built for it.
 set(package "${CMAKE_INSTALL_DATADIR}/cmake/muster_sdk")
 install(DIRECTORY include/muster testing/include/muster

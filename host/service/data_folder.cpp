@@ -1,6 +1,8 @@
 // One host a folder: flock on a file in it that says whose it is; see data_folder.hpp.
 #include "service/data_folder.hpp"
 
+#include <base/durable_file.hpp>
+
 #include <fcntl.h>
 #include <sys/file.h>
 #include <unistd.h>
@@ -44,13 +46,6 @@ void write_pid(int file) {
 }
 
 }  // namespace
-
-void sync_folder(const fs::path& folder) {
-  const int opened = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (opened < 0) return;
-  (void)::fsync(opened);
-  ::close(opened);
-}
 
 std::error_code why_unwritable(const fs::path& folder) {
   const auto last_error = [] { return std::error_code(errno, std::generic_category()); };
@@ -109,15 +104,15 @@ std::string DataFolder::use_shared_store(const std::string& store) {
 std::vector<std::string> DataFolder::record_state() {
   const std::lock_guard hold(mutex_);
   std::vector<std::string> warnings;
+  const auto warn_unless = [&](const base::FileResult& marked) {
+    if (!marked) warnings.push_back(marked.error());
+  };
   for (const std::string& plugin : used_) {
-    if (bound_.contains(plugin) && !mark_state(root_, plugin))
-      warnings.push_back(cannot_write(root_, errno));
+    if (bound_.contains(plugin)) warn_unless(mark_state(root_, plugin));
   }
   // Such a host can run without a data directory; the local socket reports why it has none.
   const bool marks_shared = !shared_store_.empty() && take().empty();
-  if (marks_shared && !mark_store(root_, shared_store_, true))
-    warnings.push_back(cannot_write(root_, errno));
-  if (marks_shared || !used_.empty()) sync_folder(root_);
+  if (marks_shared) warn_unless(mark_store(root_, shared_store_, true));
   for (const std::string& name : unused_state(root_, used_)) {
     warnings.push_back((root_ / name).string() +
                        " holds state, but no plugin uses it as its data directory");
@@ -144,8 +139,9 @@ std::string DataFolder::make(const fs::path& folder) const {
   }
   const bool made = fs::create_directories(folder, error);
   if (error) return cannot_write(root_, error.value());
-  if (made) sync_folder(folder.parent_path());
-  return {};
+  const base::FileResult synced =
+      made ? base::sync_directory(folder.parent_path()) : base::FileResult();
+  return synced ? std::string() : synced.error();
 }
 
 std::string DataFolder::lock() {

@@ -18,9 +18,6 @@ namespace muster::host {
 // Why `folder` could not be created or written to, if there is a reason. Leaves nothing behind.
 [[nodiscard]] std::error_code why_unwritable(const std::filesystem::path& folder);
 
-// Makes the folder's present entries survive a power failure.
-void sync_folder(const std::filesystem::path& folder);
-
 class DataFolder {
  public:
   // With a `scratch` folder, `root` is checked but neither changed nor locked, and the plugins get

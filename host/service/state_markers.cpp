@@ -1,6 +1,7 @@
 #include "service/state_markers.hpp"
 
-#include <fstream>
+#include <base/durable_file.hpp>
+
 #include <vector>
 
 namespace muster::host {
@@ -13,6 +14,10 @@ fs::path marker_of(const fs::path& folder) { return folder.string() + ".in-use";
 bool is_present(const fs::path& path) {
   std::error_code unreadable;
   return fs::exists(path, unreadable);
+}
+
+base::FileResult create_marker(const fs::path& marker) {
+  return is_present(marker) ? base::FileResult() : base::replace_file(marker, "");
 }
 
 // An unreadable directory counts as filled, so that its plugin reports the real error.
@@ -101,9 +106,8 @@ std::string check_state(const fs::path& root, const std::string& plugin, const P
          " to start empty";
 }
 
-bool mark_state(const fs::path& root, const std::string& plugin) {
-  const fs::path marker = marker_of(root / plugin);
-  return !is_filled(root / plugin) || is_present(marker) || std::ofstream(marker).good();
+base::FileResult mark_state(const fs::path& root, const std::string& plugin) {
+  return is_filled(root / plugin) ? create_marker(marker_of(root / plugin)) : base::FileResult();
 }
 
 std::string check_shared_state(const fs::path& root, const std::string& store,
@@ -116,13 +120,16 @@ std::string check_shared_state(const fs::path& root, const std::string& store,
          "; if they are moved already or not needed, move that state out of the data directory";
 }
 
-bool mark_store(const fs::path& root, const std::string& store, bool is_shared) {
+base::FileResult mark_store(const fs::path& root, const std::string& store, bool is_shared) {
   std::error_code error;
   for (const fs::path& marker : other_shared_markers(root, {store})) {
-    if (fs::remove(marker, error); error) return false;
+    if (fs::remove(marker, error); error) {
+      return std::unexpected("cannot remove " + marker.string() + ": " + error.message());
+    }
+    if (base::FileResult synced = base::sync_directory(root); !synced) return synced;
   }
   if (!is_shared) return mark_state(root, store);
-  return !is_present(root) || std::ofstream(shared_marker_of(root / store)).good();
+  return is_present(root) ? create_marker(shared_marker_of(root / store)) : base::FileResult();
 }
 
 }  // namespace muster::host

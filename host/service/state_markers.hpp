@@ -3,6 +3,7 @@
 // NAME.shared says that the groups are in the shared store NAME, outside the data directory.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <set>
 #include <string>
@@ -18,14 +19,16 @@ PluginNames unused_state(const std::filesystem::path& root, const PluginNames& u
 std::string check_state(const std::filesystem::path& root, const std::string& plugin,
                         const PluginNames& bound);
 
-// Marks the subdirectory of `plugin` if it holds anything. False if the marker cannot be created.
-bool mark_state(const std::filesystem::path& root, const std::string& plugin);
+// Marks the subdirectory of `plugin` if it holds anything.
+std::expected<void, std::string> mark_state(const std::filesystem::path& root,
+                                            const std::string& plugin);
 
 // As `check_state`, for a shared store, which may never ask for a subdirectory.
 std::string check_shared_state(const std::filesystem::path& root, const std::string& store,
                                const PluginNames& bound);
 
-// Records that `store` has the groups from now on. False if the markers cannot be changed.
-bool mark_store(const std::filesystem::path& root, const std::string& store, bool is_shared);
+// Records that `store` has the groups from now on.
+std::expected<void, std::string> mark_store(const std::filesystem::path& root,
+                                            const std::string& store, bool is_shared);
 
 }  // namespace muster::host

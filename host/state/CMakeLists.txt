@@ -5,5 +5,5 @@ target_link_libraries(muster_host_state_file PRIVATE muster::protocol muster_war
 
 add_library(muster_host_state STATIC offline_store.cpp state_export.cpp state_import.cpp)
 target_link_libraries(muster_host_state
-  PUBLIC muster_host_state_file muster_host_plugins PRIVATE muster_host_service muster_warnings)
+  PUBLIC muster_host_state_file muster_host_plugins PRIVATE muster_base muster_host_service muster_warnings)
 target_link_libraries(muster_host_cli PRIVATE muster_host_state)

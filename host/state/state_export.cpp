@@ -7,62 +7,13 @@
 #include "service/storage.hpp"
 #include "state/offline_store.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
+#include <base/durable_file.hpp>
 
 #include <chrono>
 #include <fstream>
 
 namespace muster::host::state {
 namespace {
-
-// A file with mode 0600 that gets its final name when it is complete and durable.
-class PendingFile {
- public:
-  explicit PendingFile(std::filesystem::path target)
-      : target_(std::move(target)), name_(target_.string() + ".partial-XXXXXX") {}
-  ~PendingFile() {
-    if (descriptor_ < 0) return;
-    ::close(descriptor_);
-    if (!published_) ::unlink(name_.c_str());
-  }
-  PendingFile(const PendingFile&) = delete;
-  PendingFile& operator=(const PendingFile&) = delete;
-
-  Result<> create() {
-    descriptor_ = ::mkostemp(name_.data(), O_CLOEXEC);
-    if (descriptor_ < 0) return last_error();
-    stream.open(name_, std::ios::binary);
-    return check();
-  }
-
-  // Call it right after writing, while errno has the cause.
-  [[nodiscard]] Result<> check() const { return stream ? Result<>() : last_error(); }
-
-  Result<> publish() {
-    stream.close();
-    if (!stream || ::fsync(descriptor_) != 0 || ::rename(name_.c_str(), target_.c_str()) != 0) {
-      return last_error();
-    }
-    published_ = true;
-    sync_folder(std::filesystem::absolute(target_).parent_path());
-    return {};
-  }
-
-  std::ofstream stream;
-
- private:
-  [[nodiscard]] std::unexpected<std::string> last_error() const {
-    const int error = errno;
-    return std::unexpected("cannot write " + target_.string() + ": " +
-                           std::generic_category().message(error));
-  }
-
-  std::filesystem::path target_;
-  std::string name_;
-  int descriptor_ = -1;
-  bool published_ = false;
-};
 
 // With the arguments swapped, FILE is the configuration. An empty file may come from mktemp.
 bool may_overwrite(const std::filesystem::path& file) {
@@ -77,9 +28,9 @@ bool may_overwrite(const std::filesystem::path& file) {
 }
 
 Result<Transfer> write_file(OfflineStore& store, bool is_shared, const FileHeader& header,
-                            PendingFile& file) {
+                            base::PendingFile& file) {
   Transfer done{header};
-  FileWriter writer(file.stream, header);
+  FileWriter writer(file.stream(), header);
   const auto add = [&](std::string_view key, std::string_view value) -> Result<> {
     if (key == import_mark_key) return std::unexpected(std::string(unfinished_import));
     ++done.records;
@@ -106,8 +57,9 @@ Result<Transfer> export_state(const HostConfig& config, const Composition& compo
     return std::unexpected(file.string() +
                            " exists and is not an earlier export; choose another name");
   }
-  PendingFile pending(file);
-  if (const Result<> made = pending.create(); !made) return std::unexpected(made.error());
+  base::PendingFile pending(file);
+  const Result<> created = pending.create(base::PendingFile::Place::any_directory);
+  if (!created) return std::unexpected(created.error());
 
   const Registry& registry = *composition.registry;
   const std::string& name = registry.bound_store().definition;

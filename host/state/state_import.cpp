@@ -291,10 +291,8 @@ Result<Transfer> import_state(const HostConfig& config, const Composition& compo
                            (run.has_written ? "\nthe import is incomplete; repeat it with --replace"
                                             : "\nnothing was imported"));
   }
-  if (uses_own && !mark_store(config.data_dir, name, is_shared)) {
-    return std::unexpected("the state is imported, but the data directory " +
-                           config.data_dir.string() + " cannot be written");
-  }
+  if (uses_own) result = mark_store(config.data_dir, name, is_shared);
+  if (!result) return std::unexpected("the state is imported, but Muster " + result.error());
   return run.summary;
 }
 

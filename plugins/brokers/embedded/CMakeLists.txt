@@ -34,4 +34,4 @@ muster_add_plugin(embedded
     compaction/batch_filter.cpp compaction/cleaner.cpp compaction/key_map.cpp compaction/pass.cpp
     compaction/schedule.cpp
   LIBRARIES record_codecs muster::protocol plugin_database name_patterns muster_acls muster_client
-    Threads::Threads)
+    muster_base Threads::Threads)

@@ -1,7 +1,6 @@
 #include "gateway.hpp"
 
-#include <fstream>
-
+#include <base/durable_file.hpp>
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 
@@ -19,22 +18,15 @@ std::filesystem::path cluster_id_path(const sdk::Host& host) {
   return std::filesystem::path(host.data_folder()) / "cluster.id";
 }
 
-// Returns an empty string if no cluster has been served yet.
-std::string stored_cluster_id(const std::filesystem::path& file) {
-  if (!std::filesystem::exists(file)) return {};
-  const auto text = client::read_small_file(file.string(), "cluster id file");
-  if (!text) throw sdk::Failure(MUSTER_UNAVAILABLE, text.error().what);
-  return text->substr(0, text->find('\n'));
-}
+constexpr std::string_view lost_id_remedy =
+    "write into it the id of the cluster that this data directory belongs to, or delete it to "
+    "accept the cluster at upstream.bootstrap.servers";
 
-bool store_cluster_id(const std::filesystem::path& file, std::string_view id) {
-  const std::filesystem::path draft = file.string() + ".new";
-  std::ofstream out(draft);
-  out << id << '\n';
-  out.close();
-  std::error_code error;
-  if (out) std::filesystem::rename(draft, file, error);
-  return out && !error;
+// Returns nothing if no cluster has been served yet. An empty line is a cluster that has no id.
+std::optional<std::string> stored_cluster_id(const std::filesystem::path& file) {
+  auto id = base::read_stored_line(file, lost_id_remedy);
+  if (!id) throw sdk::Failure(MUSTER_UNAVAILABLE, id.error());
+  return *std::move(id);
 }
 
 Settings checked_settings(const sdk::Host& host, const sdk::Options& values) {
@@ -99,18 +91,23 @@ void Gateway::watch(const sdk::MetadataEvents& events) {
 
 client::Result<void> Gateway::vet_cluster(const client::Topology& topology) {
   const std::lock_guard lock(mutex_);
-  if (cluster_id_.empty()) {
-    if (!store_cluster_id(cluster_id_file_, topology.cluster_id)) {
-      return client::fail(client::Cause::settings, "cannot write " + cluster_id_file_.string());
-    }
+  if (!cluster_id_) {
+    const auto stored = base::replace_file(cluster_id_file_, topology.cluster_id + '\n');
+    if (!stored) return client::fail(client::Cause::settings, stored.error());
     cluster_id_ = topology.cluster_id;
   }
   if (topology.cluster_id == cluster_id_) return {};
   serving_ = false;
+  if (cluster_id_->empty()) {
+    return client::fail(
+        client::Cause::settings,
+        sdk::text("the upstream is cluster ", topology.cluster_id, ", but the id in ",
+                  cluster_id_file_.string(), " is empty; ", lost_id_remedy));
+  }
   return client::fail(
       client::Cause::settings,
       sdk::text("the upstream is cluster ", topology.cluster_id,
-                ", but the groups in this data directory belong to cluster ", cluster_id_, " (",
+                ", but the groups in this data directory belong to cluster ", *cluster_id_, " (",
                 cluster_id_file_.string(),
                 "); set upstream.bootstrap.servers to that cluster, or use a new data directory"));
 }
@@ -208,7 +205,7 @@ bool Gateway::may_call_for_client(const sdk::Request& request) const {
 
 void Gateway::cluster_id(sdk::BytesSink& out) const {
   const std::lock_guard lock(mutex_);
-  out.write(std::string_view(cluster_id_));
+  if (cluster_id_) out.write(std::string_view(*cluster_id_));
 }
 
 std::int32_t Gateway::upstream_coordinator(std::string_view group) const {
@@ -241,8 +238,9 @@ void Gateway::check_setup(const sdk::Host& host, const sdk::Options& values,
 void Gateway::verify(const sdk::Host& host, const sdk::Options& /*values*/,
                      const sdk::Findings& findings) {
   const std::filesystem::path file = cluster_id_path(host);
-  const std::string id = stored_cluster_id(file);
-  if (!id.empty()) findings.note(sdk::text(file.string(), " names the upstream cluster ", id));
+  const auto id = base::read_stored_line(file, lost_id_remedy);
+  if (!id) return findings.damage(id.error());
+  if (*id) findings.note(sdk::text(file.string(), " names the upstream cluster ", **id));
 }
 
 }  // namespace muster::gateway

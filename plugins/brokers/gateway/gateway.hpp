@@ -49,7 +49,7 @@ class Gateway {
                           const sdk::Findings& findings);
 
   [[nodiscard]] std::string not_ready() const;
-  // The gateway keeps only the upstream's cluster id, which these two report.
+  // The gateway keeps only the upstream's cluster id. Only the operator can restore a lost one.
   static void verify(const sdk::Host& host, const sdk::Options& values,
                      const sdk::Findings& findings);
   static void repair(const sdk::Host& host, const sdk::Options& values,
@@ -75,9 +75,9 @@ class Gateway {
 
   // Whether the upstream has been reached, and is the cluster that the data directory belongs to.
   std::atomic<bool> serving_{false};
-  mutable std::mutex mutex_;  // guards the next two
-  std::string cluster_id_;
-  std::string trouble_;  // why the latest request for metadata failed
+  mutable std::mutex mutex_;               // guards the next two
+  std::optional<std::string> cluster_id_;  // nothing until a cluster has been served
+  std::string trouble_;                    // why the latest request for metadata failed
 
   // Only the service thread uses the next five.
   std::optional<TopicWatch> topics_;  // set by `watch`

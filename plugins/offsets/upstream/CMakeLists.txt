@@ -3,4 +3,4 @@ muster_add_plugin(upstream-offsets ID org.muster.upstream-offsets VERSION 0.1.0 
   SOURCES
     admission.cpp group_turn.cpp placeholder.cpp plugin.cpp responses.cpp shard.cpp state.cpp
     upstream_offsets.cpp
-  LIBRARIES muster_deployment offsets_common)
+  LIBRARIES muster_base muster_deployment offsets_common)

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
+#include <base/durable_file.hpp>
 #include <muster/sdk/coordinator_metrics.hpp>
 
 #include "responses.hpp"
@@ -22,23 +22,17 @@ bool is_valid_name(std::string_view name) {
   return !name.empty() && name.size() <= 200 && std::ranges::all_of(name, allowed);
 }
 
-// A power loss can leave the file empty. Under a new name, the placeholders leave and join again.
 std::string kept_name(const std::filesystem::path& file, const std::string& fresh) {
-  std::string name;
-  std::ifstream in{file};
-  if (!in && std::filesystem::exists(file)) {
-    throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("cannot read '", file.string(), "'"));
+  constexpr std::string_view remedy = "delete it, or set upstream.offsets.name";
+  const auto stored = base::read_stored_line(file, remedy);
+  if (!stored) throw sdk::Failure(MUSTER_UNAVAILABLE, stored.error());
+  if (const std::optional<std::string>& name = *stored) {
+    if (is_valid_name(*name)) return *name;
+    throw sdk::Failure(MUSTER_CORRUPT,
+                       sdk::text("'", file.string(), "' must hold ", name_rule, "; ", remedy));
   }
-  std::getline(in, name);
-  if (is_valid_name(name)) return name;
-  if (!name.empty()) {
-    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("'", file.string(), "' must hold ", name_rule,
-                                                 "; delete it, or set upstream.offsets.name"));
-  }
-  std::ofstream out{file};
-  out << fresh << '\n';
-  out.close();
-  if (!out) throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("cannot write '", file.string(), "'"));
+  const base::FileResult written = base::replace_file(file, fresh + '\n');
+  if (!written) throw sdk::Failure(MUSTER_UNAVAILABLE, written.error());
   return fresh;
 }
 

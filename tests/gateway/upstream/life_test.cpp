@@ -72,6 +72,23 @@ TEST_F(GatewayLife, AnotherClusterIsNotServedWithThisState) {
   EXPECT_TRUE(serves());
 }
 
+TEST_F(GatewayLife, AnEmptyClusterIdAcceptsNoCluster) {
+  for (const char* const contents : {"", "\n"}) {
+    const std::filesystem::path file = gateway.folder.write("cluster.id", contents);
+    EXPECT_THAT(gateway.start(), HasSubstr(file.string() + " is empty; write into it the id"));
+  }
+  std::filesystem::remove(gateway.folder.path() / "cluster.id");
+  EXPECT_EQ(gateway.start(), "");
+}
+
+TEST_F(GatewayLife, AClusterWithoutAnIdIsServedAgainAfterARestart) {
+  fake.change([](State& state) { state.id = ""; });
+  ASSERT_EQ(gateway.start(), "");
+  gateway.stop();
+  ASSERT_EQ(gateway.start(), "");
+  EXPECT_TRUE(serves());
+}
+
 TEST_F(GatewayLife, AnOldUpstreamIsRefusedAtTheStartAndLater) {
   fake.change([](State& state) { state.newest[api::fetch] = 12; });
   EXPECT_THAT(gateway.start(), HasSubstr("too old: it offers Fetch up to version 12"));

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include <base/durable_file.hpp>
+
 #include "log/rocks_keys.hpp"
 #include "log/segment_reader.hpp"
 
@@ -44,18 +46,10 @@ AccessFile::Contents AccessFile::read() const {
 }
 
 void AccessFile::write(const AccessState& state) {
-  const std::filesystem::path folder = path_.parent_path();
-  const std::filesystem::path next = folder / "access.new";
-  create_private_folder(folder);
-  {
-    const database::File file(next, database::File::Mode::write);
-    file.truncate(0);
-    file.write(0, encode_access(state));
-    file.sync();
-  }
-  const database::File directory(folder);
-  std::filesystem::rename(next, path_);
-  directory.sync();
+  create_private_folder(path_.parent_path());
+  const protocol::Buffer bytes = encode_access(state);
+  const base::FileResult replaced = base::replace_file(path_, protocol::as_text(bytes));
+  if (!replaced) throw sdk::Failure(MUSTER_UNAVAILABLE, replaced.error());
   // The change is committed. The next one records its generation if this fails.
   const auto recorded = database_.put(access_generation_key, to_value(state.generation), true);
   if (!recorded) database_.log(MUSTER_LOG_WARN, recorded.error().what);

@@ -179,6 +179,9 @@ TEST_F(Placeholder, NameIsGeneratedOnceAndKept) {
   close();
   std::ofstream{folder / "name"} << "two words\n";
   EXPECT_THAT([&] { open(); }, ::testing::ThrowsMessage<std::logic_error>(HasSubstr("must hold")));
+  std::filesystem::resize_file(folder / "name", 0);
+  EXPECT_THAT([&] { open(); }, ::testing::ThrowsMessage<std::logic_error>(
+                                   HasSubstr((folder / "name").string() + " is empty; delete it")));
   std::filesystem::remove_all(folder);
 }
 
