@@ -20,6 +20,7 @@ from kafka_wire import Codec, api_key, skip_tags
 MUSTER = Path(os.environ["BUILD_DIR"]) / "bin/muster"
 PATIENCE = 60
 GROUP_AUTHORIZATION_FAILED, ILLEGAL_SASL_STATE, SASL_AUTHENTICATION_FAILED = 30, 34, 58
+TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 53
 
 
 def crc32c(data):
@@ -144,6 +145,30 @@ class Traffic(ProcessTest):
 
     def gateway_status(self, field):
         return int(Path(f"/proc/{self.gateway.pid}/status").read_text().split(field + ":")[1].split()[0])
+
+    def test_offsets_that_are_stored_in_the_gateway_take_no_part_in_a_transaction(self):
+        config = self.folder / "by-hand.toml"
+        config.write_text('[[plugin]]\nname = "gateway"\nid = "org.muster.broker.gateway"\n[bind]\nbroker = "gateway"\n')
+        _, port = self.serve("by-hand", str(config), "--upstream", f"127.0.0.1:{self.broker_port}")
+        client = self.connect(port)
+        for kind in (0, 1):
+            self.await_that(lambda kind=kind: client.call("FindCoordinator", 3, {"Key": "g", "KeyType": kind})["ErrorCode"] == 0)
+        transaction = {"TransactionalId": "tx", "GroupId": "g", "TransactionTimeoutMs": 60_000}
+        self.await_that(lambda: client.call("InitProducerId", 4, transaction)["ErrorCode"] == 0)
+        transaction |= client.call("InitProducerId", 4, transaction)
+        self.assertEqual(client.call("AddOffsetsToTxn", 3, transaction)["ErrorCode"], 0)
+
+        def commit(api, version, offset):
+            topics = [{"Name": "t", "Partitions": [{"CommittedOffset": offset}]}]
+            return client.call(api, version, transaction | {"Topics": topics})["Topics"][0]["Partitions"][0]["ErrorCode"]
+
+        self.await_that(lambda: commit("OffsetCommit", 8, 1) == 0)
+        for version in (3, 5):
+            self.assertEqual(commit("TxnOffsetCommit", version, 2), TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+        fetch = {"GroupId": "g", "Topics": [{"Name": "t", "PartitionIndexes": [0]}], "RequireStable": True}
+        fetched = client.call("OffsetFetch", 7, fetch)["Topics"][0]["Partitions"][0]
+        self.assertEqual((fetched["ErrorCode"], fetched["CommittedOffset"]), (0, 1))
+        self.await_that(lambda: "bind org.muster.upstream-offsets" in (self.folder / "by-hand.log").read_text())
 
     def test_relayed_and_local_requests_keep_their_order_around_acks_0(self):
         self.assertNotIn(self.node_port, (self.port, self.broker_port))

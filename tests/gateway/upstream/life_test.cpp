@@ -197,6 +197,16 @@ TEST_F(GatewayTopics, ADeadBrokerKeepsItsRackAndATopicNeverShrinks) {
   EXPECT_THAT(after([](State& state) { state.topics["t"].partitions.pop_back(); }), IsEmpty());
 }
 
+TEST_F(GatewayTopics, PartitionsAddedToTheOffsetsTopicAreLoggedOnce) {
+  after([](State& state) { state.topics["__consumer_offsets"] = {fake_topic_id(2), {{1, {1}}}}; });
+  after([](State& state) {
+    for (auto& [name, topic] : state.topics) topic.partitions.push_back({2, {2}});
+  });
+  EXPECT_THAT(gateway.observed().log,
+              AllOf(Contains(HasSubstr("has grown")).Times(1),
+                    Contains(HasSubstr("__consumer_offsets has grown from 1 to 2 partitions"))));
+}
+
 TEST_F(GatewayTopics, ATopicIsDeletedAfterThirtySecondsOfDenials) {
   const FakeCluster::Topic topic = fake.state().topics.at("t");
   EXPECT_THAT(after([](State& state) { state.topics.clear(); }), IsEmpty());

@@ -59,6 +59,13 @@ void TopicWatch::update(const client::Topology& topology) {
       known.denied_since_ms.reset();
       continue;
     } else if (next.rack_offsets != known.rack_offsets || next.racks != known.racks) {
+      if (name == "__consumer_offsets" && next.rack_offsets.size() > known.rack_offsets.size()) {
+        host_.error(
+            "the upstream's ", name, " has grown from ", known.rack_offsets.size() - 1, " to ",
+            listed.partitions.size(),
+            " partitions, so most groups will lose their committed offsets when the brokers "
+            "restart; save the offsets now with `muster group offsets`");
+      }
       changes.push_back({name, listed.id, MUSTER_TOPIC_CHANGED});
     }
     known = std::move(next);
