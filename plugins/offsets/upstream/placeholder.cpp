@@ -153,7 +153,7 @@ bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
   const auto left = reply.decode<protocol::LeaveGroupResponse>(leave_version);
   std::int16_t error = error_of(left);
   if (error == 0 && !left->members.empty()) error = left->members.front().error_code;
-  if (is_transient(error)) {
+  if (is_retriable(error)) {
     set({Phase::stale, turn_.now_ms + retry_ms});
     return false;
   }
@@ -180,7 +180,7 @@ void PlaceholderDraft::on_heartbeat(const OpenCall& call, const Reply& reply) {
 
 void PlaceholderDraft::fail_join(std::int16_t error) {
   // Another join of the same instance, such as a late one of ours, fences a join that still waits.
-  const bool is_refusal = !is_transient(error) && error != code(Error::fenced_instance_id) &&
+  const bool is_refusal = !is_retriable(error) && error != code(Error::fenced_instance_id) &&
                           error != code(Error::unknown_member_id) &&
                           error != code(Error::rebalance_in_progress);
   if (is_refusal && error != progress().refusal) {

@@ -30,13 +30,14 @@ struct Reply {
   }
 };
 
-// True for the errors of a coordinator that moves, loads or cannot be reached. A write that ends
-// with one of them may have taken effect, or may still do so.
-constexpr bool is_transient(std::int16_t error) {
+inline bool is_retriable(std::int16_t error) { return retriable(protocol::Error{error}); }
+
+// True for the retriable errors that concern the upstream itself. A write that ends with one of
+// them may have taken effect, or may still do so. The others refuse what the client has named.
+inline bool is_transient(std::int16_t error) {
   using enum protocol::Error;
-  return error == code(coordinator_not_available) || error == code(not_coordinator) ||
-         error == code(coordinator_load_in_progress) || error == code(request_timed_out) ||
-         error == code(network_exception);
+  return is_retriable(error) && error != code(unknown_topic_or_partition) &&
+         error != code(unknown_topic_id) && error != code(concurrent_transactions);
 }
 
 // True for the errors with which the upstream rejects a member id or generation.

@@ -2,6 +2,7 @@
 #include "dispatch/mirror_topics.hpp"
 
 #include "support/manual_world.hpp"
+#include "support/retriable_errors.hpp"
 
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
@@ -112,17 +113,20 @@ TEST(MirrorTopics, ACoordinatorsTopicThatIsMissingIsMadeFirst) {
 }
 
 TEST(MirrorTopics, RecordsOutliveARetriableErrorAndPrecedeTheNextAppend) {
-  MirrorRig rig;
-  for (std::size_t call = 0; call < 2; ++call) {
+  for (const Error error : testing::retriable_errors()) {
+    SCOPED_TRACE(name(error));
+    MirrorRig rig;
+    for (std::size_t call = 0; call < 2; ++call) {
+      rig.append(3);
+      rig.answer(call, code_of(error));
+    }
     rig.append(3);
-    rig.answer(call, code_of(Error::kafka_storage_error));
-  }
-  rig.append(3);
-  rig.answer(2, 0);
+    rig.answer(2, 0);
 
-  EXPECT_EQ(rig.records_in(2), 3);
-  EXPECT_THAT(rig.outcomes, ElementsAre(false, false, true));
-  EXPECT_THAT(rig.observer.lines, SizeIs(1));
+    EXPECT_EQ(rig.records_in(2), 3);
+    EXPECT_THAT(rig.outcomes, ElementsAre(false, false, true));
+    EXPECT_THAT(rig.observer.lines, SizeIs(1));
+  }
 }
 
 TEST(MirrorTopics, TheBacklogIsBoundedAndIsSentOnRetry) {

@@ -1,5 +1,6 @@
 // The transaction coordinator's rules, request by request.
 #include "coordinator_fixture.hpp"
+#include "support/retriable_errors.hpp"
 
 namespace muster::transactions_test::coordinator_test {
 
@@ -312,6 +313,18 @@ TEST_F(Coordinator, OnlyFailedMarkersAreRetriedAndLongFailuresAreLogged) {
   EXPECT_THAT(markers, ElementsAre(Marker{"orders-0", 100, 1, commit, 2},
                                    Marker{"orders-1", 100, 1, commit, 2}));
   EXPECT_EQ(state(), "CompleteCommit");
+}
+
+TEST_F(Coordinator, MarkersAreRetriedAfterEveryRetriableError) {
+  for (const Error error : testing::retriable_errors()) {
+    SCOPED_TRACE(name(error));
+    refuse_markers(error);
+    end(begin(), commit);
+    EXPECT_EQ(state(), "PrepareCommit");
+    refuse_markers(Error::none);
+    pass(1000);
+    EXPECT_EQ(state(), "CompleteCommit");
+  }
 }
 
 TEST_F(Coordinator, UnknownPartitionIsRetriedUntilItsTopicIsDeleted) {

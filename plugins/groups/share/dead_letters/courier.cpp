@@ -148,10 +148,12 @@ class Courier {
   void take_records(const sdk::Reply& reply) {
     max_batch_bytes_ = box_.sending.max_batch_bytes;
     const FetchReply read(reply);
-    // The last attempt goes without copies.
+    // The last attempt goes without copies, and so does the first for a deleted topic.
     const Error error = reply.kafka_error() != 0 ? static_cast<Error>(reply.kafka_error())
                                                  : read.of(at_.second).error;
-    if (is_worth_another_try(error) && failures_ + 1 < most_tries) return fail(error);
+    const bool exists =
+        step_.context.metadata().by_id(sdk::Uuid{at_.second.topic_id.bytes}).has_value();
+    if (exists && is_worth_another_try(error) && failures_ + 1 < most_tries) return fail(error);
     const std::vector<DeadLetters> wanted = ascending(box_, INT64_MAX);
     const SourceRecords copies(read.of(at_.second).records, wanted,
                                static_cast<std::size_t>(std::max(max_batch_bytes_, 0)));

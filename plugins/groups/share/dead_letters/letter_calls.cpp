@@ -136,17 +136,8 @@ Error read_production(const sdk::Reply& reply) {
 }
 
 bool is_worth_another_try(Error error) {
-  switch (error) {
-    case Error::topic_already_exists:  // and will be known soon
-    case Error::throttling_quota_exceeded:
-    case Error::not_leader_or_follower:
-    case Error::leader_not_available:
-    case Error::not_enough_replicas:
-    case Error::not_enough_replicas_after_append:
-    case Error::network_exception:
-    case Error::request_timed_out: return true;
-    default: return false;
-  }
+  // A topic that another has just created will soon be known.
+  return protocol::retriable(error) || error == Error::topic_already_exists;
 }
 
 }  // namespace muster::share

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <random>
 
+#include "support/retriable_errors.hpp"
 #include "upstream_fixture.hpp"
 
 namespace muster::upstream_offsets::placeholder_test {
@@ -82,6 +83,41 @@ TEST_F(Placeholder, LeavesWhenTheGroupIsEmptyAndNoCommitIsPending) {
   EXPECT_THAT(shard.stored, IsEmpty());
   run_for(1);
   EXPECT_FALSE(timers.contains("tick"));
+}
+
+TEST_F(Placeholder, JoinsAndLeavesAgainAfterEveryRetriableError) {
+  for (const Error error : testing::retriable_errors()) {
+    SCOPED_TRACE(name(error));
+    owner.state = "Stable";
+    commit(orders0, 1);
+    ASSERT_EQ(awaited(), Apis{"join"});
+    fail(first_awaited(), error);
+    EXPECT_EQ(metric("placeholders{state=blocked}"), 0);
+    run_for(6);
+    EXPECT_NE(group().member, "");
+    owner.state = "Empty";
+    pass(1000);
+    ASSERT_EQ(awaited(), Apis{"leave"});
+    fail(first_awaited(), error);
+    run_for(6);
+    EXPECT_EQ(group().member, "");
+  }
+  EXPECT_THAT(host.log_lines, IsEmpty());
+}
+
+TEST_F(Placeholder, FencesACommitThatEndsWithAnyRetriableErrorOfTheUpstream) {
+  const std::set about_the_request{Error::unknown_topic_or_partition, Error::unknown_topic_id,
+                                   Error::concurrent_transactions};
+  make_ready();
+  for (const Error error : testing::retriable_errors()) {
+    SCOPED_TRACE(name(error));
+    const std::string member = group().member;
+    upstream.commit_error = error;
+    const auto id = commit(orders0, 2);
+    settle();
+    EXPECT_EQ(commit_errors(id), about_the_request.contains(error) ? Errors{error} : unavailable);
+    EXPECT_EQ(group().member == member, about_the_request.contains(error));
+  }
 }
 
 TEST_F(Placeholder, LateLeaveDoesNotRemoveItsSuccessor) {

@@ -344,6 +344,11 @@ void UpstreamFixture::time_out(Flights::iterator flight) {
   if (std::exchange(flight->is_awaited, false)) deliver(*flight, Error::request_timed_out);
 }
 
+void UpstreamFixture::fail(Flights::iterator flight, Error error) {
+  deliver(*flight, error);
+  flights.erase(flight);
+}
+
 UpstreamFixture::Flights::iterator UpstreamFixture::first_awaited() {
   return std::ranges::find(flights, true, &Flight::is_awaited);
 }

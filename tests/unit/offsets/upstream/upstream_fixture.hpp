@@ -99,11 +99,12 @@ class UpstreamFixture : public testing::ProtocolRig {
   std::pair<std::int64_t, Error> fetched(std::uint64_t id);
 
   void execute(Flights::iterator flight);
-  void reply(Flights::iterator flight);     // executes it first if necessary
-  void time_out(Flights::iterator flight);  // It may still take effect afterwards.
-  void settle();                            // replies to all awaited calls, oldest first
-  void pass(std::int64_t ms);               // fires timers and deadlines
-  void run_for(std::int64_t seconds);       // passes and settles each second
+  void reply(Flights::iterator flight);              // executes it first if necessary
+  void time_out(Flights::iterator flight);           // It may still take effect afterwards.
+  void fail(Flights::iterator flight, Error error);  // The call has no effect.
+  void settle();                                     // replies to all awaited calls, oldest first
+  void pass(std::int64_t ms);                        // fires timers and deadlines
+  void run_for(std::int64_t seconds);                // passes and settles each second
   void restart();
   // Commits offset 1 for orders-0, so that the placeholder of "g" is ready.
   void make_ready();

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "share_rig.hpp"
+#include "support/retriable_errors.hpp"
 
 namespace muster::share {
 namespace {
@@ -217,6 +218,26 @@ TEST_P(ShareDeadLetters, AreTriedAgainFiveTimesInAll) {
   EXPECT_THAT(letters.take(), ElementsAre("dlq.g:0 a:0@0 of g x1" + rejected));
   EXPECT_EQ(metric("totalproducerequests_total"), 5);
   EXPECT_EQ(metric("failedproducerequests_total"), 0);
+}
+
+TEST_P(ShareDeadLetters, AreTriedAgainAfterEveryRetriableErrorOfTheReadOrTheWrite) {
+  add_letter_topic();
+  rig.set("errors.deadletterqueue.copy.record.enable", "true", "g");
+  std::int32_t offset = 0;
+  for (const protocol::Error error : testing::retriable_errors()) {
+    SCOPED_TRACE(name(error));
+    const std::string range = sdk::text(offset, '-', offset);
+    rig.produce("a:0", 1, 1);
+    ASSERT_EQ(rig.fetch({.epoch = 2 * offset, .add = {"a:0"}}), "a:0 " + range + "x1");
+    rig.broker.log("a", 0).error = code(error);
+    letters.errors = {code(error)};
+    reject(range, (2 * offset) + 1);
+    rig.broker.log("a", 0).error = 0;
+    rig.pass(2'000 + 4'000);
+    EXPECT_THAT(letters.take(), ElementsAre(sdk::text("dlq.g:0 a:0@", offset, " of g x1", rejected,
+                                                      " null=xxxxxxxxxx")));
+    ++offset;
+  }
 }
 
 TEST_P(ShareDeadLetters, AreGivenUpAfterTheFifthFailure) {
