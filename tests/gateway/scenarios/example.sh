@@ -32,12 +32,6 @@ refused 'login|log in' --set "upstream.sasl.password.file=$KAFKA_CERTS/bob.passw
 refused SASL --set listener.security=SSL
 refused DESCRIBE
 
-libs=$("$root/tests/peers/kafka/kafka.sh" libs)
-kafka-acls.sh() {
-  java -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" org.apache.kafka.tools.AclCommand "$@"
-}
-# shellcheck source=/dev/null
-. <(grep -E '^(acls=|[$]acls )' "$root/docs/authorization.md" |
-  sed "s|kafka1:9092 --command-config admin.properties|$KAFKA_UPSTREAM|")
+"$root/tests/security/acls/documented.sh" "is \`false\`"
 check
 echo PASS

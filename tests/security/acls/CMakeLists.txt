@@ -20,3 +20,12 @@ add_test(NAME acls.rights.gateway COMMAND "${rights}" gateway "${CMAKE_BINARY_DI
 add_test(NAME acls.rights.kafka COMMAND "${rights}" kafka)
 set_tests_properties(acls.rights.gateway acls.rights.kafka PROPERTIES
   LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 900)
+
+foreach(allows_everyone true false)
+  add_test(NAME acls.documented.allow-everyone-${allows_everyone}
+    COMMAND "${PROJECT_SOURCE_DIR}/tests/gateway/with-kafka.sh" --secured
+      --config allow.everyone.if.no.acl.found=${allows_everyone} 4.4.0 1
+      python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/documented_rights_test.py" "${CMAKE_BINARY_DIR}" ${allows_everyone})
+  set_tests_properties(acls.documented.allow-everyone-${allows_everyone} PROPERTIES
+    LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 900)
+endforeach()

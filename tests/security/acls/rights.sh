@@ -17,22 +17,6 @@ trap 'rm -rf "$work"' EXIT
 muster=("$root/tests/with-muster.sh" --build "${2:-}" --config "$root/config/register.toml"
   --set super.users=User:admin)
 
-# Runs the commands of docs/authorization.md, so that the gateway has just the documented rights.
-grant_documented_rights() {
-  # shellcheck source=tests/clients/jvm.sh
-  . "$root/tests/clients/jvm.sh"
-  local libs commands command line
-  libs=$("$root/tests/peers/kafka/kafka.sh" libs)
-  mapfile -t commands < <(sed -n "s/^[$]acls //p" "$root/docs/authorization.md" | tr -d "'")
-  [ ${#commands[@]} -gt 0 ] || { echo "docs/authorization.md has no kafka-acls commands" >&2; exit 1; }
-  for line in "${commands[@]}"; do
-    read -ra command <<<"$line"
-    java "${jvm_flags[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" \
-      org.apache.kafka.tools.AclCommand --bootstrap-server "$KAFKA_UPSTREAM" --add \
-      --allow-principal User:muster "${command[@]}" >/dev/null
-  done
-}
-
 case $mode in
   embedded)
     (umask 077 && echo admin=admin-secret >"$work/users")
@@ -40,7 +24,8 @@ case $mode in
       --set authorizer.class.name=standard --set bind.store=memory "${rights[@]}" embedded {}
     ;;
   gateway)
-    grant_documented_rights
+    # The gateway gets just the documented rights.
+    "$here/documented.sh" "is \`false\`"
     "${muster[@]}" --upstream "$KAFKA_SECURED" --set listener.security=SASL_SSL \
       --set "listener.certificate=$KAFKA_CERTS/server.pem" --set "listener.key=$KAFKA_CERTS/server.key" \
       --set upstream.security.protocol=SASL_SSL --set "upstream.ssl.ca.location=$KAFKA_CERTS/ca.pem" \

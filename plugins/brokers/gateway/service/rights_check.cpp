@@ -2,6 +2,7 @@
 // come from its ACLs.
 #include "service/rights_check.hpp"
 
+#include <ranges>
 #include <set>
 
 #include <muster/protocol/errors.hpp>
@@ -17,6 +18,7 @@
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/offset_delete_request.hpp>
 #include <muster/protocol/messages/offset_delete_response.hpp>
+#include <upstream/deployment.hpp>
 
 namespace muster::gateway::rights {
 namespace {
@@ -136,8 +138,21 @@ std::optional<Names> names_in_acls(Upstream& upstream) {
   return ask<protocol::DescribeAclsResponse>(upstream, request, 2, read);
 }
 
+// A DENY makes an exception. So does any other's ACL if the upstream allows what has no ACL.
+void check_exceptions(Upstream& upstream, const Right& right, const std::set<std::string>& names,
+                      const sdk::Findings& findings) {
+  for (const std::string& name : names | std::views::take(names_tried_max)) {
+    if (upstream::is_state_name(name) || right.granted(upstream, name)) continue;
+    return findings.note(sdk::text("the service principal lacks ", right.text,
+                                   " for some names that have ACLs, such as '", name,
+                                   "'; for those Muster cannot ", right.purpose));
+  }
+}
+
 void check(Upstream& upstream, const Right& right, Names& names, const sdk::Findings& findings) {
-  if (right.granted(upstream, any_name)) return;
+  if (right.granted(upstream, any_name)) {
+    return check_exceptions(upstream, right, names.by_type[right.type], findings);
+  }
   std::size_t tried = 0;
   for (const std::string& name : names.by_type[right.type]) {
     if (++tried > names_tried_max) break;
