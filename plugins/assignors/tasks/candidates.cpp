@@ -26,10 +26,12 @@ void Candidates::for_each(const Group& group, Seen& seen, Take take) {
       seen.reported_by[reported[i]] = m;
       seen.offset[reported[i]] = offsets[i];
     }
-    for (const std::uint32_t task : group.standby.of(m)) {
-      if (task >= tasks) continue;
-      seen.standby_of[task] = m;
-      take(task, Entry{m, true, seen.reported_by[task] == m ? seen.offset[task] : 0});
+    for (const auto copies : {group.standby.of(m), group.warmup.of(m)}) {
+      for (const std::uint32_t task : copies) {
+        if (task >= tasks) continue;
+        seen.standby_of[task] = m;
+        take(task, Entry{m, true, seen.reported_by[task] == m ? seen.offset[task] : 0});
+      }
     }
     for (std::size_t i = 0; i < reported.size(); ++i) {
       if (reported[i] >= tasks || seen.standby_of[reported[i]] == m) continue;
@@ -47,7 +49,9 @@ void Candidates::rank(std::span<Entry> entries) {
 }
 
 Candidates::Candidates(const Group& group, const Rolling& rolling) {
-  if (group.standby.tasks.empty() && group.offsets.lists.tasks.empty()) return;
+  if (group.standby.tasks.empty() && group.warmup.tasks.empty() &&
+      group.offsets.lists.tasks.empty())
+    return;
   const std::uint32_t tasks = group.task_count();
   Seen seen(tasks);
   first_.assign(tasks + std::size_t{1}, 0);

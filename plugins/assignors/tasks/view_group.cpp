@@ -37,6 +37,7 @@ Group group_of(const sdk::TaskView& view) {
   }
   group.active = lists(table.active.first, table.active.tasks, members);
   group.standby = lists(table.standby.first, table.standby.tasks, members);
+  group.warmup = lists(table.warmup.first, table.warmup.tasks, members);
   const muster_member_offsets& reported = table.task_offsets;
   group.offsets.lists = lists(reported.first, reported.tasks, members);
   group.offsets.offsets = {reported.offsets, reported.first[members]};

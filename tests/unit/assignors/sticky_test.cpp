@@ -115,6 +115,18 @@ TEST_P(StickyTaskAssignor, PrefersAStandbyToFurtherStateThatIsNoStandby) {
   EXPECT_THAT(sticky.assign(group).active, ElementsAre(1));
 }
 
+TEST_P(StickyTaskAssignor, CountsAWarmUpAsAStandby) {
+  StreamsGroup group = streams_group(3, 1);
+  group.members[1].warmup = {0};
+  EXPECT_THAT(sticky.assign(group).active, ElementsAre(1));
+
+  group.members[1].offsets = {{0, 20}};
+  group.members[2] = {.process = 2, .standby = {0}, .offsets = {{0, 10}}};
+  EXPECT_THAT(sticky.assign(group).active, ElementsAre(1));
+  group.members[2].offsets = {{0, 30}};
+  EXPECT_THAT(sticky.assign(group).active, ElementsAre(2));
+}
+
 TEST_P(StickyTaskAssignor, PrefersAStandbyThatHasLessToOneThatIsFurther) {
   StreamsGroup group = streams_group(2, 4);
   group.members[0] = {.process = 0, .active = {0, 1}, .standby = {2}, .offsets = {{2, 9}}};

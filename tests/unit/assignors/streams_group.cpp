@@ -103,6 +103,7 @@ void StreamsView::add_members(const StreamsGroup& group) {
     member_processes_.push_back(member.process);
     active_.add(member.active);
     standby_.add(member.standby);
+    warmup_.add(member.warmup);
     nothing_.add({});
     Indexes reported;
     for (const auto& [task, offset] : member.offsets) {
@@ -120,7 +121,7 @@ void StreamsView::add_members(const StreamsGroup& group) {
   table_.process_ids = process_ids_.strs.data();
   table_.active = active_.table();
   table_.standby = standby_.table();
-  table_.warmup = nothing_.table();
+  table_.warmup = warmup_.table();
   table_.task_offsets = {reported_.first.data(), reported_.tasks.data(), offsets_.data()};
   table_.task_end_offsets = {nothing_.first.data(), nullptr, nullptr};
 }

@@ -26,6 +26,7 @@ struct StreamsMember {
   std::map<std::string, std::string> tags = {};
   std::uint32_t topology = 0;
   std::string id = {};
+  Indexes warmup = {};
 };
 
 struct StreamsGroup {
@@ -97,7 +98,7 @@ class StreamsView {
   std::vector<muster_str> instance_ids_;
   Indexes task_first_, member_racks_, member_processes_, member_topology_;
   std::vector<std::uint8_t> stateful_, topology_runs_;
-  Lists active_, standby_, nothing_, reported_;
+  Lists active_, standby_, warmup_, nothing_, reported_;
   std::vector<std::int64_t> offsets_;
   Indexes member_tag_first_, member_tag_keys_, member_tag_values_, rack_aware_tags_;
   muster_task_assignor_view table_{};

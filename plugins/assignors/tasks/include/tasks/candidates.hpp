@@ -1,6 +1,6 @@
-// Who could take a task because it has some of its state: by task, the members with a standby of
-// it, then those that only reported an offset; in each class by offset, the furthest first, then by
-// member. None that cannot run it. One run of an assignor owns it; any thread.
+// Who could take a task because it has some of its state: by task, the members with a standby or
+// a warm-up of it, then those that only reported an offset; in each class by offset, the furthest
+// first, then by member. None that cannot run it. One run of an assignor owns it; any thread.
 #pragma once
 
 #include <cstdint>

@@ -50,6 +50,7 @@ struct Group {
 
   TaskLists active;   // what members run now; of two owners of a task the last one counts
   TaskLists standby;  // what they keep a copy of now
+  TaskLists warmup;   // what they restore in order to run it
   OffsetLists offsets;
 
   std::uint32_t standby_replicas = 0;
