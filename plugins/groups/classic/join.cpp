@@ -248,7 +248,7 @@ void JoinGroup::take_over(Member& member) const {
 
 void JoinGroup::update(Draft& draft, Member member, std::string_view why) const {
   const std::string_view cause = *member.protocols == *protocols_ ? "rejoin" : "member-change";
-  overtake_join(draft, member);
+  overtake_join(draft, member, Error::not_coordinator);
   take_over(member);
   member.join = draft.request();
   const Trigger because = trigger(cause, member, sdk::text("member ", member.id, " ", why));

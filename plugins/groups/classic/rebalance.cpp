@@ -180,15 +180,14 @@ void remove_pending(Draft& draft, std::string_view member_id) {
   draft.set_pending(member_id, false);
 }
 
-void overtake_join(Draft& draft, const Member& member) {
+void overtake_join(Draft& draft, const Member& member, Error error) {
   if (!member.join) return;
-  draft.answer(*member.join,
-               join_error(Error::rebalance_in_progress, member.id, member.join->version));
+  draft.answer(*member.join, join_error(error, member.id, member.join->version));
 }
 
-void overtake_sync(Draft& draft, const Member& member) {
+void overtake_sync(Draft& draft, const Member& member, Error error) {
   if (!member.sync) return;
-  draft.answer(*member.sync, sync_error(Error::rebalance_in_progress, member.sync->version));
+  draft.answer(*member.sync, sync_error(error, member.sync->version));
 }
 
 void on_session_end(Draft& draft, std::string_view member_id) {

@@ -26,9 +26,9 @@ void complete_join(Draft& draft);
 void remove_member(Draft& draft, std::string_view member_id);
 void remove_pending(Draft& draft, std::string_view member_id);
 
-// The member's earlier request has lost its place to another of the same kind.
-void overtake_join(Draft& draft, const Member& member);
-void overtake_sync(Draft& draft, const Member& member);
+// Responds with `error` to the member's waiting request, if it has one.
+void overtake_join(Draft& draft, const Member& member, protocol::Error error);
+void overtake_sync(Draft& draft, const Member& member, protocol::Error error);
 
 void on_session_end(Draft& draft, std::string_view member_id);
 void on_join_end(Draft& draft);

@@ -174,8 +174,8 @@ void Shard::export_group(std::string_view id, sdk::Decision& decision, sdk::Reco
   bool is_waited = false;
   for (const auto& [member_id, member] : group.roster.members()) {
     is_waited = is_waited || member.join || member.sync;
-    overtake_join(draft, member);
-    overtake_sync(draft, member);
+    overtake_join(draft, member, protocol::Error::rebalance_in_progress);
+    overtake_sync(draft, member, protocol::Error::rebalance_in_progress);
   }
   if (is_waited) draft.change_all(Change::released);
   draft.emit(decision);

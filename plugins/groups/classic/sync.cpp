@@ -83,7 +83,7 @@ void sync(Draft& draft, const SyncGroupRequest& message) {
     if (member.sync_pending) note_sync(draft, std::move(member));
     return;
   }
-  overtake_sync(draft, member);
+  overtake_sync(draft, member, Error::not_coordinator);
   if (draft.header.is_leader(member.id)) return assign(draft, message);
   member.sync = request;
   note_sync(draft, std::move(member));

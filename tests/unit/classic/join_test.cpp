@@ -123,7 +123,7 @@ TEST_P(ClassicJoin, AMemberThatSendsAnotherJoinWaitsForThatOne) {
   rig.stable({by("a"), by("b")});
   EXPECT_EQ(rig.join(back("a1")), waits);
   EXPECT_EQ(rig.join(back("a1")), waits);
-  EXPECT_THAT(rig.answered(), ElementsAre("join a1: REBALANCE_IN_PROGRESS a1"));
+  EXPECT_THAT(rig.answered(), ElementsAre("join a1: NOT_COORDINATOR a1"));
   rig.join(back("b1"));
   EXPECT_THAT(rig.answered(), ElementsAre("join a1: 2 range consumer: a1 leads a1=x b1=x"));
 }

@@ -118,7 +118,7 @@ TEST_P(ClassicSync, WhoMayNotReadTheGroupIsRefused) {
 TEST_P(ClassicSync, AMemberThatSendsAnotherSyncWaitsForThatOne) {
   rig.sync(syncs("b1", 1));
   EXPECT_EQ(rig.sync(syncs("b1", 1)), waits);
-  EXPECT_THAT(rig.answered(), ElementsAre("sync b1: REBALANCE_IN_PROGRESS"));
+  EXPECT_THAT(rig.answered(), ElementsAre("sync b1: NOT_COORDINATOR"));
   rig.sync(syncs("a1", 1, {{"b1", "B"}}));
   EXPECT_THAT(rig.answered(), ElementsAre("sync b1: has B by consumer/range"));
 }
