@@ -99,6 +99,16 @@ TEST_P(ConsumerGroupStaticMembers, ARepeatedJoinGetsTheAssignmentAndChangesNothi
   EXPECT_THAT(rig.stored(), IsEmpty());
 }
 
+TEST_P(ConsumerGroupStaticMembers, AMemberCannotJoinAgainWithAnotherInstanceId) {
+  rig.beat(joins("m2", {"foo"}).with_instance("i2"));
+  rig.beat(joins("m3", {"foo"}));
+  rig.beat(departs("m1"));
+  for (const auto& [member, instance] : {std::pair{"m2", "i1"}, {"m2", "i3"}, {"m3", "i1"}}) {
+    EXPECT_EQ(rig.send(joins(member, {"foo"}).with_instance(instance))->error, 42);
+    EXPECT_THAT(rig.last.writes, IsEmpty());
+  }
+}
+
 TEST_P(ConsumerGroupStaticMembers, TheReplacedMemberIsFenced) {
   rig.beat(departs("m1"));
   rig.beat(joins("m2", {"foo"}).with_instance("i1"));

@@ -110,6 +110,17 @@ TEST_F(StreamsGroupMembers, AnInstanceThatLeftForAWhileIsReplaced) {
   expect_sender(from("m2", 0, "i2"), nullptr);
 }
 
+TEST_F(StreamsGroupMembers, AMemberCannotJoinAgainWithAnotherInstanceId) {
+  add("m1", -2, "A0:0@0", "i1");
+  add("m2", 7, "A0:1@7", "i2");
+  add("m3", 7);
+  const std::string because = " cannot join with instance id i1 because it is in the group ";
+  expect_refused(from("m2", 0, "i1"), Error::invalid_request,
+                 "Member m2" + because + "with instance id i2.");
+  expect_refused(from("m3", 0, "i1"), Error::invalid_request,
+                 "Member m3" + because + "without one.");
+}
+
 TEST_F(StreamsGroupMembers, AnInstancesHeartbeatIsItsOwnersOrNobodys) {
   add("m1", 7, "", "i1");
   expect_sender(from("m1", 7, "i1"), group.find_member("m1"));

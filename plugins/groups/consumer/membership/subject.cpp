@@ -1,6 +1,7 @@
 // Who a heartbeat comes from. [shard]
 #include "membership/subject.hpp"
 
+#include <common/instance_change.hpp>
 #include <muster/protocol/types.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -76,6 +77,11 @@ std::expected<Subject, Refusal> find_dynamic(const Group& group, const Heartbeat
 
 std::expected<Subject, Refusal> join_static(const Group& group, const HeartbeatRequest& heartbeat,
                                             std::string id) {
+  if (const Member* known = group.find_member(id)) {
+    auto refusal =
+        groups::check_same_instance(id, known->metadata.instance_id, *heartbeat.instance_id);
+    if (refusal) return std::unexpected(std::move(*refusal));
+  }
   const std::string* holder = group.static_member(*heartbeat.instance_id);
   if (holder == nullptr) return new_or_known(group, std::move(id));
   const Member& departed = *group.find_member(*holder);

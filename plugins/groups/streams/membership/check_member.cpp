@@ -1,6 +1,7 @@
 // What a heartbeat must be to its group. Pure, any thread.
 #include "membership/check_member.hpp"
 
+#include <common/instance_change.hpp>
 #include <muster/sdk/text.hpp>
 
 #include <algorithm>
@@ -65,9 +66,15 @@ std::expected<const Member*, Refusal> find_known(const Group& group,
 
 std::expected<const Member*, Refusal> find_joining(const Group& group,
                                                    const HeartbeatRequest& heartbeat) {
-  if (!heartbeat.instance_id) return group.find_member(heartbeat.member_id);
+  const Member* known = group.find_member(heartbeat.member_id);
+  if (!heartbeat.instance_id) return known;
+  if (known != nullptr && known->metadata) {
+    auto refusal = groups::check_same_instance(heartbeat.member_id, known->metadata->instance_id,
+                                               *heartbeat.instance_id);
+    if (refusal) return std::unexpected(std::move(*refusal));
+  }
   const std::string* holder = group.static_member(*heartbeat.instance_id);
-  if (holder == nullptr) return group.find_member(heartbeat.member_id);
+  if (holder == nullptr) return known;
   // The holder itself joins again after a lost response or after it was fenced.
   if (*holder == heartbeat.member_id) return group.find_member(*holder);
   const Member* departed = group.find_member(*holder);
