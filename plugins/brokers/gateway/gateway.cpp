@@ -171,7 +171,7 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
     return answer.body(own_api_versions(request.version(), from_gateway));
   }
   if (!serving_) return answer.close();
-  if (const auto refusal = local_transactions_.refusal(request)) return answer.body(*refusal);
+  if (const auto refusal = offsets_guard_.refusal(request)) return answer.body(*refusal);
   if (api_key == protocol::api::list_config_resources) {
     if (!request.from_host() && !acls_.ready()) return answer.close();
     const bool allowed =

@@ -16,7 +16,7 @@
 
 #include "acls/upstream_acls.hpp"
 #include "relay/relay.hpp"
-#include "service/local_transactions.hpp"
+#include "service/offsets_guard.hpp"
 #include "service/service_client.hpp"
 #include "service/topic_watch.hpp"
 #include "settings.hpp"
@@ -87,7 +87,7 @@ class Gateway {
   std::optional<std::int64_t> trouble_logged_us_;
   bool recovery_due_ = false;
 
-  LocalTransactions local_transactions_{host_};
+  OffsetsGuard offsets_guard_{host_};
   mutable ServiceClient upstream_;
   UpstreamAcls acls_;
   Relay relay_;

@@ -20,7 +20,7 @@ from kafka_wire import Codec, api_key, skip_tags
 MUSTER = Path(os.environ["BUILD_DIR"]) / "bin/muster"
 PATIENCE = 60
 GROUP_AUTHORIZATION_FAILED, ILLEGAL_SASL_STATE, SASL_AUTHENTICATION_FAILED = 30, 34, 58
-TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 53
+INVALID_TOPIC_EXCEPTION, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, OPERATION_NOT_ATTEMPTED = 17, 53, 55
 
 
 def crc32c(data):
@@ -169,6 +169,17 @@ class Traffic(ProcessTest):
         fetched = client.call("OffsetFetch", 7, fetch)["Topics"][0]["Partitions"][0]
         self.assertEqual((fetched["ErrorCode"], fetched["CommittedOffset"]), (0, 1))
         self.await_that(lambda: "bind org.muster.upstream-offsets" in (self.folder / "by-hand.log").read_text())
+
+    def test_a_request_that_adds_partitions_to_an_internal_topic_is_not_relayed(self):
+        client = self.connect(self.node_port)
+
+        def grow(*names):
+            topics = [{"Name": name, "Count": 100, "Assignments": None} for name in names]
+            return [result["ErrorCode"] for result in client.call("CreatePartitions", 3, {"Topics": topics})["Results"]]
+
+        for name in ("__consumer_offsets", "__transaction_state", "__share_group_state"):
+            self.assertEqual(grow("t", name), [OPERATION_NOT_ATTEMPTED, INVALID_TOPIC_EXCEPTION])
+        self.assertEqual(grow("t"), [0])
 
     def test_relayed_and_local_requests_keep_their_order_around_acks_0(self):
         self.assertNotIn(self.node_port, (self.port, self.broker_port))
