@@ -5,7 +5,7 @@ add_library(muster_host_dispatch STATIC
   declared_coordinators.cpp dispatcher.cpp dispatcher_built_in.cpp fanout.cpp features.cpp features_update.cpp
   find_coordinator.cpp inspect_groups.cpp mirror_hint.cpp mirror_topics.cpp moved_apis.cpp own_protocol.cpp
   paced_parts.cpp request_limits.cpp route_parts.cpp sasl.cpp
-  shard_call.cpp)
+  shard_call.cpp slow_requests.cpp)
 target_include_directories(muster_host_dispatch PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(muster_host_dispatch PUBLIC muster_host_runtime muster_host_config PRIVATE muster_warnings)
 # Its callbacks have the same names as those of configs.cpp.

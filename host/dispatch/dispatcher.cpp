@@ -6,6 +6,7 @@
 #include "dispatch/paced_parts.hpp"
 #include "dispatch/permissions.hpp"
 #include "dispatch/request_limits.hpp"
+#include "dispatch/slow_requests.hpp"
 #include "runtime/guarded.hpp"
 #include "runtime/shard_of.hpp"
 
@@ -162,7 +163,8 @@ void Dispatcher::fan_out(const Passing& whole, std::vector<RoutePart> routed) {
   const auto fold = [this, &api](const muster_request& request,
                                  const std::vector<muster_bytes>& parts,
                                  Buffer& out) { return join(api, request, parts, out); };
-  const auto fanout = std::make_shared<Fanout>(whole.request, all.size(), fold, whole.to);
+  const auto fanout =
+      std::make_shared<Fanout>(whole.request, all.size(), fold, whole.to, executor_);
   if (all.empty()) return fanout->finish();
   // Only a client's list of keys is paced and limited. The number of shards is fixed, and a client
   // could not ask for fewer of them.
@@ -356,6 +358,17 @@ muster_request Dispatcher::request_of(const InternalCall& call) const {
 }
 
 void Dispatcher::call(InternalCall call, ReplyTo to) {
+  const ApiEntry* const api = apis_.find(call.api_key);
+  // A relay's calls keep their order, and a shard moves a large request by itself.
+  const bool may_move = executor_ != nullptr && api != nullptr && !relays_;
+  const auto lane = may_move ? slow_lane_of(*api, request_of(call), false) : std::nullopt;
+  if (!lane) return call_here(call, std::move(to));
+  executor_->post_slow(*lane, [this, kept = std::move(call), reply = std::move(to)]() mutable {
+    call_here(kept, std::move(reply));
+  });
+}
+
+void Dispatcher::call_here(const InternalCall& call, ReplyTo to) {
   const muster_request request = request_of(call);
   if (call.to_broker && parts_.broker.table != nullptr) return to_broker(request, std::move(to));
   const ApiEntry* const api = apis_.find(call.api_key);

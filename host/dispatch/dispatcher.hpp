@@ -74,6 +74,8 @@ class Dispatcher : public Caller {
   }
   // [control] While starting. Clients' requests must then be dispatched with `touched`.
   void set_router(ShardRouter& router) { router_ = &router; }
+  // [control] While starting. Without it, slow calls run on the caller's thread.
+  void set_executor(Executor& executor) { executor_ = &executor; }
   void set_limits(const RequestLimits& limits) { limits_ = limits; }
 
   // [control] While starting. SASL requests from this listener go to the broker.
@@ -122,6 +124,7 @@ class Dispatcher : public Caller {
   void describe_hosts(const muster_request& request, ReplyTo to);
   void relay_api_versions(const muster_request& request, ReplyTo to);
 
+  void call_here(const InternalCall& call, ReplyTo to);
   void to_broker(const muster_request& request, ReplyTo to);
   void route(Passing whole);
   void fan_out(const Passing& whole, std::vector<RoutePart> routed);
@@ -145,6 +148,7 @@ class Dispatcher : public Caller {
   Handler describe_hosts_;
   const muster_authorize_v1* authorize_ = nullptr;
   ShardRouter* router_ = nullptr;
+  Executor* executor_ = nullptr;
   RequestLimits limits_;
   LogThrottle limit_log_;
   ApiTable apis_;

@@ -2,18 +2,25 @@
 
 namespace muster::host {
 
-Fanout::Fanout(const muster_request& request, std::size_t parts, Join join, ReplyTo to)
+Fanout::Fanout(const muster_request& request, std::size_t parts, Join join, ReplyTo to,
+               Executor* executor)
     : request_(request),
       parts_(parts),
       missing_(parts),
       join_(std::move(join)),
-      to_(std::move(to)) {}
+      to_(std::move(to)),
+      executor_(executor),
+      bytes_(request.body.size) {}
 
 void Fanout::deliver(std::uint64_t slot, Answer answer) {
   OwnedAnswer& part = parts_[slot];
   part = OwnedAnswer(std::move(answer));
   part.join();
-  if (missing_.fetch_sub(1, std::memory_order_acq_rel) == 1) finish();
+  bytes_ += part.body.size();
+  if (missing_.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
+  if (executor_ == nullptr || bytes_ < large_request_bytes) return finish();
+  // Also from a worker, because it may be in a shard's turn.
+  executor_->post_slow(SlowLane::small, [self = shared_from_this()] { self->finish(); });
 }
 
 void Fanout::finish() {

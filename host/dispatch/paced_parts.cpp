@@ -19,7 +19,7 @@ void PacedParts::deliver(std::uint64_t slot, Answer answer) {
 
 void PacedParts::count_down() {
   if (--pending_ != 0 || next_ == count_) return;
-  executor_->post([self = shared_from_this()] { self->start_round(); });
+  executor_->post_slow(SlowLane::small, [self = shared_from_this()] { self->start_round(); });
 }
 
 }  // namespace muster::host

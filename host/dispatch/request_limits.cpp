@@ -1,10 +1,12 @@
 #include "dispatch/request_limits.hpp"
 
 #include "config/muster_apis.hpp"
+#include "runtime/ports.hpp"
 
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/layout.hpp>
 #include <muster/protocol/reader.hpp>
+#include <muster/protocol/record_batch.hpp>
 #include <muster/protocol/writer.hpp>
 
 #include <algorithm>
@@ -22,6 +24,7 @@ struct RequestCost {
   // Each string's size times the elements nested in its struct. Record keys and error messages
   // repeat a group id or a topic name for each partition.
   std::uint64_t repeated_bytes = 0;
+  bool has_compressed_batch = false;
 };
 
 // Walks a body without allocating. It must accept everything that the generated decoders accept,
@@ -80,19 +83,29 @@ class CostMeter {
 
   std::size_t walk_value(const FieldLayout& field) {
     const bool compact = field.flexible.contains(version_);
-    const auto skip_bytes = [&]() -> std::uint64_t {
-      return in_.read_nullable_bytes(compact).value_or(protocol::Bytes{}).size();
+    const auto read_bytes = [&] {
+      return in_.read_nullable_bytes(compact).value_or(protocol::Bytes{});
     };
     switch (field.kind) {
       case FieldLayout::Kind::string: return in_.read_nullable_string(compact).value_or("").size();
       case FieldLayout::Kind::fixed: in_.read_raw(field.width); break;
       case FieldLayout::Kind::structure: walk_struct(*field.structure); break;
-      case FieldLayout::Kind::records: cost_.record_bytes += skip_bytes(); break;
+      case FieldLayout::Kind::records: walk_records(read_bytes()); break;
       case FieldLayout::Kind::bytes:
-        cost_.largest_bytes_field = std::max(cost_.largest_bytes_field, skip_bytes());
+        cost_.largest_bytes_field =
+            std::max<std::uint64_t>(cost_.largest_bytes_field, read_bytes().size());
         break;
     }
     return 0;
+  }
+
+  // Kafka accepts one batch for each partition.
+  void walk_records(protocol::Bytes records) {
+    cost_.record_bytes += records.size();
+    const auto batch = protocol::RecordBatchView::first(records);
+    if (batch && batch->compression() != protocol::Compression::none) {
+      cost_.has_compressed_batch = true;
+    }
   }
 
   protocol::Reader in_;
@@ -152,6 +165,16 @@ std::string exceeded_limit(const muster_request& request, const RequestLimits& l
     return too_large("the request's names, counted once per nested element, exceed twice");
   }
   return {};
+}
+
+ProduceWork work_of_produce(const muster_request& request) {
+  constexpr std::uint64_t most_elements = 1000;
+  const StructLayout* const layout = protocol::request_layout(request.api_key);
+  if (layout == nullptr || !layout->versions.contains(request.version)) return {};
+  const RequestCost cost = CostMeter(request, most_elements).measure(*layout);
+  return {
+      cost.elements > most_elements || request.body.size - cost.record_bytes >= large_request_bytes,
+      cost.has_compressed_batch};
 }
 
 std::optional<Buffer> invalid_request_response(const muster_request& request,

@@ -20,6 +20,13 @@ inline constexpr std::size_t unchecked_body_bytes = 1024;
 [[nodiscard]] std::string exceeded_limit(const muster_request& request, const RequestLimits& limits,
                                          std::uint32_t copies = 1);
 
+// What the broker has to walk in a Produce request.
+struct ProduceWork {
+  bool is_large = false;  // apart from its records
+  bool is_compressed = false;
+};
+[[nodiscard]] ProduceWork work_of_produce(const muster_request& request);
+
 // Returns an INVALID_REQUEST response without reading the request's body, or nothing if the API's
 // response has no top-level error code.
 [[nodiscard]] std::optional<Buffer> invalid_request_response(const muster_request& request,

@@ -1,8 +1,10 @@
 #include "net/connection.hpp"
 
+#include "dispatch/slow_requests.hpp"
 #include "net/connection_quota.hpp"
 #include "net/io_contexts.hpp"
 
+#include <muster/protocol/apis.hpp>
 #include <muster/protocol/request_header.hpp>
 
 #include <boost/asio/buffer.hpp>
@@ -25,6 +27,14 @@ namespace asio = boost::asio;
 constexpr std::size_t text_length_max = 40;  // of a reason that goes to the log
 // How often a connection that is not read is looked at for a peer that is gone.
 constexpr std::chrono::seconds hang_up_check{1};
+
+// A copy that the connection's thread sends without copying it again.
+Answer as_shared(Bytes body) {
+  auto copy = std::make_unique<Buffer>(body.begin(), body.end());
+  const muster_bytes whole = to_abi(Bytes(*copy));
+  const muster_release release = [](void* owner) { delete static_cast<Buffer*>(owner); };
+  return {AnswerKind::shared, {}, SharedParts(&whole, 1, release, copy.release())};
+}
 
 }  // namespace
 
@@ -85,6 +95,7 @@ asio::awaitable<void> Connection::run() {
     if (shut_) break;
     // What came before an illegal request is still answered: then flush() shuts.
     if (!handle_frames()) draining_ = true;
+    if (awaits_worker_) co_await await_worker();
     if (reservation_ == Reservation::granted && frames_.buffered() == 0) release_frame();
     flush();
   }
@@ -165,7 +176,7 @@ bool Connection::handle_frames() {
   std::int64_t read_us = 0;
   bool good = true;
   while (good) {
-    stalled_frames_ = !may_read();
+    stalled_frames_ = awaits_worker_ || !may_read();
     if (stalled_frames_) break;
     const auto frame = frames_.next();
     if (!frame) break;
@@ -251,9 +262,62 @@ bool Connection::handle_frame(Bytes frame, std::int64_t read_us) {
       answers_.open({prefix->correlation_id, header == 1, frame.size(), start, ordered});
   tally_.received(prefix->api_key);
   ReplyTo to{shared_from_this(), slot};
-  if (!login_.ignores(request.api_key)) return dispatch_guarded(request, std::move(to));
-  dispatcher.dispatch(request, std::move(to), &touched_);
+  if (!login_.ignores(request.api_key)) return dispatch_guarded(*api, request, std::move(to));
+  dispatch(*api, request, std::move(to));
   return true;
+}
+
+void Connection::dispatch(const ApiEntry& api, const muster_request& request, ReplyTo to) {
+  const ServerParts& parts = shared_->parts;
+  auto lane = slow_lane_of(api, request, parts.broker_relays);
+  if (request.api_key == protocol::api::fetch) {
+    if (has_large_fetch_ && !lane) lane = SlowLane::large;
+    has_large_fetch_ = lane.has_value();
+  }
+  if (!lane) return parts.dispatcher->dispatch(request, std::move(to), &touched_);
+  auto on_worker = [this, self = shared_from_this(), request, reply = std::move(to)]() mutable {
+    bool has_failed = false;
+    try {
+      shared_->parts.dispatcher->dispatch(request, std::move(reply), &touched_);
+    } catch (const std::bad_alloc&) {
+      has_failed = true;
+    }
+    asio::post(context_,
+               [has_failed, kept = std::move(self)] { kept->worker_returned(has_failed); });
+  };
+  parts.pool->post_slow(*lane, std::move(on_worker));
+  awaits_worker_ = true;
+}
+
+void Connection::worker_returned(bool has_failed) {
+  if (has_failed) evict("cannot allocate memory for a request; lower limits.request_bytes");
+  awaits_worker_ = false;
+  if (std::exchange(owes_end_, false)) report_end();
+  room_.cancel();
+}
+
+// This outlasts shut(), because the worker reads the input buffer.
+asio::awaitable<void> Connection::await_worker() {
+  flush();
+  boost::system::error_code woken;
+  while (awaits_worker_) {
+    room_.expires_at(asio::steady_timer::time_point::max());
+    co_await room_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
+  }
+  excuse_stall();
+}
+
+void Connection::report_end() {
+  if (awaits_worker_) {
+    owes_end_ = true;
+    return;
+  }
+  if (!shut_) return shared_->parts.dispatcher->disconnected(identity_.id, {});
+  // Posted: a protocol's on_disconnect may end a request of this very connection.
+  asio::post(context_, [self = shared_from_this()] {
+    self->shared_->parts.dispatcher->disconnected(self->identity_.id, self->touched_);
+    if (self->shared_->ended) self->shared_->ended(self->identity_.id);
+  });
 }
 
 void Connection::deliver(std::uint64_t slot, Answer answer) {
@@ -261,6 +325,7 @@ void Connection::deliver(std::uint64_t slot, Answer answer) {
     take(slot, std::move(answer));
     return;
   }
+  if (answer.body.size() >= huge_request_bytes) answer = as_shared(answer.body);
   OwnedAnswer owned(std::move(answer));
   bool first = false;
   {
@@ -318,7 +383,7 @@ void Connection::drain() {
     self->flush();
     // What is still owed may be a long poll: the broker hears that nobody waits for it any more.
     // Shards have been told to answer what they hold.
-    if (!self->shut_) self->shared_->parts.dispatcher->disconnected(self->identity_.id, {});
+    if (!self->shut_) self->report_end();
   });
 }
 

@@ -2,7 +2,8 @@
 //
 // Threads: everything runs on the connection's own context but `deliver`, `authenticated`, `close`
 // and `drain`, which are [any]. Answers made elsewhere lie in a mailbox and are fetched by one post
-// for as many as come meanwhile.
+// for as many as come meanwhile. A worker dispatches a slow request from the input buffer. Until it
+// has returned, the connection reads and dispatches nothing else, and leaves `touched_` to it.
 #pragma once
 
 #include "dispatch/dispatcher.hpp"
@@ -69,6 +70,11 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   // Handles whole frames while the limits allow. False: an illegal one, nothing more may be read.
   bool handle_frames();
   bool handle_frame(Bytes frame, std::int64_t read_us);
+  void dispatch(const ApiEntry& api, const muster_request& request, ReplyTo to);
+  boost::asio::awaitable<void> await_worker();
+  void worker_returned(bool has_failed);
+  // Tells the broker and the shards, after the connection's last request has reached them.
+  void report_end();
   // Whether `frame` must wait until the broker has answered the earlier requests.
   bool waits_for_broker(Bytes frame);
   // Within the limits of this connection; and of the host.
@@ -82,7 +88,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   // Limits the size of frames, and the time, until the client has shaken hands and logged in.
   void expect_login();
   // Dispatches a request if the login allows it. False: nothing more may be read.
-  bool dispatch_guarded(const muster_request& request, ReplyTo to);
+  bool dispatch_guarded(const ApiEntry& api, const muster_request& request, ReplyTo to);
   // As take(), for the answer that the login awaits.
   void take_login_step(std::uint64_t slot, Answer answer);
   void report(ClientFault fault, std::string_view why);
@@ -138,6 +144,9 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   Reservation reservation_ = Reservation::none;
   enum class FetchDelay : std::uint8_t { none, due, served };
   FetchDelay fetch_delay_ = FetchDelay::none;
+  bool has_large_fetch_ = false;  // its session may make small Fetch requests slow too
+  bool awaits_worker_ = false;
+  bool owes_end_ = false;  // report_end() waits for the worker
   bool shakes_hands_ = false;
   bool delays_failure_ = false;  // the response to a failed login is held back
   bool watches_stall_ = false;

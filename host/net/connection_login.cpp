@@ -32,7 +32,7 @@ void Connection::expect_login() {
   });
 }
 
-bool Connection::dispatch_guarded(const muster_request& request, ReplyTo to) {
+bool Connection::dispatch_guarded(const ApiEntry& api, const muster_request& request, ReplyTo to) {
   const auto admission = login_.admit(request, to.slot, shared_->parts.clock->monotonic_ms());
   if (!admission) {
     report(ClientFault::request, admission.error());
@@ -40,9 +40,7 @@ bool Connection::dispatch_guarded(const muster_request& request, ReplyTo to) {
     return false;
   }
   switch (*admission) {
-    case Login::Admission::serve:
-      shared_->parts.dispatcher->dispatch(request, std::move(to), &touched_);
-      break;
+    case Login::Admission::serve: dispatch(api, request, std::move(to)); break;
     case Login::Admission::illegal_sasl_state: Sasl::answer(request, to); break;
     case Login::Admission::old_handshake: to.body({}); break;
   }

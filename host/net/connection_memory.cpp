@@ -110,7 +110,8 @@ void Connection::watch_for_stall() {
     if (shut_) return;
     const bool receiving = reservation_ == Reservation::granted;
     const bool stalled = moved_bytes_ < least_progress_bytes;
-    const bool held_by_host = waits_for_room_ && !writing_ && !broker_order_.blocks();
+    const bool held_by_host =
+        awaits_worker_ || (waits_for_room_ && !writing_ && !broker_order_.blocks());
     if (stalled && receiving && !held_by_host && shared_->frame_budget.has_waiters()) {
       evict("the client stalled in a request while others wait for limits.in_flight_bytes");
     } else if (stalled && writing_ && unsent_bytes_ != 0 && shared_->unsent_full()) {

@@ -2,7 +2,6 @@
 #include "net/connection.hpp"
 
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/post.hpp>
 
 #include <boost/container/small_vector.hpp>
 
@@ -138,11 +137,7 @@ void Connection::shut() {
   shared_->unsent_bytes -= std::exchange(unsent_bytes_, 0);
   shared_->in_flight.remove(std::exchange(counted_bytes_, 0));
   shared_->parts.observer->closed();
-  // Posted: a protocol's on_disconnect may end a request of this very connection.
-  asio::post(context_, [self = shared_from_this()] {
-    self->shared_->parts.dispatcher->disconnected(self->identity_.id, self->touched_);
-    if (self->shared_->ended) self->shared_->ended(self->identity_.id);
-  });
+  report_end();
 }
 
 }  // namespace muster::host

@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include <array>
 #include <chrono>
 #include <queue>
 #include <thread>
@@ -16,6 +17,23 @@ namespace {
 
 constexpr std::int64_t tick_ms = 500;
 constexpr std::int64_t pause_ms_min = 1000;
+constexpr std::size_t slow_workers_min = 4;
+
+// Only their addresses matter.
+constexpr std::array<char, std::to_underlying(SlowLane::shard) + 1> slow_lane_keys{};
+
+class SlowJob final : public Job {
+ public:
+  SlowJob(JobLane lane, Task task) : lane_(lane), task_(std::move(task)) {}
+
+  // What the task holds is freed before the lane admits the next one.
+  void run() override { std::exchange(task_, nullptr)(); }
+  [[nodiscard]] JobLane lane() const override { return lane_; }
+
+ private:
+  JobLane lane_;
+  Task task_;
+};
 
 }  // namespace
 
@@ -93,6 +111,17 @@ void IoPool::post(Task task) {
   boost::asio::io_context* const mine = IoContexts::current();
   auto& context = mine != nullptr ? *mine : impl_->contexts.next();
   boost::asio::post(context, [kept = std::move(task)]() mutable { kept(); });
+}
+
+bool IoPool::is_worker() const { return WorkerPool::is_current(); }
+
+void IoPool::post_slow(SlowLane lane, Task task) {
+  const std::size_t threads = impl_->contexts.all.size();
+  // A huge request can take hundreds of megabytes while it is handled.
+  const std::size_t workers =
+      lane == SlowLane::huge ? threads : std::max(threads, slow_workers_min);
+  const JobLane of{.assignor = &slow_lane_keys[std::to_underlying(lane)], .workers = workers};
+  impl_->workers.run(std::make_shared<SlowJob>(of, std::move(task)));
 }
 
 void IoPool::run(std::shared_ptr<Job> job) { impl_->workers.run(std::move(job)); }

@@ -34,6 +34,8 @@ class IoPool : public Executor {
   void run(std::shared_ptr<Job> job) override;
   void abandon(const std::shared_ptr<Job>& job) override;
   void wake_at(Shard& shard, std::int64_t monotonic_ms) override;
+  [[nodiscard]] bool is_worker() const override;
+  void post_slow(SlowLane lane, Task task) override;
 
  private:
   struct Impl;

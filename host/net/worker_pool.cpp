@@ -6,6 +6,13 @@
 #include <system_error>
 
 namespace muster::host {
+namespace {
+
+constinit thread_local bool is_pool_thread = false;
+
+}  // namespace
+
+bool WorkerPool::is_current() { return is_pool_thread; }
 
 std::size_t WorkerPool::Lane::abandoned() const {
   return static_cast<std::size_t>(std::ranges::count(admitted | std::views::values, true));
@@ -53,6 +60,7 @@ std::size_t WorkerPool::written_off() const {
 }
 
 void WorkerPool::work() {
+  is_pool_thread = true;
   for (;;) {
     std::shared_ptr<Job> job;  // Destroyed outside the lock, because that may call a plugin.
     std::unique_lock lock(mutex_);
@@ -76,9 +84,9 @@ void WorkerPool::release(const Job& job) {
 void WorkerPool::admit(const void* assignor) {
   if (stopping_) return;
   Lane& lane = lanes_[assignor];
+  const std::size_t usual = assignor == nullptr ? workers_ : std::max(workers_, assignor_workers);
   const std::size_t limit =
-      (assignor == nullptr ? workers_ : std::max(workers_, assignor_workers)) +
-      std::min(lane.abandoned(), written_off_max);
+      (lane.workers != 0 ? lane.workers : usual) + std::min(lane.abandoned(), written_off_max);
   for (auto job = lane.waiting.begin();
        job != lane.waiting.end() && lane.admitted.size() < limit;) {
     if (!lane.has_room_for_group((*job)->lane())) {
@@ -100,11 +108,13 @@ void WorkerPool::admit(const void* assignor) {
 }
 
 void WorkerPool::run(std::shared_ptr<Job> job) {
-  const void* const assignor = job->lane().assignor;
+  const JobLane of = job->lane();
   const std::lock_guard lock(mutex_);
   if (stopping_) return;
-  lanes_[assignor].waiting.push_back(std::move(job));
-  admit(assignor);
+  Lane& lane = lanes_[of.assignor];
+  lane.workers = of.workers;
+  lane.waiting.push_back(std::move(job));
+  admit(of.assignor);
 }
 
 void WorkerPool::abandon(const std::shared_ptr<Job>& job) {

@@ -1,8 +1,9 @@
-// Threads for slow work: assignors, regular expressions and shard loading. Any thread.
+// Threads for slow work: assignors, regular expressions, shard loading and slow requests. Any
+// thread.
 //
-// Each assignor has a lane, and all other jobs share one. A lane admits a limited number of jobs at
-// a time, in order, and every admitted job gets a thread, so no lane delays another. Threads are
-// started on demand and last until stop().
+// Each assignor and each SlowLane has a lane, and all other jobs share one. A lane admits a limited
+// number of jobs at a time, in order, and every admitted job gets a thread, so no lane delays
+// another. Threads are started on demand and last until stop().
 #pragma once
 
 #include "runtime/ports.hpp"
@@ -40,11 +41,14 @@ class WorkerPool {
   void stop();
   // Workers that are past their deadline right now.
   std::size_t written_off() const;
+  // Whether the calling thread belongs to a pool.
+  static bool is_current();
 
  private:
   struct Lane {
     std::deque<std::shared_ptr<Job>> waiting;
     std::map<const Job*, bool> admitted;  // true: abandoned
+    std::size_t workers = 0;              // as in JobLane
 
     std::size_t abandoned() const;
     bool has_room_for_group(const JobLane& of) const;

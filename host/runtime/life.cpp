@@ -46,6 +46,7 @@ int Life::owner_of(muster_bytes key) const {
 std::string Life::replay(std::uint64_t sequence, int plugin, bool note,
                          const muster_record& record) {
   ProtocolShard& target = *protocols[static_cast<std::size_t>(plugin)];
+  if (!note) track_size(record);
   replaying_ = plugin;
   const muster_code code = guarded(site(target.protocol.name, "replay"), nullptr, [&] {
     return target.protocol.table->replay(target.object, sequence,
@@ -57,6 +58,15 @@ std::string Life::replay(std::uint64_t sequence, int plugin, bool note,
   if (code == MUSTER_OK) return {};
   return "'" + target.protocol.name + "' could not replay " + (note ? "a note" : "a record") +
          " (code " + std::to_string(code) + ")";
+}
+
+void Life::track_size(const muster_record& record) {
+  const std::string_view key(reinterpret_cast<const char*>(record.key.data), record.key.size);
+  if (record.value.size >= large_state_bytes) {
+    large_records_.emplace(key);
+  } else if (const auto found = large_records_.find(key); found != large_records_.end()) {
+    large_records_.erase(found);
+  }
 }
 
 void Life::set_directory_table() {

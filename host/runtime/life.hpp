@@ -71,6 +71,8 @@ class Life {
     found_assignors.clear();
   }
   std::int64_t now_ms();
+  // Whether a live record has large_state_bytes or more.
+  [[nodiscard]] bool has_large_records() const { return !large_records_.empty(); }
 
   const SpaceContext& space;
   const std::uint32_t shard;
@@ -95,6 +97,7 @@ class Life {
   [[nodiscard]] std::string open_protocols();
   void keep_unknown(const muster_record& record);
   void own_unknown();
+  void track_size(const muster_record& record);
   void set_directory_table();
   muster_code own(std::string_view group);
   void disown(std::string_view group);
@@ -103,6 +106,7 @@ class Life {
   bool now_known_ = false;
   int replaying_ = GroupDirectory::nobody;
   std::set<std::string, std::less<>> unknown_ids_;
+  std::set<std::string, std::less<>> large_records_;  // their keys
   std::string conflict_;
   muster_directory directory_table_{};
 };

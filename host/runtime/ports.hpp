@@ -24,11 +24,26 @@ class Clock {
 
 // Whose share of the workers a job uses. All of it stays valid and equal for the life of the job.
 struct JobLane {
-  const void* assignor = nullptr;  // null for other work
+  const void* assignor = nullptr;  // or a SlowLane's key; null for other work
   std::string_view group{};
   std::string_view options{};
   bool is_suspect = false;  // the last such run timed out
+  std::size_t workers = 0;  // the lane's limit, or 0 for the pool's default
 };
+
+// The kinds of work that must leave the I/O threads. Each has workers of its own, so that one kind
+// cannot starve another. See docs/decisions/slow-requests.md.
+enum class SlowLane : std::uint8_t {
+  huge,        // requests from huge_request_bytes on
+  large,       // requests from large_request_bytes on
+  compressed,  // smaller requests that make the broker decompress
+  small,       // other small requests, and steps of split ones
+  shard,       // turns of shards
+};
+inline constexpr std::size_t large_request_bytes = std::size_t{64} << 10;
+inline constexpr std::size_t huge_request_bytes = std::size_t{2} << 20;
+// A request or record of this size leaves state behind that later small events may have to walk.
+inline constexpr std::size_t large_state_bytes = std::size_t{512} << 10;
 
 // One piece of slow work. A job past its deadline is abandoned: its worker is written off and its
 // result ignored.
@@ -50,6 +65,10 @@ class Executor {
   virtual void abandon(const std::shared_ptr<Job>&) = 0;  // its worker hangs: replace it
   // Calls shard.wake() at the monotonic time or later. A later call with an earlier time wins.
   virtual void wake_at(Shard& shard, std::int64_t monotonic_ms) = 0;
+  // Whether the calling thread may do slow work, and the way to one that may. The defaults suit an
+  // executor with a single thread.
+  [[nodiscard]] virtual bool is_worker() const { return true; }
+  virtual void post_slow(SlowLane /*lane*/, Task task) { post(std::move(task)); }
 };
 
 // [any] A request that a plugin or the host makes through the host's own dispatch.

@@ -2,7 +2,7 @@
 //
 // Threads: the public part is [any]. Everything else runs in the shard's turn: by the thread that
 // brought an event if the shard was free, else by the thread inside. No lock is held while a plugin
-// runs.
+// runs. Only a worker runs a slow event: any other thread that meets one hands the turn over.
 #pragma once
 
 #include <deque>
@@ -67,6 +67,12 @@ class Shard {
  private:
   enum class State : std::uint8_t { absent, loading, active, waiting, draining };
   enum class Lane : std::uint8_t { urgent, ordinary };
+  enum class Pace : std::uint8_t { quick, slow };
+  struct Event {
+    Task task;
+    Pace pace;
+  };
+  enum class Next : std::uint8_t { nothing, task, worker };
 
   // A busy shard must not starve the connections of the thread that happens to be inside.
   static constexpr int events_per_turn = 64;
@@ -150,9 +156,11 @@ class Shard {
   // The queue (shard_queue.cpp).
   bool enter();
   void leave();
-  void enqueue(Lane lane, Task task);
+  void enqueue(Lane lane, Task task, Pace pace = Pace::quick);
   void run_queue();
-  bool take(Task& task);
+  Next take(Task& task);
+  bool needs_worker(Pace pace) const;
+  void update_large_state();
   // Runs an optional callback of every protocol, as long as the shard stays loaded.
   template <class Callback, class... Arguments>
   void notify_protocols(Callback muster_group_protocol_v1::* callback, const char* name,
@@ -232,14 +240,19 @@ class Shard {
   const std::uint32_t index_;
 
   std::mutex mutex_;
-  std::deque<Task> urgent_;
-  std::deque<Task> ordinary_;
+  std::deque<Event> urgent_;
+  std::deque<Event> ordinary_;
   bool closed_ = false;                   // guarded by mutex_, like the queues
   std::atomic<bool> turn_posted_{false};  // the turn waits in the executor
   // Whether a thread is inside, and whether it must look into the queues before it leaves.
   enum class Turn : std::uint8_t { idle, inside, queued };
   std::atomic<Turn> turn_{Turn::idle};
   std::atomic<bool> stalled_{false};  // too much uncommitted: ordinary events wait
+  // Every event is slow while the shard has a large record or one of `large_senders_`.
+  std::atomic<bool> has_large_state_{false};
+  // Open connections that have sent large_state_bytes at once, which parked requests, sessions and
+  // members that are not stored yet may still hold.
+  std::unordered_set<std::uint64_t> large_senders_;
 
   std::atomic<State> state_{State::absent};
   std::atomic<std::uint64_t> epoch_{0};

@@ -160,6 +160,7 @@ void Shard::close_life(Error error, std::string_view why) {
   calls_.clear();
   leave_offloads();
   life_.reset();
+  update_large_state();
   queued_batch_ = durable_batch_ = mirrored_batch_ = 0;
   uncommitted_bytes_ = 0;
   uncommitted_.clear();

@@ -15,6 +15,10 @@ std::pair<Error, std::string_view> Shard::state_refusal() const {
 }
 
 void Shard::handle(PendingRequest pending, const ApiClaimants& api) {
+  if (pending.request->body.size >= large_state_bytes && pending.request->connection != 0) {
+    large_senders_.insert(pending.request->connection);
+    update_large_state();
+  }
   const State state = state_.load(std::memory_order_relaxed);
   if (state == State::loading && api.claim.scope == MUSTER_SCOPE_RESOURCE) {
     pending.keep();
@@ -177,6 +181,7 @@ bool Shard::acceptable(const ProtocolShard& by, const char* slot) {
 bool Shard::apply() {
   if (life_->decision.entries.empty()) return true;
   if (!replay_decision()) return false;
+  update_large_state();
   if (life_->decision.records != 0) commit();
   return life_ != nullptr;
 }

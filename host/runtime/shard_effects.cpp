@@ -3,6 +3,8 @@
 #include "runtime/call_reply.hpp"
 #include "runtime/shard.hpp"
 
+#include <muster/protocol/apis.hpp>
+
 namespace muster::host {
 
 void Shard::start_effects(const muster_request* caller) {
@@ -128,12 +130,19 @@ void Shard::send_call(Call call) {
   tokens_.arm(key, space_.clock->monotonic_ms() + space_.limits.call_timeout_ms);
   ask_for_wake();
   const CallId id{life_->number, call.plugin, call.token};
-  const auto done = [this, id](OwnedAnswer answer) {
+  // The plugin may decompress the records that it has fetched.
+  const bool fetches = call.request.api_key == protocol::api::fetch;
+  const auto done = [this, id, fetches](OwnedAnswer answer) {
+    const bool is_slow =
+        fetches || answer.body.size() + answer.shared.size() >= large_request_bytes;
     auto kept = std::make_shared<OwnedAnswer>(std::move(answer));
-    enqueue(Lane::ordinary, [this, id, kept] {
-      on_reply(id, std::move(*kept),
-               kept->kind == AnswerKind::close ? Error::network_exception : Error::none);
-    });
+    enqueue(
+        Lane::ordinary,
+        [this, id, kept] {
+          on_reply(id, std::move(*kept),
+                   kept->kind == AnswerKind::close ? Error::network_exception : Error::none);
+        },
+        is_slow ? Pace::slow : Pace::quick);
   };
   auto sink = std::make_shared<CallReply>(done);
   // Posted, not made here: the call may come back into this very shard.

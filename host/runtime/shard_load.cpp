@@ -40,10 +40,13 @@ void Shard::run_load() {
   auto life = std::make_shared<Life>(space_, index_, life_number_, epoch_);
   space_.executor->run(std::make_shared<LoadJob>(
       std::move(life), [this](std::shared_ptr<Life> done, LoadResult result) {
-        enqueue(Lane::urgent, [this, kept = std::move(done), how = std::move(result)]() mutable {
-          loaded(std::move(kept), how);
-          handle_awaiting_load();
-        });
+        enqueue(
+            Lane::urgent,
+            [this, kept = std::move(done), how = std::move(result)]() mutable {
+              loaded(std::move(kept), how);
+              handle_awaiting_load();
+            },
+            Pace::slow);
       }));
 }
 
@@ -69,6 +72,7 @@ void Shard::loaded(std::shared_ptr<Life> life, const LoadResult& result) {
     return run_load();
   }
   life_ = std::move(life);
+  update_large_state();
   if (result.code != MUSTER_OK) {
     fail(result.code, result.why);
     return;

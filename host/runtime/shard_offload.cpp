@@ -29,7 +29,9 @@ void Shard::start_offload(OffloadRequest request) {
   const auto make_job = request.kind.starts_with("work/") ? work_job : assignor_job;
   OffloadJob& job = *(jobs_[id] = make_job(space_, std::move(request)));
   job.done = [this, id](OffloadOutcome outcome) {
-    enqueue(Lane::ordinary, [this, id, kept = std::move(outcome)] { finish_offload(id, kept); });
+    enqueue(
+        Lane::ordinary, [this, id, kept = std::move(outcome)] { finish_offload(id, kept); },
+        Pace::slow);
   };
   if (auto prepared = job.prepare(life_->protocols[job.request.plugin]->object); !prepared) {
     job.done(std::move(prepared.error()));

@@ -29,46 +29,62 @@ void Shard::leave() {
   if (!turn_.compare_exchange_strong(alone, Turn::idle, std::memory_order_acq_rel)) run_queue();
 }
 
-void Shard::enqueue(Lane lane, Task task) {
+void Shard::enqueue(Lane lane, Task task, Pace pace) {
   {
     const std::lock_guard lock(mutex_);
     if (closed_) return;
-    (lane == Lane::urgent ? urgent_ : ordinary_).push_back(std::move(task));
+    (lane == Lane::urgent ? urgent_ : ordinary_).push_back({std::move(task), pace});
     // Whoever is inside sees it on the way out; if nobody is, this thread goes in.
     if (turn_.exchange(Turn::queued, std::memory_order_acq_rel) != Turn::idle) return;
   }
   run_queue();
 }
 
-bool Shard::take(Task& task) {
+bool Shard::needs_worker(Pace pace) const {
+  return (pace == Pace::slow || has_large_state_.load(std::memory_order_relaxed)) &&
+         !space_.executor->is_worker();
+}
+
+void Shard::update_large_state() {
+  has_large_state_.store(!large_senders_.empty() || (life_ && life_->has_large_records()),
+                         std::memory_order_relaxed);
+}
+
+Shard::Next Shard::take(Task& task) {
   const std::lock_guard lock(mutex_);
   auto& lane = !urgent_.empty() ? urgent_ : ordinary_;
   if (lane.empty() || (&lane == &ordinary_ && stalled_.load(std::memory_order_relaxed))) {
     turn_.store(Turn::idle, std::memory_order_release);
-    return false;
+    return Next::nothing;
   }
-  task = std::move(lane.front());
+  if (needs_worker(lane.front().pace)) return Next::worker;
+  task = std::move(lane.front().task);
   lane.pop_front();
-  return true;
+  return Next::task;
 }
 
 void Shard::run_queue() {
   Task task;
+  Next next = Next::task;
   for (int events = 0; events < events_per_turn; ++events) {
-    if (!take(task)) return;
+    next = take(task);
+    if (next == Next::nothing) return;
+    if (next == Next::worker) break;
     task();
     task = nullptr;
   }
   turn_posted_ = true;
-  space_.executor->post([this] {
+  const auto go_on = [this] {
     turn_posted_ = false;
     run_queue();
-  });
+  };
+  if (next == Next::worker) return space_.executor->post_slow(SlowLane::shard, go_on);
+  space_.executor->post(go_on);
 }
 
 void Shard::close() {
-  std::deque<Task> urgent;
-  std::deque<Task> ordinary;
+  std::deque<Event> urgent;
+  std::deque<Event> ordinary;
   {
     const std::lock_guard lock(mutex_);
     if (std::exchange(closed_, true)) return;
@@ -91,15 +107,17 @@ void Shard::close() {
 }
 
 void Shard::submit(const muster_request& request, const ApiClaimants& api, ReplyTo to) {
-  if (enter()) {
+  const Pace pace = request.body.size >= large_request_bytes ? Pace::slow : Pace::quick;
+  if (!needs_worker(pace) && enter()) {
     handle({&request, nullptr, std::move(to)}, api);
     leave();
     return;
   }
   PendingRequest kept{&request, nullptr, std::move(to)};
   kept.keep();
-  enqueue(Lane::ordinary,
-          [this, &api, pending = std::move(kept)]() mutable { handle(std::move(pending), api); });
+  enqueue(
+      Lane::ordinary,
+      [this, &api, pending = std::move(kept)]() mutable { handle(std::move(pending), api); }, pace);
 }
 
 void Shard::gained(std::uint64_t epoch) {
@@ -168,6 +186,7 @@ void Shard::disconnected(std::uint64_t connection) {
     for (const Parked& one : gone) refuse(one.request, *one.api, refusal, why);
     awaiting_load_.erase(gone.begin(), gone.end());
     notify_protocols(&muster_group_protocol_v1::on_disconnect, "on_disconnect", connection);
+    if (large_senders_.erase(connection) != 0) update_large_state();
   });
 }
 

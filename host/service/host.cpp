@@ -268,6 +268,7 @@ void Host::Impl::make_dispatcher() {
       broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
       [this](std::uint64_t connection) { listeners.server().close_connection(connection); }});
   dispatcher->set_limits(config.limits);
+  dispatcher->set_executor(pool);
   for (const ListenerConfig& listener : config.listeners) {
     if (listener.uses_sasl) dispatcher->add_sasl_listener(listener.name);
   }

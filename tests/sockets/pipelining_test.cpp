@@ -4,6 +4,7 @@
 
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
+#include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
 #include <muster/protocol/messages/list_offsets_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -31,6 +32,34 @@ TEST(Pipelining, ARequestInSingleByteWritesIsARequest) {
     ASSERT_TRUE(client.send(Bytes(&byte, 1)));
   }
   EXPECT_EQ(client.receive_as<protocol::MetadataResponse>(12, 3).message.brokers.size(), 1u);
+}
+
+TEST(Pipelining, AProduceEndsALongPollOfThousandsOfPartitions) {
+  constexpr std::int32_t partitions = 3000;
+  const Served host;
+  Client client(host.port());
+  create_topic(client, "t", partitions);
+  protocol::FetchRequest fetch;
+  fetch.max_wait_ms = 600'000;
+  fetch.min_bytes = 100;  // two batches
+  auto& asked = fetch.topics.emplace_back();
+  asked.topic = "t";
+  for (std::int32_t i = 0; i < partitions; ++i) {
+    auto& partition = asked.partitions.emplace_back();
+    partition.partition = i;
+    partition.partition_max_bytes = 1000;
+  }
+  // The ApiVersions request is counted once the Fetch before it waits.
+  ASSERT_TRUE(client.send(joined({request(fetch, 12, 1), api_versions(2)})));
+  const auto until = std::chrono::steady_clock::now() + patience;
+  while (!host.get("/metrics").contains("api=\"ApiVersions\"")) {
+    ASSERT_LT(std::chrono::steady_clock::now(), until);
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  const Client producer(host.port());
+  ASSERT_TRUE(producer.send(joined({produce("t", 1, 1), produce("t", 1, 2)})));
+  const auto fetched = client.receive_as<protocol::FetchResponse>(12, 1);
+  EXPECT_GE(fetched.message.responses.at(0).partitions.at(0).records.value().size(), 100U);
 }
 
 TEST(Pipelining, RequestsInOneSegmentAreAnsweredInOrder) {

@@ -31,6 +31,14 @@ class ManualExecutor : public host::Executor {
   void wake_at(host::Shard& shard, std::int64_t monotonic_ms) override {
     wakes.emplace(monotonic_ms, &shard);
   }
+  [[nodiscard]] bool is_worker() const override { return !has_workers || in_slow_task_; }
+  void post_slow(host::SlowLane, host::Task task) override {
+    post([this, slow = std::move(task)]() mutable {
+      in_slow_task_ = true;
+      slow();
+      in_slow_task_ = false;
+    });
+  }
 
   void run_posted() {
     while (!posted.empty()) {
@@ -64,6 +72,10 @@ class ManualExecutor : public host::Executor {
   std::deque<std::shared_ptr<host::Job>> jobs;
   std::multimap<std::int64_t, host::Shard*> wakes;
   int abandoned = 0;
+  bool has_workers = false;  // if set, only a task from post_slow may do slow work
+
+ private:
+  bool in_slow_task_ = false;
 };
 
 // Keeps answers as text by slot, in the order they came.

@@ -190,10 +190,11 @@ void State::replay_note(const sdk::Replayed& in) {
 
 void State::put_topology(std::string_view id, Group& group, std::shared_ptr<const Topology> next) {
   if (group.topology) {
-    for (const auto& topic : required_topics(*group.topology)) topic_index().remove(topic, id);
+    for (const auto& topic : sorted_required_topics(*group.topology))
+      topic_index().remove(topic, id);
   }
   if (next) {
-    for (const auto& topic : required_topics(*next)) topic_index().add(topic, id);
+    for (const auto& topic : sorted_required_topics(*next)) topic_index().add(topic, id);
   }
   group.readers = next ? index_by_source(*next) : SubtopologyIndex{};
   group.topology = std::move(next);

@@ -9,7 +9,10 @@
 #include <muster/protocol/messages/api_versions_response.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <fstream>
+#include <map>
+#include <thread>
 
 namespace muster::limits {
 namespace {
@@ -46,6 +49,50 @@ std::size_t peak_resident_bytes(const Served& host) {
   return SIZE_MAX;
 }
 
+// In nanoseconds, by thread.
+std::map<std::filesystem::path, std::int64_t> cpu_times(const Served& host) {
+  std::map<std::filesystem::path, std::int64_t> times;
+  std::error_code ended;
+  for (const auto& task : std::filesystem::directory_iterator(
+           "/proc/" + std::to_string(host.pid()) + "/task", ended)) {
+    std::ifstream(task.path() / "schedstat") >> times[task.path()];
+  }
+  return times;
+}
+
+// A member on each of the host's two I/O threads heartbeats until this is destroyed.
+class Bystanders {
+ public:
+  explicit Bystanders(const Served& host) {
+    for (const char* group : {"bystander-0", "bystander-1"}) {
+      auto member = std::make_shared<sockets::Beating>(host.port(), group, "uniform");
+      EXPECT_EQ(member->join().message.error_code, 0);
+      threads_.emplace_back([this, &host, member](const std::stop_token& stop) {
+        while (!stop.stop_requested()) beat(host, *member);
+      });
+    }
+  }
+
+  // The most CPU time that one thread has used during a heartbeat since the last call.
+  std::int64_t take_longest_wait_ms() { return longest_ns_.exchange(0) / 1'000'000; }
+
+ private:
+  void beat(const Served& host, sockets::Beating& member) {
+    auto before = cpu_times(host);
+    member.beat();
+    for (const auto& [thread, now_ns] : cpu_times(host)) {
+      const std::int64_t used_ns = now_ns - before[thread];
+      std::int64_t seen_ns = longest_ns_;
+      while (seen_ns < used_ns && !longest_ns_.compare_exchange_weak(seen_ns, used_ns)) {
+      }
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  }
+
+  std::atomic<std::int64_t> longest_ns_{0};
+  std::vector<std::jthread> threads_;
+};
+
 class MemoryCap : public ::testing::TestWithParam<protocol::ApiInfo> {};
 
 // The cap is on resident memory, as a container's is. An rlimit would also count address space that
@@ -67,10 +114,14 @@ TEST_P(MemoryCap, CostliestRequestsLeaveTheHostServing) {
   const protocol::StructLayout* const layout = protocol::request_layout(api.key);
   std::vector<FieldPath> paths = growable_fields(*layout, version);
   if (paths.empty() || !is_served) paths.assign(1, {});
+  Bystanders bystanders(host);
+  std::pair<std::int64_t, std::string> longest_wait;
   for (const FieldPath& path : paths) {
     for (const Load& load : loads) {
       if (path.empty() && load.max_elements != SIZE_MAX) continue;
-      SCOPED_TRACE(std::string(path.empty() ? "padding" : path.back()->name) + ", " + load.what);
+      const auto what =
+          std::string(path.empty() ? "padding" : path.back()->name) + ", " + load.what;
+      SCOPED_TRACE(what);
       const Recipe recipe{layout,         version,           path,    load.names,
                           load.max_bytes, load.max_elements, topic_id};
       const Client client(host.port());
@@ -82,10 +133,13 @@ TEST_P(MemoryCap, CostliestRequestsLeaveTheHostServing) {
       }
       ASSERT_TRUE(host.answers());
       ASSERT_LT(peak_resident_bytes(host), cap_bytes);
+      longest_wait = std::max(longest_wait, {bystanders.take_longest_wait_ms(), what});
     }
   }
   EXPECT_EQ(sockets::Beating(host.port(), "other", "uniform").join().message.error_code, 0);
   EXPECT_THAT(host.log(), ::testing::Not(::testing::HasSubstr("out of memory")));
+  RecordProperty("longest_wait_cpu_ms", std::to_string(longest_wait.first));
+  RecordProperty("longest_wait_behind", longest_wait.second);
   RecordProperty("peak_mb", std::to_string(peak_resident_bytes(host) / 1'000'000));
 }
 

@@ -125,6 +125,19 @@ TEST_F(RelayLink, AProduceWithoutAcksCountsAsUnansweredUntilAStalledBrokerHasTak
   EXPECT_EQ(small.kind, Kind::none);
 }
 
+TEST_F(RelayLink, LargeRequestsFromAnotherThreadArriveWholeAndInOrder) {
+  BrokerEnd end = connected();
+  Buffer body(32 << 20);
+  for (std::size_t at = 0; at < body.size(); ++at) body[at] = static_cast<std::uint8_t>(at % 251);
+  host.on_another_thread = true;
+  send(api::alter_configs, 0, body);
+  send(api::alter_configs, 0, body);
+  send(api::alter_configs, 0, Buffer{4});
+  EXPECT_TRUE(end.receive().body == body);
+  EXPECT_TRUE(end.receive().body == body);
+  EXPECT_EQ(end.receive().body, Buffer{4});
+}
+
 TEST_F(RelayLink, ABrokerThatTakesNothingForAMinuteIsDisconnected) {
   const BrokerEnd end = connected();
   const Outcome& stuck = produce(1, 32 << 20);

@@ -69,9 +69,17 @@ class FetchWait final : public Waiting,
     return missing_.fetch_sub(counted) <= counted;
   }
 
+  // The caller may be a producer's I/O thread, which must not read thousands of partitions.
   void attempt() override {
+    constexpr std::size_t most_slots_in_place = 2000;
+    if (slots_.size() <= most_slots_in_place) return look();
+    if (!looks_later_.exchange(true)) core_.waits.look_later(shared_from_this());
+  }
+
+  void look() override {
     std::unique_lock lock(mutex_);
     if (done_) return;
+    looks_later_ = false;
     // The count was an estimate: if it was wrong, every later arrival looks again.
     missing_ = 0;
     FetchReads reads = read_all(plan_);
@@ -134,6 +142,7 @@ class FetchWait final : public Waiting,
   const FetchPlan plan_;
   std::vector<Slot> slots_;
   std::atomic<std::int64_t> missing_{0};
+  std::atomic<bool> looks_later_{false};
 
   std::mutex mutex_;
   bool done_ = false;

@@ -51,6 +51,12 @@ void FetchWaits::remove(const ParkedFetch& fetch) {
   shard.parked.erase({fetch.deadline(), &fetch});
 }
 
+void FetchWaits::look_later(std::shared_ptr<ParkedFetch> fetch) {
+  const std::lock_guard lock(mutex_);
+  to_read_.push_back(std::move(fetch));
+  read_.notify_one();
+}
+
 void FetchWaits::gone(std::uint64_t connection) {
   std::vector<std::shared_ptr<ParkedFetch>> left;
   {
@@ -113,7 +119,11 @@ void FetchWaits::read_due() {
     const auto fetch = std::move(to_read_.front());
     to_read_.pop_front();
     lock.unlock();
-    fetch->expire();
+    if (std::chrono::steady_clock::now() < fetch->deadline()) {
+      fetch->look();
+    } else {
+      fetch->expire();
+    }
     lock.lock();
   }
 }

@@ -33,6 +33,8 @@ class ParkedFetch {
   virtual bool expire_empty() = 0;
   virtual void expire() = 0;   // with what there is
   virtual void abandon() = 0;  // nobody is left to read it
+  // Before its time is up. Answers only if there is enough.
+  virtual void look() = 0;
 
   std::uint64_t connection() const { return connection_; }
   Deadline deadline() const { return deadline_; }
@@ -53,6 +55,8 @@ class FetchWaits {
   void park(std::shared_ptr<ParkedFetch> fetch);
   // One that was answered; harmless if it is not here.
   void remove(const ParkedFetch& fetch);
+  // Has the reading thread call look(), or expire() if its time is up by then.
+  void look_later(std::shared_ptr<ParkedFetch> fetch);
   void gone(std::uint64_t connection);
 
  private:

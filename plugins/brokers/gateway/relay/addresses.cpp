@@ -1,7 +1,7 @@
 #include "relay/addresses.hpp"
 
 #include <algorithm>
-#include <forward_list>
+#include <map>
 #include <utility>
 
 #include <muster/protocol/apis.hpp>
@@ -39,9 +39,12 @@ class AddressRewriter {
   // Returns false if the node has no port.
   template <class Entry>
   bool readdress(std::int32_t node, Entry& entry) {
-    auto address = node < 0 ? std::nullopt : map_(node, entry.host, entry.port);
+    if (node < 0) return false;
+    const auto [known, is_new] = addresses_.try_emplace(node);
+    auto& address = known->second;
+    if (is_new) address = map_(node, entry.host, entry.port);
     if (!address) return false;
-    entry.host = hosts_.emplace_front(std::move(address->host));
+    entry.host = address->host;
     entry.port = address->port;
     return true;
   }
@@ -117,7 +120,8 @@ class AddressRewriter {
   protocol::Bytes body_;
   const AddressMap& map_;
   protocol::Reader in_;
-  std::forward_list<std::string> hosts_;
+  // FindCoordinator can name a node half a million times.
+  std::map<std::int32_t, AddressMap::result_type> addresses_;
 };
 
 std::optional<Splice> AddressRewriter::metadata() {

@@ -60,10 +60,10 @@ protocol::Buffer request_start(const client::Call& call, std::optional<std::stri
 Link::CopiedRequest::CopiedRequest(const Outgoing& request)
     : numbers{request.api_key, request.version, {}, {}, request.id},
       client_id(request.client_id),
-      body(request.body.begin(), request.body.end()) {}
+      body(std::make_shared<const protocol::Buffer>(request.body.begin(), request.body.end())) {}
 
 Link::Outgoing Link::CopiedRequest::view() const {
-  return {numbers.api_key, numbers.version, client_id, body, numbers.id};
+  return {numbers.api_key, numbers.version, client_id, *body, numbers.id, body};
 }
 
 Link::Link(LinkContext& context, const sdk::Request& first)
@@ -181,7 +181,7 @@ void Link::send(const Outgoing& request, std::optional<sdk::Answer> answer) {
   const bool queued = !requests_.empty();
   const auto status = requests_.push(state_ == State::open ? &stream_ : nullptr,
                                      request_start(call, request.client_id, request.body.size()),
-                                     request.body, std::move(answer));
+                                     request.body, std::move(answer), request.owner);
   if (!queued) active_ms_ = now_ms();
   on_status(status);
 }

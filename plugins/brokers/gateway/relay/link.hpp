@@ -50,6 +50,7 @@ class Link : public std::enable_shared_from_this<Link> {
     std::optional<std::string_view> client_id;
     sdk::Bytes body;
     std::uint64_t id = 0;
+    RequestQueue::BodyOwner owner{};  // null if the body is borrowed
   };
   struct CopiedRequest {
     explicit CopiedRequest(const Outgoing& request);
@@ -57,7 +58,7 @@ class Link : public std::enable_shared_from_this<Link> {
 
     Outgoing numbers;  // without the client id and the body
     std::optional<std::string> client_id;
-    protocol::Buffer body;
+    RequestQueue::BodyOwner body;
   };
   // A request that waits for its response.
   struct Pending {

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <list>
+#include <memory>
 #include <optional>
+#include <vector>
 
 #include <client/block.hpp>
 #include <client/stream.hpp>
@@ -13,11 +15,13 @@ namespace muster::gateway {
 
 class RequestQueue {
  public:
+  using BodyOwner = std::shared_ptr<const std::vector<std::uint8_t>>;
+
   // Tries to write at once, unless `stream` is null or earlier requests wait. `unanswered` belongs
   // to a request that gets no response. It ends when the request has been written, so that the host
-  // keeps counting the request until then.
+  // keeps counting the request until then. If `owner` holds the body, that is not copied.
   [[nodiscard]] client::IoStatus push(client::Stream* stream, sdk::Bytes header, sdk::Bytes body,
-                                      std::optional<sdk::Answer> unanswered);
+                                      std::optional<sdk::Answer> unanswered, BodyOwner owner = {});
   // Writes until the queue is empty, for which it returns `ok`, or until the stream takes no more.
   [[nodiscard]] client::IoStatus flush(client::Stream& stream);
   [[nodiscard]] bool empty() const { return unsent_.empty(); }
@@ -26,6 +30,8 @@ class RequestQueue {
   struct Unsent {
     client::Block bytes;
     std::optional<sdk::Answer> unanswered;
+    BodyOwner owner;
+    sdk::Bytes owned_rest;  // follows `bytes`
   };
 
   std::list<Unsent> unsent_;

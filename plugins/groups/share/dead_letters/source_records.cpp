@@ -11,6 +11,9 @@ using protocol::Buffer;
 using protocol::Bytes;
 using protocol::RecordBatchView;
 
+// One Fetch unpacks about this many times what the dead-letter topic takes in a batch.
+constexpr std::size_t unpack_factor = 8;
+
 // Nothing: it cannot be, or is larger than that.
 std::optional<Buffer> unpack(const RecordBatchView& batch, std::size_t max_bytes) {
   const auto source =
@@ -44,7 +47,9 @@ SourceRecords::SourceRecords(Bytes batches, std::span<const DeadLetters> wanted,
   const DeadLetters first = wanted.front();
   const std::int64_t last = wanted.back().last_offset;
   for (const RecordBatchView& batch : protocol::Batches(batches)) {
-    if (known_to_ >= last || !collect(batch)) break;
+    const bool is_spent =
+        unpacked_bytes_ > unpack_factor * max_bytes_ && known_to_ >= first.first_offset;
+    if (known_to_ >= last || is_spent || !collect(batch)) break;
     known_to_ = std::max(known_to_, batch.last_offset());
   }
   // The log does not have them, or does not say.
@@ -66,6 +71,7 @@ bool SourceRecords::collect(const RecordBatchView& batch) {
   Bytes block = batch.records();
   if (batch.compression() != protocol::Compression::none) {
     auto unpacked = unpack(batch, max_bytes_);
+    unpacked_bytes_ += unpacked ? unpacked->size() : max_bytes_;
     if (!unpacked) return true;
     block = unpacked_.emplace_back(*std::move(unpacked));
   }

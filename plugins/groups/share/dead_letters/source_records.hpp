@@ -42,6 +42,7 @@ class SourceRecords {
   std::span<const DeadLetters> wanted_;  // that are still to come
   std::size_t max_bytes_;
   std::size_t bytes_ = 0;
+  std::size_t unpacked_bytes_ = 0;
   std::int64_t known_to_;
   std::map<std::int64_t, RecordContent> records_;
   std::deque<protocol::Buffer> unpacked_;

@@ -3,16 +3,10 @@
 
 #include <common/metadata_hash.hpp>
 
-#include <algorithm>
-#include <string_view>
-#include <vector>
-
 namespace muster::streams {
 
 std::uint64_t metadata_hash(const Topology& topology, const sdk::Metadata& metadata) {
-  std::vector<std::string_view> names = required_topics(topology);
-  std::ranges::sort(names);
-  return groups::metadata_hash(names, metadata);
+  return groups::metadata_hash(sorted_required_topics(topology), metadata);
 }
 
 }  // namespace muster::streams

@@ -128,6 +128,14 @@ std::vector<std::string_view> required_topics(const Topology& topology) {
   return in_java_order(distinct(out));
 }
 
+std::vector<std::string_view> sorted_required_topics(const Topology& topology) {
+  std::vector<std::string_view> out;
+  for (const Subtopology& of : topology.subtopologies) add_topics(of, out);
+  std::ranges::sort(out);
+  out.erase(std::ranges::unique(out).begin(), out.end());
+  return out;
+}
+
 std::vector<std::string_view> named_topics(const HeartbeatRequest::Topology& sent) {
   std::vector<std::string_view> out;
   for (const auto& of : sent.subtopologies) {

@@ -68,6 +68,8 @@ SubtopologyIndex index_by_id(const Topology& topology);
 std::vector<const Subtopology*> in_java_order(const Topology& topology);
 // The topics whose metadata the group depends on, distinct, in the order Kafka goes through them.
 std::vector<std::string_view> required_topics(const Topology& topology);
+// The same topics, ascending. A large map is filled several times faster in this order.
+std::vector<std::string_view> sorted_required_topics(const Topology& topology);
 // All topics that are named anywhere, distinct, as they come.
 std::vector<std::string_view> named_topics(const HeartbeatRequest::Topology& sent);
 // For each topic that is read, the subtopology whose tasks read it.

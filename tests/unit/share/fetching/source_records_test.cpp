@@ -106,6 +106,13 @@ TEST(ShareSourceRecords, OfABatchThatUnpacksToTooMuchGoWithoutWhatTheySay) {
   EXPECT_EQ(records.known_to(), 2);
 }
 
+TEST(ShareSourceRecords, BehindManyBatchesThatUnpackToMuchTakeAnotherFetch) {
+  Buffer batches;
+  for (std::int64_t offset = 0; offset < 100; ++offset) add_batch(batches, offset, {5000}, true);
+  const std::vector wanted = {letters(0, 99)};
+  EXPECT_EQ(SourceRecords(batches, wanted, 1000).known_to(), 8);
+}
+
 TEST(ShareSourceRecords, ThatTheLogDoesNotHaveAreKnownNotToBeThere) {
   const std::vector wanted = {letters(4, 5), letters(8, 8)};
   const SourceRecords records({}, wanted, 1000);
