@@ -1,4 +1,6 @@
 #include <client/settings.hpp>
+
+#include <client/secret.hpp>
 #include <client/socket.hpp>
 
 #include <fcntl.h>
@@ -32,7 +34,8 @@ std::optional<SecurityProtocol> parse_security_protocol(std::string_view text) {
 Result<std::string> read_small_file(const std::string& path, std::string_view what) {
   constexpr std::size_t bytes_max = std::size_t{4} << 20;
   const auto refuse = [&](const std::string& why) {
-    return fail(Cause::settings, "cannot read " + std::string(what) + " '" + path + "': " + why);
+    return fail(Cause::settings,
+                "cannot read " + std::string(what) + " '" + quotable(what, path) + "': " + why);
   };
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (file.get() < 0) return refuse(std::generic_category().message(errno));
@@ -55,9 +58,11 @@ Result<std::string> read_secret(const std::string& path) {
   if (secret->starts_with("\xEF\xBB\xBF")) secret->erase(0, 3);
   const std::string file = "secret file '" + path + "' ";
   if (secret->empty()) return fail(Cause::settings, file + "is empty");
-  if (secret->contains('\0')) return fail(Cause::settings, file + "contains a NUL byte");
+  if (secret->contains('\0')) {
+    return fail(Cause::settings, file + "contains a NUL byte; save it as UTF-8 text");
+  }
   if (secret->contains('\n') || secret->contains('\r')) {
-    return fail(Cause::settings, file + "has more than one line");
+    return fail(Cause::settings, file + "has more than one line; only line 1 may have text");
   }
   return secret;
 }

@@ -1,5 +1,7 @@
 #include <client/socket.hpp>
 
+#include <client/secret.hpp>
+
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -40,7 +42,7 @@ std::string Address::text() const {
 Result<Address> parse_address(std::string_view text) {
   const auto refuse = [text](std::string_view why) {
     return fail(Cause::settings,
-                "'" + std::string(text) + "' is not a valid address: " + std::string(why));
+                "'" + quotable({}, text) + "' is not a valid address: " + std::string(why));
   };
   std::string_view rest = without_blanks(text);
   if (const std::size_t at = rest.find("://"); at != std::string_view::npos) {

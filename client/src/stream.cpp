@@ -1,4 +1,5 @@
 #include <client/stream.hpp>
+#include <client/subject.hpp>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -277,15 +278,7 @@ std::optional<std::string> Stream::peer_subject() const {
   if (!tls_ || SSL_get_verify_result(tls_.get()) != X509_V_OK) return std::nullopt;
   const X509* const certificate = SSL_get0_peer_certificate(tls_.get());
   if (certificate == nullptr) return std::nullopt;
-  const std::unique_ptr<BIO, int (*)(BIO*)> out(BIO_new(BIO_s_mem()), BIO_free);
-  // Java leaves characters beyond ASCII unescaped.
-  if (!out || X509_NAME_print_ex(out.get(), X509_get_subject_name(certificate), 0,
-                                 XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB) < 0) {
-    return std::nullopt;
-  }
-  char* text = nullptr;
-  const long size = BIO_get_mem_data(out.get(), &text);
-  return size > 0 ? std::string(text, static_cast<std::size_t>(size)) : std::string();
+  return java_subject(X509_get_subject_name(certificate));
 }
 
 }  // namespace muster::client

@@ -121,4 +121,17 @@ Outcome<ShardLister::Lists> ShardLister::list(const std::vector<bool>& shards,
   return lists;
 }
 
+std::optional<std::map<std::string, std::string>> ShardLister::group_types(std::uint32_t shard) {
+  constexpr std::int16_t version = protocol::ListGroupsRequest::max_version;
+  std::vector<bool> shards(space_.size());
+  shards[shard] = true;
+  const auto lists = list(shards, version);
+  if (!lists || !lists->failed.empty()) return std::nullopt;
+  const auto response = protocol::decode<protocol::ListGroupsResponse>(lists->response, version);
+  if (!response) return std::nullopt;
+  std::map<std::string, std::string> types;
+  for (const auto& group : response->groups) types.emplace(group.group_id, group.group_type);
+  return types;
+}
+
 }  // namespace muster::host

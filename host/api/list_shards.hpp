@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,8 @@ class ShardLister {
   [[nodiscard]] bool relays() const { return relays_; }
   // Blocks until every shard has responded, or none has for a few seconds.
   [[nodiscard]] Outcome<Lists> list(const std::vector<bool>& shards, std::int16_t version);
+  // The type of each group of one shard, by id. Blocks like `list`. Nothing if the shard fails.
+  [[nodiscard]] std::optional<std::map<std::string, std::string>> group_types(std::uint32_t shard);
   // [control] Fails the listings in progress and all later ones.
   void close();
 

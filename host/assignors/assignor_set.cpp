@@ -10,7 +10,6 @@
 namespace muster::host {
 namespace {
 
-// A configuration that uses an ambiguous export name is refused.
 std::string_view export_name(std::string_view name) { return name.substr(name.find('/') + 1); }
 
 // The three assignor tables have one layout and differ only in the type of `assign`.
@@ -96,9 +95,15 @@ void AssignorSet::set_reassignments_per_second(double rate) {
 std::uint32_t AssignorSet::reserve_reassignment(std::int64_t monotonic_ms) {
   const auto now_ms = static_cast<double>(monotonic_ms);
   const std::lock_guard lock(mutex_);
+  ++reassignments_;
   const double start_ms = std::max(next_reassignment_ms_, now_ms);
   next_reassignment_ms_ = start_ms + reassignment_gap_ms_;
   return static_cast<std::uint32_t>(std::min<double>(start_ms - now_ms, INT32_MAX));
+}
+
+std::uint64_t AssignorSet::reassignments() const {
+  const std::lock_guard lock(mutex_);
+  return reassignments_;
 }
 
 }  // namespace muster::host

@@ -59,6 +59,8 @@ class AssignorSet {
   void set_reassignments_per_second(double rate);
   // As muster_shard::reserve_reassignment.
   std::uint32_t reserve_reassignment(std::int64_t monotonic_ms);
+  // How many have been reserved since the start.
+  std::uint64_t reassignments() const;
 
   // Remembers whether the last run timed out. `key` is a hash of the assignor, group and options.
   void set_suspect(std::size_t key, bool is_suspect);
@@ -73,6 +75,7 @@ class AssignorSet {
   std::set<std::size_t> suspects_;
   double reassignment_gap_ms_ = 0;
   double next_reassignment_ms_ = 0;
+  std::uint64_t reassignments_ = 0;
 };
 
 }  // namespace muster::host

@@ -9,6 +9,8 @@
 #include "observe/valid_text.hpp"
 #include "plugins/library.hpp"
 
+#include <client/secret.hpp>
+
 #include <iostream>
 #include <span>
 
@@ -49,6 +51,23 @@ std::optional<std::string> missing_command(const CLI::App& root) {
   return problem + "\nThe commands of '" + path + "' are: " + listed(valid) + "\n";
 }
 
+// CLI11 quotes the arguments that it did not expect, as in `--password WORD`.
+std::string without_secrets(std::string message, std::span<const char* const> words) {
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    const std::string_view word = words[i];
+    const std::size_t equals = word.find('=');
+    const std::string_view value = word.substr(equals + 1);
+    const std::string_view name =
+        equals != std::string_view::npos ? word.substr(0, equals) : words[i - 1];
+    if (word.starts_with('-') && equals == std::string_view::npos) continue;
+    const std::size_t at = message.rfind(" " + std::string(word));
+    if (at == std::string::npos || !client::may_be_secret(name, value)) continue;
+    message.replace(at + 1 + word.size() - value.size(), value.size(),
+                    client::quotable(name, value));
+  }
+  return message;
+}
+
 int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
   PrintableStream out(hooks.out == nullptr ? std::cout : *hooks.out);
   PrintableStream err(hooks.err == nullptr ? std::cerr : *hooks.err);
@@ -70,7 +89,9 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
     if (const auto message = missing_command(app)) {
       streams.err << *message;
     } else {
-      app.exit(error, streams.out, streams.err);
+      const CLI::Error shown(error.get_name(), without_secrets(error.what(), words),
+                             error.get_exit_code());
+      app.exit(shown, streams.out, streams.err);
     }
     return static_cast<int>(ExitCode::usage);
   }

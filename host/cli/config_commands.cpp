@@ -66,10 +66,12 @@ ExitCode check_command(const ConfigSource& source, const Streams& streams) {
   return ExitCode::ok;
 }
 
-ExitCode reload_command(const RemoteScope& scope, const Streams& streams) {
+ExitCode reload_command(const RemoteScope& scope, bool force, const Streams& streams) {
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
-  const auto reply = client->ask<protocol::ReloadResponse>(protocol::ReloadRequest{});
+  protocol::ReloadRequest request;
+  request.force = force;
+  const auto reply = client->ask<protocol::ReloadResponse>(request);
   if (!reply) return complain(reply.error(), streams);
   const protocol::ReloadResponse& response = reply->message;
   if (response.error_code != 0) {
@@ -82,9 +84,13 @@ ExitCode reload_command(const RemoteScope& scope, const Streams& streams) {
     nlohmann::ordered_json report;
     report["changes"] = response.changes;
     report["need_restart"] = response.need_restart;
+    report["warnings"] = response.warnings;
+    report["reassigned_groups"] = nullptr;
+    if (response.reassigned_groups >= 0) report["reassigned_groups"] = response.reassigned_groups;
     streams.out << report.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
     return ExitCode::ok;
   }
+  print_warnings({response.warnings.begin(), response.warnings.end()}, streams);
   for (const auto& change : response.changes) streams.out << change << "\n";
   for (const auto& name : response.need_restart) streams.out << "needs a restart: " << name << "\n";
   streams.out << (response.changes.empty() ? "reloaded: nothing to apply\n" : "reloaded\n");

@@ -6,6 +6,8 @@
 #include "config/listener_settings.hpp"
 #include "net/addresses.hpp"
 
+#include <client/secret.hpp>
+
 #include <nlohmann/json.hpp>
 
 #include <array>
@@ -159,6 +161,17 @@ Shown show_features(const Composition& composition) {
   return features;
 }
 
+void hide_secrets(Shown& section) {
+  for (const auto& entry : section.items()) {
+    Shown& value = entry.value()["value"];
+    const auto hide = [&](Shown& text) {
+      if (text.is_string()) text = client::quotable(entry.key(), text.get<std::string>());
+    };
+    hide(value);
+    if (value.is_array()) std::for_each(value.begin(), value.end(), hide);
+  }
+}
+
 std::string cell_of(const Shown& value) {
   if (value.is_string()) return value.get<std::string>();
   if (value.is_array()) return join_list(value.get<std::vector<std::string>>());
@@ -193,6 +206,8 @@ ExitCode show_command(const ConfigSource& source, bool json, const Streams& stre
   all["plugins"] = show_plugins(config, *composition.registry);
   all["options"] = show_options(composition);
   all["features"] = show_features(composition);
+  hide_secrets(all["settings"]);
+  hide_secrets(all["options"]);
   if (json) {
     streams.out << all.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
     return ExitCode::ok;

@@ -19,6 +19,7 @@ struct HostArguments {
   RemoteScope remote;
   std::string state_file;
   bool replace = false;
+  bool force = false;
 
   [[nodiscard]] ConfigSource source() const {
     ConfigSource out;
@@ -83,8 +84,11 @@ void add_reload(Grammar& grammar, HostArguments& args) {
   CLI::App* reload = grammar.app().add_subcommand(
       "reload", "Make a running host reread its configuration and assignors");
   add_remote_options(*reload, args.remote);
-  grammar.on(*reload,
-             [&args](const Streams& streams) { return reload_command(args.remote, streams); });
+  reload->add_flag("--force", args.force,
+                   "Apply it even if groups lose an assignor that they chose");
+  grammar.on(*reload, [&args](const Streams& streams) {
+    return reload_command(args.remote, args.force, streams);
+  });
 }
 
 void add_data(Grammar& grammar, HostArguments& args) {

@@ -18,4 +18,4 @@ target_include_directories(muster_host_config PUBLIC
 # The packaged library, not the header-only form: the header alone costs seconds per file.
 target_compile_definitions(muster_host_config PRIVATE TOML_HEADER_ONLY=0 TOML_SHARED_LIB=1)
 target_link_libraries(muster_host_config
-  PRIVATE muster::protocol muster_warnings "${TOMLPLUSPLUS_LIBRARY}")
+  PRIVATE muster_client muster::protocol muster_warnings "${TOMLPLUSPLUS_LIBRARY}")

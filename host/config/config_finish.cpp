@@ -4,6 +4,8 @@
 #include "config/option_value.hpp"
 #include "config/options.hpp"
 
+#include <client/secret.hpp>
+
 #include <algorithm>
 #include <cctype>
 #include <set>
@@ -106,8 +108,9 @@ void ConfigReader::finish_host_options() {
       }
       const auto value = parse_option(option, configured.text);
       if (!value) {
-        fail(configured.origin, "invalid value '" + configured.text + "' for option '" +
-                                    configured.name + "': " + value.error());
+        fail(configured.origin, "invalid value '" +
+                                    client::quotable(configured.name, configured.text) +
+                                    "' for option '" + configured.name + "': " + value.error());
         continue;
       }
       const auto narrow = static_cast<std::uint32_t>(value->integer);

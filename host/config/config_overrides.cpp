@@ -5,6 +5,8 @@
 #include "config/option_value.hpp"
 #include "config/options.hpp"
 
+#include <client/secret.hpp>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -71,11 +73,10 @@ void ConfigReader::read_command_line(const ConfigSource& source) {
 }
 
 void ConfigReader::set(const std::string& assignment) {
-  const Origin origin{"--set " + assignment, 0};
   const std::size_t equals = assignment.find('=');
-  if (equals == std::string::npos || equals == 0) return fail(origin, "must be NAME=VALUE");
   const std::string name = assignment.substr(0, equals);
   const std::string text = assignment.substr(equals + 1);
+  const Origin origin{"--set " + (client::may_be_secret(name, text) ? name : assignment), 0};
   // With a file that stands alone, a name such as log.dirs may be an option of its own broker.
   const bool is_option = !config_.has_defaults && is_kafka_setting(name);
   if (is_option || !assign(name, text, origin)) {

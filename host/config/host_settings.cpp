@@ -5,6 +5,8 @@
 #include "config/listener_settings.hpp"
 #include "config/option_value.hpp"
 
+#include <client/secret.hpp>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -39,7 +41,8 @@ SettingResult set_word(Enum& out, const std::string& text,
     }
     known += (known.empty() ? "" : ", ") + std::string(word);
   }
-  return std::unexpected("must be one of " + known + ", but is '" + text + "'");
+  return std::unexpected("must be one of " + known + ", but is '" + client::quotable({}, text) +
+                         "'");
 }
 
 SettingResult set_log_level(HostConfig& config, const SettingValue& value) {
@@ -393,7 +396,7 @@ std::vector<std::string> changed_live_settings(const HostConfig& running,
 
 std::expected<Address, std::string> parse_address(std::string_view text) {
   const auto complain = [&] {
-    return std::unexpected("must be HOST:PORT, but is '" + std::string(text) + "'");
+    return std::unexpected("must be HOST:PORT, but is '" + client::quotable({}, text) + "'");
   };
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos || colon == 0) return complain();
@@ -421,7 +424,8 @@ std::expected<Endpoint, std::string> parse_endpoint(std::string_view text) {
   }
   const bool has_host = !rest.starts_with(':');
   const auto address = parse_address((has_host ? "" : "*") + std::string(rest));
-  if (!address) return std::unexpected("must be HOST:PORT, but is '" + std::string(text) + "'");
+  if (!address)
+    return std::unexpected("must be HOST:PORT, but is '" + client::quotable({}, text) + "'");
   endpoint.address = {has_host ? address->host : "", address->port};
   return endpoint;
 }

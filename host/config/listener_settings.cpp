@@ -3,6 +3,8 @@
 #include "config/environment.hpp"
 #include "config/option_value.hpp"
 
+#include <client/secret.hpp>
+
 #include <algorithm>
 #include <cassert>
 
@@ -21,7 +23,8 @@ std::expected<std::size_t, std::string> index_of_word(std::span<const std::strin
   if (at != words.end()) return static_cast<std::size_t>(at - words.begin());
   std::string known;
   for (const std::string_view word : words) known.append(known.empty() ? "" : ", ").append(word);
-  return std::unexpected("must be one of " + known + ", but is '" + text + "'");
+  return std::unexpected("must be one of " + known + ", but is '" + client::quotable({}, text) +
+                         "'");
 }
 
 std::expected<NodePortRange, std::string> parse_node_range(std::string_view text) {

@@ -30,6 +30,18 @@ void sort_by_line(ConfigErrors& errors, const std::string& file) {
   for (auto& [key, error] : ordered) errors.errors.push_back(std::move(error));
 }
 
+// What follows the name, or stands in its place, may be a secret.
+ConfigErrors malformed_sets(const std::vector<std::string>& sets) {
+  ConfigErrors errors;
+  for (const std::string& set : sets) {
+    const std::string name = set.substr(0, set.find_first_of("=: \t\n"));
+    if (!name.empty() && set.starts_with(name + "=")) continue;
+    const Origin origin{name.contains('.') ? "--set " + name : "--set", 0};
+    errors.errors.push_back({origin, "must be NAME=VALUE", false});
+  }
+  return errors;
+}
+
 // Whether a [[plugin]] of the file has the name in `bound`, and says where to find the library.
 bool defines_plugin(const TomlNode& root, const std::string& bound) {
   const TomlNode* plugins = root.find("plugin");
@@ -165,6 +177,10 @@ std::string_view to_string(ValueKind kind) {
 }
 
 std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) {
+  // This comes first, because the value of `--set NAME VALUE` is taken for the file.
+  if (auto errors = malformed_sets(source.sets); !errors.errors.empty()) {
+    return std::unexpected(std::move(errors));
+  }
   HostConfig config;
   config.read_from = source;
   config.source = source.file ? source.file->string() : builtin_source;

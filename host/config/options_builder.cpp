@@ -4,6 +4,8 @@
 #include "config/host_settings.hpp"
 #include "config/nearest_name.hpp"
 
+#include <client/secret.hpp>
+
 #include <algorithm>
 #include <cstring>
 
@@ -216,7 +218,11 @@ void OptionsBuilder::apply_value(const ConfiguredValue& configured) {
     }
     std::string advice = equivalent_setting(configured.name);
     if (advice.empty()) advice = did_you_mean(configured.name, known);
-    return fail(configured.origin, "unknown option " + quoted + advice);
+    // A mistyped name does not tell whether its value is a secret.
+    Origin origin = configured.origin;
+    if (origin.layer() == Layer::command_line)
+      origin.file = origin.file.substr(0, origin.file.find('='));
+    return fail(origin, "unknown option " + quoted + advice);
   }
   OptionState& state = impl_->states[static_cast<std::size_t>(handle)];
   const muster_option& option = *state.declaration;
@@ -233,8 +239,11 @@ void OptionsBuilder::apply_value(const ConfiguredValue& configured) {
   }
   auto value = impl_->parse(state, configured.text);
   if (!value) {
-    return fail(configured.origin, "invalid value '" + configured.text + "' for option " + quoted +
-                                       ": " + value.error());
+    const std::string shown = client::quotable(configured.name, configured.text);
+    // The reason why a name is unknown quotes it.
+    const bool tells_why = shown == configured.text || option.names == nullptr;
+    return fail(configured.origin, "invalid value '" + shown + "' for option " + quoted +
+                                       (tells_why ? ": " + value.error() : ""));
   }
   state.value = std::move(*value);
   state.configured = true;

@@ -43,7 +43,8 @@ void ExportNames::add(std::string_view interface_id, std::string_view definition
 }
 
 std::expected<std::string, std::string> ExportNames::resolve(std::string_view interface_id,
-                                                             std::string_view name) const {
+                                                             std::string_view name,
+                                                             bool was_stored) const {
   const auto of_interface = names_.find(interface_id);
   const std::string_view wanted = without_class(name);
   const std::size_t slash = wanted.find('/');
@@ -54,6 +55,7 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
       const auto& definitions = at->second;
       if (slash == std::string_view::npos) {
         if (definitions.size() == 1) return std::string(bare);
+        if (was_stored) return definitions[0] + "/" + std::string(bare);
         return std::unexpected("'" + std::string(bare) + "' is exported by '" + definitions[0] +
                                "' and '" + definitions[1] + "': use " + definitions[0] + "/" +
                                std::string(bare));
@@ -74,14 +76,15 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
 }
 
 std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& state,
-                                                             std::string_view text) const {
+                                                             std::string_view text,
+                                                             bool was_stored) const {
   const muster_option& option = *state.declaration;
   auto value = parse_option(option, text);
   if (!value || option.names == nullptr || !check_names) return value;
   const bool is_list = option.type == MUSTER_OPTION_LIST;
   std::vector<std::string> names = is_list ? value->items : std::vector{value->text};
   for (std::string& name : names) {
-    auto resolved = exports.resolve(option.names, name);
+    auto resolved = exports.resolve(option.names, name, was_stored);
     if (!resolved) return std::unexpected(resolved.error());
     name = std::move(*resolved);
   }
@@ -218,12 +221,15 @@ StoredOverride read_override(const Options::Impl& options, std::string_view name
   if (handle < 0) return {std::nullopt, "no loaded plugin declares this option"};
   const OptionState& state = options.states[static_cast<std::size_t>(handle)];
   if (state.declaration->scope != MUSTER_OPTION_GROUP) return {std::nullopt, "not a group option"};
-  auto parsed = options.parse(state, written);
+  auto parsed = options.parse(state, written, /*was_stored=*/true);
   if (!parsed) return {std::nullopt, "using the default: " + parsed.error()};
   const std::string read = parsed->text;
   OptionValue effective = options.clamp(state, std::move(*parsed));
   std::string why;
   if (effective.text != read) why = "out of range, " + effective.text + " is used instead";
+  if (state.declaration->names != nullptr && !options.parse(state, written)) {
+    why = "several plugins export this name; the first, " + effective.text + ", is used";
+  }
   return {std::move(effective), why};
 }
 
@@ -259,7 +265,7 @@ OptionValue Options::evaluate(const OptionInfo& option, const Overrides& overrid
 
 std::string Options::canonical_text(const OptionInfo& option, const std::string& written) const {
   const OptionState& state = impl_->states[static_cast<std::size_t>(option.handle)];
-  const auto value = impl_->parse(state, written);
+  const auto value = impl_->parse(state, written, /*was_stored=*/true);
   return value ? value->text : written;
 }
 

@@ -43,9 +43,11 @@ struct OptionState {
 class ExportNames {
  public:
   void add(std::string_view interface_id, std::string_view definition, std::string_view name);
-  // The name as the host looks it up; the error is a reason.
+  // The name as the host looks it up; the error is a reason. A name that several plugins export is
+  // an error, unless it `was_stored` earlier: it then means the first of them.
   [[nodiscard]] std::expected<std::string, std::string> resolve(std::string_view interface_id,
-                                                                std::string_view name) const;
+                                                                std::string_view name,
+                                                                bool was_stored) const;
 
  private:
   // interface -> export name -> definitions that export it
@@ -72,7 +74,8 @@ struct Options::Impl {
 
   // Text, range, legal values and named exports. The error is a reason.
   [[nodiscard]] std::expected<OptionValue, std::string> parse(const OptionState& state,
-                                                              std::string_view text) const;
+                                                              std::string_view text,
+                                                              bool was_stored = false) const;
   [[nodiscard]] OptionValue clamp(const OptionState& state, OptionValue value) const;
   [[nodiscard]] std::int32_t handle_of(std::string_view name) const;
 

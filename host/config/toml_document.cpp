@@ -1,9 +1,12 @@
 // TOML text to TomlNode. The only user of toml++.
 #include "config/toml_document.hpp"
 
+#include "config/host_settings.hpp"
 #include "config/option_value.hpp"
 #include "config/text_file.hpp"
 #include "config/toml_nesting.hpp"
+
+#include <client/secret.hpp>
 
 #include <toml++/toml.h>
 
@@ -80,10 +83,19 @@ ConfigErrors one_error(Origin origin, std::string message) {
   return ConfigErrors{{ConfigError{std::move(origin), std::move(message), false}}};
 }
 
+// toml++ quotes what it could not read, which may be a secret or a part of one.
+std::string without_input(std::string what) {
+  what = what.substr(0, std::min(what.find(", saw "), what.find(" '\\", what.find("sequence"))));
+  const std::size_t first = what.find('\'');
+  const bool quotes_value = what.contains(": '") || what.contains("interpret '");
+  if (quotes_value) what.replace(first, what.rfind('\'') + 1 - first, "the text");
+  return what;
+}
+
 // A longer name whose beginning is a name of its own cannot be written as a bare dotted key: TOML
 // makes a table of the beginning. toml++ says only that something was redefined.
 std::string explain(const toml::parse_error& error) {
-  std::string what(error.description());
+  std::string what = without_input(std::string(error.description()));
   const auto says = [&](std::string_view words) { return what.find(words) != std::string::npos; };
   if (says("redefine") && says("parsing key-value") &&
       (says("as dotted") || says("existing table"))) {
@@ -103,9 +115,13 @@ std::string advice_on_quotes(std::string_view text, std::size_t number) {
   const std::string_view value = trim_blanks(line.substr(equals + 1));
   const bool is_plain = value.find_first_of("\"'[{") == std::string_view::npos;
   if (!is_plain || parse_whole_number(value) || value == "true" || value == "false") return {};
-  return "; in TOML, write text in quotes: " + std::string(trim_blanks(line.substr(0, equals))) +
-         " = \"" + std::string(value) +
-         "\" (a file is read as a server.properties if its name ends in .properties)";
+  // Only a name that is certainly no secret's may be shown with its value.
+  const std::string name(trim_blanks(line.substr(0, equals)));
+  const bool is_known = is_kafka_setting(name) || find_setting(name) != nullptr;
+  const std::string example = is_known ? name + " = \"" + client::quotable(name, value) + "\""
+                                       : std::string("NAME = \"TEXT\"");
+  return "; in TOML, write text in quotes: " + example +
+         " (a file is read as a server.properties if its name ends in .properties)";
 }
 
 }  // namespace

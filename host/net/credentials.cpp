@@ -1,5 +1,8 @@
 #include "net/credentials.hpp"
 
+#include "net/certificate_set.hpp"
+
+#include <client/secret.hpp>
 #include <client/settings.hpp>
 
 #include <openssl/crypto.h>
@@ -54,18 +57,94 @@ std::expected<ServerCertificate, std::string> read_certificate(const std::string
   return ServerCertificate{std::move(*context), until.seconds};
 }
 
-std::expected<AdminToken, std::string> read_admin_token(const std::filesystem::path& file) {
+std::expected<AdminToken, std::string> read_admin_token(const std::filesystem::path& file,
+                                                        std::vector<std::string>& warnings) {
   const auto text = client::read_small_file(file.string(), "admin token file");
   if (!text) return std::unexpected(text.error().what);
-  const std::string_view token =
-      std::string_view(*text).substr(0, text->find_last_not_of(" \t\r\n") + 1);
-  const bool printable = std::ranges::all_of(token, [](char c) { return c > ' ' && c <= '~'; });
-  if (printable && token.size() >= shortest_token && token.size() <= longest_token) {
-    return AdminToken(token);
+  constexpr std::string_view blanks = " \t\r\n";
+  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+  std::string_view token = *text;
+  const auto line_at = [&](const char* place) {
+    return "line " + std::to_string(1 + std::count(text->data(), place, '\n'));
+  };
+  if (token.starts_with(byte_order_mark)) token.remove_prefix(byte_order_mark.size());
+  token = token.substr(0, token.find_last_not_of(blanks) + 1);
+  token.remove_prefix(std::min(token.find_first_not_of(blanks), token.size()));
+  const std::string name = "admin token file '" + file.string() + "' ";
+  const auto* const odd = std::ranges::find_if(token, [](char c) { return c <= ' ' || c > '~'; });
+  if (odd != token.end() || token.size() < shortest_token || token.size() > longest_token) {
+    const std::string problem = odd == token.end() ? line_at(odd) + " has another length"
+                                : *odd == '\n' || *odd == '\r'
+                                    ? "text follows " + line_at(odd)
+                                    : line_at(odd) + " has another character";
+    return std::unexpected(name + "must hold one line of " + std::to_string(shortest_token) +
+                           " to " + std::to_string(longest_token) +
+                           " ASCII characters without spaces, but " + problem +
+                           "; `openssl rand -hex 32` makes one");
   }
-  return std::unexpected("admin token file '" + file.string() + "' must hold one line of " +
-                         std::to_string(shortest_token) + " to " + std::to_string(longest_token) +
-                         " ASCII characters without spaces; `openssl rand -hex 32` makes one");
+  if (const std::string_view stray = client::stray_text(token); !stray.empty()) {
+    warnings.push_back(name + line_at(token.begin()) + ": the token has " + std::string(stray) +
+                       "; it is used exactly as written");
+  }
+  return AdminToken(token);
+}
+
+// A pipe can be read only once, and that is left to the plugin.
+bool can_read_again(const std::string& file) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(file, ignored);
+}
+
+void read_upstream_files(const UpstreamFiles& files, Credentials& all) {
+  for (const auto& [option, file] : files) {
+    if (!can_read_again(file)) continue;
+    const std::string text = client::read_small_file(file, "file").value_or("");
+    std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+    SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
+    all.upstream_digests[option].assign(digest.begin(), digest.end());
+    if (option != upstream_password_option) continue;
+    const std::string_view stray = client::stray_text(client::read_secret(file).value_or(""));
+    if (stray.empty()) continue;
+    all.warnings.push_back(option + " '" + file + "' line 1: the password has " +
+                           std::string(stray) + "; it is used exactly as written");
+  }
+}
+
+// A peer is believed about the principal of each request. Returns who else could be one, or "".
+std::string check_peer_ca(const HostConfig& config, const UpstreamFiles& upstream,
+                          Credentials& all) {
+  std::vector<std::pair<std::string, client::TlsContext>> others;
+  for (std::size_t i = 0; i < all.listeners.size(); ++i) {
+    if (const auto& listener = all.listeners[i]) {
+      others.emplace_back("client_ca of listener '" + config.listeners[i].name + "'",
+                          listener->context);
+    }
+  }
+  if (const auto ca = upstream.find(upstream_ca_option);
+      ca != upstream.end() && can_read_again(ca->second)) {
+    const auto context = client::TlsContext::load(client::TlsRole::client, {.ca = ca->second});
+    if (context) others.emplace_back(ca->first, *context);
+  }
+  const CertificateSet peer_cas = CertificateSet::trusted_by(all.peer->context);
+  CertificateSet known = CertificateSet::presented_by(all.peer->context);
+  for (const auto& [user, context] : others) {
+    known.add(CertificateSet::presented_by(context));
+    known.add(CertificateSet::trusted_by(context));
+  }
+  for (const auto& [user, context] : others) {
+    const CertificateSet cas = CertificateSet::trusted_by(context);
+    if (cas.chains_to(peer_cas, known)) {
+      return "peer.ca is also the " + user +
+             " or has issued it, so any holder of such a certificate could act as any user; give "
+             "the hosts a CA of their own";
+    }
+    if (peer_cas.chains_to(cas, known)) {
+      all.warnings.push_back("peer.ca was issued by the " + user +
+                             ", which therefore also accepts the hosts' certificates; give the "
+                             "hosts a CA of their own");
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -76,9 +155,12 @@ bool ServerCertificate::covers(const std::string& host) const {
          X509_check_host(certificate, host.data(), host.size(), 0, nullptr) == 1;
 }
 
-bool ServerCertificate::operator==(const ServerCertificate& other) const {
-  return X509_cmp(SSL_CTX_get0_certificate(context.native_handle()),
-                  SSL_CTX_get0_certificate(other.context.native_handle())) == 0;
+bool ServerCertificate::has_certificate_of(const ServerCertificate& other) const {
+  return CertificateSet::presented_by(context) == CertificateSet::presented_by(other.context);
+}
+
+bool ServerCertificate::has_cas_of(const ServerCertificate& other) const {
+  return CertificateSet::trusted_by(context) == CertificateSet::trusted_by(other.context);
 }
 
 AdminToken::AdminToken(std::string_view token) {
@@ -90,6 +172,7 @@ bool AdminToken::matches(std::string_view candidate) const {
 }
 
 std::expected<Credentials, std::string> read_credentials(const HostConfig& config,
+                                                         const UpstreamFiles& upstream,
                                                          std::int64_t wall_ms) {
   Credentials all;
   const auto read = [&](const std::string& user, const TlsConfig& files) {
@@ -117,12 +200,14 @@ std::expected<Credentials, std::string> read_credentials(const HostConfig& confi
                                               files.key.string(), client::ClientAuth::none, false});
     if (!dialling) return std::unexpected("the peer listener: " + dialling.error().what);
     all.peer_client = std::move(*dialling);
+    if (auto why = check_peer_ca(config, upstream, all); !why.empty()) return std::unexpected(why);
   }
   if (config.admin && !config.admin_token_file.empty()) {
-    const auto token = read_admin_token(config.admin_token_file);
+    const auto token = read_admin_token(config.admin_token_file, all.warnings);
     if (!token) return std::unexpected(token.error());
     all.admin_token = *token;
   }
+  read_upstream_files(upstream, all);
   return all;
 }
 

@@ -6,6 +6,7 @@
 #include <client/tls.hpp>
 
 #include <array>
+#include <map>
 #include <optional>
 
 namespace muster::host {
@@ -16,8 +17,9 @@ struct ServerCertificate {
 
   // Whether a client that verifies host names accepts it for this name or IP address.
   [[nodiscard]] bool covers(const std::string& host) const;
-  // Compares only the certificates, without their chains and the client CAs.
-  bool operator==(const ServerCertificate& other) const;
+  // These two compare the certificate with its chain, and the CAs that clients must chain to.
+  [[nodiscard]] bool has_certificate_of(const ServerCertificate& other) const;
+  [[nodiscard]] bool has_cas_of(const ServerCertificate& other) const;
 };
 
 // Keeps only a digest of the token.
@@ -38,11 +40,22 @@ struct Credentials {
   std::optional<ServerCertificate> peer;
   std::optional<client::TlsContext> peer_client;  // the same files, for links that this host dials
   std::optional<AdminToken> admin_token;
+  std::map<std::string, std::string> upstream_digests;  // of the upstream's files, by option
   std::vector<std::string> warnings;
 };
 
-// An error names the listener and the file. A certificate that is not valid now is an error.
-[[nodiscard]] std::expected<Credentials, std::string> read_credentials(const HostConfig& config,
-                                                                       std::int64_t wall_ms);
+// The files with which plugins reach the upstream, by option. The plugins report what is wrong with
+// them. The host only reads them to tell what a reload changes, and to compare the CAs.
+using UpstreamFiles = std::map<std::string, std::string>;
+inline constexpr const char* upstream_ca_option = "upstream.ssl.ca.location";
+inline constexpr const char* upstream_password_option = "upstream.sasl.password.file";
+inline constexpr std::array upstream_file_options{
+    upstream_ca_option, "upstream.ssl.certificate.location", "upstream.ssl.key.location",
+    upstream_password_option};
+
+// An error names the listener and the file. A certificate that is not valid now is an error, and so
+// is a peer.ca that accepts the certificates of clients or of the upstream.
+[[nodiscard]] std::expected<Credentials, std::string> read_credentials(
+    const HostConfig& config, const UpstreamFiles& upstream, std::int64_t wall_ms);
 
 }  // namespace muster::host

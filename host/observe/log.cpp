@@ -2,6 +2,7 @@
 #include "observe/log.hpp"
 
 #include "observe/json_text.hpp"
+#include "observe/log_tap.hpp"
 #include "observe/valid_text.hpp"
 
 #include <spdlog/pattern_formatter.h>
@@ -95,6 +96,11 @@ std::string json_line(std::string_view component, std::string_view message,
   return line;
 }
 
+LogTap*& tap_of_thread() {
+  thread_local LogTap* tap = nullptr;
+  return tap;
+}
+
 struct Service {
   muster_log_v1 table{};
   Log* log = nullptr;
@@ -113,6 +119,13 @@ std::int32_t enabled_slot(void* self, std::int32_t level) {
 }
 
 }  // namespace
+
+LogTap::LogTap(std::vector<std::string>& its_infos, std::vector<std::string>& its_warnings)
+    : infos(its_infos), warnings(its_warnings) {
+  tap_of_thread() = this;
+}
+
+LogTap::~LogTap() { tap_of_thread() = nullptr; }
 
 struct Log::Impl {
   std::unique_ptr<spdlog::logger> logger;
@@ -143,13 +156,18 @@ Log::~Log() = default;
 void Log::set_level(Severity least) { impl_->logger->set_level(level_of(least)); }
 
 bool Log::enabled(Severity severity) const noexcept {
-  return impl_->logger->should_log(level_of(severity));
+  return impl_->logger->should_log(level_of(severity)) ||
+         (severity != Severity::debug && tap_of_thread() != nullptr);
 }
 
 void Log::write(Severity severity, std::string_view component, std::string_view message,
                 std::initializer_list<LogField> fields) noexcept {
   if (!enabled(severity)) return;
   try {
+    if (LogTap* const tap = tap_of_thread()) {
+      if (severity == Severity::info) return tap->infos.push_back(std::string(message));
+      if (severity == Severity::warn) tap->warnings.emplace_back(message);
+    }
     const std::string line =
         impl_->json ? json_line(component, message, fields) : text_line(component, message, fields);
     impl_->logger->log(level_of(severity), spdlog::string_view_t(line.data(), line.size()));

@@ -68,8 +68,7 @@ std::expected<OptionTexts, std::string> read_sets(const Names& sets,
   OptionTexts values;
   for (const std::string& set : sets) {
     const std::size_t equals = set.find('=');
-    if (equals == std::string::npos)
-      return std::unexpected("--set " + set + ": expected NAME=VALUE");
+    if (equals == std::string::npos) return std::unexpected("--set: expected NAME=VALUE");
     const std::string name = set.substr(0, equals);
     if (std::ranges::count(known, name) == 0) {
       return std::unexpected("--set: unknown option '" + name + "'; the declared options are: " +

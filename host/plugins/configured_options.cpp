@@ -95,7 +95,12 @@ class OptionResolver {
       advice = "; did you mean '" + nearest + "'?";
     }
     if (advice.empty()) {
-      ignored_ += (ignored_.empty() ? "" : ", ") + value.name;
+      // The rest of a value that lacks its backslash is read as a name, and may be a secret.
+      const bool is_name = value.name.contains('.') && !value.text.empty() &&
+                           value.name.find_first_not_of(
+                               "abcdefghijklmnopqrstuvwxyz0123456789._-") == std::string::npos;
+      ignored_ += ignored_.empty() ? "" : ", ";
+      ignored_ += is_name ? value.name : "line " + std::to_string(value.origin.line);
       return;
     }
     result_.warnings.push_back(value.origin.to_string() + ": ignored '" + value.name + "'" +

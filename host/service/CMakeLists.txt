@@ -5,5 +5,5 @@ target_link_libraries(muster_host_service
   PUBLIC muster_host_config muster_host_plugins muster_host_observe muster_host_dispatch muster_host_net muster_host_cluster
   PRIVATE muster_base muster_host_api "${XXHASH_LIBRARY}" muster_warnings)
 target_sources(muster_host_service PRIVATE assignor_instances.cpp assignor_options.cpp rehearsal.cpp reloader.cpp
-  startup_log.cpp storage.cpp deployment.cpp drain.cpp host_details.cpp)
+  startup_log.cpp storage.cpp deployment.cpp displaced_groups.cpp drain.cpp host_details.cpp)
 target_compile_definitions(muster_host_service PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")

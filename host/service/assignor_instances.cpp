@@ -74,11 +74,14 @@ std::shared_ptr<const AssignorInstance> find_namesake(const AssignorList& list,
   return at == list.end() ? nullptr : *at;
 }
 
-std::string_view difference(const AssignorInstance& a, const AssignorInstance& b) {
-  if (a.plugin.status.content_hash != b.plugin.status.content_hash) return "library";
-  if (a.isolated != b.isolated) return "isolation";
-  if (a.plugin.status.assignors != b.plugin.status.assignors) return "limits";
-  return a.options_fingerprint != b.options_fingerprint ? "options" : "";
+std::string difference(const AssignorInstance& a, const AssignorInstance& b) {
+  std::string all;
+  const auto add = [&](const char* what) { all.append(all.empty() ? "" : ", ").append(what); };
+  if (a.plugin.status.content_hash != b.plugin.status.content_hash) add("library");
+  if (a.isolated != b.isolated) add("isolation");
+  if (a.plugin.status.assignors != b.plugin.status.assignors) add("limits");
+  if (a.options_fingerprint != b.options_fingerprint) add("options");
+  return all;
 }
 
 AssignorInstances::AssignorInstances(const Options& stored, HostFor host_for,

@@ -35,8 +35,9 @@ using AssignorList = std::vector<std::shared_ptr<const AssignorInstance>>;
 // The entry of `list` with the interface and name of `assignor`, or null.
 [[nodiscard]] std::shared_ptr<const AssignorInstance> find_namesake(const AssignorList& list,
                                                                     const Assignor& assignor);
-// What differs between two instances of an assignor, such as "options". Empty if nothing does.
-[[nodiscard]] std::string_view difference(const AssignorInstance& a, const AssignorInstance& b);
+// What differs between two instances of an assignor, such as "library, options". Empty if nothing
+// does.
+[[nodiscard]] std::string difference(const AssignorInstance& a, const AssignorInstance& b);
 
 class AssignorInstances {
  public:

@@ -56,6 +56,7 @@ class Deployment {
 
   // The rest is [any].
   [[nodiscard]] bool is_shared() const { return store_ != nullptr; }
+  [[nodiscard]] bool assignors_differ() const { return assignors_differ_; }
   // Requires a shared store. A host stays ready while it loads shards that it takes over, or a load
   // balancer would drop all surviving hosts at once.
   [[nodiscard]] std::string not_ready() const;

@@ -168,11 +168,8 @@ std::string Host::Impl::assemble() {
     return "internal.topics.mirror cannot be used with an upstream, which owns its internal topics";
   }
   make_dispatcher();
-  const auto notify_shards = [this] {
-    for (const auto& space : spaces) space->reconfigured({});
-  };
   reloader.emplace(Reloader::Parts{config, composition, *instances, listeners, deployment, log,
-                                   metrics, notify_shards});
+                                   metrics, *dispatcher});
   dispatcher->on_reload(std::bind_front(&Reloader::serve, &*reloader));
   dispatcher->on_describe_hosts(
       [this](const muster_request&, const ReplyTo& to) { deployment.describe(to); },

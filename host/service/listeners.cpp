@@ -42,27 +42,13 @@ bool identifies_clients(const HostConfig& config) {
 // A peer is believed about the principal of each request, the host's own included. Returns how
 // that would give someone rights, or "".
 std::string peer_exposure(const HostConfig& config, const Options& options) {
-  const ListenerConfig& peer = config.peer;
-  if (!peer.uses_tls) {
-    const bool has_logins = identifies_clients(config) ||
-                            !text_of_option(options, "upstream.sasl.username").empty() ||
-                            !text_of_option(options, "upstream.ssl.certificate.location").empty();
-    return !has_logins ? ""
-                       : "anyone who reaches the peer listener could act as any user without a "
-                         "login; set peer.certificate, peer.key and peer.ca";
-  }
-  std::vector<std::pair<std::filesystem::path, std::string>> other_cas{
-      {text_of_option(options, "upstream.ssl.ca.location"), "upstream.ssl.ca.location"}};
-  for (const ListenerConfig& listener : config.listeners)
-    other_cas.emplace_back(listener.tls.client_ca, "client_ca of listener '" + listener.name + "'");
-  for (const auto& [file, user] : other_cas) {
-    if (std::error_code absent; !std::filesystem::equivalent(file, peer.tls.client_ca, absent))
-      continue;
-    return "peer.ca is also the " + user +
-           ", so any holder of such a certificate could act as any user; give the hosts a CA of "
-           "their own";
-  }
-  return {};
+  if (config.peer.uses_tls) return {};
+  const bool has_logins = identifies_clients(config) ||
+                          !text_of_option(options, "upstream.sasl.username").empty() ||
+                          !text_of_option(options, "upstream.ssl.certificate.location").empty();
+  return !has_logins ? ""
+                     : "anyone who reaches the peer listener could act as any user without a "
+                       "login; set peer.certificate, peer.key and peer.ca";
 }
 
 // The names that the operator has given this host.
@@ -95,6 +81,9 @@ std::string Listeners::open(ServerParts server, const Broker& broker, const Opti
   parts_.metrics.gauge({"muster_connections_max", "Client connections that the host accepts"})
       .set(static_cast<double>(std::min(wanted, server.connection_capacity)));
 
+  for (const char* option : upstream_file_options) {
+    upstream_files_[option] = text_of_option(options, option);
+  }
   auto credentials = read_credentials();
   if (!credentials) return credentials.error();
   const std::lock_guard lock(mutex_);
@@ -123,19 +112,29 @@ std::string Listeners::open(ServerParts server, const Broker& broker, const Opti
 }
 
 std::expected<Credentials, std::string> Listeners::read_credentials() const {
-  return host::read_credentials(parts_.config, parts_.clock.wall_ms());
+  return host::read_credentials(parts_.config, upstream_files_, parts_.clock.wall_ms());
 }
 
 std::vector<std::string> Listeners::changes_in(const Credentials& wanted) const {
   const auto in_use = credentials();
   std::vector<std::string> lines;
+  const auto compare = [&](const auto& before, const auto& after, const std::string& certificate,
+                           const std::string& cas) {
+    if (!before || !after) return;
+    if (!after->has_certificate_of(*before)) lines.push_back("replaced the " + certificate);
+    if (!after->has_cas_of(*before)) lines.push_back("replaced the " + cas);
+  };
   for (std::size_t i = 0; i < bound_.size(); ++i) {
-    if (wanted.listeners[i] == in_use->listeners[i]) continue;
-    lines.push_back("replaced the certificate of listener '" + bound_[i].config.name + "'");
+    const std::string of = " of listener '" + bound_[i].config.name + "'";
+    compare(in_use->listeners[i], wanted.listeners[i], "certificate" + of, "client_ca" + of);
   }
-  if (wanted.admin != in_use->admin)
-    lines.emplace_back("replaced the admin listener's certificate");
-  if (wanted.peer != in_use->peer) lines.emplace_back("replaced the peer listener's certificate");
+  compare(in_use->admin, wanted.admin, "admin listener's certificate", "admin listener's CAs");
+  compare(in_use->peer, wanted.peer, "peer listener's certificate", "CAs of peer.ca");
+  for (const auto& [option, digest] : wanted.upstream_digests) {
+    const auto before = in_use->upstream_digests.find(option);
+    if (before != in_use->upstream_digests.end() && before->second == digest) continue;
+    lines.push_back("replaced the contents of " + option);
+  }
   if (wanted.admin_token != in_use->admin_token) lines.emplace_back("replaced the admin token");
   return lines;
 }

@@ -54,7 +54,7 @@ class Listeners {
 
   // [any] Reads the files of the configuration with which the host started.
   [[nodiscard]] std::expected<Credentials, std::string> read_credentials() const;
-  // [any] One line for each certificate or token that differs from the one in use.
+  // [any] One line for each certificate, CA or secret that differs from the one in use.
   [[nodiscard]] std::vector<std::string> changes_in(const Credentials& wanted) const;
   // [any] Presents them to new connections.
   void use_credentials(Credentials credentials);
@@ -81,6 +81,7 @@ class Listeners {
   // Constructed before any plugin, because plugins size their file caches by the raised limit.
   const std::uint64_t open_files_ = raise_open_file_limit();
   bool relays_ = false;
+  UpstreamFiles upstream_files_;
   mutable std::mutex credentials_mutex_;  // guards credentials_
   std::shared_ptr<const Credentials> credentials_;
   std::mutex mutex_;  // guards the changes of server_ and bound_, and all of what follows them

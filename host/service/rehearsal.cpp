@@ -79,7 +79,7 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
     if (!is_broker && shared_store_of(registry) != nullptr) continue;
     if (is_broker && is_relaying(broker_table(registry)) &&
         offers(broker_table(registry), &muster_broker_v1::check)) {
-      rehearsal.uncreated.insert(bound->definition);
+      if (!rehearsal.repeats_start) rehearsal.uncreated.insert(bound->definition);
     } else if (built_in && is_broker) {
       if (std::string why = redirect_log_dir(composition, rehearsal); !why.empty()) return why;
     } else if (const muster_option* option = outside_reference(*bound, *composition.options)) {
@@ -92,11 +92,29 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
   return Host(config, std::move(composition), &rehearsal).start();
 }
 
+// Fails if there is no temporary directory for it.
+std::expected<std::string, std::string> rehearse_in_scratch(Rehearsal& rehearsal,
+                                                            const HostConfig& config,
+                                                            Composition composition) {
+  std::error_code error;
+  std::string scratch = (std::filesystem::temp_directory_path(error) / "muster-check-XXXXXX");
+  if (error || ::mkdtemp(scratch.data()) == nullptr) {
+    return std::unexpected("cannot create a temporary directory for the check: " +
+                           (error ? error.message() : std::generic_category().message(errno)) +
+                           "; set TMPDIR");
+  }
+  rehearsal.scratch = scratch;
+  std::string why = rehearse_in(rehearsal, config, std::move(composition));
+  std::filesystem::remove_all(scratch, error);
+  return why;
+}
+
 }  // namespace
 
 std::string check_broker(Rehearsal& rehearsal, const Composition& composition, Services& services) {
   const muster_broker_v1* const table = broker_table(*composition.registry);
   if (!offers(table, &muster_broker_v1::check)) return {};
+  if (rehearsal.repeats_start && is_relaying(table)) return {};
   const std::string& name = composition.registry->bound_broker().definition;
   BrokerFindings findings{rehearsal.warnings, {}};
   const muster_finding_sink sink{sizeof sink, &findings, BrokerFindings::add};
@@ -110,17 +128,20 @@ std::string check_broker(Rehearsal& rehearsal, const Composition& composition, S
 
 std::string rehearse(const HostConfig& config, Composition composition,
                      std::vector<std::string>& warnings) {
-  std::error_code error;
-  std::string scratch = (std::filesystem::temp_directory_path(error) / "muster-check-XXXXXX");
-  if (error || ::mkdtemp(scratch.data()) == nullptr) {
-    return "cannot create a temporary directory for the check: " +
-           (error ? error.message() : std::generic_category().message(errno)) + "; set TMPDIR";
-  }
-  Rehearsal rehearsal{scratch, {}, {}};
-  std::string why = rehearse_in(rehearsal, config, std::move(composition));
-  std::filesystem::remove_all(scratch, error);
+  Rehearsal rehearsal;
+  const auto why = rehearse_in_scratch(rehearsal, config, std::move(composition));
   std::ranges::move(rehearsal.warnings, std::back_inserter(warnings));
-  return why;
+  return why ? *why : why.error();
+}
+
+bool fails_by_configuration(const HostConfig& config) {
+  auto composition = compose(config, registry_environment(config));
+  if (!composition) return true;
+  Rehearsal rehearsal;
+  rehearsal.repeats_start = true;
+  const auto why = rehearse_in_scratch(rehearsal, config, std::move(*composition));
+  // The temporary directory may be on the full disk that made the start fail.
+  return why && !why->empty() && !why->contains(rehearsal.scratch.native());
 }
 
 }  // namespace muster::host

@@ -15,6 +15,7 @@ struct Rehearsal {
   std::filesystem::path scratch;    // receives what plugins write
   std::set<std::string> uncreated;  // the bound store or broker, if creating it may touch real data
   std::vector<std::string> warnings;
+  bool repeats_start = false;  // a relaying broker is created, as in a start, and not checked
 };
 
 class Services;
@@ -26,5 +27,9 @@ class Services;
 // Returns why the host would not start, or an empty string. Appends to `warnings` in either case.
 [[nodiscard]] std::string rehearse(const HostConfig& config, Composition composition,
                                    std::vector<std::string>& warnings);
+
+// After a failed start: whether the configuration is the cause, as opposed to the stored data or a
+// port or directory that is in use.
+[[nodiscard]] bool fails_by_configuration(const HostConfig& config);
 
 }  // namespace muster::host

@@ -3,16 +3,24 @@
 #include "config/host_settings.hpp"
 #include "isolation/isolation.hpp"
 #include "net/connection_quota.hpp"
+#include "observe/log_tap.hpp"
 #include "plugins/configured_options.hpp"
 #include "plugins/create.hpp"
 #include "plugins/probe_host.hpp"
 #include "runtime/kafka_error.hpp"
+#include "runtime/shard.hpp"
+#include "service/displaced_groups.hpp"
 #include "service/host_details.hpp"
 
+#include <client/secret.hpp>
+
+#include <muster/protocol/messages/reload_request.hpp>
 #include <muster/protocol/messages/reload_response.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
+#include <future>
 #include <iterator>
 #include <set>
 #include <span>
@@ -31,6 +39,10 @@ void respond_to_reload(const ReplyTo& to, const ReloadResult& result, Error on_f
   if (result) {
     std::ranges::transform(result->changes, std::back_inserter(response.changes), fit);
     std::ranges::transform(result->need_restart, std::back_inserter(response.need_restart), fit);
+    std::ranges::transform(result->warnings, std::back_inserter(response.warnings), fit);
+    if (const auto count = result->reassigned_groups) {
+      response.reassigned_groups = static_cast<std::int32_t>(*count);
+    }
   } else {
     response.error_code = code_of(on_failure);
     response.error_message = fit(result.error());
@@ -38,6 +50,11 @@ void respond_to_reload(const ReplyTo& to, const ReloadResult& result, Error on_f
   protocol::Buffer body;
   protocol::encode(response, 0, body);
   to.body(body);
+}
+
+void warn_in(ReloadReport& report, Log& log, const std::string& warning) {
+  log.warn("host", warning);
+  report.warnings.push_back(warning);
 }
 
 std::expected<HostConfig, std::string> read_again(const ConfigSource& source) {
@@ -90,7 +107,7 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
   // What only a plugin that waits for a restart declares cannot be checked.
   const OptionsInput& initial = host.composition.configured.input;
   ConfiguredOptions configured = configured_options(wanted, registry);
-  for (const std::string& warning : configured.warnings) host.log.warn("host", warning);
+  for (const std::string& warning : configured.warnings) warn_in(report, host.log, warning);
   OptionsInput& input = configured.input;
   if (!deferred.changes.empty()) input.features = initial.features;
   std::erase_if(input.values, [&](const ConfiguredValue& value) {
@@ -111,7 +128,7 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
     if (fixed.contains(name)) {
       report.need_restart.push_back(name);
     } else {
-      report.changes.push_back(name + " = " + text.value_or(""));
+      report.changes.push_back(name + " = " + client::quotable(name, text.value_or("")));
     }
   }
 
@@ -136,7 +153,7 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
     if (!former) {
       add("added", *assignor, assignor->isolated ? " (isolated)" : "");
     } else if (former != assignor) {
-      std::string detail = " (" + std::string(difference(*former, *assignor)) + " changed)";
+      std::string detail = " (" + difference(*former, *assignor) + " changed)";
       if (former->build == assignor->build &&
           former->plugin.status.content_hash != assignor->plugin.status.content_hash) {
         detail +=
@@ -148,6 +165,63 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
   for (const auto& assignor : before) {
     if (!find_namesake(after, *assignor)) add("retired", *assignor, "");
   }
+}
+
+// Fails if a group would lose an assignor that it chose. With `force` that is only a warning.
+std::expected<void, std::string> check_choices(const Reloader::Parts& host,
+                                               const AssignorOffer& wanted, bool force,
+                                               ReloadReport& report) {
+  constexpr std::size_t most_listed = 20;
+  const auto summary = [&](std::vector<std::string> lines) {
+    if (const std::size_t count = lines.size(); count > most_listed) {
+      lines.resize(most_listed);
+      lines.push_back("and " + std::to_string(count - most_listed) + " more");
+    }
+    std::string text;
+    for (const std::string& line : lines) text += "\n  " + line;
+    return text;
+  };
+  const Options& stored = *host.composition.options;
+  const auto running = stored.latest();
+  const AssignorList assignors = host.instances.assignor_instances().in_force();
+  const auto displaced =
+      find_displaced_groups({assignors, *running}, wanted, stored, host.dispatcher);
+  if (!displaced || !displaced->existing.empty()) {
+    const std::string what =
+        displaced ? "this configuration takes groups from the assignors that they chose:" +
+                        summary(displaced->existing)
+                  : displaced.error();
+    if (!force) {
+      return std::unexpected(what +
+                             "\nkeep those assignors available under their names, or apply it "
+                             "regardless with `muster reload --force`");
+    }
+    warn_in(report, host.log, what);
+  }
+  if (displaced && !displaced->configured.empty()) {
+    warn_in(report, host.log,
+            "these configs lose their assignors, but their groups do not exist:" +
+                summary(displaced->configured));
+  }
+  return {};
+}
+
+// Returns false if a shard has not handled the new configuration in time.
+bool reconfigure_shards(const Dispatcher& dispatcher) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  std::vector<std::future<void>> turns;
+  for (Space* const space : dispatcher.spaces()) {
+    space->reconfigured({});
+    for (std::uint32_t i = 0; i < space->size(); ++i) {
+      // A shard serves its queue in order.
+      const auto turn = std::make_shared<std::promise<void>>();
+      turns.push_back(turn->get_future());
+      space->shard(i).read_group({}, [turn](const auto&) { turn->set_value(); });
+    }
+  }
+  return std::ranges::all_of(turns, [&](const std::future<void>& turn) {
+    return turn.wait_until(deadline) == std::future_status::ready;
+  });
 }
 
 std::expected<void, std::string> reload_broker(const Broker& broker) {
@@ -172,15 +246,15 @@ Reloader::Reloader(Parts parts)
   last_successful_.set(1);
 }
 
-void Reloader::reload(ReplyTo to) {
-  thread_->post(this, [this, to = std::move(to)] {
+void Reloader::reload(ReplyTo to, bool force) {
+  thread_->post(this, [this, force, to = std::move(to)] {
     if (stopped_) {
       return respond_to_reload(to, std::unexpected("the host is shutting down"),
                                Error::coordinator_not_available);
     }
     ReloadResult result;
     try {
-      result = attempt();
+      result = attempt(force);
     } catch (const std::exception& error) {
       result = std::unexpected(error.what());
     }
@@ -190,7 +264,11 @@ void Reloader::reload(ReplyTo to) {
 }
 
 void Reloader::serve(const muster_request& request, ReplyTo to) {
-  if (from_abi(request.client_host) == local_client_host) return reload(std::move(to));
+  if (from_abi(request.client_host) == local_client_host) {
+    const auto asked =
+        protocol::decode<protocol::ReloadRequest>(from_abi(request.body), request.version);
+    return reload(std::move(to), asked && asked->force);
+  }
   respond_to_reload(to,
                     std::unexpected("a reload is accepted only on the host's local socket; use "
                                     "--data-dir on its machine, or send SIGHUP"),
@@ -207,11 +285,10 @@ std::shared_ptr<const Registry> Reloader::registry() const {
   return registry_;
 }
 
-ReloadResult Reloader::attempt() {
+ReloadResult Reloader::attempt(bool force) {
   auto wanted = read_again(parts_.config.read_from);
   if (!wanted) return std::unexpected(wanted.error());
-  ReloadReport report{changed_live_settings(last_applied_, *wanted),
-                      settings_needing_restart(parts_.config, *wanted)};
+  ReloadReport report{{}, settings_needing_restart(parts_.config, *wanted)};
 
   wanted->bind = parts_.config.bind;
   RegistryEnvironment environment = registry_environment(*wanted);
@@ -226,19 +303,25 @@ ReloadResult Reloader::attempt() {
   auto assignors = instances.prepare(**plugins, *options);
   if (!assignors) return std::unexpected(assignors.error());
   report_assignors(instances.in_force(), *assignors, report);
+  if (auto good = check_choices(parts_, {*assignors, **options}, force, report); !good)
+    return std::unexpected(good.error());
   auto credentials = parts_.listeners.read_credentials();
   if (!credentials) return std::unexpected(credentials.error());
-  if (auto good = reload_broker(parts_.instances.broker()); !good)
-    return std::unexpected(good.error());
-  if (auto good = parts_.deployment.reload_store(); !good) return std::unexpected(good.error());
+  std::vector<std::string> of_files = parts_.listeners.changes_in(*credentials);
+  {
+    const LogTap tap(of_files, report.warnings);
+    if (auto good = reload_broker(parts_.instances.broker()); !good)
+      return std::unexpected(good.error());
+    if (auto good = parts_.deployment.reload_store(); !good) return std::unexpected(good.error());
+    parts_.listeners.use_credentials(std::move(*credentials));
+  }
 
-  parts_.deployment.describe_as(host_details(**plugins, *assignors, **options));
   parts_.log.set_level(static_cast<Severity>(wanted->log_level));
   parts_.instances.assignors().set_reassignments_per_second(wanted->reassignments_per_second);
-  parts_.instances.switch_to(std::move(*assignors), *options);
-  if (!report.changes.empty()) parts_.notify_shards();
-  std::ranges::move(parts_.listeners.changes_in(*credentials), std::back_inserter(report.changes));
-  parts_.listeners.use_credentials(std::move(*credentials));
+  switch_assignors(**plugins, std::move(*assignors), *options, report);
+  std::ranges::move(changed_live_settings(last_applied_, *wanted),
+                    std::back_inserter(report.changes));
+  std::ranges::move(of_files, std::back_inserter(report.changes));
   for (const PluginStatus& status : (*plugins)->statuses()) {
     if (status.state != LoadState::refused) continue;
     report.changes.push_back("skipped optional plugin '" + status.definition + "': " + status.why);
@@ -247,6 +330,31 @@ ReloadResult Reloader::attempt() {
   const std::lock_guard lock(mutex_);
   registry_ = std::move(*plugins);
   return report;
+}
+
+// Groups are counted as they reserve their turns, because only a group's protocol knows whether a
+// change affects it.
+void Reloader::switch_assignors(const Registry& plugins, AssignorList assignors,
+                                std::shared_ptr<const Options> options, ReloadReport& report) {
+  Instances& instances = parts_.instances;
+  const bool has_changes =
+      !report.changes.empty() || assignors != instances.assignor_instances().in_force();
+  const std::uint64_t earlier = instances.assignors().reassignments();
+  parts_.deployment.describe_as(host_details(plugins, assignors, *options));
+  instances.switch_to(std::move(assignors), std::move(options));
+  if (!has_changes) return;
+  const bool is_complete = reconfigure_shards(parts_.dispatcher);
+  if (parts_.deployment.assignors_differ()) {
+    report.reassigned_groups.reset();
+    report.changes.emplace_back("groups will be reassigned once all hosts have these assignors");
+    return;
+  }
+  const std::uint64_t count = instances.assignors().reassignments() - earlier;
+  report.reassigned_groups = is_complete ? std::optional(count) : std::nullopt;
+  report.changes.push_back((is_complete ? "" : "at least ") + std::to_string(count) +
+                           (count == 1 ? " group" : " groups") +
+                           (parts_.deployment.is_shared() ? " of this host" : "") +
+                           " will be reassigned");
 }
 
 void Reloader::record(const ReloadResult& result) {

@@ -1,11 +1,13 @@
 // Rereads the configuration of a running host (docs/operations.md, "Reloading").
 //
 // A reload first builds a new registry, options, list of assignors and credentials beside those in
-// force, and last has the broker and the store reread their secrets. Any error ends it there. It
-// then publishes what it built, which cannot fail, and notifies the shards. Reloads run one at a
-// time on a thread of their own. All methods are [any].
+// force, makes sure that no group loses an assignor that it chose, and last has the broker and the
+// store reread their secrets. Any error ends it there. It then publishes what it built, which
+// cannot fail, and notifies the shards. Reloads run one at a time on a thread of their own. All
+// methods are [any].
 #pragma once
 
+#include "dispatch/dispatcher.hpp"
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
 #include "runtime/answer.hpp"
@@ -16,9 +18,9 @@
 
 #include <atomic>
 #include <expected>
-#include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +29,8 @@ namespace muster::host {
 struct ReloadReport {
   std::vector<std::string> changes;
   std::vector<std::string> need_restart;
+  std::vector<std::string> warnings{};
+  std::optional<std::uint64_t> reassigned_groups = 0;  // nothing if it is unknown
 };
 using ReloadResult = std::expected<ReloadReport, std::string>;
 
@@ -40,13 +44,14 @@ class Reloader {
     Deployment& deployment;
     Log& log;
     Metrics& metrics;
-    std::function<void()> notify_shards;
+    Dispatcher& dispatcher;
   };
 
   explicit Reloader(Parts parts);
 
-  // Starts a reload, and responds to `to` unless it is empty.
-  void reload(ReplyTo to = {});
+  // Starts a reload, and responds to `to` unless it is empty. With `force`, groups may lose an
+  // assignor that they chose.
+  void reload(ReplyTo to = {}, bool force = false);
   // Handles a Reload request.
   void serve(const muster_request& request, ReplyTo to);
   // Waits for the reload in progress and refuses later ones.
@@ -56,7 +61,9 @@ class Reloader {
   [[nodiscard]] std::shared_ptr<const Registry> registry() const;
 
  private:
-  ReloadResult attempt();
+  ReloadResult attempt(bool force);
+  void switch_assignors(const Registry& plugins, AssignorList assignors,
+                        std::shared_ptr<const Options> options, ReloadReport& report);
   void record(const ReloadResult& result);
 
   Parts parts_;

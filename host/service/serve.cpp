@@ -7,6 +7,7 @@
 #include "service/allocator.hpp"
 #include "service/crash_report.hpp"
 #include "service/host.hpp"
+#include "service/rehearsal.hpp"
 
 #include <atomic>
 #include <csignal>
@@ -93,8 +94,11 @@ int serve(const HostConfig& config) {
     std::fprintf(stderr, "%s\n", printable_lines(why).c_str());
     return end(host, code);
   };
-  if (const std::string why = host.start([signals] { signals->ask(Signals::end); }); !why.empty())
-    return fail(why, ExitCode::failed);
+  if (const std::string why = host.start([signals] { signals->ask(Signals::end); }); !why.empty()) {
+    const int failed = fail(why, ExitCode::failed);
+    // A service manager restarts the host after the one code, but not after the other.
+    return fails_by_configuration(config) ? static_cast<int>(ExitCode::configuration) : failed;
+  }
   signals->serving = true;
   std::printf("listening on %s\n",
               host_and_port({config.listeners.front().bind.host, host.port()}).c_str());

@@ -60,6 +60,7 @@ using Rules = std::unordered_map<std::string_view, std::vector<Rule>>;
 // Collects what the patterns that apply to a resource say about one request.
 struct Verdict {
   const sdk::Principal& who;
+  std::string_view alias;
   Operations wanted;
   bool has_acls = false;
   bool allowed = false;
@@ -68,7 +69,8 @@ struct Verdict {
   void add(const Rules& rules) {
     if (rules.empty()) return;
     has_acls = true;
-    for (const std::string_view principal : {who.name, any_user}) {
+    for (const std::string_view principal : {who.name, any_user, alias}) {
+      if (principal.empty()) continue;
       const auto found = rules.find(principal);
       if (found == rules.end()) continue;
       for (const Rule& rule : found->second) {
@@ -175,10 +177,10 @@ AclSet::AclSet(std::vector<Binding> bindings) : bindings_(std::move(bindings)) {
 AclSet::~AclSet() = default;
 
 bool AclSet::allows(const Policy& policy, const sdk::Principal& who, Operation operation,
-                    ResourceType type, std::string_view name) const {
-  if (policy.is_super_user(who.name)) return true;
+                    ResourceType type, std::string_view name, std::string_view alias) const {
+  if (policy.is_super_user(who.name) || policy.is_super_user(alias)) return true;
   if (!is_indexed(type) || !is_single(operation)) return false;
-  Verdict verdict{who, bit_of(operation)};
+  Verdict verdict{who, alias, bit_of(operation)};
   const Patterns& patterns = index_->by_type[static_cast<std::size_t>(type)];
   // Kafka's search passes over the wildcard for a longer name that starts with an asterisk.
   if (name == wildcard || !name.starts_with(wildcard)) verdict.add(patterns.everything);
@@ -187,20 +189,21 @@ bool AclSet::allows(const Policy& policy, const sdk::Principal& who, Operation o
 }
 
 bool AclSet::allows_any(const Policy& policy, const sdk::Principal& who, Operation operation,
-                        ResourceType type) const {
+                        ResourceType type, std::string_view alias) const {
   // Kafka covers super users and allow.everyone.if.no.acl.found by asking about this name.
-  if (allows(policy, who, operation, type, "hardcode")) return true;
+  if (allows(policy, who, operation, type, "hardcode", alias)) return true;
   if (!is_indexed(type) || !is_single(operation)) return false;
   const Patterns& patterns = index_->by_type[static_cast<std::size_t>(type)];
   return std::ranges::any_of(bindings_, [&](const Binding& binding) {
     // As in Kafka, implied operations do not count here.
     if (binding.resource_type != type || binding.permission != Permission::allow ||
         (binding.operation != operation && binding.operation != Operation::all) ||
-        (binding.principal != who.name && binding.principal != any_user) ||
+        (binding.principal != who.name && binding.principal != any_user &&
+         (alias.empty() || binding.principal != alias)) ||
         !binding.is_concrete() || !HostPattern(binding.host).matches(who.client_host)) {
       return false;
     }
-    Verdict verdict{who, bit_of(operation)};
+    Verdict verdict{who, alias, bit_of(operation)};
     verdict.add(patterns.everything);
     if (binding.pattern_type == PatternType::prefixed) {
       patterns.add_covering(binding.resource_name, verdict);
@@ -228,7 +231,7 @@ sdk::Snapshot<AclSet> Authorizer::acls() const {
 }
 
 bool Authorizer::allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
-                        std::string_view name) const {
+                        std::string_view name, std::string_view alias) const {
   // A plugin can pass any number, which must not wrap around to a known one.
   if (!std::in_range<std::int8_t>(std::to_underlying(operation)) ||
       !std::in_range<std::int8_t>(std::to_underlying(type))) {
@@ -236,14 +239,14 @@ bool Authorizer::allows(const sdk::Principal& who, sdk::Operation operation, sdk
   }
   const std::shared_lock lock(mutex_);
   return acls_->allows(policy_, who, static_cast<Operation>(operation),
-                       static_cast<ResourceType>(type), name);
+                       static_cast<ResourceType>(type), name, alias);
 }
 
-bool Authorizer::allows_any(const sdk::Principal& who, sdk::Operation operation,
-                            sdk::Resource type) const {
+bool Authorizer::allows_any(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
+                            std::string_view alias) const {
   const sdk::Snapshot<AclSet> current = acls();
   return current->allows_any(policy_, who, static_cast<Operation>(operation),
-                             static_cast<ResourceType>(type));
+                             static_cast<ResourceType>(type), alias);
 }
 
 }  // namespace muster::acls

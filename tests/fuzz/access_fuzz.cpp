@@ -1,7 +1,8 @@
-// Any bytes as a users file, as the ACL file or one of its sections, and as the messages of a
-// login.
+// Any bytes as a users file, as the ACL file or one of its sections, as the messages of a login,
+// and as a certificate's subject.
 #include <cstdlib>
 
+#include <client/subject.hpp>
 #include <muster/protocol/crc32c.hpp>
 #include <muster/protocol/messages/sasl_authenticate_request.hpp>
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
@@ -15,7 +16,8 @@ namespace muster::embedded {
 namespace {
 
 void try_users(std::string_view text) {
-  const auto users = parse_users(text);
+  std::vector<std::string> warnings;
+  const auto users = parse_users(text, &warnings);
   if (!users) return;
   std::string again = "\n";  // so that a first name which starts with a byte order mark keeps it
   for (const auto& [name, password] : *users) {
@@ -72,5 +74,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   muster::embedded::try_access(bytes);
   muster::embedded::try_sections(bytes);
   muster::embedded::try_login(muster::protocol::as_text(bytes));
+  (void)muster::client::openssl_subject(muster::protocol::as_text(bytes));
+  (void)muster::client::has_openssl_keyword(muster::protocol::as_text(bytes));
   return 0;
 }

@@ -41,14 +41,14 @@ class Starting : public ::testing::Test {
 
 TEST_F(Starting, APluginThatThrowsWhenItIsCreatedIsNamed) {
   const Ended ended = serve_with(bad("create_throws"));
-  EXPECT_EQ(ended.code, 1) << ended.said;
+  EXPECT_EQ(ended.code, 3) << ended.said;
   EXPECT_THAT(ended.said, HasSubstr("plugin 'mine'"));
   EXPECT_THAT(ended.said, HasSubstr("create threw an exception"));
 }
 
 TEST_F(Starting, ATaskAssignorThatCannotBeCreatedIsNamed) {
   const Ended ended = serve_with(bad("tasks_create_fails"));
-  EXPECT_EQ(ended.code, 1) << ended.said;
+  EXPECT_EQ(ended.code, 3) << ended.said;
   EXPECT_THAT(ended.said, HasSubstr("muster.streams.task-assignor/1 'tasks_create_fails' could not "
                                     "be created: the tide is out"));
 }

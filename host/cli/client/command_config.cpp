@@ -4,6 +4,8 @@
 #include "config/option_value.hpp"
 #include "config/properties.hpp"
 
+#include <client/secret.hpp>
+
 #include <algorithm>
 #include <cctype>
 #include <map>
@@ -173,7 +175,7 @@ class CommandConfigReader {
       if (const auto parsed = client::parse_security_protocol(given->value)) return *parsed;
       refuse(*given,
              "security.protocol must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, but is '" +
-                 given->value + "'");
+                 client::quotable({}, given->value) + "'");
     }
     for (const auto& [name, property] : properties_) {
       if (!property.value.empty() && (name.starts_with("sasl.") || name.starts_with("ssl."))) {
@@ -232,7 +234,7 @@ class CommandConfigReader {
     if (!mechanism) {
       refuse(given == nullptr ? wanted_by : *given,
              "sasl.mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, but is " +
-                 (given == nullptr ? "not set" : "'" + given->value + "'"));
+                 (given == nullptr ? "not set" : "'" + client::quotable({}, given->value) + "'"));
       return;
     }
     settings.mechanism = *mechanism;

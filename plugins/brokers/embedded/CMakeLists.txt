@@ -28,7 +28,7 @@ muster_add_plugin(embedded
     partition/arrivals.cpp partition/partition.cpp partition/producer_states.cpp
     records/batch_check.cpp records/record_scanner.cpp
     security/access_control.cpp security/access_state.cpp security/logins.cpp
-    security/users_file.cpp
+    security/former_principals.cpp security/users_file.cpp
     topics/announcer.cpp topics/retention.cpp topics/topic_config.cpp
     topics/topic_config_words.cpp topics/topic_name.cpp topics/topic_registry.cpp
     compaction/batch_filter.cpp compaction/cleaner.cpp compaction/key_map.cpp compaction/pass.cpp

@@ -39,8 +39,7 @@ void Broker::gone(std::uint64_t connection) {
 
 bool Broker::acls_allow(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
                         std::string_view name) const {
-  const acls::Authorizer* const authorizer = core_.access->authorizer();
-  return authorizer == nullptr || authorizer->allows(who, operation, type, name);
+  return core_.access->allows(who, operation, type, name);
 }
 
 void Broker::reload_secrets() { core_.logins->reload(); }
@@ -54,6 +53,13 @@ void Broker::check_setup(const sdk::Host& host, const sdk::Options& values,
     out.note(
         "super.users has no effect: authorization is off, so every client may do everything; "
         "set authorizer.class.name=standard");
+  }
+  for (const std::string& user :
+       policy != nullptr ? policy->super_users : std::vector<std::string>()) {
+    if (!FormerPrincipals::is_former(user)) continue;
+    out.note(sdk::text("super.users names '", user,
+                       "', which still applies but which Kafka would not match; the log gives the "
+                       "principal when that client connects"));
   }
   if (policy != nullptr && policy->super_users.empty() && !policy->allow_if_no_acl) {
     out.note(

@@ -40,7 +40,7 @@ restart() {
   start "$1"
   await_settled
 }
-reload() { "$muster" reload --data-dir "$work/$1" >/dev/null; }
+reload() { "$muster" reload --force --data-dir "$work/$1" >/dev/null; }
 
 reassignments() { cat "$work"/[123].log | grep -c "rebalanced group=$1 " || true; }
 declare -A baseline

@@ -24,12 +24,12 @@ refused() {
 
 listener=(--set listener.security=SSL --set "listener.certificate=$work/tls/server-store.pem"
   --set "listener.client_ca=$work/tls/ca.pem")
-refused 1 "set peer.certificate, peer.key and peer.ca" serve_host other "${listener[@]}"
-refused 1 "a CA of their own" serve_host other "${listener[@]}" "${certificate[@]}" --set "peer.ca=$work/tls/../tls/ca.pem"
+refused 3 "set peer.certificate, peer.key and peer.ca" serve_host other "${listener[@]}"
+refused 3 "a CA of their own" serve_host other "${listener[@]}" "${certificate[@]}" --set "peer.ca=$work/tls/../tls/ca.pem"
 refused 3 "needs both 'peer.certificate' and 'peer.ca'" serve_host other "${certificate[@]}"
-refused 1 "hosts cannot share the store 'memory'" serve_host other --set bind.store=memory
+refused 3 "hosts cannot share the store 'memory'" serve_host other --set bind.store=memory
 refused 3 "set the option cluster.name" "$muster" check --set "host.data_dir=$work/other" --set peer.bind=127.0.0.1:0
-refused 1 "cannot share a port" serve_host other --set admin.bind=127.0.0.1:9 --set peer.bind=127.0.0.1:9
+refused 3 "cannot share a port" serve_host other --set admin.bind=127.0.0.1:9 --set peer.bind=127.0.0.1:9
 
 start_host 1
 await_settled

@@ -36,7 +36,7 @@ class LeftState : public ::testing::TestWithParam<std::string> {
                                 " --set listener.bind=127.0.0.1:0 --set admin.bind= --set " +
                                 data_setting + " 2>" + log.string();
     const int status = std::system(command.c_str());  // NOLINT(concurrency-mt-unsafe): one thread.
-    EXPECT_EQ(WEXITSTATUS(status), 1);
+    EXPECT_EQ(WEXITSTATUS(status), 3);
     return testing::contents(log);
   }
 

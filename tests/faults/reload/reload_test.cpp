@@ -104,12 +104,17 @@ class Reload : public ::testing::Test {
     create_topic(*client, "t", 4);
     find_loaded_coordinator(*client, "g");
   }
-  [[nodiscard]] std::string reload() const {
-    return run_muster("reload --data-dir '" + host->data_dir().string() + "'");
-  }
+  [[nodiscard]] std::string reload() const { return command("reload"); }
   [[nodiscard]] std::string reload(const std::string& rest) const {
     configure(rest);
     return reload();
+  }
+  [[nodiscard]] std::string command(const std::string& words) const {
+    return run_muster(words + " --data-dir '" + host->data_dir().string() + "'");
+  }
+  // A second build of the same assignor.
+  [[nodiscard]] static std::string next() {
+    return "[[plugin]]\nname = 'next'\npath = '" + built("libtunable2.so") + "'\n";
   }
   // Sets a config of the group "g" and returns the error message.
   std::string alter(std::string_view name, std::string_view value) {
@@ -144,7 +149,9 @@ TEST_P(ReloadWithIsolation, OverwrittenLibraryTakesEffectOnlyOnReload) {
   EXPECT_EQ(reload(), "reloaded: nothing to apply\nexit 0");
   install(2);
   expect_run("a", "build 1, plain");
-  EXPECT_EQ(reload(), "replaced assignor mine/tunable 0.1.0 (library changed)\nreloaded\nexit 0");
+  EXPECT_EQ(reload(),
+            "replaced assignor mine/tunable 0.1.0 (library changed)\n1 group will be "
+            "reassigned\nreloaded\nexit 0");
   expect_run("b", "build 2, plain");
   EXPECT_THAT(reload(listed + ("group.tunable.word = 'new'\n" + mine())),
               AllOf(HasSubstr("group.tunable.word = new"), HasSubstr("(options changed)")));
@@ -198,12 +205,58 @@ TEST_F(Reload, StoredGroupConfigOutlivesItsAssignorAndBlocksNothing) {
 TEST_F(Reload, GroupGoesBackToItsAssignorWhenThatReturns) {
   start(mine());
   EXPECT_EQ(alter("consumer.assignor.name", "tunable"), "");
-  EXPECT_THAT(reload(""), EndsWith("exit 0"));
+  EXPECT_THAT(reload(""), AllOf(HasSubstr("do not exist:\n  group 'g' names"), EndsWith("exit 0")));
   EXPECT_EQ(alter("consumer.session.timeout.ms", "50000"), "");
   EXPECT_EQ(Beating(host->port(), "g", "uniform").join().message.error_code, 0);
   EXPECT_THAT(host->log(), HasSubstr("consumer.assignor.name = tunable: using the default"));
   EXPECT_THAT(reload(mine()), EndsWith("exit 0"));
   EXPECT_TRUE(eventually([&] { return host->log().contains("ran for g: build 1"); }));
+}
+
+TEST_F(Reload, SecondBuildLeavesAGroupOnTheFirst) {
+  start(mine());
+  EXPECT_EQ(alter("consumer.assignor.name", "tunable"), "");
+  EXPECT_EQ(Beating(host->port(), "g", "uniform").join().message.error_code, 0);
+  EXPECT_THAT(reload(next() + mine()),
+              AllOf(HasSubstr("group 'g' names the assignor mine/tunable"), EndsWith("exit 3")));
+  EXPECT_THAT(reload(mine() + next()), EndsWith("0 groups will be reassigned\nreloaded\nexit 0"));
+  EXPECT_THAT(command("group rebalance g"), EndsWith("exit 0"));
+  EXPECT_THAT(host->log(), AllOf(HasSubstr("the first, mine/tunable, is used"),
+                                 HasSubstr("ran for g: build 1"), Not(HasSubstr("build 2"))));
+  EXPECT_THAT(alter("consumer.assignor.shadow", "tunable"), HasSubstr("use mine/tunable"));
+}
+
+TEST_F(Reload, GroupLosesTheAssignorOfItsConfigOnlyByForce) {
+  start(mine());
+  EXPECT_EQ(Beating(host->port(), "g", "uniform").join().message.error_code, 0);
+  const std::string renamed = "[[plugin]]\nname = 'other'\npath = 'mine/tunable.so'\n";
+  for (const std::string config : {"consumer.assignor.shadow", "consumer.assignor.name"}) {
+    EXPECT_EQ(alter(config, "mine/tunable"), "");
+    for (const std::string& rest : {std::string(), renamed, mine() + "enabled = false\n"}) {
+      EXPECT_THAT(reload(rest), AllOf(HasSubstr("mine/tunable in " + config), EndsWith("exit 3")));
+    }
+  }
+  EXPECT_TRUE(eventually([&] { return host->log().contains("assignor=tunable moves"); }));
+  EXPECT_THAT(command("reload --force --json"),
+              AllOf(HasSubstr("group 'g' names"), HasSubstr(R"("reassigned_groups": 1)")));
+}
+
+TEST_F(Reload, RenamedPluginStillServesAShortName) {
+  start(mine());
+  EXPECT_EQ(alter("consumer.assignor.name", "tunable"), "");
+  EXPECT_EQ(Beating(host->port(), "g", "uniform").join().message.error_code, 0);
+  EXPECT_THAT(reload("[[plugin]]\nname = 'other'\npath = 'mine/tunable.so'\n"),
+              EndsWith("0 groups will be reassigned\nreloaded\nexit 0"));
+}
+
+TEST_F(Reload, ListKeepsAnEntryThatMembersAskFor) {
+  start("");
+  EXPECT_EQ(Beating(host->port(), "g", "range").join().message.error_code, 0);
+  const std::string only_uniform = "group.consumer.assignors = ['uniform']\n";
+  EXPECT_THAT(reload(only_uniform),
+              AllOf(HasSubstr("the members of group 'g' ask for"), EndsWith("exit 3")));
+  EXPECT_EQ(alter("consumer.assignor.name", "range"), "");
+  EXPECT_THAT(reload(), EndsWith("0 groups will be reassigned\nreloaded\nexit 0"));
 }
 
 TEST_F(Reload, AnyErrorLeavesEverythingAsItWas) {

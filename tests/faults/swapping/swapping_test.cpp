@@ -26,6 +26,7 @@
 #include <gmock/gmock.h>
 
 #include <csignal>
+#include <cstdlib>
 #include <fstream>
 #include <functional>
 #include <thread>
@@ -350,6 +351,10 @@ TEST_P(SwappingVotes, TheOperatorOverridesMembersAndARetiredChoiceFencesNobody) 
   configure("consumer.assignor.name", "scripted");
   settle(4, 0);
   reload("uniform");
+  wait_until([&] { return host->log().contains("reload failed"); });
+  const std::string forced =
+      testing::program_path("muster") + " reload --force --data-dir " + path("data");
+  ASSERT_EQ(std::system(forced.c_str()), 0);  // NOLINT(concurrency-mt-unsafe): one thread.
   settle(2, 2);
   EXPECT_EQ(describe().assignor, "uniform");
 }

@@ -12,7 +12,7 @@ add_custom_command(TARGET scripted_broker POST_BUILD
   COMMAND muster_sdk_manifest "$<TARGET_FILE:scripted_broker>" "${folder}/plugin.toml"
   BYPRODUCTS "${folder}/plugin.toml" VERBATIM)
 
-foreach(part node_ports login tls admin)
+foreach(part node_ports login tls admin secrets certificates)
   add_test(NAME security.listeners.${part}
     COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py")
   set_tests_properties(security.listeners.${part} PROPERTIES

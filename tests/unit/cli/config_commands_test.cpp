@@ -217,7 +217,7 @@ TEST_F(Configured, CheckRefusesWhatServeRefuses) {
     ASSERT_EQ(checked.code, 3) << why << ": " << checked.err;
     EXPECT_THAT(checked.err, HasSubstr(why));
     const Ran served = run("serve", words);
-    EXPECT_EQ(served.code, 1);
+    EXPECT_EQ(served.code, 3);
     EXPECT_THAT(served.err, HasSubstr(why));
   }
 }

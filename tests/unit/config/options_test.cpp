@@ -128,7 +128,7 @@ TEST(Options, UnknownNameOnTheCommandLineIsComparedWithSettingsToo) {
   value.from_command_line = true;
   value.origin = {"--set host.data_dri=/x", 0};
   EXPECT_EQ(errors_of({{}, {value}, {}}),
-            "--set host.data_dri=/x: unknown option 'host.data_dri'; did you mean "
+            "--set host.data_dri: unknown option 'host.data_dri'; did you mean "
             "'host.data_dir'?");
 }
 

@@ -52,12 +52,15 @@ class AclSet {
   // Sorted and distinct.
   [[nodiscard]] const std::vector<Binding>& bindings() const { return bindings_; }
 
+  // The rules for `alias`, unless it is empty, apply to `who` like its own.
   [[nodiscard]] bool allows(const Policy& policy, const sdk::Principal& who, Operation operation,
-                            ResourceType type, std::string_view name) const;
+                            ResourceType type, std::string_view name,
+                            std::string_view alias = {}) const;
   // Whether `who` may do `operation` on at least one resource of the type, as InitProducerId asks
   // about topics. Its time is linear in the size of the set.
   [[nodiscard]] bool allows_any(const Policy& policy, const sdk::Principal& who,
-                                Operation operation, ResourceType type) const;
+                                Operation operation, ResourceType type,
+                                std::string_view alias = {}) const;
 
  private:
   struct Index;
@@ -77,9 +80,9 @@ class Authorizer {
   [[nodiscard]] const Policy& policy() const { return policy_; }
 
   [[nodiscard]] bool allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
-                            std::string_view name) const;
+                            std::string_view name, std::string_view alias = {}) const;
   [[nodiscard]] bool allows_any(const sdk::Principal& who, sdk::Operation operation,
-                                sdk::Resource type) const;
+                                sdk::Resource type, std::string_view alias = {}) const;
 
  private:
   Policy policy_;

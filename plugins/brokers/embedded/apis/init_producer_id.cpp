@@ -20,10 +20,8 @@ bool authorised(const Core& core, const sdk::Request& request) {
     return true;
   }
   // The ACLs decide, and not the existing topics: a producer may start before its topic exists.
-  const acls::Authorizer* const authorizer = core.access->authorizer();
-  return authorizer == nullptr ||
-         authorizer->allows_any({request.principal(), request.client_host()}, sdk::Operation::write,
-                                sdk::Resource::topic);
+  return core.access->allows_any({request.principal(), request.client_host()},
+                                 sdk::Operation::write, sdk::Resource::topic);
 }
 
 InitProducerIdResponse refused(Error error) {

@@ -35,7 +35,8 @@ AccessControl::AccessControl(const sdk::Host& host, const Settings& settings,
       salt_key_(state_.salt_key) {
   credentials_.set(std::make_shared<const Credentials>(state_.credentials));
   if (settings.acl_policy) {
-    authorizer_.emplace(*settings.acl_policy).replace(state_.acls);
+    authorizer_.emplace(*settings.acl_policy);
+    enforce_acls();
   } else if (!state_.acls.empty()) {
     const std::string problem = sdk::text("authorization is off, but the broker has stored ACLs (",
                                           state_.acls.size(), ")");
@@ -56,6 +57,21 @@ AccessControl::~AccessControl() {
   }
   woken_.notify_one();
   if (thread_.joinable()) thread_.join();
+}
+
+void AccessControl::enforce_acls() {
+  former_.set_rules(authorizer_->policy(), state_.acls);
+  authorizer_->replace(state_.acls);
+}
+
+bool AccessControl::allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
+                           std::string_view name) const {
+  return !authorizer_ || authorizer_->allows(who, operation, type, name, former_.of(who.name));
+}
+
+bool AccessControl::allows_any(const sdk::Principal& who, sdk::Operation operation,
+                               sdk::Resource type) const {
+  return !authorizer_ || authorizer_->allows_any(who, operation, type, former_.of(who.name));
 }
 
 void AccessControl::post(std::move_only_function<void()> job) {
@@ -85,7 +101,7 @@ TopicFault AccessControl::set_acls(std::vector<acls::Binding> acls) {
   sort_acls(acls);
   if (acls == state_.acls) return {};
   TopicFault fault = commit({0, salt_key_, std::move(acls), state_.credentials});
-  if (fault.error == Error::none && authorizer_) authorizer_->replace(state_.acls);
+  if (fault.error == Error::none && authorizer_) enforce_acls();
   return fault;
 }
 

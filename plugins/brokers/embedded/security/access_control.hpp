@@ -15,6 +15,7 @@
 #include "apis/topic_creation.hpp"
 #include "core.hpp"
 #include "security/access_state.hpp"
+#include "security/former_principals.hpp"
 #include "topics/published.hpp"
 
 namespace muster::embedded {
@@ -30,6 +31,10 @@ class AccessControl {
 
   // Null if authorization is off.
   const acls::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
+  // These two are true if authorization is off.
+  bool allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
+              std::string_view name) const;
+  bool allows_any(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type) const;
   sdk::Snapshot<Credentials> credentials() const { return credentials_.get(); }
   const std::string& salt_key() const { return salt_key_; }
 
@@ -56,6 +61,7 @@ class AccessControl {
  private:
   void post(std::move_only_function<void()> job);
   void run();
+  void enforce_acls();
   TopicFault commit(AccessState next);
 
   const sdk::Host host_;
@@ -63,6 +69,7 @@ class AccessControl {
   AccessState state_;  // its ACLs are sorted and distinct
   const std::string salt_key_;
   std::optional<acls::Authorizer> authorizer_;
+  FormerPrincipals former_{host_};
   Published<Credentials> credentials_;
 
   std::mutex mutex_;  // guards the next three

@@ -63,12 +63,17 @@ Logins::Logins(const sdk::Host& host, const Settings& settings, const AccessCont
       users_path_(settings.users_file),
       mechanisms_(enabled_mechanisms(host, settings)) {
   users_.set(std::make_shared<const FileUsers>());
-  reload();
+  read_users_file();
+  if (users_path_.empty()) return;
+  const auto users = users_.get();
+  host_.info("read users file=", users_path_, " users=", users->size());
 }
 
 void Logins::check(const sdk::Host& host, const Settings& settings, const sdk::Findings& out) {
   enabled_mechanisms(host, settings);
-  const bool has_users = !read_users(settings.users_file).empty();
+  std::vector<std::string> warnings;
+  const bool has_users = !read_users(settings.users_file, warnings).empty();
+  for (const std::string& warning : warnings) out.note(warning);
   if (has_sasl_listener(host) && !has_users) {
     out.note("sasl.users.file names no users, so only stored SCRAM credentials can log in");
   }
@@ -84,8 +89,26 @@ void Logins::check(const sdk::Host& host, const Settings& settings, const sdk::F
 
 void Logins::reload() {
   const auto before = users_.get();
+  read_users_file();
+  const auto after = users_.get();
+  for (const auto& [name, user] : *after) {
+    const auto old = before->find(name);
+    if (old == before->end()) {
+      host_.info("added user '", name, "'");
+    } else if (old->second.password_digest != user.password_digest) {
+      host_.info("changed the password of user '", name, "'");
+    }
+  }
+  for (const auto& [name, user] : *before) {
+    if (!after->contains(name)) host_.info("removed user '", name, "'");
+  }
+}
+
+void Logins::read_users_file() {
+  const auto before = users_.get();
+  std::vector<std::string> warnings;
   auto users = std::make_shared<FileUsers>();
-  for (const auto& [name, password] : read_users(users_path_)) {
+  for (const auto& [name, password] : read_users(users_path_, warnings)) {
     FileUser& user = (*users)[name];
     user.password_digest = digest("password", password);
     const auto old = before->find(name);
@@ -100,7 +123,7 @@ void Logins::reload() {
                                              client::scram_iterations_min));
     }
   }
-  if (!users_path_.empty()) host_.info("read users file=", users_path_, " users=", users->size());
+  for (const std::string& warning : warnings) host_.warn(warning);
   users_.set(std::move(users));
 }
 

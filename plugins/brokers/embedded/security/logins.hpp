@@ -26,6 +26,7 @@ class Logins {
   static void check(const sdk::Host& host, const Settings& settings, const sdk::Findings& out);
 
   // Reads the users file again. If that throws, the previous users remain. One call at a time.
+  // It logs each user that was added, removed or has a new password.
   void reload();
 
   const std::vector<client::Mechanism>& mechanisms() const { return mechanisms_; }
@@ -61,6 +62,7 @@ class Logins {
   Step scram_first(Exchange& exchange, std::string_view message) const;
   Step scram_final(const Exchange& exchange, std::string_view message) const;
   Found find(const std::string& user, client::Mechanism mechanism) const;
+  void read_users_file();
   std::string digest(std::string_view purpose, std::string_view text) const;
   std::string salt_for(const std::string& user, client::Mechanism mechanism) const;
 

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include <client/secret.hpp>
 #include <database/files.hpp>
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/text.hpp>
@@ -33,37 +34,69 @@ std::string add_user(std::string_view line, Passwords& users) {
                    " users; store further ones as SCRAM credentials");
 }
 
+// Returns what a valid line probably gets wrong, or an empty string.
+std::string doubt_about(std::string_view line) {
+  const std::string_view name = line.substr(0, line.find('='));
+  if (name.starts_with(';') || name.starts_with('!') || name.starts_with("//")) {
+    return "the line defines a user, because only # starts a comment";
+  }
+  if (const std::string_view stray = client::stray_text(name); !stray.empty()) {
+    return sdk::text("the user name has ", stray);
+  }
+  if (name.contains(' ') || name.contains(':')) return "the user name has a space or colon in it";
+  const std::string_view stray = client::stray_text(line.substr(name.size() + 1));
+  return stray.empty() ? "" : sdk::text("the password has ", stray);
+}
+
 }  // namespace
 
-std::expected<Passwords, std::string> parse_users(std::string_view text) {
+std::expected<Passwords, std::string> parse_users(std::string_view text,
+                                                  std::vector<std::string>* warnings) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+  // Where lines end with LF, a CR within one is a part of its password.
+  const char line_end = text.contains('\n') ? '\n' : '\r';
+  const auto warn = [&](int number, const std::string& doubt) {
+    if (warnings == nullptr || doubt.empty()) return;
+    warnings->push_back(sdk::text("line ", number, ": ", doubt));
+  };
   Passwords users;
   for (int number = 1; !text.empty(); ++number) {
-    std::string_view line = text.substr(0, text.find('\n'));
+    std::string_view line = text.substr(0, text.find(line_end));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     if (line.ends_with('\r')) line.remove_suffix(1);
     const std::size_t first = line.find_first_not_of(" \t");
-    if (first == std::string_view::npos || line[first] == '#') continue;
+    if (first == std::string_view::npos) continue;
+    if (line[first] == '#') {
+      if (line.contains('\r')) warn(number, "a carriage return does not end this comment");
+      continue;
+    }
     if (const std::string problem = add_user(line, users); !problem.empty()) {
       return std::unexpected(sdk::text("line ", number, " ", problem));
+    }
+    if (const std::string doubt = doubt_about(line); !doubt.empty()) {
+      warn(number, doubt + "; it is used exactly as written");
     }
   }
   return users;
 }
 
-Passwords read_users(const std::string& path) {
+Passwords read_users(const std::string& path, std::vector<std::string>& warnings) {
   if (path.empty()) return {};
+  const std::string file =
+      sdk::text("sasl.users.file '", client::quotable("sasl.users.file", path), "': ");
   const auto failure = [&](std::string_view why) {
-    return sdk::Failure(MUSTER_INVALID_ARGUMENT, sdk::text("sasl.users.file '", path, "': ", why));
+    return sdk::Failure(MUSTER_INVALID_ARGUMENT, sdk::text(file, why));
   };
   std::error_code error;
   // This also refuses a directory, and a pipe, which could block.
   const std::uintmax_t size = std::filesystem::file_size(path, error);
   if (error) throw failure(error == std::errc::not_supported ? "not a file" : error.message());
   if (size > users_file_bytes_max) throw failure("the file is larger than 8 MiB");
-  auto users = parse_users(protocol::as_text(database::File(path).read_all()));
+  std::vector<std::string> of_lines;
+  auto users = parse_users(protocol::as_text(database::File(path).read_all()), &of_lines);
   if (!users) throw failure(users.error());
+  for (const std::string& warning : of_lines) warnings.push_back(file + warning);
   return *std::move(users);
 }
 
