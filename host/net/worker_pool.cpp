@@ -5,8 +5,19 @@
 #include <ranges>
 #include <system_error>
 
+// Null unless the process has jemalloc.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, std::size_t* old_size,
+                                     void* new_value, std::size_t new_size);
+
 namespace muster::host {
 namespace {
+
+// An arena keeps freed memory for a while. Large requests go to one worker after another, so with
+// an arena for each they would not reuse it, and the peak would be higher.
+void share_arena_with_other_workers() {
+  unsigned arena = 0;
+  if (mallctl != nullptr) mallctl("thread.arena", nullptr, nullptr, &arena, sizeof arena);
+}
 
 constinit thread_local bool is_pool_thread = false;
 
@@ -61,6 +72,7 @@ std::size_t WorkerPool::written_off() const {
 
 void WorkerPool::work() {
   is_pool_thread = true;
+  share_arena_with_other_workers();
   for (;;) {
     std::shared_ptr<Job> job;  // Destroyed outside the lock, because that may call a plugin.
     std::unique_lock lock(mutex_);
