@@ -234,7 +234,7 @@ std::expected<void, std::string> reload_broker(const Broker& broker) {
 }  // namespace
 
 Reloader::Reloader(Parts parts)
-    : parts_(std::move(parts)),
+    : parts_(parts),
       applied_(parts_.metrics.counter({"muster_reloads_total", reloads_help, "result=applied"})),
       failed_(parts_.metrics.counter({"muster_reloads_total", reloads_help, "result=failed"})),
       last_successful_(parts_.metrics.gauge(
