@@ -291,12 +291,13 @@ components:
         assignor:
           type: [object, "null"]
           description: Null if the group is not assigned on the server.
-          required: [name, version, options, wanted, fault]
+          required: [name, version, options, wanted, fault, warning]
           properties:
             name: {$ref: "#/components/schemas/Text"}
             version: {$ref: "#/components/schemas/Text"}
             options: {$ref: "#/components/schemas/Text"}
             wanted: {$ref: "#/components/schemas/Text"}
+            warning: {$ref: "#/components/schemas/Text"}
             fault: {$ref: "#/components/schemas/Text"}
         report: {anyOf: [{$ref: "#/components/schemas/Report"}, {type: [string, "null"]}]}
     Report:
@@ -480,7 +481,7 @@ components:
         to: {$ref: "#/components/schemas/Text"}
     Rebalance:
       type: object
-      required: [id, type, assignor, dry_run, predicted, config_set, epoch, elapsed_us, unassigned, move_count, members, moves]
+      required: [id, type, assignor, dry_run, predicted, config_set, warning, epoch, elapsed_us, unassigned, move_count, members, moves]
       properties:
         id: {type: string}
         type: {type: string}
@@ -488,6 +489,7 @@ components:
         dry_run: {type: boolean}
         predicted: {type: boolean}
         config_set: {$ref: "#/components/schemas/Text"}
+        warning: {$ref: "#/components/schemas/Text"}
         epoch: {type: integer}
         elapsed_us: {type: integer}
         unassigned: {type: integer}
