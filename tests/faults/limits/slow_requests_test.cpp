@@ -96,7 +96,7 @@ class SlowRequests : public ::testing::Test {
     pool.start();
     server->accept();
   }
-  ~SlowRequests() override {
+  void TearDown() override {
     release();
     pool.stop();
     server.reset();
