@@ -139,9 +139,16 @@ void JoinGroup::join(Draft& draft) const {
                            draft.roster().find(message_.member_id) == nullptr &&
                            draft.header.protocol_type == message_.protocol_type &&
                            prefers_stock_assignor(*protocols_) && awaits_server_assignment(draft);
-    return draft.answer(
-        error(fits_soon ? Error::coordinator_load_in_progress : Error::inconsistent_group_protocol,
-              message_.member_id));
+    if (!fits_soon) {
+      return draft.answer(error(Error::inconsistent_group_protocol, message_.member_id));
+    }
+    draft.answer(error(Error::coordinator_load_in_progress, message_.member_id));
+    // It can join only after this rebalance, which must therefore not wait for it.
+    if (!draft.is_pending(message_.member_id)) return;
+    remove_pending(draft, message_.member_id);
+    draft.cancel_timer(Timer::session, message_.member_id);
+    if (draft.header.is(GroupState::preparing_rebalance)) maybe_complete_join(draft);
+    return;
   }
   is_new() ? join_new(draft) : join_existing(draft);
 }
