@@ -64,7 +64,10 @@ struct RejoinNote {
 struct RevocationNote {
   std::string_view member;
   groups::Revocation revocation;
-  static auto fields(auto& self) { return std::tie(self.member, self.revocation); }
+  bool has_listed_nothing = false;
+  static auto fields(auto& self) {
+    return std::tie(self.member, self.revocation, self.has_listed_nothing);
+  }
 };
 // The newest metadata that brought a new topic.
 struct NewTopicsNote {

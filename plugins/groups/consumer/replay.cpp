@@ -143,8 +143,7 @@ void State::replay_note(const sdk::Replayed& in) {
     if (const auto* rejoin = std::get_if<RejoinNote>(&change)) {
       group->put_rejoin(rejoin->member, rejoin->asked);
     } else {
-      const auto& noted = std::get<RevocationNote>(change);
-      group->put_revocation(noted.member, noted.revocation);
+      group->put_revocation(std::get<RevocationNote>(change));
     }
   }
 }

@@ -74,6 +74,12 @@ TEST_P(ConsumerGroupRevocation, AMemberThatHadListedEverythingIsBelievedAfterARe
   EXPECT_EQ(gain_of_m2(), "foo:1");
 }
 
+TEST_P(ConsumerGroupRevocation, AMembersFirstListIsBelievedAfterAReconnect) {
+  give_away({0, 1});
+  rig.beat(beats("m1", 2));
+  EXPECT_EQ(after_reconnect(everything("foo:0")).epoch, 3);
+}
+
 TEST_P(ConsumerGroupRevocation, AGainMakesEarlierListsStale) {
   rig.beat(beats("m1", 2).owns("foo:0,1"));
   rig.topic("foo", 3);
@@ -111,6 +117,14 @@ TEST_P(ConsumerGroupRevocation, TheFirstListAfterALoadIsNoProof) {
   EXPECT_EQ(rig.beat(everything("foo:0")), ok("m1", 2, "foo:0"));
   rig.pass(10'000);
   EXPECT_EQ(rig.beat(beats("m1", 2)).epoch, 3);
+}
+
+TEST_P(ConsumerGroupRevocation, AfterALoadAMemberWithoutAListIsAskedForItOnce) {
+  give_away({0, 1});
+  rig.beat(beats("m1", 2).owns("foo:0"));
+  rig.reload();
+  EXPECT_EQ(rig.beat(beats("m1", 2)).error, 15);
+  EXPECT_EQ(rig.beat(beats("m1", 2)), ok("m1", 2, std::nullopt));
 }
 
 TEST_P(ConsumerGroupRevocation, AnEmptyListCountsIfWhatStaysBelongsToADeletedTopic) {

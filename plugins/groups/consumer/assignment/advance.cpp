@@ -47,7 +47,8 @@ Listed compare_list(const Partitions* owned, const CurrentAssignment& current,
 }
 
 std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& step,
-                                           const groups::Revocation& revocation) {
+                                           const groups::Revocation& revocation,
+                                           bool is_first_list) {
   if (!step.subscription_changed && step.current.is_reconciled_to(step.target_epoch)) {
     return step.current;
   }
@@ -58,9 +59,11 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
   // A member that joins has no earlier assignment left to apply.
   if (!step.metadata.classic && !step.origin.joins && step.current.state != MemberState::unknown) {
     input.owned = nullptr;
+    groups::HeartbeatOrigin origin = step.origin;
+    origin.follows_response = origin.follows_response || is_first_list;
     input.has_revoked =
         revocation.is_proved(compare_list(step.owned, step.current, draft.context.metadata()),
-                             step.origin, draft.context.monotonic_ms());
+                             origin, draft.context.monotonic_ms());
   }
   return reconcile(input);
 }
@@ -97,7 +100,10 @@ protocol::Buffer to_body(const JoinAnswer& answer, std::int16_t version) {
 std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   const Member* member = draft.group.find_member(step.member_id);
   const groups::Revocation before = member == nullptr ? groups::Revocation{} : member->revocation;
-  auto next = next_step(draft, step, before);
+  const bool had_listed_nothing = member != nullptr && member->has_listed_nothing;
+  const bool lists_some = step.owned != nullptr && !step.owned->empty();
+  // A member's first list cannot be the repetition of an older one.
+  auto next = next_step(draft, step, before, had_listed_nothing && lists_some);
   if (!next) return next;
   const bool has_moved = *next != step.current;
   if (has_moved) draft.records.current(step.member_id, *next);
@@ -105,8 +111,10 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   const groups::Revocation after =
       before.after(compare_list(step.owned, *next, draft.context.metadata()), step.origin,
                    step_between(step.current, *next), draft.context.monotonic_ms());
-  if (after != before) {
-    draft.note(Notes::encode(draft.group_id, RevocationNote{step.member_id, after}));
+  const bool has_listed_nothing = (step.origin.joins || had_listed_nothing) && !lists_some;
+  if (after != before || has_listed_nothing != had_listed_nothing) {
+    draft.note(
+        Notes::encode(draft.group_id, RevocationNote{step.member_id, after, has_listed_nothing}));
   }
   if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
   // A member that says that it has revoked owes nothing more, even if that is no proof yet.

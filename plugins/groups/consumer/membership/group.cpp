@@ -113,8 +113,11 @@ void Group::put_rejoin(std::string_view member_id, bool asked) {
   if (found != asked_to_rejoin_.end()) asked_to_rejoin_.erase(found);
 }
 
-void Group::put_revocation(std::string_view member_id, const groups::Revocation& revocation) {
-  if (find_member(member_id) != nullptr) member(member_id).revocation = revocation;
+void Group::put_revocation(const RevocationNote& noted) {
+  if (find_member(noted.member) == nullptr) return;
+  Member& of = member(noted.member);
+  of.revocation = noted.revocation;
+  of.has_listed_nothing = noted.has_listed_nothing;
 }
 
 GroupState state_of(const Group& group) {

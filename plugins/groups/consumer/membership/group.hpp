@@ -65,7 +65,7 @@ class Group : public groups::GroupCore<Member, Partitions, GroupNotes, WaitingHe
   void put_regex(std::string_view regex, ResolvedRegex resolved);
   void drop_regex(std::string_view regex);
   void put_rejoin(std::string_view member_id, bool asked);
-  void put_revocation(std::string_view member_id, const groups::Revocation& revocation);
+  void put_revocation(const RevocationNote& noted);
 
  private:
   void count(const MemberMetadata& metadata, std::int32_t delta);

@@ -50,6 +50,21 @@ Refusal not_a_consumer_group(std::string_view group) {
   return {Error::group_id_not_found, sdk::text("Group ", group, " is not a consumer group.")};
 }
 
+// A load forgets a list that was no proof yet, and a client that has not noticed the load would not
+// repeat it. This error makes it send every field. It is asked once.
+std::optional<Refusal> ask_for_list(Draft& draft, const Subject& subject,
+                                    const HeartbeatRequest& message) {
+  const Member& member = subject.member;
+  if (message.topic_partitions || member.revocation.told_on || member.metadata.classic ||
+      member.current.state != MemberState::unrevoked_partitions) {
+    return std::nullopt;
+  }
+  draft.note(Notes::encode(draft.group_id, RevocationNote{subject.id, groups::list_requested}));
+  draft.start_session(subject.id, member.metadata);
+  return Refusal{Error::coordinator_not_available,
+                 "The member has partitions to revoke; retry with the partitions that it owns."};
+}
+
 }  // namespace
 
 void Heartbeat::decide(sdk::Decision& decision) const {
@@ -166,6 +181,10 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const MemberMetadata after = updated(subject->member.metadata);
 
   Draft draft(context_, message_.group_id, group);
+  if (auto retry = ask_for_list(draft, *subject, message_)) {
+    draft.emit(decision);
+    return retry;
+  }
   if (basis->emptied) draft.take_over(*basis->emptied);
   if (basis->upgraded) {
     draft.records.add(groups::classic_tombstone(message_.group_id));

@@ -99,6 +99,7 @@ struct Member {
   CurrentAssignment current;
   std::string session_key;  // of its timer; made once, since every heartbeat needs it
   groups::Revocation revocation;
+  bool has_listed_nothing = false;  // since it joined; false if that is unknown
 };
 
 inline const ClassicMemberMetadata* classic_of(const Member& member) {

@@ -16,8 +16,13 @@ std::optional<Refusal> ask_for_task_report(Draft& draft, const Subject& subject,
     return std::nullopt;
   }
   const std::int64_t now_ms = draft.context.monotonic_ms();
-  if (!since_ms) draft.put_silence(subject.id, now_ms);
-  if (!since_ms || now_ms - *since_ms < longest_silence_ms) return std::nullopt;
+  if (!member->revocation.told_on) {
+    // A load has forgotten the member's last list, which it would not repeat.
+    draft.note(Notes::encode(draft.group_id, RevocationNote{subject.id, groups::list_requested}));
+  } else if (!since_ms || now_ms - *since_ms < longest_silence_ms) {
+    if (!since_ms) draft.put_silence(subject.id, now_ms);
+    return std::nullopt;
+  }
   draft.put_silence(subject.id, std::nullopt);
   draft.start_session(subject.id);
   return Refusal{protocol::Error::coordinator_load_in_progress,

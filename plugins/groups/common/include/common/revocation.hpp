@@ -77,4 +77,7 @@ struct Revocation {
   friend bool operator==(const Revocation&, const Revocation&) = default;
 };
 
+// After a load, for a member that was asked for its list. No client has the connection 0.
+inline constexpr Revocation list_requested{false, 0, std::nullopt};
+
 }  // namespace muster::groups
