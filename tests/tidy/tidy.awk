@@ -120,7 +120,8 @@ function may_include(name, quoted,    room) {
     return quoted ? own(name, "sdk/include/muster/abi/") : name ~ /^(stddef|stdint)\.h$/ || name ~ /^muster\/abi\//
   if (file ~ /^sdk\/include\//) return quoted ? 0 : standard(name) || name ~ /^muster\/(abi|sdk)\//
   if (file ~ /^sdk\//) return quoted ? own(name, "sdk/") : standard(name) || name ~ /^muster\/(abi|sdk|testing)\// || third(name)
-  if (file ~ /^protocol\//) return quoted ? own(name, "protocol/") : standard(name) || name ~ /^muster\/protocol\// || third(name)
+  room = file ~ /^protocol\/client\// ? "protocol/client/" : "protocol/"
+  if (file ~ /^protocol\//) return quoted ? own(name, room) : standard(name) || name ~ /^muster\/protocol\// || third(name)
   if (file ~ /^plugins\//) {
     room = file
     if (file ~ /^plugins\/(groups|assignors|stores|brokers)\//) match(room, /^plugins\/[^\/]+\/[^\/]+\//)
