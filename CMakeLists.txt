@@ -18,7 +18,7 @@ option(MUSTER_TESTS "Build the tests" ON)
 set(MUSTER_ONLY "" CACHE STRING "Only the folders with these names (empty: all)")
 
 # A folder that is switched off must not cost anything, so each is entered only when it is wanted.
-foreach(folder protocol sdk protocol/client host plugins packaging tests)
+foreach(folder protocol sdk protocol/client host plugins cmake/packaging tests)
   cmake_path(GET folder FILENAME name)
   if((NOT MUSTER_ONLY OR name IN_LIST MUSTER_ONLY) AND
      EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")

@@ -1,4 +1,4 @@
-// Shell completion, derived from the grammar. The scripts in packaging/completion call it.
+// Shell completion, derived from the grammar. The scripts in config/deploy/completion call it.
 #pragma once
 
 #include <CLI/App.hpp>

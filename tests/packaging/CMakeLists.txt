@@ -9,6 +9,6 @@ foreach(format deb tarball)
     LABELS "full;sdk" FIXTURES_REQUIRED packages TIMEOUT 900 SKIP_RETURN_CODE 77)
 endforeach()
 
-add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/packaging/muster.toml"
+add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/config/deploy/muster.toml"
   --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")
 set_tests_properties(packaging.service_config PROPERTIES LABELS unit)

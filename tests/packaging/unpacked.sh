@@ -34,7 +34,7 @@ else
     fail "these libraries come from the system"
 fi
 
-# shellcheck source=../../packaging/completion/muster.bash
+# shellcheck source=../../config/deploy/completion/muster.bash
 . "$prefix/share/bash-completion/completions/muster"
 COMP_WORDS=(muster plugin ne) COMP_CWORD=2
 _muster "$prefix/bin/muster"

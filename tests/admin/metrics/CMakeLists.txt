@@ -1,4 +1,4 @@
-# The metrics of real hosts, and the dashboard and alert rules of monitoring/. See docs/metrics.md.
+# The metrics of real hosts, and the dashboard and alert rules of config/monitoring/. See docs/metrics.md.
 muster_admin_test(metrics.counts counts_test.py)
 muster_admin_test(metrics.exposition exposition_test.py)
 muster_admin_test(metrics.monitoring monitoring_test.py LABELS full console)

@@ -1,5 +1,5 @@
 # `promtool test rules` runs this. Each alert fires for host a or group g, and not for its neighbours.
-rule_files: [../../../monitoring/alerts.yml]
+rule_files: [../../../config/monitoring/alerts.yml]
 tests:
   - name: MusterDown
     interval: 1m

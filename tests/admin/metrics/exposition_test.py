@@ -75,7 +75,7 @@ class Scrapes(unittest.TestCase):
 
 class Rules(unittest.TestCase):
     def test_promtool_accepts_the_rules_and_each_alert_has_a_passing_test(self):
-        rules, tests = CHECKOUT / "monitoring/alerts.yml", Path(__file__).with_name("alerts_test.yml")
+        rules, tests = CHECKOUT / "config/monitoring/alerts.yml", Path(__file__).with_name("alerts_test.yml")
         for result in promtool("check", "rules", "--lint=all", rules), promtool("test", "rules", tests):
             self.assertEqual(result.returncode, 0, result.stdout)
         alerts = set(re.findall(r"- alert: (\w+)", rules.read_text()))

@@ -14,8 +14,8 @@ from admin_contract import CHECKOUT
 from admin_host import Host, wait_for
 from metered_hosts import bad_plugin, connect, join, require, start_all_modes
 
-DASHBOARD = json.loads((CHECKOUT / "monitoring/dashboard.json").read_text())
-RULES = CHECKOUT / "monitoring/alerts.yml"
+DASHBOARD = json.loads((CHECKOUT / "config/monitoring/dashboard.json").read_text())
+RULES = CHECKOUT / "config/monitoring/alerts.yml"
 
 
 class Prometheus:

@@ -1,5 +1,5 @@
 # Untested: no test builds this image. From the root of the source tree:
-#   docker build -f packaging/Dockerfile -t muster .
+#   docker build -f config/deploy/Dockerfile -t muster .
 #   docker run -p 127.0.0.1:9092:9092 -v muster-data:/var/lib/muster muster
 FROM debian:12 AS build
 COPY . /src

@@ -1,19 +1,22 @@
 # What an installation holds besides binaries and the SDK, and the packages of `./dev package`.
 set(data "${CMAKE_INSTALL_DATADIR}")
-install(FILES completion/muster.bash RENAME muster DESTINATION "${data}/bash-completion/completions" COMPONENT host)
-install(FILES completion/muster.zsh RENAME _muster DESTINATION "${data}/zsh/vendor-completions" COMPONENT host)
-install(FILES completion/muster.fish DESTINATION "${data}/fish/vendor_completions.d" COMPONENT host)
-install(DIRECTORY ../config ../monitoring DESTINATION "${data}/muster" COMPONENT host)
-install(DIRECTORY ../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
-install(DIRECTORY ../host/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
+set(deploy "${PROJECT_SOURCE_DIR}/config/deploy")
+install(FILES "${deploy}/completion/muster.bash" RENAME muster DESTINATION "${data}/bash-completion/completions" COMPONENT host)
+install(FILES "${deploy}/completion/muster.zsh" RENAME _muster DESTINATION "${data}/zsh/vendor-completions" COMPONENT host)
+install(FILES "${deploy}/completion/muster.fish" DESTINATION "${data}/fish/vendor_completions.d" COMPONENT host)
+install(DIRECTORY ../../config DESTINATION "${data}/muster" COMPONENT host
+  PATTERN deploy EXCLUDE PATTERN monitoring EXCLUDE)
+install(DIRECTORY ../../config/monitoring DESTINATION "${data}/muster" COMPONENT host)
+install(DIRECTORY ../../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
+install(DIRECTORY ../../host/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
   FILES_MATCHING PATTERN LICENSE.txt)
-install(FILES ../README.md ../LICENSE ../NOTICE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
-install(FILES muster.service muster.toml DESTINATION "${data}/muster/systemd" COMPONENT host)
-install(FILES ../LICENSE ../NOTICE DESTINATION "${data}/doc/muster-sdk" COMPONENT sdk)
+install(FILES ../../README.md ../../LICENSE ../../NOTICE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
+install(FILES "${deploy}/muster.service" "${deploy}/muster.toml" DESTINATION "${data}/muster/systemd" COMPONENT host)
+install(FILES ../../LICENSE ../../NOTICE DESTINATION "${data}/doc/muster-sdk" COMPONENT sdk)
 
 # Only the Debian package writes outside its prefix.
-install(FILES muster.toml DESTINATION /etc/muster COMPONENT service EXCLUDE_FROM_ALL)
-install(FILES muster.service DESTINATION /lib/systemd/system COMPONENT service EXCLUDE_FROM_ALL)
+install(FILES "${deploy}/muster.toml" DESTINATION /etc/muster COMPONENT service EXCLUDE_FROM_ALL)
+install(FILES "${deploy}/muster.service" DESTINATION /lib/systemd/system COMPONENT service EXCLUDE_FROM_ALL)
 
 # Only the tarball brings its own shared libraries.
 if(TARGET muster)
