@@ -124,7 +124,8 @@ function may_include(name, quoted,    room) {
   if (file ~ /^protocol\//) return quoted ? own(name, room) : standard(name) || name ~ /^muster\/protocol\// || third(name)
   if (file ~ /^plugins\//) {
     room = file
-    if (file ~ /^plugins\/(groups|assignors|stores|brokers)\//) match(room, /^plugins\/[^\/]+\/[^\/]+\//)
+    if (file ~ /^plugins\/assignors\/common\//) match(room, /^plugins\/[^\/]+\/[^\/]+\/[^\/]+\//)
+    else if (file ~ /^plugins\/(groups|assignors|stores|brokers|common)\//) match(room, /^plugins\/[^\/]+\/[^\/]+\//)
     else match(room, /^plugins\/[^\/]+\//)
     room = substr(room, 1, RLENGTH)
     return quoted ? own(name, room) : standard(name) || name ~ /^muster\/(abi|sdk|protocol)\// || third(name)
