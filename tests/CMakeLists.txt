@@ -35,9 +35,7 @@ endif()
 # Benchmarks are, and so is a target that sets MUSTER_OPTIMIZE because it computes much.
 add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:MUSTER_OPTIMIZE>>>:-O0>)
 
-foreach(folder support bad_plugins unit abi simulation vectors fuzz tidy docs sockets faults released commands differential clients
-    offline store_check rust authoring register gateway migration cluster security packaging transactions admin demo conformance bench)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
-    add_subdirectory(${folder})
-  endif()
+foreach(folder support bad_plugins abi sockets unit simulation fuzz tidy commands differential clients system
+    conformance bench)
+  add_subdirectory(${folder})
 endforeach()

@@ -1,5 +1,5 @@
 # The test sdk.installed.rust: a plugin that declares the C structs itself, as the Rust example of the
-# first release did, still builds, loads and assigns. tests/rust covers the crate.
+# first release did, still builds, loads and assigns. tests/system/rust covers the crate.
 if(NOT RUSTC)
   message("SKIPPED: there is no rustc")
   return()

@@ -16,8 +16,8 @@ for part; do
 done
 
 muster=$build/bin/muster port=${BENCH_PORT:-21200} work=$(mktemp -d) client=''
-# shellcheck source=tests/cluster/try/deployment.sh
-. "$here/../cluster/try/deployment.sh"
+# shellcheck source=tests/system/cluster/try/deployment.sh
+. "$here/../system/cluster/try/deployment.sh"
 trap 'stop_client; stop_deployment; rm -rf "$work"' EXIT
 
 # The flags of Kafka's own start scripts, with twice their heap. The coordinator does not log each join.

@@ -5,7 +5,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 build=$1 client=$2
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-tar -C "$work" -xf "$here/../released/a4d2570/compacted.tar.xz"
+tar -C "$work" -xf "$here/../system/released/a4d2570/compacted.tar.xz"
 
 read_with() {
   echo "with $*"

@@ -10,14 +10,14 @@ add_dependencies(commands_test bad_plugin_assign_fails)
 gtest_discover_tests(commands_test TEST_PREFIX "commands." PROPERTIES LABELS sockets TIMEOUT 120)
 
 add_test(NAME gateway.commands.leaders
-  COMMAND "${PROJECT_SOURCE_DIR}/tests/gateway/with-kafka.sh" 3.9.1 3
+  COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" 3.9.1 3
     "${PROJECT_SOURCE_DIR}/tests/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream}
     "${CMAKE_CURRENT_SOURCE_DIR}/leaders.sh" "$<TARGET_FILE:muster>" {})
 set_tests_properties(gateway.commands.leaders PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
-set(resets "${PROJECT_SOURCE_DIR}/tests/admin/run.sh" "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/reset_offsets_test.py")
+set(resets "${PROJECT_SOURCE_DIR}/tests/system/admin/run.sh" "${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/reset_offsets_test.py")
 add_test(NAME commands.reset_offsets COMMAND ${resets})
 add_test(NAME gateway.commands.reset_offsets
-  COMMAND "${PROJECT_SOURCE_DIR}/tests/gateway/with-kafka.sh" 3.9.1 3 ${resets} {upstream})
+  COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" 3.9.1 3 ${resets} {upstream})
 set_tests_properties(commands.reset_offsets PROPERTIES LABELS "full;console" TIMEOUT 900 SKIP_RETURN_CODE 77)
 set_tests_properties(gateway.commands.reset_offsets PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)

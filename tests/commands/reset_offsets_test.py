@@ -13,7 +13,7 @@ from admin_contract import CHECKOUT
 from admin_host import MUSTER, TIMEOUT_S, Host, wait_for
 from confluent_kafka import Producer, TopicPartition
 
-sys.path.append(str(CHECKOUT / "tests/demo"))
+sys.path.append(str(CHECKOUT / "tests/system/demo"))
 from workloads import GROUPS, Workloads, exit_without_java
 
 UPSTREAM = sys.argv[1:]

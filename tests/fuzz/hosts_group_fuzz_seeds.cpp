@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "cluster/membership/released_messages.hpp"
+#include "unit/hosts_group/released_messages.hpp"
 
 int main(int argc, char** argv) {
   if (argc != 2) return 2;

@@ -2,8 +2,8 @@
 // a valid checksum, it is also cut into values, each after its size, that get valid batches.
 #include <cstdlib>
 
-#include "cluster/log/fake_partition.hpp"
 #include "log/replay.hpp"
+#include "unit/state_log/fake_partition.hpp"
 
 namespace muster::kafka_store {
 namespace {

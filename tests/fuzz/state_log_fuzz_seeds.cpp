@@ -4,8 +4,8 @@
 
 #include <muster/protocol/record_batch.hpp>
 
-#include "cluster/log/fake_partition.hpp"
 #include "log/format.hpp"
+#include "unit/state_log/fake_partition.hpp"
 
 int main(int argc, char** argv) try {
   namespace protocol = muster::protocol;

@@ -50,7 +50,7 @@ lint_rust() {
     sdk/templates/rust/*)
       kind=$(cut -d/ -f4 <<<"$1")
       crate=build/lint-rust/${1//\//-}
-      tests/rust/expand_template.sh "${kind/common/consumer}" "$crate" || return 1
+      tests/system/rust/expand_template.sh "${kind/common/consumer}" "$crate" || return 1
       ;;
     *)
       crate=$(dirname "$1")

@@ -111,7 +111,7 @@ def print_render_times(host: Host, part: str, group: str, build: Path) -> None:
     here = Path(__file__).parent
     panels = {"groups": "All groups", "groups?sort=lag": "All groups"} if part == "groups" else {}
     panels |= {f"groups/{group}": "Assignment", f"groups/{group}/offsets": "Offsets"}
-    subprocess.run([here / "../../admin/run.sh", build, here / "render.py", host.url,
+    subprocess.run([here / "../../system/admin/run.sh", build, here / "render.py", host.url,
                     *(word for view in panels.items() for word in view)], check=True)
 
 

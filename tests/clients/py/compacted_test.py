@@ -30,7 +30,7 @@ class Step(NamedTuple):
     producer: str = "plain"
 
 
-# tests/released has logs that were written from these steps, so they must not change.
+# tests/system/released has logs that were written from these steps, so they must not change.
 EXPIRING = [Step(EMPTY_TAIL, "a b c d"), Step(EMPTY_TAIL, "-d"), Step(ALL_GONE, "a"), Step(ALL_GONE, "-a")]
 COMPACTED = [
     Step(OVERWRITTEN, "a b"), *[Step(OVERWRITTEN, "c d e f")] * 12,

@@ -1,4 +1,4 @@
-// What the shipped stores promise beyond the contract, which tests/store_check covers.
+// What the shipped stores promise beyond the contract, which tests/unit/store_check covers.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

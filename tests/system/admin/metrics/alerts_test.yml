@@ -1,0 +1,232 @@
+# `promtool test rules` runs this. Each alert fires for host a or group g, and not for its neighbours.
+rule_files: [../../../../config/monitoring/alerts.yml]
+tests:
+  - name: MusterDown
+    interval: 1m
+    input_series:
+      - {series: 'up{job="muster", instance="a"}', values: 0x5}
+      - {series: 'up{job="muster", instance="b"}', values: 1x5}
+      - {series: 'up{job="other", instance="c"}', values: 0x5}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: MusterDown}
+      - eval_time: 2m
+        alertname: MusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, job: muster}
+            exp_annotations: {summary: "Prometheus cannot scrape Muster on a."}
+  - name: MusterRestarting
+    interval: 1m
+    input_series:
+      - {series: 'process_start_time_seconds{job="muster", instance="a"}', values: 1 2 3 4}
+      - {series: 'process_start_time_seconds{job="muster", instance="b"}', values: 1 1 2 2}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterRestarting
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, job: muster}
+            exp_annotations: {summary: "Muster on a restarted 3 times in 30 minutes."}
+  - name: MusterStoreCommitsFailing
+    interval: 1m
+    input_series:
+      - {series: 'muster_store_commit_failures_total{instance="a", cause="error"}', values: 0 0 1x10}
+      - {series: 'muster_store_commit_failures_total{instance="b", cause="fenced"}', values: 0+1x12}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterStoreCommitsFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, cause: error}
+            exp_annotations: {summary: "The store of a fails to commit. /readyz and the log give the cause."}
+      - {eval_time: 12m, alertname: MusterStoreCommitsFailing}
+  - name: MusterStoreCommitsSlow
+    interval: 1m
+    input_series:
+      - {series: 'muster_store_commit_seconds_bucket{instance="a", le="0.5"}', values: 0+980x15}
+      - {series: 'muster_store_commit_seconds_bucket{instance="a", le="10"}', values: 0+1000x15}
+      - {series: 'muster_store_commit_seconds_bucket{instance="a", le="+Inf"}', values: 0+1000x15}
+      - {series: 'muster_store_commit_seconds_bucket{instance="b", le="0.5"}', values: 0+995x15}
+      - {series: 'muster_store_commit_seconds_bucket{instance="b", le="10"}', values: 0+1000x15}
+      - {series: 'muster_store_commit_seconds_bucket{instance="b", le="+Inf"}', values: 0+1000x15}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: MusterStoreCommitsSlow}
+      - eval_time: 15m
+        alertname: MusterStoreCommitsSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "More than 1% of the store's commits on a take over 500 ms."}
+  - name: MusterHeartbeatsSlow
+    interval: 1m
+    input_series:
+      - {series: 'muster_api_request_seconds_bucket{instance="a", api="Heartbeat", le="1"}', values: 0+980x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="a", api="Heartbeat", le="10"}', values: 0+1000x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="a", api="Heartbeat", le="+Inf"}', values: 0+1000x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="a", api="Fetch", le="1"}', values: 0+0x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="a", api="Fetch", le="10"}', values: 0+1000x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="a", api="Fetch", le="+Inf"}', values: 0+1000x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="b", api="Heartbeat", le="1"}', values: 0+995x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="b", api="Heartbeat", le="10"}', values: 0+1000x15}
+      - {series: 'muster_api_request_seconds_bucket{instance="b", api="Heartbeat", le="+Inf"}', values: 0+1000x15}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: MusterHeartbeatsSlow}
+      - eval_time: 15m
+        alertname: MusterHeartbeatsSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, api: Heartbeat}
+            exp_annotations: {summary: "More than 1% of Heartbeat requests on a take over 1 s."}
+  - name: MusterServerErrors
+    interval: 1m
+    input_series:
+      - {series: 'muster_api_requests_total{instance="a", api="Heartbeat"}', values: 0+100x15}
+      - {series: 'muster_api_requests_total{instance="b", api="Heartbeat"}', values: 0+100x15}
+      - {series: 'muster_api_errors_total{instance="a", api="Heartbeat", error="UNKNOWN_SERVER_ERROR"}', values: 0+4x15}
+      - {series: 'muster_api_errors_total{instance="a", api="Heartbeat", error="COORDINATOR_NOT_AVAILABLE"}', values: 0+4x15}
+      - {series: 'muster_api_errors_total{instance="b", api="Heartbeat", error="UNKNOWN_SERVER_ERROR"}', values: 0+4x15}
+      - {series: 'muster_api_errors_total{instance="b", api="Heartbeat", error="REBALANCE_IN_PROGRESS"}', values: 0+50x15}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: MusterServerErrors}
+      - eval_time: 15m
+        alertname: MusterServerErrors
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, api: Heartbeat}
+            exp_annotations: {summary: "8% of Heartbeat requests on a get a server error."}
+  - name: MusterPluginFaults
+    interval: 1m
+    input_series:
+      - {series: 'muster_plugin_faults_total{instance="a", plugin="mine"}', values: _ _ 1x20 2x20}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterPluginFaults
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, plugin: mine}
+            exp_annotations: {summary: "Plugin mine failed on a. /api/v1/plugins gives the last fault."}
+      - {eval_time: 20m, alertname: MusterPluginFaults}
+      - eval_time: 25m
+        alertname: MusterPluginFaults
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, plugin: mine}
+            exp_annotations: {summary: "Plugin mine failed on a. /api/v1/plugins gives the last fault."}
+      - {eval_time: 40m, alertname: MusterPluginFaults}
+  - name: MusterReloadFailed
+    interval: 1m
+    input_series:
+      - {series: 'muster_reload_last_successful{instance="a"}', values: 0x6}
+      - {series: 'muster_reload_last_successful{instance="b"}', values: 0 1x5}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MusterReloadFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a rejected its last reload and runs its previous configuration."}
+  - name: MusterConnectionsNearLimit
+    interval: 1m
+    input_series:
+      - {series: 'muster_connections{instance="a"}', values: 95x6}
+      - {series: 'muster_connections{instance="b"}', values: 85x6}
+      - {series: 'muster_connections_max{instance="a"}', values: 100x6}
+      - {series: 'muster_connections_max{instance="b"}', values: 100x6}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MusterConnectionsNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has 95% of the connections that it accepts."}
+  - name: MusterCertificateExpiring
+    interval: 1m
+    input_series:
+      - {series: 'muster_tls_certificate_expiry_seconds{instance="a", listener="SSL"}', values: 1200000x1}
+      - {series: 'muster_tls_certificate_expiry_seconds{instance="b", listener="SSL"}', values: 1300000x1}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MusterCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, listener: SSL}
+            exp_annotations: {summary: "The certificate of listener SSL on a has under 14 days left."}
+  - name: MusterUpstreamDown
+    interval: 1m
+    input_series:
+      - {series: 'muster_gateway_upstream_up{instance="a"}', values: 0x2}
+      - {series: 'muster_gateway_upstream_up{instance="b"}', values: 1 1 0}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MusterUpstreamDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a cannot reach its upstream Kafka cluster."}
+  - name: MusterShardsUnavailable
+    interval: 1m
+    input_series:
+      - {series: 'muster_shards_unavailable{instance="a"}', values: 17x3}
+      - {series: 'muster_shards_unavailable{instance="b"}', values: 0 17 17 0}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterShardsUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a cannot reach 17 shards. Run `muster cluster status`."}
+  - name: MusterGroupLagGrowing
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_lag{instance="a", group="g"}', values: 20000+1000x19 stale}
+      - {series: 'muster_group_lag{instance="b", group="g"}', values: _x20 40000+1000x10}
+      - {series: 'muster_group_members{instance="a", group="g"}', values: 1x19 stale}
+      - {series: 'muster_group_members{instance="b", group="g"}', values: _x20 1x10}
+      - {series: 'muster_group_lag{instance="a", group="catching-up"}', values: 90000-1000x30}
+      - {series: 'muster_group_members{instance="a", group="catching-up"}', values: 1x30}
+      - {series: 'muster_group_lag{instance="a", group="small"}', values: 0+10x30}
+      - {series: 'muster_group_members{instance="a", group="small"}', values: 1x30}
+      - {series: 'muster_group_lag{instance="a", group="abandoned"}', values: 20000+1000x30}
+      - {series: 'muster_group_members{instance="a", group="abandoned"}', values: 0x30}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: MusterGroupLagGrowing}
+      - eval_time: 30m
+        alertname: MusterGroupLagGrowing
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g is 50k records behind, and its lag is growing."}
+  - name: MusterGroupLostItsMembers
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_lag{instance="a", group="g"}', values: 5x20}
+      - {series: 'muster_group_members{instance="a", group="g"}', values: 2 0x19}
+      - {series: 'muster_group_lag{instance="a", group="done"}', values: 0x20}
+      - {series: 'muster_group_members{instance="a", group="done"}', values: 2 0x19}
+      - {series: 'muster_group_lag{instance="a", group="assigns-by-hand"}', values: 5x20}
+      - {series: 'muster_group_members{instance="a", group="assigns-by-hand"}', values: 0x20}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: MusterGroupLostItsMembers}
+      - eval_time: 20m
+        alertname: MusterGroupLostItsMembers
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has records to read, but no members any more."}
+  - name: MusterRebalanceStuck
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_rebalancing_seconds{instance="a", group="g"}', values: 0+60x7}
+      - {series: 'muster_group_rebalancing_seconds{instance="a", group="done"}', values: 0+60x5 0 0}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: MusterRebalanceStuck}
+      - eval_time: 7m
+        alertname: MusterRebalanceStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g has been rebalancing for 7m 0s. The console shows for whom it waits."}
+  - name: MusterLagStale
+    interval: 1m
+    input_series:
+      - {series: 'muster_lag_survey_age_seconds{instance="a"}', values: 0+60x26 0x20}
+      - {series: 'muster_lag_survey_age_seconds{instance="b"}', values: 30x47}
+      - {series: 'muster_lag_survey_complete{instance="a"}', values: 1x29 0x17}
+      - {series: 'muster_lag_survey_complete{instance="b"}', values: 1x47}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: MusterLagStale}
+      - eval_time: 26m
+        alertname: MusterLagStale
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The lag that a reports is incomplete or over 10 minutes old."}
+      - {eval_time: 35m, alertname: MusterLagStale}
+      - eval_time: 47m
+        alertname: MusterLagStale
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The lag that a reports is incomplete or over 10 minutes old."}

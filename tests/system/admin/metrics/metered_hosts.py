@@ -1,0 +1,105 @@
+"""Hosts in each mode, traffic that gives their metrics values, and a parser for their scrapes."""
+# mypy: disable-error-code="import-not-found,import-untyped"
+import re
+import shutil
+import subprocess
+import sys
+from contextlib import ExitStack, closing
+from typing import Any
+
+from admin_contract import CHECKOUT
+from admin_host import BUILD, Host, wait_for
+
+sys.path.append(str(CHECKOUT / "tests/system/security/acls"))
+from kafka_wire import Connection  # noqa: E402
+
+FEW_SHARDS = {"offsets.topic.num.partitions": 4}
+
+
+def require(*programs: str) -> None:
+    for program in programs:
+        if shutil.which(program) is None:
+            sys.exit(subprocess.call([CHECKOUT / "tests/skip.sh", f"no {program}; install Debian's prometheus"]))
+
+
+def scrape(host: Any) -> dict[str, float]:
+    """Returns each value by the text before it, such as 'muster_api_requests_total{api="Fetch"}'."""
+    samples = [line.rpartition(" ") for line in host.get("/metrics").splitlines() if not line.startswith("#")]
+    return {series: float(value) for series, _, value in samples}
+
+
+def families(text: str) -> list[str]:
+    return re.findall(r"^# TYPE (\S+)", text, re.MULTILINE)
+
+
+def connect(stack: ExitStack, host: Any) -> Any:
+    return stack.enter_context(closing(Connection(host.bootstrap, None, None)))
+
+
+def bad_plugin(name: str) -> list[str]:
+    """Returns the arguments that load a plugin of tests/bad_plugins."""
+    return ["--plugin", str(BUILD / f"bad_plugins/{name}/{name}.so")]
+
+
+def start_gateway(stack: ExitStack, upstream: Any) -> Any:
+    return stack.enter_context(Host(FEW_SHARDS, arguments=["--upstream", upstream.bootstrap]))
+
+
+def start_deployment(stack: ExitStack, upstream: Any, size: int) -> list[Any]:
+    settings = FEW_SHARDS | {"cluster.name": "metrics", "peer.bind": "127.0.0.1:0"}
+    hosts = [stack.enter_context(Host(settings, arguments=["--upstream", upstream.bootstrap])) for _ in range(size)]
+
+    def is_settled(host: Any) -> bool:
+        now = scrape(host)
+        return (now["muster_hosts"] == size and now['muster_shards_active{space="groups"}'] > 0
+                and now['muster_shards_unavailable{space="groups"}'] == 0)
+
+    wait_for("the hosts to share the shards", lambda: all(map(is_settled, hosts)))
+    return hosts
+
+
+def join(connection: Any, group: str, topic: str, assignor: str | None = None) -> int:
+    """Joins a consumer group as member "m", and returns the error code."""
+    connection.call("FindCoordinator", {"CoordinatorKeys": [group]})
+    return int(connection.call("ConsumerGroupHeartbeat", {
+        "GroupId": group, "MemberId": "m", "RebalanceTimeoutMs": 60000, "SubscribedTopicNames": [topic],
+        "ServerAssignor": assignor, "TopicPartitions": []})["ErrorCode"])
+
+
+def start_busy_host(stack: ExitStack) -> Any:
+    """Returns a host with a live group of each type, lag, a failed request and a failed assignor run."""
+    host = stack.enter_context(Host(FEW_SHARDS | {"group.consumer.assignors": "uniform,assign_fails"},
+                                    arguments=bad_plugin("assign_fails")))
+    host.create_topic("orders", 2)
+    host.produce("orders", {0: 10, 1: 10})
+    host.commit('behind "by\\ 7"\n', "orders", {0: 3})
+    connection = connect(stack, host)
+    host.set_group_config("share", "share.auto.offset.reset", "earliest")
+    members = [host.consumer(protocol, ["orders"], protocol) for protocol in ("consumer", "classic", "share")]
+    streams = connection.call("StreamsGroupHeartbeat", {
+        "GroupId": "streams", "MemberId": "m", "RebalanceTimeoutMs": 60000, "ProcessId": "p",
+        "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]},
+        "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []})
+    assert streams["ErrorCode"] == 0, streams
+    join(connection, "unlucky", "orders", "assign_fails")
+    assert connection.call("Heartbeat", {"GroupId": "nobody", "MemberId": "m"})["ErrorCode"] != 0
+    wait_for("each member to read", lambda: all(member.received >= 20 for member in members))
+    wait_for("the failed run", lambda: "muster_plugin_faults_total{" in host.get("/metrics"))
+    return host
+
+
+def start_tls_host(stack: ExitStack, beside: Any) -> Any:
+    certificates = beside.work / "certificates"
+    subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", certificates], check=True)
+    return stack.enter_context(Host(FEW_SHARDS | {"listener.security": "SSL", "listener.key": certificates / "server.key",
+                                                  "listener.certificate": certificates / "server.pem"}))
+
+
+def start_all_modes(stack: ExitStack) -> list[Any]:
+    """Returns a busy host, a host with TLS, a gateway and a deployment of one host. The last two have a group."""
+    busy = start_busy_host(stack)
+    relaying = [start_gateway(stack, busy), *start_deployment(stack, busy, 1)]
+    for number, host in enumerate(relaying):
+        connection = connect(stack, host)
+        wait_for("a member", lambda: join(connection, f"relayed-{number}", "orders") == 0)
+    return [busy, start_tls_host(stack, busy), *relaying]

@@ -1,0 +1,64 @@
+#!/bin/bash
+# journey.sh MUSTER cpp|c|rust [GIT_URL]: at most five commands lead from `muster plugin new` to real
+# clients that follow the new assignor. Started as root, it runs Muster and the builds as `nobody`,
+# who must be able to read the installation and the repository.
+[ $# -ge 2 ] || { sed -n 2,4p "$0" >&2; exit 2; }
+muster=$(realpath "$1") language=$2 url=${3:-}
+. "$(dirname "$0")/common.sh"
+[ "$language" != rust ] || "$checkout/tests/system/rust/cargo.sh" --version
+
+mkdir home
+as_user=()
+user_path=/usr/local/bin:/usr/bin:/bin
+if [ "$language" = rust ]; then
+  toolchain=$(rustc --print sysroot)
+  user_path=$toolchain/bin:$user_path
+fi
+# Git reads another user's repository only if it is told to.
+if [[ $url == file://* ]]; then
+  printf '[safe]\n\tdirectory = "%s"\n' "${url#file://}" "${url#file://}/.git" >home/.gitconfig
+fi
+if [ "$(id -u)" = 0 ]; then
+  chown -R nobody: home
+  as_user=(setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups)
+  # A toolchain in root's home directory is copied to a place that the user can read.
+  if [ "$language" = rust ] && ! "${as_user[@]}" test -x "$toolchain/bin/cargo"; then
+    mkdir toolchain
+    cp -al "$toolchain"/{bin,lib} toolchain 2>/dev/null || cp -an "$toolchain"/{bin,lib} toolchain
+    user_path=$work/toolchain/bin:$user_path
+  fi
+else
+  user_path=$user_path:$PATH
+fi
+as_user+=(env -i "HOME=$work/home" "PATH=$user_path")
+cd home
+[ "$("${as_user[@]}" id -u)" != 0 ] || fail "still running as root"
+
+step() {
+  echo "\$ $*"
+  "${as_user[@]}" "$@"
+}
+step "$muster" plugin new first-try --lang "$language" ${url:+--git "$url"}
+if [ "$language" = rust ]; then
+  step cargo build --release --manifest-path first-try/Cargo.toml
+  library=first-try/target/release/libfirst_try.so
+else
+  step cmake -S first-try -B first-try/build
+  step cmake --build first-try/build
+  library=first-try/build/plugins/first_try/first_try.so
+fi
+
+echo "\$ muster serve --plugin $library"
+: >"$work/log"
+"${as_user[@]}" "$muster" serve --plugin "$library" --set listener.bind=127.0.0.1:0 --set admin.bind=127.0.0.1:0 \
+  --set group.consumer.min.heartbeat.interval.ms=200 --set group.consumer.heartbeat.interval.ms=200 >"$work/log" 2>&1 &
+server=$!
+await_match "$work/log" '^listening on '
+address=$(sed -n 's/^listening on \([^ ]*:[0-9]*\).*$/\1/p' "$work/log" | head -1)
+
+"$checkout/tests/clients/kit.sh" "$address" follows first-try || { status=$?; cat "$work/log"; exit $status; }
+has_text "$work/log" "assignor=first-try"
+! grep fallback "$work/log" || fail "the assignor failed"
+kill "$server"
+wait "$server" || fail "the host ended with status $?"
+echo "PASS journey $language"

@@ -1,0 +1,31 @@
+#!/bin/bash
+# tutorial.sh MUSTER: runs the commands of docs/writing-a-plugin.md and waits for the outputs that it shows.
+# So that tests can run side by side, it replaces port 9092 with a free one and /tmp with a scratch directory.
+. "$(dirname "$0")/common.sh"
+PATH=$(dirname "$1"):$PATH
+python3 -c 'import ensurepip, venv' 2>/dev/null || "$checkout/tests/skip.sh" "there is no Python 3 with venv"
+port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+export MUSTER_LISTENER_BIND=127.0.0.1:$port MUSTER_ADMIN_BIND=127.0.0.1:0
+export PIP_CONSTRAINT=$checkout/tests/clients/py/requirements.txt
+"$1" config show >settings
+has_text settings "127.0.0.1:$port"
+
+next_block() {
+  echo "--- next block"
+  start=$(wc -l <"$work/terminal")
+}
+expect_lines() {
+  local line pattern
+  while IFS= read -r line; do
+    pattern=$(sed 's/[][\.*^$+?(){}|]/\\&/g; s/\\\.\\\.\\\./.*/g; s/ \.\* / (.* )?/g; s/ \.\*$/.*/' <<<"$line")
+    await_match "$work/terminal" "$pattern" "$start"
+  done
+}
+
+sed "s/:9092/:$port/g; s|/tmp/|$work/|g" "$checkout/docs/writing-a-plugin.md" |
+  awk -f "$checkout/tests/system/authoring/tutorial.awk" >script
+has_text script "muster reload"
+exec 3>&1
+trap 'cat "$work/terminal" >&3; clean_up' EXIT
+# shellcheck disable=SC1091  # The script is generated.
+. ./script >>"$work/terminal" 2>&1

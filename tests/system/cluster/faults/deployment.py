@@ -1,0 +1,203 @@
+"""The processes of a run: three brokers, three hosts, HAProxy and the clients, each on its own machine."""
+
+import json
+import os
+import subprocess
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from http.client import HTTPConnection, HTTPException
+from pathlib import Path
+from typing import Any
+
+from history import Failure, History, Progress
+from network import Machine, Router
+
+ROOT = Path(__file__).resolve().parents[4]
+SHARDS = 6
+STATE_TOPIC = "__muster_production"  # after the name in config/cluster.toml
+BROKER_PORT = 19092
+# Far above any recovery that works, so that a busy machine does not fail the test.
+PATIENCE_S = 120
+
+
+@dataclass(frozen=True)
+class Timeouts:
+    session_ms: int
+    request_ms: int
+
+
+class Brokers:
+    def __init__(self) -> None:
+        self.machine = Machine(8, count=3)
+        self.addresses = dict(enumerate(self.machine.addresses, 1))
+        self.bootstrap = ",".join(f"{address}:{BROKER_PORT + node - 1}" for node, address in self.addresses.items())
+
+    def run(self, *arguments: object) -> None:
+        subprocess.run([*self.machine.inside, ROOT / "tests/peers/kafka/cluster.sh", *map(str, arguments)],
+                       check=True, stdout=subprocess.DEVNULL)
+
+    def start(self) -> None:
+        listener = "PLAINTEXT://10.0.8.1{node}:{port}"
+        self.run("start", "4.4.0", 3, BROKER_PORT, f"listeners={listener},CONTROLLER://127.0.0.1:{{controller_port}}",
+                 f"advertised.listeners={listener}", "offsets.topic.num.partitions=5",
+                 "transaction.state.log.num.partitions=3", "broker.session.timeout.ms=4000",
+                 "broker.heartbeat.interval.ms=1000", "leader.imbalance.check.interval.seconds=20",
+                 "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000")
+
+
+class Host:
+    process: subprocess.Popen[bytes]
+
+    def __init__(self, number: int, work: Path, command: list[str]) -> None:
+        self.name = f"host{number}"
+        self.machine = Machine(number)
+        self.address = self.machine.address
+        self.peer_address = f"{self.address}:9645"
+        self.running = False
+        self._log = work / f"{self.name}.log"
+        self._command = [*self.machine.inside, *command, "--set", f"host.data_dir={work / self.name}",
+                         "--set", f"peer.advertised={self.peer_address}"]
+
+    def start(self) -> None:
+        with self._log.open("a") as log:
+            self.process = subprocess.Popen(self._command, stdout=log, stderr=log)
+        self.running = True
+
+    def end(self, signal: int) -> int:
+        self.running = False
+        self.process.send_signal(signal)
+        try:
+            return self.process.wait(PATIENCE_S)
+        except subprocess.TimeoutExpired:
+            raise Failure(f"{self.name} has not ended after signal {signal}") from None
+
+    def why_unready(self) -> str:
+        connection = HTTPConnection(self.address, 9644, timeout=5)
+        try:
+            connection.request("GET", "/readyz")
+            response = connection.getresponse()
+            return "" if response.status == 200 else f"{self.name} is not ready: {response.read().decode().strip()}"
+        except (OSError, HTTPException) as error:
+            return f"{self.name} does not respond: {error}"
+        finally:
+            connection.close()
+
+
+class Deployment:
+    def __init__(self, work: Path, build: Path, timeouts: Timeouts, fenced: bool) -> None:
+        self.router = Router()
+        self.brokers = Brokers()
+        self.front = Machine(9)  # of HAProxy and the clients
+        self.history = History(work / "history.jsonl")
+        self.history.record("begin", utc=time.strftime("%FT%TZ", time.gmtime()))
+        self._work, self._muster, self._timeouts = work, str(build / "bin/muster"), timeouts
+        self._progress = Progress(SHARDS)
+        self._results: list[Any] = []
+        self._others: dict[str, subprocess.Popen[bytes]] = {}
+        settings = [f"upstream.bootstrap.servers={self.brokers.bootstrap}",
+                    f"listener.advertised={self.front.address}:9092", f"offsets.topic.num.partitions={SHARDS}",
+                    f"peer.certificate={work}/tls/server.pem", f"peer.key={work}/tls/server.key",
+                    f"peer.ca={work}/tls/ca.pem", "group.initial.rebalance.delay.ms=0",
+                    "group.share.min.record.lock.duration.ms=1000"]
+        for kind in ("consumer", "share", "streams"):
+            for bound in ("", "min."):
+                settings += [f"group.{kind}.{bound}heartbeat.interval.ms=400",
+                             f"group.{kind}.{bound}session.timeout.ms={timeouts.session_ms}"]
+        config = ROOT / "config/cluster.toml"
+        if not fenced:
+            library = json.dumps(str(build / "bad_plugins/kafka_unfenced/kafka_unfenced.so"))
+            text = f'{config.read_text()}\n[[plugin]]\nname = "unfenced"\npath = {library}\n'
+            (config := work / "unfenced.toml").write_text(text)
+            settings.append("bind.store=unfenced")
+        command = [self._muster, "serve", str(config)]
+        command += [word for setting in settings for word in ("--set", setting)]
+        self.hosts = [Host(number, work, command) for number in (1, 2, 3)]
+
+    def start(self) -> None:
+        subprocess.run([ROOT / "tests/system/security/certificates.sh", self._work / "tls"], check=True)
+        self._start_in_front(
+            "clients", {"KIT_TIMEOUT": "0", "KIT_LOG": str(self._work / "clients.log")},
+            ROOT / "tests/clients/run-java.sh", f"{ROOT}/tests/system/gateway/faults:{ROOT}/tests/system/cluster/faults",
+            "kit.Clients", self.history.path, f"{self.front.address}:9092", self.brokers.bootstrap, STATE_TOPIC, SHARDS)
+        self.brokers.start()
+        for host in self.hosts:
+            host.start()
+        self.await_owners(self.hosts)
+        self._start_in_front("haproxy", {f"LB_{host.name.upper()}": host.address for host in self.hosts},
+                             "haproxy", "-db", "-f", ROOT / "config/haproxy.cfg")
+        self.ask("start", self._timeouts.session_ms, self._timeouts.request_ms, *(host.address for host in self.hosts))
+        self.await_progress()
+
+    def _start_in_front(self, name: str, environment: dict[str, str], *command: object) -> None:
+        with (self._work / f"{name}.out").open("w") as out:
+            self._others[name] = subprocess.Popen([*self.front.inside, *map(str, command)], stdin=subprocess.PIPE,
+                                                  stdout=out, stderr=out, env=os.environ | environment, bufsize=0)
+
+    def _follow(self) -> None:
+        for event in self.history.read():
+            self._progress.add(event)
+            if event["type"] == "done":
+                self._results.append(event["result"])
+            elif event["type"] == "failed":
+                raise Failure(event["what"])
+        for name, process in (self._others | {host.name: host.process for host in self.hosts if host.running}).items():
+            if process.poll() is not None:
+                raise Failure(f"{name} has ended by itself with status {process.returncode}")
+
+    def wait(self, obstacle: Callable[[], object], seconds: float = PATIENCE_S, pause: float = 0.05) -> None:
+        """Waits until `obstacle` returns nothing. It fails as soon as a client or a process does."""
+        deadline = time.monotonic() + seconds
+        while True:
+            self._follow()
+            if not (what := obstacle()):
+                return
+            if time.monotonic() > deadline:
+                raise Failure(f"still after {seconds} s: {what}")
+            time.sleep(pause)
+
+    def hold(self, seconds: float) -> None:
+        until = time.monotonic() + seconds
+        self.wait(lambda: time.monotonic() < until)
+
+    def ask(self, *words: object) -> Any:
+        """Gives a command to Clients.java and returns its result."""
+        line, commands = " ".join(map(str, words)), self._others["clients"].stdin
+        assert commands
+        commands.write(f"{line}\n".encode())
+        self.wait(lambda: not self._results and f"the clients have not finished '{line}'", 4 * PATIENCE_S, 0.02)
+        return self._results.pop()
+
+    def await_progress(self) -> None:
+        """Waits until every workload has done work that did not exist before."""
+        since = time.monotonic()
+        ends: dict[str, int] = {}
+        while len(ends) < 6:
+            ends = self.ask("ends")
+        self.wait(lambda: ", ".join(f"no progress of {name}" for name in self._progress.stuck(since, ends)))
+
+    def owners(self, asked: Host) -> list[Host | None]:
+        """Returns the host that serves each shard, as far as `asked` knows."""
+        status = subprocess.run([self._muster, "cluster", "status", "--json", "--server", f"{asked.address}:9092"],
+                                capture_output=True, check=False)
+        if not status.stdout:
+            return [None] * SHARDS
+        table = json.loads(status.stdout)
+        by_address = {host.peer_address: host for host in self.hosts}
+        by_id = {host["id"]: by_address[host["address"]] for host in table["hosts"]}
+        return [by_id[shard["owner"]] if shard["state"] == "active" else None for shard in table["spaces"][0]["shards"]]
+
+    def await_owners(self, hosts: list[Host]) -> None:
+        """Waits until these hosts are ready, and agree that they serve all shards in equal parts."""
+
+        def obstacle() -> str:
+            tables = []
+            for host in hosts:
+                if why := host.why_unready():
+                    return why
+                tables.append(owners := self.owners(host))
+                if owners != tables[0] or any(owners.count(one) != SHARDS // len(hosts) for one in hosts):
+                    return f"{host.name} has the owners {[owner and owner.name for owner in owners]}"
+            return ""
+
+        self.wait(obstacle, pause=0.25)

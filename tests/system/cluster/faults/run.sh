@@ -1,0 +1,39 @@
+#!/bin/bash
+# Runs one scenario in namespaces of its own: run.sh BUILD short|soak|unfenced|rolling [--seed N] [--faults KIND,...]
+# The machine's network is not changed, and every process ends with this one. See README.md.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+[ $# -ge 2 ] || { sed -n '2s/^.*: //p' "$0" >&2; exit 2; }
+PATH=$PATH:/usr/sbin:/sbin
+# shellcheck source=tests/clients/jvm.sh
+. "$here/../../../clients/jvm.sh"
+why=$(missing_java)
+for program in haproxy ip unshare nsenter openssl python3; do
+  command -v $program >/dev/null || why="no $program"
+done
+[ -z "$why" ] || exec "$here/../../../skip.sh" "$why"
+
+namespaces=(--net --pid --fork --kill-child --mount-proc)
+if ! unshare "${namespaces[@]}" true 2>/dev/null; then
+  namespaces+=(--user --map-root-user)
+  why=$(unshare "${namespaces[@]}" true 2>&1) || {
+    echo "FAIL cannot create network namespaces ($why); run the test as root or allow user namespaces"
+    exit 1
+  }
+fi
+
+# Nothing can be downloaded inside. A cache of its own keeps the brokers' data apart from that of other runs.
+libs=$("$here/../../../peers/kafka/kafka.sh" libs)
+work=$(mktemp -d)
+mkdir "$work/kafka" "$work/tmp"
+ln -s "$libs" "$work/kafka/libs"
+# The shell is the namespace's first process, which must collect the brokers that cluster.sh leaves behind.
+# shellcheck disable=SC2016
+if MUSTER_CACHE=$work TMPDIR=$work/tmp unshare "${namespaces[@]}" bash -c '"$@"; exit $?' init \
+  python3 -B -u "$here/scenarios.py" "$work" "$@"; then
+  [ -n "${KEEP:-}" ] || rm -rf "$work"
+else
+  rm -rf "$work"/kafka/cluster-*/*/data
+  echo "FAIL: the history and the logs are in $work"
+  exit 1
+fi

@@ -1,0 +1,46 @@
+#!/bin/bash
+# unpacked.sh FOLDER deb|tarball: unpacks the packages in FOLDER, checks their contents, and takes a
+# plugin in each language from `muster plugin new` to a real client.
+set -euo pipefail
+packages=$1 format=$2
+here=$(cd "$(dirname "$0")" && pwd)
+root=$(mktemp -d)
+trap 'rm -rf "$root"' EXIT
+chmod 755 "$root"
+
+fail() {
+  echo "FAIL $*"
+  exit 1
+}
+
+if [ "$format" = deb ]; then
+  for package in "$packages"/muster{,-sdk}_*.deb; do dpkg-deb --extract "$package" "$root"; done
+  prefix=$root/usr
+  for file in etc/muster/muster.toml lib/systemd/system/muster.service; do
+    [ -f "$root/$file" ] || fail "the package lacks /$file"
+  done
+  [ ! -e "$prefix/lib/muster/runtime" ] || fail "the package has copies of the system's libraries"
+  [[ $(dpkg-deb --field "$packages"/muster_*.deb Depends) == *librocksdb* ]] || fail "the package does not depend on RocksDB"
+  [ -z "$(dpkg-deb --field "$packages"/muster-sdk_*.deb Depends)" ] || fail "the SDK has dependencies"
+else
+  prefix=$root/moved
+  tar -C "$root" -xzf "$packages"/muster-*.tar.gz
+  mv "$root"/muster-* "$prefix"
+  # The loader reports where it finds the libraries of the host and of its plugins.
+  (cd "$root" && LD_DEBUG=libs LD_DEBUG_OUTPUT=$root/loader "$prefix/bin/muster" check)
+  loaded=$(sed -n 's/.*calling init: //p' "$root"/loader.* | sort -u)
+  [[ $loaded == *"/lib/muster/runtime/librocksdb"* ]] || fail "RocksDB is not loaded from the tarball: $loaded"
+  ! grep -E '^(/usr)?/lib' <<<"$loaded" | grep -vE '/(ld-linux[^/]*|libc|libm|libdl|librt|libpthread|libgcc_s|libstdc\+\+)\.so' ||
+    fail "these libraries come from the system"
+fi
+
+# shellcheck source=../../../config/deploy/completion/muster.bash
+. "$prefix/share/bash-completion/completions/muster"
+COMP_WORDS=(muster plugin ne) COMP_CWORD=2
+_muster "$prefix/bin/muster"
+[ "${COMPREPLY[*]}" = new ] || fail "'muster plugin ne' is completed to '${COMPREPLY[*]}'"
+
+for language in cpp c rust; do
+  "$here/../authoring/journey.sh" "$prefix/bin/muster" $language
+done
+echo "PASS $format"

@@ -1,0 +1,12 @@
+# Real clients and the command line over SASL_SSL, against the embedded broker and through the gateway.
+muster_tests_of(muster embedded)
+set(here "${CMAKE_CURRENT_SOURCE_DIR}")
+set(beside_embedded)
+set(beside_gateway "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" --secured 4.4.0 1)
+foreach(mode embedded gateway)
+  foreach(client java librdkafka franz-go command-line)
+    set(name security.clients.${mode}.${client})
+    add_test(NAME ${name} COMMAND ${beside_${mode}} "${here}/secured.sh" "${CMAKE_BINARY_DIR}" ${mode} ${client})
+    set_tests_properties(${name} PROPERTIES LABELS "full;security" TIMEOUT 1200 SKIP_RETURN_CODE 77)
+  endforeach()
+endforeach()
