@@ -1,5 +1,5 @@
 # The host: one static library a folder, and main.cpp that wires them.
-foreach(folder config plugins observe runtime assignors isolation dispatch cluster net inspect history api service
+foreach(folder config plugins observe runtime runtime/assignors plugins/isolation dispatch dispatch/cluster net inspect runtime/history api service
     cli offline store_check state templates)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

@@ -5,8 +5,8 @@
 #include "cli/grammar.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
-#include "isolation/isolation.hpp"
 #include "observe/valid_text.hpp"
+#include "plugins/isolation/isolation.hpp"
 #include "plugins/library.hpp"
 
 #include <client/secret.hpp>

@@ -1,12 +1,12 @@
 #include "cli/group_export.hpp"
 
-#include "assignors/load_sum.hpp"
 #include "config/name_list.hpp"
 #include "config/option_value.hpp"
 #include "inspect/group_assignor.hpp"
 #include "inspect/group_reading.hpp"
 #include "observe/valid_text.hpp"
 #include "offline/group_file.hpp"
+#include "runtime/assignors/load_sum.hpp"
 
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>

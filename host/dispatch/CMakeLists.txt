@@ -6,7 +6,7 @@ add_library(muster_host_dispatch STATIC
   find_coordinator.cpp inspect_groups.cpp mirror_hint.cpp mirror_topics.cpp moved_apis.cpp own_protocol.cpp
   paced_parts.cpp request_limits.cpp route_parts.cpp sasl.cpp
   shard_call.cpp slow_requests.cpp)
-target_include_directories(muster_host_dispatch PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+target_include_directories(muster_host_dispatch PUBLIC "${PROJECT_SOURCE_DIR}/host")
 target_link_libraries(muster_host_dispatch PUBLIC muster_host_runtime muster_host_config PRIVATE muster_warnings)
 # Its callbacks have the same names as those of configs.cpp.
 set_source_files_properties(features.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

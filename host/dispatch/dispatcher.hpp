@@ -32,7 +32,7 @@ struct DispatcherParts {
   std::function<void(std::uint64_t)> close_connection;
 };
 
-// [any] Takes the requests for shards if other hosts own some of them (host/cluster).
+// [any] Takes the requests for shards if other hosts own some of them (host/dispatch/cluster).
 class ShardRouter {
  public:
   virtual ~ShardRouter() = default;

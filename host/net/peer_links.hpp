@@ -2,7 +2,7 @@
 // Each link lives on one thread of the IoPool. All methods are [any].
 #pragma once
 
-#include "cluster/peer_ports.hpp"
+#include "dispatch/cluster/peer_ports.hpp"
 #include "net/io_pool.hpp"
 
 #include <client/socket.hpp>

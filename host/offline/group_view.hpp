@@ -1,8 +1,8 @@
 // A group as its assignor sees it, and what the assignor's result means for the group.
 #pragma once
 
-#include "assignors/assignor_run.hpp"
 #include "offline/group.hpp"
+#include "runtime/assignors/assignor_run.hpp"
 
 #include <array>
 #include <memory>

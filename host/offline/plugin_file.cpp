@@ -2,8 +2,8 @@
 
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
-#include "isolation/supervised_child.hpp"
 #include "plugins/inspect.hpp"
+#include "plugins/isolation/supervised_child.hpp"
 
 #include <algorithm>
 

@@ -2,8 +2,8 @@
 
 #include "config/options.hpp"
 #include "config/temporary_directory.hpp"
-#include "isolation/supervised_child.hpp"
 #include "observe/valid_text.hpp"
+#include "plugins/isolation/supervised_child.hpp"
 #include "plugins/probe_host.hpp"
 #include "runtime/metadata.hpp"
 

@@ -3,7 +3,7 @@
 #include "config/environment.hpp"
 #include "config/host_settings.hpp"
 #include "config/nearest_name.hpp"
-#include "isolation/isolation.hpp"
+#include "plugins/isolation/isolation.hpp"
 
 #include <muster/abi/broker.h>
 #include <muster/abi/store.h>

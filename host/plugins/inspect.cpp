@@ -1,6 +1,6 @@
 #include "plugins/inspect.hpp"
 
-#include "isolation/isolation.hpp"
+#include "plugins/isolation/isolation.hpp"
 #include "plugins/library.hpp"
 #include "plugins/probe.hpp"
 

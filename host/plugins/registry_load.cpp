@@ -1,7 +1,7 @@
 // Registry::load: definitions to files, files to libraries, bindings to exports.
 #include "config/nearest_name.hpp"
-#include "isolation/isolation.hpp"
 #include "plugins/inspect.hpp"
+#include "plugins/isolation/isolation.hpp"
 #include "plugins/registry_impl.hpp"
 
 #include <muster/abi/broker.h>

@@ -12,9 +12,9 @@
 #include <set>
 #include <vector>
 
-#include "history/recorder.hpp"
 #include "runtime/decision.hpp"
 #include "runtime/group_directory.hpp"
+#include "runtime/history/recorder.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/space.hpp"
 

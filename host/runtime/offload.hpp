@@ -13,7 +13,7 @@
 #include <string>
 
 #include <muster/abi/group_protocol.h>
-#include "assignors/assignor_run.hpp"
+#include "runtime/assignors/assignor_run.hpp"
 #include "runtime/space.hpp"
 
 namespace muster::host {

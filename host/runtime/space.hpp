@@ -13,7 +13,7 @@
 #include <vector>
 
 #include <muster/abi/store.h>
-#include "assignors/assignor_set.hpp"
+#include "runtime/assignors/assignor_set.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/mirror.hpp"
 #include "runtime/ports.hpp"

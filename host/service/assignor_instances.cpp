@@ -1,8 +1,8 @@
 #include "service/assignor_instances.hpp"
 
-#include "assignors/assignor_set.hpp"
-#include "isolation/isolation.hpp"
 #include "plugins/create.hpp"
+#include "plugins/isolation/isolation.hpp"
+#include "runtime/assignors/assignor_set.hpp"
 #include "runtime/guarded.hpp"
 #include "runtime/protocol_set.hpp"
 

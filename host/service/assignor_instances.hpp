@@ -5,9 +5,9 @@
 // `adopt` then switches to it. An instance is destroyed when no list and no run holds it any more.
 #pragma once
 
-#include "assignors/assignor.hpp"
 #include "dispatch/option_validation.hpp"
 #include "plugins/registry.hpp"
+#include "runtime/assignors/assignor.hpp"
 #include "service/assignor_options.hpp"
 #include "service/control_threads.hpp"
 

@@ -5,8 +5,8 @@
 // the thread of the run, and to any other thread that asks for the group meanwhile.
 #pragma once
 
-#include "assignors/assignor.hpp"
 #include "config/options.hpp"
+#include "runtime/assignors/assignor.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -7,7 +7,7 @@
 // Threads: [control], except where a method says [any].
 #pragma once
 
-#include "cluster/router.hpp"
+#include "dispatch/cluster/router.hpp"
 #include "net/peer_links.hpp"
 #include "runtime/log_throttle.hpp"
 #include "service/instances.hpp"

@@ -1,7 +1,7 @@
 // The metrics of ownership and forwarding (docs/cluster.md).
 #pragma once
 
-#include "cluster/router.hpp"
+#include "dispatch/cluster/router.hpp"
 #include "observe/metrics.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "service/displaced_groups.hpp"
 
 #include "api/list_shards.hpp"
-#include "isolation/isolation.hpp"
+#include "plugins/isolation/isolation.hpp"
 #include "runtime/call_reply.hpp"
 #include "runtime/shard.hpp"
 

@@ -1,7 +1,7 @@
 // What a host tells the other hosts of its deployment about itself (muster_peer).
 #pragma once
 
-#include "cluster/router.hpp"
+#include "dispatch/cluster/router.hpp"
 #include "service/assignor_instances.hpp"
 
 namespace muster::host {

@@ -1,12 +1,12 @@
 // The live objects of the loaded plugins: created from their exports, destroyed in reverse.
 #pragma once
 
-#include "assignors/assignor_set.hpp"
 #include "config/options.hpp"
 #include "dispatch/api_table.hpp"
 #include "dispatch/declared_coordinators.hpp"
 #include "dispatch/node_configs.hpp"
 #include "plugins/registry.hpp"
+#include "runtime/assignors/assignor_set.hpp"
 #include "runtime/protocol_set.hpp"
 #include "service/assignor_instances.hpp"
 #include "service/border_check.hpp"

@@ -1,11 +1,11 @@
 #include "service/reloader.hpp"
 
 #include "config/host_settings.hpp"
-#include "isolation/isolation.hpp"
 #include "net/connection_quota.hpp"
 #include "observe/log_tap.hpp"
 #include "plugins/configured_options.hpp"
 #include "plugins/create.hpp"
+#include "plugins/isolation/isolation.hpp"
 #include "plugins/probe_host.hpp"
 #include "runtime/kafka_error.hpp"
 #include "runtime/shard.hpp"

@@ -1,6 +1,6 @@
 #include "service/services.hpp"
 
-#include "history/recorder.hpp"
+#include "runtime/history/recorder.hpp"
 #include "runtime/protocol_set.hpp"
 
 #include <sys/random.h>

@@ -1,8 +1,8 @@
 // Feeds the host everything that an assignor's process can send: frames, service calls, results and
 // descriptors.
-#include "isolation/payloads.hpp"
-#include "isolation/service_server.hpp"
 #include "observe/metrics.hpp"
+#include "plugins/isolation/payloads.hpp"
+#include "plugins/isolation/service_server.hpp"
 #include "runtime/bytes.hpp"
 
 #include <muster/sdk/options.hpp>

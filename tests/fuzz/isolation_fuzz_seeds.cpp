@@ -1,5 +1,5 @@
 // Writes the seed of isolation_fuzz: a valid message of each kind that a child sends.
-#include "isolation/payloads.hpp"
+#include "plugins/isolation/payloads.hpp"
 
 #include <muster/sdk/options.hpp>
 

@@ -1,5 +1,5 @@
 // Messages from another host: whatever is accepted is written and read again without change.
-#include "cluster/link_messages.hpp"
+#include "dispatch/cluster/link_messages.hpp"
 
 #include <cstdlib>
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "assignors/view_copy.hpp"
+#include "runtime/assignors/view_copy.hpp"
 
 namespace muster::consumer {
 

@@ -1,9 +1,9 @@
 // What isolation adds to one run of a partition assignor: isolation_bench [LIBRARY].
 // The default is `uniform`. Runs in this process and in a child alternate on the same view.
-#include "assignors/view_arrays.hpp"
-#include "assignors/view_copy.hpp"
-#include "isolation/isolation.hpp"
+#include "plugins/isolation/isolation.hpp"
 #include "plugins/library.hpp"
+#include "runtime/assignors/view_arrays.hpp"
+#include "runtime/assignors/view_copy.hpp"
 #include "support/paths.hpp"
 
 #include <muster/testing/partition_view_builder.hpp>

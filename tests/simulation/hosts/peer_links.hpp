@@ -3,7 +3,7 @@
 // thread.
 #pragma once
 
-#include "cluster/peer_ports.hpp"
+#include "dispatch/cluster/peer_ports.hpp"
 #include "simulation/random.hpp"
 #include "simulation/stage.hpp"
 

@@ -7,7 +7,7 @@
 // and closing its router. Tests only; one thread.
 #pragma once
 
-#include "cluster/router.hpp"
+#include "dispatch/cluster/router.hpp"
 #include "simulation/deployment.hpp"
 
 #include "owner_table.hpp"

@@ -1,6 +1,6 @@
 // Runs the tests, or, called as the host calls itself to try a plugin, that command.
 #include "cli/cli.hpp"
-#include "isolation/isolation.hpp"
+#include "plugins/isolation/isolation.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,5 @@
 // The bytes of a link between hosts.
-#include "cluster/link_messages.hpp"
+#include "dispatch/cluster/link_messages.hpp"
 
 #include "unit/cluster/version_1.hpp"
 

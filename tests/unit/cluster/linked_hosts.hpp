@@ -1,7 +1,7 @@
 // Hosts with two shards and scripted protocols, on a network that delivers when the test says so.
 #pragma once
 
-#include "cluster/router.hpp"
+#include "dispatch/cluster/router.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "runtime/shard_of.hpp"
 #include "support/manual_store.hpp"

@@ -1,5 +1,5 @@
 // Two hosts: x owns shard 0, y owns shard 1, and clients connect to x.
-#include "cluster/link_messages.hpp"
+#include "dispatch/cluster/link_messages.hpp"
 #include "unit/cluster/linked_hosts.hpp"
 
 #include <gmock/gmock.h>

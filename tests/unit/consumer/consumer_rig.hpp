@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "assignors/view_copy.hpp"
 #include "beat.hpp"
 #include "record_text.hpp"
+#include "runtime/assignors/view_copy.hpp"
 #include "support/door.hpp"
 #include "topics.hpp"
 

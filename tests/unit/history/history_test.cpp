@@ -1,5 +1,5 @@
 // The limits of the rebalance history, and how it follows a shard's decisions.
-#include "history/recorder.hpp"
+#include "runtime/history/recorder.hpp"
 #include "unit/runtime/runtime_rig.hpp"
 
 #include <algorithm>

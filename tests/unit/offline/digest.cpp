@@ -1,6 +1,6 @@
 // Valid assignors of all three types whose result depends on every part of the view but the current
 // assignment. Two runs agree only if they were given the same group.
-#include "assignors/view_arrays.hpp"
+#include "runtime/assignors/view_arrays.hpp"
 #include "task_fixture.h"
 
 #include <random>

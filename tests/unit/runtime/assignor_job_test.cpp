@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "assignors/loads.hpp"
+#include "runtime/assignors/loads.hpp"
 #include "unit/runtime/runtime_rig.hpp"
 
 namespace muster::testing {

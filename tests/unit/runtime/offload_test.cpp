@@ -1,5 +1,5 @@
 // Offloads: one at a time per key, results as events, late workers written off.
-#include "assignors/partition_assignor_run.hpp"
+#include "runtime/assignors/partition_assignor_run.hpp"
 #include "unit/runtime/runtime_rig.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // Share assignors on the pool: what they see, what comes back. What is refused: tests/bad_plugins.
-#include "assignors/assignor_run.hpp"
+#include "runtime/assignors/assignor_run.hpp"
 #include "runtime/guarded.hpp"
 #include "unit/runtime/share_rig.hpp"
 

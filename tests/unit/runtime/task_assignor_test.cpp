@@ -1,5 +1,5 @@
 // Task assignors on the pool: what they see, what comes back, what is refused.
-#include "assignors/assignor_run.hpp"
+#include "runtime/assignors/assignor_run.hpp"
 #include "runtime/guarded.hpp"
 #include "unit/runtime/task_rig.hpp"
 

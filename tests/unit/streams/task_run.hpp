@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "assignors/view_copy.hpp"
+#include "runtime/assignors/view_copy.hpp"
 
 namespace muster::streams {
 

@@ -1,5 +1,5 @@
 // Isolated assignors with real child processes, called through their proxy tables.
-#include "isolation/isolation.hpp"
+#include "plugins/isolation/isolation.hpp"
 
 #include <gmock/gmock.h>
 
@@ -15,10 +15,10 @@
 #include <fstream>
 #include <future>
 
-#include "assignors/assignor.hpp"
 #include "children.hpp"
-#include "isolation/child_pool.hpp"
+#include "plugins/isolation/child_pool.hpp"
 #include "plugins/library.hpp"
+#include "runtime/assignors/assignor.hpp"
 #include "support/paths.hpp"
 #include "support/scratch_folder.hpp"
 

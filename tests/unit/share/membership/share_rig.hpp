@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "assignors/view_copy.hpp"
 #include "beat.hpp"
+#include "runtime/assignors/view_copy.hpp"
 #include "support/door.hpp"
 
 namespace muster::share {

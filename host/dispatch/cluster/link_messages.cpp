@@ -1,0 +1,155 @@
+#include "dispatch/cluster/link_messages.hpp"
+
+#include <muster/protocol/reader.hpp>
+#include <muster/protocol/writer.hpp>
+
+namespace muster::host {
+namespace {
+
+constexpr bool compact = true;
+constexpr std::size_t usual_field_bytes = 256;
+
+template <class Enum>
+concept ByteEnum = std::is_enum_v<Enum> && sizeof(Enum) == 1;
+
+class FieldWriter {
+ public:
+  explicit FieldWriter(protocol::Writer& out) : out_(out) {}
+
+  void operator()(const auto&... fields) { (write(fields), ...); }
+
+ private:
+  void write(bool value) { out_.write_bool(value); }
+  void write(ByteEnum auto value) { out_.write_int8(static_cast<std::int8_t>(value)); }
+  void write(std::int16_t value) { out_.write_int16(value); }
+  void write(std::int32_t value) { out_.write_int32(value); }
+  void write(std::uint32_t value) { out_.write_uint32(value); }
+  void write(std::uint64_t value) { out_.write_int64(static_cast<std::int64_t>(value)); }
+  void write(Bytes bytes) { out_.write_bytes(bytes, compact); }
+  void write(muster_bytes bytes) { write(from_abi(bytes)); }
+  void write(std::string_view text) { write(protocol::as_bytes(text)); }
+  void write(muster_str text) {
+    text.data == nullptr ? out_.write_null_count(compact) : write(from_abi(text));
+  }
+  void write(const std::vector<LinkStatus::Entry>& entries) {
+    out_.write_count(entries.size(), compact);
+    for (const auto& one : entries) (*this)(one.space, one.shard, one.epoch, one.is_active);
+  }
+
+  protocol::Writer& out_;
+};
+
+class FieldReader {
+ public:
+  explicit FieldReader(protocol::Reader& in) : in_(in) {}
+
+  void operator()(auto&... fields) { (read(fields), ...); }
+
+ private:
+  void read(bool& value) { value = in_.read_bool(); }
+  template <ByteEnum Enum>
+  void read(Enum& value) {
+    value = static_cast<Enum>(in_.read_int8());
+  }
+  void read(std::int16_t& value) { value = in_.read_int16(); }
+  void read(std::int32_t& value) { value = in_.read_int32(); }
+  void read(std::uint32_t& value) { value = in_.read_uint32(); }
+  void read(std::uint64_t& value) { value = static_cast<std::uint64_t>(in_.read_int64()); }
+  void read(Bytes& bytes) { bytes = in_.read_bytes(compact); }
+  void read(muster_bytes& bytes) { bytes = to_abi(Bytes(in_.read_bytes(compact))); }
+  void read(std::string_view& text) { text = protocol::as_text(in_.read_bytes(compact)); }
+  void read(muster_str& text) {
+    const auto bytes = in_.read_nullable_bytes(compact);
+    text = bytes ? to_abi(protocol::as_text(*bytes)) : muster_str{nullptr, 0};
+  }
+  void read(std::vector<LinkStatus::Entry>& entries) {
+    constexpr std::size_t least_entry_bytes = 14;
+    entries.resize(static_cast<std::size_t>(in_.read_count(compact, least_entry_bytes)));
+    for (auto& one : entries) (*this)(one.space, one.shard, one.epoch, one.is_active);
+  }
+
+  protocol::Reader& in_;
+};
+
+template <class Message>
+void link_fields(auto& io, Message& message) {
+  using Type = std::remove_const_t<Message>;
+  if constexpr (std::is_same_v<Type, LinkHello>) {
+    io(message.oldest_version, message.newest_version, message.deployment, message.from, message.to,
+       message.lane);
+  } else if constexpr (std::is_same_v<Type, LinkStatus>) {
+    io(message.shards);
+  } else if constexpr (std::is_same_v<Type, LinkRequest>) {
+    auto& request = message.request;
+    io(message.number, message.generation, message.space, message.shard, request.api_key,
+       request.version, request.connection, request.deadline_ms, request.node, request.principal,
+       request.client_id, request.client_host, request.listener, request.key, request.body);
+  } else if constexpr (std::is_same_v<Type, LinkResponse>) {
+    io(message.number, message.kind, message.body);
+  } else if constexpr (!std::is_same_v<Type, std::monostate>) {
+    io(message.connection);
+  }
+}
+
+template <std::size_t Index = 1>
+LinkMessage empty_link_message(std::size_t type) {
+  if constexpr (Index == std::variant_size_v<LinkMessage>) {
+    return {};
+  } else {
+    return type == Index ? LinkMessage(std::in_place_index<Index>)
+                         : empty_link_message<Index + 1>(type);
+  }
+}
+
+}  // namespace
+
+Buffer encode_link_message(const LinkMessage& message) {
+  Buffer bytes;
+  {
+    protocol::Writer out(bytes);
+    const auto* request = std::get_if<LinkRequest>(&message);
+    out.reserve(usual_field_bytes + (request != nullptr ? request->request.body.size : 0));
+    out.write_int8(static_cast<std::int8_t>(message.index()));
+    FieldWriter writer(out);
+    std::visit([&](const auto& one) { link_fields(writer, one); }, message);
+  }
+  return bytes;
+}
+
+Buffer encode_link_response(std::uint64_t number, const Answer& answer) {
+  using Kind = LinkResponse::Kind;
+  const Kind kind = answer.kind == AnswerKind::none    ? Kind::none
+                    : answer.kind == AnswerKind::close ? Kind::close
+                                                       : Kind::body;
+  const std::size_t size = answer.body.size() + answer.shared.size();
+  Buffer bytes;
+  {
+    protocol::Writer out(bytes);
+    constexpr std::size_t most_header_bytes = 15;
+    out.reserve(most_header_bytes + size);
+    out.write_int8(static_cast<std::int8_t>(LinkMessage(LinkResponse{}).index()));
+    FieldWriter{out}(number, kind);
+    out.write_count(size, compact);
+    out.write_raw(answer.body);
+    for (const muster_bytes& part : answer.shared.parts()) out.write_raw(from_abi(part));
+  }
+  return bytes;
+}
+
+std::expected<LinkMessage, std::string_view> decode_link_message(Bytes bytes) {
+  protocol::Reader in(bytes);
+  LinkMessage message = empty_link_message(static_cast<std::uint8_t>(in.read_int8()));
+  FieldReader reader(in);
+  std::visit([&](auto& one) { link_fields(reader, one); }, message);
+  if (!in.ok()) return std::unexpected(in.error());
+  if (auto* request = std::get_if<LinkRequest>(&message)) {
+    request->request.struct_size = sizeof(muster_request);
+  }
+  const auto* response = std::get_if<LinkResponse>(&message);
+  if (response != nullptr && response->kind > LinkResponse::Kind::unsupported) {
+    return std::unexpected("unknown kind of response");
+  }
+  return message;
+}
+
+}  // namespace muster::host

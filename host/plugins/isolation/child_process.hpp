@@ -1,0 +1,53 @@
+// A child as the operating system sees it: its start, its memory and its end.
+#pragma once
+
+#include "plugins/isolation/channel.hpp"
+
+#include <sys/types.h>
+
+#include <filesystem>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+namespace muster::host::isolation {
+
+using SteadyClock = std::chrono::steady_clock;
+
+// Why a child cannot serve a call.
+struct Fault {
+  muster_code code;  // one of the process_... codes
+  std::string text;
+};
+
+// After `spawn`, any thread may use it. The first cause of the process's end is the one reported.
+class ChildProcess {
+ public:
+  // `fds` become command_fd and those that follow it. The kernel kills the child when the calling
+  // thread ends, so that thread also calls `reap`. Throws std::system_error.
+  void spawn(const std::filesystem::path& executable, const std::string& name,
+             const std::vector<int>& fds);
+  // Waits as `await_end` does, and releases the process id.
+  void reap();
+
+  // Returns why the process ended, or nothing if it runs.
+  std::optional<Fault> ended();
+  // Kills the process and the processes that it started.
+  Fault kill(Fault cause);
+  // For a process whose channel has closed. Kills it unless it ends within a second.
+  Fault await_end();
+
+  // Resident anonymous memory. Unlike RLIMIT_AS and RLIMIT_DATA, it ignores the address space that
+  // allocators, language runtimes and sanitizers only reserve.
+  [[nodiscard]] std::int64_t memory_bytes() const;
+
+ private:
+  Fault end(Fault cause);
+
+  pid_t pid_ = -1;
+  Fd statm_;
+  std::mutex mutex_;            // Guards cause_.
+  std::optional<Fault> cause_;  // Once it is set, pid_ may belong to another process.
+};
+
+}  // namespace muster::host::isolation

@@ -1,0 +1,198 @@
+#include "runtime/assignors/assignor_job.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "runtime/assignors/assignor_set.hpp"
+#include "runtime/assignors/loads.hpp"
+#include "runtime/call_reply.hpp"
+#include "runtime/guarded.hpp"
+
+namespace muster::host {
+namespace {
+
+// An isolated assignor enforces its own deadline, once to start a process and once for the call.
+// The job outlasts both, so that the outcome names the cause.
+constexpr std::int64_t isolation_grace_ms = 2000;
+
+// The `kind` label of muster_assignor_faults_total. It is empty if the assignor is not at fault.
+std::string_view fault_label(OffloadStatus status) {
+  switch (status) {
+    case OffloadStatus::done:
+    case OffloadStatus::withdrawn:
+    case OffloadStatus::no_input: break;
+    case OffloadStatus::not_loaded: return "not_loaded";
+    case OffloadStatus::no_worker: return "no_worker";
+    case OffloadStatus::timeout: return "timeout";
+    case OffloadStatus::error: return "error";
+    case OffloadStatus::invalid_result: return "invalid_result";
+    case OffloadStatus::crash: return "crash";
+    case OffloadStatus::out_of_memory: return "out_of_memory";
+    case OffloadStatus::unavailable: return "unavailable";
+  }
+  return {};
+}
+
+// "consumer" for "muster.consumer.partition-assignor/1"
+std::string_view group_type_of(std::string_view interface_id) {
+  interface_id.remove_prefix(interface_id.find('.') + 1);
+  return interface_id.substr(0, interface_id.find('.'));
+}
+
+OffloadOutcome failed_assign(muster_code code, std::string why) {
+  if (why.empty()) why = "assign returned code " + std::to_string(code) + " without a message";
+  switch (code) {
+    case process_died: return {OffloadStatus::crash, MUSTER_INTERNAL, why};
+    case process_timed_out: return {OffloadStatus::timeout, MUSTER_UNAVAILABLE, why};
+    case process_out_of_memory: return {OffloadStatus::out_of_memory, MUSTER_INTERNAL, why};
+    case process_unavailable: return {OffloadStatus::unavailable, MUSTER_UNAVAILABLE, why};
+    default: return {OffloadStatus::error, code, why};
+  }
+}
+
+void send_load_request(const std::weak_ptr<LoadQuery>& query, LoadQuery::Part part,
+                       Caller& caller) {
+  const auto asking = query.lock();
+  if (!asking || !asking->waiting()) return;
+  const auto done = [query, part](OwnedAnswer answer) {
+    if (const auto alive = query.lock()) alive->receive(part, std::move(answer));
+  };
+  caller.call(asking->request(part), {std::make_shared<CallReply>(done), 0});
+}
+
+// The assignor and the group's options are fixed in prepare(), so the outcome describes exactly
+// what ran, whatever is reloaded or altered meanwhile. If the assignor wants loads, the job waits
+// for them before it queues for a worker.
+class AssignorJob final : public OffloadJob {
+ public:
+  using OffloadJob::OffloadJob;
+
+  Prepared prepare(void* shard) override {
+    assignor_ = space.assignors->find(kind_.interface_id, kind_.name);
+    if (!assignor_) {
+      return refused(OffloadStatus::not_loaded,
+                     "no assignor named '" + std::string(kind_.name) + "' is loaded");
+    }
+    Prepared prepared = read_input(shard);
+    options_ = options_for(*assignor_, group());
+    info_ = std::make_unique<AssignorInfo>(*assignor_, options_.get());
+    if (assignor_->deadline_ms != 0) time_limit_ms = assignor_->deadline_ms;
+    if (assignor_->isolated) time_limit_ms = 2 * time_limit_ms + isolation_grace_ms;
+    if (!prepared || (view && view->interface_id() == kind_.interface_id)) return prepared;
+    return refused(OffloadStatus::no_input, "task_input returned no view for this interface");
+  }
+
+  void start() override {
+    is_suspect_ = space.assignors->is_suspect(suspect_key());
+    if ((info_->table()->flags & MUSTER_ASSIGNOR_WANTS_LOADS) == 0) return queue_for_worker();
+    const bool is_share = kind_.interface_id == MUSTER_IFACE_SHARE_ASSIGNOR;
+    query_ =
+        std::make_unique<LoadQuery>(LoadQuery::Subject{group(), is_share, view->load_sources()},
+                                    *space.clock, [this] { queue_for_worker(); });
+    // A response that never comes must not keep the job, and with it the assignor, alive.
+    const std::weak_ptr query = std::shared_ptr<LoadQuery>(shared_from_this(), query_.get());
+    // Posted, because one request comes back into this shard.
+    space.executor->post([query, caller = space.caller] {
+      send_load_request(query, LoadQuery::committed_offsets, *caller);
+      send_load_request(query, LoadQuery::end_offsets, *caller);
+    });
+  }
+
+  std::int64_t due_ms() const override {
+    return query_ && query_->waiting() ? query_->due_ms() : OffloadJob::due_ms();
+  }
+
+  std::optional<OffloadOutcome> on_due() override {
+    if (query_) query_->stop_waiting();
+    return OffloadJob::on_due();
+  }
+
+  void report(const OffloadOutcome& outcome) const override {
+    const std::string_view fault = fault_label(outcome.status);
+    if (fault.empty() && outcome.status != OffloadStatus::done) return OffloadJob::report(outcome);
+    AssignorReport run{group_type_of(kind_.interface_id),
+                       {},
+                       kind_.name,
+                       group(),
+                       fault,
+                       outcome.why,
+                       outcome.elapsed_us};
+    if (assignor_) {
+      run.plugin = std::string_view(assignor_->name).substr(0, assignor_->name.find('/'));
+      run.assignor = from_abi(info_->table()->name);
+    }
+    if (outcome.status == OffloadStatus::timeout || outcome.status == OffloadStatus::done) {
+      space.assignors->set_suspect(suspect_key(), outcome.status == OffloadStatus::timeout);
+    }
+    space.observer->assignor_ran(run);
+  }
+
+  std::optional<muster_assignor_outcome> describe(const OffloadOutcome& outcome) const override {
+    return muster_assignor_outcome{sizeof(muster_assignor_outcome),
+                                   info_ ? info_->table() : nullptr, outcome.elapsed_us,
+                                   to_abi(outcome.why)};
+  }
+
+  muster_bytes result() const override { return view->result(); }
+
+  // Corrected options get a worker even while runs with the old ones hang.
+  JobLane lane() const override {
+    return {assignor_.get(), group(), options_ ? options_->text() : std::string_view(),
+            is_suspect_};
+  }
+
+ private:
+  std::string_view group() const { return view ? view->group_id() : std::string_view(); }
+
+  std::size_t suspect_key() const {
+    return std::hash<std::string>{}(assignor_->name + '\n' + std::to_string(assignor_->build) +
+                                    '\n' + std::string(group()) + '\n' +
+                                    std::string(lane().options));
+  }
+
+  OffloadOutcome execute() override {
+    if (query_) loads_ = query_->loads(space.assignors->produce_rates());
+    view->set_loads(query_ ? loads_.data() : nullptr);
+    ErrorText error;
+    muster_code code = MUSTER_INTERNAL;
+    const auto assign = [&] {
+      code = guarded(blocking_site(assignor_->name, "assign"), error.sink(),
+                     [&] { return view->assign(*assignor_, error.sink()); });
+    };
+    const std::int64_t start_us = space.clock->monotonic_us();
+    options_ ? options_->while_pinned(assign) : assign();
+    const std::int64_t elapsed_us = space.clock->monotonic_us() - start_us;
+
+    OffloadOutcome outcome;
+    if (code != MUSTER_OK) {
+      outcome = failed_assign(code, error.text());
+    } else if (auto wrong = view->check()) {
+      outcome = {OffloadStatus::invalid_result, MUSTER_INTERNAL, std::move(*wrong)};
+    } else {
+      view->finish(elapsed_us / 1000);
+    }
+    outcome.elapsed_us = elapsed_us;
+    return outcome;
+  }
+
+  const AssignorKind kind_{request.kind};
+  std::shared_ptr<const Assignor> assignor_;
+  std::shared_ptr<const PinnedOptions> options_;
+  std::unique_ptr<const AssignorInfo> info_;
+  bool is_suspect_ = false;
+  std::unique_ptr<LoadQuery> query_;
+  std::vector<muster_load> loads_;
+};
+
+}  // namespace
+
+std::shared_ptr<OffloadJob> assignor_job(const SpaceContext& space, OffloadRequest request) {
+  return std::make_shared<AssignorJob>(space, std::move(request));
+}
+
+}  // namespace muster::host

@@ -1,0 +1,47 @@
+// One run of an assignor, whatever its interface: its view copied out of the shard, the call, the
+// check of what came back.
+//
+// Made in the shard's turn, run by one worker, read in the shard's turn.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <muster/abi/partition_assignor.h>
+#include <muster/abi/share_assignor.h>
+#include <muster/abi/task_assignor.h>
+#include "runtime/assignors/assignor_set.hpp"
+#include "runtime/assignors/loads.hpp"
+#include "runtime/bytes.hpp"
+
+namespace muster::host {
+
+class AssignorRun {
+ public:
+  virtual ~AssignorRun() = default;
+
+  // Whose view it is: no other assignor may see it.
+  virtual std::string_view interface_id() const = 0;
+  virtual std::string_view group_id() const = 0;
+  // Where the view's loads come from, in their order.
+  virtual std::vector<LoadSource> load_sources() const = 0;
+  // [worker] `loads` may be null, and is not copied.
+  virtual void set_loads(const muster_load* loads) = 0;
+  // [worker] Throws what the assignor throws.
+  virtual muster_code assign(const Assignor& assignor, const muster_error_sink* error) = 0;
+  // [worker] After MUSTER_OK: nothing, or why the result is refused, in one sentence.
+  virtual std::optional<std::string> check() = 0;
+  // [worker] After a good check.
+  virtual void finish(std::int64_t elapsed_ms) = 0;
+  // As the interface's header lays it out; good as long as the run.
+  virtual muster_bytes result() const = 0;
+};
+
+std::unique_ptr<AssignorRun> partition_assignor_run(const muster_partition_assignor_view& view);
+std::unique_ptr<AssignorRun> share_assignor_run(const muster_share_assignor_view& view);
+std::unique_ptr<AssignorRun> task_assignor_run(const muster_task_assignor_view& view);
+
+}  // namespace muster::host

@@ -1,0 +1,81 @@
+// The assignors in force, and the state that all shards share in running them. Any thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/assignors/assignor.hpp"
+#include "runtime/assignors/loads.hpp"
+
+namespace muster::host {
+
+// The MUSTER_ASSIGNOR_... flags of the assignor's table.
+std::uint32_t assignor_flags(const Assignor& assignor);
+// The callback of an assignor table of any interface, or null.
+muster_validate_options assignor_validator(const void* table);
+// Returns null if the assignor has no options.
+std::shared_ptr<const PinnedOptions> options_for(const Assignor& assignor, std::string_view group);
+
+// A muster_assignor_info that owns its strings, so that it keeps no retired assignor alive.
+class AssignorInfo {
+ public:
+  AssignorInfo(const Assignor& assignor, const PinnedOptions* options);
+  AssignorInfo(const AssignorInfo&) = delete;
+  AssignorInfo& operator=(const AssignorInfo&) = delete;
+
+  const muster_assignor_info* table() const { return &table_; }
+
+ private:
+  std::string name_;
+  std::string version_;
+  std::string options_;
+  muster_assignor_info table_;
+};
+
+// The two parts of an offload's kind, "INTERFACE NAME".
+struct AssignorKind {
+  explicit AssignorKind(std::string_view kind);
+
+  std::string_view interface_id;
+  std::string_view name;
+};
+
+class AssignorSet {
+ public:
+  // Runs in flight finish with the assignor that they started with.
+  void replace(std::vector<std::shared_ptr<const Assignor>> assignors);
+  // Adds an assignor without options. The caller keeps `self` alive.
+  void add(std::string interface_id, std::string name, const void* table, void* self);
+  // `name` is PLUGIN/EXPORT or EXPORT. Returns null if there is no such assignor.
+  std::shared_ptr<const Assignor> find(std::string_view interface_id, std::string_view name) const;
+
+  // A rate of 0, the initial value, means no limit.
+  void set_reassignments_per_second(double rate);
+  // As muster_shard::reserve_reassignment.
+  std::uint32_t reserve_reassignment(std::int64_t monotonic_ms);
+  // How many have been reserved since the start.
+  std::uint64_t reassignments() const;
+
+  // Remembers whether the last run timed out. `key` is a hash of the assignor, group and options.
+  void set_suspect(std::size_t key, bool is_suspect);
+  bool is_suspect(std::size_t key) const;
+
+  ProduceRates& produce_rates() { return produce_rates_; }
+
+ private:
+  ProduceRates produce_rates_;
+  mutable std::mutex mutex_;  // Guards the members below.
+  std::vector<std::shared_ptr<const Assignor>> assignors_;
+  std::set<std::size_t> suspects_;
+  double reassignment_gap_ms_ = 0;
+  double next_reassignment_ms_ = 0;
+  std::uint64_t reassignments_ = 0;
+};
+
+}  // namespace muster::host

@@ -1,0 +1,214 @@
+#include "runtime/assignors/loads.hpp"
+
+#include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
+#include <muster/protocol/messages/list_offsets_request.hpp>
+#include <muster/protocol/messages/list_offsets_response.hpp>
+#include <muster/protocol/messages/offset_fetch_request.hpp>
+#include <muster/protocol/messages/offset_fetch_response.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "runtime/assignors/load_sum.hpp"
+#include "runtime/kafka_error.hpp"
+
+namespace muster::host {
+namespace {
+
+constexpr std::int16_t list_offsets_version = 6;
+constexpr std::int16_t offset_fetch_version = 7;
+constexpr std::int16_t share_offsets_version = 0;  // Version 1 would also compute the lag.
+constexpr muster_load unknown_load{-1, -1, -1};
+// Marks the end offset of a partition that does not exist. The source topics of a subtopology may
+// have fewer partitions than it has tasks.
+constexpr std::int64_t no_such_partition = -2;
+
+using TopicLoads = std::map<std::string_view, std::vector<muster_load>>;
+
+TopicLoads unknown_loads(const std::vector<LoadSource>& sources) {
+  TopicLoads topics;
+  for (const LoadSource& source : sources) {
+    for (const muster_str topic : source.topics) {
+      auto& loads = topics[from_abi(topic)];
+      if (loads.size() < source.partitions) loads.resize(source.partitions, unknown_load);
+    }
+  }
+  return topics;
+}
+
+template <class Request>
+InternalCall internal_call(const Request& request, std::int16_t version) {
+  InternalCall call;
+  call.api_key = Request::api_key;
+  call.version = version;
+  protocol::encode(request, version, call.body);
+  return call;
+}
+
+// Calls set(load, partition) for those of a response's partitions that the view has.
+template <class Partitions, class Set>
+void each_load(TopicLoads& topics, std::string_view topic, const Partitions& partitions, Set set) {
+  const auto found = topics.find(topic);
+  if (found == topics.end()) return;
+  for (const auto& partition : partitions) {
+    const auto index = static_cast<std::size_t>(partition.partition_index);
+    if (index < found->second.size()) set(found->second[index], partition);
+  }
+}
+
+std::int64_t offset_or_unknown(std::int64_t offset, std::int16_t error_code) {
+  return error_code == 0 && offset >= 0 ? offset : -1;
+}
+
+void read_end_offsets(Bytes body, TopicLoads& topics) {
+  const auto response = protocol::decode<protocol::ListOffsetsResponse>(body, list_offsets_version);
+  if (!response) return;
+  for (const auto& topic : response->topics) {
+    each_load(topics, topic.name, topic.partitions, [](muster_load& load, const auto& got) {
+      const bool absent = got.error_code == code_of(Error::unknown_topic_or_partition);
+      load.end_offset = absent ? no_such_partition : offset_or_unknown(got.offset, got.error_code);
+    });
+  }
+}
+
+void read_committed_offsets(Bytes body, TopicLoads& topics) {
+  const auto response = protocol::decode<protocol::OffsetFetchResponse>(body, offset_fetch_version);
+  if (!response) return;
+  for (const auto& topic : response->topics) {
+    each_load(topics, topic.name, topic.partitions, [](muster_load& load, const auto& got) {
+      load.committed_offset = offset_or_unknown(got.committed_offset, got.error_code);
+    });
+  }
+}
+
+void read_start_offsets(Bytes body, TopicLoads& topics) {
+  const auto response =
+      protocol::decode<protocol::DescribeShareGroupOffsetsResponse>(body, share_offsets_version);
+  if (!response || response->groups.empty()) return;
+  for (const auto& topic : response->groups.front().topics) {
+    each_load(topics, topic.topic_name, topic.partitions, [](muster_load& load, const auto& got) {
+      load.committed_offset = offset_or_unknown(got.start_offset, got.error_code);
+    });
+  }
+}
+
+}  // namespace
+
+void ProduceRates::Partition::sample(std::int64_t offset, std::int64_t now_ms) {
+  const std::int64_t gap_ms = now_ms - sampled_ms;
+  if (end_offset >= 0 && gap_ms < min_gap_ms) return;
+  // A lower offset means that the topic was truncated or recreated.
+  if (end_offset < 0 || offset < end_offset) {
+    *this = {offset, now_ms};
+    return;
+  }
+  const double produced = static_cast<double>(offset - end_offset);
+  rate = (rate * static_cast<double>(weight_ms) + produced * 1000) /
+         static_cast<double>(weight_ms + gap_ms);
+  weight_ms = std::min(weight_ms + gap_ms, smoothing_ms);
+  end_offset = offset;
+  sampled_ms = now_ms;
+}
+
+void ProduceRates::sample(std::string_view topic, std::span<muster_load> partitions,
+                          std::int64_t monotonic_ms) {
+  const std::lock_guard lock(mutex_);
+  forget_idle_topics(monotonic_ms);
+  const std::size_t room = max_partitions - partition_count_;
+  if (room == 0 && !topics_.contains(topic)) return;
+  Topic& known = topics_[std::string(topic)];
+  known.sampled_ms = std::max(known.sampled_ms, monotonic_ms);
+  const std::size_t count = std::min(partitions.size(), known.partitions.size() + room);
+  if (count > known.partitions.size()) {
+    partition_count_ += count - known.partitions.size();
+    known.partitions.resize(count);
+  }
+  for (std::size_t p = 0; p < count; ++p) {
+    if (partitions[p].end_offset < 0) continue;
+    known.partitions[p].sample(partitions[p].end_offset, monotonic_ms);
+    partitions[p].produce_rate = known.partitions[p].rate;
+  }
+}
+
+void ProduceRates::forget_idle_topics(std::int64_t now_ms) {
+  if (now_ms < next_sweep_ms_) return;
+  next_sweep_ms_ = now_ms + retention_ms / 60;
+  std::erase_if(topics_,
+                [&](const auto& topic) { return now_ms - topic.second.sampled_ms > retention_ms; });
+  partition_count_ = 0;
+  for (const auto& [name, topic] : topics_) partition_count_ += topic.partitions.size();
+}
+
+LoadQuery::LoadQuery(Subject subject, Clock& clock, std::function<void()> ready)
+    : subject_(std::move(subject)),
+      clock_(clock),
+      started_ms_(clock.monotonic_ms()),
+      ready_(std::move(ready)) {}
+
+InternalCall LoadQuery::request(Part part) const {
+  if (part == end_offsets) {
+    constexpr std::int64_t latest = -1;
+    protocol::ListOffsetsRequest list;
+    list.replica_id = -1;
+    for (const auto& [name, partitions] : unknown_loads(subject_.sources)) {
+      auto& topic = list.topics.emplace_back();
+      topic.name = name;
+      for (std::int32_t p = 0; p < std::ssize(partitions); ++p) {
+        topic.partitions.push_back({.partition_index = p, .timestamp = latest});
+      }
+    }
+    return internal_call(list, list_offsets_version);
+  }
+  // A null list of topics asks for all offsets of the group.
+  if (subject_.is_share) {
+    protocol::DescribeShareGroupOffsetsRequest describe;
+    describe.groups.push_back({.group_id = subject_.group, .topics = std::nullopt});
+    return internal_call(describe, share_offsets_version);
+  }
+  const protocol::OffsetFetchRequest fetch{.group_id = subject_.group, .topics = std::nullopt};
+  return internal_call(fetch, offset_fetch_version);
+}
+
+void LoadQuery::receive(Part part, OwnedAnswer answer) {
+  answer.join();
+  {
+    const std::lock_guard lock(mutex_);
+    if (!waiting_) return;
+    responses_[part] = std::move(answer.body);
+    if (part == end_offsets) sampled_ms_ = clock_.monotonic_ms();
+    if (++received_ < responses_.size()) return;
+  }
+  stop_waiting();
+}
+
+void LoadQuery::stop_waiting() {
+  const std::lock_guard lock(mutex_);
+  if (waiting_) ready_();
+  waiting_ = false;
+}
+
+std::vector<muster_load> LoadQuery::loads(ProduceRates& rates) const {
+  TopicLoads topics = unknown_loads(subject_.sources);
+  const auto read_committed = subject_.is_share ? read_start_offsets : read_committed_offsets;
+  read_committed(responses_[committed_offsets], topics);
+  read_end_offsets(responses_[end_offsets], topics);
+  for (auto& [name, partitions] : topics) rates.sample(name, partitions, sampled_ms_);
+
+  std::vector<muster_load> all;
+  for (const LoadSource& source : subject_.sources) {
+    std::vector<std::optional<muster_load>> sums(source.partitions);
+    for (const muster_str topic : source.topics) {
+      const std::vector<muster_load>& terms = topics.at(from_abi(topic));
+      for (std::uint32_t p = 0; p < source.partitions; ++p) {
+        if (terms[p].end_offset == no_such_partition) continue;
+        sums[p] = sums[p] ? sum_of_loads(*sums[p], terms[p]) : terms[p];
+      }
+    }
+    for (const auto& sum : sums) all.push_back(sum.value_or(unknown_load));
+  }
+  return all;
+}
+
+}  // namespace muster::host

@@ -1,0 +1,76 @@
+// A task assignor's run. The check costs one look at each holder of each task.
+#include <algorithm>
+#include <vector>
+
+#include "runtime/assignors/assignor_run.hpp"
+#include "runtime/assignors/member_lists.hpp"
+#include "runtime/assignors/task_placement.hpp"
+#include "runtime/assignors/view_copy.hpp"
+
+namespace muster::host {
+namespace {
+
+class TaskAssignorRun final : public AssignorRun {
+ public:
+  explicit TaskAssignorRun(const muster_task_assignor_view& given)
+      : view_(known_part(given)), copy_([this](auto& visit) { each_array(view_, visit); }) {}
+
+  std::string_view interface_id() const override { return MUSTER_IFACE_TASK_ASSIGNOR; }
+  std::string_view group_id() const override { return from_abi(view_.group_id); }
+  std::vector<LoadSource> load_sources() const override {
+    std::vector<LoadSource> sources(view_.subtopology_count);
+    for (std::uint32_t s = 0; s < view_.subtopology_count; ++s) {
+      sources[s].partitions = view_.task_first[s + 1] - view_.task_first[s];
+      if (view_.source_first == nullptr) continue;
+      sources[s].topics = {view_.source_topics + view_.source_first[s],
+                           view_.source_topics + view_.source_first[s + 1]};
+    }
+    return sources;
+  }
+  void set_loads(const muster_load* loads) override { view_.loads = loads; }
+
+  muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
+    placement_.emplace(view_);
+    const auto* table = static_cast<const muster_task_assignor_v1*>(assignor.table);
+    return table->assign(assignor.self.get(), &view_, placement_->sink(), error);
+  }
+
+  std::optional<std::string> check() override { return placement_->check(); }
+
+  void finish(std::int64_t elapsed_ms) override {
+    const std::vector<Replica> active = placement_->active_replicas();
+    active_ = by_member(active);
+    standby_ = by_member(placement_->standbys());
+    warmup_ = by_member(placement_->warmups());
+    assignment_ = {sizeof assignment_, &view_,          placement_->active().data(),
+                   table(active_),     table(standby_), table(warmup_),
+                   elapsed_ms};
+  }
+
+  muster_bytes result() const override {
+    return {reinterpret_cast<const std::uint8_t*>(&assignment_), sizeof assignment_};
+  }
+
+ private:
+  // Ascending by task before, ascending by task in each member's list after.
+  MemberLists by_member(const std::vector<Replica>& replicas) const {
+    return {view_.member_count, replicas, &Replica::task};
+  }
+  static muster_member_tasks table(const MemberLists& lists) {
+    return {lists.first.data(), lists.given.data()};
+  }
+
+  muster_task_assignor_view view_;
+  ViewCopy copy_;
+  std::optional<TaskPlacement> placement_;
+  MemberLists active_, standby_, warmup_;
+  muster_task_assignment assignment_{};
+};
+
+}  // namespace
+
+std::unique_ptr<AssignorRun> task_assignor_run(const muster_task_assignor_view& view) {
+  return std::make_unique<TaskAssignorRun>(view);
+}
+
+}  // namespace muster::host
