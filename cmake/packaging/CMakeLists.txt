@@ -8,7 +8,7 @@ install(DIRECTORY ../../config DESTINATION "${data}/muster" COMPONENT host
   PATTERN deploy EXCLUDE PATTERN monitoring EXCLUDE)
 install(DIRECTORY ../../config/monitoring DESTINATION "${data}/muster" COMPONENT host)
 install(DIRECTORY ../../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
-install(DIRECTORY ../../host/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
+install(DIRECTORY ../../host/admin/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
   FILES_MATCHING PATTERN LICENSE.txt)
 install(FILES ../../README.md ../../LICENSE ../../NOTICE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
 install(FILES "${deploy}/muster.service" "${deploy}/muster.toml" DESTINATION "${data}/muster/systemd" COMPONENT host)

@@ -2,7 +2,7 @@
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp client/*.cpp)
 add_library(muster_host_cli STATIC ${sources})
 target_link_libraries(muster_host_cli
   PUBLIC muster_host_config muster_host_inspect muster_host_observe muster_host_plugins muster_client muster::protocol

@@ -1,11 +1,11 @@
 #include "cli/assign_command.hpp"
 
+#include "admin/inspect/failure.hpp"
+#include "author/offline/group_file.hpp"
 #include "cli/assign_report.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
-#include "inspect/failure.hpp"
 #include "observe/valid_text.hpp"
-#include "offline/group_file.hpp"
 
 #include <algorithm>
 #include <array>

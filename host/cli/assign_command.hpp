@@ -1,8 +1,8 @@
 // `muster assign`: runs one or two assignors on the groups of a file.
 #pragma once
 
+#include "author/offline/group.hpp"
 #include "cli/commands.hpp"
-#include "offline/group.hpp"
 
 namespace muster::host {
 

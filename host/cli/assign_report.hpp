@@ -1,7 +1,7 @@
 // What `muster assign` has seen of an assignor, and how it is printed.
 #pragma once
 
-#include "offline/trial.hpp"
+#include "author/offline/trial.hpp"
 
 #include <iosfwd>
 

@@ -2,8 +2,8 @@
 // on the main thread.
 #pragma once
 
+#include "admin/inspect/failure.hpp"
 #include "config/host_config.hpp"
-#include "inspect/failure.hpp"
 
 #include <functional>
 #include <iosfwd>

@@ -1,8 +1,8 @@
 #include "cli/cluster_status.hpp"
 
+#include "admin/inspect/cluster_report.hpp"
 #include "cli/remote_scope.hpp"
 #include "cli/text_table.hpp"
-#include "inspect/cluster_report.hpp"
 
 #include <muster/protocol/messages/describe_hosts_request.hpp>
 #include <muster/protocol/messages/describe_hosts_response.hpp>

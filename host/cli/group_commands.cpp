@@ -1,12 +1,12 @@
 #include "cli/group_commands.hpp"
 
+#include "admin/inspect/group_assignor.hpp"
+#include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_reading.hpp"
 #include "cli/group_filter.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 #include "config/nearest_name.hpp"
-#include "inspect/group_assignor.hpp"
-#include "inspect/group_config.hpp"
-#include "inspect/group_reading.hpp"
 
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>

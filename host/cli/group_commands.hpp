@@ -1,10 +1,10 @@
 // `muster group`: groups of a running host. Owner: host/cli. Runs on the main thread.
 #pragma once
 
+#include "admin/inspect/group_assignor.hpp"
+#include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_reading.hpp"
 #include "cli/remote_scope.hpp"
-#include "inspect/group_assignor.hpp"
-#include "inspect/group_config.hpp"
-#include "inspect/group_reading.hpp"
 
 namespace muster::host {
 

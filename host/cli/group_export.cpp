@@ -1,11 +1,11 @@
 #include "cli/group_export.hpp"
 
+#include "admin/inspect/group_assignor.hpp"
+#include "admin/inspect/group_reading.hpp"
+#include "author/offline/group_file.hpp"
 #include "config/name_list.hpp"
 #include "config/option_value.hpp"
-#include "inspect/group_assignor.hpp"
-#include "inspect/group_reading.hpp"
 #include "observe/valid_text.hpp"
-#include "offline/group_file.hpp"
 #include "runtime/assignors/load_sum.hpp"
 
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>

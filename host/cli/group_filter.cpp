@@ -1,9 +1,9 @@
 #include "cli/group_filter.hpp"
 
+#include "admin/inspect/group_reading.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "config/option_value.hpp"
-#include "inspect/group_reading.hpp"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 #include "cli/group_history.hpp"
 
+#include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/history_json.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
-#include "inspect/group_reading.hpp"
-#include "inspect/history_json.hpp"
 
 #include <nlohmann/json.hpp>
 

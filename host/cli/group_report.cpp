@@ -1,7 +1,7 @@
 #include "cli/group_report.hpp"
 
+#include "admin/inspect/group_json.hpp"
 #include "cli/text_table.hpp"
-#include "inspect/group_json.hpp"
 
 #include <nlohmann/json.hpp>
 

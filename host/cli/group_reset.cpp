@@ -1,8 +1,8 @@
 #include "cli/group_reset.hpp"
 
+#include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/log_offsets.hpp"
 #include "cli/topic_commands.hpp"
-#include "inspect/group_reading.hpp"
-#include "inspect/log_offsets.hpp"
 
 #include <muster/protocol/messages/alter_share_group_offsets_request.hpp>
 #include <muster/protocol/messages/alter_share_group_offsets_response.hpp>

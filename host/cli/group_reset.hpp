@@ -1,9 +1,9 @@
 // Works out new offsets for a group without members, and stores them.
 #pragma once
 
+#include "admin/inspect/client.hpp"
+#include "admin/inspect/descriptions.hpp"
 #include "cli/reset_arguments.hpp"
-#include "inspect/client.hpp"
-#include "inspect/descriptions.hpp"
 
 namespace muster::host {
 

@@ -1,8 +1,8 @@
 #include "cli/group_reset_command.hpp"
 
+#include "admin/inspect/group_json.hpp"
 #include "cli/group_reset.hpp"
 #include "cli/text_table.hpp"
-#include "inspect/group_json.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,11 +1,11 @@
 #include "cli/plugin_check.hpp"
 
+#include "author/offline/assignor_check.hpp"
+#include "author/offline/generator.hpp"
+#include "author/offline/group_file.hpp"
+#include "author/store_check/store_check.hpp"
 #include "cli/assign_report.hpp"
 #include "observe/valid_text.hpp"
-#include "offline/assignor_check.hpp"
-#include "offline/generator.hpp"
-#include "offline/group_file.hpp"
-#include "store_check/store_check.hpp"
 
 #include <muster/abi/store.h>
 #include <nlohmann/json.hpp>

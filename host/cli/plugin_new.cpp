@@ -1,7 +1,7 @@
 // `muster plugin new`: writes an assignor project.
+#include "author/templates/project.hpp"
 #include "cli/grammar.hpp"
 #include "cli/text_table.hpp"
-#include "templates/project.hpp"
 
 #include <ostream>
 

@@ -2,11 +2,11 @@
 // Owner: host/cli.
 #pragma once
 
+#include "admin/inspect/client.hpp"
+#include "admin/inspect/group_config.hpp"
+#include "admin/inspect/log_offsets.hpp"
 #include "cli/commands.hpp"
 #include "cli/topic_report.hpp"
-#include "inspect/client.hpp"
-#include "inspect/group_config.hpp"
-#include "inspect/log_offsets.hpp"
 
 #include <map>
 

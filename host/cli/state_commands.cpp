@@ -1,7 +1,7 @@
 #include "cli/state_commands.hpp"
 
 #include "cli/config_loading.hpp"
-#include "state/transfer.hpp"
+#include "cli/state/transfer.hpp"
 
 #include <ctime>
 #include <iomanip>

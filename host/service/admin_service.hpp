@@ -1,4 +1,4 @@
-// Connects the admin listener and the routes of host/api to the parts of a host.
+// Connects the admin listener and the routes of host/admin/api to the parts of a host.
 //
 // Threads: [control]. Destroy it before any of those parts stops.
 #pragma once

@@ -1,6 +1,6 @@
 #include "service/displaced_groups.hpp"
 
-#include "api/list_shards.hpp"
+#include "admin/api/list_shards.hpp"
 #include "plugins/isolation/isolation.hpp"
 #include "runtime/call_reply.hpp"
 #include "runtime/shard.hpp"

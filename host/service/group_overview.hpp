@@ -4,7 +4,7 @@
 // Threads: one caller at a time (the admin listener's); shards answer on theirs.
 #pragma once
 
-#include "api/paced.hpp"
+#include "admin/api/paced.hpp"
 #include "observe/metrics.hpp"
 #include "runtime/group_reading.hpp"
 

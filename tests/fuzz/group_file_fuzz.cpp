@@ -1,7 +1,7 @@
 // Any bytes as the input of `muster assign`: what is accepted is written and read back unchanged,
 // and gives a view that the host can copy at every step.
-#include "offline/group_file.hpp"
-#include "offline/group_view.hpp"
+#include "author/offline/group_file.hpp"
+#include "author/offline/group_view.hpp"
 
 #include <cstdlib>
 

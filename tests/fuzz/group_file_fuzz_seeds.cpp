@@ -1,6 +1,6 @@
 // Writes the seeds of group_file_fuzz: small generated groups of each type.
-#include "offline/generator.hpp"
-#include "offline/group_file.hpp"
+#include "author/offline/generator.hpp"
+#include "author/offline/group_file.hpp"
 
 #include <filesystem>
 #include <fstream>

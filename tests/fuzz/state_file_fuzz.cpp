@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "state/state_file.hpp"
+#include "cli/state/state_file.hpp"
 
 namespace {
 

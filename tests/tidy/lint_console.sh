@@ -1,10 +1,10 @@
 #!/bin/bash
-# Checks host/console as a whole, with ESLint and TypeScript, and that its libraries are unmodified. Run by lint.sh.
+# Checks host/admin/console as a whole, with ESLint and TypeScript, and that its libraries are unmodified. Run by lint.sh.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # These versions run on Debian 12's Node.js.
 tools=(eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0 typescript@5.9.3)
-vendor=host/console/vendor
+vendor=host/admin/console/vendor
 command -v npm >/dev/null || { echo "lint: the console's linters need nodejs and npm"; exit 1; }
 
 # The libraries' packages provide their type declarations.
@@ -22,7 +22,7 @@ diff -rq -x fetch.sh -x packages.txt "$installed/vendor" $vendor
 # A copy below node_modules' folder finds the packages. In it, each library gives way to its declarations.
 work=$(mktemp -d "$installed/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-cp -r host/console tests/tidy/eslint.config.mjs "$work"
+cp -r host/admin/console tests/tidy/eslint.config.mjs "$work"
 cd "$work"
 echo 'export * from "@dagrejs/dagre";' >console/vendor/dagre/dagre.esm.d.ts
 echo 'export { default } from "htm";' >console/vendor/htm/htm.module.d.ts

@@ -15,7 +15,7 @@ from pathlib import Path
 
 ROUNDS = int(os.environ.get("BENCH_ROUNDS", "3"))
 ROUND_S = float(os.environ.get("BENCH_ROUND_SECONDS", "6"))
-POLL_S = 2  # as in host/console/live.js
+POLL_S = 2  # as in host/admin/console/live.js
 SCRAPE_S = 1
 IDLE_CPU_SHARE = 0.015
 LONGEST_WAIT_S = 40

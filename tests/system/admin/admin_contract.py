@@ -1,4 +1,4 @@
-"""Checks responses of the admin listener against host/api/openapi.yaml."""
+"""Checks responses of the admin listener against host/admin/api/openapi.yaml."""
 # mypy: disable-error-code="import-not-found,import-untyped"
 import json
 import re
@@ -10,7 +10,7 @@ import jsonschema
 import yaml
 
 CHECKOUT = Path(__file__).resolve().parents[3]
-OPENAPI_FILE = CHECKOUT / "host/api/openapi.yaml"
+OPENAPI_FILE = CHECKOUT / "host/admin/api/openapi.yaml"
 SPEC: dict[str, Any] = yaml.safe_load(OPENAPI_FILE.read_text())
 
 # The (method, path, query parameter) triples that have had a 200. The parameter "" stands for the route.

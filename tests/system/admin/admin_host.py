@@ -5,7 +5,7 @@
         host.consumer("readers", ["orders"])
         wait_for("a member", lambda: host.get(group_path("readers", "members"))["total"] == 1)
 
-Every response is checked against host/api/openapi.yaml. Run a script with run.sh.
+Every response is checked against host/admin/api/openapi.yaml. Run a script with run.sh.
 """
 # mypy: disable-error-code="import-not-found,import-untyped"
 import http.client

@@ -1,6 +1,6 @@
 // The admin API's calls into its own host, and the routes about that host.
-#include "api/host_routes.hpp"
-#include "api/own_calls.hpp"
+#include "admin/api/host_routes.hpp"
+#include "admin/api/own_calls.hpp"
 
 #include <muster/abi/partition_assignor.h>
 #include <muster/protocol/messages/api_versions_response.hpp>

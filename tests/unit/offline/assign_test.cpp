@@ -1,7 +1,7 @@
 // `muster assign` and its file format.
+#include "author/offline/generator.hpp"
+#include "author/offline/group_file.hpp"
 #include "command.hpp"
-#include "offline/generator.hpp"
-#include "offline/group_file.hpp"
 #include "support/paths.hpp"
 #include "support/scratch_folder.hpp"
 

@@ -1,6 +1,6 @@
 // `muster plugin check`.
+#include "author/offline/group_file.hpp"
 #include "command.hpp"
-#include "offline/group_file.hpp"
 #include "support/contents.hpp"
 #include "support/paths.hpp"
 #include "support/scratch_folder.hpp"

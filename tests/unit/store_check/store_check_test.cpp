@@ -1,5 +1,5 @@
 // The store checks: correct stores pass them, and each one fails for a store that breaks its rule.
-#include "store_check/store_check.hpp"
+#include "author/store_check/store_check.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

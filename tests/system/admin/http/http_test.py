@@ -42,8 +42,8 @@ class WithoutToken(unittest.TestCase):
         self.assertIn("'typ'", response.text)
 
     def test_the_embedded_files_are_those_of_the_checkout(self) -> None:
-        self.assertEqual(self.host.get("/api/v1/openapi.yaml"), (CHECKOUT / "host/api/openapi.yaml").read_text())
-        files = [file for file in (CHECKOUT / "host/console").rglob("*") if file.suffix in TYPES]
+        self.assertEqual(self.host.get("/api/v1/openapi.yaml"), (CHECKOUT / "host/admin/api/openapi.yaml").read_text())
+        files = [file for file in (CHECKOUT / "host/admin/console").rglob("*") if file.suffix in TYPES]
         self.assertEqual({file.suffix for file in files}, set(TYPES))
         for file in files:
             path = f"/{file.relative_to(CHECKOUT / 'host')}".removesuffix("index.html")

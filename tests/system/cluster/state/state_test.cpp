@@ -5,9 +5,9 @@
 #include <sstream>
 #include <thread>
 
+#include "cli/state/state_file.hpp"
 #include "commands/command.hpp"
 #include "served.hpp"
-#include "state/state_file.hpp"
 #include "support/contents.hpp"
 #include "support/paths.hpp"
 #include "system/released/state.hpp"

@@ -1,0 +1,213 @@
+#include "admin/api/lag_reading.hpp"
+
+#include "admin/inspect/descriptions.hpp"
+#include "admin/inspect/group_inspection.hpp"
+#include "admin/inspect/log_offsets.hpp"
+
+#include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
+#include <muster/protocol/messages/offset_fetch_request.hpp>
+#include <muster/protocol/messages/offset_fetch_response.hpp>
+
+#include <nlohmann/json.hpp>
+
+namespace muster::host {
+namespace {
+
+constexpr auto no_such_group = protocol::code(protocol::Error::group_id_not_found);
+
+// Collects the offsets of a batch, and then compares them with the partitions' ends. The ends are
+// read last and never reused, since an old one would make the lag look smaller.
+class LagBatch {
+ public:
+  explicit LagBatch(Client& client) : client_(client) {}
+
+  void read_committed(const std::vector<GroupFigures*>& groups);
+  void read_share_starts(const std::vector<GroupFigures*>& groups);
+  BatchResult finish();
+
+ private:
+  struct Position {
+    GroupFigures* figures;
+    OffsetRow row;
+  };
+
+  // Calls `read(figures, entry)` for each entry without an error. They are in the request's order.
+  template <class Response, class Read>
+  void each_entry(const Outcome<Reply<Response>>& reply, const std::vector<GroupFigures*>& groups,
+                  Read read) {
+    if (!reply) return result_.note(reply.error().what);
+    const auto& entries = reply->message.groups;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      const std::string& id = groups[i]->group->id;
+      if (i >= entries.size() || entries[i].group_id != id) {
+        return result_.note("a response lacks the offsets of group '" + id + "'");
+      }
+      if (is_usable(*groups[i], entries[i].error_code)) read(*groups[i], entries[i]);
+    }
+  }
+
+  bool is_usable(const GroupFigures& figures, std::int16_t error) {
+    const bool is_gone = error == no_such_group ||
+                         error == protocol::code(protocol::Error::unknown_topic_or_partition);
+    if (error != 0 && !is_gone) {
+      result_.note("cannot read the offsets of group '" + figures.group->id +
+                   "': " + error_name(error));
+    }
+    return error == 0;
+  }
+
+  OffsetRow& add(GroupFigures& figures, std::string_view topic, std::int32_t partition,
+                 std::int64_t offset) {
+    OffsetRow& row = positions_.emplace_back(Position{&figures, {}}).row;
+    row.topic = topic;
+    row.partition = partition;
+    row.committed = offset;
+    return row;
+  }
+
+  void read_ends();
+
+  static constexpr std::int64_t absent = -1;
+
+  Client& client_;
+  std::vector<Position> positions_;  // those of one group and topic are adjacent
+  BatchResult result_;
+};
+
+void LagBatch::read_committed(const std::vector<GroupFigures*>& groups) {
+  // Earlier versions take one group, and later ones give topic ids instead of names.
+  constexpr std::int16_t oldest_version = 8;
+  constexpr std::int16_t newest_version = 9;
+  if (groups.empty()) return;
+  if (client_.version_of<protocol::OffsetFetchRequest>(newest_version) < oldest_version) {
+    return result_.note("this host does not serve OffsetFetch for several groups");
+  }
+  protocol::OffsetFetchRequest request;
+  for (const GroupFigures* figures : groups) {
+    request.groups.push_back({.group_id = figures->group->id, .topics = std::nullopt});
+  }
+  const auto reply = client_.ask<protocol::OffsetFetchResponse>(request, newest_version);
+  each_entry(reply, groups, [this](GroupFigures& figures, const auto& entry) {
+    for (const auto& topic : entry.topics) {
+      for (const auto& partition : topic.partitions) {
+        if (!is_usable(figures, partition.error_code) || partition.committed_offset == absent)
+          continue;
+        add(figures, topic.name, partition.partition_index, partition.committed_offset);
+      }
+    }
+  });
+}
+
+void LagBatch::read_share_starts(const std::vector<GroupFigures*>& groups) {
+  if (groups.empty()) return;
+  protocol::DescribeShareGroupOffsetsRequest request;
+  for (const GroupFigures* figures : groups) {
+    request.groups.push_back({.group_id = figures->group->id, .topics = std::nullopt});
+  }
+  const auto reply = client_.ask<protocol::DescribeShareGroupOffsetsResponse>(request);
+  each_entry(reply, groups, [this](GroupFigures& figures, const auto& entry) {
+    for (const auto& topic : entry.topics) {
+      for (const auto& partition : topic.partitions) {
+        if (!is_usable(figures, partition.error_code) || partition.start_offset == absent) continue;
+        OffsetRow& row =
+            add(figures, topic.topic_name, partition.partition_index, partition.start_offset);
+        if (partition.lag >= 0) row.told_lag = partition.lag;
+      }
+    }
+  });
+}
+
+void LagBatch::read_ends() {
+  TopicPartitions asked;
+  for (const auto& [figures, row] : positions_) {
+    if (!row.told_lag) asked[row.topic].push_back(row.partition);
+  }
+  for (auto& [topic, partitions] : asked) {
+    std::ranges::sort(partitions);
+    partitions.erase(std::ranges::unique(partitions).begin(), partitions.end());
+  }
+  const auto ends = list_offsets(client_, asked, latest_timestamp);
+  if (!ends) return result_.note("cannot read end offsets: " + ends.error().what);
+  const std::string deleted =
+      error_name(protocol::code(protocol::Error::unknown_topic_or_partition));
+  for (auto& [figures, row] : positions_) {
+    if (row.told_lag) continue;
+    const auto end = ends->find({row.topic, row.partition});
+    row.end = end != ends->end() ? end->second : std::unexpected("the response lacks it");
+    if (row.end || row.end.error() == deleted) continue;
+    result_.note("cannot read the end offset of " + row.topic + "-" +
+                 std::to_string(row.partition) + ": " + row.end.error());
+  }
+}
+
+BatchResult LagBatch::finish() {
+  read_ends();
+  for (const auto& [figures, row] : positions_) {
+    const std::optional<std::int64_t> lag = row.lag();
+    if (!lag) continue;
+    figures->lag = figures->lag.value_or(0) + *lag;
+    figures->max_lag = std::max(figures->max_lag, *lag);
+    auto& topics = figures->topic_lags;
+    if (topics.empty() || topics.back().first != row.topic) topics.emplace_back(row.topic, 0);
+    topics.back().second += *lag;
+  }
+  result_.items = positions_.size();
+  return std::move(result_);
+}
+
+// A plugin's report may be anything.
+std::optional<std::int64_t> reported_member_count(const std::string& report) {
+  using Json = nlohmann::json;
+  const auto skip_details = [](int depth, Json::parse_event_t, const Json&) { return depth <= 1; };
+  const Json fields = Json::parse(report, skip_details, false);
+  const auto count = fields.find("member_count");
+  if (count == fields.end() || !count->is_number_unsigned()) return std::nullopt;
+  return count->get<std::int64_t>();
+}
+
+}  // namespace
+
+BatchResult read_lags(Client& client, std::span<GroupFigures> batch) {
+  std::vector<GroupFigures*> share;
+  std::vector<GroupFigures*> others;
+  for (GroupFigures& figures : batch) {
+    (figures.group->kind->type == "share" ? share : others).push_back(&figures);
+  }
+  LagBatch lags(client);
+  lags.read_committed(others);
+  lags.read_share_starts(share);
+  BatchResult result = lags.finish();
+  result.items += batch.size();
+  return result;
+}
+
+BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
+  constexpr std::size_t report_bytes_per_item = 500;
+  std::vector<GroupFigures*> asked;
+  std::vector<std::string> ids;
+  for (GroupFigures& figures : batch) {
+    // This includes the groups that consist of offsets alone, and so have no owner to report.
+    if (figures.group->kind->state == "Empty") {
+      figures.members = 0;
+    } else {
+      asked.push_back(&figures);
+      ids.push_back(figures.group->id);
+    }
+  }
+  BatchResult result;
+  if (ids.empty()) return result;
+  const auto inspections = inspect_groups(client, ids, {.report = true});
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    if (const auto& inspection = inspections[i]) {
+      asked[i]->members = reported_member_count(inspection->report);
+      result.items += 1 + inspection->report.size() / report_bytes_per_item +
+                      static_cast<std::uint32_t>(asked[i]->members.value_or(0));
+    } else if (inspection.error().kafka_error != no_such_group) {
+      result.note(inspection.error().what);
+    }
+  }
+  return result;
+}
+
+}  // namespace muster::host

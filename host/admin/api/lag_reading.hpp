@@ -1,0 +1,49 @@
+// Reads the lag and the member count of many groups in a few requests. One thread for each client.
+#pragma once
+
+#include "admin/api/list_catalog.hpp"
+
+#include <optional>
+#include <span>
+
+namespace muster::host {
+
+struct GroupFigures {
+  const ListedGroup* group = nullptr;
+  std::optional<std::int64_t> lag = {};  // empty if no partition's lag is known
+  std::int64_t max_lag = 0;
+  std::vector<std::pair<std::string, std::int64_t>> topic_lags = {};
+  std::optional<std::int64_t> members = {};
+};
+
+struct BatchResult {
+  std::size_t items = 0;  // a measure of the work, for Pace::capped
+  std::string problem;    // why the first figure that is missing or too low is so
+
+  void note(std::string why) {
+    if (problem.empty()) problem = std::move(why);
+  }
+  void add(BatchResult other) {
+    items += other.items;
+    note(std::move(other.problem));
+  }
+};
+
+// The dispatcher serves this many groups of a request without changing threads.
+inline constexpr std::size_t groups_per_batch = 64;
+
+// Calls `read` with one batch after the other, until it returns false. Returns whether none did.
+template <class Read>
+bool each_batch(std::span<GroupFigures> groups, Read read) {
+  for (std::size_t at = 0; at < groups.size(); at += groups_per_batch) {
+    if (!read(groups.subspan(at, std::min(groups_per_batch, groups.size() - at)))) return false;
+  }
+  return true;
+}
+
+// Sets lag, max_lag and topic_lags. Partitions without an offset and deleted ones do not count.
+[[nodiscard]] BatchResult read_lags(Client& client, std::span<GroupFigures> batch);
+// Sets `members`, unless the group's protocol does not report it.
+[[nodiscard]] BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch);
+
+}  // namespace muster::host

@@ -1,0 +1,189 @@
+#include "admin/api/list_routes.hpp"
+
+#include "admin/api/survey.hpp"
+#include "admin/inspect/client.hpp"
+#include "admin/inspect/group_json.hpp"
+#include "observe/ascii_case.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace muster::host {
+namespace {
+
+constexpr std::size_t most_kept_pages = 16;
+// A page's figures are left out from this time on, so that a silent upstream costs one timeout.
+constexpr std::chrono::seconds page_patience{5};
+
+class GroupQuery {
+ public:
+  explicit GroupQuery(const Query& query)
+      : search_(query.text("search")),
+        type_(query.text("type")),
+        state_(query.text("state")),
+        by_lag_(query.text("sort") == "lag"),
+        offset_(query.size("offset")),
+        limit_(query.size("limit")) {}
+
+  [[nodiscard]] bool by_lag() const { return by_lag_; }
+  // Equal for equal queries only.
+  [[nodiscard]] std::string key() const {
+    return encode_key(search_) + "/" + encode_key(type_) + "/" + encode_key(state_) + "/" +
+           std::to_string(offset_) + "/" + std::to_string(limit_) + (by_lag_ ? "/lag" : "");
+  }
+
+  // Returns the page, and sets how many groups pass the filters. `surveyed` may be null.
+  std::vector<GroupFigures> select(const GroupListing& listing, const SurveyedLags* surveyed,
+                                   std::size_t& matched) const {
+    // The negated lag and the place in the listing, which is in the order of the ids.
+    std::vector<std::pair<std::int64_t, const ListedGroup*>> rows;
+    std::size_t next = 0;
+    for (const ListedGroup& group : listing.groups) {
+      if (!passes(group)) continue;
+      rows.emplace_back(surveyed != nullptr ? -surveyed_lag(*surveyed, group.id, next) : 0, &group);
+    }
+    matched = rows.size();
+    const auto at = [&](std::size_t index) {
+      return rows.begin() + static_cast<std::ptrdiff_t>(std::min(index, matched));
+    };
+    const auto first = at(offset_);
+    const auto last = at(offset_ + limit_);
+    if (surveyed != nullptr) {
+      std::nth_element(rows.begin(), first, rows.end());
+      std::partial_sort(first, last, rows.end());
+    }
+    std::vector<GroupFigures> page;
+    for (auto row = first; row != last; ++row) page.push_back({row->second});
+    return page;
+  }
+
+ private:
+  // Requires ascending ids. `next` is where the search goes on.
+  static std::int64_t surveyed_lag(const SurveyedLags& surveyed, const std::string& id,
+                                   std::size_t& next) {
+    const std::vector<ListedGroup>& groups = surveyed.listing->groups;
+    while (next < groups.size() && groups[next].id < id) ++next;
+    return next < groups.size() && groups[next].id == id ? surveyed.lags[next] : -1;
+  }
+
+  [[nodiscard]] bool passes(const ListedGroup& group) const {
+    const auto fits = [](const std::string& wanted, const std::string& value) {
+      return wanted.empty() || std::ranges::equal(wanted, value, same_ascii_letter);
+    };
+    return fits(type_, group.kind->type) && fits(state_, group.kind->state) &&
+           has_part(group.id, search_);
+  }
+
+  std::string search_;
+  std::string type_;
+  std::string state_;
+  bool by_lag_;
+  std::size_t offset_;
+  std::size_t limit_;
+};
+
+nlohmann::ordered_json group_counts_json(const GroupListing& listing) {
+  std::map<std::pair<std::string, std::string>, std::size_t> counts;
+  for (const auto& [kind, count] : *listing.kinds) counts[{kind.type, kind.state}] += count;
+  auto all = nlohmann::ordered_json::array();
+  for (const auto& [of, count] : counts) {
+    all.push_back({{"type", of.first}, {"state", of.second}, {"count", count}});
+  }
+  return all;
+}
+
+nlohmann::ordered_json listed_groups_json(const std::vector<GroupFigures>& page) {
+  auto all = nlohmann::ordered_json::array();
+  for (const GroupFigures& figures : page) {
+    const ListedGroup& group = *figures.group;
+    all.push_back({{"id", group.id},
+                   {"key", encode_key(group.id)},
+                   {"type", group.kind->type},
+                   {"protocol_type", group.kind->protocol_type},
+                   {"state", group.kind->state},
+                   {"members", json_or_null(figures.members)},
+                   {"lag", json_or_null(figures.lag)}});
+  }
+  return all;
+}
+
+class GroupListRoute {
+ public:
+  GroupListRoute(const ApiContext& context, ShardLister& lister, std::size_t lag_groups)
+      : context_(context),
+        catalog_(context, lister),
+        survey_(context, lister, catalog_, lag_groups) {}
+
+  AdminResponse respond(const GroupQuery& query) {
+    const auto listing = catalog_.get(ListScope::all_shards);
+    if (!listing) return failure_response(listing.error());
+    const auto surveyed = query.by_lag() ? survey_.all_lags() : nullptr;
+    const auto page = pages_.get(query.key(), [&]() -> Outcome<Page> {
+      return read_page(query, **listing, surveyed.get());
+    });
+    return page ? (*page)->response : failure_response(page.error());
+  }
+
+  std::string metrics_text() { return survey_.metrics_text(); }
+
+ private:
+  struct Page {
+    AdminResponse response;
+    std::size_t work = 0;
+
+    [[nodiscard]] std::size_t items() const { return work; }
+  };
+
+  Page read_page(const GroupQuery& query, const GroupListing& listing,
+                 const SurveyedLags* surveyed) {
+    constexpr std::size_t filtered_groups_per_item = 100;
+    std::size_t matched = 0;
+    std::vector<GroupFigures> page = query.select(listing, surveyed, matched);
+    BatchResult result{listing.groups.size() / filtered_groups_per_item, listing.incomplete};
+    Client client = context_.client();
+    const auto until = Pace::Clock::now() + page_patience;
+    const bool is_read = each_batch(page, [&](std::span<GroupFigures> batch) {
+      if (Pace::Clock::now() > until) return false;
+      result.add(read_member_counts(client, batch));
+      result.add(read_lags(client, batch));
+      return true;
+    });
+    if (!is_read) result.note("reading the groups' members and lag took too long");
+    std::optional<std::int64_t> surveyed_ms;
+    if (surveyed != nullptr) {
+      surveyed_ms = surveyed->started_wall_ms;
+      if (!surveyed->problem.empty()) result.note("in the lag survey, " + surveyed->problem);
+      // The survey chose the page's groups, but their lag has been read again since.
+      std::ranges::stable_sort(page, std::greater{}, &GroupFigures::lag);
+    }
+    return {json_response({{"total", listing.groups.size()},
+                           {"matched", matched},
+                           {"counts", group_counts_json(listing)},
+                           {"groups", listed_groups_json(page)},
+                           {"listed_ms", listing.wall_ms},
+                           {"lag_surveyed_ms", json_or_null(surveyed_ms)},
+                           {"incomplete", json_or_null(result.problem)}}),
+            result.items};
+  }
+
+  const ApiContext& context_;
+  GroupCatalog catalog_;
+  LagSurvey survey_;
+  PacedByKey<Page> pages_{most_kept_pages, {.longest_wait = std::chrono::seconds(10)}};
+};
+
+}  // namespace
+
+std::function<std::string()> add_list_routes(AdminRoutes& routes, const ApiContext& context,
+                                             ShardLister& lister, std::size_t lag_groups) {
+  const auto route = std::make_shared<GroupListRoute>(context, lister, lag_groups);
+  routes.add({.path = "/api/v1/groups",
+              .parameters = {text_parameter("search"), text_parameter("type"),
+                             text_parameter("state"), choice_parameter("sort", {"id", "lag"}),
+                             offset_parameter(), limit_parameter()},
+              .handler = [route](const AdminRequest& request) {
+                return route->respond(GroupQuery(request.query));
+              }});
+  return [route] { return route->metrics_text(); };
+}
+
+}  // namespace muster::host

@@ -1,0 +1,202 @@
+// The fields of host/admin/api/openapi.yaml that the console reads.
+
+type Text = string | null;
+type Count = number | null;
+export type Partitions = Record<string, number[]>;
+
+export interface Status {
+  version: string;
+  mode: string;
+  started_ms: number;
+  now_ms: number;
+  problem: Text;
+  accepts_changes: boolean;
+}
+
+export interface Host {
+  id: string;
+  address: Text;
+  version: string;
+  state: string;
+  problem: Text;
+  responded: boolean;
+  shards: number;
+  assignors: string;
+  plugins: { name: string; id: string; version: string }[];
+}
+
+export interface Shard { shard: number; owner: Text; epoch: Count; state: string }
+
+export interface Hosts {
+  name: Text;
+  hosts: Host[];
+  differences: string[];
+  spaces: { name: string; shards: Shard[] }[];
+}
+
+export interface Plugin {
+  name: string;
+  id: string;
+  version: string;
+  license: string;
+  state: string;
+  why?: string;
+  optional: boolean;
+  file: string;
+  exports: string[];
+  isolation: string;
+  faults: number;
+  last_fault?: { at_ms: number; why: string };
+  problem: Text;
+}
+
+export interface Assignor { name: string; type: string; plugin: string; version: string }
+
+export interface Page { total: number; matched: number }
+
+export interface GroupList extends Page {
+  counts: { type: string; state: string; count: number }[];
+  groups: { id: string; key: string; type: string; protocol_type: string; state: string; members: Count; lag: Count }[];
+  listed_ms: number;
+  lag_surveyed_ms: Count;
+  incomplete: Text;
+}
+
+export interface Blocker {
+  member: string;
+  client_id: string;
+  reason: string;
+  holds?: Partitions;
+  hold_count?: number;
+  waiting?: string[];
+  waiting_count?: number;
+  deadline_ms?: number;
+  session_deadline_ms?: number;
+}
+
+export type ShareCounter =
+  "in_flight" | "accepted" | "released" | "rejected" | "renewals" | "lock_timeouts" | "redeliveries" | "dead_letters";
+
+export interface SharePartition extends Record<ShareCounter, number> {
+  topic: string;
+  partition: number;
+  start_offset: number;
+  end_offset: number;
+}
+
+export interface Report {
+  member_count?: number;
+  epoch?: number;
+  assignment_epoch?: number;
+  blocker_count?: number;
+  blockers?: Blocker[];
+  status?: { code: string; detail: string }[];
+  share_partition_count?: number;
+  share_partitions?: SharePartition[];
+  dead_letter_topic?: string;
+}
+
+export interface Group {
+  group: string;
+  key: string;
+  plugin: string;
+  type: string;
+  protocol_type: string;
+  state: string;
+  shard: number;
+  assignor: { name: Text; version: Text; options: Text; wanted: Text; fault: Text; warning: Text } | null;
+  report?: Report | Text;
+}
+
+export interface Placement {
+  name: string;
+  partition: number;
+  role: "active" | "standby" | "warmup";
+  state: "owned" | "gaining" | "losing" | "unowned";
+  lag: Count;
+  restored?: number;
+  restore_end?: number;
+}
+
+export interface Member {
+  id: string;
+  instance_id: Text;
+  rack: Text;
+  client_id: string;
+  client_host: string;
+  epoch: Count;
+  classic?: boolean;
+  process_id?: string;
+  topics: string[];
+  regex: Text;
+  lag: Count;
+  placements: Placement[];
+}
+
+export interface MemberList extends Page {
+  read_ms: number;
+  lag: Count;
+  max_lag: Count;
+  lag_unknown: Text;
+  members: Member[];
+  unowned_count: number;
+  unowned: Placement[];
+}
+
+export interface OffsetList extends Page {
+  offsets: {
+    topic: string;
+    partition: number;
+    committed: Count;
+    metadata: string;
+    end: Count;
+    lag: Count;
+    member: Text;
+    error?: string;
+  }[];
+}
+
+export interface Move { topic?: string; subtopology?: string; partition: number; from: Text; to: Text }
+
+export interface HistoryEntry {
+  at_ms: number;
+  settled_ms: Count;
+  type: string;
+  epoch: number;
+  cause: string;
+  member: Text;
+  detail: Text;
+  assignor: Text;
+  elapsed_us: Count;
+  member_count: number;
+  move_count: Count;
+  moves: Move[];
+}
+
+export interface History { since_ms: number; dropped: number; rebalances: HistoryEntry[] }
+
+export interface Rebalance {
+  assignor: string;
+  predicted: boolean;
+  config_set: Text;
+  warning: Text;
+  epoch: number;
+  elapsed_us: number;
+  unassigned: number;
+  move_count: number;
+  members: { id: string; client_id: string; before: number; after: number; lag_before?: Count; lag_after?: Count }[];
+  moves: Move[];
+}
+
+export interface Subtopology {
+  id: string;
+  tasks: Count;
+  lag: Count;
+  source_topics: string[];
+  repartition_source_topics: string[];
+  repartition_sink_topics: string[];
+  changelog_topics: string[];
+  processors?: { name: string; source_topics: string[]; sink_topic: Text; stores: string[]; successors: string[] }[];
+}
+
+export interface Topology { epoch: Count; subtopologies: Subtopology[] }

@@ -1,0 +1,130 @@
+// Asks a host in Kafka's protocol, over its local socket, TCP or calls within its process: each
+// request in the newest version that both know. Owner: host/admin/inspect. One thread.
+#pragma once
+
+#include "admin/inspect/failure.hpp"
+
+#include <client/connection.hpp>
+
+#include <muster/protocol/errors.hpp>
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <thread>
+
+namespace muster::host {
+
+using client::Reply;
+
+// Where the commands look for a host, and how long they wait for each answer.
+struct Target {
+  std::vector<client::Address> servers;  // over TCP; if empty, the socket in the data folder
+  std::filesystem::path data_dir;
+  client::ClientSettings settings;
+  std::chrono::milliseconds patience{15000};
+
+  [[nodiscard]] std::string text() const;  // "127.0.0.1:9092", "data/muster.sock"
+};
+
+// The host in this process. Like the local socket, it grants every right and passes requests on to
+// the right broker or host.
+struct OwnHost {
+  client::BrokerVersions versions;
+  // Blocks until it has the response's body.
+  std::function<Outcome<protocol::Buffer>(client::Call, protocol::Buffer body)> exchange;
+};
+
+class Client {
+ public:
+  // Connects to the first server that is reachable.
+  [[nodiscard]] static Outcome<Client> connect(const Target& target);
+  // `patience` limits how long requests are repeated while a shard loads.
+  Client(OwnHost host, std::chrono::milliseconds patience) : own_host_(std::move(host)) {
+    target_.patience = patience;
+  }
+
+  // Over the local socket the host passes requests on to the right broker itself.
+  [[nodiscard]] bool is_local() const { return target_.servers.empty(); }
+  // A connection with the same settings to another broker, which lives as long as this one.
+  [[nodiscard]] Outcome<Client*> broker(const client::Address& address);
+
+  // The newest version up to `newest` that both know.
+  template <class Request>
+  [[nodiscard]] std::optional<std::int16_t> version_of(
+      std::int16_t newest = Request::max_version) const {
+    const auto version = common_version(Request::api_key, {Request::min_version, newest});
+    return version ? std::optional(*version) : std::nullopt;
+  }
+
+  // Whether the host lists an API that Kafka does not have.
+  [[nodiscard]] bool has_third_party_apis() const;
+  // Whether the server has closed the connection, as it does after a request that it does not know.
+  [[nodiscard]] bool was_closed() const { return connection_ && connection_->closed_by_peer(); }
+  // Whether it may have done so for want of a login. A SASL listener responds to ApiVersions and
+  // closes the connection at the next request.
+  [[nodiscard]] bool may_need_login() const {
+    return !is_local() && !uses_sasl(target_.settings.protocol);
+  }
+  // Replaces a connection that the server has closed.
+  [[nodiscard]] Outcome<void> reconnect();
+
+  template <class Response, class Request>
+  [[nodiscard]] Outcome<Reply<Response>> ask(const Request& request,
+                                             std::int16_t newest = Request::max_version) {
+    const auto version = common_version(Request::api_key, {Request::min_version, newest});
+    if (!version) return std::unexpected(version.error());
+    protocol::Buffer body;
+    protocol::encode(request, *version, body);
+    auto bytes = exchange(client::call_of<Request>(*version), std::move(body));
+    if (!bytes) return std::unexpected(bytes.error());
+    Reply<Response> reply{std::move(*bytes)};
+    auto message = protocol::decode<Response>(reply.bytes, *version);
+    if (!message) {
+      return std::unexpected(Failure{client::unreadable_response(Request::api_key, peer()).what});
+    }
+    reply.message = std::move(*message);
+    return reply;
+  }
+
+  // As `ask`, again and again while the host still loads, for as long as one waits for an answer.
+  // `error_of` finds the error in a message.
+  template <class Response, class Request, class ErrorOf>
+  [[nodiscard]] Outcome<Reply<Response>> ask_loaded(const Request& request, ErrorOf error_of,
+                                                    std::int16_t newest = Request::max_version) {
+    const auto until = std::chrono::steady_clock::now() + target_.patience;
+    for (;;) {
+      auto reply = ask<Response>(request, newest);
+      if (!reply || !loads(error_of(reply->message)) || std::chrono::steady_clock::now() > until) {
+        return reply;
+      }
+      std::this_thread::sleep_for(ask_again);
+    }
+  }
+
+ private:
+  static constexpr std::chrono::milliseconds ask_again{50};
+
+  Client(client::Connection connection, Target target)
+      : connection_(std::move(connection)), target_(std::move(target)) {}
+
+  static bool loads(std::int16_t error) {
+    return error == protocol::code(protocol::Error::coordinator_load_in_progress) ||
+           error == protocol::code(protocol::Error::coordinator_not_available);
+  }
+  Outcome<std::int16_t> common_version(std::int16_t api_key, client::VersionRange ours) const;
+  Outcome<protocol::Buffer> exchange(client::Call call, protocol::Buffer body);
+  const client::BrokerVersions& versions() const {
+    return connection_ ? connection_->versions() : own_host_.versions;
+  }
+  std::string peer() const { return connection_ ? connection_->peer() : "this process"; }
+
+  std::optional<client::Connection> connection_;  // empty: own_host_ is used
+  OwnHost own_host_;
+  Target target_;
+  // A failure is kept too, so that a broker that is down costs one timeout.
+  std::map<client::Address, Outcome<std::unique_ptr<Client>>> brokers_;
+};
+
+}  // namespace muster::host

@@ -1,0 +1,222 @@
+#include "admin/inspect/group_assignor.hpp"
+
+#include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_reading.hpp"
+#include "config/nearest_name.hpp"
+
+#include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/describe_assignor_response.hpp>
+#include <muster/protocol/messages/rebalance_group_request.hpp>
+#include <muster/protocol/messages/rebalance_group_response.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+#include <utility>
+
+namespace muster::host {
+namespace {
+
+constexpr std::chrono::seconds swap_patience{2};
+constexpr std::chrono::milliseconds swap_poll_interval{20};
+
+std::string cannot_rebalance(const GroupRow& group) {
+  return "cannot rebalance group '" + group.id + "'";
+}
+
+// Kafka logs an error and closes the connection when it gets an unknown API key. A group protocol
+// that serves Muster's requests is therefore recognised by a config that only it declares.
+Outcome<void> check_assignor_apis(Client& client, const GroupRow& group) {
+  if (group.type == "classic") {
+    return std::unexpected(
+        Failure{cannot_rebalance(group) +
+                ": a classic group assigns on the client; to have Muster assign "
+                "for it, set consumer.assignor.name with `muster group config`"});
+  }
+  const auto configs = describe_configs(client, ConfigResource::group, group.id);
+  if (!configs) return std::unexpected(configs.error());
+  if (std::ranges::count(*configs, group.type + ".assignor.period.ms", &ConfigRow::name) == 0) {
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   ": the server does not support this for groups of type '" +
+                                   group.type + "'"});
+  }
+  return {};
+}
+
+// Sends a request and turns the error of its response into a failure that starts with `what`.
+template <class Response, class Request>
+Outcome<Reply<Response>> ask_checked(Client& client, const Request& request,
+                                     const std::string& what) {
+  auto reply = client.ask_loaded<Response>(
+      request, [](const Response& message) { return message.error_code; });
+  if (!reply || reply->message.error_code == 0) return reply;
+  return std::unexpected(
+      kafka_failure(what, reply->message.error_code, reply->message.error_message));
+}
+
+Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
+  protocol::DescribeAssignorRequest request;
+  request.group_id = group.id;
+  const auto reply = ask_checked<protocol::DescribeAssignorResponse>(
+      client, request, "cannot describe the assignor of group '" + group.id + "'");
+  if (!reply) return std::unexpected(reply.error());
+  const auto& status = reply->message;
+  return AssignorStatus{std::string(status.name),    std::string(status.plugin_version),
+                        std::string(status.options), std::string(status.wanted),
+                        std::string(status.fault),   std::string(status.warning)};
+}
+
+// A group protocol cannot list the loaded assignors, but the host does when it rejects a config
+// that names an unknown one. Returns that part of its message, if there is one.
+std::string valid_assignors(Client& client, const GroupRow& group, const std::string& assignor) {
+  if (assignor.empty()) return {};
+  const auto tried =
+      alter_group_configs(client, group.id, {{group.type + ".assignor.name=" + assignor}, {}},
+                          /*validate_only=*/true);
+  const std::size_t at = tried ? std::string::npos : tried.error().what.rfind(valid_names_intro);
+  return at == std::string::npos ? "" : tried.error().what.substr(at);
+}
+
+Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group,
+                                           const RebalanceOptions& options) {
+  protocol::RebalanceGroupRequest request;
+  request.group_id = group.id;
+  request.assignor = options.assignor;
+  request.dry_run = options.dry_run;
+  const auto reply =
+      ask_checked<protocol::RebalanceGroupResponse>(client, request, cannot_rebalance(group));
+  if (!reply) {
+    Failure failure = reply.error();
+    if (failure.code == ExitCode::failed) {
+      const std::string valid = valid_assignors(client, group, options.assignor);
+      if (!valid.empty() && failure.what.ends_with('.')) failure.what.pop_back();
+      failure.what += valid;
+    }
+    return std::unexpected(std::move(failure));
+  }
+  const auto& result = reply->message;
+  RebalanceReport report;
+  report.group = group;
+  report.assignor = result.assignor;
+  report.dry_run = options.dry_run;
+  report.epoch = result.epoch;
+  report.elapsed_us = result.elapsed_us;
+  report.unassigned = result.unassigned;
+  report.move_count = result.move_count;
+  report.warning = result.warning;
+  for (const auto& member : result.members) {
+    report.members.push_back({std::string(member.member_id), std::string(member.client_id),
+                              member.before, member.after});
+  }
+  const auto member_id = [&](std::int32_t index) {
+    const auto at = static_cast<std::size_t>(index);
+    return at < report.members.size() ? report.members[at].id : std::string();
+  };
+  for (const auto& move : result.moves) {
+    report.moves.push_back(
+        {std::string(move.topic), move.partition, member_id(move.from), member_id(move.to)});
+  }
+  return report;
+}
+
+Outcome<GroupDescription> read_targets(Client& client, const GroupRow& group) {
+  GroupDescription description;
+  description.group = group;
+  read_members(client, description);
+  if (description.members_unknown.empty()) return description;
+  return std::unexpected(Failure{description.members_unknown});
+}
+
+// The config change starts the swap by itself, and a second run could move partitions again. A run
+// is forced only if the swap is held up, as by the reassignment rate.
+Outcome<void> await_swap(Client& client, const GroupRow& group, const std::string& assignor) {
+  const auto until = std::chrono::steady_clock::now() + swap_patience;
+  do {
+    const auto status = assignor_status(client, group);
+    if (!status) return std::unexpected(status.error());
+    if (status->name == assignor) return {};
+    std::this_thread::sleep_for(swap_poll_interval);
+  } while (std::chrono::steady_clock::now() < until);
+  const auto forced = request_rebalance(client, group, {});
+  if (!forced) return std::unexpected(forced.error());
+  if (forced->assignor == assignor) return {};
+  return std::unexpected(Failure{"the group uses the fallback '" + forced->assignor +
+                                 "'; `muster group describe` shows why"});
+}
+
+// Turns the report of the dry run into that of the swap.
+Outcome<RebalanceReport> observe_swap(Client& client, const GroupDescription& before,
+                                      RebalanceReport report) {
+  if (const auto swapped = await_swap(client, before.group, report.assignor); !swapped) {
+    return std::unexpected(swapped.error());
+  }
+  const auto after = read_targets(client, before.group);
+  if (!after) return std::unexpected(after.error());
+  report.dry_run = false;
+  report.epoch = after->assignment_epoch.value_or(report.epoch);
+  // ShareGroupDescribe does not report targets.
+  report.predicted = before.group.type == "share";
+  if (!report.predicted) report.compare(before, *after);
+  return report;
+}
+
+Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
+                                       const std::string& assignor) {
+  auto plan = request_rebalance(client, group, {assignor, true});
+  if (!plan) return plan;
+  const auto current = assignor_status(client, group);
+  if (!current) return std::unexpected(current.error());
+  const auto before = read_targets(client, group);
+  if (!before) return std::unexpected(before.error());
+
+  const std::string setting = group.type + ".assignor.name=" + assignor;
+  if (const auto set = alter_group_configs(client, group.id, {{setting}, {}}); !set) {
+    return std::unexpected(set.error());
+  }
+  auto report = current->name == plan->assignor ? request_rebalance(client, group, {})
+                                                : observe_swap(client, *before, std::move(*plan));
+  if (report) {
+    report->config_set = setting;
+  } else {
+    report.error().what = "the group config " + setting + " is set, but " + report.error().what;
+  }
+  return report;
+}
+
+}  // namespace
+
+void read_assignor(Client& client, GroupDescription& description) {
+  if (!check_assignor_apis(client, description.group)) return;
+  auto status = assignor_status(client, description.group);
+  if (!status) return;
+  if (!status->name.empty()) description.assignor = status->name;
+  description.assignor_status = std::move(*status);
+}
+
+std::string warning_after_swap(Client& client, const std::string& id) {
+  const auto until = std::chrono::steady_clock::now() + swap_patience;
+  do {
+    const auto group = find_group(client, id);
+    if (!group || group->state == "Empty" || group->protocol_type != "consumer") return {};
+    GroupDescription description;
+    description.group = *group;
+    read_assignor(client, description);
+    const auto& status = description.assignor_status;
+    if (status && (status->name == status->wanted || !status->fault.empty())) {
+      return status->warning;
+    }
+    std::this_thread::sleep_for(swap_poll_interval);
+  } while (std::chrono::steady_clock::now() < until);
+  return {};
+}
+
+Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
+                                         const RebalanceOptions& options) {
+  if (const auto supported = check_assignor_apis(client, group); !supported) {
+    return std::unexpected(supported.error());
+  }
+  if (options.dry_run || options.assignor.empty()) return request_rebalance(client, group, options);
+  return swap_assignor(client, group, options.assignor);
+}
+
+}  // namespace muster::host

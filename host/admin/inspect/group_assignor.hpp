@@ -1,0 +1,26 @@
+// Describes, runs and swaps a group's assignor through Muster's own requests.
+#pragma once
+
+#include "admin/inspect/client.hpp"
+#include "admin/inspect/descriptions.hpp"
+
+namespace muster::host {
+
+struct RebalanceOptions {
+  std::string assignor;  // empty for the group's own
+  bool dry_run = false;
+};
+
+// Adds the status of the assignor, unless the server or the group's type does not report one.
+void read_assignor(Client& client, GroupDescription& description);
+
+// Waits briefly for a consumer group to follow a change of its assignor, and returns the warning
+// about its new target. Empty if there is none, or if the group takes longer.
+[[nodiscard]] std::string warning_after_swap(Client& client, const std::string& id);
+
+// Returns once the group has its new target; members follow at their next heartbeats. A named
+// assignor is stored in the group's config, but only after a dry run with it has succeeded.
+[[nodiscard]] Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
+                                                       const RebalanceOptions& options);
+
+}  // namespace muster::host

@@ -1,0 +1,29 @@
+// Reads the configs of a group or topic, and changes those of a group.
+#pragma once
+
+#include "admin/inspect/client.hpp"
+#include "admin/inspect/descriptions.hpp"
+
+namespace muster::host {
+
+struct ConfigChanges {
+  std::vector<std::string> set;     // NAME=VALUE
+  std::vector<std::string> remove;  // NAME
+};
+
+// The values are Kafka's resource types.
+enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
+
+// Returns all configs of a resource, including defaults, sorted by name.
+[[nodiscard]] Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
+                                                               const std::string& name);
+
+// Checks what can be checked without a host. A failure is a usage error.
+[[nodiscard]] Outcome<void> check_changes(const std::string& id, const ConfigChanges& changes);
+
+// Applies all of the checked changes or none. The group need not exist.
+[[nodiscard]] Outcome<void> alter_group_configs(Client& client, const std::string& id,
+                                                const ConfigChanges& changes,
+                                                bool validate_only = false);
+
+}  // namespace muster::host

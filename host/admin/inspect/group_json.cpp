@@ -1,0 +1,88 @@
+#include "admin/inspect/group_json.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace muster::host {
+
+using nlohmann::ordered_json;
+
+ordered_json json_or_null(const std::string& text) {
+  return text.empty() ? ordered_json() : ordered_json(text);
+}
+ordered_json json_or_null(const std::optional<std::string>& text) {
+  return text ? ordered_json(*text) : ordered_json();
+}
+ordered_json json_or_null(std::optional<std::int64_t> number) {
+  return number ? ordered_json(*number) : ordered_json();
+}
+
+void to_json(ordered_json& json, const GroupRow& group) {
+  json = {{"id", group.id},
+          {"type", group.type},
+          {"protocol_type", group.protocol_type},
+          {"state", group.state}};
+}
+
+void to_json(ordered_json& json, const TaskRows& tasks) {
+  json = {{"active", tasks.active}, {"standby", tasks.standby}, {"warmup", tasks.warmup}};
+}
+
+void to_json(ordered_json& json, const MemberRow& member) {
+  json = {{"id", member.id},
+          {"instance_id", json_or_null(member.instance_id)},
+          {"rack", json_or_null(member.rack)},
+          {"client_id", member.client_id},
+          {"client_host", member.client_host},
+          {"epoch", json_or_null(member.epoch)},
+          {"topics", member.topics},
+          {"regex", json_or_null(member.regex)},
+          {"assigned", member.assigned},
+          {"target", member.target ? ordered_json(*member.target) : ordered_json()}};
+  if (member.tasks) json["tasks"] = *member.tasks;
+  if (member.target_tasks) json["target_tasks"] = *member.target_tasks;
+  if (member.classic) json["classic"] = *member.classic;
+  if (member.tasks) json["process_id"] = member.process_id;
+}
+
+void to_json(ordered_json& json, const OffsetRow& row) {
+  json = {{"topic", row.topic},
+          {"partition", row.partition},
+          {"committed", json_or_null(row.committed)},
+          {"metadata", row.metadata},
+          {"end", row.end ? ordered_json(*row.end) : ordered_json()},
+          {"lag", json_or_null(row.lag())},
+          {"member", json_or_null(row.member)}};
+  if (!row.end && !row.end.error().empty()) json["error"] = row.end.error();
+}
+
+void to_json(ordered_json& json, const RebalanceReport& report) {
+  ordered_json members = ordered_json::array();
+  for (const auto& member : report.members) {
+    members.push_back({{"id", member.id},
+                       {"client_id", member.client_id},
+                       {"before", member.before},
+                       {"after", member.after}});
+  }
+  ordered_json moves = ordered_json::array();
+  for (const auto& move : report.moves) {
+    moves.push_back({{report.group.type == "streams" ? "subtopology" : "topic", move.topic},
+                     {"partition", move.partition},
+                     {"from", json_or_null(move.from)},
+                     {"to", json_or_null(move.to)}});
+  }
+  json = {{"id", report.group.id},
+          {"type", report.group.type},
+          {"assignor", report.assignor},
+          {"dry_run", report.dry_run},
+          {"predicted", report.dry_run || report.predicted},
+          {"config_set", json_or_null(report.config_set)},
+          {"warning", json_or_null(report.warning)},
+          {"epoch", report.epoch},
+          {"elapsed_us", report.elapsed_us},
+          {"unassigned", report.unassigned},
+          {"move_count", report.move_count},
+          {"members", std::move(members)},
+          {"moves", std::move(moves)}};
+}
+
+}  // namespace muster::host

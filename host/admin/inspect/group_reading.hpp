@@ -1,0 +1,31 @@
+// Asks a host about its groups. Members are read as each type of group tells them; a type that is
+// not known here is told as far as ListGroups and OffsetFetch go. Owner: host/admin/inspect.
+#pragma once
+
+#include "admin/inspect/client.hpp"
+#include "admin/inspect/descriptions.hpp"
+
+namespace muster::host {
+
+// The error in a response about one group.
+template <class Response>
+std::int16_t error_of_group(const Response& message) {
+  return message.groups.empty() ? std::int16_t{0} : message.groups.front().error_code;
+}
+
+// Empty: all.
+struct GroupFilter {
+  std::vector<std::string> states;
+  std::vector<std::string> types;
+};
+
+[[nodiscard]] Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& filter);
+// The failure is "there is no group ...", with the nearest name. All groups are listed only for
+// that, or if the server does not have InspectGroups.
+[[nodiscard]] Outcome<GroupRow> find_group(Client& client, const std::string& id);
+
+// What they cannot tell they say in the description.
+void read_members(Client& client, GroupDescription& description);
+void read_offsets(Client& client, GroupDescription& description);
+
+}  // namespace muster::host

@@ -1,0 +1,38 @@
+#include "admin/inspect/history_json.hpp"
+
+#include "admin/inspect/group_json.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace muster::host {
+
+void to_json(nlohmann::ordered_json& json, const GroupHistory& history) {
+  using Json = nlohmann::ordered_json;
+  Json rebalances = Json::array();
+  for (const PastRebalance& entry : history.rebalances) {
+    Json moves = Json::array();
+    for (const PastRebalance::Move& move : entry.moves) {
+      moves.push_back({{entry.moves_tasks ? "subtopology" : "topic", move.topic},
+                       {"partition", move.partition},
+                       {"from", json_or_null(move.from)},
+                       {"to", json_or_null(move.to)}});
+    }
+    rebalances.push_back({{"at_ms", entry.at_ms},
+                          {"settled_ms", json_or_null(entry.settled_ms)},
+                          {"type", entry.type},
+                          {"epoch", entry.epoch},
+                          {"cause", entry.cause},
+                          {"member", json_or_null(entry.member)},
+                          {"detail", json_or_null(entry.detail)},
+                          {"assignor", json_or_null(entry.assignor)},
+                          {"elapsed_us", json_or_null(entry.elapsed_us)},
+                          {"member_count", entry.member_count},
+                          {"move_count", json_or_null(entry.move_count)},
+                          {"moves", std::move(moves)}});
+  }
+  json = {{"since_ms", history.since_ms},
+          {"dropped", history.dropped},
+          {"rebalances", std::move(rebalances)}};
+}
+
+}  // namespace muster::host

@@ -1,0 +1,95 @@
+#include "admin/inspect/log_offsets.hpp"
+
+#include <muster/protocol/messages/list_offsets_request.hpp>
+#include <muster/protocol/messages/list_offsets_response.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
+
+#include <set>
+
+namespace muster::host {
+namespace {
+
+// Stores the results in `offsets`. Returns the partitions that another broker leads.
+Outcome<TopicPartitions> ask_for_offsets(Client& client, const TopicPartitions& partitions,
+                                         std::int64_t timestamp, PartitionOffsets& offsets) {
+  protocol::ListOffsetsRequest request;
+  request.replica_id = -1;
+  request.timeout_ms = 5000;
+  for (const auto& [name, indexes] : partitions) {
+    auto& topic = request.topics.emplace_back();
+    topic.name = name;
+    for (const std::int32_t index : indexes) {
+      auto& partition = topic.partitions.emplace_back();
+      partition.partition_index = index;
+      partition.timestamp = timestamp;
+    }
+  }
+  TopicPartitions elsewhere;
+  if (request.topics.empty()) return elsewhere;
+  const auto reply = client.ask<protocol::ListOffsetsResponse>(request);
+  if (!reply) return std::unexpected(reply.error());
+  for (const auto& topic : reply->message.topics) {
+    for (const auto& partition : topic.partitions) {
+      auto& offset = offsets[{std::string(topic.name), partition.partition_index}];
+      if (partition.error_code == 0) {
+        offset = partition.offset;
+      } else {
+        offset = std::unexpected(error_name(partition.error_code));
+      }
+      if (partition.error_code == protocol::code(protocol::Error::not_leader_or_follower)) {
+        elsewhere[std::string(topic.name)].push_back(partition.partition_index);
+      }
+    }
+  }
+  return elsewhere;
+}
+
+// Leaves out the partitions that have no leader.
+Outcome<std::map<client::Address, TopicPartitions>> split_by_leader(
+    Client& client, const TopicPartitions& partitions) {
+  protocol::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  for (const auto& [name, indexes] : partitions) request.topics->emplace_back().name = name;
+  const auto reply = client.ask<protocol::MetadataResponse>(request);
+  if (!reply) return std::unexpected(reply.error());
+  std::map<std::int32_t, client::Address> brokers;
+  for (const auto& broker : reply->message.brokers) {
+    brokers[broker.node_id] = {std::string(broker.host), static_cast<std::uint16_t>(broker.port)};
+  }
+  std::map<client::Address, TopicPartitions> split;
+  for (const auto& topic : reply->message.topics) {
+    const auto wanted = partitions.find(std::string(topic.name.value_or("")));
+    if (wanted == partitions.end()) continue;
+    const std::set indexes(wanted->second.begin(), wanted->second.end());
+    for (const auto& partition : topic.partitions) {
+      const auto leader = brokers.find(partition.leader_id);
+      if (leader == brokers.end() || !indexes.contains(partition.partition_index)) continue;
+      split[leader->second][wanted->first].push_back(partition.partition_index);
+    }
+  }
+  return split;
+}
+
+}  // namespace
+
+Outcome<PartitionOffsets> list_offsets(Client& client, const TopicPartitions& partitions,
+                                       std::int64_t timestamp) {
+  PartitionOffsets offsets;
+  const auto elsewhere = ask_for_offsets(client, partitions, timestamp, offsets);
+  if (!elsewhere) return std::unexpected(elsewhere.error());
+  if (elsewhere->empty() || client.is_local()) return offsets;
+  const auto leaders = split_by_leader(client, *elsewhere);
+  if (!leaders) return std::unexpected(leaders.error());
+  for (const auto& [address, led] : *leaders) {
+    const auto leader = client.broker(address);
+    if (leader && ask_for_offsets(**leader, led, timestamp, offsets)) continue;
+    const std::string error = error_name(protocol::code(protocol::Error::broker_not_available));
+    for (const auto& [topic, indexes] : led) {
+      for (const std::int32_t index : indexes) offsets[{topic, index}] = std::unexpected(error);
+    }
+  }
+  return offsets;
+}
+
+}  // namespace muster::host

@@ -1,0 +1,20 @@
+// The groups that `muster plugin check` runs. A seed gives the same groups in every build.
+#pragma once
+
+#include "author/offline/group.hpp"
+
+namespace muster::host::offline {
+
+// Small groups with any feature that a view can have, the smallest first.
+[[nodiscard]] std::vector<Group> varied_groups(GroupType type, std::uint64_t seed);
+
+// Groups of equal members that start without an assignment, and then see joins and leaves. They
+// give balance and stickiness a meaning.
+[[nodiscard]] std::vector<Group> regular_groups(GroupType type, std::uint64_t seed);
+
+inline constexpr int large_group_members = 200;
+inline constexpr int large_group_units = 5000;
+// A regular group of that size, with one join.
+[[nodiscard]] Group large_group(GroupType type);
+
+}  // namespace muster::host::offline

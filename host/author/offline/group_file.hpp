@@ -1,0 +1,29 @@
+// The JSON form of groups, which docs/checking-plugins.md describes.
+#pragma once
+
+#include "author/offline/group.hpp"
+
+#include <cstddef>
+#include <span>
+
+namespace muster::host::offline {
+
+// These limits apply to a file as a whole.
+inline constexpr std::size_t max_file_bytes = 64U << 20U;
+inline constexpr std::int64_t max_members = 10'000;
+inline constexpr std::int64_t max_topics = 10'000;
+inline constexpr std::int64_t max_units = 1'000'000;
+inline constexpr std::int64_t max_runs = 10'000;
+
+// Reads one group, or a list of groups of one type. A group that has topics and states no type is
+// of `default_type`. The error names the place, but not the file.
+[[nodiscard]] std::expected<std::vector<Group>, std::string> read_group_file(
+    std::string_view text, GroupType default_type);
+
+// Checks that all steps are possible and within `max_runs`, as read_group_file does.
+[[nodiscard]] std::expected<void, std::string> check_steps(std::span<const Group> groups);
+
+// Leaves out defaults, and writes one line for each topic, member and step.
+[[nodiscard]] std::string write_group_file(std::span<const Group> groups);
+
+}  // namespace muster::host::offline

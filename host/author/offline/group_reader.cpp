@@ -1,0 +1,385 @@
+// Reads groups from JSON, and refuses those that no host would pass to an assignor.
+#include "author/offline/group_file.hpp"
+#include "author/offline/json_input.hpp"
+#include "config/nearest_name.hpp"
+
+#include "config/name_list.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+namespace muster::host::offline {
+namespace {
+
+constexpr std::size_t max_racks_per_partition = 32;
+constexpr std::size_t max_name_bytes = 32'767;  // of a string in Kafka's protocol
+
+template <class Item>
+std::vector<Item> sorted_set(std::vector<Item> items) {
+  std::ranges::sort(items);
+  items.erase(std::unique(items.begin(), items.end()), items.end());
+  return items;
+}
+
+std::string read_name(const JsonInput& in) {
+  std::string name = in.text();
+  if (name.size() > max_name_bytes) in.fail("a name has at most 32767 bytes");
+  return name;
+}
+
+Names read_names(const JsonInput& in) {
+  if (in.value().is_string()) return {read_name(in)};
+  Names names;
+  for (const JsonInput& item : in.items()) names.push_back(read_name(item));
+  return names;
+}
+
+std::vector<std::int32_t> read_numbers(const JsonInput& in, std::uint32_t size) {
+  std::vector<std::int32_t> numbers;
+  for (const JsonInput& item : in.items()) {
+    numbers.push_back(static_cast<std::int32_t>(item.integer(0, size - 1)));
+  }
+  return sorted_set(std::move(numbers));
+}
+
+std::int64_t read_offset(const JsonInput& in) {
+  return in.value().is_null() ? -1 : in.integer(-1, INT64_MAX);
+}
+
+double read_rate(const JsonInput& in) {
+  if (in.value().is_null()) return -1;
+  const double rate = in.value().is_number() ? in.value().get<double>() : -2;
+  if (rate < 0 && rate != -1) in.expected("a number of at least 0, or -1");
+  return rate;
+}
+
+// Reads one value for all partitions, or a list with one for each.
+template <class Value>
+std::vector<Value> read_column(const std::optional<JsonInput>& in, std::uint32_t size,
+                               Value (*read)(const JsonInput&)) {
+  if (!in) return {};
+  if (!in->value().is_array()) return std::vector<Value>(size, read(*in));
+  std::vector<Value> values;
+  for (const JsonInput& item : in->items()) values.push_back(read(item));
+  if (values.size() != size) {
+    in->fail("expected " + std::to_string(size) + " values, but found " +
+             std::to_string(values.size()));
+  }
+  return values;
+}
+
+std::vector<Names> read_racks(const JsonInput& in, std::uint32_t partitions) {
+  std::vector<Names> racks;
+  for (const JsonInput& item : in.items()) {
+    if (!item.value().is_array()) item.expected("the list of one partition's racks");
+    racks.push_back(sorted_set(read_names(item)));
+    if (racks.back().size() > max_racks_per_partition) item.fail("the limit is 32 racks");
+  }
+  if (racks.size() > partitions) in.fail("there are more entries than partitions");
+  return racks;
+}
+
+std::string read_option(const JsonInput& in) {
+  if (in.value().is_string()) return in.text();
+  if (in.value().is_number() || in.value().is_boolean()) return in.value().dump();
+  if (!in.value().is_array()) in.expected("a string, number, boolean or list of strings");
+  std::string text;
+  for (const std::string& item : read_names(in)) text += (text.empty() ? "" : ",") + item;
+  return text;
+}
+
+// What is left of a limit of the file.
+struct Allowance {
+  std::int64_t limit;
+  const char* what;
+  std::int64_t used = 0;
+
+  void spend(std::int64_t amount, const JsonInput& place) {
+    used += amount;
+    if (used > limit) place.fail("a file has at most " + std::to_string(limit) + " " + what);
+  }
+};
+
+class GroupReader {
+ public:
+  Group read(const JsonInput& in, GroupType default_type) {
+    group_ = {};
+    group_.type = in.find("subtopologies") ? GroupType::streams : default_type;
+    if (const auto type = in.find("type")) {
+      const auto named = type_named(type->text());
+      if (!named) type->expected(R"("consumer", "share" or "streams")");
+      group_.type = *named;
+    }
+    Names keys{"id", "type", topics_key(), "members", "options", "steps"};
+    if (has_tasks()) {
+      keys.insert(keys.end(), {"num_standby_replicas", "num_warmup_replicas",
+                               "acceptable_recovery_lag", "rack_aware_tags"});
+    }
+    in.allow_keys(described("a group"), keys);
+    if (const auto id = in.find("id")) {
+      group_.id = read_name(*id);
+      if (group_.id.empty()) id->fail("a group needs an id");
+    }
+    read_topics(in.at(topics_key()));
+    read_members(in.at("members"));
+    read_settings(in);
+    if (const auto options = in.find("options")) {
+      for (const auto& [name, value] : options->entries()) {
+        group_.options[name] = read_option(value);
+      }
+    }
+    if (const auto steps = in.find("steps")) {
+      for (const JsonInput& step : steps->items()) group_.steps.push_back(read_step(step));
+    }
+    return std::move(group_);
+  }
+
+ private:
+  [[nodiscard]] bool has_tasks() const { return group_.type == GroupType::streams; }
+  [[nodiscard]] std::string topics_key() const { return has_tasks() ? "subtopologies" : "topics"; }
+  [[nodiscard]] std::string topic_word() const { return has_tasks() ? "sub-topology" : "topic"; }
+  [[nodiscard]] std::string described(const std::string& what) const {
+    return what + " (type " + to_string(group_.type) + ")";
+  }
+
+  void read_topics(const JsonInput& in) {
+    if (!in.value().is_object()) in.expected(R"(an object such as {"name": 6})");
+    std::set<protocol::Uuid> ids;
+    for (const auto& [name, value] : in.entries()) {
+      topics_.spend(1, in);
+      if (name.empty()) in.fail("a " + topic_word() + " needs a name");
+      if (name.size() > max_name_bytes) in.fail("a name has at most 32767 bytes");
+      const Topic& topic = group_.topics[name] = read_topic(value);
+      if (topic.id && !ids.insert(*topic.id).second) value.fail("another topic has the same id");
+    }
+  }
+
+  Topic read_topic(const JsonInput& in) {
+    const std::string size_key = units_name(group_.type);
+    Names keys{size_key, "committed_offsets", "end_offsets", "produce_rates"};
+    if (has_tasks()) keys.insert(keys.end(), {"stateful", "source_topics"});
+    if (!has_tasks()) keys.insert(keys.end(), {"id", "racks"});
+    if (group_.type == GroupType::share) keys.emplace_back("unassignable");
+    if (in.value().is_object()) in.allow_keys(described("a " + topic_word()), keys);
+
+    Topic topic;
+    const JsonInput size = in.value().is_object() ? in.at(size_key) : in;
+    topic.size = static_cast<std::uint32_t>(size.integer(1, max_units));
+    units_.spend(topic.size, size);
+    if (const auto id = in.find("id")) {
+      topic.id = protocol::Uuid::from_string(id->text());
+      if (!topic.id || topic.id->is_zero()) id->expected("a topic id of 22 Base64 characters");
+    }
+    if (const auto racks = in.find("racks")) topic.racks = read_racks(*racks, topic.size);
+    topic.committed_offsets = read_column(in.find("committed_offsets"), topic.size, read_offset);
+    topic.end_offsets = read_column(in.find("end_offsets"), topic.size, read_offset);
+    topic.produce_rates = read_column(in.find("produce_rates"), topic.size, read_rate);
+    if (const auto some = in.find("unassignable")) {
+      topic.unassignable = read_numbers(*some, topic.size);
+    }
+    if (const auto stateful = in.find("stateful")) topic.stateful = stateful->boolean();
+    if (const auto sources = in.find("source_topics")) topic.source_topics = read_names(*sources);
+    return topic;
+  }
+
+  [[nodiscard]] const Topic& topic_named(const std::string& name, const JsonInput& place) const {
+    if (const auto found = group_.topics.find(name); found != group_.topics.end()) {
+      return found->second;
+    }
+    Names known;
+    for (const auto& entry : group_.topics) known.push_back(entry.first);
+    place.fail("unknown " + topic_word() + " '" + name + "'; the group has: " + listed(known) +
+               did_you_mean(name, known));
+  }
+
+  void read_members(const JsonInput& in) {
+    if (in.value().is_number()) {
+      const std::int64_t count = in.integer(1, max_members);
+      members_.spend(count, in);
+      const std::size_t width = std::to_string(count).size();
+      for (std::int64_t i = 1; i <= count; ++i) {
+        const std::string number = std::to_string(i);
+        group_.members.push_back({"m" + std::string(width - number.size(), '0') + number});
+      }
+      return;
+    }
+    if (!in.value().is_array()) in.expected("a list of members, or their number");
+    if (in.value().empty()) in.fail("a group needs at least one member");
+    members_.spend(std::ssize(in.value()), in);
+    std::set<std::string> ids;
+    std::set<std::string> instance_ids;
+    std::map<std::string, std::set<std::int32_t>> owned;
+    for (const JsonInput& item : in.items()) {
+      const Member& member = group_.members.emplace_back(read_member(item));
+      if (!ids.insert(member.id).second) item.fail("another member has the id '" + member.id + "'");
+      if (member.instance_id && !instance_ids.insert(*member.instance_id).second) {
+        item.fail("another member has the instance id '" + *member.instance_id + "'");
+      }
+      if (group_.type != GroupType::consumer) continue;
+      for (const auto& [topic, partitions] : member.holds.assigned) {
+        for (const std::int32_t partition : partitions) {
+          if (owned[topic].insert(partition).second) continue;
+          item.fail(topic + "-" + std::to_string(partition) + " is assigned to another member too");
+        }
+      }
+    }
+  }
+
+  [[nodiscard]] Names member_keys() const {
+    Names keys{"id", topics_key(), "assigned", "rack", "client_id", "client_host"};
+    if (group_.type != GroupType::share) keys.emplace_back("instance_id");
+    if (group_.type == GroupType::consumer) keys.emplace_back("matched");
+    if (has_tasks()) {
+      keys.insert(keys.end(),
+                  {"process", "tags", "standby", "warmup", "task_offsets", "task_end_offsets"});
+    }
+    return keys;
+  }
+
+  [[nodiscard]] Member read_member(const JsonInput& in) const {
+    if (!in.value().is_string()) in.allow_keys(described("a member"), member_keys());
+    Member member{read_name(in.value().is_string() ? in : in.at("id"))};
+    if (member.id.empty()) in.fail("a member needs an id");
+    const auto name_at = [&](const char* key) -> std::optional<std::string> {
+      const auto value = in.find(key);
+      return value ? std::optional(read_name(*value)) : std::nullopt;
+    };
+    member.instance_id = name_at("instance_id");
+    member.rack = name_at("rack");
+    member.client_id = name_at("client_id");
+    member.client_host = name_at("client_host");
+    member.process = name_at("process");
+    member.topics = read_subscription(in.find(topics_key()));
+    member.matched = read_subscription(in.find("matched"));
+    if (member.matched && !member.topics) member.topics.emplace();
+    if (const auto tags = in.find("tags")) {
+      for (const auto& [key, value] : tags->entries()) member.tags[key] = read_name(value);
+    }
+    member.holds = {read_units(in.find("assigned")), read_units(in.find("standby")),
+                    read_units(in.find("warmup"))};
+    member.task_offsets = read_task_offsets(in.find("task_offsets"));
+    member.task_end_offsets = read_task_offsets(in.find("task_end_offsets"));
+    return member;
+  }
+
+  [[nodiscard]] std::optional<Names> read_subscription(const std::optional<JsonInput>& in) const {
+    if (!in) return std::nullopt;
+    Names names = sorted_set(read_names(*in));
+    for (const std::string& name : names) (void)topic_named(name, *in);
+    return names;
+  }
+
+  [[nodiscard]] Units read_units(const std::optional<JsonInput>& in) const {
+    Units units;
+    if (!in) return units;
+    for (const auto& [name, value] : in->entries()) {
+      auto numbers = read_numbers(value, topic_named(name, *in).size);
+      if (!numbers.empty()) units[name] = std::move(numbers);
+    }
+    return units;
+  }
+
+  [[nodiscard]] TaskOffsets read_task_offsets(const std::optional<JsonInput>& in) const {
+    TaskOffsets offsets;
+    if (!in) return offsets;
+    for (const auto& [task, value] : in->entries()) {
+      const std::size_t separator = task.rfind('_');
+      const char* const end = task.data() + task.size();
+      std::uint32_t number = 0;
+      const auto read = std::from_chars(task.data() + (separator + 1), end, number);
+      if (separator == std::string::npos || read.ec != std::errc() || read.ptr != end) {
+        in->fail("'" + task + "' is not a task id such as 0_1");
+      }
+      const std::string name = task.substr(0, separator);
+      if (number >= topic_named(name, *in).size) in->fail("there is no task " + task);
+      offsets[{name, static_cast<std::int32_t>(number)}] = value.integer(INT64_MIN, INT64_MAX);
+    }
+    return offsets;
+  }
+
+  void read_settings(const JsonInput& in) {
+    TaskSettings& settings = group_.settings;
+    if (const auto count = in.find("num_standby_replicas")) {
+      settings.num_standby_replicas = static_cast<std::uint32_t>(count->integer(0, INT32_MAX));
+    }
+    if (const auto count = in.find("num_warmup_replicas")) {
+      settings.num_warmup_replicas = static_cast<std::uint32_t>(count->integer(0, INT32_MAX));
+    }
+    if (const auto lag = in.find("acceptable_recovery_lag")) {
+      settings.acceptable_recovery_lag = lag->integer(0, INT64_MAX);
+    }
+    if (const auto tags = in.find("rack_aware_tags")) {
+      settings.rack_aware_tags = read_names(*tags);
+      if (sorted_set(settings.rack_aware_tags).size() != settings.rack_aware_tags.size()) {
+        tags->fail("a tag appears twice");
+      }
+    }
+  }
+
+  [[nodiscard]] Step read_step(const JsonInput& in) const {
+    for (const Change change : {Change::rebalance, Change::rolling_restart}) {
+      if (in.value() == to_string(change)) return {change};
+    }
+    if (!in.value().is_object() || in.value().size() != 1) {
+      in.expected(R"({"join": MEMBER}, {"leave": ID}, {"restart": ID}, "rolling-restart" or )"
+                  R"("rebalance")");
+    }
+    in.allow_keys("a step", {"join", "leave", "restart"});
+    if (const auto id = in.find("leave")) return {Change::leave, {read_name(*id)}};
+    if (const auto id = in.find("restart")) return {Change::restart, {read_name(*id)}};
+    Step join{Change::join, read_member(in.at("join"))};
+    if (join.member.holds != Holdings()) in.fail("a member that joins has no assignment yet");
+    return join;
+  }
+
+  Group group_;
+  Allowance members_{max_members, "members"};
+  Allowance topics_{max_topics, "topics or sub-topologies"};
+  Allowance units_{max_units, "partitions or tasks"};
+};
+
+std::vector<Group> read_document(const JsonInput& in, GroupType default_type) {
+  GroupReader reader;
+  std::vector<Group> groups;
+  for (const JsonInput& item : in.value().is_array() ? in.items() : std::vector{in}) {
+    const Group& group = groups.emplace_back(reader.read(item, default_type));
+    if (groups.size() == 1) continue;
+    if (group.type != groups.front().type) item.fail("all groups must be of the same type");
+    if (!group.options.empty()) item.fail("only the first group has options; they apply to all");
+  }
+  if (groups.empty()) in.fail("the list has no groups");
+  return groups;
+}
+
+}  // namespace
+
+std::expected<std::vector<Group>, std::string> read_group_file(std::string_view text,
+                                                               GroupType default_type) {
+  if (text.size() > max_file_bytes) return std::unexpected("a file has at most 64 MiB");
+  try {
+    const nlohmann::json document = parse_json(text);
+    std::vector<Group> groups = read_document(JsonInput(document), default_type);
+    if (const auto possible = check_steps(groups); !possible) {
+      return std::unexpected(possible.error());
+    }
+    return groups;
+  } catch (const InputError& error) {
+    return std::unexpected(error.what());
+  }
+}
+
+std::expected<void, std::string> check_steps(std::span<const Group> groups) {
+  std::int64_t runs = 0;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto walked = walk(groups[i], [&](const Event&, Group&) { return ++runs <= max_runs; });
+    if (!walked) {
+      return std::unexpected((groups.size() == 1 ? "" : "[" + std::to_string(i) + "]: ") +
+                             walked.error());
+    }
+  }
+  if (runs <= max_runs) return {};
+  return std::unexpected("the steps need more than " + std::to_string(max_runs) + " runs");
+}
+
+}  // namespace muster::host::offline

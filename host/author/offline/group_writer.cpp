@@ -1,0 +1,135 @@
+// Writes groups as JSON that is easy to read and to edit.
+#include "author/offline/group_file.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace muster::host::offline {
+namespace {
+
+using Written = nlohmann::ordered_json;
+
+// Unlike the library's compact form, it has a space after each comma and colon.
+std::string one_line(const Written& value) {
+  if (value.is_primitive()) return value.dump(-1, ' ', false, Written::error_handler_t::replace);
+  std::string text;
+  for (const auto& entry : value.items()) {
+    if (!text.empty()) text += ", ";
+    if (value.is_object()) text += one_line(entry.key()) + ": ";
+    text += one_line(entry.value());
+  }
+  return value.is_object() ? "{" + text + "}" : "[" + text + "]";
+}
+
+std::string block(const Names& lines, const std::string& indent, std::string_view brackets) {
+  std::string text(1, brackets.front());
+  for (const std::string& line : lines)
+    text += (text.size() == 1 ? "\n  " : ",\n  ") + indent + line;
+  return text + (lines.empty() ? "" : "\n" + indent) + brackets.back();
+}
+
+template <class Value>
+void put_given(Written& object, const char* key, const std::optional<Value>& value) {
+  if (value) object[key] = *value;
+}
+
+template <class Values>
+void put_filled(Written& object, const char* key, const Values& values) {
+  if (!values.empty()) object[key] = values;
+}
+
+Written written_topic(const Topic& topic, GroupType type) {
+  Written out{{units_name(type), topic.size}};
+  if (topic.id) out["id"] = topic.id->to_string();
+  if (topic.stateful) out["stateful"] = true;
+  put_filled(out, "source_topics", topic.source_topics);
+  put_filled(out, "racks", topic.racks);
+  put_filled(out, "unassignable", topic.unassignable);
+  put_filled(out, "committed_offsets", topic.committed_offsets);
+  put_filled(out, "end_offsets", topic.end_offsets);
+  put_filled(out, "produce_rates", topic.produce_rates);
+  return out.size() == 1 ? Written(topic.size) : out;
+}
+
+std::map<std::string, std::int64_t> by_task_id(const TaskOffsets& offsets) {
+  std::map<std::string, std::int64_t> out;
+  for (const auto& [task, offset] : offsets) {
+    out[task.first + "_" + std::to_string(task.second)] = offset;
+  }
+  return out;
+}
+
+const char* key_of_topics(GroupType type) {
+  return type == GroupType::streams ? "subtopologies" : "topics";
+}
+
+Written written_member(const Member& member, GroupType type) {
+  Written out{{"id", member.id}};
+  put_given(out, "instance_id", member.instance_id);
+  put_given(out, "rack", member.rack);
+  put_given(out, "client_id", member.client_id);
+  put_given(out, "client_host", member.client_host);
+  put_given(out, "process", member.process);
+  put_filled(out, "tags", member.tags);
+  put_given(out, key_of_topics(type), member.topics);
+  put_given(out, "matched", member.matched);
+  put_filled(out, "assigned", member.holds.assigned);
+  put_filled(out, "standby", member.holds.standby);
+  put_filled(out, "warmup", member.holds.warmup);
+  put_filled(out, "task_offsets", by_task_id(member.task_offsets));
+  put_filled(out, "task_end_offsets", by_task_id(member.task_end_offsets));
+  return out.size() == 1 ? Written(member.id) : out;
+}
+
+Written written_step(const Step& step, GroupType type) {
+  if (step.member.id.empty()) return to_string(step.change);
+  return Written{{to_string(step.change), written_member(step.member, type)}};
+}
+
+Written written_settings(const Group& group) {
+  const TaskSettings& settings = group.settings;
+  const TaskSettings defaults;
+  Written out{{"type", to_string(group.type)}};
+  const auto put_changed = [&](const char* key, const auto& value, const auto& usual) {
+    if (value != usual) out[key] = value;
+  };
+  put_changed("id", group.id, Group().id);
+  put_changed("num_standby_replicas", settings.num_standby_replicas, defaults.num_standby_replicas);
+  put_changed("num_warmup_replicas", settings.num_warmup_replicas, defaults.num_warmup_replicas);
+  put_changed("acceptable_recovery_lag", settings.acceptable_recovery_lag,
+              defaults.acceptable_recovery_lag);
+  put_filled(out, "rack_aware_tags", settings.rack_aware_tags);
+  for (const auto& [name, value] : group.options) out["options"][name] = value;
+  return out;
+}
+
+std::string written_group(const Group& group, const std::string& indent) {
+  Names fields;
+  const auto add = [&](const std::string& key, const std::string& value) {
+    fields.push_back(one_line(key) + ": " + value);
+  };
+  const Written settings = written_settings(group);
+  for (const auto& entry : settings.items()) add(entry.key(), one_line(entry.value()));
+  Names lines;
+  for (const auto& [name, topic] : group.topics) {
+    lines.push_back(one_line(name) + ": " + one_line(written_topic(topic, group.type)));
+  }
+  add(key_of_topics(group.type), block(std::exchange(lines, {}), indent + "  ", "{}"));
+  for (const Member& member : group.members) {
+    lines.push_back(one_line(written_member(member, group.type)));
+  }
+  add("members", block(std::exchange(lines, {}), indent + "  ", "[]"));
+  for (const Step& step : group.steps) lines.push_back(one_line(written_step(step, group.type)));
+  if (!lines.empty()) add("steps", block(lines, indent + "  ", "[]"));
+  return block(fields, indent, "{}");
+}
+
+}  // namespace
+
+std::string write_group_file(std::span<const Group> groups) {
+  if (groups.size() == 1) return written_group(groups.front(), "") + "\n";
+  Names texts;
+  for (const Group& group : groups) texts.push_back(written_group(group, "  "));
+  return block(texts, "", "[]") + "\n";
+}
+
+}  // namespace muster::host::offline

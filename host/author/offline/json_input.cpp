@@ -1,0 +1,159 @@
+#include "author/offline/json_input.hpp"
+
+#include "author/offline/group.hpp"
+#include "config/name_list.hpp"
+#include "config/nearest_name.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace muster::host::offline {
+namespace {
+
+// Finds what the library's parser would accept in silence, and words its errors.
+class SyntaxCheck final : public nlohmann::json_sax<nlohmann::json> {
+ public:
+  bool null() override { return true; }
+  bool boolean(bool /*value*/) override { return true; }
+  bool number_integer(number_integer_t /*value*/) override { return true; }
+  bool number_unsigned(number_unsigned_t /*value*/) override { return true; }
+  bool number_float(number_float_t /*value*/, const string_t& /*text*/) override { return true; }
+  bool string(string_t& /*value*/) override { return true; }
+  bool binary(binary_t& /*value*/) override { return true; }
+  bool start_object(std::size_t /*size*/) override { return open(); }
+  bool start_array(std::size_t /*size*/) override { return open(); }
+  bool end_object() override { return close(); }
+  bool end_array() override { return close(); }
+
+  bool key(string_t& name) override {
+    levels_.back().last_key.clear();
+    if (!levels_.back().keys.insert(name).second) fail("the key '" + name + "' appears twice");
+    levels_.back().last_key = name;
+    return true;
+  }
+
+  bool parse_error(std::size_t /*position*/, const std::string& /*token*/,
+                   const nlohmann::json::exception& error) override {
+    constexpr std::size_t longest = 300;  // The message quotes the token, which has any length.
+    const std::string text = error.what();
+    throw InputError(text.substr(text.find("] ") + 2, longest));
+  }
+
+ private:
+  struct Level {
+    std::set<std::string> keys;
+    std::string last_key;
+  };
+
+  bool open() {
+    constexpr std::size_t deepest = 16;
+    if (levels_.size() == deepest) fail("lists and objects are nested too deeply");
+    levels_.emplace_back();
+    return true;
+  }
+  bool close() {
+    levels_.pop_back();
+    return true;
+  }
+  [[noreturn]] void fail(const std::string& why) const {
+    std::string path;
+    for (const Level& level : levels_) {
+      if (!level.last_key.empty()) path += (path.empty() ? "" : ".") + level.last_key;
+    }
+    throw InputError(path.empty() ? why : path + ": " + why);
+  }
+
+  std::vector<Level> levels_;
+};
+
+}  // namespace
+
+nlohmann::json parse_json(std::string_view text) {
+  // The parser would take a zero byte for the end of the input.
+  if (text.contains('\0')) throw InputError("the file is binary or UTF-16; save it as UTF-8");
+  if (text.find_first_not_of(" \t\r\n") == std::string_view::npos)
+    throw InputError("the file is empty");
+  SyntaxCheck check;
+  nlohmann::json::sax_parse(text, &check, nlohmann::json::input_format_t::json, /*strict=*/true,
+                            /*ignore_comments=*/true);
+  return nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/true, /*ignore_comments=*/true);
+}
+
+void JsonInput::fail(const std::string& why) const {
+  throw InputError(path_.empty() ? why : path_ + ": " + why);
+}
+
+void JsonInput::expected(const std::string& what) const {
+  constexpr std::size_t longest = 60;
+  std::string found = value_->is_array() ? "a list" : "an object";
+  if (value_->is_primitive()) found = value_->dump();
+  if (found.size() > longest) found = "a long string";
+  fail("expected " + what + ", but found " + found);
+}
+
+std::string JsonInput::text() const {
+  if (!value_->is_string()) expected("a string");
+  return value_->get<std::string>();
+}
+
+bool JsonInput::boolean() const {
+  if (!value_->is_boolean()) expected("true or false");
+  return value_->get<bool>();
+}
+
+std::int64_t JsonInput::integer(std::int64_t least, std::int64_t most) const {
+  if (value_->is_number_integer() &&
+      (!value_->is_number_unsigned() || value_->get<std::uint64_t>() <= INT64_MAX)) {
+    const auto number = value_->get<std::int64_t>();
+    if (number >= least && number <= most) return number;
+  }
+  if (least == INT64_MIN) expected("a whole number");
+  if (most == INT64_MAX) expected("a whole number of at least " + std::to_string(least));
+  expected("a whole number from " + std::to_string(least) + " to " + std::to_string(most));
+}
+
+std::vector<JsonInput> JsonInput::items() const {
+  if (!value_->is_array()) expected("a list");
+  std::vector<JsonInput> all;
+  all.reserve(value_->size());
+  for (const nlohmann::json& item : *value_) {
+    all.emplace_back(item, path_ + "[" + std::to_string(all.size()) + "]");
+  }
+  return all;
+}
+
+std::vector<std::pair<std::string, JsonInput>> JsonInput::entries() const {
+  if (!value_->is_object()) expected("an object");
+  std::vector<std::pair<std::string, JsonInput>> all;
+  for (const auto& entry : value_->items()) {
+    all.emplace_back(entry.key(), JsonInput(entry.value(), path_to(entry.key())));
+  }
+  return all;
+}
+
+void JsonInput::allow_keys(const std::string& what, const std::vector<std::string>& keys) const {
+  if (!value_->is_object()) expected(what);
+  for (const auto& entry : value_->items()) {
+    if (std::ranges::count(keys, entry.key()) != 0) continue;
+    fail("unknown key '" + entry.key() + "'; the keys of " + what + " are: " + listed(keys) +
+         did_you_mean(entry.key(), keys));
+  }
+}
+
+std::optional<JsonInput> JsonInput::find(const std::string& key) const {
+  const auto found = value_->find(key);
+  if (found == value_->end() || found->is_null()) return std::nullopt;
+  return JsonInput(*found, path_to(key));
+}
+
+JsonInput JsonInput::at(const std::string& key) const {
+  if (const auto found = find(key)) return *found;
+  fail("the key '" + key + "' is missing");
+}
+
+std::string JsonInput::path_to(const std::string& key) const {
+  constexpr std::size_t longest = 250;  // Each item of a list has a copy of the path.
+  return (path_.empty() ? "" : path_ + ".") + key.substr(0, longest);
+}
+
+}  // namespace muster::host::offline

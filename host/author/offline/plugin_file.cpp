@@ -1,0 +1,82 @@
+#include "author/offline/plugin_file.hpp"
+
+#include "config/name_list.hpp"
+#include "config/nearest_name.hpp"
+#include "plugins/inspect.hpp"
+#include "plugins/isolation/supervised_child.hpp"
+
+#include <algorithm>
+
+namespace muster::host::offline {
+
+std::expected<PluginFile, std::string> PluginFile::open(const std::filesystem::path& path) {
+  const RegistryEnvironment environment = registry_environment({});
+  const auto manifest = inspect_library(path, environment);
+  if (!manifest) return std::unexpected(manifest.error());
+  const auto copy = PrivateCopy::of(manifest->library);
+  if (!copy) return std::unexpected(copy.error());
+  const auto probed = probe_once(**copy, environment);
+  if (!probed) return std::unexpected((*copy)->naming_original(probed.error()));
+  ProcessSettings settings;
+  settings.library = (*copy)->path();
+  const auto descriptor = describe_isolated(settings);
+  isolation::await_children();
+  if (!descriptor) {
+    return std::unexpected(path.string() + ": " + (*copy)->naming_original(descriptor.error()));
+  }
+  if (const auto same = compare(*manifest, **descriptor); !same) {
+    return std::unexpected(same.error());
+  }
+  std::error_code ignored;
+  return PluginFile{is_directory(path, ignored) ? path / manifest->library.filename() : path, *copy,
+                    *descriptor};
+}
+
+std::map<std::string, const muster_option*> PluginFile::options() const {
+  std::map<std::string, const muster_option*> all;
+  for (const muster_export& exported : exports()) {
+    for (const muster_option& option : std::span(exported.options, exported.option_count)) {
+      all.emplace(option.name, &option);
+    }
+  }
+  return all;
+}
+
+std::expected<std::filesystem::path, std::string> find_installed(GroupType type,
+                                                                 const std::string& assignor) {
+  Names known;
+  for (const Manifest& manifest : scan(registry_environment({}).search_path).manifests) {
+    for (const ManifestExport& exported : manifest.exports) {
+      if (type_of_interface(exported.interface_id) != type) continue;
+      if (exported.name == assignor) return manifest.library;
+      known.push_back(exported.name);
+    }
+  }
+  std::ranges::sort(known);
+  return std::unexpected("unknown assignor '" + assignor + "'; the installed " + to_string(type) +
+                         " assignors are: " + listed(known) + did_you_mean(assignor, known));
+}
+
+std::expected<OptionTexts, std::string> read_sets(const Names& sets,
+                                                  std::span<const PluginFile> plugins) {
+  Names known;
+  for (const PluginFile& plugin : plugins) {
+    for (const auto& [name, option] : plugin.options()) {
+      if (std::ranges::count(known, name) == 0) known.push_back(name);
+    }
+  }
+  OptionTexts values;
+  for (const std::string& set : sets) {
+    const std::size_t equals = set.find('=');
+    if (equals == std::string::npos) return std::unexpected("--set: expected NAME=VALUE");
+    const std::string name = set.substr(0, equals);
+    if (std::ranges::count(known, name) == 0) {
+      return std::unexpected("--set: unknown option '" + name + "'; the declared options are: " +
+                             listed(known) + did_you_mean(name, known));
+    }
+    values[name] = set.substr(equals + 1);
+  }
+  return values;
+}
+
+}  // namespace muster::host::offline

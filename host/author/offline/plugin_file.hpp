@@ -1,0 +1,42 @@
+// A plugin library that is described and run only in child processes.
+#pragma once
+
+#include "author/offline/group.hpp"
+#include "plugins/private_copy.hpp"
+
+#include <muster/abi/plugin.h>
+
+#include <filesystem>
+#include <memory>
+#include <span>
+
+namespace muster::host::offline {
+
+struct PluginFile {
+  // Refuses what the host would refuse. `path` is the library, or the folder that holds it. The
+  // error names the file. No thread remains when it returns.
+  [[nodiscard]] static std::expected<PluginFile, std::string> open(
+      const std::filesystem::path& path);
+
+  [[nodiscard]] std::span<const muster_export> exports() const {
+    return {descriptor->exports, descriptor->export_count};
+  }
+  // The options that its exports declare, by name.
+  [[nodiscard]] std::map<std::string, const muster_option*> options() const;
+
+  std::filesystem::path path;
+  std::shared_ptr<const PrivateCopy> copy;
+  std::shared_ptr<const muster_plugin> descriptor;
+};
+
+// The library on the default search path that exports this assignor. The error lists those that
+// are installed.
+[[nodiscard]] std::expected<std::filesystem::path, std::string> find_installed(
+    GroupType type, const std::string& assignor);
+
+// Reads the arguments of --set. The error is for one that is malformed, or that none of `plugins`
+// declares.
+[[nodiscard]] std::expected<OptionTexts, std::string> read_sets(
+    const Names& sets, std::span<const PluginFile> plugins);
+
+}  // namespace muster::host::offline

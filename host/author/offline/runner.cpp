@@ -1,0 +1,191 @@
+#include "author/offline/runner.hpp"
+
+#include "config/options.hpp"
+#include "config/temporary_directory.hpp"
+#include "observe/valid_text.hpp"
+#include "plugins/isolation/supervised_child.hpp"
+#include "plugins/probe_host.hpp"
+#include "runtime/metadata.hpp"
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+
+namespace muster::host::offline {
+namespace {
+
+constexpr const char* definition_name = "plugin";
+
+const muster_log_v1 standard_error_log{sizeof(muster_log_v1), nullptr,
+                                       [](void*, std::int32_t, muster_str message) {
+                                         std::fprintf(stderr, "log: %s\n",
+                                                      printable(from_abi(message)).c_str());
+                                       },
+                                       [](void*, std::int32_t) { return 1; }};
+
+// Returns null if it cannot be created, since most assignors never ask for it.
+std::unique_ptr<TemporaryDirectory> assignor_folder() {
+  try {
+    return std::make_unique<TemporaryDirectory>("muster-assignor");
+  } catch (const std::system_error&) {
+    return nullptr;
+  }
+}
+
+}  // namespace
+
+// The probe's services, but with a log, a temporary data folder, and the topics of the group that
+// is being assigned.
+class Runner::Services {
+ public:
+  explicit Services(bool shows_log) : shows_log_(shows_log), host_(probe_host()) {
+    node_ = *static_cast<const muster_node_v1*>(
+        host_.get_service(host_.self, to_abi(std::string_view(MUSTER_SERVICE_NODE))));
+    node_.self = this;
+    node_.data_folder = [](void* self, const muster_bytes_sink* out) -> muster_code {
+      const auto& directory = static_cast<const Services*>(self)->folder_;
+      if (!directory) return MUSTER_UNAVAILABLE;
+      const std::string& folder = directory->path().native();
+      out->bytes(out->self, {reinterpret_cast<const std::uint8_t*>(folder.data()), folder.size()});
+      return MUSTER_OK;
+    };
+    host_.self = this;
+    host_.get_service = [](void* self, muster_str id) -> const void* {
+      const auto& own = *static_cast<const Services*>(self);
+      if (from_abi(id) == MUSTER_SERVICE_METADATA) return own.metadata_.service();
+      if (from_abi(id) == MUSTER_SERVICE_NODE) return &own.node_;
+      if (from_abi(id) == MUSTER_SERVICE_LOG && own.shows_log_) return &standard_error_log;
+      return probe_host().get_service(probe_host().self, id);
+    };
+  }
+
+  [[nodiscard]] const muster_host& host() const { return host_; }
+
+  void publish(std::span<const muster_topic> topics) {
+    const SnapshotPtr before = metadata_.current();
+    std::vector<const muster_topic*> subjects;
+    std::vector<muster_topic_change> changes;
+    for (const auto& old : before->topics().all()) {
+      subjects.push_back(nullptr);
+      changes.push_back({old->view().name, old->id(), MUSTER_TOPIC_DELETED});
+    }
+    for (const muster_topic& topic : topics) {
+      subjects.push_back(&topic);
+      changes.push_back({topic.name, topic.id, MUSTER_TOPIC_CREATED});
+    }
+    const muster_metadata_events& events = *metadata_.events();
+    events.changed(events.self, subjects.data(), changes.data(),
+                   static_cast<std::uint32_t>(changes.size()));
+  }
+
+ private:
+  bool shows_log_;
+  muster_host host_;
+  muster_node_v1 node_{};
+  std::unique_ptr<TemporaryDirectory> folder_ = assignor_folder();
+  Metadata metadata_;
+};
+
+std::string to_string(Check check) {
+  constexpr std::array names{"completion", "validity", "determinism"};
+  return names.at(static_cast<std::size_t>(check));
+}
+
+std::expected<Subject, std::string> Subject::configure(const PluginFile& plugin,
+                                                       const muster_export& exported,
+                                                       const OptionTexts& values,
+                                                       const std::string& group_id) {
+  Subject subject{plugin, &exported};
+  OptionsInput input;
+  input.alone = true;
+  input.declarers.push_back({definition_name, {}, plugin.descriptor});
+  for (const muster_export& one : plugin.exports()) input.declarers[0].exports.push_back(&one);
+  const auto declared = plugin.options();
+  for (const auto& [name, text] : values) {
+    if (!declared.contains(name)) continue;
+    if (declared.at(name)->scope == MUSTER_OPTION_GROUP) {
+      subject.group_options[name] = text;
+      continue;
+    }
+    ConfiguredValue& value = input.values.emplace_back();
+    value.name = name;
+    value.text = text;
+    value.from_command_line = true;
+  }
+  auto options = Options::build(input);
+  if (!options) return std::unexpected(options.error().to_string());
+  subject.options = std::move(*options);
+  auto valid = subject.options->check_group(subject.group_options);
+  if (valid) valid = Runner(subject).validate_options(group_id);
+  if (!valid) return std::unexpected(valid.error());
+  return subject;
+}
+
+Runner::Runner(const Subject& subject)
+    : subject_(subject), services_(std::make_unique<Services>(subject.shows_log)) {}
+
+// The next instance may need a lock or a port that this one's `create` has taken.
+Runner::~Runner() {
+  assignor_.self.reset();
+  isolation::await_children();
+}
+
+std::expected<void, std::string> Runner::prepare(const std::string& group_id) {
+  for (const auto& [name, value] : subject_.group_options) {
+    subject_.options->set_group(group_id, name, value);
+  }
+  if (assignor_.self) return {};
+  ProcessSettings settings;
+  settings.library = subject_.plugin.copy->path();
+  settings.deadline = subject_.deadline;
+  auto made = create_isolated(settings, *subject_.exported, services_->host(),
+                              *subject_.options->table_for(definition_name));
+  if (!made) return std::unexpected("the assignor could not be created: " + made.error());
+  assignor_.table = made->table;
+  assignor_.self = std::move(made->self);
+  return {};
+}
+
+std::expected<void, std::string> Runner::validate_options(const std::string& group_id) {
+  if (assignor_validator(subject_.exported->table) == nullptr) return {};
+  // The first run reports a failure of `create`.
+  if (!prepare(group_id)) return {};
+  for (const std::string_view group : {std::string_view(), std::string_view(group_id)}) {
+    ErrorText error;
+    const muster_code code =
+        assignor_validator(assignor_.table)(assignor_.self.get(), to_abi(group), error.sink());
+    if (code == MUSTER_OK) continue;
+    return std::unexpected(
+        "assignor '" + std::string(subject_.exported->name) +
+        (code <= process_died ? "' could not validate" : "' rejects") +
+        " its options: " + (error.text().empty() ? "it gave no reason" : error.text()));
+  }
+  return {};
+}
+
+std::expected<Returned, Fault> Runner::run(const GroupView& view) {
+  // The host does not call an assignor for an empty group.
+  if (view.group().members.empty()) return Returned();
+  services_->publish(view.metadata());
+  if (const auto ready = prepare(view.group().id); !ready) {
+    return std::unexpected(Fault{Check::completion, ready.error()});
+  }
+  const auto call = view.new_run((assignor_flags(assignor_) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
+  ErrorText error;
+  const auto start = std::chrono::steady_clock::now();
+  const muster_code code = call->assign(assignor_, error.sink());
+  const auto elapsed = std::chrono::steady_clock::now() - start;
+  if (code != MUSTER_OK) {
+    std::string text = error.text().empty() ? "it gave no reason" : error.text();
+    if (code > process_died || code < process_unavailable) {
+      text.insert(0, "assign returned code " + std::to_string(code) + ": ");
+    }
+    return std::unexpected(Fault{Check::completion, text, code == process_timed_out});
+  }
+  if (auto wrong = call->check()) return std::unexpected(Fault{Check::validity, std::move(*wrong)});
+  call->finish(0);
+  return Returned{view.placement_of(*call),
+                  std::chrono::duration_cast<std::chrono::microseconds>(elapsed).count()};
+}
+
+}  // namespace muster::host::offline

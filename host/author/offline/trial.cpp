@@ -1,0 +1,87 @@
+#include "author/offline/trial.hpp"
+
+#include <algorithm>
+#include <cassert>
+
+namespace muster::host::offline {
+namespace {
+
+// An assignor that picks one of two results at random passes these once in 128 times.
+constexpr std::size_t repeats_in_instance = 3;
+constexpr std::size_t further_instances = 4;
+
+struct Recorded {
+  Call call;
+  Placement placement;
+};
+
+// Names the first member that gets something else.
+std::string difference(const Recorded& first, const Placement& second) {
+  const auto& members = first.call.input->group().members;
+  for (std::size_t role = 0; role < second.size(); ++role) {
+    const NumberLists& lists = first.placement[role];
+    const auto at = std::ranges::mismatch(lists, second[role]).in1;
+    if (at != lists.end()) return members[static_cast<std::size_t>(at - lists.begin())].id;
+  }
+  return {};
+}
+
+std::optional<Finding> run_again(Runner& runner, const Recorded& first, const char* where) {
+  auto second = runner.run(*first.call.input);
+  if (!second) {
+    second.error().text += std::string(", when the input was repeated ") + where;
+    return Finding{second.error(), first.call};
+  }
+  if (second->placement == first.placement) return std::nullopt;
+  return Finding{
+      {Check::determinism, std::string("the same input, repeated ") + where + ", gave member '" +
+                               difference(first, second->placement) + "' a different assignment"},
+      first.call};
+}
+
+std::optional<Finding> repeat_in_new_instances(const Subject& subject,
+                                               const std::vector<Recorded>& all) {
+  for (std::size_t instance = 0; instance < further_instances; ++instance) {
+    Runner runner(subject);
+    // Each goes backwards, and starts with another input.
+    const std::size_t shift = instance * all.size() / further_instances;
+    for (std::size_t i = all.size(); i-- > 0;) {
+      if (auto found = run_again(runner, all[(i + shift) % all.size()], "in another instance")) {
+        return found;
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Finding> run_trial(const Subject& subject, std::span<const Group> groups,
+                                 Repeat repeat, const OnResult& on_result) {
+  std::vector<Recorded> all;
+  std::optional<Finding> found;
+  auto runner = std::make_unique<Runner>(subject);
+  for (std::size_t index = 0; index < groups.size() && !found; ++index) {
+    [[maybe_unused]] const auto walked = walk(groups[index], [&](const Event& event, Group& group) {
+      const Call call{index, event, std::make_shared<GroupView>(group)};
+      auto returned = runner->run(*call.input);
+      if (!returned) {
+        found = {returned.error(), call};
+        return false;
+      }
+      const Effect effect = call.input->effect_of(returned->placement);
+      adopt(group, effect.holdings);
+      if (on_result) on_result(call, effect, returned->elapsed_us);
+      if (repeat == Repeat::yes) all.push_back({call, std::move(returned->placement)});
+      return true;
+    });
+    assert(walked.has_value());
+  }
+  for (std::size_t i = 0; i < all.size() * repeats_in_instance && !found; ++i) {
+    found = run_again(*runner, all[i / repeats_in_instance], "in the same instance");
+  }
+  runner.reset();
+  return found ? found : repeat_in_new_instances(subject, all);
+}
+
+}  // namespace muster::host::offline

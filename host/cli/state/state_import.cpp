@@ -1,0 +1,299 @@
+// `muster state import`. No store can write all shards atomically, so it goes in steps:
+//
+// 1. Verify the whole file, and check that the store may be overwritten.
+// 2. Put a mark in every shard. Hosts and exports refuse a shard that has one.
+// 3. Replace each shard's records with those of the file.
+// 4. Read them back through a new instance of the store, and only then remove the marks.
+#include "cli/state/transfer.hpp"
+
+#include "cli/state/offline_store.hpp"
+#include "config/temporary_directory.hpp"
+#include "dispatch/configs.hpp"
+#include "dispatch/features.hpp"
+#include "runtime/import_mark.hpp"
+#include "runtime/protocol_set.hpp"
+#include "service/data_folder.hpp"
+#include "service/storage.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <utility>
+
+namespace muster::host::state {
+namespace {
+
+// Larger commits are hardly faster, and come close to limits that count a store's own overhead.
+constexpr std::uint64_t preferred_batch_bytes = std::uint64_t{1} << 20;
+
+// Identifies a shard's records and their order.
+struct Digest {
+  void add(std::string_view key, std::string_view value) {
+    ++records;
+    for (const std::string_view part : {key, value}) {
+      hash = hash * 1'000'003 + std::hash<std::string_view>{}(part);
+    }
+  }
+  friend bool operator==(const Digest&, const Digest&) = default;
+
+  std::uint64_t records = 0;
+  std::size_t hash = 0;
+};
+
+// Commits one shard's changes in order, in batches of at most `limit` bytes or one record.
+class Batches {
+ public:
+  Batches(OfflineStore& store, const ShardId& shard, std::uint64_t limit)
+      : store_(store), shard_(shard), limit_(limit) {}
+
+  Result<> add(Change change) {
+    const std::size_t size = change.key.size() + (change.value ? change.value->size() : 0);
+    const Result<> room = bytes_ + size > limit_ ? flush() : Result<>();
+    bytes_ += size;
+    changes_.push_back(std::move(change));
+    return room;
+  }
+
+  Result<> flush() {
+    bytes_ = 0;
+    return changes_.empty() ? Result<>() : store_.commit(shard_, std::exchange(changes_, {}));
+  }
+
+ private:
+  OfflineStore& store_;
+  const ShardId& shard_;
+  std::uint64_t limit_;
+  std::uint64_t bytes_ = 0;
+  std::vector<Change> changes_;
+};
+
+// The record types that a host with these plugins reads. `muster serve` reports conflicts.
+ProtocolSet protocols_of(const Registry& registry, std::string_view space) {
+  std::vector<const muster_group_protocol_v1*> tables{config_protocol(), feature_protocol()};
+  for (const Export& bound : registry.bound_groups()) {
+    tables.push_back(static_cast<const muster_group_protocol_v1*>(bound.table));
+  }
+  ProtocolSet protocols;
+  for (const muster_group_protocol_v1* table : tables) {
+    if (space == table->shard_space) (void)protocols.add({{}, table, nullptr});
+  }
+  return protocols;
+}
+
+class Import {
+ public:
+  Import(const HostConfig& config, const Composition& composition, std::filesystem::path file)
+      : config_(config),
+        composition_(composition),
+        file_(std::move(file)),
+        plugin_(composition.registry->bound_store()),
+        max_batch_bytes_(static_cast<const muster_store_v1*>(plugin_.table)->max_batch_bytes) {}
+
+  Result<> verify_file();
+  Result<> write(DataFolder& folder, bool replace);
+  Result<> confirm(DataFolder& folder);
+
+  Transfer summary;
+  bool has_written = false;
+
+ private:
+  Result<FileReader> start_reading();
+  // Calls `visit` for each record of the reader's current shard.
+  Result<> read_shard(FileReader& reader, const std::function<Result<>(Record&)>& visit) const;
+  Result<> open(OfflineStore& store) const;
+  Result<> check_empty(OfflineStore& store, bool replace) const;
+  Result<> clear(OfflineStore& store, const ShardId& shard) const;
+  [[nodiscard]] Batches batches(OfflineStore& store, const ShardId& shard) const {
+    return {store, shard, std::min(max_batch_bytes_, preferred_batch_bytes)};
+  }
+  [[nodiscard]] std::unexpected<std::string> bad_file(const std::string& why) const {
+    return std::unexpected(file_.string() + " " + why);
+  }
+
+  const HostConfig& config_;
+  const Composition& composition_;
+  std::filesystem::path file_;
+  const Export& plugin_;
+  std::uint64_t max_batch_bytes_;
+  std::ifstream in_;
+  std::vector<std::string> spaces_;     // those of the file, then those that only the host has
+  std::map<ShardId, Digest> expected_;  // for every shard of `spaces_`
+};
+
+Result<FileReader> Import::start_reading() {
+  in_.clear();
+  in_.seekg(0);
+  auto reader = FileReader::open(in_);
+  if (!reader) return bad_file(reader.error());
+  if (reader->header().shards != config_.shard_count) {
+    const std::string shards = std::to_string(reader->header().shards);
+    return bad_file("has " + shards + " shards, but the configuration has " +
+                    std::to_string(config_.shard_count) +
+                    "; set offsets.topic.num.partitions=" + shards);
+  }
+  return reader;
+}
+
+Result<> Import::read_shard(FileReader& reader,
+                            const std::function<Result<>(Record&)>& visit) const {
+  for (Record record;;) {
+    const Result<bool> more = reader.next(record);
+    if (!more) return bad_file(more.error());
+    if (!*more) return {};
+    if (Result<> visited = visit(record); !visited) return visited;
+  }
+}
+
+Result<> Import::verify_file() {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(file_, error)) {
+    return bad_file(error ? "cannot be read: " + error.message() : "is not a regular file");
+  }
+  in_.open(file_, std::ios::binary);
+  if (!in_) return bad_file("cannot be read: " + std::generic_category().message(errno));
+  auto reader = start_reading();
+  if (!reader) return std::unexpected(reader.error());
+  summary.header = reader->header();
+  spaces_ = summary.header.spaces;
+  for (const std::string& space : spaces_of(*composition_.registry)) {
+    if (std::ranges::count(spaces_, space) == 0) spaces_.push_back(space);
+  }
+  for (const ShardId& shard : shards_of(spaces_, config_.shard_count)) expected_[shard] = {};
+
+  for (const ShardId& shard : shards_of(summary.header.spaces, config_.shard_count)) {
+    const ProtocolSet protocols = protocols_of(*composition_.registry, shard.space);
+    Digest& digest = expected_[shard];
+    Result<> read = read_shard(*reader, [&](const Record& record) -> Result<> {
+      const std::size_t size = record.key.size() + record.value.size();
+      if (size > max_batch_bytes_) {
+        return bad_file("has a record of " + std::to_string(size) + " bytes in " + shard.text() +
+                        ", but the store '" + plugin_.definition + "' takes at most " +
+                        std::to_string(max_batch_bytes_));
+      }
+      const auto type = static_cast<std::int16_t>(static_cast<std::uint8_t>(record.key[0]) << 8 |
+                                                  static_cast<std::uint8_t>(record.key[1]));
+      if (protocols.owner_of_type(type) < 0) ++summary.unclaimed[type];
+      digest.add(record.key, record.value);
+      return {};
+    });
+    if (!read) return read;
+    summary.records += digest.records;
+  }
+  if (const Result<> end = reader->finish(); !end) return bad_file(end.error());
+  return {};
+}
+
+Result<> Import::open(OfflineStore& store) const {
+  if (Result<> made = store.create(); !made) return made;
+  return store.open(spaces_);
+}
+
+// This also loads every shard, which must precede its first commit.
+Result<> Import::check_empty(OfflineStore& store, bool replace) const {
+  std::uint64_t records = 0;
+  bool is_marked = false;
+  for (const auto& [shard, digest] : expected_) {
+    Result<> loaded = store.load(shard, [&](std::string_view key, std::string_view) {
+      ++records;
+      is_marked |= key == import_mark_key;
+      return Result<>();
+    });
+    if (!loaded) return loaded;
+  }
+  if (records == 0 || replace) return {};
+  if (is_marked) return std::unexpected(std::string(unfinished_import));
+  return std::unexpected("the store '" + plugin_.definition + "' is not empty: it has " +
+                         std::to_string(records) + " records; add --replace to delete them");
+}
+
+Result<> Import::clear(OfflineStore& store, const ShardId& shard) const {
+  std::vector<std::string> keys;
+  Result<> result = store.load(shard, [&](std::string_view key, std::string_view) {
+    if (key != import_mark_key) keys.emplace_back(key);
+    return Result<>();
+  });
+  Batches deletions = batches(store, shard);
+  for (std::string& key : keys) {
+    if (result) result = deletions.add({std::move(key), std::nullopt});
+  }
+  return result ? deletions.flush() : result;
+}
+
+Result<> Import::write(DataFolder& folder, bool replace) {
+  auto reader = start_reading();
+  if (!reader) return std::unexpected(reader.error());
+  OfflineStore store(config_, composition_, folder);
+  if (Result<> opened = open(store); !opened) return opened;
+  if (Result<> empty = check_empty(store, replace); !empty) return empty;
+  has_written = true;
+  for (const auto& [shard, digest] : expected_) {
+    if (Result<> marked = store.commit(shard, {{std::string(import_mark_key), ""}}); !marked) {
+      return marked;
+    }
+  }
+  for (const auto& [shard, digest] : expected_) {
+    if (Result<> cleared = clear(store, shard); !cleared) return cleared;
+  }
+  for (const ShardId& shard : shards_of(summary.header.spaces, config_.shard_count)) {
+    Batches records = batches(store, shard);
+    Result<> written = read_shard(*reader, [&](Record& record) {
+      return records.add({std::move(record.key), std::move(record.value)});
+    });
+    if (written) written = records.flush();
+    if (!written) return written;
+  }
+  return {};
+}
+
+Result<> Import::confirm(DataFolder& folder) {
+  OfflineStore store(config_, composition_, folder);
+  if (Result<> opened = open(store); !opened) return opened;
+  for (const auto& [shard, digest] : expected_) {
+    Digest found;
+    Result<> loaded = store.load(shard, [&](std::string_view key, std::string_view value) {
+      if (key != import_mark_key) found.add(key, value);
+      return Result<>();
+    });
+    if (!loaded) return loaded;
+    if (found == digest) continue;
+    return std::unexpected("after a restart, " + shard.text() + " of the store '" +
+                           plugin_.definition + "' does not have the imported records; " +
+                           "import into a store that keeps its state");
+  }
+  for (const auto& [shard, digest] : expected_) {
+    if (Result<> done = store.commit(shard, {{std::string(import_mark_key), std::nullopt}});
+        !done) {
+      return done;
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Transfer> import_state(const HostConfig& config, const Composition& composition,
+                              const std::filesystem::path& file, bool replace) {
+  Import run(config, composition, file);
+  if (const Result<> intact = run.verify_file(); !intact) return std::unexpected(intact.error());
+
+  // The state markers are not checked, since an import is the remedy that they ask for.
+  const std::string& name = composition.registry->bound_store().definition;
+  const bool is_shared = shared_store_of(*composition.registry) != nullptr;
+  std::error_code absent;
+  const bool uses_own = !is_shared || std::filesystem::exists(config.data_dir, absent);
+  const TemporaryDirectory scratch("muster-import");
+  DataFolder folder(uses_own ? config.data_dir : scratch.path());
+  if (std::string why = folder.claim(); !why.empty()) return std::unexpected(std::move(why));
+
+  Result<> result = run.write(folder, replace);
+  if (result) result = run.confirm(folder);
+  if (!result) {
+    return std::unexpected(result.error() +
+                           (run.has_written ? "\nthe import is incomplete; repeat it with --replace"
+                                            : "\nnothing was imported"));
+  }
+  if (uses_own) result = mark_store(config.data_dir, name, is_shared);
+  if (!result) return std::unexpected("the state is imported, but Muster " + result.error());
+  return run.summary;
+}
+
+}  // namespace muster::host::state
