@@ -13,6 +13,7 @@ project(muster VERSION 0.1.0 LANGUAGES C CXX
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 include(MusterCompiler)
+include(MusterLibraries)
 
 option(MUSTER_TESTS "Build the tests" ON)
 set(MUSTER_ONLY "" CACHE STRING "Only the folders with these names (empty: all)")

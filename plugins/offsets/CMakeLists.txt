@@ -1,10 +1,7 @@
 # Routing, checks and responses, shared with the plugin in upstream/.
-add_library(offsets_common STATIC answers.cpp bodies.cpp checks.cpp commit_check.cpp refusals.cpp)
-target_link_libraries(offsets_common PUBLIC muster::sdk muster::protocol PRIVATE muster_warnings)
+muster_plugin_library(offsets_common answers.cpp bodies.cpp checks.cpp commit_check.cpp refusals.cpp)
+target_link_libraries(offsets_common PUBLIC muster::sdk muster::protocol)
 target_include_directories(offsets_common PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
-set_target_properties(offsets_common PROPERTIES
-  POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
-target_compile_options(offsets_common PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
 
 muster_add_plugin(offsets ID org.muster.offsets VERSION 0.1.0 LICENSE Apache-2.0
   SOURCES

@@ -13,9 +13,4 @@ target_compile_definitions(muster_client PRIVATE MUSTER_VERSION="${PROJECT_VERSI
 set_target_properties(muster_client PROPERTIES
   POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 # The host and the embedded broker do not use the cluster client, so it gets an object file of its own.
-set_target_properties(muster_client PROPERTIES UNITY_BUILD_MODE GROUP)
-foreach(source IN LISTS sources)
-  cmake_path(GET source PARENT_PATH folder)
-  cmake_path(GET folder FILENAME group)
-  set_source_files_properties("${source}" PROPERTIES UNITY_GROUP "${group}")
-endforeach()
+muster_unity_by_folder(muster_client)
