@@ -17,6 +17,9 @@ struct CliHooks {
   std::ostream* err = nullptr;  // standard error if NULL
 };
 
+// Runs a host until SIGTERM or SIGINT, and returns the exit code.
+int serve(const HostConfig& config);
+
 // What a refused configuration ends the process with.
 [[nodiscard]] ExitCode exit_code_of(const ConfigErrors& errors);
 

@@ -1,6 +1,7 @@
 // `muster serve`: a host in the foreground until a signal ends it.
 //
 // Threads: the caller's is [control]; one more only waits for signals.
+#include "admin/admin_service.hpp"
 #include "cli/cli.hpp"
 #include "net/addresses.hpp"
 #include "observe/valid_text.hpp"
@@ -94,7 +95,9 @@ int serve(const HostConfig& config) {
     std::fprintf(stderr, "%s\n", printable_lines(why).c_str());
     return end(host, code);
   };
-  if (const std::string why = host.start([signals] { signals->ask(Signals::end); }); !why.empty()) {
+  if (const std::string why =
+          host.start(start_admin_service, [signals] { signals->ask(Signals::end); });
+      !why.empty()) {
     const int failed = fail(why, ExitCode::failed);
     // A service manager restarts the host after the one code, but not after the other.
     return fails_by_configuration(config) ? static_cast<int>(ExitCode::configuration) : failed;

@@ -1,9 +1,9 @@
 #include "service/displaced_groups.hpp"
 
-#include "admin/api/list_shards.hpp"
 #include "plugins/isolation/isolation.hpp"
 #include "runtime/call_reply.hpp"
 #include "runtime/shard.hpp"
+#include "service/list_shards.hpp"
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>

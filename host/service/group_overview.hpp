@@ -4,9 +4,9 @@
 // Threads: one caller at a time (the admin listener's); shards answer on theirs.
 #pragma once
 
-#include "admin/api/paced.hpp"
 #include "observe/metrics.hpp"
 #include "runtime/group_reading.hpp"
+#include "service/pace.hpp"
 
 #include <memory>
 #include <set>

@@ -7,7 +7,6 @@
 #include "net/io_pool.hpp"
 #include "net/io_service.hpp"
 #include "runtime/tracked_clock.hpp"
-#include "service/admin_service.hpp"
 #include "service/deployment.hpp"
 #include "service/drain.hpp"
 #include "service/group_overview.hpp"
@@ -108,7 +107,8 @@ struct Host::Impl {
   std::unique_ptr<FindCoordinator> find_coordinator;
   std::unique_ptr<MirrorTopics> mirror;
   std::optional<Watchdog> watchdog;
-  std::optional<AdminService> admin;
+  AdminPlane::Start start_admin_plane = nullptr;
+  std::unique_ptr<AdminPlane> admin;
   std::atomic<bool> draining{false};
   std::function<void()> on_failure;
   std::mutex failure_mutex;  // guards `failure`
@@ -122,7 +122,8 @@ Host::~Host() {
   if (impl_) impl_->stop();
 }
 
-std::string Host::start(std::function<void()> on_failure) {
+std::string Host::start(AdminPlane::Start start_admin, std::function<void()> on_failure) {
+  impl_->start_admin_plane = start_admin;
   impl_->on_failure = std::move(on_failure);
   return impl_->start();
 }
@@ -374,11 +375,14 @@ std::string Host::Impl::metrics_text() {
 
 std::string Host::Impl::start_admin() {
   if (!config.admin) return {};
-  admin.emplace(AdminService::Parts{config, clock, metrics, observer, listeners, *dispatcher,
-                                    deployment, *instances, *reloader});
-  AdminHandlers handlers{[this] { return not_ready(); }, [this] { return metrics_text(); },
-                         [this] { return watchdog->problem(); }};
-  return admin->start(std::move(handlers));
+  if (rehearsal != nullptr) return listeners.try_admin_port();
+  auto plane = start_admin_plane({config, clock, log, metrics, observer, listeners, *dispatcher,
+                                  deployment, *instances, *reloader, [this] { return not_ready(); },
+                                  [this] { return metrics_text(); },
+                                  [this] { return watchdog->problem(); }});
+  if (!plane) return plane.error();
+  admin = std::move(*plane);
+  return {};
 }
 
 std::pair<std::string, std::uint64_t> Host::Impl::shard_owner(std::string_view space,

@@ -5,6 +5,7 @@
 
 #include "config/host_config.hpp"
 #include "plugins/registry.hpp"
+#include "service/admin_plane.hpp"
 
 #include <functional>
 #include <memory>
@@ -23,8 +24,10 @@ class Host {
   Host& operator=(const Host&) = delete;
 
   // Empty: it serves. Otherwise everything that is in the way, a sentence a line. `on_failure` is
-  // called on any thread if the host has to end later; `failure` then has the cause.
-  [[nodiscard]] std::string start(std::function<void()> on_failure = {});
+  // called on any thread if the host has to end later; `failure` then has the cause. Only a
+  // rehearsal needs no `start_admin`.
+  [[nodiscard]] std::string start(AdminPlane::Start start_admin = nullptr,
+                                  std::function<void()> on_failure = {});
   [[nodiscard]] std::string failure() const;
   // The bound port of the first listener; of the admin listener (0: off).
   std::uint16_t port() const;
@@ -42,8 +45,5 @@ class Host {
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
-
-// Runs a host until SIGTERM or SIGINT; the exit code for main.
-int serve(const HostConfig& config);
 
 }  // namespace muster::host

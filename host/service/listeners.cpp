@@ -3,10 +3,7 @@
 #include "config/host_settings.hpp"
 #include "config/local_socket.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
 
 namespace muster::host {
 namespace {
@@ -49,17 +46,6 @@ std::string peer_exposure(const HostConfig& config, const Options& options) {
   return !has_logins ? ""
                      : "anyone who reaches the peer listener could act as any user without a "
                        "login; set peer.certificate, peer.key and peer.ca";
-}
-
-// The names that the operator has given this host.
-std::vector<std::string> admin_host_names(const HostConfig& config) {
-  // A browser checks the certificate, so DNS rebinding cannot reach a listener with TLS.
-  if (!config.admin_tls.certificate.empty()) return {"*"};
-  std::vector<std::string> names = config.admin_allowed_hosts;
-  names.push_back(config.admin->host);
-  if (std::array<char, 256> own{}; ::gethostname(own.data(), own.size() - 1) == 0)
-    names.emplace_back(own.data());
-  return names;
 }
 
 constexpr std::string_view bind_advice =
@@ -184,32 +170,9 @@ void Listeners::warn_of_open_admin(const Options& options) {
       "ACLs; set admin.token_file");
 }
 
-std::expected<std::unique_ptr<AdminServer>, std::string> Listeners::open_admin(
-    AdminHandlers handlers) {
-  const std::optional<Address>& address = parts_.config.admin;
-  if (!address) return nullptr;
-  if (parts_.rehearsal_warnings != nullptr) {
-    const auto bound = try_binding(*address, *parts_.rehearsal_warnings);
-    if (!bound) return std::unexpected("the admin listener " + bound.error());
-    return nullptr;
-  }
-  const auto ip = resolve_host(address->host);
-  if (!ip) return std::unexpected("the admin listener " + ip.error());
-  if (credentials()->admin) handlers.tls = [this] { return credentials()->admin->context; };
-  if (credentials()->admin_token) {
-    handlers.access.accepts_token = [this](std::string_view token) {
-      return credentials()->admin_token->matches(token);
-    };
-  }
-  handlers.access.allowed_hosts = admin_host_names(parts_.config);
-  auto server = AdminServer::start(*ip, address->port, std::move(handlers));
-  if (!server) return server;
-  const bool is_wildcard = *ip == "0.0.0.0" || *ip == "::";
-  const std::string authority =
-      host_and_port({is_wildcard ? "localhost" : address->host, (*server)->port()});
-  const std::string scheme = credentials()->admin ? "https://" : "http://";
-  parts_.log.info("host", "serving the console", {{"url", scheme + authority + "/console/"}});
-  return server;
+std::string Listeners::try_admin_port() const {
+  const auto bound = try_binding(*parts_.config.admin, *parts_.rehearsal_warnings);
+  return bound ? std::string() : "the admin listener " + bound.error();
 }
 
 std::expected<Address, std::string> Listeners::open_peer(

@@ -9,7 +9,6 @@
 #include "net/connection_quota.hpp"
 #include "net/credentials.hpp"
 #include "net/server.hpp"
-#include "observe/admin_server.hpp"
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
 #include "service/data_folder.hpp"
@@ -36,9 +35,8 @@ class Listeners {
   [[nodiscard]] std::string open(ServerParts server, const Broker& broker, const Options& options);
   // Adds the local socket. A host also serves without it, so a failure is only logged.
   void open_local_socket(DataFolder& data_folder);
-  // Starts the admin listener if there is one; `handlers` needs no credentials. Null if none runs.
-  [[nodiscard]] std::expected<std::unique_ptr<AdminServer>, std::string> open_admin(
-      AdminHandlers handlers);
+  // In a rehearsal: why the admin listener could not bind its port, or "".
+  [[nodiscard]] std::string try_admin_port() const;
   // After open(). Binds the peer listener, and returns the address that the other hosts dial.
   [[nodiscard]] std::expected<Address, std::string> open_peer(
       const Options& options, std::function<void(client::Descriptor, std::string)> adopt);
@@ -52,6 +50,8 @@ class Listeners {
   [[nodiscard]] Server& server() { return *server_; }
   [[nodiscard]] std::span<const BoundListener> bound() const { return bound_; }
 
+  // [any] Those in use.
+  [[nodiscard]] std::shared_ptr<const Credentials> credentials() const;
   // [any] Reads the files of the configuration with which the host started.
   [[nodiscard]] std::expected<Credentials, std::string> read_credentials() const;
   // [any] One line for each certificate, CA or secret that differs from the one in use.
@@ -74,7 +74,6 @@ class Listeners {
                                            std::int32_t node);
   std::expected<Address, std::string> bind_node(std::size_t listener, std::int32_t node);
   void warn_of_open_admin(const Options& options);
-  std::shared_ptr<const Credentials> credentials() const;
   void warn(const std::string& message);
 
   Parts parts_;

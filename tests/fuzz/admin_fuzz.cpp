@@ -1,6 +1,6 @@
 // Reads any bytes as a query, a request target, a group id and header fields of the admin listener.
-#include "observe/admin_guard.hpp"
-#include "observe/admin_route.hpp"
+#include "admin/http/admin_guard.hpp"
+#include "admin/http/admin_route.hpp"
 
 #include <cstdint>
 #include <cstdlib>

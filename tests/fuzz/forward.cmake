@@ -1,1 +1,1 @@
-muster_fuzz(link_fuzz 500000 muster_host_cluster muster_test_support)
+muster_fuzz(link_fuzz 500000 muster_host_dispatch muster_test_support)

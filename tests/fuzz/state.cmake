@@ -1,1 +1,1 @@
-muster_fuzz(state_file_fuzz 200000 muster_host_state_file)
+muster_fuzz(state_file_fuzz 200000 muster_host_cli)

@@ -20,7 +20,7 @@ add_executable(simulation_test
   hosts/several_hosts_faults.cpp hosts/several_hosts_owners.cpp
   share/queue_model.cpp share/share_member.cpp share/share_world.cpp)
 target_link_libraries(simulation_test PRIVATE
-  muster_simulated_host muster_host_cluster share_fake_broker muster_warnings "${RE2_LIBRARY}" GTest::gtest)
+  muster_simulated_host muster_host_dispatch share_fake_broker muster_warnings "${RE2_LIBRARY}" GTest::gtest)
 gtest_discover_tests(simulation_test PROPERTIES LABELS simulation)
 add_test(NAME simulation_soak COMMAND simulation_test --soak)
 add_test(NAME simulation_streams_soak COMMAND simulation_test --streams-soak)

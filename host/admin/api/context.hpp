@@ -7,8 +7,8 @@
 // Threads: [any].
 #pragma once
 
+#include "admin/http/admin_route.hpp"
 #include "admin/inspect/failure.hpp"
-#include "observe/admin_route.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -70,7 +70,7 @@ Outcome<GroupListing> GroupCatalog::read(ListScope scope) {
   if (lister_.relays()) asked.front() = true;
 
   const auto lists = lister_.list(asked, *version);
-  if (!lists) return std::unexpected(lists.error());
+  if (!lists) return std::unexpected(Failure{lists.error(), ExitCode::unreachable});
   listing.monotonic_ms = context_.monotonic_ms();
   for (const auto& [shard, why] : lists->failed) listing.shards[shard] = false;
   listing.incomplete = missing_shards_text(lists->failed, asked.size());

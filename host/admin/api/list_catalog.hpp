@@ -4,8 +4,8 @@
 #pragma once
 
 #include "admin/api/context.hpp"
-#include "admin/api/list_shards.hpp"
 #include "admin/api/paced.hpp"
+#include "service/list_shards.hpp"
 
 #include <map>
 #include <string>

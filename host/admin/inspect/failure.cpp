@@ -37,11 +37,6 @@ std::string_view meaning(Error error) {
 
 }  // namespace
 
-std::string error_name(std::int16_t code) {
-  const std::string_view known = protocol::name(static_cast<Error>(code));
-  return known.empty() ? "error " + std::to_string(code) : std::string(known);
-}
-
 Failure kafka_failure(const std::string& what, std::int16_t code,
                       std::optional<std::string_view> message) {
   std::string text = what + ": " + error_name(code);

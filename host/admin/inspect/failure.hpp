@@ -2,6 +2,8 @@
 // Owner: host/admin/inspect. Pure.
 #pragma once
 
+#include "runtime/kafka_error.hpp"
+
 #include <cstdint>
 #include <expected>
 #include <optional>
@@ -28,9 +30,6 @@ struct Failure {
 
 template <class Value>
 using Outcome = std::expected<Value, Failure>;
-
-// "UNKNOWN_MEMBER_ID"; "error 999" for a code that Kafka does not have.
-[[nodiscard]] std::string error_name(std::int16_t code);
 
 // "WHAT: NAME: MESSAGE", with the host's message, or with ours where it sent none.
 [[nodiscard]] Failure kafka_failure(const std::string& what, std::int16_t code,

@@ -1,4 +1,4 @@
 add_executable(isolation_bench isolation_bench.cpp)
 target_link_libraries(isolation_bench PRIVATE
-  muster_host_isolation muster_host_plugins muster::sdk_testing muster_test_support muster_warnings)
+  muster_host_plugins muster::sdk_testing muster_test_support muster_warnings)
 add_dependencies(isolation_bench muster uniform)

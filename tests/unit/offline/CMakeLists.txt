@@ -15,7 +15,7 @@ endforeach()
 add_executable(offline_test ../../commands/command.cpp assign_test.cpp check_test.cpp export_test.cpp)
 target_include_directories(offline_test PRIVATE ../../commands)
 target_link_libraries(offline_test PRIVATE
-  muster_host_group_file sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
+  muster_host_author sockets_kit muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
 add_dependencies(offline_test bad_plugins offline_digest offline_flawed)
 gtest_discover_tests(offline_test TEST_PREFIX "offline." TEST_FILTER "-*Slow*" NO_PRETTY_VALUES
   PROPERTIES LABELS sockets TIMEOUT 120)

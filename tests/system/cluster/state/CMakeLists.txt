@@ -1,9 +1,9 @@
 # `muster state export` and `import`, and the other commands in a deployment.
-muster_tests_of(muster sockets_kit released_state muster_host_state_file)
+muster_tests_of(muster sockets_kit released_state muster_host_cli)
 find_package(nlohmann_json REQUIRED)
 add_executable(state_test ../../../commands/command.cpp deployment_test.cpp state_test.cpp)
 target_link_libraries(state_test PRIVATE
-  muster_host_state_file released_state muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
+  muster_host_cli released_state muster_warnings nlohmann_json::nlohmann_json GTest::gmock_main)
 # These limit the size of files, which includes the copies of plugins. Under a sanitizer, the plugins exceed the limit.
 set(limited "State.AnExportReplacesOnly*:State.AnInterruptedImport*")
 gtest_discover_tests(state_test TEST_PREFIX "cluster.state." TEST_FILTER "-${limited}" PROPERTIES LABELS sockets TIMEOUT 300)

@@ -5,7 +5,7 @@ add_dependencies(process_faults_test bad_plugin_decide_misbehaves bad_plugin_ass
 gtest_discover_tests(process_faults_test TEST_PREFIX "faults." PROPERTIES LABELS faults TIMEOUT 120)
 
 add_executable(isolation_test isolation_test.cpp)
-target_link_libraries(isolation_test PRIVATE muster_host_isolation muster_host_plugins
+target_link_libraries(isolation_test PRIVATE muster_host_plugins
   muster::sdk_testing muster_test_support muster_warnings GTest::gmock_main)
 add_dependencies(isolation_test muster range share-simple sticky uniform
   bad_plugin_assign_misbehaves bad_plugin_entry_crashes bad_plugin_entry_hangs)

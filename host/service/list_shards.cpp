@@ -1,6 +1,7 @@
-#include "admin/api/list_shards.hpp"
+#include "service/list_shards.hpp"
 
 #include "dispatch/dispatcher.hpp"
+#include "runtime/kafka_error.hpp"
 
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
@@ -84,11 +85,8 @@ std::vector<bool> ShardLister::own_shards() const {
   return own;
 }
 
-Outcome<ShardLister::Lists> ShardLister::list(const std::vector<bool>& shards,
-                                              std::int16_t version) {
-  const auto fail = [](const char* why) {
-    return std::unexpected(Failure{why, ExitCode::unreachable});
-  };
+std::expected<ShardLister::Lists, std::string> ShardLister::list(const std::vector<bool>& shards,
+                                                                 std::int16_t version) {
   InternalCall call;
   call.api_key = protocol::ListGroupsRequest::api_key;
   call.version = version;
@@ -102,8 +100,8 @@ Outcome<ShardLister::Lists> ShardLister::list(const std::vector<bool>& shards,
     }
   });
   if (is_posted) round->wait(is_closed_);
-  if (is_closed_) return fail("the host is shutting down");
-  if (!is_posted) return fail("groups cannot be listed, since a shard does not return");
+  if (is_closed_) return std::unexpected("the host is shutting down");
+  if (!is_posted) return std::unexpected("groups cannot be listed, since a shard does not return");
 
   Lists lists;
   std::vector<muster_bytes> parts;
@@ -116,7 +114,7 @@ Outcome<ShardLister::Lists> ShardLister::list(const std::vector<bool>& shards,
     }
   }
   if (!parts.empty() && !dispatcher_.join_shards(call, parts, lists.response)) {
-    return fail("the shards' lists of groups cannot be merged");
+    return std::unexpected("the shards' lists of groups cannot be merged");
   }
   return lists;
 }

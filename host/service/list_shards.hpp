@@ -5,10 +5,11 @@
 // low priority never holds a shard.
 #pragma once
 
-#include "admin/inspect/failure.hpp"
 #include "observe/task_queue.hpp"
 
 #include <atomic>
+#include <cstdint>
+#include <expected>
 #include <map>
 #include <optional>
 #include <string>
@@ -37,7 +38,8 @@ class ShardLister {
   // Whether an upstream has the offsets. Shard 0 then also lists the upstream's groups.
   [[nodiscard]] bool relays() const { return relays_; }
   // Blocks until every shard has responded, or none has for a few seconds.
-  [[nodiscard]] Outcome<Lists> list(const std::vector<bool>& shards, std::int16_t version);
+  [[nodiscard]] std::expected<Lists, std::string> list(const std::vector<bool>& shards,
+                                                       std::int16_t version);
   // The type of each group of one shard, by id. Blocks like `list`. Nothing if the shard fails.
   [[nodiscard]] std::optional<std::map<std::string, std::string>> group_types(std::uint32_t shard);
   // [control] Fails the listings in progress and all later ones.

@@ -1,6 +1,6 @@
 // AdminServer: Asio waits, client::Stream moves the bytes and Beast's parser reads them (its own
 // stream operations would take this file a quarter of a minute to compile).
-#include "observe/admin_server.hpp"
+#include "admin/http/admin_server.hpp"
 
 #include "observe/task_queue.hpp"
 

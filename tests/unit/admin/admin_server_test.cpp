@@ -1,5 +1,5 @@
 // The admin listener, spoken to over a real socket.
-#include "observe/admin_server.hpp"
+#include "admin/http/admin_server.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // The admin listener's queries, keys, route table and guard, without a socket.
-#include "observe/admin_route.hpp"
-#include "observe/admin_guard.hpp"
+#include "admin/http/admin_route.hpp"
+#include "admin/http/admin_guard.hpp"
 
 #include <gmock/gmock.h>
 

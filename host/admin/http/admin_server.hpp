@@ -5,8 +5,8 @@
 // probe.
 #pragma once
 
-#include "observe/admin_guard.hpp"
-#include "observe/admin_route.hpp"
+#include "admin/http/admin_guard.hpp"
+#include "admin/http/admin_route.hpp"
 
 #include <client/tls.hpp>
 

@@ -1,3 +1,6 @@
+# The tools for plugin authors: assignors without a host, the checks of a store, and new projects.
+muster_host_library(USES config observe plugins runtime PRIVATE nlohmann_json::nlohmann_json)
+
 # The projects that `muster plugin new` writes. The files of sdk/templates are built in.
 set(root "${PROJECT_SOURCE_DIR}/sdk/templates")
 file(GLOB_RECURSE paths CONFIGURE_DEPENDS RELATIVE "${root}" "${root}/*")
@@ -9,12 +12,7 @@ foreach(path IN LISTS paths)
   string(REGEX REPLACE "[.]in$" "" path "${path}")
   string(APPEND MUSTER_TEMPLATE_FILES "    {\"${path}\", R\"template(${text})template\"},\n")
 endforeach()
-configure_file(template_files.cpp.in template_files.cpp @ONLY)
-
-add_library(muster_host_templates STATIC
-  project.cpp project_name.cpp sdk_source.cpp "${CMAKE_CURRENT_BINARY_DIR}/template_files.cpp")
-target_include_directories(muster_host_templates PUBLIC "${PROJECT_SOURCE_DIR}/host")
-target_link_libraries(muster_host_templates PRIVATE muster_warnings)
-target_compile_definitions(muster_host_templates PRIVATE
+configure_file(templates/template_files.cpp.in template_files.cpp @ONLY)
+target_sources(muster_host_author PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/template_files.cpp")
+target_compile_definitions(muster_host_author PRIVATE
   MUSTER_SDK_VERSION="${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
-target_link_libraries(muster_host_cli PRIVATE muster_host_templates)

@@ -1,4 +1,4 @@
-#include "observe/admin_route.hpp"
+#include "admin/http/admin_route.hpp"
 
 #include "observe/valid_text.hpp"
 

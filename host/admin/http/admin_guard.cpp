@@ -1,4 +1,4 @@
-#include "observe/admin_guard.hpp"
+#include "admin/http/admin_guard.hpp"
 
 #include "observe/ascii_case.hpp"
 

@@ -2,7 +2,7 @@
 // another origin out (docs/security.md). Pure.
 #pragma once
 
-#include "observe/admin_route.hpp"
+#include "admin/http/admin_route.hpp"
 
 #include <optional>
 
