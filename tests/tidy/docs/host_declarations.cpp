@@ -1,5 +1,6 @@
 // Prints the host's settings and options as TOML for option_tables.py, with the keys of a plugin
 // manifest. The host has no manifest of its own.
+#include "config/host_config.hpp"
 #include "config/host_settings.hpp"
 #include "config/options.hpp"
 
@@ -21,10 +22,16 @@ void print_if_set(std::string_view key, const char* value) {
 }  // namespace
 
 int main() {
+  // The built-in configuration file overrides the defaults of some settings, such as admin.bind.
+  const auto defaults = muster::host::load_config({});
+  if (!defaults) {
+    std::cerr << defaults.error().to_string() << '\n';
+    return 1;
+  }
   for (const muster::host::Setting& setting : muster::host::host_settings()) {
     std::cout << "[[settings]]\n";
     print_key("name", setting.name);
-    print_key("default", setting.default_text);
+    print_key("default", muster::host::setting_text(*defaults, setting));
     print_key("doc", setting.doc);
     if (setting.type == muster::host::SettingType::integer) {
       print_key("min", std::to_string(setting.min));
