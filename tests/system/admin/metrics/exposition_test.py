@@ -35,14 +35,11 @@ def promtool(*arguments, text=None):
 
 
 def documented_names():
-    """Returns the names in the tables of metrics.md and the pages that it links to. A page may give a prefix once."""
-    index = (DOCS / "metrics.md").read_text()
-    names = set()
-    for page in [index, *((DOCS / name).read_text() for name in re.findall(r"\]\(([\w-]+\.md)", index))]:
-        prefixes = ["", *re.findall(r"`(\w+_)`", page)]
-        for cell in re.findall(r"^\|([^|]*)\|", page, re.MULTILINE):
-            names |= {prefix + name for name in re.findall(r"`(\w+)[`{]", cell) for prefix in prefixes}
-    return names
+    """Returns the names in the tables of metrics.md, which may give a prefix once."""
+    page = (DOCS / "metrics.md").read_text()
+    prefixes = ["", *re.findall(r"`(\w+_)`", page)]
+    cells = re.findall(r"^\|([^|]*)\|", page, re.MULTILINE)
+    return {prefix + name for cell in cells for name in re.findall(r"`(\w+)[`{]", cell) for prefix in prefixes}
 
 
 class Scrapes(unittest.TestCase):
