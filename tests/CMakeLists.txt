@@ -25,6 +25,9 @@ function(muster_test_subfolders)
   endforeach()
 endfunction()
 
+# The command that runs a Python test without third-party packages against this build.
+set(muster_python env "MUSTER_BUILD=${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/support/python.sh")
+
 if(MUSTER_SANITIZE MATCHES thread)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/sanitizers/thread.cmake")
 elseif(MUSTER_SANITIZE)

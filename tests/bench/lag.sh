@@ -4,6 +4,8 @@
 set -eu
 # shellcheck source=/dev/null
 . "$(dirname "$0")/servers.sh"
+# shellcheck source=/dev/null
+. "$(dirname "$0")/../support/python.sh"
 python3 -m venv "${work:?}/python"
 "$work/python/bin/pip" install --quiet --disable-pip-version-check -r "${here:?}/../clients/py/requirements.txt"
 start_muster --set group.consumer.assignors=uniform,lag-aware

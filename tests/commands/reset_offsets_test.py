@@ -9,12 +9,11 @@ import time
 import unittest
 import uuid
 
-from admin_contract import CHECKOUT
-from admin_host import MUSTER, TIMEOUT_S, Host, wait_for
 from confluent_kafka import Producer, TopicPartition
-
-sys.path.append(str(CHECKOUT / "tests/system/demo"))
-from workloads import GROUPS, Workloads, exit_without_java
+from support.host import CHECKOUT, MUSTER
+from support.wait import TIMEOUT_S, wait_for
+from system.admin.admin_host import Host
+from system.demo.workloads import GROUPS, Workloads, exit_without_java
 
 UPSTREAM = sys.argv[1:]
 HOUR_MS = 3_600_000
@@ -129,7 +128,7 @@ class Resets(unittest.TestCase):
     def test_the_local_socket_reaches_every_leader(self):
         self.host.commit(self.group, self.topic, {0: 8, 1: 5, 2: 0})
         subprocess.run([MUSTER, "group", "reset-offsets", self.group, "--to-datetime", time_of(6), "--execute",
-                        "--data-dir", self.host.work / "data"], check=True, stdout=subprocess.DEVNULL)
+                        "--data-dir", self.host.data_dir], check=True, stdout=subprocess.DEVNULL)
         self.assertEqual(self.stored(), self.offsets(6, 6, 0))
 
     def test_added_partitions_can_be_reset(self):

@@ -40,7 +40,7 @@ lint_c() {
 
 lint_python() {
   "$cache/python/bin/ruff" check --quiet --no-cache "$1" || return 1
-  case $1 in *_test.py) ;; *) "$cache/python/bin/mypy" --strict --cache-dir "$cache/mypy" "$1" ;; esac
+  case $1 in *_test.py) ;; *) MYPYPATH=tests "$cache/python/bin/mypy" --strict --cache-dir "$cache/mypy" "$1" ;; esac
 }
 
 # Clippy checks a whole crate, so this finds the file's crate. A template is expanded into one.

@@ -9,6 +9,7 @@ import sys
 import time
 
 from confluent_kafka import Consumer, Producer, admin  # type: ignore[import-not-found]
+from support.wait import wait_for
 
 ASSIGNORS = ("uniform", "lag-aware")
 CONSUMERS = 4
@@ -44,12 +45,11 @@ class Group:
         self.worst_lag = 0
 
     def skew_when_balanced(self) -> None:
-        deadline = time.monotonic() + 60
-        while any(len(c.assignment()) != PARTITIONS // CONSUMERS for c in self.consumers):
-            if time.monotonic() > deadline:
-                sys.exit(f"group {self.name} was not balanced within 60 s")
+        def is_balanced() -> bool:
             self.consume()
-            time.sleep(1 / TICKS_PER_SECOND)
+            return all(len(c.assignment()) == PARTITIONS // CONSUMERS for c in self.consumers)
+
+        wait_for(f"group {self.name} to be balanced", is_balanced, pause=1 / TICKS_PER_SECOND)
         self.consume()
         self.moves = 0
         self.weights = [CONSUMERS - 1 if self.owners[p] == 0 else 1 for p in range(PARTITIONS)]

@@ -2,7 +2,7 @@
 # mypy: disable-error-code="import-not-found"
 import sys
 
-from browser.browser import Console, chromium
+from system.admin.browser.browser import Console, chromium
 
 # Playwright's own waiting polls only every 500 ms, so the page takes the time itself. Without a route to go to, the time
 # counts from the start of the navigation.

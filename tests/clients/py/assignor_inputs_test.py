@@ -1,22 +1,20 @@
 """Racks and lag of three brokers decide the assignment: assignor_inputs_test.py BOOTSTRAP"""
 import sys
-import time
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from support.wait import wait_for
 
 BACKLOG = 50_000
 
 
 def await_owners(consumers, wanted, what):
-    deadline = time.monotonic() + 60
-    while True:
+    def poll():
         for consumer in consumers:
             consumer.consume(1000, 0.1)
-        owned = [sorted(p.partition for p in consumer.assignment()) for consumer in consumers]
-        if wanted(owned):
-            break
-        assert time.monotonic() < deadline, f"{what}: the consumers own {owned}"
+        return [sorted(p.partition for p in consumer.assignment()) for consumer in consumers]
+
+    owned = wait_for(what, poll, until=wanted, pause=0)
     print(f"  ok: {what}: {owned}")
     for consumer in consumers:
         consumer.close()

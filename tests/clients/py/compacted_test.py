@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, ResourceType
 from confluent_kafka.cimpl import NewTopic
+from support.wait import wait_for
 
 TOPIC = "compacted"
 PARTITIONS = OVERWRITTEN, PRODUCERS, EMPTY_TAIL, ALL_GONE, ABORTS, TRIMMED = range(6)
@@ -73,10 +74,7 @@ class Model:
 
 
 def wait(what: str, want: object, seen: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 60
-    while (last := seen()) != want:
-        assert time.monotonic() < deadline, f"{what}: want {want}, last seen {last}"
-        time.sleep(0.2)
+    wait_for(f"{what}: {want}", seen, until=lambda last: last == want, pause=0.2)
     print(f"  ok: {what}", flush=True)
 
 

@@ -1,9 +1,9 @@
 """Two librdkafka consumers own what the named assignor gave them: follows_test.py BOOTSTRAP ASSIGNOR"""
 import sys
-import time
 
 from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, NewTopic
+from support.wait import wait_for
 
 NAME = "follows"
 PARTITIONS = 6
@@ -11,14 +11,13 @@ PARTITIONS = 6
 
 def await_even_split(admin: AdminClient, consumers: dict[str, Consumer], assignor: str) -> dict[str, set[int]]:
     """Polls until the clients own the target that `assignor` made, and returns it by client id."""
-    deadline = time.monotonic() + 60
-    while True:
+    def poll() -> dict[str, set[int]]:
         for consumer in consumers.values():
             consumer.poll(0.1)
-        owned = {name: {p.partition for p in consumer.assignment()} for name, consumer in consumers.items()}
-        if all(len(partitions) == PARTITIONS // len(consumers) for partitions in owned.values()):
-            break
-        assert time.monotonic() < deadline, f"the consumers own {owned}"
+        return {name: {p.partition for p in consumer.assignment()} for name, consumer in consumers.items()}
+
+    share = PARTITIONS // len(consumers)
+    owned = wait_for("an even split", poll, until=lambda owned: all(len(each) == share for each in owned.values()))
     group = admin.describe_consumer_groups([NAME])[NAME].result(20)
     target = {m.client_id: {p.partition for p in m.target_assignment.topic_partitions} for m in group.members}
     assert group.partition_assignor == assignor, f"the group uses {group.partition_assignor}"

@@ -12,15 +12,12 @@ import time
 
 from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
+from support.kafka_wire import read_frame
+from support.wait import wait_for
 
 NAME = "late-metadata"
 METADATA, HEARTBEAT = 3, 68
 INTERVAL = 0.5
-
-
-def read_frame(stream):
-    size = stream.read(4)
-    return size + stream.read(struct.unpack(">i", size)[0])
 
 
 def start_proxy(server_port, holding):
@@ -29,17 +26,17 @@ def start_proxy(server_port, holding):
     real, own = (b"127.0.0.1" + struct.pack(">i", number) for number in (server_port, port))
 
     def relay(client):
-        with contextlib.suppress(OSError, struct.error), client, socket.create_connection(("127.0.0.1", server_port)) as server:
-            requests, responses, joined = client.makefile("rb"), server.makefile("rb"), False
+        with contextlib.suppress(OSError), client, socket.create_connection(("127.0.0.1", server_port)) as server:
+            joined = False
             while True:
-                request = read_frame(requests)
+                request = read_frame(client)
                 key = struct.unpack_from(">h", request, 4)[0]
                 joined |= key == HEARTBEAT
                 if key == METADATA and joined and not holding.is_set():
                     holding.set()
                     time.sleep(1.5 * INTERVAL)
                 server.sendall(request)
-                client.sendall(read_frame(responses).replace(real, own))
+                client.sendall(read_frame(server).replace(real, own))
 
     def accept():
         while True:
@@ -75,13 +72,17 @@ def main(bootstrap):
     subscribe(first, owned[0])
     assert holding.wait(60), "the first member asked for no metadata"
     subscribe(second, owned[1])
-    deadline, busy_until = time.monotonic() + 60, 0
-    while [len(partitions) for partitions in owned] != [2, 2]:
-        assert time.monotonic() < deadline, f"the members own {owned}"
+    busy_until = 0
+
+    def poll():
+        nonlocal busy_until
         second.poll(0.02)
         if time.monotonic() >= busy_until:
             first.poll(0.02)
             busy_until = time.monotonic() + 5 * INTERVAL if owned[0] else 0
+        return [len(partitions) for partitions in owned]
+
+    wait_for("two partitions for each member", poll, until=lambda sizes: sizes == [2, 2], pause=0)
     assert not shared, f"partitions {shared} had two owners"
     first.close()
     second.close()

@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, Producer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
+from support.wait import wait_for
 
 PARTITIONS = list(range(6))
 LOPSIDED = [[0, 2, 3, 4, 5], [1]]
@@ -93,9 +94,7 @@ class Scenario:
 
     def wait(self, what, want, seen):
         start = time.monotonic()
-        while (last := seen()) != want:
-            assert time.monotonic() - start < 60, f"{self.strategy}: {what}: want {want}, last seen {last}"
-            time.sleep(0.1)
+        wait_for(f"{self.strategy}: {what} = {want}", seen, until=lambda last: last == want, pause=0.1)
         print(f"  ok: {self.strategy}: {what} = {want} ({time.monotonic() - start:.1f} s)\n", end="", flush=True)
 
     def steps(self):

@@ -1,12 +1,12 @@
 """What a share group gets of a partition with transactions. The argument is the host's address."""
 
 import sys
-import time
 import unittest
 import uuid
 
 from confluent_kafka import Producer, ShareConsumer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
+from support.wait import wait_for
 
 PATIENCE = 30
 ADDRESS = sys.argv[1]
@@ -41,13 +41,14 @@ class ShareGroups(unittest.TestCase):
 
     def read_until(self, consumer: ShareConsumer, last: str) -> list[str]:
         values: list[str] = []
-        deadline = time.monotonic() + PATIENCE
-        while last not in values:
-            self.assertLess(time.monotonic(), deadline, values)
+
+        def read() -> list[str]:
             for message in consumer.poll(0.05):
                 self.assertIsNone(message.error())
                 values.append(message.value().decode())
-        return values
+            return values
+
+        return wait_for(f"the record {last}", read, PATIENCE, until=lambda seen: last in seen, pause=0)
 
     def test_read_committed_waits_for_an_open_transaction_and_skips_an_aborted_one(self) -> None:
         self.begin("first").commit_transaction(PATIENCE)

@@ -4,4 +4,4 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/clients/python.sh
 . "$here/../python.sh"
-exec "$python" -B "$here/isolation_test.py" "$1"
+exec "$python" "$here/isolation_test.py" "$1"

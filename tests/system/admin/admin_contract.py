@@ -2,14 +2,13 @@
 # mypy: disable-error-code="import-not-found,import-untyped"
 import json
 import re
-from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl
 
 import jsonschema
 import yaml
+from support.host import CHECKOUT
 
-CHECKOUT = Path(__file__).resolve().parents[3]
 OPENAPI_FILE = CHECKOUT / "host/admin/api/openapi.yaml"
 SPEC: dict[str, Any] = yaml.safe_load(OPENAPI_FILE.read_text())
 

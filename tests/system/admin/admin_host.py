@@ -8,31 +8,22 @@
 Every response is checked against host/admin/api/openapi.yaml. Run a script with run.sh.
 """
 # mypy: disable-error-code="import-not-found,import-untyped"
-import http.client
-import importlib
 import json
-import os
-import re
-import signal
 import subprocess
-import sys
 import tempfile
 import threading
-import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import ExitStack
 from pathlib import Path
-from typing import Any, Self, TypeVar
+from typing import Any
 from urllib.parse import quote, urlencode
 
-from admin_contract import CHECKOUT, check_response
+import support.host
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
-
-BUILD = Path(os.environ.get("MUSTER_BUILD", CHECKOUT / "build/release"))
-MUSTER = BUILD / "bin/muster"
-TIMEOUT_S = 60
+from support.host import MUSTER, Settings
+from support.wait import TIMEOUT_S, NotYet, wait_for
+from system.admin.admin_contract import check_response
 
 # These make rebalances quick. A test's own settings override them.
 QUICK_SETTINGS = {"group.initial.rebalance.delay.ms": "0", "group.streams.initial.rebalance.delay.ms": "0"} | {
@@ -42,49 +33,16 @@ QUICK_SETTINGS = {"group.initial.rebalance.delay.ms": "0", "group.streams.initia
                         ("assignment.interval.ms", "0")]
 }
 
-sys.path.append(str(CHECKOUT / "tests/system/security/acls"))
-KAFKA_WIRE = importlib.import_module("kafka_wire")
-
-T = TypeVar("T")
-
-
-class HttpError(AssertionError):
-    """A status other than 200."""
-
-
-def wait_for(what: str, condition: Callable[[], T], seconds: float = TIMEOUT_S) -> T:
-    """Returns the first true value of `condition`. An HttpError, such as the 404 of a new group, counts as false."""
-    deadline = time.monotonic() + seconds
-    while True:
-        last: object
-        try:
-            last = value = condition()
-            if value:
-                return value
-        except HttpError as error:
-            last = error
-        assert time.monotonic() < deadline, f"timed out after {seconds} s waiting for {what}; last seen: {last}"
-        time.sleep(0.05)
-
 
 def group_path(group: str | bytes, route: str = "") -> str:
     return f"/api/v1/groups/{quote(group, safe='')}" + (f"/{route}" if route else "")
 
 
-@dataclass
-class Response:
-    status: int
-    headers: http.client.HTTPMessage
-    body: bytes
-
-    @property
-    def text(self) -> str:
-        return self.body.decode()
-
+class Response(support.host.Response):
     def value(self) -> Any:
-        """Returns the parsed JSON, or the text of another content type. Raises HttpError unless the status is 200."""
+        """Returns the parsed JSON, or the text of another content type. Another status than 200 raises NotYet."""
         if self.status != 200:
-            raise HttpError(f"status {self.status}: {self.text}")
+            raise NotYet(f"status {self.status}: {self.text}")
         return json.loads(self.text) if self.headers.get_content_type() == "application/json" else self.text
 
 
@@ -128,83 +86,45 @@ class Member:
         self.client.close()
 
 
-class Host:
-    """A `muster serve` on free loopback ports with an empty data directory. It is ready when the constructor returns.
+class Host(support.host.Host):
+    """A host in a temporary directory, with quick rebalances and with clients. It is ready when the constructor returns.
 
-    `settings` become --set options, and `arguments` go to `muster serve` as they are: a config file or --upstream.
     With `token`, admin.token_file is set and requests carry the token.
     """
 
-    def __init__(self, settings: Mapping[str, object] | None = None, *, token: str | None = None,
+    def __init__(self, settings: Settings | None = None, *, token: str | None = None,
                  arguments: Sequence[str] = ()) -> None:
         self.token = token
         self._admin_client: Any = None
+        self._members: list[Member] = []
         with ExitStack() as cleanup:
-            self.work = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="muster-admin-")))
-            options: dict[str, object] = {"listener.bind": "127.0.0.1:0", "admin.bind": "127.0.0.1:0",
-                                          "host.data_dir": self.work / "data", **QUICK_SETTINGS, **(settings or {})}
+            work = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="muster-admin-")))
+            options = {**QUICK_SETTINGS, **(settings or {})}
             if token is not None:
-                (self.work / "token").write_text(token)
-                (self.work / "token").chmod(0o600)
-                options["admin.token_file"] = self.work / "token"
-            sets = [word for name, value in options.items() for word in ("--set", f"{name}={value}")]
-            with open(self.work / "log", "wb") as log:
-                self.process = subprocess.Popen([MUSTER, "serve", *arguments, *sets], stdout=log, stderr=log)
-            cleanup.callback(self.process.wait)
-            cleanup.callback(self.process.kill)
-            self.bootstrap = wait_for("the Kafka listener", lambda: self._announced("listening on"))
-            self.admin = wait_for("the admin listener", lambda: self._announced("admin on"))
+                (work / "token").write_text(token)
+                (work / "token").chmod(0o600)
+                options["admin.token_file"] = work / "token"
+            super().__init__(work, options, arguments)
+            cleanup.callback(self.start().kill)
             self.url = f"http://{self.admin}"
             wait_for("the host to be ready", lambda: self.get("/readyz"))
-            self._cleanup = cleanup.pop_all()
-        self._members: list[Member] = []
+            self._cleanup.push(cleanup.pop_all())
 
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, failure: object, *_: object) -> None:
-        if failure is not None:
-            print(self.log()[-6000:])
-        self.close()
-
-    def close(self) -> None:
-        """Closes the host's consumers and stops it. The host must still run, and must exit with 0."""
-        with self._cleanup:
-            closing = [threading.Thread(target=member.close) for member in self._members]
-            for thread in closing:
-                thread.start()
-            for thread in closing:
-                thread.join()
-            self._admin_client = None
-            assert self.process.poll() is None, f"the host ended during the test:\n{self.log()[-6000:]}"
-            self.process.terminate()
-            assert self.process.wait(TIMEOUT_S) == 0, f"the host failed to stop:\n{self.log()[-6000:]}"
-            assert not re.search("runtime error: |Sanitizer: ", self.log()), self.log()
-
-    @contextmanager
-    def paused(self) -> Iterator[None]:
-        self.process.send_signal(signal.SIGSTOP)
-        try:
-            # Its threads may still serve a request until the last of them has stopped.
-            os.waitid(os.P_PID, self.process.pid, os.WSTOPPED)
-            yield
-        finally:
-            self.process.send_signal(signal.SIGCONT)
-
-    def log(self) -> str:
-        return (self.work / "log").read_text(errors="replace")
+    def stop(self) -> None:
+        """Closes the host's consumers first."""
+        closing = [threading.Thread(target=member.close) for member in self._members]
+        for thread in closing:
+            thread.start()
+        for thread in closing:
+            thread.join()
+        self._admin_client = None
+        super().stop()
 
     def request(self, method: str, target: str, headers: Mapping[str, str] | None = None, *,
                 authorized: bool = True) -> Response:
-        """Sends `target` as it is, and returns the response whatever its status."""
+        """As `http`, with the token, and checks the response against the contract."""
         token = {"Authorization": f"Bearer {self.token}"} if authorized and self.token else {}
-        connection = http.client.HTTPConnection(self.admin, timeout=TIMEOUT_S)
-        try:
-            connection.request(method, target, headers={**token, **(headers or {})})
-            raw = connection.getresponse()
-            response = Response(raw.status, raw.headers, raw.read())
-        finally:
-            connection.close()
+        response = Response(**vars(self.http(method, target, {**token, **(headers or {})})))
         check_response(method, target, response.status, response.headers.get("Content-Type", ""), response.body)
         return response
 
@@ -225,12 +145,6 @@ class Host:
         if self._admin_client is None:
             self._admin_client = AdminClient({"bootstrap.servers": self.bootstrap})
         return self._admin_client
-
-    def connect(self) -> Any:
-        """Returns a kafka_wire.Connection, for requests that no client library sends. It is closed with the host."""
-        connection = KAFKA_WIRE.Connection(self.bootstrap, None, None)
-        self._cleanup.callback(connection.close)
-        return connection
 
     def create_topic(self, name: str, partitions: int) -> None:
         self.admin_client().create_topics([NewTopic(name, partitions, 1)])[name].result(TIMEOUT_S)
@@ -269,11 +183,6 @@ class Host:
             own["heartbeat.interval.ms"] = 100
         self._members.append(Member({**own, **(config or {})}, topics, share=protocol == "share"))
         return self._members[-1]
-
-    def _announced(self, prefix: str) -> str:
-        assert self.process.poll() is None, f"the host ended during its start:\n{self.log()}"
-        found = re.search(rf"^{prefix} (\S+:\d+)\s", self.log(), re.MULTILINE)
-        return found[1] if found else ""
 
 
 def _target(path: str, query: Mapping[str, object]) -> str:

@@ -17,5 +17,7 @@ mkdir -p "$venv"
   touch "$stamp"
 ) 8>"$venv.lock"
 MUSTER_BUILD=$(cd "$1" && pwd)
-export MUSTER_BUILD PYTHONPATH=$here PYTHONDONTWRITEBYTECODE=1
+export MUSTER_BUILD
+# shellcheck source=tests/support/python.sh
+. "$here/../../support/python.sh"
 exec "$venv/bin/python" "${@:2}"

@@ -1,7 +1,8 @@
 """Group members that heartbeat only when a test says so, and can thus stop at any step of a rebalance."""
 from typing import Any
 
-Message = dict[str, Any]
+from support.host import Host
+from support.kafka_wire import Connection, Message
 
 
 def checked(response: Message) -> Message:
@@ -9,7 +10,7 @@ def checked(response: Message) -> Message:
     return response
 
 
-def join_consumer_group(connection: Any, group: str | bytes, member: str, topic: str) -> Message:
+def join_consumer_group(connection: Connection, group: str | bytes, member: str, topic: str) -> Message:
     return checked(connection.call("ConsumerGroupHeartbeat", {
         "GroupId": group, "MemberId": member, "RebalanceTimeoutMs": 300_000, "SubscribedTopicNames": [topic],
         "TopicPartitions": []}))
@@ -20,7 +21,7 @@ class StreamsMember:
 
     ROLES = ("ActiveTasks", "StandbyTasks", "WarmupTasks")
 
-    def __init__(self, connection: Any, group: str, member: str, subtopologies: list[Message]) -> None:
+    def __init__(self, connection: Connection, group: str, member: str, subtopologies: list[Message]) -> None:
         self._connection = connection
         self._state: Message = {"GroupId": group, "MemberId": member, **{role: [] for role in self.ROLES}}
         self.heartbeat(RebalanceTimeoutMs=300_000, ProcessId=f"process-{member}",
@@ -37,7 +38,7 @@ class StreamsMember:
         self.heartbeat(TaskOffsets=offsets(reached), TaskEndOffsets=offsets(end))
 
 
-def join_streams_group(host: Any, group: str, member: str, subtopology: str, topic: str) -> None:
+def join_streams_group(host: Host, group: str, member: str, subtopology: str, topic: str) -> None:
     """Joins with one heartbeat, which can carry names that Kafka Streams would never send."""
     connection = host.connect()
     connection.client_id = member.encode()

@@ -10,8 +10,10 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from admin_host import MUSTER, Host, wait_for
-from workloads import GROUPS, HERE, HOST_CONFIG, Workloads, exit_without_java
+from support.host import MUSTER
+from support.wait import wait_for
+from system.admin.admin_host import Host
+from system.demo.workloads import GROUPS, HERE, HOST_CONFIG, Workloads, exit_without_java
 
 
 class Demo:

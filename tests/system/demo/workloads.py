@@ -5,6 +5,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from support.host import CHECKOUT
+
 HERE = Path(__file__).resolve().parent
 HOST_CONFIG = HERE / "host.toml"
 GROUPS = {
@@ -20,9 +22,9 @@ SKIPPED = 77
 
 def exit_without_java() -> None:
     """Ends the test as skipped if the Java toolchain is missing."""
-    why = subprocess.check_output(["bash", "-c", '. "$0"; missing_java', HERE.parents[1] / "clients/jvm.sh"], text=True)
+    why = subprocess.check_output(["bash", "-c", '. "$0"; missing_java', CHECKOUT / "tests/clients/jvm.sh"], text=True)
     if why:
-        sys.exit(subprocess.call([HERE.parents[1] / "skip.sh", why.strip()]))
+        sys.exit(subprocess.call([CHECKOUT / "tests/skip.sh", why.strip()]))
 
 
 class Workloads:

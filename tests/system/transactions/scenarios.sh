@@ -24,6 +24,6 @@ case $1 in
   librdkafka)
     # shellcheck source=tests/clients/python.sh
     . "$here/../../clients/python.sh"
-    exec "$python" -B "$here/scenarios/librdkafka_test.py" "${@:3}" ;;
+    exec "$python" "$here/scenarios/librdkafka_test.py" "${@:3}" ;;
   *) echo "scenarios.sh: the client must be java or librdkafka" >&2; exit 2 ;;
 esac

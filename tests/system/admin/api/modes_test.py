@@ -1,8 +1,9 @@
 """The routes about groups through a gateway, and from each host of a deployment."""
 import unittest
 
-from admin_host import Host, group_path, wait_for
-from wire_members import StreamsMember
+from support.wait import wait_for
+from system.admin.admin_host import Host, group_path
+from system.admin.wire_members import StreamsMember
 
 SHARDS = {"offsets.topic.num.partitions": 4}
 TOKEN = "test-token-" * 3

@@ -5,9 +5,11 @@ import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from admin_contract import CHECKOUT, OPENAPI_FILE, SPEC, check_response, exercised, resolved
-from admin_host import BUILD, Host, group_path, wait_for
-from wire_members import StreamsMember, checked, join_consumer_group
+from support.host import BUILD, CHECKOUT
+from support.wait import wait_for
+from system.admin.admin_contract import OPENAPI_FILE, SPEC, check_response, exercised, resolved
+from system.admin.admin_host import Host, group_path
+from system.admin.wire_members import StreamsMember, checked, join_consumer_group
 
 # The lag of partitions 0 to 3 of "orders" after start_group's commit. Partition 3 gets no offset.
 LAGS = [9, 0, 25, None]

@@ -1,12 +1,9 @@
 """The routes about a group of Kafka Streams instances, which the demo's workload runs."""
-import sys
 import unittest
 
-from admin_contract import CHECKOUT
-from admin_host import Host, group_path, wait_for
-
-sys.path.append(str(CHECKOUT / "tests/system/demo"))
-from workloads import GROUPS, HOST_CONFIG, Workloads  # noqa: E402
+from support.wait import wait_for
+from system.admin.admin_host import Host, group_path
+from system.demo.workloads import GROUPS, HOST_CONFIG, Workloads
 
 
 class KafkaStreams(unittest.TestCase):

@@ -12,9 +12,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from admin_contract import CHECKOUT
-from admin_host import TIMEOUT_S
 from playwright.sync_api import expect, sync_playwright
+from support.host import CHECKOUT
+from support.wait import TIMEOUT_S
 
 TOKEN = "the-admin-token-of-this-test"
 # Without these, Chromium contacts its makers' servers.

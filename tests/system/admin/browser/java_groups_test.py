@@ -1,14 +1,10 @@
 """Every view of the demo's groups, whose members are Kafka's Java clients."""
 import re
-import sys
 
-from admin_contract import CHECKOUT
-from admin_host import Host
 from browser import TOKEN, Console, chromium
 from playwright.sync_api import expect
-
-sys.path.append(str(CHECKOUT / "tests/system/demo"))
-from workloads import GROUPS, HOST_CONFIG, Workloads
+from system.admin.admin_host import Host
+from system.demo.workloads import GROUPS, HOST_CONFIG, Workloads
 
 POSITIVE = re.compile(r"^[1-9]")
 ASSIGNORS = "Assignors side by side"

@@ -4,10 +4,11 @@ import re
 from http.server import BaseHTTPRequestHandler
 from typing import Any
 
-from admin_host import Host, group_path, wait_for
 from browser import TOKEN, Console, chromium, web_server
 from playwright.sync_api import expect
-from wire_members import join_streams_group
+from support.wait import wait_for
+from system.admin.admin_host import Host, group_path
+from system.admin.wire_members import join_streams_group
 
 # The tests that show that nothing is requested wait for more than two polls.
 TWO_POLLS_MS = 5000

@@ -3,18 +3,16 @@ import json
 import socket
 import struct
 import subprocess
-import sys
 import threading
 import time
 import unittest
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from typing import Any
 
-from admin_contract import CHECKOUT
-from admin_host import MUSTER, Host, group_path, wait_for
-
-sys.path.append(str(CHECKOUT / "tests/system/security/acls"))
-from kafka_wire import Connection  # noqa: E402
+from support.host import MUSTER
+from support.kafka_wire import read_frame
+from support.wait import wait_for
+from system.admin.admin_host import Host, group_path
 
 INSPECT_GROUPS = 32704
 GROUP_ID_NOT_FOUND, INVALID_REQUEST = 69, 42
@@ -47,9 +45,6 @@ class OneHost(unittest.TestCase):
         cls.host = cls.enterClassContext(Host({"group.min.session.timeout.ms": 100}))
         cls.host.create_topic("orders", 4)
         cls.host.commit("offsets-only", "orders", {0: 0})
-
-    def connect(self) -> Any:
-        return self.enterContext(closing(Connection(self.host.bootstrap, None, None)))
 
     def join_classic(self, wire: Any, group: str, **more: Any) -> Any:
         request = {"GroupId": group, "SessionTimeoutMs": 60000, "RebalanceTimeoutMs": 60000,
@@ -109,7 +104,7 @@ class OneHost(unittest.TestCase):
         self.assertEqual(history(host, "readers"), [])
 
     def test_a_member_that_does_not_revoke_times_out(self) -> None:
-        wire = self.connect()
+        wire = self.host.connect()
         join = {"GroupId": "slow", "RebalanceTimeoutMs": 100, "SubscribedTopicNames": ["orders"], "TopicPartitions": []}
         wire.call("ConsumerGroupHeartbeat", join | {"MemberId": "stuck"})
         epoch = settled(self.host, "slow", 1)["epoch"]
@@ -132,7 +127,7 @@ class OneHost(unittest.TestCase):
         self.assertEqual((empty["type"], empty["cause"]), ("share", "leave"))
 
     def test_a_streams_group_moves_tasks(self) -> None:
-        wire = self.connect()
+        wire = self.host.connect()
         join = {"GroupId": "app", "MemberId": "m", "RebalanceTimeoutMs": 60000, "ProcessId": "p",
                 "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]},
                 "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []}
@@ -161,7 +156,7 @@ class OneHost(unittest.TestCase):
         self.assertEqual((back["type"], back["cause"]), ("classic", "conversion"))
 
     def test_a_classic_rebalance_shows_from_its_start_with_the_clients_reason(self) -> None:
-        wire, group = self.connect(), "<b>raw</b>/ä"
+        wire, group = self.host.connect(), "<b>raw</b>/ä"
         joined = self.join_classic(wire, group, Reason="<i>\x1b[2J" + "x" * 1000)
         member = joined["MemberId"]
         waiting, = history(self.host, group)
@@ -184,7 +179,7 @@ class OneHost(unittest.TestCase):
         self.assertEqual((empty["cause"], empty["member"], empty["detail"]), ("leave", member, "closing"))
 
     def test_another_protocol_type_has_no_moves_and_an_expired_session_shows(self) -> None:
-        wire = self.connect()
+        wire = self.host.connect()
         joined = self.join_classic(wire, "workers", ProtocolType="connect", SessionTimeoutMs=1000)
         self.sync(wire, "workers", joined, assignment(0))
         expired = settled(self.host, "workers", 0)
@@ -192,7 +187,7 @@ class OneHost(unittest.TestCase):
         self.assertIsNone(history(self.host, "workers")[1]["move_count"])
 
     def test_the_command_prints_the_newest_entries_and_counts_the_others(self) -> None:
-        wire = self.connect()
+        wire = self.host.connect()
         member = self.join_classic(wire, "busy")["MemberId"]
         for number in range(52):
             self.sync(wire, "busy", self.join_classic(wire, "busy", MemberId=member), assignment(number))
@@ -223,13 +218,13 @@ class OneHost(unittest.TestCase):
     def test_the_command_explains_a_server_without_the_request(self) -> None:
         """The server is a relay that closes the connection at InspectGroups, as Kafka and earlier releases do."""
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
-        upstream = self.connect()
+        upstream = self.host.connect()
 
         def relay() -> None:
-            with listener.accept()[0] as client, client.makefile("rb") as requests:
-                while (request := read_frame(requests))[4:6] != struct.pack(">h", INSPECT_GROUPS):
+            with listener.accept()[0] as client:
+                while (request := read_frame(client))[4:6] != struct.pack(">h", INSPECT_GROUPS):
                     upstream.socket.sendall(request)
-                    client.sendall(read_frame(upstream.input))
+                    client.sendall(read_frame(upstream.socket))
         threading.Thread(target=relay, daemon=True).start()
         result = subprocess.run([MUSTER, "group", "history", "g", "--server", f"127.0.0.1:{listener.getsockname()[1]}"],
                                 capture_output=True, text=True, timeout=60, check=False)
@@ -237,7 +232,7 @@ class OneHost(unittest.TestCase):
         self.assertIn("it is Kafka or an older Muster", result.stderr)
 
     def test_one_request_inspects_up_to_1000_groups_in_order(self) -> None:
-        wire = self.connect()
+        wire = self.host.connect()
         self.join_classic(wire, "last")
         ids = [*map(str, range(999)), "last"]
         groups = wire.call("InspectGroups", {"GroupIds": ids}, 0)["Groups"]
@@ -247,11 +242,6 @@ class OneHost(unittest.TestCase):
                          ("classic", "CompletingRebalance", b""))
         refused = wire.call("InspectGroups", {"GroupIds": [*ids, "more"]}, 0)
         self.assertEqual((refused["ErrorCode"], refused["Groups"]), (INVALID_REQUEST, []))
-
-
-def read_frame(stream: Any) -> bytes:
-    size = stream.read(4)
-    return bytes(size + stream.read(struct.unpack(">i", size)[0]))
 
 
 class Deployment(unittest.TestCase):

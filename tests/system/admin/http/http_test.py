@@ -7,8 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from http.client import HTTPConnection
 
-from admin_contract import CHECKOUT
-from admin_host import BUILD, Host, wait_for
+from support.host import BUILD, CHECKOUT
+from support.wait import wait_for
+from system.admin.admin_host import Host
 
 BROWSER = {"Accept-Language": "en"}
 TYPES = {".css": "text/css", ".html": "text/html", ".js": "text/javascript", ".svg": "image/svg+xml"}

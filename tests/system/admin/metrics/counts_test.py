@@ -2,15 +2,15 @@
 import os
 import re
 import resource
-import socket
-import struct
 import time
 import unittest
 from contextlib import ExitStack
 from pathlib import Path
 
-from admin_host import Host, wait_for
-from metered_hosts import FEW_SHARDS, bad_plugin, connect, join, scrape, start_deployment, start_gateway
+from metered_hosts import FEW_SHARDS, bad_plugin, join, scrape, start_deployment, start_gateway
+from support.kafka_wire import frame, open_socket
+from support.wait import wait_for
+from system.admin.admin_host import Host
 
 UNKNOWN_MEMBER_ID = 25
 GROUPS = [f"g{number}" for number in range(4)]  # one in each shard
@@ -44,7 +44,7 @@ class Counts(unittest.TestCase):
 
     def start(self, settings=None, **options):
         host = self.stack.enter_context(Host(FEW_SHARDS | (settings or {}), **options))
-        created = connect(self.stack, host).call("CreateTopics", {
+        created = host.connect().call("CreateTopics", {
             "Topics": [{"Name": "t", "NumPartitions": 2, "ReplicationFactor": 1}], "timeoutMs": 60000})
         self.assertEqual(created["Topics"][0]["ErrorCode"], 0)
         return host
@@ -56,7 +56,7 @@ class Counts(unittest.TestCase):
         return host
 
     def check_known_requests(self, host):
-        connection = connect(self.stack, host)
+        connection = host.connect()
         connection.call("FindCoordinator", {"CoordinatorKeys": GROUPS})
         wait_for("the shards", lambda: all(heartbeat(connection, group) == UNKNOWN_MEMBER_ID for group in GROUPS))
         wait_for("the topic", lambda: commit(connection, "g0", [0]) == [0])
@@ -75,9 +75,8 @@ class Counts(unittest.TestCase):
         read = fetch(connection, {0: 0, 1: 999})
         self.assertGreater(len(read[0]["Records"]), 100000)
         fetch(connection, {1: 0}, wait_ms=300)
-        address, _, port = host.bootstrap.rpartition(":")
-        with socket.create_connection((address, int(port)), timeout=60) as newer:
-            newer.sendall(struct.pack(">ihhihb", 11, 18, 99, 1, -1, 0))  # ApiVersions v99
+        with open_socket(host.bootstrap) as newer:
+            newer.sendall(frame(18, 99, b"\0"))  # ApiVersions v99
             self.assertTrue(newer.recv(1))
         after = scrape(host)
 
@@ -111,9 +110,8 @@ class Counts(unittest.TestCase):
     def test_an_unknown_api_gets_no_series(self):
         host = self.start()
         before = scrape(host)
-        address, _, port = host.bootstrap.rpartition(":")
-        with socket.create_connection((address, int(port)), timeout=60) as unknown:
-            unknown.sendall(struct.pack(">ihhih", 10, 999, 0, 1, -1))
+        with open_socket(host.bootstrap) as unknown:
+            unknown.sendall(frame(999, 0))
             self.assertEqual(unknown.recv(1), b"")
         after = scrape(host)
         self.assertEqual(rise(before, after, "muster_refused_frames_total"), {"": 1})
@@ -121,7 +119,7 @@ class Counts(unittest.TestCase):
 
     def test_each_batch_is_timed_and_a_steady_heartbeat_has_none(self):
         host = self.start()
-        connection = connect(self.stack, host)
+        connection = host.connect()
         connection.call("FindCoordinator", {"CoordinatorKeys": ["g"]})
         wait_for("the shard", lambda: commit(connection, "g", [0]) == [0])
         before = scrape(host)
@@ -138,7 +136,7 @@ class Counts(unittest.TestCase):
                                            ("store_fences", "fenced", 16, "NOT_COORDINATOR")]:
             with self.subTest(plugin):
                 host = self.start({"bind.store": plugin}, arguments=bad_plugin(plugin))
-                connection = connect(self.stack, host)
+                connection = host.connect()
                 connection.call("FindCoordinator", {"CoordinatorKeys": ["g"]})
                 wait_for("the shard", lambda: heartbeat(connection, "g") == UNKNOWN_MEMBER_ID)
                 before = scrape(host)
@@ -154,7 +152,7 @@ class Counts(unittest.TestCase):
         process = Path(f"/proc/{host.process.pid}")
         before = scrape(host)
         for _ in range(40):
-            connect(self.stack, host)
+            host.connect()
         now = scrape(host)
         status = dict(re.findall(r"(\w+):\s+(\d+)", (process / "status").read_text()))
         ticks = (process / "stat").read_text().rpartition(")")[2].split()[11:13]

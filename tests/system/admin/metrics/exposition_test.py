@@ -5,8 +5,8 @@ import unittest
 from contextlib import ExitStack
 from pathlib import Path
 
-from admin_contract import CHECKOUT
 from metered_hosts import families, require, start_all_modes
+from support.host import CHECKOUT
 
 DOCS = CHECKOUT / "docs"
 

@@ -4,14 +4,12 @@ import re
 import shutil
 import subprocess
 import sys
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from typing import Any
 
-from admin_contract import CHECKOUT
-from admin_host import BUILD, Host, wait_for
-
-sys.path.append(str(CHECKOUT / "tests/system/security/acls"))
-from kafka_wire import Connection  # noqa: E402
+from support.host import BUILD, CHECKOUT
+from support.wait import wait_for
+from system.admin.admin_host import Host
 
 FEW_SHARDS = {"offsets.topic.num.partitions": 4}
 
@@ -30,10 +28,6 @@ def scrape(host: Any) -> dict[str, float]:
 
 def families(text: str) -> list[str]:
     return re.findall(r"^# TYPE (\S+)", text, re.MULTILINE)
-
-
-def connect(stack: ExitStack, host: Any) -> Any:
-    return stack.enter_context(closing(Connection(host.bootstrap, None, None)))
 
 
 def bad_plugin(name: str) -> list[str]:
@@ -73,7 +67,7 @@ def start_busy_host(stack: ExitStack) -> Any:
     host.create_topic("orders", 2)
     host.produce("orders", {0: 10, 1: 10})
     host.commit('behind "by\\ 7"\n', "orders", {0: 3})
-    connection = connect(stack, host)
+    connection = host.connect()
     host.set_group_config("share", "share.auto.offset.reset", "earliest")
     members = [host.consumer(protocol, ["orders"], protocol) for protocol in ("consumer", "classic", "share")]
     streams = connection.call("StreamsGroupHeartbeat", {
@@ -100,6 +94,6 @@ def start_all_modes(stack: ExitStack) -> list[Any]:
     busy = start_busy_host(stack)
     relaying = [start_gateway(stack, busy), *start_deployment(stack, busy, 1)]
     for number, host in enumerate(relaying):
-        connection = connect(stack, host)
+        connection = host.connect()
         wait_for("a member", lambda: join(connection, f"relayed-{number}", "orders") == 0)
     return [busy, start_tls_host(stack, busy), *relaying]

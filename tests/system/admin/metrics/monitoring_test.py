@@ -10,9 +10,10 @@ from contextlib import ExitStack
 from urllib.parse import urlencode
 
 import yaml
-from admin_contract import CHECKOUT
-from admin_host import Host, wait_for
-from metered_hosts import bad_plugin, connect, join, require, start_all_modes
+from metered_hosts import bad_plugin, join, require, start_all_modes
+from support.host import CHECKOUT
+from support.wait import wait_for
+from system.admin.admin_host import Host
 
 DASHBOARD = json.loads((CHECKOUT / "config/monitoring/dashboard.json").read_text())
 RULES = CHECKOUT / "config/monitoring/alerts.yml"
@@ -61,7 +62,7 @@ class Monitoring(unittest.TestCase):
                  lambda: len(cls.prometheus.series("rate(process_cpu_seconds_total[1m])")) == len(cls.hosts))
         # Percentiles and increases need events after the first scrape.
         cls.hosts[0].commit("later", "orders", {0: 1})
-        connection = connect(stack, broken)
+        connection = broken.connect()
         wait_for("a failed commit", lambda: join(connection, "g", "t") == 15)
 
     def test_every_query_of_the_dashboard_returns_data_with_the_labels_of_its_legend(self):

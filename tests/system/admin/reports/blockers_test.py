@@ -3,7 +3,8 @@ import time
 import unittest
 from typing import Any
 
-from admin_host import Host, Member, group_path, wait_for
+from support.wait import wait_for
+from system.admin.admin_host import Host, Member, group_path
 
 REBALANCE_TIMEOUT_MS = 200_000
 SLOW = 'slow "<b>\\é'

@@ -4,8 +4,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from admin_host import TIMEOUT_S, Host, group_path, wait_for
 from confluent_kafka.admin import NewTopic
+from support.wait import TIMEOUT_S, wait_for
+from system.admin.admin_host import Host, group_path
 
 HERE = Path(__file__).resolve().parent
 

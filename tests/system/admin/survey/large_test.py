@@ -1,8 +1,9 @@
 """The survey of a host with too many offsets to read for each request."""
 import unittest
 
-from admin_host import Host, wait_for
 from lagging_groups import FEW_SHARDS, Scrape, commit
+from support.wait import wait_for
+from system.admin.admin_host import Host
 
 GROUPS = 3000
 PARTITIONS = 20

@@ -2,9 +2,10 @@
 import random
 import unittest
 
-from admin_host import Host, wait_for
 from lagging_groups import FEW_SHARDS, Scrape, commit
-from wire_members import join_consumer_group
+from support.wait import wait_for
+from system.admin.admin_host import Host
+from system.admin.wire_members import join_consumer_group
 
 
 class SmallHost(unittest.TestCase):

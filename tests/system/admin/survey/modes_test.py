@@ -1,9 +1,10 @@
 """The list of groups and the lag metrics for every type of group, through a gateway and in a deployment."""
 import unittest
 
-from admin_host import Host, wait_for
 from lagging_groups import FEW_SHARDS, Scrape, commit
-from wire_members import join_consumer_group
+from support.wait import wait_for
+from system.admin.admin_host import Host
+from system.admin.wire_members import join_consumer_group
 
 # The ids differ by one in their last byte, so each shard has two.
 LAGS = {f"g{number}": 10 + number for number in range(8)}

@@ -6,14 +6,16 @@ import subprocess
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from http.client import HTTPConnection, HTTPException
+from http.client import HTTPException
 from pathlib import Path
 from typing import Any
 
+import support.host
 from history import Failure, History, Progress
 from network import Machine, Router
+from support.host import BUILD, CHECKOUT, MUSTER
+from support.wait import TimedOut, wait_for
 
-ROOT = Path(__file__).resolve().parents[4]
 SHARDS = 6
 STATE_TOPIC = "__muster_production"  # after the name in config/cluster.toml
 BROKER_PORT = 19092
@@ -34,7 +36,7 @@ class Brokers:
         self.bootstrap = ",".join(f"{address}:{BROKER_PORT + node - 1}" for node, address in self.addresses.items())
 
     def run(self, *arguments: object) -> None:
-        subprocess.run([*self.machine.inside, ROOT / "tests/peers/kafka/cluster.sh", *map(str, arguments)],
+        subprocess.run([*self.machine.inside, CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, arguments)],
                        check=True, stdout=subprocess.DEVNULL)
 
     def start(self) -> None:
@@ -46,22 +48,19 @@ class Brokers:
                  "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000")
 
 
-class Host:
-    process: subprocess.Popen[bytes]
+class Host(support.host.Host):
+    """It has the ports of config/cluster.toml on a machine of its own."""
 
-    def __init__(self, number: int, work: Path, command: list[str]) -> None:
-        self.name = f"host{number}"
+    def __init__(self, number: int, work: Path, config: Path, settings: support.host.Settings) -> None:
         self.machine = Machine(number)
         self.address = self.machine.address
-        self.peer_address = f"{self.address}:9645"
+        self.admin, self.peer_address = f"{self.address}:9644", f"{self.address}:9645"
         self.running = False
-        self._log = work / f"{self.name}.log"
-        self._command = [*self.machine.inside, *command, "--set", f"host.data_dir={work / self.name}",
-                         "--set", f"peer.advertised={self.peer_address}"]
+        own = {"listener.bind": None, "admin.bind": None, "peer.advertised": self.peer_address}
+        super().__init__(work, {**settings, **own}, [config], name=f"host{number}", prefix=self.machine.inside)
 
-    def start(self) -> None:
-        with self._log.open("a") as log:
-            self.process = subprocess.Popen(self._command, stdout=log, stderr=log)
+    def spawn(self) -> None:
+        super().spawn()
         self.running = True
 
     def end(self, signal: int) -> int:
@@ -73,59 +72,53 @@ class Host:
             raise Failure(f"{self.name} has not ended after signal {signal}") from None
 
     def why_unready(self) -> str:
-        connection = HTTPConnection(self.address, 9644, timeout=5)
         try:
-            connection.request("GET", "/readyz")
-            response = connection.getresponse()
-            return "" if response.status == 200 else f"{self.name} is not ready: {response.read().decode().strip()}"
+            response = self.http("GET", "/readyz", seconds=5)
+            return "" if response.status == 200 else f"{self.name} is not ready: {response.text.strip()}"
         except (OSError, HTTPException) as error:
             return f"{self.name} does not respond: {error}"
-        finally:
-            connection.close()
 
 
 class Deployment:
-    def __init__(self, work: Path, build: Path, timeouts: Timeouts, fenced: bool) -> None:
+    def __init__(self, work: Path, timeouts: Timeouts, fenced: bool) -> None:
         self.router = Router()
         self.brokers = Brokers()
         self.front = Machine(9)  # of HAProxy and the clients
         self.history = History(work / "history.jsonl")
         self.history.record("begin", utc=time.strftime("%FT%TZ", time.gmtime()))
-        self._work, self._muster, self._timeouts = work, str(build / "bin/muster"), timeouts
+        self._work, self._timeouts = work, timeouts
         self._progress = Progress(SHARDS)
         self._results: list[Any] = []
         self._others: dict[str, subprocess.Popen[bytes]] = {}
-        settings = [f"upstream.bootstrap.servers={self.brokers.bootstrap}",
-                    f"listener.advertised={self.front.address}:9092", f"offsets.topic.num.partitions={SHARDS}",
-                    f"peer.certificate={work}/tls/server.pem", f"peer.key={work}/tls/server.key",
-                    f"peer.ca={work}/tls/ca.pem", "group.initial.rebalance.delay.ms=0",
-                    "group.share.min.record.lock.duration.ms=1000"]
+        settings = {"upstream.bootstrap.servers": self.brokers.bootstrap,
+                    "listener.advertised": f"{self.front.address}:9092", "offsets.topic.num.partitions": SHARDS,
+                    "peer.certificate": work / "tls/server.pem", "peer.key": work / "tls/server.key",
+                    "peer.ca": work / "tls/ca.pem", "group.initial.rebalance.delay.ms": 0,
+                    "group.share.min.record.lock.duration.ms": 1000}
         for kind in ("consumer", "share", "streams"):
             for bound in ("", "min."):
-                settings += [f"group.{kind}.{bound}heartbeat.interval.ms=400",
-                             f"group.{kind}.{bound}session.timeout.ms={timeouts.session_ms}"]
-        config = ROOT / "config/cluster.toml"
+                settings[f"group.{kind}.{bound}heartbeat.interval.ms"] = 400
+                settings[f"group.{kind}.{bound}session.timeout.ms"] = timeouts.session_ms
+        config = CHECKOUT / "config/cluster.toml"
         if not fenced:
-            library = json.dumps(str(build / "bad_plugins/kafka_unfenced/kafka_unfenced.so"))
+            library = json.dumps(str(BUILD / "bad_plugins/kafka_unfenced/kafka_unfenced.so"))
             text = f'{config.read_text()}\n[[plugin]]\nname = "unfenced"\npath = {library}\n'
             (config := work / "unfenced.toml").write_text(text)
-            settings.append("bind.store=unfenced")
-        command = [self._muster, "serve", str(config)]
-        command += [word for setting in settings for word in ("--set", setting)]
-        self.hosts = [Host(number, work, command) for number in (1, 2, 3)]
+            settings["bind.store"] = "unfenced"
+        self.hosts = [Host(number, work, config, settings) for number in (1, 2, 3)]
 
     def start(self) -> None:
-        subprocess.run([ROOT / "tests/system/security/certificates.sh", self._work / "tls"], check=True)
+        subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", self._work / "tls"], check=True)
         self._start_in_front(
             "clients", {"KIT_TIMEOUT": "0", "KIT_LOG": str(self._work / "clients.log")},
-            ROOT / "tests/clients/run-java.sh", f"{ROOT}/tests/system/gateway/faults:{ROOT}/tests/system/cluster/faults",
+            CHECKOUT / "tests/clients/run-java.sh", f"{CHECKOUT}/tests/system/gateway/faults:{CHECKOUT}/tests/system/cluster/faults",
             "kit.Clients", self.history.path, f"{self.front.address}:9092", self.brokers.bootstrap, STATE_TOPIC, SHARDS)
         self.brokers.start()
         for host in self.hosts:
-            host.start()
+            host.spawn()
         self.await_owners(self.hosts)
         self._start_in_front("haproxy", {f"LB_{host.name.upper()}": host.address for host in self.hosts},
-                             "haproxy", "-db", "-f", ROOT / "config/haproxy.cfg")
+                             "haproxy", "-db", "-f", CHECKOUT / "config/haproxy.cfg")
         self.ask("start", self._timeouts.session_ms, self._timeouts.request_ms, *(host.address for host in self.hosts))
         self.await_progress()
 
@@ -147,14 +140,15 @@ class Deployment:
 
     def wait(self, obstacle: Callable[[], object], seconds: float = PATIENCE_S, pause: float = 0.05) -> None:
         """Waits until `obstacle` returns nothing. It fails as soon as a client or a process does."""
-        deadline = time.monotonic() + seconds
-        while True:
+
+        def look() -> object:
             self._follow()
-            if not (what := obstacle()):
-                return
-            if time.monotonic() > deadline:
-                raise Failure(f"still after {seconds} s: {what}")
-            time.sleep(pause)
+            return obstacle()
+
+        try:
+            wait_for("an obstacle to go", look, seconds, until=lambda what: not what, pause=pause)
+        except TimedOut as timeout:
+            raise Failure(timeout) from None
 
     def hold(self, seconds: float) -> None:
         until = time.monotonic() + seconds
@@ -178,7 +172,7 @@ class Deployment:
 
     def owners(self, asked: Host) -> list[Host | None]:
         """Returns the host that serves each shard, as far as `asked` knows."""
-        status = subprocess.run([self._muster, "cluster", "status", "--json", "--server", f"{asked.address}:9092"],
+        status = subprocess.run([MUSTER, "cluster", "status", "--json", "--server", f"{asked.address}:9092"],
                                 capture_output=True, check=False)
         if not status.stdout:
             return [None] * SHARDS

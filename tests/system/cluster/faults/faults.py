@@ -19,7 +19,7 @@ def others(deployment: Deployment, host: Host) -> list[Host]:
 def kill(_: Deployment, host: Host) -> Iterator[None]:
     host.end(signal.SIGKILL)
     yield
-    host.start()
+    host.spawn()
 
 
 @contextmanager
@@ -27,7 +27,7 @@ def terminate(_: Deployment, host: Host) -> Iterator[None]:
     if status := host.end(signal.SIGTERM):
         raise Failure(f"{host.name} has ended with status {status} after SIGTERM")
     yield
-    host.start()
+    host.spawn()
 
 
 @contextmanager

@@ -5,9 +5,10 @@ The router is the namespace of this process, so the test itself always reaches e
 
 import os
 import subprocess
-import time
 from collections.abc import Iterable
 from pathlib import Path
+
+from support.wait import wait_for
 
 
 def ip(commands: Iterable[str], inside: Iterable[str] = ()) -> None:
@@ -22,8 +23,7 @@ class Machine:
         self.address = self.addresses[0]
         self._holder = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
         namespace = f"/proc/{self._holder.pid}/ns/net"
-        while os.readlink(namespace) == os.readlink("/proc/self/ns/net"):
-            time.sleep(0.01)
+        wait_for("the new namespace", lambda: os.readlink(namespace) != os.readlink("/proc/self/ns/net"))
         self.inside = ["nsenter", f"--net={namespace}"]
         link, router = f"veth{subnet}", f"10.0.{subnet}.1"
         ip([f"link add name {link} type veth peer name eth0 netns {self._holder.pid}",

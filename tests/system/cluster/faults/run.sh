@@ -29,8 +29,8 @@ mkdir "$work/kafka" "$work/tmp"
 ln -s "$libs" "$work/kafka/libs"
 # The shell is the namespace's first process, which must collect the brokers that cluster.sh leaves behind.
 # shellcheck disable=SC2016
-if MUSTER_CACHE=$work TMPDIR=$work/tmp unshare "${namespaces[@]}" bash -c '"$@"; exit $?' init \
-  python3 -B -u "$here/scenarios.py" "$work" "$@"; then
+if MUSTER_BUILD=$1 MUSTER_CACHE=$work TMPDIR=$work/tmp unshare "${namespaces[@]}" bash -c '"$@"; exit $?' init \
+  "$here/../../../support/python.sh" -u "$here/scenarios.py" "$work" "${@:2}"; then
   [ -n "${KEEP:-}" ] || rm -rf "$work"
 else
   rm -rf "$work"/kafka/cluster-*/*/data

@@ -131,16 +131,15 @@ def kinds(names: str) -> list[str]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="run.sh")
+    parser = argparse.ArgumentParser(prog="run.sh BUILD")
     parser.add_argument("work", type=Path, help=argparse.SUPPRESS)
-    parser.add_argument("build", type=Path)
     parser.add_argument("scenario", choices=["short", "soak", "unfenced", "rolling"])
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--faults", type=kinds, help="the faults to inject, in place of the scenario's")
     arguments = parser.parse_args()
     print(f"scenario {arguments.scenario}, seed {arguments.seed}, in {arguments.work}")
     timeouts = KAFKA_DEFAULTS if arguments.scenario == "rolling" else SHORT_TIMEOUTS
-    deployment = Deployment(arguments.work, arguments.build.resolve(), timeouts, arguments.scenario != "unfenced")
+    deployment = Deployment(arguments.work, timeouts, arguments.scenario != "unfenced")
     try:
         try:
             play(deployment, arguments)

@@ -77,7 +77,7 @@ for n in 1 2 3; do
   start $n
 done
 await_settled
-"$python" -B "$here/members.py" "${host_address[1]},${host_address[2]},${host_address[3]}" "${groups[@]}" >"$work/members.log" 2>&1 &
+"$python" "$here/members.py" "${host_address[1]},${host_address[2]},${host_address[3]}" "${groups[@]}" >"$work/members.log" 2>&1 &
 members=$!
 await 60 "the consumers' first partitions" have_partitions 2 2
 await 60 "the share groups" share_groups_are_stable

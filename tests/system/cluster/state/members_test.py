@@ -3,27 +3,18 @@
 For each line of input it writes ten records, checks that every member goes on where it was, and prints "ok".
 """
 import sys
-import time
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 from confluent_kafka import Consumer, KafkaException, Producer, ShareConsumer
 from confluent_kafka.admin import AdminClient, NewTopic
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / 'peers/streams'))
-from wire import Server, heartbeat  # noqa: E402
+from support.kafka_wire import Connection, Message
+from support.wait import wait_for
 
 UPSTREAM, PORT, NAME = sys.argv[1], int(sys.argv[2]), sys.argv[3]
 MUSTER = {'bootstrap.servers': f'127.0.0.1:{PORT}', 'log_level': 0, 'reconnect.backoff.max.ms': 500}
-
-
-def until(what: str, condition: Callable[[], Any]) -> None:
-    # Well below the 5 minutes after which a placeholder of another name would time out.
-    deadline = time.monotonic() + 90
-    while not condition():
-        assert time.monotonic() < deadline, f'timed out: {what}'
-        time.sleep(0.05)
+# Well below the 5 minutes after which a placeholder of another name would time out.
+PATIENCE_S = 90
 
 
 class OffsetReader:
@@ -54,9 +45,9 @@ class OffsetReader:
                 assert 'COORD' in failure.args[0].name() or failure.args[0].name() == '_TRANSPORT', failure
                 return False
 
-        until(f'the {self.protocol} member reads', has_all)
+        wait_for(f'the {self.protocol} member to read', has_all, PATIENCE_S)
         assert [message.offset() for message in messages] == offsets, self.protocol
-        until(f'the {self.protocol} member commits', commits)
+        wait_for(f'the {self.protocol} member to commit', commits, PATIENCE_S)
         assert self.events == ['assign'], (self.protocol, self.events)
 
 
@@ -75,7 +66,7 @@ class ShareReader:
             assert not any(failures.values()), failures
             return len(seen) >= len(offsets)
 
-        until('the share member reads', has_all)
+        wait_for('the share member to read', has_all, PATIENCE_S)
         assert seen == offsets, seen
 
 
@@ -83,24 +74,28 @@ class StreamsMember:
     """Only heartbeats, because the Python client has no Kafka Streams."""
 
     def __init__(self) -> None:
-        self.request: dict[str, Any] = {'group': f'{NAME}-streams', 'member': 'only', 'epoch': 0}
-        join = {'timeout': 60_000, 'process': 'process', 'owned': {},
-                'topology': {'epoch': 0, 'subtopologies': [{'id': '0', 'sources': [NAME]}]}}
+        self.epoch = 0
+        join = self.owning([]) | {'RebalanceTimeoutMs': 60_000, 'ProcessId': 'process',
+                                  'Topology': {'Subtopologies': [{'SubtopologyId': '0', 'SourceTopics': [NAME]}]}}
 
         def has_task() -> bool:
-            response = self.send(join if self.request['epoch'] == 0 else {})
-            self.request['epoch'] = response['epoch']
-            return bool(response['A'])
+            response = self.send(join if self.epoch == 0 else {})
+            self.epoch = response['MemberEpoch']
+            return bool(response['ActiveTasks'])
 
-        until('the streams member gets its task', has_task)
+        wait_for("the streams member's task", has_task, PATIENCE_S)
 
-    def send(self, fields: dict[str, Any]) -> dict[str, Any]:
-        response = heartbeat(Server(PORT), 0, self.request | fields)
-        assert response['error'] == 0, response
+    def owning(self, tasks: list[Message]) -> Message:
+        return {'ActiveTasks': tasks, 'StandbyTasks': [], 'WarmupTasks': []}
+
+    def send(self, fields: Message) -> Message:
+        request = {'GroupId': f'{NAME}-streams', 'MemberId': 'only', 'MemberEpoch': self.epoch} | fields
+        response = Connection(f'127.0.0.1:{PORT}').call('StreamsGroupHeartbeat', request, 0)
+        assert response['ErrorCode'] == 0, response
         return response
 
     def expect(self, _: list[int]) -> None:
-        assert self.send({'owned': {'A': {'0': [0]}}})['epoch'] == self.request['epoch']
+        assert self.send(self.owning([{'SubtopologyId': '0', 'Partitions': [0]}]))['MemberEpoch'] == self.epoch
 
 
 def main() -> None:

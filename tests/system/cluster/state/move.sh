@@ -51,7 +51,7 @@ start_alone
 asked=1
 group config share --set share.auto.offset.reset=earliest >/dev/null 2>&1
 group config consumer --set consumer.session.timeout.ms=59000 >/dev/null 2>&1
-coproc members { exec "$python" -B "$here/members_test.py" "$upstream" "$KAFKA_BASE" "$deployment"; }
+coproc members { exec "$python" "$here/members_test.py" "$upstream" "$KAFKA_BASE" "$deployment"; }
 members_go_on "on one host"
 before=$(identities)
 

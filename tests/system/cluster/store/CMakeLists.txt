@@ -1,6 +1,5 @@
 # The Kafka store in real processes: on a second Muster with the embedded broker, and on real Kafka.
 muster_tests_of(muster kafka gateway embedded)
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # muster_add_plugin would install this, and put it where hosts look for plugins.
 add_library(kafka_unfenced MODULE unfenced.cpp)
@@ -16,11 +15,10 @@ add_custom_command(TARGET kafka_unfenced POST_BUILD VERBATIM
 
 function(store_test name labels)
   add_test(NAME cluster.store.${name} COMMAND ${ARGN})
-  set_tests_properties(cluster.store.${name} PROPERTIES LABELS "${labels}" TIMEOUT 600 SKIP_RETURN_CODE 77
-    ENVIRONMENT "BUILD_DIR=${CMAKE_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/system/security/acls:${PROJECT_SOURCE_DIR}/tests/system/gateway/relay")
+  set_tests_properties(cluster.store.${name} PROPERTIES LABELS "${labels}" TIMEOUT 600 SKIP_RETURN_CODE 77)
 endfunction()
 
-set(run "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/store_test.py" -v)
+set(run ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/store_test.py" -v)
 set(with_kafka "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh")
 store_test(contract "sockets;cluster" ${run} Contract)
 store_test(start "sockets;cluster" ${run} Start)

@@ -9,13 +9,13 @@ import socket
 import subprocess
 import threading
 import unittest
-import urllib.error
-import urllib.request
 from pathlib import Path
 
-from processes_test import GROUP_AUTHORIZATION_FAILED, MUSTER, PATIENCE, ProcessTest, crc32c
+from support.host import BUILD, MUSTER, command_line
+from support.wait import TIMEOUT_S, wait_for
+from system.gateway.relay.processes_test import GROUP_AUTHORIZATION_FAILED, ProcessTest, crc32c
 
-LIBRARY = MUSTER.parents[1] / "plugins/kafka/kafka.so"
+LIBRARY = BUILD / "plugins/kafka/kafka.so"
 SHARDS = 3
 TOPIC, GROUP, CLUSTER, GROUP_CONFIG = 2, 3, 4, 32
 READ, WRITE, CREATE, DELETE, DESCRIBE, DESCRIBE_CONFIGS = 3, 4, 5, 6, 8, 10
@@ -31,10 +31,6 @@ SAFE = {
 
 def port_of(address):
     return int(address.split(",")[0].rpartition(":")[2])
-
-
-def sets(options):
-    return [word for name, value in options.items() for word in ("--set", f"{name}={value}")]
 
 
 class Proxy:
@@ -69,11 +65,10 @@ class Proxy:
 class StoreTest(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.admin_ports = {}
         self.upstream = os.environ.get("KAFKA_UPSTREAM")
         if not self.upstream:
-            self.broker, port = self.serve("broker")
-            self.upstream = f"127.0.0.1:{port}"
+            self.broker = self.serve("broker")
+            self.upstream = self.broker.bootstrap
         self.admin = self.connect(port_of(self.upstream))
         self.brokers = {each["NodeId"]: each["Port"] for each in self.metadata([])["Brokers"]}
         self.name = f"store-{os.urandom(4).hex()}"
@@ -82,7 +77,7 @@ class StoreTest(ProcessTest):
 
     def metadata(self, topics, client=None):
         wanted = None if topics is None else [{"Name": name} for name in topics]
-        return (client or self.admin).call("Metadata", 12, {"Topics": wanted, "AllowAutoTopicCreation": False})
+        return (client or self.admin).call("Metadata", {"Topics": wanted, "AllowAutoTopicCreation": False}, 12)
 
     def own_topics(self):
         return [each["Name"] for each in self.metadata(None)["Topics"] if self.name in each["Name"]]
@@ -90,35 +85,35 @@ class StoreTest(ProcessTest):
     def await_on_all_brokers(self, condition):
         for port in self.brokers.values():
             client = self.connect(port)
-            self.await_that(lambda client=client: condition(client))
+            wait_for("each broker to know of the change", lambda client=client: condition(client))
 
     def create_topic(self, configs, partitions=SHARDS):
         replicas = len(self.brokers)
         configs = SAFE | {"min.insync.replicas": str(min(2, replicas))} | configs
         topic = {"Name": self.topic, "NumPartitions": partitions, "ReplicationFactor": replicas}
         topic["Configs"] = [{"Name": name, "Value": value} for name, value in configs.items()]
-        created = self.admin.call("CreateTopics", 7, {"Topics": [topic]})["Topics"][0]
+        created = self.admin.call("CreateTopics", {"Topics": [topic]}, 7)["Topics"][0]
         self.assertEqual(created["ErrorCode"], 0)
         self.await_on_all_brokers(lambda client: self.metadata([self.topic], client)["Topics"][0]["TopicId"] == created["TopicId"])
 
     def delete_topic(self):
-        response = self.admin.call("DeleteTopics", 5, {"TopicNames": [self.topic], "TimeoutMs": 10_000})
+        response = self.admin.call("DeleteTopics", {"TopicNames": [self.topic], "TimeoutMs": 10_000}, 5)
         self.assertEqual(response["Responses"][0]["ErrorCode"], 0)
 
     def alter(self, client, kind, name, configs):
         changes = [{"Name": key, "Value": value} for key, value in configs.items()]
         resource = {"ResourceType": kind, "ResourceName": name, "Configs": changes}
-        return client.call("IncrementalAlterConfigs", 1, {"Resources": [resource]})["Responses"][0]["ErrorCode"]
+        return client.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"]
 
     def configs(self, client, kind, name):
         resource = {"ResourceType": kind, "ResourceName": name, "ConfigurationKeys": None}
-        result = client.call("DescribeConfigs", 4, {"Resources": [resource]})["Results"][0]
+        result = client.call("DescribeConfigs", {"Resources": [resource]}, 4)["Results"][0]
         return {each["Name"]: each["Value"] for each in result["Configs"]}
 
     def run_muster(self, *words, options=None):
-        own = {"listener.bind": "127.0.0.1:0", "admin.bind": "127.0.0.1:0", "host.data_dir": self.folder / "command"}
-        command = [MUSTER, *words, "--upstream", self.upstream, *sets(self.options | own | (options or {}))]
-        return subprocess.run(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=PATIENCE)
+        settings = self.options | {"host.data_dir": self.folder / "command"} | (options or {})
+        command = command_line([*words, "--upstream", self.upstream], settings)
+        return subprocess.run(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT_S)
 
     def refusal(self, options=None):
         result = self.run_muster("serve", options=options)
@@ -126,67 +121,56 @@ class StoreTest(ProcessTest):
         return result.stdout
 
     def start(self, name="host", ready=True):
-        process, port = self.serve(name, "--upstream", self.upstream, *sets(self.options))
-        self.admin_ports[name] = port_of(process.stdout.readline())
+        self.host = self.serve(name, "--upstream", self.upstream, settings=self.options)
         if ready:
-            self.await_that(lambda: self.get("readyz", name)[0] == 200)
-        return process, port
+            self.host.await_ready()
+        return self.host
 
-    def log(self, name="host"):
-        return (self.folder / f"{name}.log").read_text()
-
-    def get(self, route, name="host"):
-        port = self.admin_ports[name]
-        try:
-            response = urllib.request.urlopen(f"http://127.0.0.1:{port}/{route}", timeout=PATIENCE)
-        except urllib.error.HTTPError as error:
-            response = error
-        with response:
-            return response.status, response.read().decode()
+    def readiness(self):
+        return self.host.http("GET", "/readyz")
 
     def metric(self, series):
-        return float(re.search(rf"^muster_kafka_store_{re.escape(series)} (\S+)$", self.get("metrics")[1], re.M)[1])
+        return float(re.search(rf"^muster_kafka_store_{re.escape(series)} (\S+)$", self.host.http("GET", "/metrics").text, re.M)[1])
 
     def store_timeout(self, client, value):
-        self.await_that(lambda: self.alter(client, GROUP_CONFIG, "g", {"consumer.session.timeout.ms": value}) == 0)
+        wait_for("the config to be stored", lambda: self.alter(client, GROUP_CONFIG, "g", {"consumer.session.timeout.ms": value}) == 0)
 
     def stored_timeout(self, client):
-        self.await_that(lambda: self.configs(client, GROUP_CONFIG, "g"))
+        wait_for("the stored config", lambda: self.configs(client, GROUP_CONFIG, "g"))
         return self.configs(client, GROUP_CONFIG, "g")["consumer.session.timeout.ms"]
 
 
 class Contract(StoreTest):
     def test_passes_every_check_and_leaves_only_the_deployments_topic(self):
         self.create_topic({"cleanup.policy": "compact"})  # The store would refuse it.
-        options = {"upstream.bootstrap.servers": self.upstream, "cluster.name": self.name}
-        command = [MUSTER, "plugin", "check", LIBRARY, "--json", "--deadline-ms", "30000", *sets(options)]
+        options = ["--set", f"upstream.bootstrap.servers={self.upstream}", "--set", f"cluster.name={self.name}"]
+        command = [MUSTER, "plugin", "check", LIBRARY, "--json", "--deadline-ms", "30000", *options]
         result = subprocess.run(command, stdout=subprocess.PIPE, text=True)
         checks = json.loads(result.stdout)["exports"][0]["checks"]
         self.assertEqual([check for check in checks if check["result"] != "passed"], [])
         self.assertLessEqual({"fencing", "kill-durability", "clean-up"}, {check["name"] for check in checks})
-        self.await_that(lambda: self.own_topics() == [self.topic])
+        wait_for("the topics of the check to go", lambda: self.own_topics() == [self.topic])
 
 
 class Start(StoreTest):
     def test_creates_a_safe_topic_and_another_host_finds_the_state_there(self):
-        host, port = self.start()
+        host = self.start()
         self.assertLessEqual(SAFE.items(), self.configs(self.admin, TOPIC, self.topic).items())
         partitions = self.metadata([self.topic])["Topics"][0]["Partitions"]
         self.assertEqual([len(each["ReplicaNodes"]) for each in partitions], [len(self.brokers)] * SHARDS)
-        client = self.connect(port)
+        client = self.connect(host.port)
         self.store_timeout(client, "46000")
         self.assertEqual(self.metric("take_seconds_count"), SHARDS)
         self.assertGreater(self.metric('commit_seconds_bucket{le="+Inf"}'), 0)
         self.assertGreater(self.metric("written_bytes_total"), 0)
 
         join = {"GroupId": self.topic, "SessionTimeoutMs": 10_000, "ProtocolType": "muster", "Protocols": [{"Name": "p"}]}
-        self.assertEqual(client.call("JoinGroup", 7, join)["ErrorCode"], GROUP_AUTHORIZATION_FAILED)
-        deleted = client.call("DeleteGroups", 2, {"GroupsNames": [self.topic]})
+        self.assertEqual(client.call("JoinGroup", join, 7)["ErrorCode"], GROUP_AUTHORIZATION_FAILED)
+        deleted = client.call("DeleteGroups", {"GroupsNames": [self.topic]}, 2)
         self.assertEqual(deleted["Results"][0]["ErrorCode"], GROUP_AUTHORIZATION_FAILED)
         client.close()
-        host.terminate()
-        self.assertEqual(host.wait(PATIENCE), 0)
-        self.assertEqual(self.stored_timeout(self.connect(self.start("other")[1])), "46000")
+        host.stop()
+        self.assertEqual(self.stored_timeout(self.connect(self.start("other").port)), "46000")
 
     def test_names_each_unsafe_setting_and_the_fix(self):
         unsafe = {
@@ -219,7 +203,7 @@ class Start(StoreTest):
         self.assertEqual(result.returncode, 0, result.stdout)
         self.assertEqual(self.own_topics(), [])
         for port in self.brokers.values():
-            self.assertNotIn(self.topic, [each["GroupId"] for each in self.connect(port).call("ListGroups", 4, {})["Groups"]])
+            self.assertNotIn(self.topic, [each["GroupId"] for each in self.connect(port).call("ListGroups", {}, 4)["Groups"]])
 
 
 class Changes(StoreTest):
@@ -231,42 +215,42 @@ class Changes(StoreTest):
         self.start()
         leader = self.leader()
         wanted = {"Topic": self.topic, "Partitions": [{"Partition": 0, "PartitionMaxBytes": 1}]}
-        claim = leader.call("Fetch", 12, {"Topics": [wanted]})["Responses"][0]["Partitions"][0]["Records"]
+        claim = leader.call("Fetch", {"Topics": [wanted]}, 12)["Responses"][0]["Partitions"][0]["Records"]
         # The broker has set the attribute LogAppendTime, which a producer must not send.
         signed = b"\0\0" + claim[23:]
         claim = claim[:17] + crc32c(signed).to_bytes(4) + signed
         data = {"Name": self.topic, "PartitionData": [{"Index": 0, "Records": claim}]}
-        produced = leader.call("Produce", 9, {"Acks": -1, "TimeoutMs": 10_000, "TopicData": [data]})
+        produced = leader.call("Produce", {"Acks": -1, "TimeoutMs": 10_000, "TopicData": [data]}, 9)
         self.assertEqual(produced["Responses"][0]["PartitionResponses"][0]["ErrorCode"], 0)
-        self.await_that(lambda: self.metric("take_seconds_count") == SHARDS + 1)
+        wait_for("the shard to be taken again", lambda: self.metric("take_seconds_count") == SHARDS + 1)
         self.assertEqual(self.metric('shards_lost_total{cause="claimed"}'), 1)
 
     def test_a_later_unsafe_setting_is_reported_and_the_host_serves_on(self):
-        _, port = self.start()
+        host = self.start()
         self.assertEqual(self.alter(self.admin, TOPIC, self.topic, {"retention.ms": "86400000"}), 0)
-        self.await_that(lambda: self.metric("topic_unsafe") == 1)
-        self.assertIn("with retention.ms=86400000", self.log())
-        self.store_timeout(self.connect(port), "46000")
+        wait_for("the report of the setting", lambda: self.metric("topic_unsafe") == 1)
+        self.assertIn("with retention.ms=86400000", host.log())
+        self.store_timeout(self.connect(host.port), "46000")
         (self.folder / "command").mkdir()
         verified = self.run_muster("data", "verify")
         self.assertNotEqual(verified.returncode, 0)
         self.assertIn("with retention.ms=86400000", verified.stdout)
         self.assertEqual(self.alter(self.admin, TOPIC, self.topic, {"retention.ms": "-1"}), 0)
-        self.await_that(lambda: self.metric("topic_unsafe") == 0)
-        self.await_that(lambda: "kafka: no damage found" in self.run_muster("data", "verify").stdout)
+        wait_for("the report to end", lambda: self.metric("topic_unsafe") == 0)
+        wait_for("a clean verification", lambda: "kafka: no damage found" in self.run_muster("data", "verify").stdout)
 
     def test_the_host_stops_if_the_topic_is_created_again(self):
-        host, _ = self.start()
+        host = self.start()
         self.delete_topic()
         self.create_topic({})
-        self.assertGreater(host.wait(PATIENCE), 0)
-        self.assertIn("was deleted and created again", self.log())
+        self.assertGreater(host.wait(), 0)
+        self.assertIn("was deleted and created again", host.log())
 
     def test_the_host_stops_if_the_topic_is_deleted(self):
-        host, _ = self.start()
+        host = self.start()
         self.delete_topic()
-        self.assertGreater(host.wait(PATIENCE), 0)
-        self.assertIn(f"the topic {self.topic} was deleted, so", self.log())
+        self.assertGreater(host.wait(), 0)
+        self.assertIn(f"the topic {self.topic} was deleted, so", host.log())
         self.assertEqual(self.own_topics(), [])
 
 
@@ -279,18 +263,16 @@ class Outages(StoreTest):
 
     def stop_broker(self):
         self.admin.close()
-        self.broker.terminate()
-        self.assertEqual(self.broker.wait(PATIENCE), 0)
+        self.broker.stop()
 
     def start_broker(self, name="broker"):
-        self.serve(name, port=port_of(self.upstream))
+        self.serve(name, settings={"listener.bind": self.broker.bootstrap})
 
     def start_behind_proxies(self):
         """Returns two routes from the host to the broker: the advertised one, and a bootstrap server."""
-        port = port_of(self.upstream)
-        advertised, spare = Proxy(port), Proxy(port)
+        advertised, spare = Proxy(self.broker.port), Proxy(self.broker.port)
         self.stop_broker()
-        self.serve("broker", "--set", f"listener.advertised={advertised.address}", port=port)
+        self.serve("broker", settings={"listener.bind": self.broker.bootstrap, "listener.advertised": advertised.address})
         self.upstream = f"{advertised.address},{spare.address}"
         self.start()
         for proxy in (advertised, spare):
@@ -301,57 +283,57 @@ class Outages(StoreTest):
         proxies = self.start_behind_proxies()
         for proxy in proxies:
             proxy.passing.clear()
-        self.await_that(lambda: self.get("readyz")[0] == 503)
-        self.assertIn("no broker responds", self.get("readyz")[1])
+        wait_for("the host to be unready", lambda: self.readiness().status == 503)
+        self.assertIn("no broker responds", self.readiness().text)
         # It must not take as long as the shards' own timeout.
         self.assertEqual(self.metric('shards_lost_total{cause="timeout"}'), 0)
         for proxy in proxies:
             proxy.passing.set()
-        self.await_that(lambda: self.get("readyz")[0] == 200)
+        self.host.await_ready()
 
     def test_a_host_stays_ready_while_one_broker_is_silent(self):
         leader, _ = self.start_behind_proxies()
         leader.passing.clear()
 
         def has_lost_its_shards():
-            status, reason = self.get("readyz")
-            self.assertEqual(status, 200, reason)
+            response = self.readiness()
+            self.assertEqual(response.status, 200, response.text)
             return self.metric('shards_lost_total{cause="timeout"}') >= SHARDS
 
-        self.await_that(has_lost_its_shards)
+        wait_for("the loss of the shards", has_lost_its_shards)
 
     def test_a_host_that_starts_first_waits_for_the_upstream(self):
         self.stop_broker()
-        _, port = self.start(ready=False)
-        self.assertEqual(self.get("readyz")[0], 503)
+        host = self.start(ready=False)
+        self.assertEqual(self.readiness().status, 503)
         self.start_broker()
-        self.await_that(lambda: self.get("readyz")[0] == 200)
-        self.store_timeout(self.connect(port), "46000")
+        self.host.await_ready()
+        self.store_timeout(self.connect(host.port), "46000")
 
     def test_a_host_that_waited_still_refuses_an_unsafe_topic(self):
         self.create_topic({"retention.ms": "1000"})
         self.stop_broker()
-        host, _ = self.start(ready=False)
+        host = self.start(ready=False)
         self.start_broker()
-        self.assertGreater(host.wait(PATIENCE), 0)
-        self.assertIn("with retention.ms=1000", self.log())
+        self.assertGreater(host.wait(), 0)
+        self.assertIn("with retention.ms=1000", host.log())
 
     def test_shards_close_in_an_outage_and_return_with_their_state(self):
-        _, port = self.start()
-        self.store_timeout(self.connect(port), "46000")
+        host = self.start()
+        self.store_timeout(self.connect(host.port), "46000")
         self.stop_broker()
-        self.await_that(lambda: self.metric('shards_lost_total{cause="timeout"}') >= SHARDS)
-        self.assertEqual(self.get("readyz")[0], 503)
+        wait_for("the loss of the shards", lambda: self.metric('shards_lost_total{cause="timeout"}') >= SHARDS)
+        self.assertEqual(self.readiness().status, 503)
         self.start_broker()
-        self.await_that(lambda: self.get("readyz")[0] == 200)
-        self.assertEqual(self.stored_timeout(self.connect(port)), "46000")
+        self.host.await_ready()
+        self.assertEqual(self.stored_timeout(self.connect(host.port)), "46000")
 
     def test_the_host_stops_if_the_upstream_is_another_cluster(self):
-        host, _ = self.start()
+        host = self.start()
         self.stop_broker()
         self.start_broker("new-broker")
-        self.assertGreater(host.wait(PATIENCE), 0)
-        self.assertIn("the upstream is now cluster", self.log())
+        self.assertGreater(host.wait(), 0)
+        self.assertIn("the upstream is now cluster", host.log())
 
 
 class Rights(StoreTest):
@@ -359,16 +341,10 @@ class Rights(StoreTest):
 
     def grant(self, kind, name, *operations):
         rule = {"ResourceType": kind, "ResourceName": name, "Principal": "User:muster", "Host": "*", "PermissionType": 3}
-        self.admin.call("CreateAcls", 1, {"Creations": [rule | {"Operation": each} for each in operations]})
+        self.admin.call("CreateAcls", {"Creations": [rule | {"Operation": each} for each in operations]}, 1)
         wanted = {"ResourceTypeFilter": kind, "ResourceNameFilter": name, "PatternTypeFilter": 3, "PrincipalFilter": "User:muster"}
         wanted |= {"HostFilter": None, "Operation": operations[-1], "PermissionType": 3}
-        self.await_that(lambda: self.admin.call("DescribeAcls", 1, wanted)["Resources"])
-
-    def log_in(self, port):
-        client = self.connect(port)
-        client.call("SaslHandshake", 1, {"Mechanism": "PLAIN"})
-        self.assertEqual(client.call("SaslAuthenticate", 1, {"AuthBytes": "\0admin\0admin-secret"})["ErrorCode"], 0)
-        return client
+        wait_for("the ACL", lambda: self.admin.call("DescribeAcls", wanted, 1)["Resources"])
 
     def test_each_missing_right_is_named_and_the_documented_ones_suffice(self):
         certificates = Path(os.environ["KAFKA_CERTS"])
@@ -397,18 +373,17 @@ class Rights(StoreTest):
         self.grant(TOPIC, self.topic, WRITE, DELETE, DESCRIBE_CONFIGS)
         self.assertRegex(self.refusal(), f"cannot join the group '{self.topic}'.*needs READ on it")
         self.grant(GROUP, self.topic, READ)
-        host, port = self.start()
-        self.store_timeout(self.log_in(port), "46000")
+        host = self.start()
+        self.store_timeout(self.connect(host.port).log_in_with_plain("admin"), "46000")
 
         # A reload with a wrong password keeps the working one.
         password.write_text("wrong\n")
-        host.send_signal(signal.SIGHUP)
-        self.await_that(lambda: "the new secrets for the upstream do not work" in self.log())
-        self.store_timeout(self.log_in(port), "47000")
-        host.terminate()
-        self.assertEqual(host.wait(PATIENCE), 0)
+        host.process.send_signal(signal.SIGHUP)
+        host.await_log("the new secrets for the upstream do not work")
+        self.store_timeout(self.connect(host.port).log_in_with_plain("admin"), "47000")
+        host.stop()
         password.write_text("muster-secret\n")
-        self.assertEqual(self.stored_timeout(self.log_in(self.start("other")[1])), "47000")
+        self.assertEqual(self.stored_timeout(self.connect(self.start("other").port).log_in_with_plain("admin")), "47000")
 
 
 if __name__ == "__main__":

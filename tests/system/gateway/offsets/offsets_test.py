@@ -9,66 +9,32 @@ import sys
 import tempfile
 import time
 import unittest
-import urllib.request
 import uuid
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
-
-ROOT = Path(__file__).resolve().parents[4]
-sys.path.insert(0, str(ROOT / 'tests/peers/streams'))
-from wire import Out, Server  # noqa: E402
+from support.host import CHECKOUT, Host
+from support.kafka_wire import Connection, Message
+from support.wait import wait_for
 
 UPSTREAM = os.environ['KAFKA_UPSTREAM']
 LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR, FENCED_INSTANCE_ID = 14, 15, 16, 82
 
 
-def until(what: str, condition: Callable[[], Any], seconds: float = 60) -> Any:
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f'not within {seconds} s: {what}'
-        time.sleep(0.1)
-    return result
-
-
 def java(*arguments: str) -> str:
-    libs = subprocess.check_output([ROOT / 'tests/peers/kafka/kafka.sh', 'libs'], text=True).strip()
+    libs = subprocess.check_output([CHECKOUT / 'tests/peers/kafka/kafka.sh', 'libs'], text=True).strip()
     command = ['java', '-Xmx128m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', f'{libs}/*', *arguments]
     result = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
     assert result.returncode == 0, result.stderr
     return result.stdout
 
 
-class Muster:
-    """A gateway that keeps its data directory across restarts."""
-
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
-        self.start()
-
-    def start(self) -> None:
-        settings = ['listener.bind=127.0.0.1:0', 'admin.bind=127.0.0.1:0', f'host.data_dir={self.folder}/data',
-                    'group.initial.rebalance.delay.ms=0']
-        command = [f'{os.environ["MUSTER_BUILD"]}/bin/muster', 'serve', '--upstream', UPSTREAM]
-        with open(self.folder / 'log', 'w') as log:
-            self.process = subprocess.Popen(command + [f'--set={one}' for one in settings], stdout=log, stderr=log)
-        found = until('Muster listens', lambda: re.search(r'listening on (\S+:(\d+)).*\nadmin on (\S+)', self.log()))
-        self.address, self.port, self.admin = found[1], int(found[2]), found[3]
-
-    def kill(self) -> None:
-        self.process.kill()
-        self.process.wait()
-
-    def log(self) -> str:
-        return (self.folder / 'log').read_text()
-
+class Gateway(Host):
     def placeholders(self, state: str) -> int:
-        with urllib.request.urlopen(f'http://{self.admin}/metrics') as response:
-            found = re.search(rf'muster_upstream_placeholders{{.*state="{state}".*}} (\d+)', response.read().decode())
+        found = re.search(rf'muster_upstream_placeholders{{.*state="{state}".*}} (\d+)', self.http('GET', '/metrics').text)
         assert found
         return int(found[1])
 
@@ -77,32 +43,31 @@ class Member:
     """A classic member that needs no heartbeats, for partition 0 of one topic."""
 
     def __init__(self, port: int, group: str, topic: str) -> None:
-        self.server, self.group, self.topic = Server(port), group, topic
+        self.server, self.group, self.topic = Connection(f'127.0.0.1:{port}'), group, topic
+        self.server.socket.settimeout(300)
         self.generation, self.id, self.instance = -1, '', None
 
     def join(self) -> 'Member':
         def attempt() -> bool:
-            body = Out().text(self.group).i32(600_000).i32(60_000).text('').text('only').text('test')
-            reply = self.server.ask(11, 6, body.varint(2).text('test').text('').end().end())
-            _, error, self.generation = reply.i32(), reply.i16(), reply.i32()
-            assert error in (0, LOAD_IN_PROGRESS, NOT_COORDINATOR), error
-            _, _, self.id = reply.text(), reply.text(), reply.text()
-            return error == 0
+            response = self.server.call('JoinGroup', {
+                'GroupId': self.group, 'SessionTimeoutMs': 600_000, 'RebalanceTimeoutMs': 60_000,
+                'GroupInstanceId': 'only', 'ProtocolType': 'test', 'Protocols': [{'Name': 'test'}]}, 6)
+            assert response['ErrorCode'] in (0, LOAD_IN_PROGRESS, NOT_COORDINATOR), response
+            self.generation, self.id = response['GenerationId'], response['MemberId']
+            return response['ErrorCode'] == 0
 
-        until('the group is joined', attempt)
+        wait_for('the join', attempt)
         self.instance = 'only'
-        reply = self.server.ask(14, 4, self.identity().varint(1).end())
-        assert (reply.i32(), reply.i16()) == (0, 0)
+        assert self.server.call('SyncGroup', self.identity() | {'GenerationId': self.generation}, 4)['ErrorCode'] == 0
         return self
 
-    def identity(self) -> Out:
-        return Out().text(self.group).i32(self.generation).text(self.id).text(self.instance)
+    def identity(self) -> Message:
+        return {'GroupId': self.group, 'MemberId': self.id, 'GroupInstanceId': self.instance}
 
     def try_commit(self, offset: int) -> int:
-        body = self.identity().varint(2).text(self.topic).varint(2).i32(0).i64(offset).i32(-1).text('')
-        reply = self.server.ask(8, 8, body.end().end().end())
-        _ = reply.i32(), reply.varint(), reply.text(), reply.varint(), reply.i32()
-        return reply.i16()
+        topic = {'Name': self.topic, 'Partitions': [{'CommittedOffset': offset, 'CommittedMetadata': ''}]}
+        request = self.identity() | {'GenerationIdOrMemberEpoch': self.generation, 'Topics': [topic]}
+        return self.server.call('OffsetCommit', request, 8)['Topics'][0]['Partitions'][0]['ErrorCode']
 
     def commit(self, offset: int) -> None:
         """Repeats the commit after the errors that Kafka's clients retry."""
@@ -111,11 +76,10 @@ class Member:
             assert error in (0, LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR), error
             return error == 0
 
-        until('the commit succeeds', attempt, 300)
+        wait_for('the commit', attempt, 300)
 
     def leave(self) -> None:
-        reply = self.server.ask(13, 4, Out().text(self.group).varint(2).text(self.id).text('only').end().end())
-        assert (reply.i32(), reply.i16()) == (0, 0)
+        assert self.server.call('LeaveGroup', {'GroupId': self.group, 'Members': [self.identity()]}, 4)['ErrorCode'] == 0
 
 
 class Fixture(unittest.TestCase):
@@ -127,7 +91,8 @@ class Fixture(unittest.TestCase):
         for number in range(100):
             producer.produce(self.topic, str(number))
         self.assertEqual(producer.flush(30), 0)
-        self.muster = Muster(Path(self.enterContext(tempfile.TemporaryDirectory())))
+        work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.muster = Gateway(work, {'group.initial.rebalance.delay.ms': 0}, ['--upstream', UPSTREAM]).start()
         self.addCleanup(lambda: print(*re.findall('.* (?:warning|error) .*', self.muster.log())[:20], sep='\n'))
         self.addCleanup(self.muster.kill)
 
@@ -144,7 +109,7 @@ class Fixture(unittest.TestCase):
             message = consumer.poll(0.1)
             return [message] if message is not None and not message.error() else None
 
-        messages = [until('a record arrives', record)[0] for _ in range(10)]
+        messages = [wait_for('a record', record)[0] for _ in range(10)]
         self.assertEqual([message.offset() for message in messages], list(range(first, first + 10)))
         if commit:
             consumer.commit(messages[-1], asynchronous=False)
@@ -158,19 +123,19 @@ class Fixture(unittest.TestCase):
 
     def remove_placeholder(self) -> None:
         """Runs the program that the manual gives."""
-        source = re.search(r'```java\n(.*?)```', (ROOT / 'docs/cut-over.md').read_text(), re.S)
+        source = re.search(r'```java\n(.*?)```', (CHECKOUT / 'docs/cut-over.md').read_text(), re.S)
         assert source
-        program = self.muster.folder / 'RemovePlaceholder.java'
+        program = self.muster.work / 'RemovePlaceholder.java'
         program.write_text(source[1])
-        settings = self.muster.folder / 'admin.properties'
+        settings = self.muster.work / 'admin.properties'
         settings.write_text(f'bootstrap.servers={UPSTREAM}\n')
         java(str(program), str(settings), self.group)
 
     def cut_over_and_back(self, direct_protocol: str) -> None:
         old = self.consumer(UPSTREAM, direct_protocol)
         self.read(old, 0)
-        new = self.consumer(self.muster.address, 'consumer')
-        until('the placeholder is refused', lambda: self.assertIsNone(new.poll(0)) or self.muster.placeholders('blocked'))
+        new = self.consumer(self.muster.bootstrap, 'consumer')
+        wait_for('the refusal of the placeholder', lambda: self.assertIsNone(new.poll(0)) or self.muster.placeholders('blocked'))
         self.assertIn("stop the group's members that connect to the upstream directly", self.muster.log())
         self.assertIsNone(new.poll(3))
         self.read(old, 10)
@@ -183,7 +148,7 @@ class Fixture(unittest.TestCase):
         early.close()
         self.read(new, 30)
         new.close()
-        until('the placeholder leaves', lambda: not self.described().members)
+        wait_for('the placeholder to leave', lambda: not self.described().members)
         self.read(self.consumer(UPSTREAM, direct_protocol), 40)
 
 
@@ -199,13 +164,13 @@ class Offsets(Fixture):
         self.read(direct, 10)
         # A Muster that returns with its old state must not disturb the group.
         self.muster.start()
-        until('the placeholder is refused', lambda: self.muster.placeholders('blocked') == 1)
+        wait_for('the refusal of the placeholder', lambda: self.muster.placeholders('blocked') == 1)
         self.read(direct, 20)
         self.assertEqual(self.committed(self.group), 30)
 
     def test_lag_tool_works_on_the_upstream_and_through_muster(self) -> None:
-        self.read(self.consumer(self.muster.address, 'consumer'), 0)
-        for address in (UPSTREAM, self.muster.address):
+        self.read(self.consumer(self.muster.bootstrap, 'consumer'), 0)
+        for address in (UPSTREAM, self.muster.bootstrap):
             table = java('org.apache.kafka.tools.consumer.group.ConsumerGroupCommand', '--bootstrap-server', address,
                          '--describe', '--group', self.group)
             self.assertRegex(table, rf'{self.group} +{self.topic} +0 +10 +100 +90 ')
@@ -227,20 +192,20 @@ class Offsets(Fixture):
         self.assertEqual(late.try_commit(2), 0)
         self.muster.kill()
         self.muster.start()
-        until('the placeholder joins again', lambda: self.muster.placeholders('ready') == 1)
+        wait_for('the placeholder to join again', lambda: self.muster.placeholders('ready') == 1)
         self.assertEqual(late.try_commit(3), FENCED_INSTANCE_ID)
         self.assertEqual(self.committed(self.group), 2)
 
     def test_next_owner_waits_for_a_transaction_and_the_former_one_is_refused(self) -> None:
-        first = self.consumer(self.muster.address, 'consumer')
+        first = self.consumer(self.muster.bootstrap, 'consumer')
         self.read(first, 0, commit=False)
         membership = first.consumer_group_metadata()
-        producer = Producer({'bootstrap.servers': self.muster.address, 'transactional.id': self.group, 'log_level': 0})
+        producer = Producer({'bootstrap.servers': self.muster.bootstrap, 'transactional.id': self.group, 'log_level': 0})
         producer.init_transactions(60)
         producer.begin_transaction()
         producer.send_offsets_to_transaction([TopicPartition(self.topic, 0, 10)], membership, 60)
         first.close()
-        second = self.consumer(self.muster.address, 'consumer')
+        second = self.consumer(self.muster.bootstrap, 'consumer')
         self.assertIsNone(second.poll(5))
         producer.commit_transaction(60)
         self.read(second, 10)
@@ -256,7 +221,7 @@ class Offsets(Fixture):
         self.muster.start()
         control = f'{self.group}-without-members'
         Member(self.muster.port, control, self.topic).commit(1)
-        until('a younger offset expires', lambda: self.committed(control) == -1, 120)
+        wait_for('a younger offset to expire', lambda: self.committed(control) == -1, 120)
         time.sleep(3)
         self.assertEqual(self.committed(self.group), 1)
 
@@ -274,8 +239,8 @@ class Offsets(Fixture):
         self.assertEqual([self.committed(member.group) for member in members], list(range(1000)))
         for member in members:
             member.leave()
-            member.server.socket.close()
-        until('all placeholders leave', lambda: self.muster.placeholders('ready') + self.muster.placeholders('waiting') == 0)
+            member.server.close()
+        wait_for('all placeholders to leave', lambda: self.muster.placeholders('ready') + self.muster.placeholders('waiting') == 0)
 
 
 class SinceKafka4(Fixture):

@@ -5,4 +5,4 @@ here=$(cd "$(dirname "$0")" && pwd)
 [ $# -ge 2 ] || { sed -n '2s/^.*: //p' "$0" >&2; exit 2; }
 # shellcheck source=tests/clients/python.sh
 . "$here/../../../clients/python.sh"
-MUSTER_BUILD=$1 KAFKA_UPSTREAM=$2 exec "$python" -B "$here/offsets_test.py" -v "${@:3}"
+MUSTER_BUILD=$1 KAFKA_UPSTREAM=$2 exec "$python" "$here/offsets_test.py" -v "${@:3}"

@@ -1,24 +1,17 @@
 """The relay in a real host, in front of a second Muster (Traffic) or a secured Kafka (Logins)."""
 
 import base64
-import hashlib
-import hmac
-import io
 import os
-import signal
-import socket
-import ssl
 import struct
-import subprocess
 import tempfile
 import time
 import unittest
 from pathlib import Path
 
-from kafka_wire import Codec, api_key, skip_tags
+from support.host import Host
+from support.kafka_wire import Connection, LoginError, salted_password, trusting
+from support.wait import wait_for
 
-MUSTER = Path(os.environ["BUILD_DIR"]) / "bin/muster"
-PATIENCE = 60
 GROUP_AUTHORIZATION_FAILED, ILLEGAL_SASL_STATE, SASL_AUTHENTICATION_FAILED = 30, 34, 58
 INVALID_TOPIC_EXCEPTION, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, OPERATION_NOT_ATTEMPTED = 17, 53, 55
 
@@ -42,153 +35,86 @@ def batch():
 BATCH = batch()
 
 
-class Client:
-    """Pipelines requests. `receive` returns None if the connection was closed."""
-
-    def __init__(self, connection):
-        self.socket = connection
-        self.input = connection.makefile("rb")
-        self.sent = 0
-        self.awaited = []
-
-    def close(self):
-        self.input.close()
-        self.socket.close()
-
-    def send(self, api, version, request):
-        codec = Codec(api + "Request", version)
-        self.sent += 1
-        frame = struct.pack(">hhih", api_key(api), version, self.sent, -1)
-        frame += b"\0" * codec.flexible + codec.encode(request)
-        self.socket.sendall(struct.pack(">i", len(frame)) + frame)
-        if request.get("Acks") != 0:
-            self.awaited.append((api, version, self.sent))
-
-    def receive(self):
-        try:
-            size = self.input.read(4)
-        except ConnectionResetError:
-            return None
-        if not size:
-            return None
-        api, version, correlation_id = self.awaited.pop(0)
-        source = io.BytesIO(self.input.read(int.from_bytes(size)))
-        assert int.from_bytes(source.read(4)) == correlation_id
-        codec = Codec(api + "Response", version)
-        if codec.flexible:
-            skip_tags(source)
-        return codec.decode(source)
-
-    def call(self, api, version, request):
-        self.send(api, version, request)
-        return self.receive()
-
-
 class ProcessTest(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
-    def serve(self, name, *arguments, port=0):
-        """Returns the process and its port."""
-        command = [MUSTER, "serve", *arguments]
-        for item in (f"listener.bind=127.0.0.1:{port}", "admin.bind=127.0.0.1:0", f"host.data_dir={self.folder / name}"):
-            command += ["--set", item]
-        log = self.folder / f"{name}.log"
-        with log.open("a") as errors:
-            process = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=errors, text=True)
-        self.addCleanup(self.stop, process, log)
-        line = process.stdout.readline()
-        self.assertTrue(line, log.read_text())
-        return process, int(line.split()[2].rpartition(":")[2])
-
-    def stop(self, process, log):
-        with process:
-            if process.returncode is None:
-                process.terminate()
-                try:
-                    self.assertEqual(process.wait(PATIENCE), 0, log.read_text())
-                finally:
-                    process.kill()
+    def serve(self, name, *arguments, settings=None):
+        return self.enterContext(Host(self.folder, settings, arguments, name=name).start())
 
     def connect(self, port, tls=None):
-        connection = socket.create_connection(("127.0.0.1", port), PATIENCE)
-        client = Client(tls.wrap_socket(connection, server_hostname="localhost") if tls else connection)
+        client = Connection(f"127.0.0.1:{port}", tls)
         self.addCleanup(client.close)
         return client
-
-    def await_that(self, condition):
-        deadline = time.monotonic() + PATIENCE
-        while not condition():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.02)
 
 
 class Traffic(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.broker, self.broker_port = self.serve("broker")
-        self.gateway, self.port = self.serve("gateway", "--upstream", f"127.0.0.1:{self.broker_port}")
+        self.broker = self.serve("broker")
+        self.gateway = self.serve("gateway", "--upstream", self.broker.bootstrap)
+        self.port = self.gateway.port
         topic = {"Name": "t", "NumPartitions": 1, "ReplicationFactor": 1}
-        created = self.connect(self.port).call("CreateTopics", 7, {"Topics": [topic], "timeoutMs": 10_000})
+        created = self.connect(self.port).call("CreateTopics", {"Topics": [topic], "timeoutMs": 10_000}, 7)
         self.assertEqual(created["Topics"][0]["ErrorCode"], 0)
-        self.node_port = self.connect(self.port).call("Metadata", 12, {})["Brokers"][0]["Port"]
+        self.node_port = self.connect(self.port).call("Metadata", {}, 12)["Brokers"][0]["Port"]
 
     def produce(self, client, acks):
-        client.send("Produce", 9, {"Acks": acks, "TopicData": [{"Name": "t", "PartitionData": [{"Records": BATCH}]}]})
+        client.send("Produce", {"Acks": acks, "TopicData": [{"Name": "t", "PartitionData": [{"Records": BATCH}]}]}, 9)
 
     def produced_offset(self, client):
         return client.receive()["Responses"][0]["PartitionResponses"][0]["BaseOffset"]
 
     def fetch(self, client, offset=0, wait_ms=0):
         partition = {"FetchOffset": offset, "PartitionMaxBytes": 4 << 20}
-        client.send("Fetch", 12, {"MaxWaitMs": wait_ms, "MinBytes": 1, "Topics": [{"Topic": "t", "Partitions": [partition]}]})
+        client.send("Fetch", {"MaxWaitMs": wait_ms, "MinBytes": 1, "Topics": [{"Topic": "t", "Partitions": [partition]}]}, 12)
 
     def gateway_status(self, field):
-        return int(Path(f"/proc/{self.gateway.pid}/status").read_text().split(field + ":")[1].split()[0])
+        return int(Path(f"/proc/{self.gateway.process.pid}/status").read_text().split(field + ":")[1].split()[0])
 
     def test_offsets_that_are_stored_in_the_gateway_take_no_part_in_a_transaction(self):
         config = self.folder / "by-hand.toml"
         config.write_text('[[plugin]]\nname = "gateway"\nid = "org.muster.broker.gateway"\n[bind]\nbroker = "gateway"\n')
-        _, port = self.serve("by-hand", str(config), "--upstream", f"127.0.0.1:{self.broker_port}")
-        client = self.connect(port)
+        host = self.serve("by-hand", config, "--upstream", self.broker.bootstrap)
+        client = self.connect(host.port)
         for kind in (0, 1):
-            self.await_that(lambda kind=kind: client.call("FindCoordinator", 3, {"Key": "g", "KeyType": kind})["ErrorCode"] == 0)
+            wait_for("a coordinator", lambda kind=kind: client.call("FindCoordinator", {"Key": "g", "KeyType": kind}, 3)["ErrorCode"] == 0)
         transaction = {"TransactionalId": "tx", "GroupId": "g", "TransactionTimeoutMs": 60_000}
-        self.await_that(lambda: client.call("InitProducerId", 4, transaction)["ErrorCode"] == 0)
-        transaction |= client.call("InitProducerId", 4, transaction)
-        self.assertEqual(client.call("AddOffsetsToTxn", 3, transaction)["ErrorCode"], 0)
+        wait_for("a producer id", lambda: client.call("InitProducerId", transaction, 4)["ErrorCode"] == 0)
+        transaction |= client.call("InitProducerId", transaction, 4)
+        self.assertEqual(client.call("AddOffsetsToTxn", transaction, 3)["ErrorCode"], 0)
 
         def commit(api, version, offset):
             topics = [{"Name": "t", "Partitions": [{"CommittedOffset": offset}]}]
-            return client.call(api, version, transaction | {"Topics": topics})["Topics"][0]["Partitions"][0]["ErrorCode"]
+            return client.call(api, transaction | {"Topics": topics}, version)["Topics"][0]["Partitions"][0]["ErrorCode"]
 
-        self.await_that(lambda: commit("OffsetCommit", 8, 1) == 0)
+        wait_for("the commit", lambda: commit("OffsetCommit", 8, 1) == 0)
         for version in (3, 5):
             self.assertEqual(commit("TxnOffsetCommit", version, 2), TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
         fetch = {"GroupId": "g", "Topics": [{"Name": "t", "PartitionIndexes": [0]}], "RequireStable": True}
-        fetched = client.call("OffsetFetch", 7, fetch)["Topics"][0]["Partitions"][0]
+        fetched = client.call("OffsetFetch", fetch, 7)["Topics"][0]["Partitions"][0]
         self.assertEqual((fetched["ErrorCode"], fetched["CommittedOffset"]), (0, 1))
-        self.await_that(lambda: "bind org.muster.upstream-offsets" in (self.folder / "by-hand.log").read_text())
+        host.await_log("bind org.muster.upstream-offsets")
 
     def test_a_request_that_adds_partitions_to_an_internal_topic_is_not_relayed(self):
         client = self.connect(self.node_port)
 
         def grow(*names):
             topics = [{"Name": name, "Count": 100, "Assignments": None} for name in names]
-            return [result["ErrorCode"] for result in client.call("CreatePartitions", 3, {"Topics": topics})["Results"]]
+            return [result["ErrorCode"] for result in client.call("CreatePartitions", {"Topics": topics}, 3)["Results"]]
 
         for name in ("__consumer_offsets", "__transaction_state", "__share_group_state"):
             self.assertEqual(grow("t", name), [OPERATION_NOT_ATTEMPTED, INVALID_TOPIC_EXCEPTION])
         self.assertEqual(grow("t"), [0])
 
     def test_relayed_and_local_requests_keep_their_order_around_acks_0(self):
-        self.assertNotIn(self.node_port, (self.port, self.broker_port))
+        self.assertNotIn(self.node_port, (self.port, self.broker.port))
         client = self.connect(self.node_port)
         for _ in range(100):
             self.produce(client, 0)
-            client.send("ShareGroupDescribe", 1, {"GroupIds": ["absent"]})
+            client.send("ShareGroupDescribe", {"GroupIds": ["absent"]}, 1)
             self.produce(client, 1)
-            client.send("DescribeConfigs", 4, {"Resources": [{"ResourceType": kind, "ResourceName": "t", "ConfigurationKeys": ["retention.ms"]} for kind in (32, 2)]})
+            client.send("DescribeConfigs", {"Resources": [{"ResourceType": kind, "ResourceName": "t", "ConfigurationKeys": ["retention.ms"]} for kind in (32, 2)]}, 4)
         for turn in range(100):
             self.assertEqual(client.receive()["Groups"][0]["GroupId"], "absent")
             self.assertEqual(self.produced_offset(client), 2 * turn + 1)
@@ -212,18 +138,14 @@ class Traffic(ProcessTest):
         client = self.connect(self.node_port)
         self.produce(client, 1)
         self.assertEqual(self.produced_offset(client), 0)
-        self.broker.send_signal(signal.SIGSTOP)
         client.socket.settimeout(0.5)
-        try:
-            with self.assertRaises(TimeoutError):
-                while client.sent < 25_000:
-                    self.produce(client, 0)
-        finally:
-            self.broker.send_signal(signal.SIGCONT)
+        with self.broker.paused(), self.assertRaises(TimeoutError):
+            while client.sent < 25_000:
+                self.produce(client, 0)
         whole = client.sent - 1
         latest = {"ReplicaId": -1, "Topics": [{"Name": "t", "Partitions": [{"Timestamp": -1}]}]}
         other = self.connect(self.node_port)
-        self.await_that(lambda: other.call("ListOffsets", 1, latest)["Topics"][0]["Partitions"][0]["Offset"] == whole)
+        wait_for("every record", lambda: other.call("ListOffsets", latest, 1)["Topics"][0]["Partitions"][0]["Offset"] == whole)
 
     def test_clients_are_closed_with_the_broker_and_served_when_it_returns(self):
         idle, polling = self.connect(self.node_port), self.connect(self.node_port)
@@ -231,31 +153,29 @@ class Traffic(ProcessTest):
         self.assertEqual(self.produced_offset(idle), 0)
         self.fetch(polling, 1, 600_000)
         self.broker.kill()
-        self.broker.wait()
-        self.assertIsNone(idle.receive())
-        self.assertIsNone(polling.receive())
-        self.assertIsNone(self.connect(self.port).call("ApiVersions", 0, {}))
-        self.serve("broker", port=self.broker_port)
+        self.assertRaises(ConnectionError, idle.receive)
+        self.assertRaises(ConnectionError, polling.receive)
+        self.assertRaises(ConnectionError, self.connect(self.port).call, "ApiVersions", {}, 0)
+        self.serve("broker", settings={"listener.bind": self.broker.bootstrap})
         client = self.connect(self.node_port)
         self.produce(client, 1)
         self.assertEqual(self.produced_offset(client), 1)
 
     def test_clients_that_leave_take_their_upstream_connections_along(self):
         def descriptors():
-            return len(os.listdir(f"/proc/{self.gateway.pid}/fd"))
+            return len(os.listdir(f"/proc/{self.gateway.process.pid}/fd"))
 
         before = descriptors()
         clients = [self.connect(self.node_port) for _ in range(100)]
         for client in clients:
-            self.assertEqual(client.call("ApiVersions", 0, {})["ErrorCode"], 0)
+            self.assertEqual(client.call("ApiVersions", {}, 0)["ErrorCode"], 0)
             self.fetch(client, 0, 600_000)
         self.assertGreaterEqual(descriptors(), before + 200)
         for client in clients[1:]:
             client.close()
         # The gateway's own pools may have grown. The last long poll stays open through the shutdown.
-        self.await_that(lambda: descriptors() < before + 20)
-        self.gateway.terminate()
-        self.assertEqual(self.gateway.wait(PATIENCE), 0)
+        wait_for("the connections to close", lambda: descriptors() < before + 20)
+        self.gateway.stop()
 
 
 class Logins(ProcessTest):
@@ -264,21 +184,18 @@ class Logins(ProcessTest):
     def setUp(self):
         super().setUp()
         certificates = Path(os.environ["KAFKA_CERTS"])
-        self.tls = ssl.create_default_context(cafile=certificates / "ca.pem")
-        self.tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        self.tls = trusting(certificates / "ca.pem")
         self.kafka_port = int(os.environ["KAFKA_SECURED"].rpartition(":")[2])
-        self.admin = self.connect(self.kafka_port, self.tls)
-        self.assertEqual(self.plain(self.admin, "\0admin\0admin-secret")["ErrorCode"], 0)
+        self.admin = self.connect(self.kafka_port, self.tls).log_in_with_plain("admin")
         self.prefix = f"relay-{os.urandom(4).hex()}-"
         self.users = [self.prefix + name for name in ("a,b=c", "a=2Cb=3Dc")]
-        salted = hashlib.pbkdf2_hmac("sha256", b"secret", b"salt", 4096)
-        credential = {"Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": salted}
-        self.admin.call("AlterUserScramCredentials", 0, {"Upsertions": [credential | {"Name": user} for user in self.users]})
+        credential = {"Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": salted_password("secret", b"salt")}
+        self.admin.call("AlterUserScramCredentials", {"Upsertions": [credential | {"Name": user} for user in self.users]}, 0)
         describe_group = {"ResourceType": 3, "Host": "*", "Operation": 8, "PermissionType": 3}
         self.groups = {user: user for user in self.users} | {"alice": self.prefix + "alice"}
         acls = [describe_group | {"Principal": f"User:{user}", "ResourceName": group} for user, group in self.groups.items()]
-        self.admin.call("CreateAcls", 1, {"Creations": acls})
-        self.await_that(lambda: self.identities(self.logged_in(self.kafka_port)) == ["alice"])
+        self.admin.call("CreateAcls", {"Creations": acls}, 1)
+        wait_for("Kafka's ACLs", lambda: self.identities(self.logged_in(self.kafka_port)) == ["alice"])
         options = {
             "listener.security": "SASL_PLAINTEXT",
             "upstream.security.protocol": "SASL_SSL",
@@ -287,48 +204,37 @@ class Logins(ProcessTest):
             "upstream.sasl.username": "admin",
             "upstream.sasl.password.file": certificates / "admin.password",
         }
-        sets = [word for name, value in options.items() for word in ("--set", f"{name}={value}")]
-        _, self.port = self.serve("gateway", "--upstream", os.environ["KAFKA_SECURED"], *sets)
-        self.await_that(lambda: self.identities(self.logged_in(self.port)) == ["alice"])
+        self.port = self.serve("gateway", "--upstream", os.environ["KAFKA_SECURED"], settings=options).port
+        wait_for("the gateway's ACLs", lambda: self.identities(self.logged_in(self.port)) == ["alice"])
 
     def open(self, port):
         return self.connect(port, self.tls if port == self.kafka_port else None)
 
     def logged_in(self, port):
-        client = self.open(port)
-        self.assertEqual(self.plain(client, "\0alice\0alice-secret")["ErrorCode"], 0)
-        return client
+        return self.open(port).log_in_with_plain("alice")
 
     def identities(self, client):
         """Returns None if the connection has no login."""
         try:
-            response = client.call("DescribeGroups", 5, {"Groups": list(self.groups.values())})
+            response = client.call("DescribeGroups", {"Groups": list(self.groups.values())}, 5)
         except ConnectionError:
             return None
-        if response is None or response["Groups"][0]["ErrorCode"] == ILLEGAL_SASL_STATE:
+        if response["Groups"][0]["ErrorCode"] == ILLEGAL_SASL_STATE:
             return None
         errors = {group["GroupId"]: group["ErrorCode"] for group in response["Groups"]}
         return [user for user, group in self.groups.items() if errors[group] != GROUP_AUTHORIZATION_FAILED]
 
     def plain(self, client, message, version=2):
-        self.assertEqual(client.call("SaslHandshake", 1, {"Mechanism": "PLAIN"})["ErrorCode"], 0)
-        return client.call("SaslAuthenticate", version, {"AuthBytes": message})
+        self.assertEqual(client.call("SaslHandshake", {"Mechanism": "PLAIN"}, 1)["ErrorCode"], 0)
+        return client.call("SaslAuthenticate", {"AuthBytes": message}, version)
 
     def scram(self, client, user, password, extensions=""):
         """Returns the error code of the last step that was reached."""
-        self.assertEqual(client.call("SaslHandshake", 1, {"Mechanism": "SCRAM-SHA-256"})["ErrorCode"], 0)
-        first = f"n={user.replace('=', '=3D').replace(',', '=2C')},r=nonce{extensions}"
-        response = client.call("SaslAuthenticate", 2, {"AuthBytes": "n,," + first})
-        if response["ErrorCode"] != 0 or password is None:
-            return response["ErrorCode"]
-        challenge = response["AuthBytes"].decode()
-        values = {part[0]: part[2:] for part in challenge.split(",")}
-        final = f"c=biws,r={values['r']}"
-        salted = hashlib.pbkdf2_hmac("sha256", password.encode(), base64.b64decode(values["s"]), int(values["i"]))
-        key = hmac.digest(salted, b"Client Key", "sha256")
-        signature = hmac.digest(hashlib.sha256(key).digest(), f"{first},{challenge},{final}".encode(), "sha256")
-        proof = base64.b64encode(bytes(a ^ b for a, b in zip(key, signature, strict=True))).decode()
-        return client.call("SaslAuthenticate", 2, {"AuthBytes": f"{final},p={proof}"})["ErrorCode"]
+        try:
+            client.log_in_with_scram(user, password, extensions)
+        except LoginError as error:
+            return error.args[0]
+        return 0
 
     def test_muster_and_kafka_derive_the_same_principal(self):
         for port in (self.kafka_port, self.port):
@@ -346,10 +252,10 @@ class Logins(ProcessTest):
                 self.assertIsNone(self.identities(client))
 
     def test_a_delegation_token_that_kafka_accepts_is_refused(self):
-        token = self.logged_in(self.port).call("CreateDelegationToken", 2, {"MaxLifetimeMs": -1})
+        token = self.logged_in(self.port).call("CreateDelegationToken", {"MaxLifetimeMs": -1}, 2)
         self.assertEqual(token["ErrorCode"], 0)
         login = (token["TokenId"], base64.b64encode(token["Hmac"]).decode(), ",tokenauth=true")
-        self.await_that(lambda: self.scram(self.open(self.kafka_port), *login) == 0)
+        wait_for("the token", lambda: self.scram(self.open(self.kafka_port), *login) == 0)
         self.assertEqual(self.scram(self.open(self.port), *login), SASL_AUTHENTICATION_FAILED)
 
     def test_a_session_ends_unless_the_same_user_renews_it(self):
@@ -363,7 +269,7 @@ class Logins(ProcessTest):
         self.assertIsNone(self.identities(changed))
         time.sleep(4.5)
         self.assertEqual(self.identities(renewed), ["alice"])
-        self.assertIsNotNone(renewed.call("Metadata", 12, {"Topics": []}))
+        self.assertTrue(renewed.call("Metadata", {"Topics": []}, 12)["Brokers"])
         self.assertIsNone(self.identities(old))
 
 

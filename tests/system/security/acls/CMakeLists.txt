@@ -14,7 +14,7 @@ set_tests_properties(acls.verdicts.kafka PROPERTIES LABELS "full;security" SKIP_
 
 set(rights "${CMAKE_CURRENT_SOURCE_DIR}/rights.sh")
 add_test(NAME acls.rights.embedded COMMAND "${rights}" embedded "${CMAKE_BINARY_DIR}")
-add_test(NAME acls.hosts COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/host_acls_test.py" "${CMAKE_BINARY_DIR}")
+add_test(NAME acls.hosts COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/host_acls_test.py")
 set_tests_properties(acls.rights.embedded acls.hosts PROPERTIES LABELS sockets TIMEOUT 300)
 add_test(NAME acls.rights.gateway COMMAND "${rights}" gateway "${CMAKE_BINARY_DIR}")
 add_test(NAME acls.rights.kafka COMMAND "${rights}" kafka)
@@ -25,7 +25,7 @@ foreach(allows_everyone true false)
   add_test(NAME acls.documented.allow-everyone-${allows_everyone}
     COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" --secured
       --config allow.everyone.if.no.acl.found=${allows_everyone} 4.4.0 1
-      python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/documented_rights_test.py" "${CMAKE_BINARY_DIR}" ${allows_everyone})
+      ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/documented_rights_test.py" ${allows_everyone})
   set_tests_properties(acls.documented.allow-everyone-${allows_everyone} PROPERTIES
     LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 900)
 endforeach()

@@ -1,5 +1,5 @@
 """One or more requests for every API. They leave the world's topics and members as they are."""
-from kafka_wire import Message
+from support.kafka_wire import Message
 from world import ALL, ALLOW, LITERAL, TOPIC, World, acl
 
 Table = dict[str, Message]  # By API, or by "API/variant".

@@ -1,6 +1,6 @@
 """The manual's commands give a gateway all that it needs, and leave others' rights as they were.
 
-Usage: documented_rights_test.py BUILD true|false, under `with-kafka.sh --secured` with that value
+Usage: documented_rights_test.py true|false, under `with-kafka.sh --secured` with that value
 of allow.everyone.if.no.acl.found.
 """
 import os
@@ -11,34 +11,37 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from kafka_wire import HERE, Connection, Message
-from world import (ALL, ALLOW, CLUSTER, DESCRIBE, GROUP, LITERAL, PREFIXED, TOPIC, TRANSACTION, acl,
-                   error_codes, wait_for)
+from support.host import Host, Settings, command_line
+from support.kafka_wire import Connection, Message, trusting
+from support.wait import wait_for
+from world import ALL, ALLOW, CLUSTER, DESCRIBE, GROUP, LITERAL, PREFIXED, TOPIC, TRANSACTION, acl, error_codes
 
-MUSTER, ALLOWS_EVERYONE = Path(sys.argv[1]) / 'bin/muster', sys.argv[2]
+ALLOWS_EVERYONE = sys.argv[1]
 UPSTREAM, CERTS = os.environ['KAFKA_SECURED'], Path(os.environ['KAFKA_CERTS'])
 CA = str(CERTS / 'ca.pem')
 # Each is a topic, a group and a transactional id. Only the first has no ACL.
 NAMES = ['open', 'of-alice', 'team-of-alice']
 STATE = '__muster_NAME'
 REFUSALS = {29, 30, 31, 53}
+GATEWAY = {
+    'listener.security': 'SASL_SSL', 'listener.certificate': CERTS / 'server.pem', 'listener.key': CERTS / 'server.key',
+    'upstream.security.protocol': 'SASL_SSL', 'upstream.ssl.ca.location': CA, 'upstream.sasl.mechanism': 'PLAIN',
+    'upstream.sasl.username': 'muster', 'upstream.sasl.password.file': CERTS / 'muster.password',
+    'super.users': 'User:admin', 'allow.everyone.if.no.acl.found': ALLOWS_EVERYONE}
 
 
 def succeed(connection: Connection, api: str, request: Message, version: int) -> Message:
     """Repeats the request while topics and coordinators start, but fails at a refusal."""
-    response: Message = {}
-
-    def attempt() -> bool:
-        response.update(connection.call(api, request, version))
+    def attempt() -> Message:
+        response = connection.call(api, request, version)
         assert REFUSALS.isdisjoint(error_codes(response)), f'{api}: {response}'
-        return not any(error_codes(response))
-    wait_for(f'successful {api}', attempt)
-    return response
+        return response
+    return wait_for(f'successful {api}', attempt, until=lambda response: not any(error_codes(response)))
 
 
 class DocumentedRights(unittest.TestCase):
     def connect(self, address: str, user: str) -> Connection:
-        connection = Connection(address, CA, user, scram=False)
+        connection = Connection(address, trusting(CA)).log_in_with_plain(user)
         self.addCleanup(connection.close)
         return connection
 
@@ -61,7 +64,7 @@ class DocumentedRights(unittest.TestCase):
         wait_for('ACL', lambda: self.admin.call('DescribeAcls', creations[-1], 3)['Resources'])
 
     def follow_manual(self, heading: str) -> None:
-        subprocess.run([HERE / 'documented.sh', heading], check=True)
+        subprocess.run([Path(__file__).with_name('documented.sh'), heading], check=True)
         self.create_acls([acl('User:' + os.urandom(4).hex(), (TOPIC, LITERAL, 'of-alice'), ALL, ALLOW)])
 
     def rights(self, user: str, names: list[str]) -> dict[str, Any]:
@@ -85,45 +88,31 @@ class DocumentedRights(unittest.TestCase):
     def others_rights(self) -> list[dict[str, Any]]:
         return [self.rights(user, NAMES) for user in ('alice', 'bob')]
 
-    def command(self, verb: str, *more: str) -> list[str]:
-        settings = [
-            'listener.bind=127.0.0.1:0', 'admin.bind=127.0.0.1:0', 'listener.security=SASL_SSL',
-            f'listener.certificate={CERTS}/server.pem', f'listener.key={CERTS}/server.key',
-            'upstream.security.protocol=SASL_SSL', f'upstream.ssl.ca.location={CA}',
-            'upstream.sasl.mechanism=PLAIN', 'upstream.sasl.username=muster',
-            f'upstream.sasl.password.file={CERTS}/muster.password', 'super.users=User:admin',
-            f'allow.everyone.if.no.acl.found={ALLOWS_EVERYONE}', *more]
-        data = self.enterContext(tempfile.TemporaryDirectory())
-        return [str(MUSTER), verb, '--upstream', UPSTREAM, '--data-dir', data,
-                *(f'--set={setting}' for setting in settings)]
+    def new_folder(self) -> Path:
+        return Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def check(self) -> tuple[int, str]:
-        result = subprocess.run(self.command('check'), stdout=subprocess.PIPE,
-                                stderr=subprocess.STDOUT, text=True, check=False)
+        command = command_line(['check', '--upstream', UPSTREAM, '--data-dir', self.new_folder()], GATEWAY)
+        result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         return result.returncode, result.stdout
 
-    def use_gateway(self, names: list[str], *settings: str) -> None:
+    def use_gateway(self, names: list[str], settings: Settings) -> None:
         """As alice, commits offsets without and with a transaction, and deletes the group."""
-        with subprocess.Popen(self.command('serve', *settings), stdout=subprocess.PIPE, text=True) as host:
-            try:
-                assert host.stdout is not None
-                port = host.stdout.readline().split()[2].rpartition(':')[2]
-                alice = self.connect(f'localhost:{port}', 'alice')
-                for name in names:
-                    topics = [{'Name': name, 'Partitions': [{'CommittedOffset': 7}], 'PartitionIndexes': [0]}]
-                    request = {'GroupId': name, 'GroupsNames': [name], 'TransactionalId': name,
-                               'TransactionTimeoutMs': 60_000, 'Topics': topics, 'Committed': True,
-                               'RequireStable': True}
-                    succeed(alice, 'OffsetCommit', request, 8)
-                    topics[0]['Partitions'] = [{'CommittedOffset': 8}]
-                    request |= succeed(alice, 'InitProducerId', request, 4)
-                    for api in ('AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn'):
-                        succeed(alice, api, request, 3)
-                    fetched = succeed(alice, 'OffsetFetch', request, 7)
-                    self.assertEqual(fetched['Topics'][0]['Partitions'][0]['CommittedOffset'], 8)
-                    succeed(alice, 'DeleteGroups', request, 2)
-            finally:
-                host.terminate()
+        with Host(self.new_folder(), {**GATEWAY, **settings}, ['--upstream', UPSTREAM]).start() as host:
+            alice = self.connect(host.bootstrap, 'alice')
+            for name in names:
+                topics = [{'Name': name, 'Partitions': [{'CommittedOffset': 7}], 'PartitionIndexes': [0]}]
+                request = {'GroupId': name, 'GroupsNames': [name], 'TransactionalId': name,
+                           'TransactionTimeoutMs': 60_000, 'Topics': topics, 'Committed': True,
+                           'RequireStable': True}
+                succeed(alice, 'OffsetCommit', request, 8)
+                topics[0]['Partitions'] = [{'CommittedOffset': 8}]
+                request |= succeed(alice, 'InitProducerId', request, 4)
+                for api in ('AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn'):
+                    succeed(alice, api, request, 3)
+                fetched = succeed(alice, 'OffsetFetch', request, 7)
+                self.assertEqual(fetched['Topics'][0]['Partitions'][0]['CommittedOffset'], 8)
+                succeed(alice, 'DeleteGroups', request, 2)
 
     def test_the_gateway_works_and_others_keep_their_rights(self) -> None:
         is_open = ALLOWS_EVERYONE == 'true'
@@ -142,15 +131,15 @@ class DocumentedRights(unittest.TestCase):
         status, findings = self.check()
         self.assertEqual(status, 0, findings)
         self.assertNotIn('service principal', findings)
-        self.use_gateway(NAMES if is_open else NAMES[1:])
+        self.use_gateway(NAMES if is_open else NAMES[1:], {})
 
         self.follow_manual('Rights for several hosts')
         subprocess.run(['openssl', 'req', '-x509', '-newkey', 'rsa:2048', '-noenc', '-subj', '/CN=peer',
                         '-keyout', CERTS / 'peer.key', '-out', CERTS / 'peer.pem'],
                        check=True, capture_output=True)
-        self.use_gateway(NAMES[1:], 'cluster.name=NAME', 'offsets.topic.num.partitions=2',
-                         'peer.bind=127.0.0.1:0', f'peer.certificate={CERTS}/peer.pem',
-                         f'peer.key={CERTS}/peer.key', f'peer.ca={CERTS}/peer.pem')
+        self.use_gateway(NAMES[1:], {'cluster.name': 'NAME', 'offsets.topic.num.partitions': 2,
+                                     'peer.bind': '127.0.0.1:0', 'peer.certificate': CERTS / 'peer.pem',
+                                     'peer.key': CERTS / 'peer.key', 'peer.ca': CERTS / 'peer.pem'})
         self.assertEqual(self.others_rights(), before)
         state = self.rights('bob', [STATE])
         self.assertEqual((state['topic ' + STATE], state['group ' + STATE]), (None, None))

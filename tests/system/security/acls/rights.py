@@ -13,11 +13,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from api_table import BEFORE_LOGIN, FIRST_VERSIONS, KNOWN_DIFFERENCES, OWN_APIS, table_of
-from kafka_wire import HERE, Message, api_key
-from world import (ALLOW, DENY, GROUP, LITERAL, PREFIXED, TOPIC, USERS, World, acl, error_codes,
-                   wait_for)
+from support.host import CHECKOUT
+from support.kafka_wire import Message, api_key
+from support.wait import wait_for
+from world import ALLOW, DENY, GROUP, LITERAL, PREFIXED, TOPIC, USERS, World, acl, error_codes
 
-RECORDING = HERE / '../../../vectors/acls/rights.tsv'
+RECORDING = CHECKOUT / 'tests/vectors/acls/rights.tsv'
 REFUSALS = {29, 30, 31, 53, 65}
 # Kafka does not serve them without a metrics reporter, and Muster only relays them.
 NOT_RECORDED = ('GetTelemetrySubscriptions', 'PushTelemetry')
@@ -86,7 +87,7 @@ def run_table(world: World, is_muster: bool) -> Outcomes:
             world.keep_members()
             try:
                 response = send(world, user, api, request, version)
-            except (EOFError, ConnectionError):
+            except ConnectionError:
                 world.connections.pop(user).close()
                 outcomes[row, version, user] = 'closed'
                 continue

@@ -8,7 +8,7 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 root=$here/../../../..
 mode=${1:?usage: rights.sh embedded|gateway|kafka|record [BUILD]}
-rights=(python3 -B "$here/rights.py")
+rights=("$root/tests/support/python.sh" "$here/rights.py")
 [ "$mode" = embedded ] || [ -n "${KAFKA_SECURED:-}" ] ||
   exec "$root/tests/system/gateway/with-kafka.sh" --secured \
     --config share.coordinator.state.topic.num.partitions=1 4.4.0 1 "$0" "$@"

@@ -1,10 +1,11 @@
 """The users, ACLs, topics and groups that the requests run against, all under one name prefix."""
 import os
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any
 
-from kafka_wire import SCRAM_ITERATIONS, Connection, LoginError, Message, salted_password
+from support.kafka_wire import SCRAM_ITERATIONS, Connection, LoginError, Message, salted_password, trusting
+from support.wait import wait_for
 
 TOPIC, GROUP, CLUSTER, TRANSACTION = 2, 3, 4, 5
 TYPES = (TOPIC, GROUP, CLUSTER, TRANSACTION)
@@ -41,14 +42,6 @@ USERS = {
 }
 
 
-def wait_for(what: str, condition: Callable[[], Any]) -> None:
-    deadline = time.monotonic() + 60
-    while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f'no {what} within 60 s')
-        time.sleep(0.05)
-
-
 def error_codes(value: Any) -> Iterator[int]:
     for key, part in value.items() if isinstance(value, dict) else enumerate(value):
         if str(key).endswith('ErrorCode'):
@@ -71,16 +64,19 @@ class World:
 
     def __init__(self, address: str, ca: str | None) -> None:
         self.prefix = f'acls-{os.urandom(4).hex()}-'
-        self.ca = ca
-        broker = Connection(address, ca, 'admin', scram=False).call('Metadata', {'Topics': []})
+        self.tls = trusting(ca) if ca else None
+        broker = self.connect(address).log_in_with_plain('admin').call('Metadata', {'Topics': []})
         self.node = broker['Brokers'][0]['NodeId']
         self.address = '{Host}:{Port}'.format(**broker['Brokers'][0])
-        self.admin = Connection(self.address, ca, 'admin', scram=False)
+        self.admin = self.connect(self.address).log_in_with_plain('admin')
         self.connections: dict[str, Connection] = {}
         self.ids = {'absent': b'\x07' * 16}
         self.acls: list[Message] = []
         self.members: dict[str, tuple[str, Message]] = {}
         self.kept_at = 0.0
+
+    def connect(self, address: str) -> Connection:
+        return Connection(address, self.tls).negotiate()
 
     def name(self, short: str) -> str:
         return self.prefix + short
@@ -102,13 +98,14 @@ class World:
 
     def connection(self, user: str) -> Connection:
         if user not in self.connections:
-            self.connections[user] = Connection(self.address, self.ca, self.name(user))
+            name = self.name(user)
+            self.connections[user] = self.connect(self.address).log_in_with_scram(name, f'{name}-secret')
         return self.connections[user]
 
     def create_users(self, users: list[str]) -> None:
         self.must('AlterUserScramCredentials', {'Upsertions': [
             {'Name': self.name(user), 'Mechanism': 1, 'Iterations': SCRAM_ITERATIONS,
-             'Salt': b'salt', 'SaltedPassword': salted_password(self.name(user), b'salt')}
+             'Salt': b'salt', 'SaltedPassword': salted_password(f'{self.name(user)}-secret', b'salt')}
             for user in users]})
 
         def can_log_in() -> bool:

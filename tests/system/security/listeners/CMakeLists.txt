@@ -1,6 +1,5 @@
 # Node ports, TLS, logins and the admin token, on a real host with a broker that does as it is told.
 muster_tests_of(muster embedded gateway memory)
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 set(folder "${CMAKE_BINARY_DIR}/scripted_broker")
 add_library(scripted_broker MODULE scripted_broker.c)
@@ -14,7 +13,7 @@ add_custom_command(TARGET scripted_broker POST_BUILD
 
 foreach(part node_ports login tls admin secrets certificates)
   add_test(NAME security.listeners.${part}
-    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py")
+    COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py")
   set_tests_properties(security.listeners.${part} PROPERTIES
-    LABELS "sockets;security" TIMEOUT 120 ENVIRONMENT "BUILD_DIR=${CMAKE_BINARY_DIR}")
+    LABELS "sockets;security" TIMEOUT 120)
 endforeach()

@@ -26,14 +26,14 @@ class Admin(HostTest):
         self.assertEqual(self.status("POST /healthz"), 401)
         self.assertIn("WWW-Authenticate: Bearer", self.http("GET /metrics"))
         self.assertEqual(self.status("GET /metrics", f"authorization: bearer {TOKEN}\r\n"), 200)
-        self.assertNotIn(TOKEN, self.log())
+        self.assertNotIn(TOKEN, self.host.log())
 
     def test_without_a_token_only_reading_works_and_logins_cause_a_warning(self) -> None:
         self.serve("direct", "listener.security=SASL_PLAINTEXT")
         self.assertEqual(self.status("GET /api/v1/plugins"), 200)
         for method in ("POST", "PUT", "PATCH", "DELETE"):
             self.assertEqual(self.status(f"{method} /api/v1/plugins", bearer("")), 405)
-        self.assertIn("set admin.token_file", self.log())
+        self.assertIn("set admin.token_file", self.host.log())
 
     def test_a_reload_replaces_the_token_unless_it_is_invalid(self) -> None:
         file = self.folder / "token"

@@ -4,7 +4,9 @@ import struct
 import subprocess
 import unittest
 
-from fixture import BUILD, HostTest, frame
+from fixture import HostTest
+from support.host import MUSTER
+from support.kafka_wire import frame
 
 SSL = ("listener.security=SSL", "listener.certificate=server-store.pem", "listener.client_ca=clients.pem")
 DEPLOYMENT = ("upstream.bootstrap.servers=127.0.0.1:1", "cluster.name=x", "peer.bind=127.0.0.1:0")
@@ -78,8 +80,8 @@ class Certificates(HostTest):
         self.serve("embedded", *SSL, "authorizer.class.name=standard", f"super.users={super_user}")
 
     def may_create(self, topic: str) -> bool:
-        server = ["--server", f"127.0.0.1:{self.port}", "--command-config", "client"]
-        return self.run_muster([str(BUILD / "bin/muster"), "topic", "create", topic, *server])[0] == 0
+        server = ["--server", f"127.0.0.1:{self.host.port}", "--command-config", "client"]
+        return self.run_muster([str(MUSTER), "topic", "create", topic, *server])[0] == 0
 
     def add_acl(self, topic: str, principal: str, permission: int) -> None:
         acl = bytes([TOPIC]) + string(topic) + bytes([LITERAL]) + string(principal) + string("*")
@@ -89,12 +91,12 @@ class Certificates(HostTest):
     def test_a_super_user_is_spelt_as_in_kafka(self) -> None:
         self.serve_alice(JAVA)
         self.assertTrue(self.may_create("t"))
-        self.assertNotIn("would not match", self.log())
+        self.assertNotIn("would not match", self.host.log())
 
     def test_a_super_user_in_the_former_spelling_matches_with_a_warning(self) -> None:
         self.serve_alice(FORMER)
         self.assertTrue(self.may_create("t"))
-        self.assertEqual(self.log().count(f"would not match; write '{JAVA}'"), 1)
+        self.assertEqual(self.host.log().count(f"would not match; write '{JAVA}'"), 1)
         output = self.check("embedded", "authorizer.class.name=standard", f"super.users={FORMER}")[1]
         self.assertIn("would not match", output)
 
@@ -106,7 +108,7 @@ class Certificates(HostTest):
             if denied:
                 self.add_acl(topic, denied, DENY)
             self.assertEqual(self.may_create(topic), not denied, topic)
-        self.assertIn("would not match", self.log())
+        self.assertIn("would not match", self.host.log())
 
 
 if __name__ == "__main__":

@@ -4,7 +4,8 @@ import struct
 import time
 import unittest
 
-from fixture import API_VERSIONS, METADATA, SASL_HANDSHAKE, HostTest, authenticate, error_of, frame, handshake
+from fixture import API_VERSIONS, METADATA, SASL_HANDSHAKE, HostTest, authenticate, error_of, handshake
+from support.kafka_wire import frame
 
 SASL = "listener.security=SASL_PLAINTEXT"
 UNSUPPORTED_MECHANISM, ILLEGAL_SASL_STATE, UNSUPPORTED_VERSION, FAILED = 33, 34, 35, 58
@@ -29,7 +30,7 @@ class Logins(HostTest):
                 refused += 1
         # The count shows that the login refused them, and no decoder of a request's body.
         self.assertEqual(self.metric("muster_connections_unauthenticated_closed_total"), refused)
-        self.assertEqual(self.log().count("sent Metadata without logging in"), 1)
+        self.assertEqual(self.host.log().count("sent Metadata without logging in"), 1)
 
     def test_a_request_behind_a_login_waits_for_its_result(self) -> None:
         self.serve("direct", SASL)
@@ -71,8 +72,8 @@ class Logins(HostTest):
         chatty = self.connect()
         self.assertEqual([error_of(chatty.ask(frame(API_VERSIONS, 0))) for _ in range(9)], [0] * 8 + [None])
         self.assertIsNone(silent.receive())
-        self.assertIn("large frame without logging in", self.log())
-        self.assertIn("did not log in within limits.login_ms", self.log())
+        self.assertIn("large frame without logging in", self.host.log())
+        self.assertIn("did not log in within limits.login_ms", self.host.log())
         self.assertEqual(logged_in.tell("who"), "User:alice at -1")
 
     def test_an_expired_session_can_only_be_renewed_by_its_user(self) -> None:

@@ -4,6 +4,7 @@ import socket
 import unittest
 
 from fixture import HostTest
+from support.wait import wait_for
 
 
 class NodePorts(HostTest):
@@ -36,7 +37,7 @@ class NodePorts(HostTest):
         self.assertEqual(self.connect().tell("node 7"), f"localhost:{node_port - 1000}")
         self.assertEqual(self.connect(node_port).tell("who"), "User:ANONYMOUS at 7")
         self.assertEqual(self.connect().tell("node 70000"), "none")
-        self.assertRegex(self.log(), 'node 70000.*not a valid port.*node_ports = "70000:PORT"')
+        self.assertRegex(self.host.log(), 'node 70000.*not a valid port.*node_ports = "70000:PORT"')
 
     def test_a_port_in_use_is_logged_once_and_bound_when_it_is_free(self) -> None:
         port = self.reserve_port()
@@ -44,9 +45,9 @@ class NodePorts(HostTest):
         client = self.connect()
         with socket.create_server(("127.0.0.1", port)):
             self.assertEqual([client.tell("node 1") for _ in range(3)], ["none"] * 3)
-        self.await_that(lambda: client.tell("node 1") == f"127.0.0.1:{port}")
-        self.assertEqual(self.log().count("has no port for upstream node 1"), 1)
-        self.assertIn("Address already in use", self.log())
+        wait_for("the port to be bound", lambda: client.tell("node 1") == f"127.0.0.1:{port}")
+        self.assertEqual(self.host.log().count("has no port for upstream node 1"), 1)
+        self.assertIn("Address already in use", self.host.log())
 
     def test_a_node_port_requires_the_login_of_its_listener(self) -> None:
         self.serve("relay", "listener.security=SASL_PLAINTEXT")

@@ -4,7 +4,9 @@ import json
 import socket
 import unittest
 
-from fixture import BUILD, SASL_AUTHENTICATE, HostTest, error_of, frame, handshake
+from fixture import SASL_AUTHENTICATE, HostTest, error_of, handshake
+from support.host import MUSTER
+from support.kafka_wire import frame
 
 USERS = ("listener.security=SASL_PLAINTEXT", "sasl.users.file=users")
 UPSTREAM = ("upstream.bootstrap.servers=127.0.0.1:1", "upstream.security.protocol=SASL_PLAINTEXT")
@@ -30,7 +32,7 @@ class Secrets(HostTest):
             self.assertEqual(code, 0, output)
             self.assertIn("warning: sasl.users.file 'users': line 2: the password has", output)
             self.assertTrue(self.logs_in(b"admin", password), form)
-            self.assertNotIn(SECRET, output + self.log())
+            self.assertNotIn(SECRET, output + self.host.log())
         self.assertIn("line 2: the password has", self.check("embedded", *USERS)[1])
 
     def test_a_reload_names_the_users_that_changed(self) -> None:
@@ -38,7 +40,7 @@ class Secrets(HostTest):
         users.write_text("same=one\nchanged=two\ngone=three\n")
         self.serve("embedded", *USERS, "log.level=warn")
         users.write_bytes(f"same=one\rchanged={SECRET}\rnew=four\r".encode())
-        report = json.loads(self.run_muster([str(BUILD / "bin/muster"), "reload", "--data-dir", "data", "--json"])[1])
+        report = json.loads(self.run_muster([str(MUSTER), "reload", "--data-dir", "data", "--json"])[1])
         changes = ["changed the password of user 'changed'", "added user 'new'", "removed user 'gone'"]
         self.assertEqual(report, {"changes": changes, "need_restart": [], "warnings": [], "reassigned_groups": 0})
         self.assertTrue(self.logs_in(b"changed", SECRET.encode()))
@@ -55,10 +57,10 @@ class Secrets(HostTest):
         self.assertIn("'token' line 1: the token has quotes", output)
         self.assertIn("'password' line 1: the password has quotes", output)
         self.assertIn("replaced the contents of upstream.sasl.password.file", output)
-        self.assertNotIn(SECRET, output + self.log())
+        self.assertNotIn(SECRET, output + self.host.log())
 
     def test_no_message_quotes_a_secret(self) -> None:
-        muster = str(BUILD / "bin/muster")
+        muster = str(MUSTER)
         attempts = [
             [muster, verb, "--set", *words]
             for verb in ("check", "serve")

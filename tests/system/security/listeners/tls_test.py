@@ -7,7 +7,9 @@ import ssl
 import subprocess
 import unittest
 
-from fixture import METADATA, HostTest, frame
+from fixture import METADATA, HostTest
+from support.kafka_wire import frame
+from support.wait import wait_for
 
 SSL = ("listener.security=SSL", "listener.certificate=server.pem", "listener.key=server.key")
 ANONYMOUS = "User:ANONYMOUS at -1"
@@ -37,11 +39,11 @@ class Tls(HostTest):
             self.assertTrue(client.ask(frame(METADATA, 0, b"file records")) == expected)
         requests = self.metric("muster_requests_total")
         client.socket.sendall(frame(METADATA, 0, b"file records"))
-        self.await_that(lambda: self.metric("muster_requests_total") > requests)
-        self.process.send_signal(signal.SIGTERM)
-        self.await_log("shutting down")
+        wait_for("the request to arrive", lambda: self.metric("muster_requests_total") > requests)
+        self.host.process.send_signal(signal.SIGTERM)
+        self.host.await_log("shutting down")
         self.assertTrue(client.receive() == expected)
-        self.process.wait()
+        self.assertEqual(self.host.wait(), 0)
 
     def test_a_failed_handshake_is_explained_once(self) -> None:
         self.serve("direct", *SSL, "limits.login_ms=1000")
@@ -49,9 +51,9 @@ class Tls(HostTest):
         good, silent = self.connect(tls=self.tls()), self.connect()
         for _ in range(3):
             self.assertIsNone(self.connect().tell("who"))
-        self.assertEqual(self.log().count("the client sent plaintext, but this listener uses TLS"), 1)
+        self.assertEqual(self.host.log().count("the client sent plaintext, but this listener uses TLS"), 1)
         self.assertRaises(ssl.SSLCertVerificationError, self.connect, tls=self.tls("other-ca"))
-        self.await_log("did not accept our certificate")
+        self.host.await_log("did not accept our certificate")
         self.assertIsNone(silent.receive())
         self.assertEqual(self.metric("muster_tls_handshake_failures_total"), 5)
         self.assertEqual(good.tell("who"), ANONYMOUS)
@@ -60,7 +62,7 @@ class Tls(HostTest):
     def test_a_tls_client_on_a_plain_listener_is_explained(self) -> None:
         self.serve("direct")
         self.assertRaises(OSError, self.connect, tls=self.tls())
-        self.assertIn("this listener does not use TLS", self.log())
+        self.assertIn("this listener does not use TLS", self.host.log())
 
     def test_a_client_certificate_gives_the_principal(self) -> None:
         self.openssl("req -x509 -key alice.key -subj /C=DE/O=a,b/CN=alice -out alice.pem -CA ca.pem -CAkey ca.key")
@@ -69,7 +71,7 @@ class Tls(HostTest):
         self.assertEqual(alice.tell("who"), r"User:CN=alice,O=a\,b,C=DE at -1")
         for certificate in ("", "stranger"):
             self.assertIsNone(self.connect(tls=self.tls(certificate=certificate)).tell("who"))
-        self.await_log("the client sent no certificate")
+        self.host.await_log("the client sent no certificate")
 
     def test_a_requested_certificate_is_optional(self) -> None:
         self.serve("direct", *SSL, "listener.client_ca=ca.pem", "listener.client_auth=requested")
@@ -102,8 +104,8 @@ class Tls(HostTest):
             self.assertIn(reason, output)
             self.assertEqual(self.connect(tls=self.tls()).tell("who"), ANONYMOUS)
         (self.folder / "bad-secret").unlink()
-        self.process.send_signal(signal.SIGHUP)
-        self.await_log("replaced the certificate of listener 'SSL'")
+        self.host.process.send_signal(signal.SIGHUP)
+        self.host.await_log("replaced the certificate of listener 'SSL'")
         self.assertEqual(self.connect(tls=self.tls("other-ca")).tell("who"), ANONYMOUS)
         self.assertEqual(earlier.tell("who"), ANONYMOUS)
 

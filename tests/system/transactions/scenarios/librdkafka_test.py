@@ -4,12 +4,12 @@ The arguments are the addresses that scenarios.sh describes.
 """
 
 import sys
-import time
 import unittest
 import uuid
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from support.wait import wait_for
 
 PATIENCE = 30
 VERSION_2, VERSION_1, WITHOUT_PLUGIN = sys.argv[1:]
@@ -55,13 +55,14 @@ class OnVersion2(unittest.TestCase):
     def read_until(self, last: str) -> list[str]:
         self.consumer.assign([TopicPartition(self.name, 0, 0)])
         values: list[str] = []
-        deadline = time.monotonic() + PATIENCE
-        while last not in values:
-            self.assertLess(time.monotonic(), deadline, values)
+
+        def read() -> list[str]:
             if (message := self.consumer.poll(0.1)) is not None:
                 self.assertIsNone(message.error())
                 values.append(message.value().decode())
-        return values
+            return values
+
+        return wait_for(f"the record {last}", read, PATIENCE, until=lambda seen: last in seen, pause=0)
 
     def test_only_committed_records_and_offsets_count(self) -> None:
         self.begin(self.producer, "first", 1)

@@ -1,4 +1,4 @@
-"""A Kafka connection that sends any version of any API, as dictionaries, from the JSON schemas."""
+"""The Kafka wire client of the Python tests. It sends any version of any API, as dictionaries, from the JSON schemas."""
 import base64
 import hashlib
 import hmac
@@ -8,8 +8,11 @@ import os
 import socket
 import ssl
 import struct
+from collections import deque
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
+
+from support.wait import TIMEOUT_S
 
 Message = dict[str, Any]
 
@@ -21,7 +24,7 @@ SCRAM_ITERATIONS = 4096
 
 
 def load_schemas() -> dict[str, Message]:
-    paths = (HERE / '../../../../protocol/schemas').glob('*/*.json')
+    paths = (HERE / '../../protocol/schemas').glob('*/*.json')
     schemas = [json.loads(path.read_text()) for path in paths]
     schemas += json.loads((HERE / 'register_schemas.json').read_text())
     return {schema['name']: schema for schema in schemas}
@@ -137,73 +140,112 @@ class Codec:
         return out
 
 
-def salted_password(user: str, salt: bytes) -> bytes:
-    """Every user's password is NAME-secret."""
-    return hashlib.pbkdf2_hmac('sha256', f'{user}-secret'.encode(), salt, SCRAM_ITERATIONS)
+def salted_password(password: str, salt: bytes, iterations: int = SCRAM_ITERATIONS) -> bytes:
+    return hashlib.pbkdf2_hmac('sha256', password.encode(), salt, iterations)
+
+
+def frame(key: int, version: int, body: bytes = b'', correlation_id: int = 1, client_id: bytes = b'') -> bytes:
+    """A request with its size. For a flexible version, `body` must begin with the header's tagged fields."""
+    header = struct.pack('>hhih', key, version, correlation_id, len(client_id) or -1) + client_id
+    return struct.pack('>i', len(header) + len(body)) + header + body
+
+
+def read_frame(source: socket.socket) -> bytes:
+    """Returns the next request or response with its size. A closed connection raises ConnectionError."""
+    data = bytearray()
+    while missing := (4 if len(data) < 4 else 4 + int.from_bytes(data[:4])) - len(data):
+        if not (part := source.recv(missing)):
+            raise ConnectionError('the peer closed the connection')
+        data += part
+    return bytes(data)
+
+
+def trusting(ca: str | Path) -> ssl.SSLContext:
+    """A TLS context for the certificates of certificates.sh."""
+    context = ssl.create_default_context(cafile=ca)
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context
+
+
+def open_socket(address: str, tls: ssl.SSLContext | None = None) -> socket.socket:
+    host, _, port = address.rpartition(':')
+    plain = socket.create_connection((host, int(port)), TIMEOUT_S)
+    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return tls.wrap_socket(plain, server_hostname='localhost') if tls else plain
 
 
 class LoginError(Exception):
-    pass
+    """Its arguments are the error code and the message."""
 
 
 class Connection:
-    """Logs in with SASL if there is a `user`, over TLS if `ca` names a file. A closed connection raises EOFError."""
+    """Sends only what it is told to, and can pipeline requests. A closed connection raises ConnectionError."""
 
-    client_id = b'acls'
+    client_id = b'test'
 
-    def __init__(self, address: str, ca: str | None, user: str | None, scram: bool = True) -> None:
-        host, _, port = address.rpartition(':')
-        self.socket = socket.create_connection((host, int(port)), timeout=60)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        if ca:
-            context = ssl.create_default_context(cafile=ca)
-            self.socket = context.wrap_socket(self.socket, server_hostname=host)
-        self.input = self.socket.makefile('rb')
-        self.versions = {api['ApiKey']: range(api['MinVersion'], api['MaxVersion'] + 1)
-                         for api in self.call('ApiVersions', {}, 0)['ApiKeys']}
-        if user is None:
-            return
-        self.call('SaslHandshake', {'Mechanism': 'SCRAM-SHA-256' if scram else 'PLAIN'})
-        if scram:
-            self.log_in_with_scram(user)
-        else:
-            self.authenticate(f'\0{user}\0{user}-secret')
+    def __init__(self, address: str, tls: ssl.SSLContext | None = None) -> None:
+        self.socket = open_socket(address, tls)
+        self.versions: dict[int, range] = {}
+        self.sent = 0
+        self._awaited: deque[tuple[str, int, int]] = deque()
 
     def close(self) -> None:
-        self.input.close()
         self.socket.close()
 
-    def authenticate(self, text: str) -> str:
-        response = self.call('SaslAuthenticate', {'AuthBytes': text})
-        if response['ErrorCode'] != 0:
-            raise LoginError(response['ErrorMessage'])
-        return str(response['AuthBytes'].decode())
+    def negotiate(self) -> Self:
+        """Reads the server's `versions`. From then on, a request without a version uses the newest."""
+        self.versions = {api['ApiKey']: range(api['MinVersion'], api['MaxVersion'] + 1)
+                         for api in self.call('ApiVersions', {}, 0)['ApiKeys']}
+        return self
 
-    def log_in_with_scram(self, user: str) -> None:
-        first = f'n={user},r={os.urandom(12).hex()}'
-        challenge = self.authenticate('n,,' + first)
-        attributes = {part[0]: part[2:] for part in challenge.split(',')}
-        final = f'c=biws,r={attributes["r"]}'
-        salted = salted_password(user, base64.b64decode(attributes['s']))
-        key = hmac.digest(salted, b'Client Key', 'sha256')
-        signature = hmac.digest(hashlib.sha256(key).digest(),
-                                f'{first},{challenge},{final}'.encode(), 'sha256')
-        proof = bytes(a ^ b for a, b in zip(key, signature, strict=True))
-        self.authenticate(f'{final},p={base64.b64encode(proof).decode()}')
-
-    def call(self, api: str, request: Message, version: int | None = None) -> Message:
-        """Uses the server's newest version unless one is given."""
+    def send(self, api: str, request: Message, version: int | None = None) -> None:
         if version is None:
             version = self.versions[api_key(api)][-1]
         codec = Codec(api + 'Request', version)
-        frame = struct.pack('>hhih', api_key(api), version, 1, len(self.client_id)) + self.client_id
-        frame += b'\0' * codec.flexible + codec.encode(request)
-        self.socket.sendall(struct.pack('>i', len(frame)) + frame)
-        size = self.input.read(4)
-        if not size:
-            raise EOFError(f'the server closed the connection after {api} v{version}')
-        source = io.BytesIO(self.input.read(int.from_bytes(size)))
-        source.read(4)
+        self.sent += 1
+        body = b'\0' * codec.flexible + codec.encode(request)
+        self.socket.sendall(frame(api_key(api), version, body, self.sent, self.client_id))
+        if request.get('Acks') != 0:
+            self._awaited.append((api, version, self.sent))
+
+    def receive(self) -> Message:
+        source = io.BytesIO(read_frame(self.socket)[4:])
+        api, version, correlation_id = self._awaited.popleft()
+        assert int.from_bytes(source.read(4)) == correlation_id, f'the response to {api} is out of order'
+        codec = Codec(api + 'Response', version)
         if codec.flexible and api != 'ApiVersions':
             skip_tags(source)
-        return Codec(api + 'Response', version).decode(source)
+        return codec.decode(source)
+
+    def call(self, api: str, request: Message, version: int | None = None) -> Message:
+        self.send(api, request, version)
+        return self.receive()
+
+    def _sasl(self, api: str, request: Message, version: int) -> Message:
+        response = self.call(api, request, version)
+        if response['ErrorCode'] != 0:
+            raise LoginError(response['ErrorCode'], response.get('ErrorMessage'))
+        return response
+
+    def log_in_with_plain(self, user: str) -> Self:
+        """Every user of the tests has the password NAME-secret."""
+        self._sasl('SaslHandshake', {'Mechanism': 'PLAIN'}, 1)
+        self._sasl('SaslAuthenticate', {'AuthBytes': f'\0{user}\0{user}-secret'}, 2)
+        return self
+
+    def log_in_with_scram(self, user: str, password: str | None, extensions: str = '') -> Self:
+        """Without a password, the login is abandoned after its first step."""
+        self._sasl('SaslHandshake', {'Mechanism': 'SCRAM-SHA-256'}, 1)
+        first = f'n={user.replace("=", "=3D").replace(",", "=2C")},r={os.urandom(12).hex()}{extensions}'
+        challenge = self._sasl('SaslAuthenticate', {'AuthBytes': 'n,,' + first}, 2)['AuthBytes'].decode()
+        if password is None:
+            return self
+        attributes = {part[0]: part[2:] for part in challenge.split(',')}
+        final = f'c=biws,r={attributes["r"]}'
+        salted = salted_password(password, base64.b64decode(attributes['s']), int(attributes['i']))
+        key = hmac.digest(salted, b'Client Key', 'sha256')
+        signature = hmac.digest(hashlib.sha256(key).digest(),
+                                f'{first},{challenge},{final}'.encode(), 'sha256')
+        proof = base64.b64encode(bytes(a ^ b for a, b in zip(key, signature, strict=True))).decode()
+        self._sasl('SaslAuthenticate', {'AuthBytes': f'{final},p={proof}'}, 2)
+        return self
