@@ -73,7 +73,7 @@ brokers_are_balanced() {
 }
 restore_broker() {
   "$kafka_cluster" restart "$kafka_port" "$victim" >/dev/null
-  await 180 "broker $victim to lead its partitions again" brokers_are_balanced
+  wait_for 180 "broker $victim to lead its partitions again" brokers_are_balanced
 }
 
 start_hosts() {
@@ -115,7 +115,7 @@ failover() {
   kill_broker "muster kill -9 of a broker"
   without_broker=$(figure all_groups_seconds)
   stop_client
-  stop_hosts
+  kill_hosts
 
   awk -v members="$members" -v rounds="$rounds" -v stopped="$stopped" -v broker="$without_broker" \
     -v ours="$(printf '%s\n' "${ours[@]}" | sort -g | tail -1)" -v theirs="$(printf '%s\n' "${theirs[@]}" | sort -g | head -1)" 'BEGIN {
@@ -130,14 +130,11 @@ status_mb() { awk -v name="$1:" '$1 == name { print $2 / 1024 }' "/proc/${host_p
 
 # load_once: restarts the only host, and prints the seconds until it is ready, and its resident and peak MB.
 load_once() {
-  local began until=$((SECONDS + 300))
+  local began
   stop_host 1
   began=$EPOCHREALTIME
   start_host 1 "${host_options[@]}"
-  until is_ready 1; do
-    [ $SECONDS -lt $until ] || fail "the host does not load its shards"
-    sleep 0.02
-  done
+  wait_pause=0.02 wait_for 300 "the host to load its shards" is_ready 1
   awk -v a="$began" -v b="$EPOCHREALTIME" -v resident="$(status_mb VmRSS)" -v peak="$(status_mb VmHWM)" \
     'BEGIN { print b - a, resident, peak }'
   [ "$(metric 1 'muster_shards_active{space="groups"}')" = 50 ] || fail "the host is ready without all 50 shards"

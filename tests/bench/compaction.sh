@@ -9,32 +9,21 @@ set -eu
 . "$(dirname "$0")/servers.sh"
 keys=${BENCH_KEYS:-10000000}
 
-# serve OPTION...: starts a host on the data that is there.
-serve() {
-  muster_command "$work/data" 0
-  for option in log.cleanup.policy=compact "$@"; do command+=(--set "$option"); done
-  launch "$work/muster.log" "${command[@]}"
-  muster=$!
-  until own=$(grep -oP '^listening on .*:\K[0-9]+$' "$work/muster.log") && grep -q '^admin on' "$work/muster.log"; do
-    kill -0 "$muster" || { cat "$work/muster.log" >&2; exit 1; }
-    sleep 0.1
-  done
+cleaner() { metric muster "muster_log_cleaner_$1 "; }
+is_compacted() {
+  [ "$(cleaner failures_total)" = 0 ] || fail "the compaction failed"
+  awk -v removed="$(cleaner removed_records_total)" -v keys="$keys" 'BEGIN { exit removed < keys }'
 }
-metric() { curl -sf "http://$admin/metrics" | awk -v name="muster_log_cleaner_$1" '$1 == name {printf "%.*f\n", name ~ /seconds/, $2}'; }
 disk_mb() { du -sm "$work/data/embedded/log/segments" | cut -f1; }
 
-serve log.cleaner.enable=false
+start_muster --set log.cleanup.policy=compact --set log.cleaner.enable=false
 "$build/bin/compaction_load" fill "$own" "$keys"
 stop_muster
 before=$(disk_mb)
 
-serve log.roll.ms=1 log.cleaner.backoff.ms=100
-admin=$(sed -n 's/^admin on //p' "$work/muster.log")
-until [ "$(metric removed_records_total)" -ge "$keys" ]; do
-  [ "$(metric failures_total)" = 0 ] || { cat "$work/muster.log" >&2; exit 1; }
-  sleep 0.5
-done
-echo "compacted $keys keys in $(metric passes_total) passes and $(metric seconds_total) s, from $before to $(disk_mb) MB"
+restart_muster --set log.cleanup.policy=compact --set log.roll.ms=1 --set log.cleaner.backoff.ms=100
+wait_pause=0.5 wait_for 3600 "the compaction" is_compacted
+echo "compacted $keys keys in $(cleaner passes_total) passes and $(printf %.1f "$(cleaner seconds_total)") s, from $before to $(disk_mb) MB"
 awk -v ticks="$(getconf CLK_TCK)" '{printf "host CPU: %.1f s\n", ($14 + $15) / ticks}' "/proc/$muster/stat"
 awk '/VmHWM/ {printf "peak resident memory: %d MB\n", $2 / 1024}' "/proc/$muster/status"
 "$build/bin/compaction_load" check "$own" "$keys"

@@ -10,8 +10,8 @@ clients=${BENCH_CLIENTS:-5000}
 PATH=$PATH:/usr/sbin
 command -v haproxy >/dev/null || { echo "gateway.sh: install haproxy" >&2; exit 1; }
 ulimit -n $((2 * clients + 4000))
-others=()
-trap 'kill "${others[@]}" 2>/dev/null || true; stop_muster; wait; finish' EXIT
+haproxy=''
+trap '[ -z "$haproxy" ] || kill "$haproxy" 2>/dev/null || true; finish; wait' EXIT
 
 broker=${BENCH_BROKER_PORT:-}
 if [ -z "$broker" ]; then
@@ -20,10 +20,7 @@ if [ -z "$broker" ]; then
   broker=$own
 fi
 
-launch "$work/gateway.log" "$build/bin/muster" serve --upstream "127.0.0.1:$broker" --set listener.bind=127.0.0.1:0 \
-  --set admin.bind=127.0.0.1:0 --set "host.data_dir=$work/gateway"
-gateway=$!
-others+=("$gateway")
+launch_host gateway "$build/bin/muster" serve --upstream "127.0.0.1:$broker" "${free_ports[@]}" --data-dir "$work/gateway"
 
 # Both proxies use all cores, and otherwise their defaults.
 cat >"$work/haproxy.cfg" <<EOF
@@ -40,13 +37,7 @@ listen kafka
 EOF
 haproxy -db -f "$work/haproxy.cfg" &
 haproxy=$!
-others+=("$haproxy")
+wait_for 10 "HAProxy to listen" is_listening "127.0.0.1:$port"
 
-for _ in $(seq 100); do
-  gateway_port=$(sed -n 's/^listening on [^ ]*:\([0-9]*\).*$/\1/p' "$work/gateway.log")
-  if [ -n "$gateway_port" ] && (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; then break; fi
-  sleep 0.1
-done
-[ -n "$gateway_port" ] || { cat "$work/gateway.log" >&2; exit 1; }
-
-"$build/bin/gateway_load" "$broker" "$port" "$haproxy" "$gateway_port" "$gateway" "${BENCH_MEGABYTES:-500}" "$clients"
+"$build/bin/gateway_load" "$broker" "$port" "$haproxy" "${host_address[gateway]##*:}" "${host_pid[gateway]}" \
+  "${BENCH_MEGABYTES:-500}" "$clients"

@@ -4,6 +4,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=${MUSTER_BUILD:-$here/../../build/release}
 port=${BENCH_PORT:-21192}
 peer=$here/../peers/kafka/kafka.sh
+. "$here/../support/host.sh"
 work=$(mktemp -d)
 muster= kafka= own=
 
@@ -11,6 +12,7 @@ stop_muster() {
   [ -z "$muster" ] || kill "$muster" 2>/dev/null || true
   [ -z "$muster" ] || wait "$muster" 2>/dev/null || true
   muster=
+  unset 'host_pid[muster]'
 }
 stop_kafka() {
   [ -z "$kafka" ] || "$peer" stop "$port" >/dev/null 2>&1 || true
@@ -18,6 +20,7 @@ stop_kafka() {
 }
 finish() {
   stop_muster
+  kill_hosts
   stop_kafka
   rm -rf "$work"
 }
@@ -28,25 +31,17 @@ muster_command() {
   command=("$build/bin/muster" serve "$here/../../config/kafka-defaults.toml" --set "listener.bind=127.0.0.1:$2"
     --set admin.bind=127.0.0.1:0 --set "host.data_dir=$1" --set group.initial.rebalance.delay.ms=0)
 }
-# launch LOG COMMAND...: starts the command in the background. The log is emptied first, because the
-# caller may read it before the new process has opened it.
-launch() {
-  : >"$1"
-  "${@:2}" >"$1" 2>&1 &
+# restart_muster [ARGUMENT]...: with what is stored, and a new log.
+restart_muster() {
+  rm -f "$work/muster.log"
+  muster_command "$work/data" 0
+  launch_host muster "${command[@]}" "$@"
+  muster=${host_pid[muster]} own=${host_address[muster]##*:}
 }
 # start_muster [ARGUMENT]...: with nothing stored yet.
 start_muster() {
   rm -rf "$work/data"
-  muster_command "$work/data" 0
-  launch "$work/muster.log" "${command[@]}" "$@"
-  muster=$!
-  for _ in $(seq 100); do
-    own=$(sed -n 's/^listening on .*:\([0-9]*\)$/\1/p' "$work/muster.log")
-    [ -z "$own" ] || return 0
-    sleep 0.1
-  done
-  cat "$work/muster.log" >&2
-  return 1
+  restart_muster "$@"
 }
 # start_kafka [KEY=VALUE]...
 start_kafka() {

@@ -13,8 +13,6 @@ for kind in stateless stateful; do
 done
 
 # Until /readyz says that every shard serves.
-ready() { curl -fs -o "$work/readyz" "http://127.0.0.1:$1/readyz"; }
-admin() { sed -n 's/^admin on .*:\([0-9]*\)$/\1/p' "$work/muster.log"; }
 start_muster --set store.sync=os
 fillers=()
 for _ in 1 2 3 4; do
@@ -26,10 +24,8 @@ stop_muster
 echo "$groups streams groups of 100 members: $(du -sh "$work/data" | cut -f1) in the data folder"
 for _ in 1 2 3; do
   began=$(date +%s%N)
-  muster_command "$work/data" 0
-  launch "$work/muster.log" "${command[@]}"
-  muster=$!
-  until [ -n "$(admin)" ] && ready "$(admin)"; do sleep 0.01; done
+  wait_pause=0.01 restart_muster
+  wait_pause=0.01 wait_for 600 "the groups to load" is_ready muster
   echo "muster serves all of them $((($(date +%s%N) - began) / 1000000)) ms after its start, $(resident "$muster")"
   stop_muster
 done

@@ -4,10 +4,11 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=${BUILD:-$here/../../../build/release}
+. "$here/../../support/host.sh"
 work=$(mktemp -d)
 options=(group.streams.initial.rebalance.delay.ms=0 group.streams.assignment.interval.ms=0 offsets.topic.num.partitions=1)
 stop() {
-  [ -z "${muster:-}" ] || kill "$muster"
+  kill_hosts
   "$here/../kafka/kafka.sh" stop 19192 >/dev/null 2>&1 || true
   rm -rf "$work"
 }
@@ -18,7 +19,6 @@ for option in "${options[@]}" streams.topology.updates=kafka streams.topology.de
   bind.store=memory listener.bind=127.0.0.1:19194 admin.bind=127.0.0.1:0 "host.data_dir=$work/data"; do
   sets+=(--set "$option")
 done
-"$build/bin/muster" serve "$here/../../../config/kafka-defaults.toml" "${sets[@]}" >"$work/muster.log" 2>&1 &
-muster=$!
-sleep 2
+launch_host muster "$build/bin/muster" serve "$here/../../../config/kafka-defaults.toml" "${sets[@]}"
+wait_for 60 "Muster to be ready" is_ready muster
 python3 "$here/compare.py" 19192 19194 "${2:-1}" "${1:-300}" "${3:-3}"

@@ -2,6 +2,8 @@
 # What the scripts of this folder share. It changes to a scratch directory, $work, outside the checkout.
 set -euo pipefail
 checkout=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)
+# shellcheck source=tests/support/host.sh
+. "$checkout/tests/support/host.sh"
 work=$(mktemp -d)
 chmod 755 "$work"
 cd "$work"
@@ -15,23 +17,8 @@ clean_up() {
 }
 trap clean_up EXIT
 
-fail() {
-  echo "FAIL $*" >&2
-  exit 1
-}
-
 # has_text FILE TEXT
 has_text() { grep -qF -- "$2" "$1" || fail "$1 lacks '$2':"$'\n'"$(cat "$1")"; }
-
-# await_match FILE REGEX [SKIP]: waits for a matching line after the first SKIP lines.
-await_match() {
-  local _
-  for _ in $(seq 600); do
-    if grep -qE -- "$2" <(tail -n "+$((${3:-0} + 1))" "$1"); then return; fi
-    sleep 0.1
-  done
-  fail "no line matches '$2' after 60 s:"$'\n'"$(cat "$1")"
-}
 
 # install_muster BUILD PREFIX COMPONENT...
 install_muster() {

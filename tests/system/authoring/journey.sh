@@ -49,16 +49,10 @@ else
 fi
 
 echo "\$ muster serve --plugin $library"
-: >"$work/log"
-"${as_user[@]}" "$muster" serve --plugin "$library" --set listener.bind=127.0.0.1:0 --set admin.bind=127.0.0.1:0 \
-  --set group.consumer.min.heartbeat.interval.ms=200 --set group.consumer.heartbeat.interval.ms=200 >"$work/log" 2>&1 &
-server=$!
-await_match "$work/log" '^listening on '
-address=$(sed -n 's/^listening on \([^ ]*:[0-9]*\).*$/\1/p' "$work/log" | head -1)
-
-"$checkout/tests/clients/kit.sh" "$address" follows first-try || { status=$?; cat "$work/log"; exit $status; }
-has_text "$work/log" "assignor=first-try"
-! grep fallback "$work/log" || fail "the assignor failed"
-kill "$server"
-wait "$server" || fail "the host ended with status $?"
+launch_host host "${as_user[@]}" "$muster" serve --plugin "$library" "${free_ports[@]}" \
+  --set group.consumer.min.heartbeat.interval.ms=200 --set group.consumer.heartbeat.interval.ms=200
+"$checkout/tests/clients/kit.sh" "${host_address[host]}" follows first-try || { status=$?; show_logs; exit $status; }
+has_text "$work/host.log" "assignor=first-try"
+! grep fallback "$work/host.log" || fail "the assignor failed"
+stop_host host
 echo "PASS journey $language"

@@ -14,11 +14,12 @@ next_block() {
   echo "--- next block"
   start=$(wc -l <"$work/terminal")
 }
+block_has_line() { grep -qE -- "$1" <(tail -n "+$((start + 1))" "$work/terminal"); }
 expect_lines() {
   local line pattern
   while IFS= read -r line; do
     pattern=$(sed 's/[][\.*^$+?(){}|]/\\&/g; s/\\\.\\\.\\\./.*/g; s/ \.\* / (.* )?/g; s/ \.\*$/.*/' <<<"$line")
-    await_match "$work/terminal" "$pattern" "$start"
+    wait_for 60 "a line that matches '$pattern'" block_has_line "$pattern"
   done
 }
 

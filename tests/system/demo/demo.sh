@@ -6,6 +6,8 @@ cd "$(dirname "$0")/../../.."
 muster=$(realpath "${MUSTER_BUILD:-build/release}")/bin/muster
 # shellcheck source=tests/clients/jvm.sh
 . tests/clients/jvm.sh
+# shellcheck source=tests/support/host.sh
+. tests/support/host.sh
 
 # die MESSAGE [LOG]
 die() {
@@ -16,13 +18,13 @@ die() {
 why=$(missing_java)
 [ -z "$why" ] || die "cannot run the clients: $why"
 
-work=$(mktemp -d -t muster-demo.XXXXXX) host='' clients=''
+work=$(mktemp -d -t muster-demo.XXXXXX) clients=''
 finish() {
   trap '' INT TERM HUP PIPE
   # The data is deleted, so nothing needs a graceful shutdown. The clients have a process group of
   # their own, which includes Maven and javac while those run.
   [ -z "$clients" ] || kill -9 -- "-$clients" || true
-  [ -z "$host" ] || kill -9 "$host" || true
+  kill_hosts
   wait
   rm -rf "$work"
 } 2>/dev/null
@@ -30,36 +32,28 @@ trap finish EXIT
 trap 'exit 0' INT TERM HUP
 
 check_running() {
-  kill -0 "$host" 2>/dev/null || die "the host has ended" "$work/host.log"
-  [ -z "$clients" ] || kill -0 "$clients" 2>/dev/null || die "the clients have ended" "$work/clients.log"
+  ! has_ended "${host_pid[host]}" || die "the host has ended" "$work/host.log"
+  ! has_ended "$clients" || die "the clients have ended" "$work/clients.log"
 }
 
 # start_host KAFKA-PORT ADMIN-PORT: fails if a port is taken.
 start_host() {
-  : >"$work/host.log"
-  setsid "$muster" serve tests/system/demo/host.toml --data-dir "$work/data" --set "listener.bind=127.0.0.1:$1" \
-    --set "admin.bind=127.0.0.1:$2" --set "admin.token_file=$work/admin.token" >"$work/host.log" 2>&1 &
-  host=$!
-  until grep -q '^admin on ' "$work/host.log"; do
-    kill -0 "$host" 2>/dev/null || return 1
-    sleep 0.1
-  done
+  rm -f "$work/host.log"
+  try_host host setsid "$muster" serve tests/system/demo/host.toml --data-dir "$work/data" --set "listener.bind=127.0.0.1:$1" \
+    --set "admin.bind=127.0.0.1:$2" --set "admin.token_file=$work/admin.token"
 }
 
 token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
 echo "$token" >"$work/admin.token"
 start_host 9092 9644 || start_host 0 9644 || start_host 9092 0 || start_host 0 0 ||
   die "the host did not start" "$work/host.log"
-bootstrap=$(sed -n 's/^listening on //p' "$work/host.log")
-admin=$(sed -n 's/^admin on //p' "$work/host.log")
+bootstrap=${host_address[host]} admin=${host_admin[host]}
 
 echo "Starting the clients. The first run downloads Kafka's Java libraries."
 TMPDIR=$work setsid tests/system/demo/workloads.sh "$bootstrap" "$@" >"$work/clients.log" 2>&1 &
 clients=$!
-until grep -qsx ready "$work/clients.log"; do
-  check_running
-  sleep 0.2
-done
+clients_are_ready() { check_running && grep -qsx ready "$work/clients.log"; }
+wait_for 3600 "the clients to start" clients_are_ready
 
 cat <<E2
 

@@ -4,21 +4,18 @@ set -euo pipefail
 commit=$1 muster=$(realpath "$2")
 cd "$(dirname "$0")/../../.."
 out=tests/system/released/$commit
+# shellcheck source=tests/support/host.sh
+. tests/support/host.sh
 work=$(mktemp -d)
-host=
-trap '[ -z "$host" ] || kill "$host"; rm -rf "$work"' EXIT
+trap 'kill_hosts; rm -rf "$work"' EXIT
 mkdir -p "$out"
 git archive "$commit" sdk/include sdk/examples plugins/stores/memory tests/abi/every_kind | xz >"$out/sdk.tar.xz"
 
 # fill FOLDER SIGNAL WHAT [FLAG]...: serves FOLDER, writes the state or the access rules, and stops the host.
 fill() {
-  exec 3< <(exec "$muster" serve --set listener.bind=127.0.0.1:0 --set admin.bind= --data-dir "$work/$1" "${@:4}")
-  host=$!
-  read -r listening <&3
-  build/release/bin/write_released_state "${listening##*:}" ${3:+"$3"}
-  kill -s "$2" "$host"
-  wait "$host" || [ "$2" = KILL ]
-  host=
+  launch_host "$1" "$muster" serve "${free_ports[@]}" --data-dir "$work/$1" "${@:4}"
+  build/release/bin/write_released_state "${host_address[$1]##*:}" ${3:+"$3"}
+  if [ "$2" = KILL ]; then kill_host "$1"; else stop_host "$1"; fi
 }
 fill TERM TERM ''
 fill KILL KILL ''

@@ -6,7 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 build=$1 upstream=$2 muster=$1/bin/muster work=$(mktemp -d) members=
 # shellcheck source=tests/system/cluster/hosts.sh
 . "$here/../hosts.sh"
-trap 'stop_hosts; [ -z "$members" ] || kill -9 "$members"; rm -rf "$work"' EXIT
+trap 'kill_hosts; [ -z "$members" ] || kill -9 "$members"; rm -rf "$work"' EXIT
 # shellcheck source=tests/clients/python.sh
 . "$here/../../../clients/python.sh"
 # shellcheck source=tests/peers/kafka/ports.sh
@@ -79,8 +79,8 @@ done
 await_settled
 "$python" "$here/members.py" "${host_address[1]},${host_address[2]},${host_address[3]}" "${groups[@]}" >"$work/members.log" 2>&1 &
 members=$!
-await 60 "the consumers' first partitions" have_partitions 2 2
-await 60 "the share groups" share_groups_are_stable
+wait_for 60 "the consumers' first partitions" have_partitions 2 2
+wait_for 60 "the share groups" share_groups_are_stable
 sleep 2 # a share group is assigned again when its partitions have their state
 
 reset_counts
@@ -89,7 +89,7 @@ for n in 1 2 3; do
   configure $n scripted scripted
   restart $n
 done
-await 60 "the swap to scripted" have_partitions 4 0
+wait_for 60 "the swap to scripted" have_partitions 4 0
 expect_reassignments 1 "by the restarts"
 
 # The reloaded hosts lack the assignor that g0 names, and the restarts move shards in both directions.
@@ -102,7 +102,7 @@ for n in 1 2 3; do
   configure $n range simple
   reload $n
 done
-await 60 "the swap to range" have_partitions 2 2
+wait_for 60 "the swap to range" have_partitions 2 2
 expect_reassignments 1 "by the reloads"
 
 for n in 1 2 3; do stop_host $n; done

@@ -6,7 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 muster=$1 upstream=$2 work=$(mktemp -d)
 # shellcheck source=tests/system/cluster/hosts.sh
 . "$here/../hosts.sh"
-trap 'stop_hosts; rm -rf "$work"' EXIT
+trap 'kill_hosts; rm -rf "$work"' EXIT
 "$here/../../security/certificates.sh" "$work/tls"
 tls=(--set "peer.certificate=$work/tls/alice.pem" --set "peer.key=$work/tls/alice.key" --set "peer.ca=$work/tls/ca.pem")
 groups=(a b c d e f) # one in each shard

@@ -5,7 +5,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 muster=$1 upstream=$2 work=$(mktemp -d)
 # shellcheck source=tests/system/cluster/hosts.sh
 . "$here/../hosts.sh"
-trap 'stop_hosts; rm -rf "$work"' EXIT
+trap 'kill_hosts; rm -rf "$work"' EXIT
 "$here/../../security/certificates.sh" "$work/tls"
 certificate=(--set "peer.certificate=$work/tls/server.pem" --set "peer.key=$work/tls/server.key")
 
@@ -14,7 +14,7 @@ refused() {
   local status=0
   "${@:3}" >"$work/refused.log" 2>&1 &
   host_pid[refused]=$!
-  await 60 "the refusal '$2'" has_ended $!
+  wait_for 60 "the refusal '$2'" has_ended $!
   wait $! || status=$?
   unset 'host_pid[refused]'
   [ $status = "$1" ] || fail "exit status $status instead of $1 for '$2'"
@@ -44,4 +44,4 @@ await_settled
 # The shipped example, with this machine's files and addresses.
 example=("$here/../../../../config/cluster.toml" --set listener.advertised= "${certificate[@]}" --set "peer.ca=$work/tls/ca.pem")
 deployment=$deployment-example start_host 2 "${example[@]}"
-await 60 "the example to be ready" is_ready 2
+wait_for 60 "the example to be ready" is_ready 2

@@ -13,7 +13,7 @@ work=$(mktemp -d)
 # shellcheck source=tests/system/cluster/hosts.sh
 . "$here/../hosts.sh"
 # shellcheck disable=SC2154 # coproc sets members_PID.
-trap 'kill "${members_PID:-}" 2>/dev/null || true; stop_hosts; rm -rf "$work"' EXIT
+trap 'kill "${members_PID:-}" 2>/dev/null || true; kill_hosts; rm -rf "$work"' EXIT
 
 # Host 1 keeps its address and data directory throughout. Alone, it generates its placeholders' name.
 first=(--set "listener.bind=127.0.0.1:$KAFKA_BASE" --set group.streams.initial.rebalance.delay.ms=0)
@@ -22,11 +22,8 @@ alone=("${common[@]}")
 shared=("${common[@]}" --set "cluster.name=$deployment" --set peer.bind=127.0.0.1:0)
 
 start_alone() {
-  : >"$work/1.out"
-  "$muster" serve "${alone[@]}" "${first[@]}" --set admin.bind=127.0.0.1:0 >"$work/1.out" 2>>"$work/1.log" &
-  host_pid[1]=$!
-  await 60 "the host to listen" has_started 1
-  await 60 "the host to be ready" is_ready 1
+  launch_host 1 "$muster" serve "${free_ports[@]}" "${alone[@]}" "${first[@]}"
+  wait_for 60 "the host to be ready" is_ready 1
 }
 
 group() { "$muster" group "$1" "$deployment-$2" "${@:3}" --server "${host_address[$asked]}"; }

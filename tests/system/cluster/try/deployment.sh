@@ -27,7 +27,7 @@ address_in_use() {
       seq -f "127.0.0.1$n:%.0f" "$port" "$peer_port"
       echo "127.0.0.1:$((kafka_port + n - 1))" "127.0.0.1:$((kafka_port + n + 9))"
     done); do
-    if (: <>"/dev/tcp/${address/://}") 2>/dev/null; then
+    if is_listening "$address"; then
       echo "$address"
       return
     fi
@@ -57,7 +57,7 @@ configure_hosts() {
 
 balancer_listens() {
   ! has_ended "$balancer" || fail "HAProxy ended during its start"
-  (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null
+  is_listening "127.0.0.1:$port"
 }
 
 start_balancer() {
@@ -65,7 +65,7 @@ start_balancer() {
     LB_ADMIN_PORT1=$admin_port LB_ADMIN_PORT2=$admin_port LB_ADMIN_PORT3=$admin_port \
     haproxy -db -f "$root/config/haproxy.cfg" >"$work/haproxy.log" 2>&1 &
   balancer=$!
-  await 30 "HAProxy to listen" balancer_listens
+  wait_for 30 "HAProxy to listen" balancer_listens
 }
 
 stop_deployment() {
@@ -73,6 +73,6 @@ stop_deployment() {
     kill "$balancer" 2>/dev/null || true
     wait "$balancer" 2>/dev/null || true
   fi
-  stop_hosts
+  kill_hosts
   ! $owns_kafka || "$kafka_cluster" remove "$kafka_port"
 }

@@ -39,7 +39,7 @@ has_printed() {
   ! has_ended "$run" || fail "try.sh has ended"
   grep -qF "$1" "$work/try.log"
 }
-await 600 "the deployment to start" has_printed Ctrl-C\ stops
+wait_for 600 "the deployment to start" has_printed Ctrl-C\ stops
 has_printed "Bootstrap address: 127.0.0.1:$port" || fail "the bootstrap address is missing"
 mapfile -t pids < <(sed -n 's/^  .* pid \([0-9]*\) .*/\1/p' "$work/try.log")
 [ ${#pids[@]} = 7 ] || fail "expected the pids of HAProxy, three hosts and three brokers"
@@ -55,25 +55,25 @@ lists_hosts() {
 }
 has_consumed() { [ "$(grep -cxE '[0-9]+' "$work/consume.log")" -ge "$1" ]; }
 
-await 30 "three hosts in the status" lists_hosts 1 2 3
+wait_for 30 "three hosts in the status" lists_hosts 1 2 3
 bash -c "$produce" >"$work/produce.log" 2>&1 || fail "the producer failed"
 bash -c "$consume" >"$work/consume.log" 2>&1 &
-await 120 "the consumer to read ten records" has_consumed 10
+wait_for 120 "the consumer to read ten records" has_consumed 10
 
 bash -c "$kill_one"
-await 30 "the report of the killed host" has_printed "Host 1 (pid ${pids[1]}) has ended."
-await 60 "two hosts in the status" lists_hosts 2 3
+wait_for 30 "the report of the killed host" has_printed "Host 1 (pid ${pids[1]}) has ended."
+wait_for 60 "two hosts in the status" lists_hosts 2 3
 bash -c "$produce" >"$work/produce.log" 2>&1 || fail "the producer failed without host 1"
-await 120 "the consumer to read twenty records" has_consumed 20
+wait_for 120 "the consumer to read twenty records" has_consumed 20
 
 bash -c "$start_again" >"$work/again.log" 2>&1 &
 again=$!
-await 60 "host 1 to return" lists_hosts 1 2 3
+wait_for 60 "host 1 to return" lists_hosts 1 2 3
 kill -INT -- "-$again"
 wait "$again" || fail "host 1 exited with $? after Ctrl-C"
 
 kill -INT -- "-$run"
 wait "$run" || fail "try.sh exited with $? after Ctrl-C"
-for pid in "${pids[@]}"; do await 10 "process $pid to end" has_ended "$pid"; done
+for pid in "${pids[@]}"; do wait_for 10 "process $pid to end" has_ended "$pid"; done
 [ -z "$(address_in_use)" ] || fail "$(address_in_use) is still in use"
 echo PASS

@@ -10,8 +10,10 @@ muster=$(cd "$1" && pwd)/bin/muster
 missing=$(missing_java)
 [ -z "$missing" ] || exec "$here/../../../skip.sh" "$missing"
 libs=$("$here/../../../peers/kafka/kafka.sh" libs)
-work=$(mktemp -d) server=
-trap '[ -z "$server" ] || crash || true; rm -rf "$work"' EXIT
+# shellcheck source=tests/support/host.sh
+. "$here/../../../support/host.sh"
+work=$(mktemp -d)
+trap 'kill_hosts; rm -rf "$work"' EXIT
 cd "$work"
 "$here/../certificates.sh" certs
 echo admin=admin-secret >users
@@ -32,34 +34,12 @@ TOML
 
 # expect PATTERN COMMAND...: the command's output must match, whatever its status.
 expect() {
-  "${@:2}" >output 2>&1 || true
-  grep -qE -- "$1" output || { cat log output; echo "FAIL expected '$1' from: ${*:2}"; exit 1; }
+  "${@:2}" >output.log 2>&1 || true
+  grep -qE -- "$1" output.log || fail "expected '$1' from: ${*:2}"
   echo "ok: $1"
 }
 
-# await PATTERN: waits for a line in the host's log.
-await() {
-  for _ in $(seq 300); do
-    ! grep -qE -- "$1" log || return 0
-    sleep 0.1
-  done
-  expect "$1" cat log
-}
-
-start() {
-  [ ! -f log ] || cat log >>earlier-logs
-  : >log
-  "$muster" serve muster.toml --set log.level=debug >log 2>&1 &
-  server=$!
-  await '^listening on'
-  address=$(sed -n 's/^listening on \([^ ]*:[0-9]*\).*$/\1/p' log | head -1)
-}
-
-crash() {
-  kill -9 "$server"
-  wait "$server" 2>/dev/null || true
-  server=
-}
+start() { launch_host host "$muster" serve muster.toml --set log.level=debug; }
 
 # as USER MECHANISM TOOL ARGUMENT...: the password is USER-secret.
 as() {
@@ -68,7 +48,7 @@ as() {
   printf '%s\n' security.protocol=SASL_SSL ssl.truststore.type=PEM ssl.truststore.location=certs/ca.pem "sasl.mechanism=$2" \
     "sasl.jaas.config=org.apache.kafka.common.security.$module required username=\"$1\" password=\"$1-secret\";" >client.properties
   timeout 120 java -Xmx256m "${jvm_flags[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" \
-    "org.apache.kafka.tools.$3" --bootstrap-server "$address" --command-config client.properties "${@:4}"
+    "org.apache.kafka.tools.$3" --bootstrap-server "${host_address[host]}" --command-config client.properties "${@:4}"
 }
 # Sending takes longer than a session lasts, so the producer must log in again.
 produce() { as alice SCRAM-SHA-512 VerifiableProducer --topic "$1" --max-messages "$2" --throughput 2; }
@@ -79,7 +59,7 @@ expect 'Completed updating' as admin PLAIN ConfigCommand --alter --entity-type u
 expect 'Adding ACLs' as admin SCRAM-SHA-256 AclCommand --add --allow-principal User:alice \
   --producer --consumer --topic orders --group billing --resource-pattern-type prefixed
 expect 'Adding ACLs' as admin SCRAM-SHA-512 AclCommand --add --deny-principal User:alice --topic orders-private
-crash
+kill_host host
 start
 expect '"sent":6,"acked":6' produce orders 6
 expect 'TopicAuthorizationException' produce orders-private 1
@@ -88,11 +68,11 @@ expect 'total of 6 messages' as alice SCRAM-SHA-512 consumer.ConsoleConsumer --t
 expect 'ClusterAuthorizationException' as alice SCRAM-SHA-512 AclCommand --list
 
 echo bob=bob-secret >>users
-kill -HUP "$server"
-await 'users=2'
+kill -HUP "${host_pid[host]}"
+wait_for 30 "the reload" grep -q users=2 host.log
 expect 'ClusterAuthorizationException' as bob PLAIN AclCommand --list
 
-crash
+kill_host host
 expect 'has stored ACLs' timeout 30 "$muster" serve muster.toml --set authorizer.class.name=
 truncate -s 100 data/embedded/log/security/access
 expect 'security/access .* is corrupt' timeout 30 "$muster" serve muster.toml
@@ -102,8 +82,5 @@ start
 expect 'invalid credentials' as alice SCRAM-SHA-512 AclCommand --list
 expect 'principal=User:\*, host=\*, operation=ALL, permissionType=DENY' as admin PLAIN AclCommand --list
 
-if grep -E '(admin|alice|bob)-secret' -r log earlier-logs data; then
-  echo "FAIL a password is in the log or the data directory"
-  exit 1
-fi
+! grep -E '(admin|alice|bob)-secret' -r host.log data || fail "a password is in the log or the data directory"
 echo PASS
