@@ -14,11 +14,11 @@
 #include <map>
 #include <set>
 #include <sstream>
-#include <thread>
 
 #include "commands/command.hpp"
 #include "served.hpp"
 #include "support/contents.hpp"
+#include "support/eventually.hpp"
 #include "support/paths.hpp"
 #include "topics.hpp"
 
@@ -130,11 +130,7 @@ class RegisterConsumers : public ::testing::Test {
   }
 
   static void await(const std::string& what, const std::function<bool()>& holds) {
-    const auto until = std::chrono::steady_clock::now() + sockets::patience;
-    while (!holds()) {
-      if (std::chrono::steady_clock::now() > until) throw std::runtime_error("no " + what);
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
-    }
+    if (!testing::eventually(holds)) throw std::runtime_error("no " + what);
   }
   void await_log(const std::string& text) const {
     await(text, [&] { return log().contains(text); });

@@ -2,11 +2,11 @@
 #include <gmock/gmock.h>
 
 #include <random>
-#include <thread>
 
 #include "apis/fetch_plan.hpp"
 #include "compacted_log.hpp"
 #include "compaction/batch_filter.hpp"
+#include "support/eventually.hpp"
 
 namespace muster::embedded::test::compaction_test {
 
@@ -392,14 +392,8 @@ std::vector<Entry> consume(BrokerRig& rig, std::string_view topic) {
   return all;
 }
 
-template <class Condition>
-bool eventually(Condition holds) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-  while (!holds()) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  }
-  return true;
+bool eventually(const std::function<bool()>& holds) {
+  return muster::testing::eventually(holds, std::chrono::minutes(1));
 }
 
 TEST(Cleaner, FetchesBesideItSeeEveryKeysLatestValue) {

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <future>
 #include <list>
-#include <thread>
 
 #include <muster/abi/shared_store.h>
 
 #include "hosts/membership.hpp"
+#include "support/eventually.hpp"
 
 namespace muster::kafka_store::membership_test {
 namespace {
@@ -33,12 +33,7 @@ std::string environment(const char* name) {
 }
 
 [[nodiscard]] bool eventually(const std::function<bool()>& holds) {
-  const auto deadline = std::chrono::steady_clock::now() + patience;
-  while (!holds()) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(milliseconds(5));
-  }
-  return true;
+  return testing::eventually(holds, patience);
 }
 
 struct Upstream {

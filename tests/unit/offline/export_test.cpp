@@ -2,6 +2,7 @@
 // yields the same view as the host has built.
 #include "command.hpp"
 #include "served.hpp"
+#include "support/eventually.hpp"
 #include "support/paths.hpp"
 #include "topics.hpp"
 
@@ -21,8 +22,6 @@
 #include <muster/protocol/messages/sync_group_response.hpp>
 
 #include <gmock/gmock.h>
-
-#include <thread>
 
 namespace muster::commands::export_test {
 
@@ -68,11 +67,7 @@ class Export : public ::testing::Test {
 
   // For what the host completes in the background.
   static void await(const std::function<bool()>& is_done) {
-    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-    while (!is_done()) {
-      ASSERT_LT(std::chrono::steady_clock::now(), until);
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
+    ASSERT_TRUE(testing::eventually(is_done));
   }
 
   static protocol::ConsumerGroupHeartbeatRequest consumer(

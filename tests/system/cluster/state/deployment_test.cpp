@@ -4,11 +4,11 @@
 
 #include <functional>
 #include <list>
-#include <thread>
 
 #include "commands/command.hpp"
 #include "heartbeats.hpp"
 #include "streams_member.hpp"
+#include "support/eventually.hpp"
 #include "topics.hpp"
 
 namespace muster::commands::deployment_test {
@@ -33,11 +33,7 @@ json ask(const Served& host, const Words& command) {
 }
 
 void await(const std::function<bool()>& condition) {
-  const auto deadline = std::chrono::steady_clock::now() + sockets::patience;
-  while (!condition()) {
-    if (std::chrono::steady_clock::now() > deadline) throw std::runtime_error("timed out");
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  }
+  if (!testing::eventually(condition)) throw std::runtime_error("timed out");
 }
 
 class Deployment : public ::testing::Test {

@@ -14,9 +14,8 @@
 #include <muster/protocol/messages/share_fetch_response.hpp>
 #include <muster/protocol/record_batch.hpp>
 
-#include <thread>
-
 #include "heartbeats.hpp"
+#include "support/eventually.hpp"
 #include "support/paths.hpp"
 #include "topics.hpp"
 
@@ -26,15 +25,7 @@ namespace {
 // Longer than every default retention time.
 constexpr std::chrono::days month{30};
 
-template <class Condition>
-bool eventually(Condition holds) {
-  const auto until = std::chrono::steady_clock::now() + patience;
-  while (!holds()) {
-    if (std::chrono::steady_clock::now() > until) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  }
-  return true;
-}
+using testing::eventually;
 
 class ClockSteps : public ::testing::Test {
  protected:

@@ -1,5 +1,6 @@
 // Compaction on a live host: a changelog, the mirror, a damaged log and kills.
 #include "served.hpp"
+#include "support/eventually.hpp"
 #include "topics.hpp"
 
 #include <muster/protocol/messages/create_topics_request.hpp>
@@ -18,7 +19,6 @@
 #include <fstream>
 #include <map>
 #include <random>
-#include <thread>
 
 namespace muster::sockets::live_compaction_test {
 
@@ -74,14 +74,7 @@ Pairs read(Client& client, std::string_view topic, std::int32_t partition = 0) {
   }
 }
 
-template <class Condition>
-bool within_patience(Condition holds) {
-  for (const auto end = std::chrono::steady_clock::now() + patience; !holds();) {
-    if (std::chrono::steady_clock::now() > end) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
-  return true;
-}
+using testing::eventually;
 
 std::vector<std::filesystem::path> segment_files(const Served& host, const protocol::Uuid& topic) {
   std::vector<std::filesystem::path> files;
@@ -101,11 +94,11 @@ TEST(LiveCompaction, AChangelogOfOneKeyShrinks) {
   for (int i = 0; i < 100; ++i) write(client, "changelog", {{"k", std::string(100'000, 'v')}});
   protocol::DescribeLogDirsRequest describe;
   describe.topics.emplace().push_back({"changelog", {0}});
-  EXPECT_TRUE(within_patience([&] {
+  EXPECT_TRUE(eventually([&] {
     const auto dirs = client.ask<protocol::DescribeLogDirsResponse>(describe, 1);
     return dirs.message.results.at(0).topics.at(0).partitions.at(0).partition_size < 3'000'000;
   }));
-  EXPECT_TRUE(within_patience([&] {
+  EXPECT_TRUE(eventually([&] {
     std::uintmax_t on_disk = 0;
     for (const auto& file : segment_files(host, id)) {
       std::error_code replaced;
@@ -114,8 +107,8 @@ TEST(LiveCompaction, AChangelogOfOneKeyShrinks) {
     }
     return on_disk < 3'000'000;
   }));
-  EXPECT_TRUE(within_patience(
-      [&] { return host.metric("muster_log_cleaner_removed_records_total") >= 80; }));
+  EXPECT_TRUE(
+      eventually([&] { return host.metric("muster_log_cleaner_removed_records_total") >= 80; }));
 }
 
 TEST(LiveCompaction, TheMirroredOffsetsTopicKeepsTheLastCommit) {
@@ -133,7 +126,7 @@ TEST(LiveCompaction, TheMirroredOffsetsTopicKeepsTheLastCommit) {
     ASSERT_EQ(committed.message.topics.at(0).partitions.at(0).error_code, 0);
   }
   Pairs records;
-  ASSERT_TRUE(within_patience([&] {
+  ASSERT_TRUE(eventually([&] {
     records = read(client, "__consumer_offsets", 'g' % 50);
     return records.size() == 1;
   })) << records.size();
@@ -153,15 +146,15 @@ TEST(LiveCompaction, ADamagedLogIsReportedAndTheOthersAreCompacted) {
   const auto uncleanable = [&] { return host.metric("muster_log_cleaner_uncleanable_partitions"); };
   set_last_value('X');
   write(client, "damaged", {{"k", "3"}});
-  ASSERT_TRUE(within_patience([&] { return uncleanable() == 1; }));
+  ASSERT_TRUE(eventually([&] { return uncleanable() == 1; }));
   EXPECT_THAT(host.log(), HasSubstr("cannot compact topic=damaged partition=0, will retry: the "
                                     "batch at offset 0 is damaged"));
   write(client, "whole", {{"k", "1"}, {"k", "2"}});
   write(client, "whole", {{"k", "3"}});
-  EXPECT_TRUE(within_patience([&] { return read(client, "whole").size() == 2; }));
+  EXPECT_TRUE(eventually([&] { return read(client, "whole").size() == 2; }));
 
   set_last_value('2');
-  ASSERT_TRUE(within_patience([&] { return uncleanable() == 0; }));
+  ASSERT_TRUE(eventually([&] { return uncleanable() == 0; }));
   EXPECT_EQ(read(client, "damaged"), (Pairs{{"k", "2"}, {"k", "3"}}));
 }
 
@@ -170,8 +163,7 @@ TEST(LiveCompaction, AThrottledPassDoesNotDelayTheStop) {
   Client client(host.port());
   create_compacted(client, "t", {{"internal.segment.bytes", "1"}});
   for (int i = 0; i < 3; ++i) write(client, "t", {{"k", std::string(1000, 'v')}});
-  EXPECT_TRUE(
-      within_patience([&] { return host.metric("muster_log_cleaner_io_bytes_total") > 0; }));
+  EXPECT_TRUE(eventually([&] { return host.metric("muster_log_cleaner_io_bytes_total") > 0; }));
   EXPECT_EQ(read(client, "t").size(), 3U);
 }
 
@@ -191,7 +183,7 @@ TEST(LiveCompaction, EveryKeysLastValueSurvivesKills) {
     for (const auto& [key, value] : read(client, "t")) found[key] = value;
     ASSERT_EQ(found, expected);
     // Writes keep the cleaner busy, so the kill is likely to hit a pass.
-    ASSERT_TRUE(within_patience([&] {
+    ASSERT_TRUE(eventually([&] {
       for (int i = 0; i < 100; ++i) {
         const std::string key = std::to_string(random() % 200);
         write(client, "t", {{key, "old"}, {key, expected[key] = std::to_string(random())}});

@@ -1,10 +1,9 @@
 #include "traffic.hpp"
+#include "support/eventually.hpp"
 
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
 #include <muster/protocol/record_batch.hpp>
-
-#include <thread>
 
 namespace muster::sockets {
 
@@ -50,13 +49,12 @@ Buffer padded_request(std::size_t bytes) {
 bool is_served(const Client& client) { return client.send(many_requests(1)) && client.receive(); }
 
 void await_metric(const Served& host, const std::string& name, double least, double most) {
-  const auto until = std::chrono::steady_clock::now() + patience;
-  for (;;) {
-    const double value = host.metric(name);
-    if (value >= least && value <= most) return;
-    ASSERT_LT(std::chrono::steady_clock::now(), until) << name << " is " << value;
-    std::this_thread::sleep_for(std::chrono::milliseconds(50));
-  }
+  double value = 0;
+  const auto is_in_range = [&] {
+    value = host.metric(name);
+    return value >= least && value <= most;
+  };
+  ASSERT_TRUE(testing::eventually(is_in_range)) << name << " is " << value;
 }
 
 }  // namespace muster::sockets

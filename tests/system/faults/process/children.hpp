@@ -3,24 +3,14 @@
 
 #include <sys/types.h>
 
-#include <chrono>
 #include <filesystem>
 #include <fstream>
-#include <functional>
 #include <set>
 #include <string>
-#include <thread>
+
+#include "support/eventually.hpp"
 
 namespace muster::testing {
-
-inline bool eventually(const std::function<bool()>& holds) {
-  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-  while (!holds()) {
-    if (std::chrono::steady_clock::now() > until) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
-  return true;
-}
 
 inline std::filesystem::path proc_of(pid_t pid) { return "/proc/" + std::to_string(pid); }
 

@@ -1,6 +1,7 @@
 // Reloading a running host, and the validation of assignors' options.
 #include "heartbeats.hpp"
 #include "support/contents.hpp"
+#include "support/eventually.hpp"
 #include "support/paths.hpp"
 #include "topics.hpp"
 
@@ -17,8 +18,6 @@
 #include <csignal>
 #include <cstdio>
 #include <fstream>
-#include <functional>
-#include <thread>
 
 namespace muster::sockets {
 namespace {
@@ -33,14 +32,7 @@ using AlterResponse = protocol::IncrementalAlterConfigsResponse;
 
 constexpr const char* listed = "group.consumer.assignors = ['tunable', 'uniform']\n";
 
-bool eventually(const std::function<bool()>& holds) {
-  const auto until = std::chrono::steady_clock::now() + patience;
-  while (!holds()) {
-    if (std::chrono::steady_clock::now() > until) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(2));
-  }
-  return true;
-}
+using testing::eventually;
 
 // Returns the output of `muster ARGUMENTS`, followed by "exit CODE".
 std::string run_muster(const std::string& arguments) {

@@ -2,8 +2,7 @@
 #include <gmock/gmock.h>
 #include <sys/resource.h>
 
-#include <thread>
-
+#include "support/eventually.hpp"
 #include "topics.hpp"
 #include "workload.hpp"
 
@@ -14,12 +13,7 @@ constexpr std::int16_t coordinator_not_available = 15;
 constexpr std::int16_t kafka_storage_error = 56;
 
 bool becomes_ready(const Served& host) {
-  const auto deadline = std::chrono::steady_clock::now() + patience;
-  while (!host.get("/readyz").starts_with("HTTP/1.1 200")) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(50));
-  }
-  return true;
+  return testing::eventually([&] { return host.get("/readyz").starts_with("HTTP/1.1 200"); });
 }
 
 // Returns the last offset that was acknowledged.

@@ -1,6 +1,7 @@
 // Changing the assignor of a running group. The group "g" has members "a" and "b" and reads four
 // partitions.
 #include "served.hpp"
+#include "support/eventually.hpp"
 #include "support/paths.hpp"
 #include "topics.hpp"
 
@@ -29,7 +30,6 @@
 #include <cstdlib>
 #include <fstream>
 #include <functional>
-#include <thread>
 
 namespace muster::sockets {
 namespace {
@@ -84,11 +84,7 @@ class Swapping : public ::testing::TestWithParam<std::string> {
   }
 
   void wait_until(const std::function<bool()>& holds) {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
-    while (!HasFailure() && !holds()) {
-      ASSERT_LT(std::chrono::steady_clock::now(), deadline) << host->log();
-      std::this_thread::sleep_for(std::chrono::milliseconds(5));
-    }
+    ASSERT_TRUE(testing::eventually([&] { return HasFailure() || holds(); })) << host->log();
   }
   void wait_for_log(const std::string& text) {
     wait_until([&] { return host->log().contains(text); });

@@ -9,26 +9,16 @@
 #include <future>
 #include <mutex>
 #include <set>
-#include <thread>
 
 #include <muster/protocol/codec.hpp>
 #include <muster/sdk/host.hpp>
 #include <muster/testing/rig_host.hpp>
 
 #include "support/door.hpp"
+#include "support/eventually.hpp"
 #include "support/scratch_folder.hpp"
 
 namespace muster::testing {
-
-// Returns false if `holds` is still false after twenty seconds.
-inline bool eventually(const std::function<bool()>& holds) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-  while (!holds()) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));
-  }
-  return true;
-}
 
 class HostedGateway {
  public:

@@ -26,6 +26,7 @@
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
 #include <muster/protocol/record_batch.hpp>
+#include <tuple>
 
 #include "hosted_gateway.hpp"
 
@@ -201,7 +202,7 @@ class RealRights : public RealSecuredCluster {
   // Brokers apply ACLs and credentials a moment after the response.
   void expect_findings(const ::testing::Matcher<std::vector<std::string>>& expected) {
     std::vector<std::string> findings;
-    eventually([&] { return expected.Matches(findings = secured.check()); });
+    std::ignore = eventually([&] { return expected.Matches(findings = secured.check()); });
     EXPECT_THAT(findings, expected);
   }
 
