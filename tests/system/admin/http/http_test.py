@@ -47,7 +47,7 @@ class WithoutToken(unittest.TestCase):
         files = [file for file in (CHECKOUT / "host/admin/console").rglob("*") if file.suffix in TYPES]
         self.assertEqual({file.suffix for file in files}, set(TYPES))
         for file in files:
-            path = f"/{file.relative_to(CHECKOUT / 'host')}".removesuffix("index.html")
+            path = f"/{file.relative_to(CHECKOUT / 'host/admin')}".removesuffix("index.html")
             response = self.host.request("GET", path)
             self.assertEqual((response.headers.get_content_type(), response.body),
                              (TYPES[file.suffix], file.read_bytes()))
