@@ -81,9 +81,8 @@ add_test(NAME abi.assigns.wrongly
   COMMAND abi_assigns "${broken}/assign_incomplete/assign_incomplete.so")
 set_tests_properties(abi.assigns.wrongly PROPERTIES LABELS abi
   PASS_REGULAR_EXPRESSION "partition 0 has no owner")
-find_program(RUSTC rustc HINTS "$ENV{HOME}/.cargo/bin")
 add_test(NAME sdk.installed.rust
-  COMMAND "${CMAKE_COMMAND}" -D "RUSTC=$<$<BOOL:${RUSTC}>:${RUSTC}>" -D "NM=${CMAKE_NM}"
+  COMMAND "${CMAKE_COMMAND}" -D "NM=${CMAKE_NM}"
     -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/rust" -D "MANIFEST=$<TARGET_FILE:muster_sdk_manifest>"
     -D "ONE_SYMBOL=${CMAKE_CURRENT_SOURCE_DIR}/one_symbol.cmake"
     -D "ENTRY_IS_PURE=$<TARGET_FILE:abi_entry_is_pure>" -D "ASSIGNS=$<TARGET_FILE:abi_assigns>"
@@ -91,9 +90,8 @@ add_test(NAME sdk.installed.rust
 set_tests_properties(sdk.installed.rust PROPERTIES LABELS abi SKIP_REGULAR_EXPRESSION "SKIPPED")
 
 # The tables against the stored border. The layout test holds the places, this the types too.
-find_program(ABIDIFF abidiff)
 add_test(NAME abi.abidiff
-  COMMAND "${CMAKE_COMMAND}" -D "ABIDIFF=$<$<BOOL:${ABIDIFF}>:${ABIDIFF}>" -D "CC=${CMAKE_C_COMPILER}"
+  COMMAND "${CMAKE_COMMAND}" -D "CC=${CMAKE_C_COMPILER}"
     -D "HEADERS=${PROJECT_SOURCE_DIR}/sdk/include" -D "SOURCE=${CMAKE_CURRENT_SOURCE_DIR}"
     -D "SCRATCH=${CMAKE_CURRENT_BINARY_DIR}/abidiff" -P "${CMAKE_CURRENT_SOURCE_DIR}/abidiff.cmake")
 set_tests_properties(abi.abidiff PROPERTIES LABELS abi SKIP_REGULAR_EXPRESSION "SKIPPED")

@@ -2,6 +2,7 @@
 # sees what is forbidden and lets pass what is not. A new baseline, when a minor is released:
 #   cc -std=c11 -g -shared -fPIC -I sdk/include -ffile-prefix-map=$PWD/= tests/abi/border_probe.c -o p.so
 #   abidw --no-comp-dir-path --no-corpus-path --no-show-locs --type-id-style hash p.so
+find_program(ABIDIFF abidiff)
 if(NOT ABIDIFF)
   message("SKIPPED: there is no abidiff (Debian: abigail-tools)")
   return()

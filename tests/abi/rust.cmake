@@ -1,5 +1,6 @@
 # The test sdk.installed.rust: a plugin that declares the C structs itself, as the Rust example of the
 # first release did, still builds, loads and assigns. tests/system/rust covers the crate.
+find_program(RUSTC rustc HINTS "$ENV{HOME}/.cargo/bin")
 if(NOT RUSTC)
   message("SKIPPED: there is no rustc")
   return()
