@@ -21,6 +21,8 @@ if [ -n "$names" ]; then
   status=1
 fi
 
+"$here/folders.sh" <<<"$files" || status=1
+
 # mawk counts bytes whatever the locale says, so all do.
 grep -E '\.(c|cpp|h|hpp)$' <<<"$files" | LC_ALL=C xargs -r awk -f "$here/tidy.awk" -v "third_party=$here/third_party.txt" \
   -v 'allowed_group_words=^host/(config/|.*/)?[^/]*(api_versions|find_coordinator|coordinator_kinds|declared_coordinators|config)[^/]*$|^host/config/|^host/runtime/assignors/loads[.]cpp$|^host/service/list_shards|^host/(admin|author)/|^host/cli/(group_|assign_|plugin_)' || status=1

@@ -45,11 +45,25 @@ const char* text = "helper";'
 put host/cli/text_utils.cpp </dev/null
 put host/cli/open.cpp <<<'// TODO: this
 auto name = "/tmp/XXXXXX";'
+put host/net/upward.cpp <<<'#include "cli/twice.hpp"'
+put host/admin/api/routes.hpp <<<'#pragma once
+#include "admin/http/server.hpp"'
+put host/admin/http/server.hpp <<<'#pragma once
+#include "admin/api/routes.hpp"
+#include "runtime/near.hpp"'
+put scripts/run.txt </dev/null
+put plugins/codecs/CMakeLists.txt <<<'muster_plugin_library(codecs)'
+put plugins/common/store/CMakeLists.txt <<<'muster_add_plugin(store)'
 mkdir -p plugins/offsets
 echo 'int x;' >plugins/offsets/bare.cpp
 
 "$here/tidy.sh" "$tree" >found.txt 2>&1 && { echo "tidy.sh found nothing"; exit 1; }
 sort found.txt | diff - <(sort <<'W'
+host:1: these folders include each other: host/admin/api host/admin/http
+host/net/upward.cpp:2: the server may not include host/cli
+scripts/run.txt:1: is in no top-level folder of the layout
+plugins/codecs/CMakeLists.txt:1: a library among the plugins; move it into common/
+plugins/common/store/CMakeLists.txt:1: a plugin among the shared libraries
 host/cli/text_utils.cpp:1: 'helper', 'manager' or 'utils' in a file's name
 host/cli/names.cpp:2: 'Manager' in a name says nothing; say what it does
 host/cli/open.cpp:2: an open end: finish it, or name it in docs/compatibility.md
