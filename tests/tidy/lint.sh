@@ -15,12 +15,18 @@ new_files() {
     git ls-files --others --exclude-standard
 }
 
+# A file that only moved, or names a header of this tree that moved, has no new findings.
+edited_since() {
+  git diff --find-renames -l0 --unified=0 --ignore-blank-lines --ignore-matching-lines='^#include "' "$1" -- |
+    sed -n 's|^+++ b/||p'
+}
+
 # Spares a machine with an empty cache the files that passed at the commit named in lint-passed.txt.
 changed_files() {
   local passed
   passed=$(cat tests/tidy/lint-passed.txt)
   if [ $use_cache = yes ] && git diff --quiet "$passed" -- .clang-tidy .clang-format tests/tidy/checkstyle.xml; then
-    sort | comm -12 - <({ git diff --name-only "$passed" --; git ls-files --others --exclude-standard; } | sort)
+    sort | comm -12 - <({ edited_since "$passed"; git ls-files --others --exclude-standard; } | sort)
   else
     cat
   fi
