@@ -69,7 +69,7 @@ expect 'ClusterAuthorizationException' as alice SCRAM-SHA-512 AclCommand --list
 
 echo bob=bob-secret >>users
 kill -HUP "${host_pid[host]}"
-wait_for 30 "the reload" grep -q users=2 host.log
+wait_for 30 "the reload" grep -q "added user 'bob'" host.log
 expect 'ClusterAuthorizationException' as bob PLAIN AclCommand --list
 
 kill_host host
