@@ -67,10 +67,20 @@ class Decision {
   std::string_view text(Piece piece) const {
     return {reinterpret_cast<const char*>(arena_.data()) + piece.at, piece.size};
   }
+  muster_record record(const Entry& entry) const {
+    return {to_abi(bytes(entry.key)),
+            entry.tombstone ? muster_bytes{} : to_abi(bytes(entry.value))};
+  }
 
   void add_entry(std::uint32_t plugin, bool note, muster_bytes key, muster_bytes value);
   void respond(Bytes body);
   void respond(SharedParts parts);
+  // Without a response, the connection is closed.
+  Answer take_answer() {
+    if (reply == Reply::body) return {AnswerKind::body, bytes(body), {}};
+    if (reply == Reply::shared) return {AnswerKind::shared, {}, std::move(shared)};
+    return {reply == Reply::none ? AnswerKind::none : AnswerKind::close, {}, {}};
+  }
 
   Reply reply = Reply::nothing;
   Piece body;

@@ -26,5 +26,6 @@ class Life;
 
 // By type and state, as they are listed.
 using GroupCounts = std::map<std::pair<std::string, std::string>, std::uint64_t>;
+[[nodiscard]] GroupCounts count_groups_of(Life& life);
 
 }  // namespace muster::host

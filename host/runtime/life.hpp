@@ -4,6 +4,7 @@
 // Threads: built by a worker during the load, then only touched in the shard's turn.
 #pragma once
 
+#include <expected>
 #include <forward_list>
 #include <functional>
 #include <map>
@@ -14,6 +15,7 @@
 
 #include "runtime/decision.hpp"
 #include "runtime/group_directory.hpp"
+#include "runtime/guarded.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/space.hpp"
@@ -30,16 +32,17 @@ struct LoadResult {
 
 // One protocol in one shard: its object and the tables it was given.
 struct ProtocolShard {
-  ProtocolShard(Life& life, std::uint32_t index, const Protocol& protocol, std::uint32_t shard);
+  ProtocolShard(Life& life, std::uint32_t index, const Protocol& protocol);
   ~ProtocolShard();
   ProtocolShard(const ProtocolShard&) = delete;
   ProtocolShard& operator=(const ProtocolShard&) = delete;
+  void misbehaved(std::string_view callback, std::string_view why) const;
 
   Life& life;
   const std::uint32_t index;
   const Protocol& protocol;
   DecisionPort port;
-  muster_shard context{};
+  muster_shard context{};  // what the protocol may ask about its shard in its turn
   void* object = nullptr;
   std::optional<muster_assignor_outcome> assignor_outcome;  // during on_task
 };
@@ -60,9 +63,18 @@ class Life {
   // [worker] Opens the protocols' objects and replays what the store has.
   [[nodiscard]] LoadResult load();
 
-  // Applies one record or note. Empty: fine; else why the shard cannot go on.
-  [[nodiscard]] std::string replay(std::uint64_t sequence, int plugin, bool note,
-                                   const muster_record& record);
+  // Starts a new decision and lets the callback fill it. Reports a failure and returns false.
+  template <class Callback, class... Arguments>
+  bool ask(ProtocolShard& by, Callback callback, const char* name, Arguments... arguments) {
+    begin_event();
+    decision.clear();
+    decision.max_record_bytes = space.store->max_batch_bytes;
+    owner_changes_.clear();
+    recorder.clear();
+    return ask_more(by, callback, name, arguments...);
+  }
+  // Replays `decision`. After an error, the state is damaged and the shard cannot go on.
+  [[nodiscard]] std::expected<void, std::string> replay_decision();
   // The protocol that a record key belongs to; GroupDirectory::nobody if no loaded one claims it.
   int owner_of(muster_bytes key) const;
 
@@ -86,7 +98,6 @@ class Life {
   bool deciding = false;  // find_group hands out the owner's decision only then
   std::forward_list<AssignorInfo> found_assignors;  // what find_assignor returned in this event
   GroupDirectory directory;
-  std::vector<OwnerChange> owner_changes;
   History history;
   HistoryRecorder recorder;  // what the current decision adds to the history
   // As muster_shard::timer_remaining_ms. It is empty during the load, when there are no timers.
@@ -94,24 +105,39 @@ class Life {
   std::vector<std::unique_ptr<ProtocolShard>> protocols;
 
  private:
+  template <class Callback, class... Arguments>
+  bool ask_more(ProtocolShard& by, Callback callback, const char* name, Arguments... arguments) {
+    const HistoryRecorder::Scope recording(recorder);
+    ErrorText error;
+    deciding = true;
+    const muster_code code = guarded(site(by.protocol.name, name), error.sink(), [&] {
+      return (by.protocol.table->*callback)(by.object, arguments..., by.port.table(), error.sink());
+    });
+    deciding = false;
+    decision.max_record_bytes = 0;  // on_owner adds records after the size check
+    if (code != MUSTER_OK) by.misbehaved(name, error.text());
+    return code == MUSTER_OK;
+  }
   [[nodiscard]] std::string open_protocols();
+  // Applies one record or note. Empty: fine; else why the shard cannot go on.
+  [[nodiscard]] std::string replay(std::uint64_t sequence, int plugin, bool note,
+                                   const muster_record& record);
+  [[nodiscard]] bool hand_over();
   void keep_unknown(const muster_record& record);
   void own_unknown();
   void track_size(const muster_record& record);
-  void set_directory_table();
   muster_code own(std::string_view group);
   void disown(std::string_view group);
+  void note_owner(std::string_view group, int before, int after);
 
   std::int64_t now_ms_ = 0;
   bool now_known_ = false;
   int replaying_ = GroupDirectory::nobody;
   std::set<std::string, std::less<>> unknown_ids_;
   std::set<std::string, std::less<>> large_records_;  // their keys
+  std::vector<OwnerChange> owner_changes_;
   std::string conflict_;
   muster_directory directory_table_{};
 };
-
-// Fills a shard context's slots; they read the life.
-void bind_shard_context(ProtocolShard& protocol, std::uint32_t shard);
 
 }  // namespace muster::host

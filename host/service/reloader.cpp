@@ -216,7 +216,7 @@ bool reconfigure_shards(const Dispatcher& dispatcher) {
       // A shard serves its queue in order.
       const auto turn = std::make_shared<std::promise<void>>();
       turns.push_back(turn->get_future());
-      space->shard(i).read_group({}, [turn](const auto&) { turn->set_value(); });
+      space->shard(i).visit([turn](Life*) { turn->set_value(); });
     }
   }
   return std::ranges::all_of(turns, [&](const std::future<void>& turn) {

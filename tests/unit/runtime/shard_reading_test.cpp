@@ -12,8 +12,8 @@ class GroupReadings : public ::testing::Test {
   std::optional<GroupReading> read(const std::string& group) {
     std::optional<GroupReading> out;
     bool told = false;
-    rig.shard().read_group(group, [&](std::optional<GroupReading> reading) {
-      out = std::move(reading);
+    rig.shard().visit([&](host::Life* life) {
+      if (life != nullptr) out = host::read_group_of(*life, group, true);
       told = true;
     });
     EXPECT_TRUE(told);

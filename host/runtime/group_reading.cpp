@@ -1,7 +1,6 @@
-// Questions about groups that no request asks: their owners' facets in the shard's turn, outside of
-// any slot.
-#include "runtime/guarded.hpp"
-#include "runtime/shard.hpp"
+#include "runtime/group_reading.hpp"
+
+#include "runtime/life.hpp"
 
 namespace muster::host {
 namespace {
@@ -54,27 +53,16 @@ std::optional<GroupReading> read_group_of(Life& life, std::string_view id, bool 
   return reading;
 }
 
-void Shard::read_group(std::string group, std::function<void(std::optional<GroupReading>)> then) {
-  enqueue(Lane::ordinary, [this, id = std::move(group), tell = std::move(then)] {
-    tell(state_ == State::active ? read_group_of(*life_, id, true) : std::nullopt);
-  });
-}
-
-void Shard::count_groups(std::function<void(GroupCounts)> then) {
-  enqueue(Lane::ordinary, [this, tell = std::move(then)] {
-    GroupCounts counts;
-    if (state_ != State::active) return tell(std::move(counts));
-    life_->begin_event();
-    for (const auto& [group, owner] : life_->directory.unsorted()) {
-      if (owner < 0) continue;
-      GroupReading reading;
-      read_listed(*life_->protocols[static_cast<std::size_t>(owner)], group, reading);
-      if (!reading.type.empty()) {
-        ++counts[{std::move(reading.type), std::move(reading.state)}];
-      }
-    }
-    tell(std::move(counts));
-  });
+GroupCounts count_groups_of(Life& life) {
+  GroupCounts counts;
+  life.begin_event();
+  for (const auto& [group, owner] : life.directory.unsorted()) {
+    if (owner < 0) continue;
+    GroupReading reading;
+    read_listed(*life.protocols[static_cast<std::size_t>(owner)], group, reading);
+    if (!reading.type.empty()) ++counts[{std::move(reading.type), std::move(reading.state)}];
+  }
+  return counts;
 }
 
 }  // namespace muster::host

@@ -1,0 +1,91 @@
+// All that falls due in a shard: the protocols' timers, tokens and the next reload. It keeps one
+// wake-up in the executor for the earliest of them.
+#pragma once
+
+#include "runtime/decision.hpp"
+#include "runtime/due_times.hpp"
+#include "runtime/group_directory.hpp"
+#include "runtime/space.hpp"
+
+namespace muster::host {
+
+// Names a parked request, an outstanding call or a running offload.
+struct ShardToken {
+  enum class Kind : std::uint8_t { parked, call, offload };
+  struct Hash {
+    std::size_t operator()(const ShardToken& key) const {
+      return (key.id * 0x9E3779B97F4A7C15u) ^ (key.plugin * 4 + static_cast<unsigned>(key.kind));
+    }
+  };
+  bool operator==(const ShardToken&) const = default;
+
+  Kind kind;
+  std::uint32_t plugin;
+  std::uint64_t id;
+};
+
+class Deadlines {
+ public:
+  using Timer = std::pair<std::uint32_t, std::string>;  // the plugin and its key
+
+  Deadlines(const SpaceContext& space, Shard& shard) : space_(space), shard_(shard) {}
+
+  void set_timers(const Decision& decision) {
+    const std::int64_t now = space_.clock->monotonic_ms();
+    for (const Decision::Timer& timer : decision.timers) {
+      const TimerView key{timer.plugin, decision.text(timer.key)};
+      timer.cancel ? timers_.cancel(key) : timers_.arm(key, now + timer.after_ms);
+    }
+  }
+  // As muster_shard::timer_remaining_ms.
+  std::int64_t timer_remaining_ms(std::uint32_t plugin, std::string_view key) const {
+    const std::int64_t at_ms = timers_.deadline_of(TimerView{plugin, key});
+    if (at_ms == no_deadline) return -1;
+    return std::max<std::int64_t>(at_ms - space_.clock->monotonic_ms(), 0);
+  }
+  void postpone_timers(std::int64_t by_ms) { timers_.push_back(by_ms); }
+  void clear_timers() { timers_.clear(); }
+  std::optional<Timer> pop_timer(std::int64_t now) { return timers_.pop_due(now); }
+
+  void arm(const ShardToken& token, std::int64_t at_ms) { tokens_.arm(token, at_ms); }
+  void cancel(const ShardToken& token) { tokens_.cancel(token); }
+  bool armed(const ShardToken& token) const { return tokens_.armed(token); }
+  void clear_tokens() { tokens_.clear(); }
+  std::optional<ShardToken> pop_token(std::int64_t now) { return tokens_.pop_due(now); }
+
+  void set_reload(std::int64_t at_ms) { reload_at_ = at_ms; }
+  bool is_reload_due(std::int64_t now) const { return reload_at_ <= now; }
+
+  // A new deadline has no effect until this is called.
+  void ask_for_wake() {
+    const std::int64_t next = std::min({timers_.next(), tokens_.next(), reload_at_});
+    if (next >= wake_asked_) return;
+    wake_asked_ = next;
+    space_.executor->wake_at(shard_, next);
+  }
+  // Returns false for a wake-up that an earlier one has replaced. If that asked for the next one
+  // too, there would be one more wake-up for ever after.
+  bool accept_wake(std::int64_t now) {
+    if (now < wake_asked_) return false;
+    wake_asked_ = no_deadline;
+    return true;
+  }
+
+ private:
+  using TimerView = std::pair<std::uint32_t, std::string_view>;
+  // Hashes and compares both forms, so that renewing a timer allocates nothing.
+  struct TimerLookup {
+    using is_transparent = void;
+    std::size_t operator()(TimerView key) const { return TextHash{}(key.second) * 31 + key.first; }
+    bool operator()(TimerView a, TimerView b) const { return a == b; }
+  };
+
+  const SpaceContext& space_;
+  Shard& shard_;
+  DueTimes<Timer, TimerLookup, TimerLookup> timers_;
+  DueTimes<ShardToken, ShardToken::Hash, std::equal_to<>> tokens_;
+  std::int64_t reload_at_ = no_deadline;
+  std::int64_t wake_asked_ = no_deadline;
+};
+
+}  // namespace muster::host
