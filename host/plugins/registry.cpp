@@ -12,11 +12,9 @@ std::string_view to_string(LoadState state) {
   switch (state) {
     case LoadState::loaded: return "loaded";
     case LoadState::disabled: return "disabled";
-    case LoadState::refused: return "refused";
-    case LoadState::quarantined: return "quarantined";
-    case LoadState::retired: break;
+    case LoadState::refused: break;
   }
-  return "retired";
+  return "refused";
 }
 
 std::span<const muster_export> RegistryEntry::exports() const {
@@ -54,27 +52,6 @@ std::vector<Export> Registry::find_exports(std::string_view interface_id) const 
   return out;
 }
 
-std::expected<Export, std::string> Registry::find_export(std::string_view interface_id,
-                                                         std::string_view name) const {
-  const std::size_t slash = name.find('/');
-  const std::string_view definition =
-      slash == std::string_view::npos ? std::string_view() : name.substr(0, slash);
-  const std::string_view bare = slash == std::string_view::npos ? name : name.substr(slash + 1);
-  std::vector<Export> found;
-  for (Export& exported : find_exports(interface_id)) {
-    if (exported.name != bare) continue;
-    if (!definition.empty() && exported.definition != definition) continue;
-    found.push_back(std::move(exported));
-  }
-  if (found.size() == 1) return std::move(found.front());
-  if (found.empty()) {
-    return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
-                           std::string(interface_id));
-  }
-  return std::unexpected("'" + std::string(name) + "' is exported by '" + found[0].definition +
-                         "' and '" + found[1].definition + "'");
-}
-
 const std::vector<Export>& Registry::bound_groups() const { return impl_->groups; }
 const Export& Registry::bound_store() const { return impl_->store; }
 const Export& Registry::bound_broker() const { return impl_->broker; }
@@ -93,18 +70,9 @@ std::vector<OptionDeclarer> Registry::option_declarers() const {
 }
 
 std::vector<PluginStatus> Registry::statuses() const {
-  const std::lock_guard lock(impl_->mutex);
   std::vector<PluginStatus> out;
   for (const RegistryEntry& entry : impl_->entries) out.push_back(entry.status);
   return out;
-}
-
-void Registry::quarantine(std::string_view definition, std::string why) {
-  const std::lock_guard lock(impl_->mutex);
-  RegistryEntry* entry = impl_->find(definition);
-  if (entry == nullptr || entry->status.state != LoadState::loaded) return;
-  entry->status.state = LoadState::quarantined;
-  entry->status.why = std::move(why);
 }
 
 std::expected<Composition, ConfigErrors> compose(const HostConfig& config,

@@ -1,6 +1,6 @@
 // Which plugins this host has, and in which state. Owner: host/plugins.
 //
-// Threads: load is [control]; afterwards reading is [any], and quarantine too.
+// Threads: load is [control]; afterwards reading is [any].
 #pragma once
 
 #include "config/host_config.hpp"
@@ -22,7 +22,7 @@
 
 namespace muster::host {
 
-enum class LoadState { loaded, disabled, refused, quarantined, retired };
+enum class LoadState { loaded, disabled, refused };
 [[nodiscard]] std::string_view to_string(LoadState state);
 
 // One thing that a loaded plugin offers. All pointers are good for the life of the registry.
@@ -42,7 +42,7 @@ struct PluginStatus {
   std::filesystem::path file;
   std::uint64_t content_hash = 0;
   LoadState state = LoadState::disabled;
-  std::string why;  // refused, quarantined: one sentence
+  std::string why;  // why it is not loaded, in one sentence
   bool optional = false;
   std::vector<std::string> exports;  // "INTERFACE NAME"
   bool isolated = false;             // its assignors run in child processes
@@ -97,9 +97,6 @@ class Registry {
 
   // In the order of the definitions, then of the exports.
   [[nodiscard]] std::vector<Export> find_exports(std::string_view interface_id) const;
-  // NAME: the export's name, or DEFINITION/EXPORT where a name is not unique.
-  [[nodiscard]] std::expected<Export, std::string> find_export(std::string_view interface_id,
-                                                               std::string_view name) const;
 
   // What [bind] names, in its order; optional plugins that are not there are left out.
   [[nodiscard]] const std::vector<Export>& bound_groups() const;
@@ -113,7 +110,6 @@ class Registry {
   [[nodiscard]] std::vector<OptionDeclarer> option_declarers() const;
 
   [[nodiscard]] std::vector<PluginStatus> statuses() const;
-  void quarantine(std::string_view definition, std::string why);
 
  private:
   explicit Registry(std::unique_ptr<Impl> impl);

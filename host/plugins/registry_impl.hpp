@@ -6,14 +6,12 @@
 #include "plugins/manifest.hpp"
 #include "plugins/registry.hpp"
 
-#include <mutex>
 #include <string>
 #include <vector>
 
 namespace muster::host {
 
 struct Registry::Impl {
-  mutable std::mutex mutex;            // guards the states and reasons, the only things that change
   std::vector<RegistryEntry> entries;  // in the order of the definitions
   std::vector<Export> groups;
   Export store;

@@ -161,7 +161,7 @@ class HostRoutes : public ::testing::Test {
 
 TEST_F(HostRoutes, PluginsShowTheirHealth) {
   add_assignor("well");
-  PluginHealth& ill = add_assignor("ill", LoadState::quarantined);
+  PluginHealth& ill = add_assignor("ill", LoadState::refused);
   ill.status.why = "it failed 8 times";
   ill.faults = 8;
   ill.last_fault_ms = 5;
@@ -171,7 +171,7 @@ TEST_F(HostRoutes, PluginsShowTheirHealth) {
   EXPECT_FALSE(list[0].contains("last_fault"));
   EXPECT_THAT(list[0].dump(), HasSubstr(R"("problem":null,"state":"loaded")"));
   EXPECT_THAT(list[1].dump(), HasSubstr(R"("faults":8,)"));
-  EXPECT_THAT(list[1].dump(), HasSubstr(R"("problem":"disk full","state":"quarantined")"));
+  EXPECT_THAT(list[1].dump(), HasSubstr(R"("problem":"disk full","state":"refused")"));
   EXPECT_EQ(list[1]["why"].dump(), R"("it failed 8 times")");
   EXPECT_EQ(list[1]["last_fault"].dump(), "{\"at_ms\":5,\"why\":\"assign: \uFFFD\"}");
 }

@@ -64,22 +64,9 @@ TEST_F(RegistryTest, TellsTaskAssignorsFromPartitionAssignors) {
 
   ASSERT_EQ(assignors.size(), 1u);
   EXPECT_EQ(assignors[0].definition, "tasks");
-  EXPECT_EQ(registry->find_export(MUSTER_IFACE_PARTITION_ASSIGNOR, "tasks_fails").error(),
-            "no loaded plugin exports 'tasks_fails' as muster.consumer.partition-assignor/1");
-}
-
-TEST_F(RegistryTest, FindsOneExportByNameOrDefinitionAndName) {
-  config_.plugins.push_back(definition("twin", bad_plugin("assign_twice")));
-  const auto registry = load();
-  const auto find = [&](std::string_view name) {
-    return registry->find_export(MUSTER_IFACE_PARTITION_ASSIGNOR, name);
-  };
-
-  EXPECT_EQ(find("assign_fails")->definition, "two");
-  EXPECT_EQ(find("twin/assign_twice")->definition, "twin");
-  EXPECT_EQ(find("assign_twice").error(), "'assign_twice' is exported by 'one' and 'twin'");
-  EXPECT_EQ(find("two/assign_twice").error(),
-            "no loaded plugin exports 'two/assign_twice' as muster.consumer.partition-assignor/1");
+  for (const Export& other : registry->find_exports(MUSTER_IFACE_PARTITION_ASSIGNOR)) {
+    EXPECT_NE(other.definition, "tasks");
+  }
 }
 
 TEST_F(RegistryTest, BindsStoreAndGroups) {
@@ -152,17 +139,6 @@ TEST_F(RegistryTest, MissingFileAndWrongIdAreSaid) {
   config_.plugins[0].id = "org.example.mine";
   EXPECT_THAT(errors(),
               HasSubstr("declares id 'org.example.bad.assign_fails', not 'org.example.mine'"));
-}
-
-TEST_F(RegistryTest, QuarantineShowsInTheStates) {
-  const auto registry = load();
-  registry->quarantine("two", "it failed 8 times");
-  registry->quarantine("nobody", "?");
-
-  EXPECT_EQ(registry->statuses()[2].state, LoadState::quarantined);
-  EXPECT_EQ(registry->statuses()[2].why, "it failed 8 times");
-  EXPECT_THAT(registry->statuses(),
-              ::testing::Contains(::testing::Field(&PluginStatus::state, LoadState::loaded)));
 }
 
 TEST_F(RegistryTest, LibraryThatPassedIsNotTriedAgain) {

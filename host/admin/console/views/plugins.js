@@ -9,7 +9,7 @@ import { parameter } from "../route.js";
 /** @import {Plugin} from "../types.js" */
 
 /** @param {Plugin} plugin */
-const needsAttention = ({ state, problem }) => Boolean(problem) || state === "refused" || state === "quarantined";
+const needsAttention = ({ state, problem }) => Boolean(problem) || state === "refused";
 
 /** @param {Plugin} plugin */
 const rowKey = (plugin) => JSON.stringify([plugin.name, plugin.id, plugin.state]);
