@@ -194,10 +194,6 @@ void AdminRoutes::add(AdminRoute route) {
   routes_.insert(place, std::move(route));
 }
 
-void AdminRoutes::update_metrics() const {
-  for (const auto& update : updates_) update();
-}
-
 AdminResponse AdminRoutes::respond(HttpMethod method, std::string_view target) const {
   const std::string_view path = path_of_target(target);
   const std::size_t mark = target.find('?');

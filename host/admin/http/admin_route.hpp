@@ -118,10 +118,6 @@ class AdminRoutes {
   // A path has one route, and so one method.
   void add(AdminRoute route);
 
-  // `update` sets metrics. It runs before each response to /metrics, on one thread at a time.
-  void before_scrape(std::function<void()> update) { updates_.push_back(std::move(update)); }
-  void update_metrics() const;
-
   // Finds the route for a request target, checks the query and runs the handler. An unencoded slash
   // can make several routes fit: "a/members" names that group if there is no group "a".
   [[nodiscard]] AdminResponse respond(HttpMethod method, std::string_view target) const;
@@ -131,7 +127,6 @@ class AdminRoutes {
 
  private:
   std::vector<AdminRoute> routes_;  // the longest path first
-  std::vector<std::function<void()>> updates_;
 };
 
 // Removes the query, and the scheme and authority of a target in absolute form.

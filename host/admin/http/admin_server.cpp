@@ -52,7 +52,6 @@ struct Serving {
     add_own_route("/healthz", [this] { return probe_response(handlers.unhealthy(), "ok\n"); });
     add_own_route("/readyz", [this] { return probe_response(handlers.not_ready(), "ready\n"); });
     add_own_route("/metrics", [this] {
-      handlers.routes.update_metrics();
       return AdminResponse{.type = "text/plain; version=0.0.4; charset=utf-8",
                            .body = handlers.metrics_text()};
     });

@@ -65,7 +65,6 @@ class AdminServerTest : public ::testing::Test {
         [this] { return std::string(ready_ ? "" : "3 of 50 shards are loading"); },
         [this] { return scrape(); }};
     AdminRoutes& routes = handlers.routes;
-    routes.before_scrape([this] { ++updates_; });
     routes.add({.path = "/api/v1/groups/{key}", .handler = [](const AdminRequest& request) {
                   if (request.id == "throws") throw std::runtime_error("caf\xe9");
                   if (request.id == "a/b %" || request.id.size() == 32767)
@@ -95,6 +94,7 @@ class AdminServerTest : public ::testing::Test {
   }
   std::string scrape() {
     EXPECT_EQ(++scrapers_, 1);
+    ++updates_;
     std::this_thread::yield();
     --scrapers_;
     return "metric 1\n";
