@@ -52,8 +52,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text = muster::protocol::as_text(input);
   client::parse_sasl(text);
   client::set_up(input);
-  if (const auto addresses = client::parse_addresses(text)) {
-    client::require(client::parse_address(addresses->front().text()).value() == addresses->front());
+  if (const auto address = client::parse_address(text)) {
+    client::require(client::parse_address(address->text()).value() == *address);
   }
   if (const auto config = muster::host::parse_command_config(text, "file")) {
     client::require(!uses_sasl(config->settings.protocol) || !config->settings.password.empty());

@@ -69,21 +69,6 @@ Result<Address> parse_address(std::string_view text) {
   return address;
 }
 
-Result<std::vector<Address>> parse_addresses(std::string_view text) {
-  std::vector<Address> addresses;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find(',', at), text.size());
-    const std::string_view item = without_blanks(text.substr(at, end - at));
-    at = end + 1;
-    if (item.empty()) continue;
-    auto address = parse_address(item);
-    if (!address) return std::unexpected(address.error());
-    addresses.push_back(std::move(*address));
-  }
-  if (addresses.empty()) return fail(Cause::settings, "expected at least one HOST:PORT");
-  return addresses;
-}
-
 Result<std::vector<Endpoint>> resolve(const Address& address) {
   addrinfo wanted{};
   wanted.ai_socktype = SOCK_STREAM;

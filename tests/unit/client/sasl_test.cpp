@@ -110,11 +110,12 @@ TEST(Secret, IsTheOnlyLineOfItsFile) {
 }
 
 TEST(Addresses, AreParsedAsKafkaWritesThem) {
-  EXPECT_EQ(parse_addresses("a:1, SSL://b.c:65535,,[::1]:3,").value(),
-            (std::vector<Address>{{"a", 1}, {"b.c", 65535}, {"::1", 3}}));
+  EXPECT_EQ(parse_address("a:1").value(), (Address{"a", 1}));
+  EXPECT_EQ(parse_address(" SSL://b.c:65535").value(), (Address{"b.c", 65535}));
+  EXPECT_EQ(parse_address("[::1]:3").value(), (Address{"::1", 3}));
   for (const char* bad :
        {"", ",", "a", "a:", ":1", "a:0", "a:65536", "a:1x", "::1:3", "[::1]", "a:1 b:2"}) {
-    EXPECT_FALSE(parse_addresses(bad)) << bad;
+    EXPECT_FALSE(parse_address(bad)) << bad;
   }
 }
 

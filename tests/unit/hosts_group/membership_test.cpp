@@ -39,7 +39,9 @@ std::string environment(const char* name) {
 struct Upstream {
   ~Upstream() { cluster.stop(); }
 
-  client::Cluster cluster{{client::parse_addresses(environment("KAFKA_UPSTREAM")).value()}};
+  const std::string servers = environment("KAFKA_UPSTREAM");
+  const client::Address first = client::parse_address(servers.substr(0, servers.find(','))).value();
+  client::Cluster cluster{{std::vector{first}}};
   client::Routes routes{cluster, {}};
 };
 

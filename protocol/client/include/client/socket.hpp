@@ -22,8 +22,6 @@ struct Address {
 
 // Parses "host:port" or "[v6]:port". A prefix such as "PLAINTEXT://" is ignored, as in Kafka.
 [[nodiscard]] Result<Address> parse_address(std::string_view text);
-// Parses a comma-separated list of at least one address.
-[[nodiscard]] Result<std::vector<Address>> parse_addresses(std::string_view text);
 
 // A resolved address: the bytes of a sockaddr.
 struct Endpoint {
