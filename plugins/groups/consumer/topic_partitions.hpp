@@ -34,9 +34,6 @@ struct AssignedPartition {
 // Ascending by topic and partition, without repetition.
 using AssignedPartitions = std::vector<AssignedPartition>;
 
-inline TopicPartition place_of(const TopicPartition& at) { return at; }
-inline TopicPartition place_of(const AssignedPartition& at) { return at.place(); }
-
 // Nothing if the member does not hold it.
 inline const AssignedPartition* find(std::span<const AssignedPartition> in,
                                      const TopicPartition& at) {

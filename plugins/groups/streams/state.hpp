@@ -13,12 +13,6 @@
 namespace muster::streams {
 
 class State : public groups::GroupTable<Group, RecordTypes> {
- public:
-  // Whose topology requires the topic; NULL: none does.
-  [[nodiscard]] const groups::GroupsByTopic::Groups* groups_of(std::string_view topic) const {
-    return groups_by_topic().find(topic);
-  }
-
  private:
   void replay_record(std::int16_t type, const sdk::Replayed& in,
                      sdk::Directory& directory) override;

@@ -260,7 +260,7 @@ TEST_F(StreamsGroupRecords, AWholeGroupGoesInKafkasOrder) {
   EXPECT_EQ(records.state.find("g"), nullptr);
   EXPECT_THAT(records.owned, IsEmpty());
   EXPECT_THAT(records.kept, IsEmpty());
-  EXPECT_EQ(records.state.groups_of("a"), nullptr);
+  EXPECT_EQ(records.state.groups_by_topic().find("a"), nullptr);
 }
 
 TEST_F(StreamsGroupRecords, AGroupWithMembersOrAnAssignmentCannotGo) {
@@ -282,16 +282,16 @@ TEST_F(StreamsGroupRecords, GroupsAreFoundByTheTopicsTheirTopologyRequires) {
   RecordBatch other("h");
   other.topology({0, {Shape("0").reads({"a"})}});
   records.apply(other);
-  EXPECT_THAT(*records.state.groups_of("a"), ElementsAre("g", "h"));
-  EXPECT_THAT(*records.state.groups_of("c"), ElementsAre("g"));
-  EXPECT_THAT(*records.state.groups_of("r"), ElementsAre("g"));
-  EXPECT_EQ(records.state.groups_of("z"), nullptr);
+  EXPECT_THAT(*records.state.groups_by_topic().find("a"), ElementsAre("g", "h"));
+  EXPECT_THAT(*records.state.groups_by_topic().find("c"), ElementsAre("g"));
+  EXPECT_THAT(*records.state.groups_by_topic().find("r"), ElementsAre("g"));
+  EXPECT_EQ(records.state.groups_by_topic().find("z"), nullptr);
   RecordBatch next("g");
   next.topology({5, {Shape("0").reads({"z"})}});
   records.apply(next);
-  EXPECT_THAT(*records.state.groups_of("a"), ElementsAre("h"));
-  EXPECT_EQ(records.state.groups_of("c"), nullptr);
-  EXPECT_THAT(*records.state.groups_of("z"), ElementsAre("g"));
+  EXPECT_THAT(*records.state.groups_by_topic().find("a"), ElementsAre("h"));
+  EXPECT_EQ(records.state.groups_by_topic().find("c"), nullptr);
+  EXPECT_THAT(*records.state.groups_by_topic().find("z"), ElementsAre("g"));
 }
 
 TEST_F(StreamsGroupRecords, AnInstanceThatChangesOwnersIsFoundAtTheNewOne) {

@@ -113,7 +113,6 @@ TEST(StreamsUserData, SubscriptionsAreEncodedToKafkasBytes) {
     const auto info = SubscriptionInfo::decode(vector.bytes());
     if (!info) continue;
     EXPECT_EQ(info->encode(), vector.bytes()) << vector.meaning;
-    EXPECT_EQ(SubscriptionInfo::parse_process_id(info->process_id_text()), info->process_id);
     ++compared;
   }
   EXPECT_EQ(compared, 60);
@@ -160,17 +159,9 @@ TEST(StreamsUserData, EndpointsAreSplitAsKafkaSplitsThem) {
     const Buffer endpoint = vector.bytes();
     const auto host = HostInfo::parse(protocol::as_text(endpoint));
     EXPECT_EQ(host ? text(*host) : "refused", vector.meaning) << protocol::as_text(endpoint);
-    EXPECT_TRUE(!host || HostInfo::parse(host->to_endpoint()) == host);
   }
   // StreamsGroupHeartbeat has 16 bits for a port.
   EXPECT_FALSE(HostInfo::parse("host:65536"));
-}
-
-TEST(StreamsUserData, OtherProcessIdsAreNotParsed) {
-  for (const char* id : {"", "process-1", "00000000-0000-0000-0000-00000000000g",
-                         "00000000+0000-0000-0000-000000000000"}) {
-    EXPECT_FALSE(SubscriptionInfo::parse_process_id(id)) << id;
-  }
 }
 
 TEST(StreamsUserData, AnyHostNameIsEncodedSoThatJavaCanReadIt) {

@@ -15,12 +15,6 @@ std::int32_t epoch_after(std::int32_t epoch) {
   return epoch == std::numeric_limits<std::int32_t>::max() ? 1 : epoch + 1;
 }
 
-std::size_t partitions_in(const FetchPlan& plan) {
-  std::size_t count = 0;
-  for (const PlannedTopic& topic : plan.topics) count += topic.partitions.size();
-  return count;
-}
-
 }  // namespace
 
 std::size_t FetchSession::KeyHash::operator()(const Key& key) const {
@@ -29,7 +23,7 @@ std::size_t FetchSession::KeyHash::operator()(const Key& key) const {
 }
 
 FetchSession::FetchSession(std::int32_t id, const FetchPlan& plan, const FetchReads& reads)
-    : id_(id), by_ids_(plan.version >= first_session_with_ids), first_size_(partitions_in(plan)) {
+    : id_(id), by_ids_(plan.version >= first_session_with_ids) {
   std::size_t next = 0;
   for (const PlannedTopic& topic : plan.topics) {
     for (const PlannedPartition& planned : topic.partitions) {

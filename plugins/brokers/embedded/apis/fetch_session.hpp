@@ -35,7 +35,6 @@ class FetchSession {
   Error tell(const FetchPlan& plan, FetchReads& reads);
 
   std::int32_t id() const { return id_; }
-  std::size_t first_size() const { return first_size_; }
 
  private:
   struct Key {
@@ -61,7 +60,6 @@ class FetchSession {
 
   const std::int32_t id_;
   const bool by_ids_;
-  const std::size_t first_size_;
   std::mutex mutex_;
   std::int32_t epoch_ = 1;  // of the next request; guarded by mutex_, as is the rest
   Partitions partitions_;

@@ -60,12 +60,6 @@ void remove(StatePartitions::Topics& topics, const TopicId& id,
   if (found->second.partitions.empty()) topics.erase(found);
 }
 
-bool StatePartitions::is_initialized(const groups::TopicPartition& at) const {
-  const auto found = initialized.find(at.topic);
-  return found != initialized.end() &&
-         std::ranges::binary_search(found->second.partitions, at.partition);
-}
-
 void StatePartitions::start(const Topics& topics) {
   for (const auto& [id, topic] : topics) {
     add(initializing, id, topic);

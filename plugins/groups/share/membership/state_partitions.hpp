@@ -25,8 +25,6 @@ struct StatePartitions {
   Topics initialized;
   std::map<groups::TopicId, std::string> deleting;  // names
 
-  [[nodiscard]] bool is_initialized(const groups::TopicPartition& at) const;
-
   // They get state, and are not to lose it any more.
   void start(const Topics& topics);
   // They have got it; those of `topics` that are not waiting for it stay as they are.

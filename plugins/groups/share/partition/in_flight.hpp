@@ -73,7 +73,6 @@ class InFlightBatch {
 
   // Of a gap only.
   void begin_at(std::int64_t offset) { first_offset_ = offset; }
-  void end_at(std::int64_t offset) { last_offset_ = offset; }
 
  private:
   struct Part {

@@ -16,10 +16,8 @@ constexpr bool follows_dash(std::size_t byte) {
 }
 
 // Parses all of `digits`; a sign is not accepted.
-template <std::unsigned_integral Number>
-bool parse_digits(std::string_view digits, Number& number, int base) {
-  const auto [stop, error] =
-      std::from_chars(digits.data(), digits.data() + digits.size(), number, base);
+bool parse_digits(std::string_view digits, std::uint16_t& number) {
+  const auto [stop, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
   return error == std::errc{} && stop == digits.data() + digits.size();
 }
 
@@ -50,7 +48,7 @@ std::optional<HostInfo> HostInfo::parse(std::string_view endpoint) {
   }
   const std::size_t colon = endpoint.rfind(':');
   std::uint16_t port = 0;
-  if (colon == std::string_view::npos || !parse_digits(endpoint.substr(colon + 1), port, 10)) {
+  if (colon == std::string_view::npos || !parse_digits(endpoint.substr(colon + 1), port)) {
     return std::nullopt;
   }
   std::string_view host = endpoint.substr(0, colon);
@@ -61,10 +59,6 @@ std::optional<HostInfo> HostInfo::parse(std::string_view endpoint) {
   if (host.empty() || host.find_first_not_of(allowed) != std::string_view::npos)
     return std::nullopt;
   return HostInfo{std::string(host), port};
-}
-
-std::string HostInfo::to_endpoint() const {
-  return (host.contains(':') ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 
 std::expected<SubscriptionInfo, FormatError> SubscriptionInfo::decode(protocol::Bytes user_data) {
@@ -131,17 +125,6 @@ std::string SubscriptionInfo::process_id_text() const {
     text += digits[process_id.bytes[i] % 16U];
   }
   return text;
-}
-
-std::optional<protocol::Uuid> SubscriptionInfo::parse_process_id(std::string_view text) {
-  if (text.size() != 36) return std::nullopt;
-  protocol::Uuid id;
-  std::size_t at = 0;
-  for (std::size_t i = 0; i < id.bytes.size(); ++i, at += 2) {
-    if (follows_dash(i) && text[at++] != '-') return std::nullopt;
-    if (!parse_digits(text.substr(at, 2), id.bytes[i], 16)) return std::nullopt;
-  }
-  return id;
 }
 
 }  // namespace muster::streams

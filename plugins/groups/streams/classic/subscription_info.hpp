@@ -58,8 +58,6 @@ struct HostInfo {
   // Splits a value of application.server as Kafka Streams does: an optional "scheme://" and the
   // brackets of an IPv6 address are dropped. Returns nothing unless the port is 0 to 65535.
   static std::optional<HostInfo> parse(std::string_view endpoint);
-  // The inverse of parse().
-  [[nodiscard]] std::string to_endpoint() const;
 
   friend auto operator<=>(const HostInfo&, const HostInfo&) = default;
 };
@@ -88,8 +86,6 @@ struct SubscriptionInfo {
   // The process id as the same instance sends it in StreamsGroupHeartbeat: the 36 characters of
   // java.util.UUID, which differ from Uuid::to_string().
   [[nodiscard]] std::string process_id_text() const;
-  // The inverse of process_id_text(). Returns nothing for any other form.
-  static std::optional<protocol::Uuid> parse_process_id(std::string_view text);
 
   friend bool operator==(const SubscriptionInfo&, const SubscriptionInfo&) = default;
 };

@@ -33,7 +33,6 @@ class Placement {
  private:
   static constexpr std::uint32_t none = UINT32_MAX;
 
-  std::uint32_t rack_at(std::uint32_t member) const;
   void find_kinds(const Problem& problem);
   void find_held(const Problem& problem);
   void set_room(const Problem& problem);
