@@ -48,14 +48,13 @@ void AnswerQueue::append(const ResponseShape& shape, Answer answer, OutBuffer& o
   }
 }
 
-bool AnswerQueue::send_front(Answer answer, OutBuffer& out) {
+void AnswerQueue::send_front(Answer answer, OutBuffer& out) {
   const ResponseShape shape = waiting_.front().shape;
   waiting_.pop_front();
   ++head_;
   unanswered_bytes_ -= shape.request_bytes;
-  if (answer.kind == AnswerKind::close) return false;
-  if (answer.kind != AnswerKind::none) append(shape, std::move(answer), out);
-  return true;
+  closing_ = answer.kind == AnswerKind::close;
+  if (!closing_ && answer.kind != AnswerKind::none) append(shape, std::move(answer), out);
 }
 
 bool AnswerQueue::fill(std::uint64_t slot, Answer answer, OutBuffer& out) {
@@ -68,19 +67,13 @@ bool AnswerQueue::fill(std::uint64_t slot, Answer answer, OutBuffer& out) {
     held_bytes_ += memory_of(waiting.answer);
     return true;
   }
-  if (!send_front(std::move(answer), out)) {
-    closing_ = true;
-    return false;
-  }
-  while (!waiting_.empty() && waiting_.front().answered) {
+  send_front(std::move(answer), out);
+  while (!closing_ && !waiting_.empty() && waiting_.front().answered) {
     OwnedAnswer next = std::move(waiting_.front().answer);
     held_bytes_ -= memory_of(next);
-    if (!send_front(next.release(), out)) {
-      closing_ = true;
-      return false;
-    }
+    send_front(next.release(), out);
   }
-  return true;
+  return !closing_;
 }
 
 }  // namespace muster::host

@@ -44,7 +44,7 @@ class AnswerQueue {
   };
 
   static void append(const ResponseShape& shape, Answer answer, OutBuffer& out);
-  bool send_front(Answer answer, OutBuffer& out);
+  void send_front(Answer answer, OutBuffer& out);
 
   std::uint64_t head_ = 0;
   std::deque<Waiting> waiting_;
