@@ -18,10 +18,9 @@ class BrokerOrder {
     return !broker_relays_ && api.built_in == BuiltIn::none && api.protocols == nullptr &&
            api.claim.scope == MUSTER_SCOPE_BROKER;
   }
-  [[nodiscard]] bool is_idle() const { return in_flight_ == 0; }
   // Whether a request of this API may start. If not, blocks() until the earlier ones are answered.
   [[nodiscard]] bool admits(const ApiEntry& api) {
-    blocks_ = !is_idle() && covers(api) && !(producing_ && api.claim.key == produce_key);
+    blocks_ = in_flight_ != 0 && covers(api) && !(producing_ && api.claim.key == produce_key);
     return !blocks_;
   }
   [[nodiscard]] bool blocks() const { return blocks_; }

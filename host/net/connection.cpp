@@ -1,173 +1,158 @@
 #include "net/connection.hpp"
 
-#include "dispatch/slow_requests.hpp"
-#include "net/connection_quota.hpp"
 #include "net/io_contexts.hpp"
 
-#include <muster/protocol/apis.hpp>
-#include <muster/protocol/request_header.hpp>
-
-#include <boost/asio/buffer.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
-
-#include <poll.h>
-
-#include <chrono>
 
 namespace muster::host {
 namespace {
 
 namespace asio = boost::asio;
+using Reservation = MemoryAccount::Reservation;
 
 constexpr std::size_t text_length_max = 40;  // of a reason that goes to the log
 // How often a connection that is not read is looked at for a peer that is gone.
 constexpr std::chrono::seconds hang_up_check{1};
-
-// A copy that the connection's thread sends without copying it again.
-Answer as_shared(Bytes body) {
-  auto copy = std::make_unique<Buffer>(body.begin(), body.end());
-  const muster_bytes whole = to_abi(Bytes(*copy));
-  const muster_release release = [](void* owner) { delete static_cast<Buffer*>(owner); };
-  return {AnswerKind::shared, {}, SharedParts(&whole, 1, release, copy.release())};
-}
+constexpr std::int16_t apis_with_records[] = {1, 78};  // Fetch and its variant for queues
+// The delay is bounded, so that clients that never read cannot stop the other consumers.
+constexpr std::chrono::milliseconds fetch_delay_step{20};
+constexpr int fetch_delay_steps = 50;
 
 }  // namespace
 
-Connection::Connection(asio::io_context& context, StreamSocket socket,
-                       std::shared_ptr<ConnectionShared> shared, ConnectionIdentity identity)
-    : context_(context),
-      socket_(std::move(socket)),
-      shared_(std::move(shared)),
-      identity_(std::move(identity)),
-      tally_(shared_->parts.observer->tally_of(&context)),
-      room_(context),
-      stall_check_(context),
-      login_timer_(context),
-      login_(identity_.role.uses_sasl),
-      broker_order_(shared_->parts.broker_relays),
-      frames_(shared_->parts.limits.max_frame_bytes),
-      active_ms_(shared_->parts.clock->monotonic_ms()) {
-  // Only the user that runs the host can open the local socket.
-  if (identity_.client_host == local_client_host) login_.identify(MUSTER_HOST_PRINCIPAL);
+void Connection::post(auto task) {
+  asio::post(context_, [self = shared_from_this(), task] { task(); });
 }
 
-Connection::~Connection() = default;
+std::function<void()> Connection::poster(auto task) {
+  return [weak = weak_from_this(), task] {
+    if (const auto self = weak.lock()) self->post(task);
+  };
+}
+
+asio::awaitable<void> Connection::sleep(std::chrono::steady_clock::duration longest) {
+  sleep_.expires_after(longest);
+  return sleep_.async_wait(asio::redirect_error(asio::use_awaitable, woken_));
+}
 
 void Connection::start() {
-  shared_->parts.observer->opened();
-  expect_login();
+  parts_.observer->opened();
+  guard_.start([self = shared_from_this()] { self->shut(); });
   asio::co_spawn(context_, [self = shared_from_this()]() { return self->run(); }, asio::detached);
 }
 
 asio::awaitable<void> Connection::run() {
-  boost::system::error_code error;
-  socket_.non_blocking(true, error);
-  socket_.set_option(asio::ip::tcp::no_delay(true), error);
-  socket_.set_option(asio::socket_base::keep_alive(true), error);
-  if (shakes_hands_) {
-    const bool secured = co_await shake_hands();
-    if (!secured) shut();
+  transport_.set_options();
+  if (identity_.role.tls) {
+    const auto handshake = co_await transport_.shake_hands();
+    if (!guard_.accept(handshake)) shut();
   }
-  while (!closing_) {
+  while (phase_ < Phase::closing) {
     if (!may_read()) {
       co_await wait_for_room();
     } else if (fetch_delay_ == FetchDelay::due) {
-      co_await delay_fetch();
-    } else if (!stalled_frames_) {
+      for (int step = 0; step < fetch_delay_steps; ++step) {
+        if (phase_ >= Phase::closing || !shared_->memory.unsent_full()) break;
+        co_await sleep(fetch_delay_step);
+      }
+      fetch_delay_ = FetchDelay::served;
+    } else if (!left_frames_) {
       const auto space = frame_space();
       if (space.empty()) continue;
-      std::size_t count = 0;
-      if (tls_) {
-        count = co_await read_tls(space);
-      } else {
-        count = co_await socket_.async_read_some(asio::buffer(space.data(), space.size()),
-                                                 asio::redirect_error(asio::use_awaitable, error));
-      }
+      const std::size_t count = co_await transport_.read(space);
       if (count == 0) break;
       frames_.arrived(count);
-      moved_bytes_ += count;
+      stall_.moved(count);
     }
-    if (shut_) break;
-    // What came before an illegal request is still answered: then flush() shuts.
-    if (!handle_frames()) draining_ = true;
-    if (awaits_worker_) co_await await_worker();
-    if (reservation_ == Reservation::granted && frames_.buffered() == 0) release_frame();
+    if (phase_ == Phase::closed) break;
+    // What came before an illegal request is still answered.
+    if (!handle_frames()) advance(Phase::draining);
+    if (runner_.awaits_worker()) {
+      flush();
+      while (runner_.awaits_worker()) co_await sleep(std::chrono::steady_clock::duration::max());
+      stall_.excuse();
+    }
+    if (memory_.holds_frame() && frames_.buffered() == 0) release_frame();
     flush();
   }
   release_frame();
-  // What is closing or draining still owes bytes, perhaps: then flush() shuts when they are out.
-  const bool owes = writing_ || (draining_ && answers_.unanswered() != 0);
-  if (!owes || (!closing_ && !draining_)) shut();
+  // In the other phases, flush() shuts the connection once it owes nothing.
+  phase_ == Phase::open ? shut() : flush();
 }
 
 bool Connection::has_room() const {
-  const LimitsConfig& limits = shared_->parts.limits;
-  return !draining_ && !login_.blocks() && !broker_order_.blocks() &&
-         answers_.unanswered() < limits.connection_requests &&
-         answers_.unanswered_bytes() < limits.connection_bytes &&
-         out_.size() + answers_.held_bytes() < limits.connection_bytes &&
-         reservation_ != Reservation::queued && (unsent_bytes_ == 0 || !shared_->unsent_full());
+  return phase_ == Phase::open && !guard_.login().blocks() && !broker_order_.blocks() &&
+         answers_.unanswered() < parts_.limits.connection_requests &&
+         answers_.unanswered_bytes() < parts_.limits.connection_bytes &&
+         writer_.collected_bytes() + answers_.held_bytes() < parts_.limits.connection_bytes &&
+         memory_.reservation() != Reservation::queued && !memory_.unsent_is_wanted();
 }
 
 // One small request at a time is always read, so that large ones cannot hold up heartbeats.
 bool Connection::may_read() const {
-  return has_room() && (!shared_->in_flight.full() ||
-                        (answers_.unanswered() == 0 && reservation_ == Reservation::none));
+  const bool is_idle = answers_.unanswered() == 0 && memory_.reservation() == Reservation::none;
+  return has_room() && (is_idle || !shared_->memory.unanswered.full());
 }
 
 // Whoever makes room cancels the wait; without room it looks for a peer that is gone.
 asio::awaitable<void> Connection::wait_for_room() {
-  boost::system::error_code woken;
   waits_for_room_ = true;
   // With room of its own it is the host that is full, or was a moment ago: that may not be looked
   // at a second time, or nobody would wake who finds it changed.
-  if (!asked_host_ && has_room()) {
-    asked_host_ = true;
-    shared_->in_flight.when_room([weak = weak_from_this()] {
-      const auto self = weak.lock();
-      if (!self) return;
-      asio::post(self->context_, [self] {
-        self->asked_host_ = false;
-        self->resume();
-      });
-    });
+  if (has_room() && !std::exchange(asked_host_, true)) {
+    shared_->memory.unanswered.when_room(poster([this] {
+      asked_host_ = false;
+      resume();
+    }));
   }
   const int limited = broker_order_.blocks() ? 0 : 1;
-  shared_->parts.observer->unread(limited);
-  while (waits_for_room_ && !closing_) {
-    room_.expires_after(hang_up_check);
-    co_await room_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
-    if (waits_for_room_ && hung_up()) shut();
+  parts_.observer->unread(limited);
+  while (waits_for_room_ && phase_ < Phase::closing) {
+    co_await sleep(hang_up_check);
+    const bool ignores_input = phase_ == Phase::draining;
+    if (waits_for_room_ && transport_.hung_up(ignores_input, frames_.buffered() != 0)) shut();
     resume();  // other connections may have sent their responses
   }
-  if (reservation_ == Reservation::granted) excuse_stall();
+  if (memory_.holds_frame()) stall_.excuse();
   waits_for_room_ = false;
-  shared_->parts.observer->unread(-limited);
+  parts_.observer->unread(-limited);
 }
 
 // The host-wide limit is looked at by who wakes: if it is full again, that one asks anew.
 void Connection::resume() {
-  if (!waits_for_room_ || (!has_room() && !closing_)) return;
+  if (!waits_for_room_ || (!has_room() && phase_ < Phase::closing)) return;
   waits_for_room_ = false;
-  room_.cancel();
+  sleep_.cancel();
 }
 
-// A reset is certain. An orderly end only counts where reading would find nothing before it: what
-// lies there are requests, as long as they will still be read.
-bool Connection::hung_up() {
-  if (shut_) return false;
-  pollfd peer{socket_.native_handle(), POLLRDHUP, 0};
-  if (::poll(&peer, 1, 0) <= 0) return false;
-  if ((peer.revents & (POLLERR | POLLHUP)) != 0) return true;
-  if (deaf_) return false;
-  boost::system::error_code ignored;
-  return draining_ ||
-         (frames_.buffered() == 0 && socket_.available(ignored) == 0 && !(tls_ && tls_->pending()));
+std::span<std::uint8_t> Connection::frame_space() {
+  assert(!runner_.awaits_worker());
+  const std::size_t bytes = frames_.large_frame_bytes();
+  if (bytes != 0 && memory_.reservation() == Reservation::none) {
+    const auto admitted = [this] {
+      if (memory_.reservation() != Reservation::queued) return;
+      memory_.grant();
+      watch_for_stall();
+      resume();
+    };
+    if (!memory_.reserve(bytes, poster(admitted))) return {};
+    admitted();
+  }
+  try {
+    return frames_.space();
+  } catch (const std::bad_alloc&) {
+    evict("cannot allocate memory for a request; lower socket.request.max.bytes");
+    return {};
+  }
+}
+
+void Connection::release_frame() {
+  assert(!runner_.awaits_worker());
+  frames_.clear();
+  memory_.release();
 }
 
 bool Connection::handle_frames() {
@@ -176,223 +161,218 @@ bool Connection::handle_frames() {
   std::int64_t read_us = 0;
   bool good = true;
   while (good) {
-    stalled_frames_ = awaits_worker_ || !may_read();
-    if (stalled_frames_) break;
-    const auto frame = frames_.next();
+    left_frames_ = runner_.awaits_worker() || !may_read();
+    const auto frame = left_frames_ ? std::nullopt : frames_.next();
     if (!frame) break;
-    stalled_frames_ = waits_for_broker(*frame);
-    if (stalled_frames_ || defers(*frame)) {
+    const auto prefix = protocol::peek_request(*frame);
+    const ApiEntry* const api = prefix ? parts_.dispatcher->apis().find(prefix->api_key) : nullptr;
+    if (api != nullptr && must_wait(*api)) {
       frames_.put_back(*frame);
       break;
     }
-    if (count++ == 0) read_us = shared_->parts.clock->monotonic_us();
-    good = handle_frame(*frame, read_us) && !closing_;
+    if (count++ == 0) read_us = parts_.clock->monotonic_us();
+    good = api ? handle_frame(*frame, *prefix, *api, read_us) : refuse("unknown API key");
   }
   handling_ = false;
   if (count != 0) {
     active_ms_.store(read_us / 1000, std::memory_order_relaxed);
-    shared_->parts.observer->requests(count);
-    // What is still owed counts host-wide; what was answered at once never did.
-    const std::size_t owed = answers_.unanswered_bytes();
-    if (owed > counted_bytes_) {
-      shared_->in_flight.add(owed - counted_bytes_);
-      counted_bytes_ = owed;
-    }
+    parts_.observer->requests(count);
+    memory_.raise_unanswered(answers_.unanswered_bytes());
   }
-  if (frames_.broken()) {
-    shared_->parts.observer->refused_frame("invalid frame length");
-    if (!tls_ && frames_.begins_like_tls()) {
-      report(ClientFault::handshake,
-             "the client began a TLS handshake, but this listener does not use TLS");
-    } else if (login_.is_due()) {
-      report(ClientFault::request, "the client sent an invalid or large frame without logging in");
-    }
-    return false;
+  if (!frames_.broken()) return good;
+  refuse("invalid frame length");
+  if (!identity_.role.tls && frames_.begins_like_tls()) {
+    guard_.report(ClientFault::handshake,
+                  "the client began a TLS handshake, but this listener does not use TLS");
+  } else if (guard_.login().is_due()) {
+    guard_.report(ClientFault::request,
+                  "the client sent an invalid or large frame without logging in");
   }
-  return good;
+  return false;
 }
 
-bool Connection::waits_for_broker(Bytes frame) {
-  if (broker_order_.is_idle()) return false;
-  const auto prefix = protocol::peek_request(frame);
-  const ApiEntry* const api =
-      prefix ? shared_->parts.dispatcher->apis().find(prefix->api_key) : nullptr;
-  return api != nullptr && !broker_order_.admits(*api);
+// A request waits for the broker's earlier answers, and a Fetch for memory for its response.
+bool Connection::must_wait(const ApiEntry& api) {
+  left_frames_ = !broker_order_.admits(api);
+  if (left_frames_) return true;
+  const bool delays = fetch_delay_ != FetchDelay::served && shared_->memory.unsent_full() &&
+                      std::ranges::count(apis_with_records, api.claim.key) != 0;
+  fetch_delay_ = delays ? FetchDelay::due : FetchDelay::none;
+  return delays;
 }
 
-bool Connection::handle_frame(Bytes frame, std::int64_t read_us) {
-  Dispatcher& dispatcher = *shared_->parts.dispatcher;
-  const auto prefix = protocol::peek_request(frame);
-  const ApiEntry* const api = prefix ? dispatcher.apis().find(prefix->api_key) : nullptr;
-  if (api == nullptr) {
-    shared_->parts.observer->refused_frame("unknown API key");
-    return false;
-  }
-  const bool known_version =
-      prefix->api_version >= api->claim.min && prefix->api_version <= api->claim.max;
-  if (!known_version && api->built_in != BuiltIn::api_versions) {
-    shared_->parts.observer->refused_frame("unsupported API version");
-    return false;
-  }
-  const auto split = protocol::split_request(frame, api->claim.first_flexible);
-  if (!split) {
-    shared_->parts.observer->refused_frame(
-        split.error().what.substr(0, std::min(split.error().what.size(), text_length_max)));
-    return false;
-  }
+bool Connection::refuse(std::string_view why) const {
+  parts_.observer->refused_frame(why.substr(0, text_length_max));
+  return false;
+}
+
+bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const ApiEntry& api,
+                              std::int64_t read_us) {
+  const auto [key, version, correlation_id] = prefix;
+  const bool is_known = version >= api.claim.min && version <= api.claim.max;
+  if (!is_known && api.built_in != BuiltIn::api_versions) return refuse("unsupported API version");
+  const auto split = protocol::split_request(frame, api.claim.first_flexible);
+  if (!split) return refuse(split.error().what);
   muster_request request{};
   request.struct_size = sizeof request;
-  request.api_key = prefix->api_key;
-  request.version = prefix->api_version;
+  request.api_key = key;
+  request.version = version;
   request.body = to_abi(Bytes(split->body));
-  request.id = shared_->parts.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
+  request.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
   request.connection = identity_.id;
   request.node = identity_.role.node;
-  request.principal = to_abi(login_.principal());
-  const auto& client_id = split->header.client_id;
-  request.client_id = client_id ? to_abi(*client_id) : muster_str{nullptr, 0};
+  request.principal = to_abi(guard_.login().principal());
+  if (split->header.client_id) request.client_id = to_abi(*split->header.client_id);
   request.client_host = to_abi(std::string_view(identity_.client_host));
   request.listener = to_abi(std::string_view(identity_.role.listener));
-  const std::int16_t header = protocol::response_header_version(
-      prefix->api_key, api->claim.first_flexible, prefix->api_version);
-  const RequestStart start{prefix->api_key, prefix->api_version, read_us};
-  const bool ordered = broker_order_.covers(*api);
-  if (ordered) broker_order_.started(*api);
+  const auto header = protocol::response_header_version(key, api.claim.first_flexible, version);
+  const bool ordered = broker_order_.covers(api);
+  if (ordered) broker_order_.started(api);
   const std::uint64_t slot =
-      answers_.open({prefix->correlation_id, header == 1, frame.size(), start, ordered});
-  tally_.received(prefix->api_key);
+      answers_.open({correlation_id, header == 1, frame.size(), {key, version, read_us}, ordered});
+  tally_.received(key);
   ReplyTo to{shared_from_this(), slot};
-  if (!login_.ignores(request.api_key)) return dispatch_guarded(*api, request, std::move(to));
-  dispatch(*api, request, std::move(to));
+  const auto verdict = guard_.admit(request, to);
+  if (verdict != LoginGuard::Verdict::serve) return verdict == LoginGuard::Verdict::answered;
+  runner_.run(api, request, std::move(to), [this](bool has_failed) {
+    if (has_failed) evict("cannot allocate memory for a request; lower limits.request_bytes");
+    if (owes_end_) report_end();
+    sleep_.cancel();
+  });
   return true;
 }
 
-void Connection::dispatch(const ApiEntry& api, const muster_request& request, ReplyTo to) {
-  const ServerParts& parts = shared_->parts;
-  auto lane = slow_lane_of(api, request, parts.broker_relays);
-  if (request.api_key == protocol::api::fetch) {
-    if (has_large_fetch_ && !lane) lane = SlowLane::large;
-    has_large_fetch_ = lane.has_value();
-  }
-  if (!lane) return parts.dispatcher->dispatch(request, std::move(to), &touched_);
-  auto on_worker = [this, self = shared_from_this(), request, reply = std::move(to)]() mutable {
-    bool has_failed = false;
-    try {
-      shared_->parts.dispatcher->dispatch(request, std::move(reply), &touched_);
-    } catch (const std::bad_alloc&) {
-      has_failed = true;
-    }
-    asio::post(context_,
-               [has_failed, kept = std::move(self)] { kept->worker_returned(has_failed); });
-  };
-  parts.pool->post_slow(*lane, std::move(on_worker));
-  awaits_worker_ = true;
-}
-
-void Connection::worker_returned(bool has_failed) {
-  if (has_failed) evict("cannot allocate memory for a request; lower limits.request_bytes");
-  awaits_worker_ = false;
-  if (std::exchange(owes_end_, false)) report_end();
-  room_.cancel();
-}
-
-// This outlasts shut(), because the worker reads the input buffer.
-asio::awaitable<void> Connection::await_worker() {
-  flush();
-  boost::system::error_code woken;
-  while (awaits_worker_) {
-    room_.expires_at(asio::steady_timer::time_point::max());
-    co_await room_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
-  }
-  excuse_stall();
-}
-
-void Connection::report_end() {
-  if (awaits_worker_) {
-    owes_end_ = true;
-    return;
-  }
-  if (!shut_) return shared_->parts.dispatcher->disconnected(identity_.id, {});
-  // Posted: a protocol's on_disconnect may end a request of this very connection.
-  asio::post(context_, [self = shared_from_this()] {
-    self->shared_->parts.dispatcher->disconnected(self->identity_.id, self->touched_);
-    if (self->shared_->ended) self->shared_->ended(self->identity_.id);
+void Connection::deliver(std::uint64_t slot, Answer answer) {
+  if (IoContexts::current() == &context_) return take(slot, std::move(answer));
+  if (!mailbox_.put(slot, std::move(answer))) return;
+  post([this] {
+    handling_ = true;
+    for (auto& [its_slot, owned] : mailbox_.take()) take(its_slot, owned.release());
+    handling_ = false;
+    flush();
   });
 }
 
-void Connection::deliver(std::uint64_t slot, Answer answer) {
-  if (IoContexts::current() == &context_) {
-    take(slot, std::move(answer));
-    return;
-  }
-  if (answer.body.size() >= huge_request_bytes) answer = as_shared(answer.body);
-  OwnedAnswer owned(std::move(answer));
-  bool first = false;
-  {
-    const std::lock_guard lock(mailbox_mutex_);
-    first = mailbox_.empty();
-    mailbox_.push_back({slot, std::move(owned)});
-  }
-  if (first) asio::post(context_, [self = shared_from_this()] { self->fetch_mailbox(); });
-}
-
-void Connection::fetch_mailbox() {
-  std::vector<Delivered> delivered;
-  {
-    const std::lock_guard lock(mailbox_mutex_);
-    delivered.swap(mailbox_);
-  }
-  const bool nested = std::exchange(handling_, true);
-  for (Delivered& one : delivered) take(one.slot, one.answer.release());
-  handling_ = nested;
-  if (!handling_) flush();
-}
-
 void Connection::take(std::uint64_t slot, Answer answer) {
-  if (shut_) return;
-  if (login_.awaits(slot)) return take_login_step(slot, std::move(answer));
+  if (phase_ == Phase::closed) return;
+  if (guard_.login().awaits(slot)) {
+    const auto then = [this, self = shared_from_this(), slot](Answer response, bool has_failed) {
+      if (has_failed) advance(Phase::draining);
+      frames_.set_limit(guard_.frame_limit());
+      take(slot, std::move(response));
+    };
+    return guard_.answered(std::move(answer), mailbox_.exchange_grant(std::nullopt), then);
+  }
   if (const ResponseShape* shape = answers_.awaited(slot)) {
     tally_.answered(shape->start, answer);
     if (shape->in_broker_order) broker_order_.answered();
   }
-  if (!answers_.fill(slot, std::move(answer), out_)) closing_ = true;
-  const std::size_t owed = answers_.unanswered_bytes();
-  if (counted_bytes_ > owed) {
-    shared_->in_flight.remove(counted_bytes_ - owed);
-    counted_bytes_ = owed;
-  }
+  if (!answers_.fill(slot, std::move(answer), writer_.out())) advance(Phase::closing);
+  memory_.lower_unanswered(answers_.unanswered_bytes());
   if (!handling_) flush();
 }
 
+void Connection::flush() {
+  tally_.stop_timing(*parts_.clock);
+  if (phase_ == Phase::closed) return;
+  if (!writer_.is_blocked()) {
+    if (!writer_.send()) return shut();
+    if (writer_.is_blocked()) {
+      await_writable();
+    } else if (phase_ == Phase::closing || (phase_ == Phase::draining && !answers_.unanswered())) {
+      return shut();
+    }
+  }
+  const auto unsent = memory_.set_unsent(writer_.memory_bytes() + answers_.held_bytes());
+  if (unsent == MemoryAccount::Unsent::excessive) {
+    return evict("unsent responses exceed their share of limits.in_flight_bytes");
+  }
+  if (unsent == MemoryAccount::Unsent::newly_counted) watch_for_stall();
+  if (!writer_.is_blocked()) resume();
+}
+
+void Connection::await_writable() {
+  transport_.when_writable([this, self = shared_from_this()](boost::system::error_code error) {
+    if (phase_ == Phase::closed || error || !writer_.send_rest()) return shut();
+    active_ms_ = parts_.clock->monotonic_ms();
+    writer_.is_blocked() ? await_writable() : flush();
+  });
+}
+
+void Connection::watch_for_stall() {
+  if (phase_ == Phase::closed) return;
+  stall_.watch([this, self = shared_from_this()] {
+    // Linux reports a socket as writable only once a third of its buffer is free.
+    if (shared_->memory.unsent_full() && !writer_.send_while_blocked()) shut();
+    if (phase_ == Phase::closed) return;
+    const bool held_by_host = runner_.awaits_worker() ||
+                              (waits_for_room_ && !writer_.is_blocked() && !broker_order_.blocks());
+    if (stall_.is_stalled() && !held_by_host && memory_.frame_is_wanted()) {
+      evict("the client stalled in a request while others wait for limits.in_flight_bytes");
+    } else if (stall_.is_stalled() && writer_.is_blocked() && memory_.unsent_is_wanted()) {
+      evict("the client's responses stalled while others wait for limits.in_flight_bytes");
+    } else if (memory_.holds_any()) {
+      watch_for_stall();
+    }
+  });
+}
+
 void Connection::close() {
-  asio::post(context_, [self = shared_from_this()] {
+  post([this] {
     // A relaying broker closes when its upstream does, but the client must learn why it failed.
-    if (self->delays_failure_) return;
-    self->closing_ = true;
-    self->flush();
+    if (guard_.delays_failure()) return;
+    advance(Phase::closing);
+    flush();
   });
 }
 
 void Connection::drain() {
-  asio::post(context_, [self = shared_from_this()] {
-    if (self->shut_) return;
-    self->draining_ = true;
-    self->deaf_ = true;
-    boost::system::error_code ignored;
-    self->socket_.shutdown(asio::socket_base::shutdown_receive, ignored);
-    self->flush();
+  post([this] {
+    advance(Phase::draining);
+    transport_.stop_reading();
+    flush();
     // What is still owed may be a long poll: the broker hears that nobody waits for it any more.
     // Shards have been told to answer what they hold.
-    if (!self->shut_) self->report_end();
+    if (phase_ != Phase::closed) report_end();
   });
 }
 
 // Whoever takes no answers for so long is not waited for.
 void Connection::close_if_idle(std::int64_t since_ms) {
   if (active_ms_.load(std::memory_order_relaxed) >= since_ms) return;
-  asio::post(context_, [self = shared_from_this()] {
-    if (!self->shut_) self->shared_->parts.observer->closed_idle();
-    self->shut();
+  post([this] {
+    if (phase_ != Phase::closed) parts_.observer->closed_idle();
+    shut();
+  });
+}
+
+void Connection::evict(std::string_view why) {
+  parts_.observer->closed_by_limit(identity_.client_host, why);
+  shut();
+}
+
+void Connection::shut() {
+  if (std::exchange(phase_, Phase::closed) == Phase::closed) return;
+  transport_.close();
+  sleep_.cancel();
+  writer_.discard();
+  answers_.discard();
+  stall_.cancel();
+  guard_.cancel();
+  memory_.set_unsent(0);
+  memory_.lower_unanswered(0);
+  parts_.observer->closed();
+  report_end();
+}
+
+void Connection::report_end() {
+  owes_end_ = runner_.awaits_worker();
+  if (owes_end_) return;
+  if (phase_ != Phase::closed) return parts_.dispatcher->disconnected(identity_.id, {});
+  // Posted: a protocol's on_disconnect may end a request of this very connection.
+  post([this] {
+    parts_.dispatcher->disconnected(identity_.id, runner_.touched());
+    if (shared_->ended) shared_->ended(identity_.id);
   });
 }
 

@@ -33,11 +33,4 @@ void OutBuffer::clear() {
   shared_memory_bytes_ = 0;
 }
 
-void OutBuffer::swap(OutBuffer& other) noexcept {
-  bytes_.swap(other.bytes_);
-  shared_.swap(other.shared_);
-  std::swap(shared_bytes_, other.shared_bytes_);
-  std::swap(shared_memory_bytes_, other.shared_memory_bytes_);
-}
-
 }  // namespace muster::host

@@ -25,7 +25,6 @@ class OutBuffer {
   // The parts go out after what was appended so far. The pieces must not be empty in total.
   void append(SharedParts parts);
   void clear();
-  void swap(OutBuffer& other) noexcept;
 
   // Calls visit(OutPiece) for each piece in order, skipping the first `skip` bytes, until it gives
   // false.

@@ -258,8 +258,8 @@ void Server::close_connection(std::uint64_t connection) {
   found->close();
 }
 
-std::uint64_t Server::in_flight_bytes() const { return impl_->shared->in_flight.bytes(); }
-std::uint64_t Server::receiving_bytes() const { return impl_->shared->frame_budget.bytes(); }
-std::uint64_t Server::unsent_bytes() const { return impl_->shared->unsent_bytes; }
+std::uint64_t Server::in_flight_bytes() const { return impl_->shared->memory.unanswered.bytes(); }
+std::uint64_t Server::receiving_bytes() const { return impl_->shared->memory.receiving.bytes(); }
+std::uint64_t Server::unsent_bytes() const { return impl_->shared->memory.unsent; }
 
 }  // namespace muster::host

@@ -74,6 +74,12 @@ struct PortRole {
   std::function<void(client::Descriptor, std::string)> adopt = {};
 };
 
+struct ConnectionIdentity {
+  std::uint64_t id = 0;
+  PortRole role;
+  std::string client_host;  // "/127.0.0.1"
+};
+
 class Server {
  public:
   explicit Server(ServerParts parts);

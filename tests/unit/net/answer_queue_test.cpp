@@ -221,7 +221,7 @@ TEST(OutBuffer, ASwapTakesEverythingAlong) {
   OutBuffer sending;
   out.bytes() = {10};
   out.append(owned.answer().shared);
-  sending.swap(out);
+  std::swap(sending, out);
   EXPECT_TRUE(out.empty());
   EXPECT_EQ(out.size(), 0u);
   EXPECT_EQ(sending.size(), 4u);

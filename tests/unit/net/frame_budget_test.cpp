@@ -1,5 +1,5 @@
 // Which large frames are admitted, and when.
-#include "net/frame_budget.hpp"
+#include "net/host_memory.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,5 @@
 // InFlight: the host-wide brake.
-#include "net/in_flight.hpp"
+#include "net/host_memory.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,18 +1,19 @@
-// Admits large request frames against a host-wide byte limit. A frame reserves its whole length at
-// once, so an admitted frame never waits for another. See docs/decisions/network-buffers.md.
-//
-// Threads: [any].
+// The three host-wide sums that limits.in_flight_bytes bounds. Any thread.
+// See docs/decisions/network-buffers.md.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <list>
 #include <mutex>
 #include <optional>
 #include <unordered_map>
+#include <vector>
 
 namespace muster::host {
 
+// A large frame reserves its whole length at once, so an admitted frame never waits for another.
 class FrameBudget {
  public:
   // The last quarter of the limit is kept for frames up to this size, such as a default Produce.
@@ -46,6 +47,38 @@ class FrameBudget {
   std::optional<std::uint64_t> outside_limit_;
   std::uint64_t within_limit_bytes_ = 0;
   std::list<Waiter> waiters_;
+};
+
+// Bytes of unanswered requests. Over the limit nobody is read until three quarters are left.
+class InFlight {
+ public:
+  explicit InFlight(std::uint64_t bytes_max) : bytes_max_(bytes_max) {}
+
+  void add(std::uint64_t bytes) { bytes_.fetch_add(bytes, std::memory_order_relaxed); }
+  void remove(std::uint64_t bytes);
+  bool full() const { return bytes_.load(std::memory_order_relaxed) > bytes_max_; }
+  std::uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
+  // Calls resume once there is room, at once if there is.
+  void when_room(std::function<void()> resume);
+
+ private:
+  bool has_room() const { return bytes() <= bytes_max_ / 4 * 3; }
+
+  const std::uint64_t bytes_max_;
+  std::atomic<std::uint64_t> bytes_{0};
+  std::atomic<bool> anyone_waits_{false};
+  std::mutex mutex_;  // guards `waiting_`
+  std::vector<std::function<void()>> waiting_;
+};
+
+struct HostMemory {
+  std::uint64_t unsent_limit() const { return limit / 2; }
+  bool unsent_full() const { return unsent.load(std::memory_order_relaxed) > unsent_limit(); }
+
+  const std::uint64_t limit;
+  FrameBudget receiving{limit};
+  InFlight unanswered{limit};
+  std::atomic<std::uint64_t> unsent{0};
 };
 
 }  // namespace muster::host

@@ -1,4 +1,4 @@
-#include "net/frame_budget.hpp"
+#include "net/host_memory.hpp"
 
 #include <cassert>
 #include <utility>
@@ -57,6 +57,28 @@ bool FrameBudget::has_waiters() const {
 std::uint64_t FrameBudget::bytes() const {
   const std::lock_guard lock(mutex_);
   return within_limit_bytes_ + (outside_limit_ ? granted_.at(*outside_limit_) : 0);
+}
+
+void InFlight::remove(std::uint64_t bytes) {
+  bytes_.fetch_sub(bytes);
+  if (!anyone_waits_.load() || !has_room()) return;
+  std::vector<std::function<void()>> resumed;
+  {
+    const std::lock_guard lock(mutex_);
+    resumed.swap(waiting_);
+    anyone_waits_ = false;
+  }
+  for (const auto& resume : resumed) resume();
+}
+
+void InFlight::when_room(std::function<void()> resume) {
+  {
+    const std::lock_guard lock(mutex_);
+    waiting_.push_back(resume);
+    anyone_waits_ = true;
+  }
+  // What was removed between the caller's look and now must not be missed.
+  remove(0);
 }
 
 }  // namespace muster::host

@@ -1,0 +1,106 @@
+// Enforces a connection's Login, and the time limit for it and the TLS handshake. Not thread-safe.
+#pragma once
+
+#include "dispatch/sasl.hpp"
+#include "net/connection_quota.hpp"
+#include "net/login.hpp"
+#include "net/transport.hpp"
+
+#include <boost/asio/steady_timer.hpp>
+
+namespace muster::host {
+
+class LoginGuard {
+ public:
+  enum class Verdict : std::uint8_t { serve, answered, refused };
+
+  LoginGuard(boost::asio::io_context& context, const ServerParts& parts,
+             const ConnectionIdentity& who)
+      : parts_(parts), who_(who), login_(who.role.uses_sasl), timer_(context) {
+    // Only the user that runs the host can open the local socket.
+    if (who.client_host == local_client_host) login_.identify(MUSTER_HOST_PRINCIPAL);
+  }
+
+  const Login& login() const { return login_; }
+  bool delays_failure() const { return timed_ == Timed::failure; }
+  std::uint32_t frame_limit() const {
+    return std::min(parts_.limits.max_frame_bytes, login_.is_due() ? login_frame_bytes : ~0U);
+  }
+  // Calls `expired` unless the client shakes hands and logs in within limits.login_ms.
+  void start(const auto& expired) {
+    if (!who_.role.tls && !login_.is_due()) return;
+    timed_ = who_.role.tls ? Timed::handshake : Timed::login;
+    timer_.expires_after(std::chrono::milliseconds(parts_.limits.login_ms));
+    timer_.async_wait([this, expired](const boost::system::error_code&) {
+      if (timed_ == Timed::nothing || login_.has_failed()) return;
+      if (timed_ == Timed::handshake) {
+        report(ClientFault::handshake, "the client did not complete it within limits.login_ms");
+      } else {
+        report(ClientFault::request, "the client did not log in within limits.login_ms");
+      }
+      expired();
+    });
+  }
+  [[nodiscard]] bool accept(const Transport::Handshake& subject) {
+    if (!subject && !subject.error().empty()) report(ClientFault::handshake, subject.error());
+    if (!subject) return false;
+    if (*subject) login_.identify("User:" + **subject);
+    timed_ = Timed::login;
+    if (!login_.is_due()) cancel();
+    return true;
+  }
+  // Answers the request unless the verdict is to serve it.
+  [[nodiscard]] Verdict admit(const muster_request& request, const ReplyTo& to) {
+    if (login_.ignores(request.api_key)) return Verdict::serve;
+    const auto admission = login_.admit(request, to.slot, parts_.clock->monotonic_ms());
+    if (admission == Login::Admission::serve) return Verdict::serve;
+    if (admission == Login::Admission::illegal_sasl_state) Sasl::answer(request, to);
+    if (admission == Login::Admission::old_handshake) to.body({});
+    if (admission) return Verdict::answered;
+    report(ClientFault::request, admission.error());
+    to.deliver({AnswerKind::close, {}, {}});
+    return Verdict::refused;
+  }
+  // Takes the answer that the login awaits, and calls then(response, has_failed): at once, or after
+  // a delay if the login has failed.
+  void answered(Answer answer, std::optional<LoginGrant> grant, const auto& then) {
+    const auto progress = login_.answered(answer, std::move(grant), parts_.clock->monotonic_ms());
+    if (progress == Login::Progress::logged_in) {
+      cancel();
+      parts_.observer->logged_in();
+    }
+    if (progress) return then(std::move(answer), false);
+    const LoginFailure& failure = progress.error();
+    report(ClientFault::login, failure.why);
+    if (!failure.response.empty()) answer = {AnswerKind::body, failure.response, {}};
+    timed_ = Timed::failure;
+    timer_.expires_after(failure_delay);
+    timer_.async_wait([this, then, held = OwnedAnswer(std::move(answer))](const auto&) mutable {
+      timed_ = Timed::nothing;
+      then(held.release(), true);
+    });
+  }
+  void cancel() {
+    timed_ = Timed::nothing;
+    timer_.cancel();
+  }
+  void report(ClientFault fault, std::string_view why) const {
+    parts_.observer->refused_client({fault, who_.role.listener, who_.client_host, why});
+  }
+
+ private:
+  enum class Timed : std::uint8_t { nothing, handshake, login, failure };
+
+  // Kafka's connection.failed.authentication.delay.ms, which slows down a client that retries.
+  static constexpr std::chrono::milliseconds failure_delay{100};
+  // With its length, such a frame needs no share of the host-wide frame budget.
+  static constexpr std::uint32_t login_frame_bytes = (64U << 10) - 4;
+
+  const ServerParts& parts_;
+  const ConnectionIdentity& who_;
+  Login login_;
+  boost::asio::steady_timer timer_;
+  Timed timed_ = Timed::nothing;  // what `timer_` runs for
+};
+
+}  // namespace muster::host
