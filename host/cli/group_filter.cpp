@@ -5,6 +5,8 @@
 #include "config/nearest_name.hpp"
 #include "config/option_value.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -17,7 +19,7 @@ struct FilterNames {
 };
 
 // The host ignores case and surrounding blanks in a filter.
-std::string filter_form(const std::string& name) { return upper_case_of(trim_blanks(name)); }
+std::string filter_form(const std::string& name) { return base::upper_case(base::trim(name)); }
 
 bool is_filter_name(const std::vector<std::string>& valid, const std::string& name) {
   return std::ranges::find(valid, filter_form(name), filter_form) != valid.end();

@@ -1,6 +1,6 @@
 #include "cli/reset_arguments.hpp"
 
-#include "observe/ascii_case.hpp"
+#include <base/ascii.hpp>
 
 #include <algorithm>
 #include <array>
@@ -24,7 +24,7 @@ class ArgumentScanner {
 
   // `word` matches in either case.
   bool skip(std::string_view word) {
-    if (!std::ranges::equal(rest_.substr(0, word.size()), word, same_ascii_letter)) return false;
+    if (!base::same_ignoring_case(rest_.substr(0, word.size()), word)) return false;
     rest_.remove_prefix(word.size());
     return true;
   }

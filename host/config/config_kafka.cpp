@@ -3,6 +3,8 @@
 #include "config/environment.hpp"
 #include "config/option_value.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 #include <utility>
 
@@ -24,12 +26,13 @@ void ConfigReader::apply_kafka_settings() {
 
 std::vector<std::string> ConfigReader::kafka_list(std::string_view name) const {
   const auto at = kafka_settings_.find(name);
-  return split_list(at == kafka_settings_.end() ? "" : upper_case_of(at->second.first));
+  return split_list(at == kafka_settings_.end() ? "" : base::upper_case(at->second.first));
 }
 
 // Muster has no controller quorum, so nothing would connect to such a listener.
 bool ConfigReader::is_controller(const std::string& listener) const {
-  return std::ranges::count(kafka_list("controller.listener.names"), upper_case_of(listener)) != 0;
+  return std::ranges::count(kafka_list("controller.listener.names"), base::upper_case(listener)) !=
+         0;
 }
 
 void ConfigReader::apply_kafka_listeners(const std::string& text, const Origin& origin) {
@@ -77,7 +80,7 @@ void ConfigReader::apply_advertised_listeners(const std::string& text, const Ori
   std::vector<std::string> names;
   names.reserve(config_.listeners.size());
   for (const ListenerConfig& listener : config_.listeners) {
-    names.push_back(upper_case_of(listener.name));
+    names.push_back(base::upper_case(listener.name));
   }
   for (const std::string& item : split_list(text)) {
     if (is_controller(item.substr(0, item.find(':')))) continue;
@@ -85,7 +88,7 @@ void ConfigReader::apply_advertised_listeners(const std::string& text, const Ori
     if (!endpoint) return fail(origin, "each of 'advertised.listeners' " + endpoint.error());
     const auto at = endpoint->listener.empty()
                         ? names.begin()
-                        : std::ranges::find(names, upper_case_of(endpoint->listener));
+                        : std::ranges::find(names, base::upper_case(endpoint->listener));
     if (at == names.end()) {
       return fail(origin, "'advertised.listeners' names '" + endpoint->listener +
                               "', but the listeners are " + join_list(names));

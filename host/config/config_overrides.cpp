@@ -5,6 +5,7 @@
 #include "config/option_value.hpp"
 #include "config/options.hpp"
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 
 #include <algorithm>
@@ -29,7 +30,7 @@ void ConfigReader::read_properties(const std::vector<Property>& properties) {
   const bool has_log_dirs = std::ranges::count(properties, "log.dirs", &Property::name) != 0;
   for (const Property& property : properties) {
     const Origin origin{config_.source, property.line};
-    const std::string value(without_quotes(trim_blanks(property.value)));
+    const std::string value(without_quotes(base::trim(property.value)));
     if (property.name == "log.dir") {
       // In Kafka it is only the fallback for log.dirs.
       if (!has_log_dirs) assign("log.dirs", value, origin);

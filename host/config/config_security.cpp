@@ -5,6 +5,8 @@
 #include "config/environment.hpp"
 #include "config/option_value.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -64,7 +66,7 @@ class KafkaListenerKeys {
   const ConfiguredValue* pem_location(const std::string& store) {
     const ConfiguredValue* const location = find(store + ".location");
     const ConfiguredValue* const type = find(store + ".type");
-    if (location != nullptr && (type == nullptr || upper_case_of(type->text) != "PEM")) {
+    if (location != nullptr && (type == nullptr || base::upper_case(type->text) != "PEM")) {
       errors_.errors.push_back(
           {location->origin,
            "'" + location->name + "' must be a PEM file, with " + store +
@@ -193,7 +195,7 @@ void ConfigReader::apply_protocol_map(std::size_t index) {
   constexpr std::string_view map = "listener.security.protocol.map";
   for (const std::string& entry : kafka_list(map)) {
     const std::size_t colon = entry.find(':');
-    if (trim_blanks(entry.substr(0, colon)) != upper_case_of(config_.listeners[index].name))
+    if (base::trim(entry.substr(0, colon)) != base::upper_case(config_.listeners[index].name))
       continue;
     // Kafka's default entry must not undo security that was given to the default listener.
     if (entry == "PLAINTEXT:PLAINTEXT") continue;

@@ -2,10 +2,11 @@
 
 #include "config/nearest_name.hpp"
 
+#include <base/ascii.hpp>
+
 #include <unistd.h>
 
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 
 namespace muster::host {
@@ -22,9 +23,7 @@ std::vector<std::string> variables_starting_with(std::string_view prefix) {
 
 std::string upper_snake_case(std::string_view name) {
   std::string text;
-  for (const unsigned char c : name) {
-    text += std::isalnum(c) != 0 ? static_cast<char>(std::toupper(c)) : '_';
-  }
+  for (const char c : name) text += base::is_letter_or_digit(c) ? base::to_upper(c) : '_';
   return text;
 }
 

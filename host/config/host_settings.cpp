@@ -5,6 +5,7 @@
 #include "config/listener_settings.hpp"
 #include "config/option_value.hpp"
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 
 #include <algorithm>
@@ -35,7 +36,7 @@ SettingResult set_word(Enum& out, const std::string& text,
                        const std::array<std::pair<std::string_view, Enum>, Size>& words) {
   std::string known;
   for (const auto& [word, meaning] : words) {
-    if (upper_case_of(text) == upper_case_of(word)) {
+    if (base::same_ignoring_case(text, word)) {
       out = meaning;
       return {};
     }
@@ -417,7 +418,7 @@ Address Endpoint::bind_address() const {
 
 std::expected<Endpoint, std::string> parse_endpoint(std::string_view text) {
   Endpoint endpoint;
-  std::string_view rest = trim_blanks(text);
+  std::string_view rest = base::trim(text);
   if (const std::size_t end = rest.find("://"); end != std::string_view::npos) {
     endpoint.listener = rest.substr(0, end);
     rest.remove_prefix(end + 3);

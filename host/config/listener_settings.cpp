@@ -3,6 +3,7 @@
 #include "config/environment.hpp"
 #include "config/option_value.hpp"
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 
 #include <algorithm>
@@ -19,7 +20,7 @@ constexpr std::array<std::string_view, 3> client_auth_words{"none", "requested",
 
 std::expected<std::size_t, std::string> index_of_word(std::span<const std::string_view> words,
                                                       const std::string& text) {
-  const auto at = std::ranges::find(words, upper_case_of(trim_blanks(text)), upper_case_of);
+  const auto at = std::ranges::find(words, base::upper_case(base::trim(text)), base::upper_case);
   if (at != words.end()) return static_cast<std::size_t>(at - words.begin());
   std::string known;
   for (const std::string_view word : words) known.append(known.empty() ? "" : ", ").append(word);
@@ -32,7 +33,7 @@ std::expected<NodePortRange, std::string> parse_node_range(std::string_view text
   const std::size_t colon = text.find(':');
   const std::string_view ids = text.substr(0, colon);
   const std::size_t dash = ids.find('-');
-  const auto number = [](std::string_view part) { return parse_whole_number(trim_blanks(part)); };
+  const auto number = [](std::string_view part) { return parse_whole_number(base::trim(part)); };
   const auto first = number(ids.substr(0, dash));
   const auto last = dash == std::string_view::npos ? first : number(ids.substr(dash + 1));
   const auto port = number(colon == std::string_view::npos ? "" : text.substr(colon + 1));
@@ -111,7 +112,7 @@ std::filesystem::path path_of_setting(const SettingValue& value) {
 }
 
 void add_security_of_scheme(ListenerConfig& listener, std::string_view scheme) {
-  const std::string name = upper_case_of(scheme);
+  const std::string name = base::upper_case(scheme);
   const bool sasl = name.starts_with("SASL_");
   if (sasl) listener.uses_sasl = true;
   if (name == "SSL" || name == "HTTPS" || (sasl && name != "SASL_PLAINTEXT")) {

@@ -5,6 +5,8 @@
 #include "config/option_value.hpp"
 #include "config/text_file.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 #include <map>
 
@@ -187,7 +189,7 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   const auto text = source.file ? read_text_file(*source.file) : std::string();
   if (!text) return std::unexpected(ConfigErrors{{{{config.source, 0}, text.error(), false}}});
   const bool is_properties =
-      source.file && upper_case_of(source.file->extension().string()) == ".PROPERTIES";
+      source.file && base::upper_case(source.file->extension().string()) == ".PROPERTIES";
   const auto root = parse_toml(is_properties ? "" : *text, config.source);
   if (!root) return std::unexpected(root.error());
   ConfigErrors errors;

@@ -1,10 +1,10 @@
 // Text to values, as Kafka's ConfigDef reads them.
 #include "config/option_value.hpp"
 
+#include <base/ascii.hpp>
 #include <muster/protocol/java_duration.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <cmath>
 #include <limits>
@@ -17,18 +17,6 @@ using Parsed = std::expected<OptionValue, std::string>;
 
 constexpr std::int32_t config_type_int = 3;
 
-std::string_view trim(std::string_view text) {
-  const auto blank = [](char c) { return std::isspace(static_cast<unsigned char>(c)) != 0; };
-  while (!text.empty() && blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && blank(text.back())) text.remove_suffix(1);
-  return text;
-}
-
-bool equal_without_case(std::string_view a, std::string_view b) {
-  return std::ranges::equal(
-      a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
-}
-
 // "0.8" as it is, "3" as "3.0": what Java prints.
 std::string double_text(double value) {
   char buffer[32];
@@ -39,8 +27,8 @@ std::string double_text(double value) {
 
 Parsed parse_boolean(std::string_view text) {
   OptionValue value;
-  value.boolean = equal_without_case(text, "true");
-  if (!value.boolean && !equal_without_case(text, "false")) {
+  value.boolean = base::same_ignoring_case(text, "true");
+  if (!value.boolean && !base::same_ignoring_case(text, "false")) {
     return std::unexpected("Expected value to be either true or false");
   }
   value.text = value.boolean ? "true" : "false";
@@ -109,12 +97,12 @@ std::expected<void, std::string> check_range(const muster_option& option,
 bool respell_as(const std::string& word, std::string& text) {
   constexpr std::string_view any_duration = "<duration>";
   if (!word.ends_with(any_duration)) {
-    if (!equal_without_case(word, text)) return false;
+    if (!base::same_ignoring_case(word, text)) return false;
     text = word;
     return true;
   }
   const std::string before = word.substr(0, word.size() - any_duration.size());
-  if (!equal_without_case(before, text.substr(0, before.size()))) return false;
+  if (!base::same_ignoring_case(before, text.substr(0, before.size()))) return false;
   const auto duration_ms =
       protocol::parse_duration_ms(std::string_view(text).substr(before.size()));
   if (!duration_ms || *duration_ms < 0) return false;
@@ -166,7 +154,7 @@ OptionValue OptionValue::copy() const {
 
 std::expected<OptionValue, std::string> parse_option(const muster_option& option,
                                                      std::string_view text) {
-  Parsed value = parse_by_type(option, trim(text));
+  Parsed value = parse_by_type(option, base::trim(text));
   if (!value) return value;
   if (is_number(option)) {
     if (auto good = check_range(option, *value); !good) return std::unexpected(good.error());
@@ -198,24 +186,16 @@ std::string type_text(const muster_option& option) {
 }
 
 std::optional<std::int64_t> parse_whole_number(std::string_view text) {
-  const Parsed value = parse_integer({}, trim(text));
+  const Parsed value = parse_integer({}, base::trim(text));
   return value ? std::optional(value->integer) : std::nullopt;
-}
-
-std::string_view trim_blanks(std::string_view text) { return trim(text); }
-
-std::string upper_case_of(std::string_view text) {
-  std::string upper(text);
-  for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return upper;
 }
 
 std::vector<std::string> split_list(std::string_view text) {
   std::vector<std::string> items;
-  text = trim(text);
+  text = base::trim(text);
   while (!text.empty()) {
     const std::size_t comma = text.find(',');
-    items.emplace_back(trim(text.substr(0, comma)));
+    items.emplace_back(base::trim(text.substr(0, comma)));
     if (comma == std::string_view::npos) break;
     text.remove_prefix(comma + 1);
     if (text.empty()) items.emplace_back();

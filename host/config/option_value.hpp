@@ -43,8 +43,6 @@ struct OptionValue {
 [[nodiscard]] bool is_number(const muster_option& option);
 [[nodiscard]] std::string type_text(const muster_option& option);  // "an integer"
 [[nodiscard]] std::optional<std::int64_t> parse_whole_number(std::string_view text);
-[[nodiscard]] std::string_view trim_blanks(std::string_view text);
-[[nodiscard]] std::string upper_case_of(std::string_view text);
 [[nodiscard]] std::vector<std::string> split_list(std::string_view text);
 [[nodiscard]] std::string join_list(const std::vector<std::string>& items);
 [[nodiscard]] OptionValue list_value(std::vector<std::string> items);

@@ -6,6 +6,7 @@
 #include "config/text_file.hpp"
 #include "config/toml_nesting.hpp"
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 
 #include <toml++/toml.h>
@@ -112,11 +113,11 @@ std::string advice_on_quotes(std::string_view text, std::size_t number) {
   const std::string_view line = text.substr(0, text.find_first_of("#\n"));
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos) return {};
-  const std::string_view value = trim_blanks(line.substr(equals + 1));
+  const std::string_view value = base::trim(line.substr(equals + 1));
   const bool is_plain = value.find_first_of("\"'[{") == std::string_view::npos;
   if (!is_plain || parse_whole_number(value) || value == "true" || value == "false") return {};
   // Only a name that is certainly no secret's may be shown with its value.
-  const std::string name(trim_blanks(line.substr(0, equals)));
+  const std::string name(base::trim(line.substr(0, equals)));
   const bool is_known = is_kafka_setting(name) || find_setting(name) != nullptr;
   const std::string example = is_known ? name + " = \"" + client::quotable(name, value) + "\""
                                        : std::string("NAME = \"TEXT\"");
@@ -136,7 +137,7 @@ std::optional<std::int64_t> TomlNode::as_integer() const {
 }
 
 std::optional<bool> TomlNode::as_boolean() const {
-  const std::string word = upper_case_of(trim_blanks(text));
+  const std::string word = base::upper_case(base::trim(text));
   return word == "TRUE" || word == "FALSE" ? std::optional(word == "TRUE") : std::nullopt;
 }
 

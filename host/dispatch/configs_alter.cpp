@@ -4,6 +4,8 @@
 
 #include "config/option_value.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 #include <charconv>
 #include <set>
@@ -132,7 +134,7 @@ class Alterer {
   bool may_write_dead_letters() const {
     return !context_.relays || std::ranges::all_of(resource_.configs, [&](const Config& config) {
       if (config.name != "errors.deadletterqueue.topic.name") return true;
-      const std::string_view topic = trim_blanks(config.value.value_or(""));
+      const std::string_view topic = base::trim(config.value.value_or(""));
       return operation(config) == Operation::remove || topic.empty() ||
              is_allowed(context_.authorize, *context_.request, {write_operation, topic_acl, topic});
     });

@@ -2,6 +2,8 @@
 
 #include "config/listener_settings.hpp"
 
+#include <base/ascii.hpp>
+
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
@@ -10,7 +12,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cerrno>
 #include <memory>
 #include <system_error>
@@ -37,11 +38,6 @@ std::expected<std::string, std::string> look_up_ip(const std::string& host, int 
   while (chosen->ai_family != AF_INET && chosen->ai_next != nullptr) chosen = chosen->ai_next;
   if (chosen->ai_family != AF_INET) chosen = first;
   return ip_text(chosen->ai_addr, chosen->ai_addrlen);
-}
-
-std::string upper_case(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return text;
 }
 
 // The canonical form of an IP literal, or an empty string for a name.
@@ -91,13 +87,13 @@ std::string host_and_port(const Address& address) {
 
 std::expected<std::string, std::string> resolve_host(const std::string& host) {
   // A minimal container may have no hosts file.
-  if (upper_case(host) == "LOCALHOST") return "127.0.0.1";
+  if (base::upper_case(host) == "LOCALHOST") return "127.0.0.1";
   return look_up_ip(host, 0);
 }
 
 bool is_loopback(const std::string& host) {
   const std::string ip = ip_literal(host);
-  return ip.starts_with("127.") || ip == "::1" || upper_case(host) == "LOCALHOST";
+  return ip.starts_with("127.") || ip == "::1" || base::upper_case(host) == "LOCALHOST";
 }
 
 std::vector<PortUse> configured_ports(const HostConfig& config) {
@@ -210,7 +206,7 @@ std::vector<std::string> listener_warnings(std::span<const BoundListener> listen
     const auto warn = [&](const std::string& text) {
       warnings.push_back("listener '" + config.name + "' " + text);
     };
-    const std::string name = upper_case(config.name);
+    const std::string name = base::upper_case(config.name);
     const bool names_tls = name.contains("SSL") || name.contains("TLS");
     if ((names_tls && !config.uses_tls) || (name.contains("SASL") && !config.uses_sasl)) {
       const std::string what = config.uses_tls || config.uses_sasl

@@ -2,6 +2,7 @@
 
 #include "net/certificate_set.hpp"
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 #include <client/settings.hpp>
 
@@ -61,15 +62,13 @@ std::expected<AdminToken, std::string> read_admin_token(const std::filesystem::p
                                                         std::vector<std::string>& warnings) {
   const auto text = client::read_small_file(file.string(), "admin token file");
   if (!text) return std::unexpected(text.error().what);
-  constexpr std::string_view blanks = " \t\r\n";
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
   std::string_view token = *text;
   const auto line_at = [&](const char* place) {
     return "line " + std::to_string(1 + std::count(text->data(), place, '\n'));
   };
   if (token.starts_with(byte_order_mark)) token.remove_prefix(byte_order_mark.size());
-  token = token.substr(0, token.find_last_not_of(blanks) + 1);
-  token.remove_prefix(std::min(token.find_first_not_of(blanks), token.size()));
+  token = base::trim(token, " \t\r\n");
   const std::string name = "admin token file '" + file.string() + "' ";
   const auto* const odd = std::ranges::find_if(token, [](char c) { return c <= ' ' || c > '~'; });
   if (odd != token.end() || token.size() < shortest_token || token.size() > longest_token) {

@@ -1,5 +1,7 @@
 #include "observe/valid_text.hpp"
 
+#include <base/ascii.hpp>
+
 #include <bit>
 
 namespace muster::host {
@@ -37,13 +39,8 @@ Character first_character(std::string_view text) {
 }
 
 std::string in_hex(std::string_view prefix, std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string out;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    out += prefix;
-    out += {digits[byte >> 4U], digits[byte & 15U]};
-  }
+  for (const char c : bytes) out.append(prefix) += base::hex_byte(static_cast<std::uint8_t>(c));
   return out;
 }
 

@@ -1,6 +1,8 @@
 // ProbeCache: one hash a line; appended, never rewritten.
 #include "plugins/probe.hpp"
 
+#include <base/ascii.hpp>
+
 #include <xxhash.h>
 
 #include <cerrno>
@@ -17,15 +19,6 @@ constexpr std::size_t block_size = std::size_t{1} << 18;
 // A new border means a new look at everything.
 constexpr const char* cache_name = "probed-plugins-0.1";
 
-std::string hex(std::uint64_t value) {
-  constexpr const char* digits = "0123456789abcdef";
-  std::string text(16, '0');
-  for (int i = 15; i >= 0; --i, value >>= 4U) {
-    text[static_cast<std::size_t>(i)] = digits[value & 15U];
-  }
-  return text;
-}
-
 }  // namespace
 
 ProbeCache::ProbeCache(std::filesystem::path folder) {
@@ -34,7 +27,7 @@ ProbeCache::ProbeCache(std::filesystem::path folder) {
 
 bool ProbeCache::knows(std::uint64_t content_hash) const {
   std::ifstream in(file_);
-  const std::string wanted = hex(content_hash);
+  const std::string wanted = base::hex_number(content_hash);
   for (std::string line; std::getline(in, line);) {
     if (line == wanted) return true;
   }
@@ -45,7 +38,7 @@ void ProbeCache::add(std::uint64_t content_hash) {
   if (file_.empty()) return;
   std::error_code ignored;
   std::filesystem::create_directories(file_.parent_path(), ignored);
-  std::ofstream(file_, std::ios::app) << hex(content_hash) + "\n";
+  std::ofstream(file_, std::ios::app) << base::hex_number(content_hash) + "\n";
 }
 
 std::expected<std::uint64_t, std::string> content_hash(

@@ -4,6 +4,8 @@
 #include "service/host_details.hpp"
 #include "service/storage.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 #include <random>
 
@@ -14,9 +16,7 @@ constexpr std::chrono::milliseconds hand_over_step{5};
 
 std::string new_host_id() {
   std::random_device random;
-  std::string id;
-  for (int i = 0; i < 16; ++i) id += "0123456789abcdef"[random() % 16];
-  return id;
+  return base::hex_number(std::uniform_int_distribution<std::uint64_t>()(random));
 }
 
 // Hosts that do not share their store would each coordinate the same groups on their own.

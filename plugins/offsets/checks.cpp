@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <base/ascii.hpp>
 #include <muster/sdk/text.hpp>
 
 namespace muster::offsets {
@@ -54,25 +55,9 @@ std::int32_t allowed_operations(const Caller& caller, std::string_view group) {
   return bits;
 }
 
-std::string lower(std::string_view text) {
-  std::string out{text};
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
-
-// What Java's trim cuts off.
-std::string_view trim(std::string_view text) {
-  const auto blank = [](char c) { return static_cast<unsigned char>(c) <= ' '; };
-  while (!text.empty() && blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && blank(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 // No filter lets all through; a name that nothing has lets nothing through.
 bool matches(const std::vector<std::string>& filter, std::string_view value) {
-  return filter.empty() || std::ranges::binary_search(filter, lower(value));
+  return filter.empty() || std::ranges::binary_search(filter, base::lower_case(value));
 }
 
 }  // namespace
@@ -200,8 +185,9 @@ std::function<bool(std::string_view)> may_list(const Caller& caller) {
 }
 
 ListFilter::ListFilter(const protocol::ListGroupsRequest& message) {
-  for (const std::string_view state : message.states_filter) states_.push_back(lower(trim(state)));
-  for (const std::string_view type : message.types_filter) types_.push_back(lower(type));
+  for (const std::string_view state : message.states_filter)
+    states_.push_back(base::lower_case(base::java_trim(state)));
+  for (const std::string_view type : message.types_filter) types_.push_back(base::lower_case(type));
   std::ranges::sort(states_);
   std::ranges::sort(types_);
 }

@@ -7,7 +7,7 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 add_library(muster_client STATIC ${sources})
 target_include_directories(muster_client PUBLIC include PRIVATE .)
 target_link_libraries(muster_client
-  PUBLIC muster::protocol OpenSSL::SSL OpenSSL::Crypto
+  PUBLIC muster_base muster::protocol OpenSSL::SSL OpenSSL::Crypto
   PRIVATE Boost::headers Threads::Threads muster_warnings)
 target_compile_definitions(muster_client PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")
 set_target_properties(muster_client PROPERTIES

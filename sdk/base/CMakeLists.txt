@@ -1,2 +1,3 @@
-# What the host and the built-in plugins both need from the operating system. It is not installed.
-muster_plugin_library(muster_base durable_file.cpp)
+# The small mechanisms that the host, the Kafka client and the built-in plugins share. It is not
+# installed, so code that must build out of tree cannot use it.
+muster_plugin_library(muster_base ascii.cpp durable_file.cpp)

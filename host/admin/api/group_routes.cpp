@@ -5,8 +5,9 @@
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_json.hpp"
-#include "observe/ascii_case.hpp"
 #include "observe/json_text.hpp"
+
+#include <base/ascii.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -111,8 +112,10 @@ AdminResponse members_page(const GroupView& view, const Query& query) {
   const std::vector<MemberRow>& rows = view.description.members;
   const RowPage page = page_of(query, view.members_by_lag, [&](std::size_t i, const auto& part) {
     const MemberRow& row = rows[i];
-    return has_part(row.id, part) || has_part(row.client_id, part) ||
-           has_part(row.client_host, part) || (row.instance_id && has_part(*row.instance_id, part));
+    return base::contains_ignoring_case(row.id, part) ||
+           base::contains_ignoring_case(row.client_id, part) ||
+           base::contains_ignoring_case(row.client_host, part) ||
+           (row.instance_id && base::contains_ignoring_case(*row.instance_id, part));
   });
   Json members = Json::array();
   for (const std::size_t i : page.indexes) {
@@ -144,7 +147,7 @@ AdminResponse offsets_page(const GroupView& view, const Query& query) {
   }
   const std::vector<OffsetRow>& rows = description.offsets;
   const RowPage page = page_of(query, view.offsets_by_lag, [&](std::size_t i, const auto& part) {
-    return has_part(rows[i].topic, part);
+    return base::contains_ignoring_case(rows[i].topic, part);
   });
   Json offsets = Json::array();
   for (const std::size_t i : page.indexes) offsets.emplace_back(rows[i]);

@@ -3,7 +3,8 @@
 #include "admin/api/survey.hpp"
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/group_json.hpp"
-#include "observe/ascii_case.hpp"
+
+#include <base/ascii.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -67,10 +68,10 @@ class GroupQuery {
 
   [[nodiscard]] bool passes(const ListedGroup& group) const {
     const auto fits = [](const std::string& wanted, const std::string& value) {
-      return wanted.empty() || std::ranges::equal(wanted, value, same_ascii_letter);
+      return wanted.empty() || base::same_ignoring_case(wanted, value);
     };
     return fits(type_, group.kind->type) && fits(state_, group.kind->state) &&
-           has_part(group.id, search_);
+           base::contains_ignoring_case(group.id, search_);
   }
 
   std::string search_;

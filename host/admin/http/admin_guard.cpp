@@ -1,6 +1,6 @@
 #include "admin/http/admin_guard.hpp"
 
-#include "observe/ascii_case.hpp"
+#include <base/ascii.hpp>
 
 #include <algorithm>
 
@@ -10,7 +10,8 @@ namespace {
 bool has_token(const AdminAccess& access, const HeaderLookup& header) {
   constexpr std::string_view scheme = "bearer ";
   const std::string_view field = header("Authorization").value_or("");
-  if (!access.accepts_token || ascii_lower(field.substr(0, scheme.size())) != scheme) return false;
+  if (!access.accepts_token || base::lower_case(field.substr(0, scheme.size())) != scheme)
+    return false;
   const std::size_t token = field.find_first_not_of(' ', scheme.size());
   return access.accepts_token(field.substr(std::min(token, field.size())));
 }
@@ -27,8 +28,8 @@ bool is_from_other_origin(HttpMethod method, Audience audience, const HeaderLook
   // A proxy may have replaced Host. The console's files are public, and its own field cannot come
   // from another origin, which would need a CORS preflight to succeed.
   if (!origin || audience == Audience::browsers || header("X-Muster-Console")) return false;
-  const std::string own = ascii_lower(header("Host").value_or(""));
-  const std::string theirs = ascii_lower(*origin);
+  const std::string own = base::lower_case(header("Host").value_or(""));
+  const std::string theirs = base::lower_case(*origin);
   return theirs != "http://" + own && theirs != "https://" + own;
 }
 
@@ -54,7 +55,7 @@ std::string host_name_in(std::string_view authority) {
   if (authority.starts_with('[')) return std::string(authority.substr(0, authority.find(']') + 1));
   authority = authority.substr(0, authority.find(':'));
   if (authority.ends_with('.')) authority.remove_suffix(1);
-  return ascii_lower(authority);
+  return base::lower_case(authority);
 }
 
 bool is_allowed_host(const AdminAccess& access, const std::string& name) {

@@ -2,6 +2,8 @@
 
 #include "observe/valid_text.hpp"
 
+#include <base/ascii.hpp>
+
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -161,15 +163,12 @@ std::int64_t Query::integer(const std::string& name) const {
 
 std::string encode_key(std::string_view id) {
   if (is_dot_segment(id)) return "=" + std::string(id);
-  constexpr std::string_view hex = "0123456789ABCDEF";
   std::string key;
   for (const char c : id) {
-    if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-        std::string_view("-._~").contains(c)) {
+    if (base::is_letter_or_digit(c) || std::string_view("-._~").contains(c)) {
       key += c;
     } else {
-      const auto byte = static_cast<unsigned char>(c);
-      key += {'%', hex[byte / 16], hex[byte % 16]};
+      key += '%' + base::upper_case(base::hex_byte(static_cast<std::uint8_t>(c)));
     }
   }
   return key;

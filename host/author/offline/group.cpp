@@ -4,6 +4,7 @@
 
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/task_assignor.h>
+#include <base/ascii.hpp>
 
 #include <algorithm>
 #include <array>
@@ -146,10 +147,8 @@ std::uint64_t stable_hash(std::string_view text) {
 
 std::string hash_digits(std::string_view text, int count) {
   // The multiplication spreads the last bytes over the leading digits.
-  std::uint64_t hash = stable_hash(text) * 0x9E3779B97F4A7C15U;
-  std::string digits;
-  for (; std::ssize(digits) < count; hash <<= 4) digits += "0123456789abcdef"[hash >> 60];
-  return digits;
+  const std::uint64_t hash = stable_hash(text) * 0x9E3779B97F4A7C15U;
+  return base::hex_number(hash).substr(0, static_cast<std::size_t>(count));
 }
 
 std::string to_string(Change change) {

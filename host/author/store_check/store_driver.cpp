@@ -4,6 +4,8 @@
 #include "plugins/probe_host.hpp"
 #include "runtime/bytes.hpp"
 
+#include <base/ascii.hpp>
+
 #include <array>
 #include <span>
 
@@ -66,14 +68,13 @@ std::string code_name(muster_code code) {
 
 std::string printable(std::string_view bytes) {
   constexpr std::size_t shown = 24;
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text = "'";
   for (const char letter : bytes.substr(0, shown)) {
     const auto byte = static_cast<unsigned char>(letter);
     if (byte >= ' ' && byte <= '~') {
       text += letter;
     } else {
-      text += {'\\', 'x', digits[byte / 16], digits[byte % 16]};
+      text += "\\x" + base::hex_byte(byte);
     }
   }
   return text + (bytes.size() > shown ? "...' (" + std::to_string(bytes.size()) + " bytes)" : "'");

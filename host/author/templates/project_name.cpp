@@ -1,7 +1,8 @@
 #include "author/templates/project_name.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
-#include <cctype>
 #include <string_view>
 
 namespace muster::host {
@@ -66,8 +67,8 @@ std::string snake_name(std::string name) {
 std::string camel_name(const std::string& name) {
   std::string camel;
   bool starts_word = true;
-  for (const unsigned char c : snake_name(name)) {
-    if (c != '_') camel += static_cast<char>(starts_word ? std::toupper(c) : c);
+  for (const char c : snake_name(name)) {
+    if (c != '_') camel += starts_word ? base::to_upper(c) : c;
     starts_word = c == '_';
   }
   return camel;

@@ -4,6 +4,7 @@
 #include "config/option_value.hpp"
 #include "config/properties.hpp"
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 
 #include <algorithm>
@@ -31,7 +32,7 @@ class JaasScanner {
   explicit JaasScanner(std::string_view text) : rest_(text) {}
 
   bool at_end() {
-    rest_ = trim_blanks(rest_);
+    rest_ = base::trim(rest_);
     return rest_.empty();
   }
 
@@ -145,7 +146,7 @@ class CommandConfigReader {
   void add(Property property) {
     const auto& known = client_property_names();
     if (std::ranges::count(known, property.name) != 0) {
-      property.value = std::string(trim_blanks(property.value));
+      property.value = std::string(base::trim(property.value));
       properties_[property.name] = property;
     } else if (const auto near = nearest_name(property.name, known, 2); !near.empty()) {
       refuse(property, "unknown property '" + property.name + "'; did you mean '" + near + "'?");
@@ -210,14 +211,14 @@ class CommandConfigReader {
 
     if (const auto at = properties_.find("ssl.endpoint.identification.algorithm");
         at != properties_.end()) {
-      const std::string algorithm = upper_case_of(at->second.value);
+      const std::string algorithm = base::upper_case(at->second.value);
       files.verify_host_name = algorithm == "HTTPS";
       if (!files.verify_host_name && !algorithm.empty() && algorithm != "NONE") {
         refuse(at->second, at->first + " must be https, none or empty");
       }
     }
     if (const Property* verify = find({"enable.ssl.certificate.verification"});
-        verify != nullptr && upper_case_of(verify->value) == "FALSE") {
+        verify != nullptr && base::upper_case(verify->value) == "FALSE") {
       refuse(*verify, "certificates are always verified; name the CA in ssl.ca.location instead");
     }
     if (const Property* revoked = find({"ssl.crl.location"})) {
@@ -230,7 +231,7 @@ class CommandConfigReader {
     const Property& wanted_by = properties_.at("security.protocol");
     const Property* const given = find({"sasl.mechanism", "sasl.mechanisms"});
     const auto mechanism =
-        client::parse_mechanism(given == nullptr ? "" : upper_case_of(given->value));
+        client::parse_mechanism(given == nullptr ? "" : base::upper_case(given->value));
     if (!mechanism) {
       refuse(given == nullptr ? wanted_by : *given,
              "sasl.mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, but is " +
@@ -257,7 +258,7 @@ class CommandConfigReader {
              "password=\"PASSWORD\";");
       return;
     }
-    if (upper_case_of((*options)["tokenauth"]) == "TRUE") {
+    if (base::upper_case((*options)["tokenauth"]) == "TRUE") {
       refuse(jaas, "delegation tokens are not supported");
     }
     settings.user = (*options)["username"];

@@ -1,4 +1,5 @@
 // The `weighted` assignor gives members partitions in proportion to their configured capacity.
+#include <base/ascii.hpp>
 #include <muster/sdk/plugin.hpp>
 
 #include <pools/member_patterns.hpp>
@@ -30,12 +31,6 @@ constexpr muster_option group_weights = pools::group_override(host_weights);
 // Weights are kept in thousandths, so that equal ratios compare equal.
 constexpr std::uint32_t unit_weight = 1000;
 
-std::string_view trimmed(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
-
 std::optional<std::uint32_t> parse_weight(std::string_view text) {
   double weight = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), weight);
@@ -53,9 +48,9 @@ class WeightTable {
       if (separator == 0 || separator == std::string_view::npos) {
         patterns_.refuse(entry, "must have the form PATTERN=WEIGHT");
       }
-      const auto weight = parse_weight(trimmed(entry.substr(separator + 1)));
+      const auto weight = parse_weight(base::trim(entry.substr(separator + 1), " "));
       if (!weight) patterns_.refuse(entry, "needs a weight of 0, or from 0.001 to 1000000");
-      const std::string_view pattern = trimmed(entry.substr(0, separator));
+      const std::string_view pattern = base::trim(entry.substr(0, separator), " ");
       if (pattern.contains('='))
         patterns_.refuse(entry, "has two weights; separate entries with commas");
       patterns_.add(pattern);

@@ -1,5 +1,6 @@
 // Parses RE2/J's syntax in one pass, without recursion. The output has only byte classes, anchors,
 // groups and repetitions, which every version of RE2 reads in the same way.
+#include <base/ascii.hpp>
 #include <muster/protocol/java_string.hpp>
 #include <patterns/pattern.hpp>
 
@@ -56,8 +57,7 @@ char32_t digit_value(char32_t c) {
 bool is_alphanumeric(char32_t c) { return digit_value(c) < 36; }
 
 std::string hex_escape(std::size_t byte) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  return {'\\', 'x', digits[byte >> 4U], digits[byte & 15U]};
+  return "\\x" + base::hex_byte(static_cast<std::uint8_t>(byte));
 }
 
 struct Repetition {

@@ -1,7 +1,7 @@
 # What the plugins that work with an upstream share: libraries, no plugin.
 add_library(muster_deployment INTERFACE)
 target_include_directories(muster_deployment INTERFACE "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>")
-target_link_libraries(muster_deployment INTERFACE muster::sdk)
+target_link_libraries(muster_deployment INTERFACE muster::sdk muster_base)
 
 muster_plugin_library(muster_upstream access.cpp)
 target_link_libraries(muster_upstream PUBLIC muster_deployment muster_client)

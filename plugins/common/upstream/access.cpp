@@ -1,7 +1,6 @@
 #include <upstream/access.hpp>
 
-#include <cctype>
-
+#include <base/ascii.hpp>
 #include <client/connection.hpp>
 #include <muster/protocol/apis.hpp>
 
@@ -70,9 +69,7 @@ Access Access::read(const sdk::Options& options, std::string_view client_id) {
   service.client_id = client_id;
   // The host has checked both against their declared values, without regard to case.
   service.protocol = client::parse_security_protocol(text_of("upstream.security.protocol")).value();
-  std::string mechanism = text_of("upstream.sasl.mechanism");
-  std::ranges::transform(mechanism, mechanism.begin(),
-                         [](unsigned char letter) { return std::toupper(letter); });
+  const std::string mechanism = base::upper_case(text_of("upstream.sasl.mechanism"));
   service.mechanism = client::parse_mechanism(mechanism).value();
   service.tls.ca = text_of("upstream.ssl.ca.location");
   service.tls.certificate = text_of("upstream.ssl.certificate.location");

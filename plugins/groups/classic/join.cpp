@@ -1,5 +1,7 @@
 #include "join.hpp"
 
+#include <base/ascii.hpp>
+
 #include <algorithm>
 #include <array>
 #include <set>
@@ -27,13 +29,11 @@ SharedProtocols to_protocols(const protocol::JoinGroupRequest& message) {
 
 // "client-6ba7b810-9dad-41d1-80b4-00c04fd430c8", as Kafka's members are called.
 std::string new_member_id(std::string_view of, const sdk::Host& host) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string id(of);
   const sdk::Uuid uuid = host.random_uuid();
   for (std::size_t i = 0; i < uuid.bytes.size(); ++i) {
     if (i == 0 || i == 4 || i == 6 || i == 8 || i == 10) id += '-';
-    id += digits[uuid.bytes[i] >> 4];
-    id += digits[uuid.bytes[i] & 0x0F];
+    id += base::hex_byte(uuid.bytes[i]);
   }
   return id;
 }

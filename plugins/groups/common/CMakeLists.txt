@@ -6,4 +6,4 @@ muster_plugin_library(group_common assignor_choice.cpp assignor_requests.cpp com
   scheduler.cpp subscriptions.cpp
   classic_answers.cpp classic_records.cpp classic_requests.cpp embedded_protocol.cpp
   blockers.cpp)
-target_link_libraries(group_common PUBLIC muster::sdk muster::protocol)
+target_link_libraries(group_common PUBLIC muster::sdk muster::protocol muster_base)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include <base/ascii.hpp>
 #include <base/durable_file.hpp>
 #include <muster/sdk/coordinator_metrics.hpp>
 
@@ -16,8 +17,7 @@ constexpr std::string_view name_rule = "1 to 200 ASCII letters, digits, '.', '_'
 
 bool is_valid_name(std::string_view name) {
   const auto allowed = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
+    return base::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
   };
   return !name.empty() && name.size() <= 200 && std::ranges::all_of(name, allowed);
 }

@@ -1,4 +1,5 @@
 // The parsers and writers of PLAIN and SCRAM messages, and base64.
+#include <base/ascii.hpp>
 #include <client/sasl.hpp>
 
 #include <openssl/evp.h>
@@ -110,9 +111,7 @@ Result<PlainMessage> parse_plain(std::string_view message) {
 bool ScramClientFirst::uses_token() const {
   // Java's Boolean.parseBoolean ignores case.
   const auto found = extensions.find("tokenauth");
-  return found != extensions.end() &&
-         std::ranges::equal(found->second, std::string_view("true"),
-                            [](char given, char lower) { return (given | 0x20) == lower; });
+  return found != extensions.end() && base::same_ignoring_case(found->second, "true");
 }
 
 Result<ScramClientFirst> parse_client_first(std::string_view message) {

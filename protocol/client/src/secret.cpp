@@ -1,5 +1,6 @@
 #include <client/secret.hpp>
 
+#include <base/ascii.hpp>
 #include <muster/protocol/java_string.hpp>
 
 #include <algorithm>
@@ -24,21 +25,15 @@ bool ends_with_any(std::string_view text, Phrases phrases) {
   return std::ranges::any_of(phrases, [&](std::string_view one) { return text.ends_with(one); });
 }
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
-
 // "MY_API_KEY" becomes ".my.api.key.".
 std::string dotted_words(std::string_view name) {
-  std::string words = "." + in_lower_case(name) + ".";
+  std::string words = "." + base::lower_case(name) + ".";
   std::ranges::replace_if(words, [](unsigned char c) { return std::isalnum(c) == 0; }, '.');
   return words;
 }
 
 bool assigns_secret(std::string_view text) {
-  return contains_any(in_lower_case(text), {"password=", "password =", "secret=", "token="});
+  return contains_any(base::lower_case(text), {"password=", "password =", "secret=", "token="});
 }
 
 // PEM text, further lines of a file, a secret's assignment, or USER:PASSWORD@HOST.
@@ -61,7 +56,7 @@ bool looks_like_path(std::string_view value) {
   if (folder.empty()) return false;
   const std::string_view missing = value.substr(std::min(folder.native().size() + 1, value.size()));
   return missing.size() < shortest_random_secret ||
-         (missing.contains('/') && missing == in_lower_case(missing));
+         (missing.contains('/') && missing == base::lower_case(missing));
 }
 
 bool is_invisible(char16_t unit) {

@@ -1,12 +1,12 @@
 #include <client/settings.hpp>
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 #include <client/socket.hpp>
 
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <system_error>
 
@@ -24,9 +24,8 @@ std::string_view name(SecurityProtocol protocol) {
 
 std::optional<SecurityProtocol> parse_security_protocol(std::string_view text) {
   using enum SecurityProtocol;
-  const auto upper = [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; };
   for (const SecurityProtocol each : {plaintext, ssl, sasl_plaintext, sasl_ssl}) {
-    if (std::ranges::equal(text, name(each), {}, upper)) return each;
+    if (base::same_ignoring_case(text, name(each))) return each;
   }
   return std::nullopt;
 }

@@ -1,5 +1,6 @@
 #include <client/socket.hpp>
 
+#include <base/ascii.hpp>
 #include <client/secret.hpp>
 
 #include <netdb.h>
@@ -27,12 +28,6 @@ std::unexpected<Failure> connect_failure(int error, const Address& address) {
                                       std::generic_category().message(error));
 }
 
-std::string_view without_blanks(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
 }  // namespace
 
 std::string Address::text() const {
@@ -44,7 +39,7 @@ Result<Address> parse_address(std::string_view text) {
     return fail(Cause::settings,
                 "'" + quotable({}, text) + "' is not a valid address: " + std::string(why));
   };
-  std::string_view rest = without_blanks(text);
+  std::string_view rest = base::trim(text, " \t");
   if (const std::size_t at = rest.find("://"); at != std::string_view::npos) {
     rest.remove_prefix(at + 3);
   }

@@ -1,5 +1,7 @@
 #include <client/subject.hpp>
 
+#include <base/ascii.hpp>
+
 #include <openssl/err.h>
 #include <openssl/x509.h>
 
@@ -79,11 +81,7 @@ std::optional<std::string> java_attribute(const X509_NAME_ENTRY* entry) {
   const auto encoded = output_of(value, i2d_ASN1_PRINTABLE);
   if (!encoded) return std::nullopt;
   out += "=#";
-  for (const char byte : *encoded) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    out += digits[static_cast<unsigned char>(byte) / 16];
-    out += digits[static_cast<unsigned char>(byte) % 16];
-  }
+  for (const char byte : *encoded) out += base::hex_byte(static_cast<std::uint8_t>(byte));
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 
+#include <base/ascii.hpp>
 #include <muster/sdk/text.hpp>
 
 #include "topics/topic_config_words.hpp"
@@ -75,11 +76,7 @@ constexpr Definition definitions[] = {
     {"unclean.leader.election.enable", Type::boolean, "false"},
 };
 
-std::string_view trim(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
-}
+std::string_view trim(std::string_view text) { return base::trim(text, " \t\r\n"); }
 
 std::vector<std::string_view> split(std::string_view text) {
   std::vector<std::string_view> items;
@@ -105,14 +102,6 @@ std::optional<Number> number(std::string_view text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
   return value;
-}
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
 }
 
 std::string fault(const Definition& of, std::string_view value, std::string_view why) {
@@ -174,7 +163,7 @@ std::optional<std::string> throttled_replicas_fault(const Definition& of, std::s
 std::optional<std::string> value_fault(const Definition& of, std::string_view value) {
   switch (of.type) {
     case Type::boolean: {
-      const std::string text = lower(trim(value));
+      const std::string text = base::lower_case(trim(value));
       if (text == "true" || text == "false") return std::nullopt;
       return fault(of, value, "Expected value to be either true or false");
     }
@@ -292,7 +281,7 @@ std::optional<std::string> conflict(const Effective& effective) {
     return sdk::text("conflict topic config setting min.compaction.lag.ms (", least,
                      ") > max.compaction.lag.ms (", most, ")");
   }
-  if (lower(effective.text("remote.storage.enable")) == "true") {
+  if (base::lower_case(effective.text("remote.storage.enable")) == "true") {
     return "Tiered Storage functionality is disabled in the broker. Topic cannot be configured "
            "with remote log storage.";
   }
@@ -369,7 +358,7 @@ std::string TopicConfig::list_text(const std::vector<std::string>& items) {
 std::string TopicConfig::as_parsed(const ConfigEntry& entry, std::string_view value) {
   const std::string_view trimmed = trim(value);
   switch (entry.type) {
-    case boolean_type: return lower(trimmed);
+    case boolean_type: return base::lower_case(trimmed);
     case list_type: return list_text(list_items(value));
     default: return std::string(trimmed.starts_with('+') ? trimmed.substr(1) : trimmed);
   }

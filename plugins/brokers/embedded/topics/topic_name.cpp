@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include <base/ascii.hpp>
 #include <muster/sdk/text.hpp>
 
 namespace muster::embedded {
@@ -13,10 +14,7 @@ constexpr std::size_t max_name_length = 249;
 constexpr std::array<std::string_view, 3> internal_topics = {
     "__consumer_offsets", "__share_group_state", "__transaction_state"};
 
-bool legal(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-         c == '_' || c == '-';
-}
+bool legal(char c) { return base::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; }
 
 }  // namespace
 

@@ -1,10 +1,9 @@
 // Checks of a heartbeat that need no group. Pure, any thread.
 #include "membership/validate.hpp"
 
+#include <base/ascii.hpp>
 #include <muster/sdk/rollout.hpp>
 #include <muster/sdk/text.hpp>
-
-#include <algorithm>
 
 #include "membership/member.hpp"
 
@@ -17,12 +16,9 @@ constexpr std::int16_t member_id_required_version = 1;
 
 Refusal invalid(std::string message) { return {Error::invalid_request, std::move(message)}; }
 
-// As Java's trim sees it.
-bool is_blank(std::string_view text) {
-  return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
+bool is_blank(std::optional<std::string_view> text) {
+  return text && base::java_trim(*text).empty();
 }
-
-bool is_blank(std::optional<std::string_view> text) { return text && is_blank(*text); }
 
 std::optional<Refusal> check_ids(const HeartbeatRequest& heartbeat, std::int16_t version) {
   const bool needs_member_id = version >= member_id_required_version ||

@@ -1,9 +1,8 @@
 // Checks of a heartbeat that need no group. Pure, any thread.
 #include "membership/validate.hpp"
 
+#include <base/ascii.hpp>
 #include <muster/protocol/java_string.hpp>
-
-#include <algorithm>
 
 #include "membership/member.hpp"
 
@@ -16,9 +15,8 @@ constexpr std::size_t longest_member_id = 36;  // a UUID in text
 
 Refusal invalid(std::string message) { return {Error::invalid_request, std::move(message)}; }
 
-// As Java's trim sees it.
-bool is_blank(std::string_view text) {
-  return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
+bool is_blank(std::optional<std::string_view> text) {
+  return text && base::java_trim(*text).empty();
 }
 
 }  // namespace
@@ -48,7 +46,7 @@ std::optional<Refusal> check_permission(const HeartbeatRequest& heartbeat,
 std::optional<Refusal> check_request(const HeartbeatRequest& heartbeat) {
   if (is_blank(heartbeat.member_id)) return invalid("MemberId can't be empty.");
   if (is_blank(heartbeat.group_id)) return invalid("GroupId can't be empty.");
-  if (heartbeat.rack_id && is_blank(*heartbeat.rack_id)) return invalid("RackId can't be empty.");
+  if (is_blank(heartbeat.rack_id)) return invalid("RackId can't be empty.");
   const auto& names = heartbeat.subscribed_topic_names;
   if (heartbeat.member_epoch == join_epoch && (!names || names->empty())) {
     return invalid("SubscribedTopicNames must be set in first request.");

@@ -1,5 +1,6 @@
 #include "classic/subscription_info.hpp"
 
+#include <base/ascii.hpp>
 #include <muster/protocol/reader.hpp>
 #include <muster/protocol/writer.hpp>
 
@@ -117,12 +118,10 @@ protocol::Buffer SubscriptionInfo::encode() const {
 }
 
 std::string SubscriptionInfo::process_id_text() const {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
   for (std::size_t i = 0; i < process_id.bytes.size(); ++i) {
     if (follows_dash(i)) text += '-';
-    text += digits[process_id.bytes[i] / 16U];
-    text += digits[process_id.bytes[i] % 16U];
+    text += base::hex_byte(process_id.bytes[i]);
   }
   return text;
 }

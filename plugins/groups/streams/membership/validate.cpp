@@ -1,6 +1,7 @@
 // Checks of a heartbeat that need no group. Pure, any thread.
 #include "membership/validate.hpp"
 
+#include <base/ascii.hpp>
 #include <muster/sdk/text.hpp>
 
 #include <algorithm>
@@ -25,12 +26,9 @@ Refusal invalid_topology(std::string message) {
   return {Error::streams_invalid_topology, std::move(message)};
 }
 
-// As Java's trim sees it.
-bool is_blank(std::string_view text) {
-  return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
+bool is_blank(std::optional<std::string_view> text) {
+  return text && base::java_trim(*text).empty();
 }
-
-bool is_blank(std::optional<std::string_view> text) { return text && is_blank(*text); }
 
 bool is_kafkas_own(std::string_view topic) {
   return topic == "__consumer_offsets" || topic == "__transaction_state" ||
@@ -39,10 +37,8 @@ bool is_kafkas_own(std::string_view topic) {
 
 bool is_no_topic_name(std::string_view name) {
   if (name.empty() || name == "." || name == ".." || name.size() > longest_topic_name) return true;
-  return !std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
-  });
+  return !std::ranges::all_of(
+      name, [](char c) { return base::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; });
 }
 
 template <class Predicate>

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include <base/ascii.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::upstream {
@@ -18,16 +19,12 @@ inline constexpr sdk::DeclaredOption cluster_name_option =
 
 inline constexpr std::size_t cluster_name_size_max = 100;
 
-constexpr bool is_letter_or_digit(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
-
 // Returns an empty string if the option is not set. Throws sdk::Failure if the name cannot be part
 // of a topic's name.
 inline std::string cluster_name(const sdk::Options& options) {
   const std::string_view name = sdk::StringOption(options, "cluster.name")();
   const auto is_legal = [](char c) {
-    return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
+    return base::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
   };
   if (name.size() <= cluster_name_size_max && std::ranges::all_of(name, is_legal)) {
     return std::string(name);
@@ -45,10 +42,8 @@ inline std::string state_name(std::string_view cluster, std::string_view space) 
   if (space != "groups") {
     name += '-';
     for (const char c : space) {
-      constexpr std::string_view digits = "0123456789abcdef";
-      const auto byte = static_cast<unsigned char>(c);
-      name += is_letter_or_digit(c) ? sdk::text(c)
-                                    : sdk::text('-', digits[byte / 16], digits[byte % 16]);
+      name += base::is_letter_or_digit(c) ? sdk::text(c)
+                                          : '-' + base::hex_byte(static_cast<std::uint8_t>(c));
     }
   }
   return sdk::text(name, '_', cluster);
