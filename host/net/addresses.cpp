@@ -3,6 +3,7 @@
 #include "config/listener_settings.hpp"
 
 #include <base/ascii.hpp>
+#include <base/descriptor.hpp>
 
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -69,13 +70,11 @@ int bind_briefly(const std::string& ip, std::uint16_t port) {
   addrinfo* found = nullptr;
   if (::getaddrinfo(ip.c_str(), std::to_string(port).c_str(), &hints, &found) != 0) return EINVAL;
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(found, ::freeaddrinfo);
-  const int socket = ::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (socket < 0) return errno;
+  const base::Descriptor socket(::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (socket.get() < 0) return errno;
   const int on = 1;
-  (void)::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  const int error = ::bind(socket, found->ai_addr, found->ai_addrlen) == 0 ? 0 : errno;
-  ::close(socket);
-  return error;
+  (void)::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  return ::bind(socket.get(), found->ai_addr, found->ai_addrlen) == 0 ? 0 : errno;
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include "config/local_socket.hpp"
 
+#include <base/descriptor.hpp>
+
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -31,13 +33,11 @@ int bind_to(int socket, const sockaddr_un& address) {
 
 // A full backlog is a living host as well.
 bool somebody_listens(const sockaddr_un& address) {
-  const int socket = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (socket < 0) return true;
-  const int failed =
-      ::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ? 0
-                                                                                          : errno;
-  ::close(socket);
-  return failed != ECONNREFUSED && failed != ENOENT;
+  const base::Descriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (socket.get() < 0) return true;
+  const auto* const peer = reinterpret_cast<const sockaddr*>(&address);
+  if (::connect(socket.get(), peer, sizeof address) == 0) return true;
+  return errno != ECONNREFUSED && errno != ENOENT;
 }
 
 // Empty: the way is free.

@@ -11,7 +11,6 @@
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <optional>
 #include <string_view>
@@ -108,23 +107,12 @@ std::expected<std::shared_ptr<const PrivateCopy>, std::string> PrivateCopy::of(
       copy->mirror(folder, *levels);
       break;
     } catch (const std::system_error& error) {
-      copy->remove_mirror();
+      copy->mirror_.reset();
+      copy->mirror_lock_ = {};
       copy->mirror_error_ = error.what();
     }
   }
   return copy;
-}
-
-PrivateCopy::~PrivateCopy() {
-  remove_mirror();
-  if (file_ >= 0) ::close(file_);
-}
-
-void PrivateCopy::remove_mirror() {
-  std::error_code ignored;
-  if (is_mirrored()) fs::remove_all(mirror_, ignored);  // does not follow the links
-  if (mirror_lock_ >= 0) ::close(std::exchange(mirror_lock_, -1));
-  mirror_.clear();
 }
 
 void PrivateCopy::store(const std::string& image) {
@@ -132,35 +120,33 @@ void PrivateCopy::store(const std::string& image) {
   constexpr std::size_t longest_name = 249;
   const std::string name =
       original_.string().size() <= longest_name ? original_.string() : "plugin";
-  file_ = ::memfd_create(name.c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING);
-  if (file_ < 0) throw_errno("memfd_create");
+  file_ = base::Descriptor(::memfd_create(name.c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING));
+  if (file_.get() < 0) throw_errno("memfd_create");
   for (std::size_t at = 0; at < image.size();) {
-    const ssize_t written = ::write(file_, &image[at], image.size() - at);
+    const ssize_t written = ::write(file_.get(), &image[at], image.size() - at);
     if (written < 0 && errno != EINTR) throw_errno("write");
     if (written > 0) at += static_cast<std::size_t>(written);
   }
-  if (::fcntl(file_, F_ADD_SEALS, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW) != 0)
+  if (::fcntl(file_.get(), F_ADD_SEALS, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW) != 0)
     throw_errno("seal");
-  path_ = unique_path_of(file_);
+  path_ = unique_path_of(file_.get());
 }
 
 void PrivateCopy::mirror(const fs::path& folder, int parent_levels) {
-  std::string root = (fs::absolute(folder) / "muster-plugin-XXXXXX").string();
-  if (::mkdtemp(root.data()) == nullptr) throw_errno("cannot create " + root);
-  mirror_ = root;
+  const fs::path& root = mirror_.emplace("muster-plugin", folder).path();
   // systemd-tmpfiles leaves a locked directory alone.
-  mirror_lock_ = ::open(root.c_str(), O_RDONLY | O_CLOEXEC);
-  if (mirror_lock_ >= 0) (void)::flock(mirror_lock_, LOCK_EX | LOCK_NB);
+  mirror_lock_ = base::Descriptor(::open(root.c_str(), O_RDONLY | O_CLOEXEC));
+  if (mirror_lock_.get() >= 0) (void)::flock(mirror_lock_.get(), LOCK_EX | LOCK_NB);
 
   fs::path real = fs::canonical(fs::absolute(original_).parent_path()) / original_.filename();
-  const fs::path link = mirror_ / real.relative_path();
+  const fs::path link = root / real.relative_path();
   fs::create_directories(link.parent_path());
-  fs::create_symlink(fs::canonical("/proc/self") / "fd" / std::to_string(file_), link);
+  fs::create_symlink(fs::canonical("/proc/self") / "fd" / std::to_string(file_.get()), link);
   for (int level = 0; level <= parent_levels && real.has_relative_path(); ++level) {
     for (const auto& entry : fs::directory_iterator(
              real.parent_path(), fs::directory_options::skip_permission_denied)) {
       if (entry.path() != real)
-        fs::create_symlink(entry.path(), mirror_ / entry.path().relative_path());
+        fs::create_symlink(entry.path(), root / entry.path().relative_path());
     }
     real = real.parent_path();
   }

@@ -5,10 +5,14 @@
 // relative to itself is loaded through a temporary directory of links that mirrors its own.
 #pragma once
 
+#include <base/descriptor.hpp>
+#include <base/temporary_directory.hpp>
+
 #include <cstdint>
 #include <expected>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace muster::host {
@@ -17,9 +21,6 @@ class PrivateCopy {
  public:
   [[nodiscard]] static std::expected<std::shared_ptr<const PrivateCopy>, std::string> of(
       const std::filesystem::path& original);
-  ~PrivateCopy();
-  PrivateCopy(const PrivateCopy&) = delete;
-  PrivateCopy& operator=(const PrivateCopy&) = delete;
 
   // What to load. No other copy of this process ever has the same path.
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
@@ -27,25 +28,24 @@ class PrivateCopy {
   // The content_hash of the whole original.
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
   // Whether the library may need `path` after it is mapped.
-  [[nodiscard]] bool is_mirrored() const { return !mirror_.empty(); }
+  [[nodiscard]] bool is_mirrored() const { return mirror_.has_value(); }
   // Returns `message` with the original's path in place of the copy's, and with the reason why a
   // mirror is missing.
   [[nodiscard]] std::string naming_original(std::string message) const;
 
  private:
   PrivateCopy() = default;
-  // The first two throw std::system_error.
+  // Both throw std::system_error.
   void store(const std::string& image);
   void mirror(const std::filesystem::path& folder, int parent_levels);
-  void remove_mirror();
 
   std::filesystem::path original_;
   std::filesystem::path path_;
-  std::filesystem::path mirror_;
   std::string mirror_error_;
   std::uint64_t hash_ = 0;
-  int file_ = -1;
-  int mirror_lock_ = -1;
+  base::Descriptor file_;
+  base::Descriptor mirror_lock_;
+  std::optional<base::TemporaryDirectory> mirror_;
 };
 
 // For a child process: the original of the private copy at `path`, or an empty path if it is

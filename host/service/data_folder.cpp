@@ -2,6 +2,7 @@
 #include "service/data_folder.hpp"
 
 #include <base/durable_file.hpp>
+#include <base/temporary_directory.hpp>
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -10,7 +11,6 @@
 #include <array>
 #include <cerrno>
 #include <charconv>
-#include <cstdlib>
 #include <system_error>
 
 namespace muster::host {
@@ -48,7 +48,6 @@ void write_pid(int file) {
 }  // namespace
 
 std::error_code why_unwritable(const fs::path& folder) {
-  const auto last_error = [] { return std::error_code(errno, std::generic_category()); };
   std::error_code error;
   const fs::path wanted = fs::absolute(folder, error);
   fs::path present = wanted;
@@ -57,21 +56,19 @@ std::error_code why_unwritable(const fs::path& folder) {
     present = present.parent_path();
   }
   if (!fs::is_directory(present, error)) return std::make_error_code(std::errc::not_a_directory);
-  if (::access(present.c_str(), W_OK | X_OK) != 0) return last_error();
+  if (::access(present.c_str(), W_OK | X_OK) != 0) return {errno, std::generic_category()};
   if (present == wanted) return {};
   // Permissions do not tell whether the file system takes a new directory.
-  std::string trial = present / ".muster-XXXXXX";
-  if (::mkdtemp(trial.data()) == nullptr) return last_error();
-  ::rmdir(trial.c_str());
+  try {
+    const base::TemporaryDirectory trial(".muster", present);
+  } catch (const std::system_error& failure) {
+    return failure.code();
+  }
   return {};
 }
 
 DataFolder::DataFolder(fs::path root, fs::path scratch)
     : root_(fs::absolute(root).lexically_normal()), scratch_(std::move(scratch)) {}
-
-DataFolder::~DataFolder() {
-  if (locked_ >= 0) ::close(locked_);
-}
 
 std::string DataFolder::fault() const {
   const std::lock_guard hold(mutex_);
@@ -145,21 +142,20 @@ std::string DataFolder::make(const fs::path& folder) const {
 }
 
 std::string DataFolder::lock() {
-  if (locked_ >= 0) return {};
+  if (locked_.get() >= 0) return {};
   if (!scratch_.empty()) {
     const bool usable = ::access((root_ / lock_name).c_str(), R_OK | W_OK) == 0 || errno == ENOENT;
     return usable ? std::string() : cannot_write(root_, errno);
   }
-  const int file = ::open((root_ / lock_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-  if (file < 0) return cannot_write(root_, errno);
-  if (::flock(file, LOCK_EX | LOCK_NB) == 0) {
-    locked_ = file;
-    write_pid(file);
+  base::Descriptor file(::open((root_ / lock_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+  if (file.get() < 0) return cannot_write(root_, errno);
+  if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0) {
+    write_pid(file.get());
+    locked_ = std::move(file);
     return {};
   }
   const int error = errno;
-  const std::string pid = read_pid(file);
-  ::close(file);
+  const std::string pid = read_pid(file.get());
   if (error != EWOULDBLOCK) {
     return "the data directory " + root_.string() + " cannot be locked: " + reason(error);
   }

@@ -4,6 +4,8 @@
 // Threads: any. The lock is let go when this ends, or with the process.
 #pragma once
 
+#include <base/descriptor.hpp>
+
 #include <expected>
 #include <filesystem>
 #include <mutex>
@@ -23,9 +25,6 @@ class DataFolder {
   // With a `scratch` folder, `root` is checked but neither changed nor locked, and the plugins get
   // their folders in `scratch`.
   explicit DataFolder(std::filesystem::path root, std::filesystem::path scratch = {});
-  ~DataFolder();
-  DataFolder(const DataFolder&) = delete;
-  DataFolder& operator=(const DataFolder&) = delete;
 
   // Where the plugin of that definition keeps what is its own. The error is one sentence.
   [[nodiscard]] std::expected<std::filesystem::path, std::string> folder_of(
@@ -49,7 +48,7 @@ class DataFolder {
   const std::filesystem::path root_;
   const std::filesystem::path scratch_;
   mutable std::mutex mutex_;
-  int locked_ = -1;
+  base::Descriptor locked_;
   std::string fault_;
   PluginNames bound_;
   PluginNames used_;

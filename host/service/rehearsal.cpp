@@ -7,9 +7,11 @@
 #include "service/services.hpp"
 #include "service/storage.hpp"
 
+#include <base/durable_file.hpp>
+#include <base/temporary_directory.hpp>
+
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
+#include <memory>
 #include <span>
 #include <system_error>
 
@@ -92,21 +94,13 @@ std::string rehearse_in(Rehearsal& rehearsal, const HostConfig& config, Composit
   return Host(config, std::move(composition), &rehearsal).start();
 }
 
-// Fails if there is no temporary directory for it.
-std::expected<std::string, std::string> rehearse_in_scratch(Rehearsal& rehearsal,
-                                                            const HostConfig& config,
-                                                            Composition composition) {
-  std::error_code error;
-  std::string scratch = (std::filesystem::temp_directory_path(error) / "muster-check-XXXXXX");
-  if (error || ::mkdtemp(scratch.data()) == nullptr) {
+std::expected<std::unique_ptr<base::TemporaryDirectory>, std::string> scratch_directory() {
+  try {
+    return std::make_unique<base::TemporaryDirectory>("muster-check");
+  } catch (const std::system_error& error) {
     return std::unexpected("cannot create a temporary directory for the check: " +
-                           (error ? error.message() : std::generic_category().message(errno)) +
-                           "; set TMPDIR");
+                           error.code().message() + "; set TMPDIR");
   }
-  rehearsal.scratch = scratch;
-  std::string why = rehearse_in(rehearsal, config, std::move(composition));
-  std::filesystem::remove_all(scratch, error);
-  return why;
 }
 
 }  // namespace
@@ -128,20 +122,28 @@ std::string check_broker(Rehearsal& rehearsal, const Composition& composition, S
 
 std::string rehearse(const HostConfig& config, Composition composition,
                      std::vector<std::string>& warnings) {
+  const auto scratch = scratch_directory();
+  if (!scratch) return scratch.error();
   Rehearsal rehearsal;
-  const auto why = rehearse_in_scratch(rehearsal, config, std::move(composition));
+  rehearsal.scratch = (*scratch)->path();
+  std::string why = rehearse_in(rehearsal, config, std::move(composition));
   std::ranges::move(rehearsal.warnings, std::back_inserter(warnings));
-  return why ? *why : why.error();
+  return why;
 }
 
 bool fails_by_configuration(const HostConfig& config) {
   auto composition = compose(config, registry_environment(config));
   if (!composition) return true;
+  const auto scratch = scratch_directory();
+  if (!scratch) return false;
   Rehearsal rehearsal;
+  rehearsal.scratch = (*scratch)->path();
   rehearsal.repeats_start = true;
-  const auto why = rehearse_in_scratch(rehearsal, config, std::move(*composition));
-  // The temporary directory may be on the full disk that made the start fail.
-  return why && !why->empty() && !why->contains(rehearsal.scratch.native());
+  if (rehearse_in(rehearsal, config, std::move(*composition)).empty()) return false;
+  // The temporary directory may be on the full disk that made the start fail. The plugins write
+  // much less than this when they start.
+  const std::string probe(std::size_t{1} << 20, 'x');
+  return base::replace_file(rehearsal.scratch / ".probe", probe).has_value();
 }
 
 }  // namespace muster::host

@@ -22,42 +22,36 @@ class OpenDirectory {
   explicit OpenDirectory(const std::filesystem::path& path)
       : descriptor_(::open(path.empty() ? "." : path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)),
         // Nobody can sync a directory that may be written but not read.
-        is_usable_(descriptor_ >= 0 || errno == EACCES) {}
-  ~OpenDirectory() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  OpenDirectory(const OpenDirectory&) = delete;
-  OpenDirectory& operator=(const OpenDirectory&) = delete;
+        is_usable_(descriptor_.get() >= 0 || errno == EACCES) {}
 
   [[nodiscard]] bool is_usable() const { return is_usable_; }
   // Some network file systems do not sync directories, and say so with EINVAL.
   [[nodiscard]] bool sync() const {
-    return is_usable_ && (descriptor_ < 0 || ::fsync(descriptor_) == 0 || errno == EINVAL);
+    return is_usable_ &&
+           (descriptor_.get() < 0 || ::fsync(descriptor_.get()) == 0 || errno == EINVAL);
   }
 
  private:
-  int descriptor_;
+  Descriptor descriptor_;
   bool is_usable_;
 };
 
 }  // namespace
 
 PendingFile::~PendingFile() {
-  if (descriptor_ < 0) return;
-  ::close(descriptor_);
-  if (!published_) ::unlink(temporary_.c_str());
+  if (descriptor_.get() >= 0 && !published_) ::unlink(temporary_.c_str());
 }
 
 FileResult PendingFile::create(Place place) {
-  assert(descriptor_ < 0);
+  assert(descriptor_.get() < 0);
   if (place == Place::own_directory) {
     temporary_ = target_.string() + ".new";
-    descriptor_ = ::open(temporary_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+    descriptor_ = Descriptor(::open(temporary_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
   } else {
     temporary_ = target_.string() + ".partial-XXXXXX";
-    descriptor_ = ::mkostemp(temporary_.data(), O_CLOEXEC);
+    descriptor_ = Descriptor(::mkostemp(temporary_.data(), O_CLOEXEC));
   }
-  if (descriptor_ < 0) return last_error();
+  if (descriptor_.get() < 0) return last_error();
   stream_.open(temporary_, std::ios::binary | std::ios::trunc);
   return check();
 }
@@ -65,9 +59,9 @@ FileResult PendingFile::create(Place place) {
 FileResult PendingFile::check() const { return stream_ ? FileResult() : last_error(); }
 
 FileResult PendingFile::publish() {
-  assert(descriptor_ >= 0 && !published_);
+  assert(descriptor_.get() >= 0 && !published_);
   stream_.close();
-  if (!stream_ || ::fsync(descriptor_) != 0) return last_error();
+  if (!stream_ || ::fsync(descriptor_.get()) != 0) return last_error();
   const OpenDirectory directory(target_.parent_path());
   if (!directory.is_usable() || ::rename(temporary_.c_str(), target_.c_str()) != 0) {
     return last_error();

@@ -65,8 +65,8 @@ void fuzz_descriptor(std::string_view bytes) {
 void fuzz_stream(const std::uint8_t* data, std::size_t size) {
   std::array<int, 2> ends{};
   checked(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()), "socketpair");
-  Channel channel(Fd{ends[0]}, 4096);
-  ::send(Fd(ends[1]).get(), data, size, MSG_DONTWAIT);
+  Channel channel(base::Descriptor{ends[0]}, 4096);
+  ::send(base::Descriptor(ends[1]).get(), data, size, MSG_DONTWAIT);
 
   const muster_option option = sdk::long_option("n").per_group().by_default("1");
   testing::RigOptions options({"", "", nullptr, &option, 1, nullptr, 0});

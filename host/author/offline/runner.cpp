@@ -1,11 +1,12 @@
 #include "author/offline/runner.hpp"
 
 #include "config/options.hpp"
-#include "config/temporary_directory.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/isolation/supervised_child.hpp"
 #include "plugins/probe_host.hpp"
 #include "runtime/metadata.hpp"
+
+#include <base/temporary_directory.hpp>
 
 #include <algorithm>
 #include <cstdio>
@@ -24,9 +25,9 @@ const muster_log_v1 standard_error_log{sizeof(muster_log_v1), nullptr,
                                        [](void*, std::int32_t) { return 1; }};
 
 // Returns null if it cannot be created, since most assignors never ask for it.
-std::unique_ptr<TemporaryDirectory> assignor_folder() {
+std::unique_ptr<base::TemporaryDirectory> assignor_folder() {
   try {
-    return std::make_unique<TemporaryDirectory>("muster-assignor");
+    return std::make_unique<base::TemporaryDirectory>("muster-assignor");
   } catch (const std::system_error&) {
     return nullptr;
   }
@@ -82,7 +83,7 @@ class Runner::Services {
   bool shows_log_;
   muster_host host_;
   muster_node_v1 node_{};
-  std::unique_ptr<TemporaryDirectory> folder_ = assignor_folder();
+  std::unique_ptr<base::TemporaryDirectory> folder_ = assignor_folder();
   Metadata metadata_;
 };
 

@@ -1,8 +1,9 @@
 #include "author/store_check/store_check.hpp"
 
 #include "author/store_check/checks.hpp"
-#include "config/temporary_directory.hpp"
 #include "runtime/bytes.hpp"
+
+#include <base/temporary_directory.hpp>
 
 #include <algorithm>
 #include <array>
@@ -60,7 +61,7 @@ Result run_check(const Check& check, const Request& request, Run& run) {
   const auto start = steady_clock::now();
   Conclusion conclusion;
   try {
-    const TemporaryDirectory folder("muster-check");
+    const base::TemporaryDirectory folder("muster-check");
     check.run({request, folder.path(), run.new_space(), run});
   } catch (const Conclusion& early) {
     conclusion = early;

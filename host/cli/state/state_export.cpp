@@ -2,12 +2,12 @@
 #include "cli/state/transfer.hpp"
 
 #include "cli/state/offline_store.hpp"
-#include "config/temporary_directory.hpp"
 #include "runtime/import_mark.hpp"
 #include "service/data_folder.hpp"
 #include "service/storage.hpp"
 
 #include <base/durable_file.hpp>
+#include <base/temporary_directory.hpp>
 
 #include <chrono>
 #include <fstream>
@@ -72,7 +72,7 @@ Result<Transfer> export_state(const HostConfig& config, const Composition& compo
   }
   // A running host has locked the directory of a shared store, and an export creates none.
   const bool uses_own = !is_shared && std::filesystem::exists(config.data_dir / name, absent);
-  const TemporaryDirectory scratch("muster-export");
+  const base::TemporaryDirectory scratch("muster-export");
   DataFolder substitute(scratch.path());
   OfflineStore store(config, composition, uses_own ? own : substitute);
   if (const Result<> made = store.create(); !made) return std::unexpected(made.error());

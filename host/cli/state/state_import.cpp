@@ -7,13 +7,14 @@
 #include "cli/state/transfer.hpp"
 
 #include "cli/state/offline_store.hpp"
-#include "config/temporary_directory.hpp"
 #include "dispatch/configs.hpp"
 #include "dispatch/features.hpp"
 #include "runtime/import_mark.hpp"
 #include "runtime/protocol_set.hpp"
 #include "service/data_folder.hpp"
 #include "service/storage.hpp"
+
+#include <base/temporary_directory.hpp>
 
 #include <algorithm>
 #include <fstream>
@@ -280,7 +281,7 @@ Result<Transfer> import_state(const HostConfig& config, const Composition& compo
   const bool is_shared = shared_store_of(*composition.registry) != nullptr;
   std::error_code absent;
   const bool uses_own = !is_shared || std::filesystem::exists(config.data_dir, absent);
-  const TemporaryDirectory scratch("muster-import");
+  const base::TemporaryDirectory scratch("muster-import");
   DataFolder folder(uses_own ? config.data_dir : scratch.path());
   if (std::string why = folder.claim(); !why.empty()) return std::unexpected(std::move(why));
 

@@ -2,7 +2,6 @@
 
 #include <poll.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -36,10 +35,6 @@ bool Decoder::take(const char*& text) {
   if (!take(whole)) return false;
   text = whole.data;
   return true;
-}
-
-Fd::~Fd() {
-  if (number_ >= 0) ::close(number_);
 }
 
 int checked(int result, const char* call) {

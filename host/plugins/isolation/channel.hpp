@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/types.h>
+#include <base/descriptor.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -102,23 +103,6 @@ class Decoder {
   std::string_view rest_;
 };
 
-// Owns a file descriptor.
-class Fd {
- public:
-  explicit Fd(int number = -1) : number_(number) {}
-  Fd(Fd&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
-  Fd& operator=(Fd&& other) noexcept {
-    std::swap(number_, other.number_);
-    return *this;
-  }
-  ~Fd();
-
-  [[nodiscard]] int get() const { return number_; }
-
- private:
-  int number_;
-};
-
 // Returns `result`, or throws std::system_error with errno if it is negative.
 int checked(int result, const char* call);
 
@@ -139,7 +123,7 @@ struct Patience {
 // Length-prefixed messages over a stream socket. One thread uses it at a time.
 class Channel {
  public:
-  explicit Channel(Fd socket, std::size_t max_body_bytes = 4 << 20)
+  explicit Channel(base::Descriptor socket, std::size_t max_body_bytes = 4 << 20)
       : socket_(std::move(socket)), max_body_bytes_(max_body_bytes) {}
 
   // After an error, the channel is unusable.
@@ -154,7 +138,7 @@ class Channel {
   [[nodiscard]] bool await(short event, const Patience& patience) const;
   std::expected<void, ChannelError> fill(std::size_t bytes, const Patience& patience);
 
-  Fd socket_;
+  base::Descriptor socket_;
   std::size_t max_body_bytes_;
   std::string buffer_;  // [begin_, end_) was received and not yet returned
   std::size_t begin_ = 0;

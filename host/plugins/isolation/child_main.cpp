@@ -142,8 +142,8 @@ class CommandLoop {
   }
 
   LoadLibrary load_;
-  Channel commands_{Fd(command_fd), SIZE_MAX};
-  SharedView view_{Fd(view_fd)};
+  Channel commands_{base::Descriptor(command_fd), SIZE_MAX};
+  SharedView view_{base::Descriptor(view_fd)};
   AssignorTable table_;
   void* self_ = nullptr;
   // Where the running command leaves its error message or its value.

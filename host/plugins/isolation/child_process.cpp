@@ -32,9 +32,10 @@ std::string end_text(const siginfo_t& info) {
 void ChildProcess::spawn(const std::filesystem::path& executable, const std::string& name,
                          const std::vector<int>& fds) {
   // The copies lie above the targets, so that no dup2 overwrites the source of the next.
-  std::vector<Fd> copies(fds.size());
+  std::vector<base::Descriptor> copies(fds.size());
   for (std::size_t i = 0; i < fds.size(); ++i) {
-    copies[i] = Fd(checked(::fcntl(fds[i], F_DUPFD_CLOEXEC, library_fd + 1), "fcntl"));
+    copies[i] =
+        base::Descriptor(checked(::fcntl(fds[i], F_DUPFD_CLOEXEC, library_fd + 1), "fcntl"));
   }
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);
@@ -42,7 +43,8 @@ void ChildProcess::spawn(const std::filesystem::path& executable, const std::str
   // Scripts parse the host's standard output.
   ::posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
   int target = command_fd;
-  for (const Fd& copy : copies) ::posix_spawn_file_actions_adddup2(&actions, copy.get(), target++);
+  for (const base::Descriptor& copy : copies)
+    ::posix_spawn_file_actions_adddup2(&actions, copy.get(), target++);
   ::posix_spawn_file_actions_addclosefrom_np(&actions, target);
 
   // In its own session, the child gets no signal from the terminal.
@@ -59,7 +61,7 @@ void ChildProcess::spawn(const std::filesystem::path& executable, const std::str
   if (error != 0) throw std::system_error(error, std::generic_category(), executable.string());
 
   const std::string statm = "/proc/" + std::to_string(pid_) + "/statm";
-  statm_ = Fd(::open(statm.c_str(), O_RDONLY | O_CLOEXEC));
+  statm_ = base::Descriptor(::open(statm.c_str(), O_RDONLY | O_CLOEXEC));
   if (statm_.get() < 0) {
     const std::string why = std::generic_category().message(errno);
     kill({process_unavailable, "cannot open " + statm + ": " + why});

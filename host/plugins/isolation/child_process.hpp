@@ -45,7 +45,7 @@ class ChildProcess {
   Fault end(Fault cause);
 
   pid_t pid_ = -1;
-  Fd statm_;
+  base::Descriptor statm_;
   std::mutex mutex_;            // Guards cause_.
   std::optional<Fault> cause_;  // Once it is set, pid_ may belong to another process.
 };

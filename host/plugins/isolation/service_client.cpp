@@ -57,7 +57,7 @@ class HostLink {
   Channel& commands_;
   std::map<std::pair<Kind, std::string>, std::string> cache_;
   std::mutex mutex_;  // Guards background_.
-  Channel background_{Fd(background_fd), SIZE_MAX};
+  Channel background_{base::Descriptor(background_fd), SIZE_MAX};
 };
 
 struct ClientState {

@@ -20,7 +20,7 @@ class SharedView {
  public:
   // Creates empty memory that nobody can shrink, which would raise SIGBUS in the host.
   SharedView();
-  explicit SharedView(Fd inherited) : file_(std::move(inherited)) {}
+  explicit SharedView(base::Descriptor inherited) : file_(std::move(inherited)) {}
   SharedView(const SharedView&) = delete;
   SharedView& operator=(const SharedView&) = delete;
   ~SharedView();
@@ -34,7 +34,7 @@ class SharedView {
   [[nodiscard]] std::size_t write(AnyView view, std::uintptr_t child_address) const;
 
  private:
-  Fd file_;
+  base::Descriptor file_;
   std::span<char> memory_;
 };
 

@@ -21,10 +21,10 @@ constexpr std::chrono::milliseconds busy_tick{10};
 constexpr std::chrono::milliseconds idle_tick{250};
 constexpr std::int64_t bytes_per_mb = 1 << 20;
 
-std::pair<Fd, Fd> socket_pair() {
+std::pair<base::Descriptor, base::Descriptor> socket_pair() {
   std::array<int, 2> ends{};
   checked(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), "socketpair");
-  return {Fd(ends[0]), Fd(ends[1])};
+  return {base::Descriptor(ends[0]), base::Descriptor(ends[1])};
 }
 
 Fault missed_deadline(const std::string& verb, std::chrono::milliseconds deadline) {
@@ -46,7 +46,7 @@ void await_children() {
 // What the supervisor thread shares with the calling threads.
 class SupervisedChild::Supervisor {
  public:
-  Supervisor(const ChildSpec& spec, Fd background)
+  Supervisor(const ChildSpec& spec, base::Descriptor background)
       : services_(spec.host, spec.options),
         background_(std::move(background)),
         memory_mb_(spec.settings.memory_mb) {}

@@ -63,7 +63,7 @@ class SupervisedChild {
   [[nodiscard]] Patience patience_until(SteadyClock::time_point until) const;
 
   const ProcessSettings& settings_;
-  Channel commands_{Fd()};
+  Channel commands_{base::Descriptor()};
   SharedView view_;
   std::uintptr_t view_address_ = 0;  // in the child
   std::shared_ptr<Supervisor> supervisor_;

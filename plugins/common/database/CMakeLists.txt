@@ -6,4 +6,4 @@ find_library(ROCKSDB_LIBRARY rocksdb REQUIRED)
 muster_plugin_library(plugin_database
   database.cpp fail_stop.cpp faults.cpp files.cpp inspection.cpp ledger.cpp wal_scan.cpp)
 target_link_libraries(plugin_database
-  PUBLIC muster::sdk muster::protocol "${ROCKSDB_LIBRARY}" Threads::Threads)
+  PUBLIC muster_base muster::sdk muster::protocol "${ROCKSDB_LIBRARY}" Threads::Threads)

@@ -21,10 +21,8 @@ File::File(fs::path path, Mode mode)
     : path_(std::move(path)),
       descriptor_(::open(path_.c_str(),
                          O_CLOEXEC | (mode == Mode::read ? O_RDONLY : O_RDWR | O_CREAT), 0644)) {
-  if (descriptor_ < 0) fail("open", errno);
+  if (descriptor_.get() < 0) fail("open", errno);
 }
-
-File::~File() { ::close(descriptor_); }
 
 void File::fail(const char* action, int error) const {
   throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("cannot ", action, " ", path_.string(), ": ",
@@ -33,13 +31,13 @@ void File::fail(const char* action, int error) const {
 
 std::int64_t File::size() const {
   struct stat status{};
-  if (::fstat(descriptor_, &status) != 0) fail("get the size of", errno);
+  if (::fstat(descriptor_.get(), &status) != 0) fail("get the size of", errno);
   return status.st_size;
 }
 
 void File::read(std::int64_t at, std::span<std::uint8_t> into) const {
   while (!into.empty()) {
-    const ssize_t done = ::pread(descriptor_, into.data(), into.size(), at);
+    const ssize_t done = ::pread(descriptor_.get(), into.data(), into.size(), at);
     if (done < 0 && errno == EINTR) continue;
     if (done <= 0) fail("read", done < 0 ? errno : ENODATA);
     into = into.subspan(static_cast<std::size_t>(done));
@@ -55,7 +53,7 @@ protocol::Buffer File::read_all() const {
 
 void File::write(std::int64_t at, protocol::Bytes bytes) const {
   while (!bytes.empty()) {
-    const ssize_t done = ::pwrite(descriptor_, bytes.data(), bytes.size(), at);
+    const ssize_t done = ::pwrite(descriptor_.get(), bytes.data(), bytes.size(), at);
     if (done < 0 && errno == EINTR) continue;
     if (done <= 0) fail("write", done < 0 ? errno : ENOSPC);
     bytes = bytes.subspan(static_cast<std::size_t>(done));
@@ -64,24 +62,24 @@ void File::write(std::int64_t at, protocol::Bytes bytes) const {
 }
 
 void File::truncate(std::int64_t size) const {
-  if (::ftruncate(descriptor_, size) != 0) fail("truncate", errno);
+  if (::ftruncate(descriptor_.get(), size) != 0) fail("truncate", errno);
 }
 
 void File::allocate(std::int64_t size) const {
-  if (const int error = ::posix_fallocate(descriptor_, 0, size)) fail("write", error);
+  if (const int error = ::posix_fallocate(descriptor_.get(), 0, size)) fail("write", error);
 }
 
 void File::sync() const {
-  if (::fsync(descriptor_) != 0) fail("sync", errno);
+  if (::fsync(descriptor_.get()) != 0) fail("sync", errno);
 }
 
 void File::sync_file_system() const {
-  if (::syncfs(descriptor_) != 0) fail("sync the file system of", errno);
+  if (::syncfs(descriptor_.get()) != 0) fail("sync the file system of", errno);
 }
 
 // Some network file systems cannot lock a directory. RocksDB's own lock still applies there.
 bool File::try_lock() const {
-  return ::flock(descriptor_, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK;
+  return ::flock(descriptor_.get(), LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK;
 }
 
 std::vector<fs::path> list(const fs::path& folder) {

@@ -7,7 +7,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -82,15 +81,6 @@ Result<std::vector<Endpoint>> resolve(const Address& address) {
   }
   ::freeaddrinfo(found);
   return endpoints;
-}
-
-Descriptor& Descriptor::operator=(Descriptor&& other) noexcept {
-  const Descriptor previous(std::exchange(descriptor_, other.release()));
-  return *this;
-}
-
-Descriptor::~Descriptor() {
-  if (descriptor_ >= 0) ::close(descriptor_);
 }
 
 Result<Descriptor> start_connect(const Endpoint& endpoint, const Address& address) {

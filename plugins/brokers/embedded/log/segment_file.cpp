@@ -24,8 +24,6 @@ std::string reason(int error) { return std::generic_category().message(error); }
 
 }  // namespace
 
-SegmentFile::~SegmentFile() { ::close(descriptor_); }
-
 std::unexpected<StorageError> SegmentFile::fault(const char* what, int error) const {
   return std::unexpected(StorageError{sdk::text(path_, " ", what, ": ", reason(error))});
 }
@@ -47,7 +45,7 @@ std::unexpected<StorageError> SegmentFile::ends_too_early() const {
 
 Stored<void> SegmentFile::write(std::int64_t at, protocol::Bytes bytes) const {
   while (!bytes.empty()) {
-    const ssize_t done = ::pwrite(descriptor_, bytes.data(), bytes.size(), at);
+    const ssize_t done = ::pwrite(descriptor_.get(), bytes.data(), bytes.size(), at);
     if (done < 0 && errno == EINTR) continue;
     if (done <= 0) return unwritten(done < 0 ? errno : ENOSPC);
     bytes = bytes.subspan(static_cast<std::size_t>(done));
@@ -57,13 +55,13 @@ Stored<void> SegmentFile::write(std::int64_t at, protocol::Bytes bytes) const {
 }
 
 Stored<void> SegmentFile::sync() const {
-  if (::fdatasync(descriptor_) != 0) return fault("could not be synced to disk", errno);
+  if (::fdatasync(descriptor_.get()) != 0) return fault("could not be synced to disk", errno);
   return {};
 }
 
 std::int64_t SegmentFile::size() const {
   struct stat of{};
-  return ::fstat(descriptor_, &of) == 0 ? static_cast<std::int64_t>(of.st_size) : 0;
+  return ::fstat(descriptor_.get(), &of) == 0 ? static_cast<std::int64_t>(of.st_size) : 0;
 }
 
 Stored<StoredPiece> SegmentFile::read(std::int64_t at, std::int64_t size) const {
@@ -75,7 +73,7 @@ Stored<StoredPiece> SegmentFile::read(std::int64_t at, std::int64_t size) const 
   }
   if (this->size() < at + size) return ends_too_early();
   return StoredPiece{
-      .owner = std::move(pin), .bytes = {}, .file = descriptor_, .offset = at, .size = size};
+      .owner = std::move(pin), .bytes = {}, .file = descriptor_.get(), .offset = at, .size = size};
 }
 
 Stored<StoredBatch> SegmentFile::copy(std::int64_t at, std::int64_t size) const {
@@ -89,7 +87,7 @@ Stored<StoredBatch> SegmentFile::copy(std::int64_t at, std::int64_t size) const 
 
 Stored<void> SegmentFile::copy(std::int64_t at, std::span<std::uint8_t> into) const {
   while (!into.empty()) {
-    const ssize_t got = ::pread(descriptor_, into.data(), into.size(), at);
+    const ssize_t got = ::pread(descriptor_.get(), into.data(), into.size(), at);
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) return fault("could not be read", errno);
     if (got == 0) return ends_too_early();
@@ -100,7 +98,7 @@ Stored<void> SegmentFile::copy(std::int64_t at, std::span<std::uint8_t> into) co
 }
 
 Stored<void> SegmentFile::cut(std::int64_t size) const {
-  if (::ftruncate(descriptor_, size) != 0) return fault("could not be truncated", errno);
+  if (::ftruncate(descriptor_.get(), size) != 0) return fault("could not be truncated", errno);
   return {};
 }
 

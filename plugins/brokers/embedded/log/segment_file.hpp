@@ -2,6 +2,8 @@
 // partitions there are. Any thread.
 #pragma once
 
+#include <base/descriptor.hpp>
+
 #include <deque>
 #include <map>
 #include <memory>
@@ -16,9 +18,6 @@ namespace muster::embedded {
 class SegmentFile : public std::enable_shared_from_this<SegmentFile> {
  public:
   SegmentFile(int descriptor, std::string path) : descriptor_(descriptor), path_(std::move(path)) {}
-  ~SegmentFile();
-  SegmentFile(const SegmentFile&) = delete;
-  SegmentFile& operator=(const SegmentFile&) = delete;
 
   Stored<void> write(std::int64_t at, protocol::Bytes bytes) const;
   Stored<void> sync() const;
@@ -35,7 +34,7 @@ class SegmentFile : public std::enable_shared_from_this<SegmentFile> {
   std::unexpected<StorageError> unwritten(int error) const;
   std::unexpected<StorageError> fault(const char* what, int error) const;
 
-  const int descriptor_;
+  const base::Descriptor descriptor_;
   const std::string path_;
 };
 

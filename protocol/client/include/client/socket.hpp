@@ -1,13 +1,13 @@
 // Addresses, name resolution and non-blocking TCP connects.
 #pragma once
 
+#include <base/descriptor.hpp>
 #include <client/failure.hpp>
 
 #include <array>
 #include <compare>
 #include <cstdint>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace muster::client {
@@ -32,21 +32,7 @@ struct Endpoint {
 // Blocks while the system's resolver runs. On success there is at least one endpoint.
 [[nodiscard]] Result<std::vector<Endpoint>> resolve(const Address& address);
 
-// Owns a file descriptor.
-class Descriptor {
- public:
-  Descriptor() = default;
-  explicit Descriptor(int descriptor) : descriptor_(descriptor) {}
-  Descriptor(Descriptor&& other) noexcept : descriptor_(other.release()) {}
-  Descriptor& operator=(Descriptor&& other) noexcept;
-  ~Descriptor();
-
-  [[nodiscard]] int get() const { return descriptor_; }  // -1 if there is none
-  int release() { return std::exchange(descriptor_, -1); }
-
- private:
-  int descriptor_ = -1;
-};
+using base::Descriptor;
 
 // Opens a non-blocking socket with TCP_NODELAY and keep-alive and starts to connect it. Wait until
 // it is writable, then call finish_connect. `address` only names the peer in a failure.

@@ -3,6 +3,8 @@
 // contents, so an empty file is damage. Every error is a sentence that names the file.
 #pragma once
 
+#include <base/descriptor.hpp>
+
 #include <cstdint>
 #include <expected>
 #include <filesystem>
@@ -46,7 +48,7 @@ class PendingFile {
   std::filesystem::path target_;
   std::string temporary_;
   std::ofstream stream_;
-  int descriptor_ = -1;
+  Descriptor descriptor_;
   bool published_ = false;
 };
 

@@ -123,7 +123,7 @@ TEST(SharedView, KeepsNullEmptyAndAdjacentStringsApart) {
   view.client_hosts = nullptr;
 
   host::isolation::SharedView writer;
-  host::isolation::SharedView reader(host::isolation::Fd(::dup(writer.fd())));
+  host::isolation::SharedView reader(base::Descriptor(::dup(writer.fd())));
   const std::size_t size = writer.write(&view, 0);
   writer.grow(size);
   reader.grow(size);

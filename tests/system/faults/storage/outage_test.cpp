@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 
 #include "support/eventually.hpp"
+#include "support/paths.hpp"
 #include "topics.hpp"
 #include "workload.hpp"
 
@@ -49,6 +50,19 @@ TEST(StorageOutage, EndsWhenAFullDiskHasRoomAgain) {
     EXPECT_EQ(stored_offsets(client, "t").size(), round);
   }
   EXPECT_EQ(commit(client, "g", 1), 0);
+}
+
+// The check that follows a failed start fails too, because its directory is on the same disk.
+TEST(StorageOutage, AtTheStartIsNotTakenForAMistakeInTheConfiguration) {
+  const ScratchFolder disk;
+  const std::string path = disk.path().string();
+  const std::string mount = "mount -t tmpfs -o size=16k none " + path;
+  if (run("unshare -rm " + mount).code != 0) GTEST_SKIP() << "no right to mount a small disk";
+  const Finished served = run(
+      "unshare -rm sh -c '" + mount + " && TMPDIR=" + path + " " + testing::program_path("muster") +
+      " serve --set listener.bind=127.0.0.1:0 --set admin.bind= --data-dir " + path + "/data'");
+  EXPECT_THAT(served.output, ::testing::HasSubstr("is full"));
+  EXPECT_EQ(served.code, 1);
 }
 
 TEST(StorageOutage, OfTheBrokersDatabaseEndsAndLeavesNoTopicBehind) {

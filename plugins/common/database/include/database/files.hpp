@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <base/descriptor.hpp>
 #include <muster/protocol/types.hpp>
 
 namespace muster::database {
@@ -15,9 +16,6 @@ class File {
   enum class Mode : std::uint8_t { read, write };  // `write` creates a missing file
 
   explicit File(std::filesystem::path path, Mode mode = Mode::read);
-  ~File();
-  File(const File&) = delete;
-  File& operator=(const File&) = delete;
 
   [[nodiscard]] std::int64_t size() const;
   void read(std::int64_t at, std::span<std::uint8_t> into) const;
@@ -34,7 +32,7 @@ class File {
   [[noreturn]] void fail(const char* action, int error) const;
 
   const std::filesystem::path path_;
-  const int descriptor_;
+  const base::Descriptor descriptor_;
 };
 
 // The entries in order of their names; none if the directory does not exist.

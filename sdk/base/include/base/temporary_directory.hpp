@@ -1,4 +1,4 @@
-// A directory under TMPDIR that is removed, with its contents, when the object is destroyed.
+// A new directory that is removed, with its contents, when the object is destroyed.
 #pragma once
 
 #include <cerrno>
@@ -7,21 +7,23 @@
 #include <string>
 #include <system_error>
 
-namespace muster::host {
+namespace muster::base {
 
 class TemporaryDirectory {
  public:
-  // Throws std::system_error if the directory cannot be created.
-  explicit TemporaryDirectory(const std::string& prefix) {
-    std::string name = std::filesystem::temp_directory_path() / (prefix + "-XXXXXX");
+  // Creates PARENT/PREFIX-XXXXXX, by default under TMPDIR. Throws std::system_error.
+  explicit TemporaryDirectory(
+      const std::string& prefix,
+      const std::filesystem::path& parent = std::filesystem::temp_directory_path()) {
+    std::string name = std::filesystem::absolute(parent) / (prefix + "-XXXXXX");
     if (::mkdtemp(name.data()) == nullptr) {
       throw std::system_error(errno, std::generic_category(), "cannot create " + name);
     }
-    path_ = std::filesystem::absolute(name);
+    path_ = name;
   }
   ~TemporaryDirectory() {
     std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
+    std::filesystem::remove_all(path_, ignored);  // does not follow links
   }
   TemporaryDirectory(const TemporaryDirectory&) = delete;
   TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
@@ -32,4 +34,4 @@ class TemporaryDirectory {
   std::filesystem::path path_;
 };
 
-}  // namespace muster::host
+}  // namespace muster::base
