@@ -6,8 +6,9 @@
 #include "dispatch/api_table.hpp"
 #include "dispatch/mirror_hint.hpp"
 #include "dispatch/route_parts.hpp"
-#include "runtime/log_throttle.hpp"
 #include "runtime/shard.hpp"
+
+#include <base/log_throttle.hpp>
 
 #include <bitset>
 #include <deque>
@@ -150,7 +151,7 @@ class Dispatcher : public Caller {
   ShardRouter* router_ = nullptr;
   Executor* executor_ = nullptr;
   RequestLimits limits_;
-  LogThrottle limit_log_;
+  base::LogThrottle limit_log_;
   ApiTable apis_;
   std::deque<MirrorHint> mirror_hints_;
   std::vector<SpaceEntry> spaces_;

@@ -16,7 +16,6 @@ namespace {
 
 constexpr std::int16_t produce_version = 12;  // the last one that names topics
 constexpr std::int32_t timeout_ms = 30000;
-constexpr std::int64_t mirror_warning_interval_ms = 10000;
 
 Buffer produce_request(std::string_view topic, std::uint32_t partition, const Buffer& batch) {
   protocol::ProduceRequest request;
@@ -192,9 +191,7 @@ void MirrorTopics::handle_error(const Place& place, Error error, Outcomes& outco
     remove_sent(queue, skip, outcomes);
     wake(place, queue);
   }
-  const std::int64_t now = parts_.clock->monotonic_ms();
-  if (now < next_warning_ms_) return;
-  next_warning_ms_ = now + mirror_warning_interval_ms;
+  if (!failure_log_.allows(parts_.clock->monotonic_ms())) return;
   std::string message =
       "cannot mirror a batch to " + place.first + "-" + std::to_string(place.second) + ": ";
   message += protocol::name(error);

@@ -14,6 +14,8 @@
 #include "runtime/mirror.hpp"
 #include "runtime/ports.hpp"
 
+#include <base/log_throttle.hpp>
+
 #include <deque>
 #include <map>
 #include <mutex>
@@ -80,7 +82,7 @@ class MirrorTopics : public Mirror {
 
   Parts parts_;
   std::mutex mutex_;  // guards what follows, and every Append
-  std::int64_t next_warning_ms_ = 0;
+  base::LogThrottle failure_log_{1, 10'000};
   std::size_t dropped_ = 0;
   std::map<Place, Queue> queues_;
 };

@@ -9,11 +9,11 @@
 
 #include "dispatch/cluster/router.hpp"
 #include "net/peer_links.hpp"
-#include "runtime/log_throttle.hpp"
 #include "service/instances.hpp"
 #include "service/listeners.hpp"
 
 #include <muster/abi/rollout.h>
+#include <base/log_throttle.hpp>
 
 #include <thread>
 
@@ -88,7 +88,7 @@ class Deployment {
   std::atomic<bool> has_successor_{false};  // another host that is not leaving
   std::atomic<bool> assignors_differ_{false};
   std::atomic<std::uint64_t> last_connection_{first_remote_connection};
-  LogThrottle link_log_{1, link_log_interval_ms};
+  base::LogThrottle link_log_{1, link_log_interval_ms};
 
   // Keeps the calls of the store's `update` in order, which may call `assigned`.
   std::mutex update_mutex_;

@@ -6,6 +6,8 @@
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/errors.hpp>
 
+#include <bit>
+
 namespace muster::host {
 namespace {
 
@@ -154,7 +156,7 @@ void HostObserver::misbehaved(std::string_view plugin, std::string_view slot,
     count = ++faults_[name + "/" + std::string(slot)];
   }
   // A plugin that fails each time must not fill the log: told at 1, 2, 4, 8, ... times.
-  if ((count & (count - 1)) != 0) return;
+  if (!std::has_single_bit(count)) return;
   log_.warn("runtime", "a plugin callback failed or violated the ABI",
             {{"plugin", plugin}, {"slot", slot}, {"why", why}, {"times", count}});
 }
@@ -183,7 +185,7 @@ void HostObserver::closed_by_limit(std::string_view client_host, std::string_vie
     const std::lock_guard lock(mutex_);
     count = ++limit_closures_[std::string(why)];
   }
-  if ((count & (count - 1)) != 0) return;
+  if (!std::has_single_bit(count)) return;
   log_.warn("net", "closing a connection",
             {{"client", client_host}, {"why", why}, {"times", count}});
 }
@@ -192,13 +194,12 @@ void HostObserver::closed_by_limit(std::string_view client_host, std::string_vie
 void HostObserver::accept_failed(std::string_view why) {
   accept_failures_.add();
   const std::uint64_t count = accept_failures_.value();
-  if ((count & (count - 1)) != 0) return;
+  if (!std::has_single_bit(count)) return;
   log_.error("net", "cannot accept a connection", {{"why", why}, {"times", count}});
 }
 
 // Clients reconnect at once, so a listener logs each reason at most once in ten seconds.
 void HostObserver::refused_client(const RefusedClient& client) {
-  constexpr std::int64_t quiet_ms = 10000;
   constexpr std::size_t most_reasons = 1024;
   const auto& [counter, message] = client.fault == ClientFault::handshake
                                        ? std::pair(&failed_handshakes_, "a TLS handshake failed")
@@ -214,10 +215,7 @@ void HostObserver::refused_client(const RefusedClient& client) {
     if (refusals_.size() >= most_reasons) refusals_.clear();
     Refusals& seen = refusals_[std::string(client.listener) + "/" + std::string(client.why)];
     count = ++seen.count;
-    if (now_ms >= seen.quiet_until_ms) {
-      severity = Severity::warn;
-      seen.quiet_until_ms = now_ms + quiet_ms;
-    }
+    if (seen.warnings.allows(now_ms)) severity = Severity::warn;
   }
   log_.write(severity, "net", message,
              {{"listener", client.listener},

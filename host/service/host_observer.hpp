@@ -6,7 +6,8 @@
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
 #include "observe/process_metrics.hpp"
-#include "runtime/log_throttle.hpp"
+
+#include <base/log_throttle.hpp>
 
 #include <map>
 #include <mutex>
@@ -68,7 +69,7 @@ class HostObserver : public Observer, public NetObserver {
   RequestStats request_stats_;
   std::mutex update_mutex_;  // guards `process_`, and keeps an older total from replacing a newer
   ProcessMetrics process_;
-  LogThrottle assignor_log_;
+  base::LogThrottle assignor_log_;
   mutable std::mutex mutex_;
   std::map<std::string, PluginFaults, std::less<>> plugin_faults_;  // guarded by mutex_
   std::map<std::string, std::uint64_t, std::less<>> faults_;        // by plugin and slot
@@ -76,7 +77,7 @@ class HostObserver : public Observer, public NetObserver {
   std::map<std::string, std::uint64_t> limit_closures_;  // by reason; guarded by mutex_
   struct Refusals {
     std::uint64_t count = 0;
-    std::int64_t quiet_until_ms = 0;
+    base::LogThrottle warnings{1, 10'000};
   };
   std::map<std::string, Refusals> refusals_;  // by listener and reason; guarded by mutex_
 };

@@ -7,6 +7,8 @@
 #include "dispatch/cluster/link_messages.hpp"
 #include "dispatch/cluster/router_context.hpp"
 
+#include <base/log_throttle.hpp>
+
 #include <array>
 #include <map>
 
@@ -83,7 +85,7 @@ class Peer {
   bool is_leaving_ = false;
   bool is_known_alive_ = false;  // a link has worked, and `unreachable` was not reported since
   std::string logged_problem_;
-  LogThrottle unsupported_log_;
+  base::LogThrottle unsupported_log_;
   std::map<std::pair<const Space*, std::uint32_t>, ShardStatus> reported_;
 };
 

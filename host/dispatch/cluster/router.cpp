@@ -5,6 +5,8 @@
 #include "dispatch/cluster/peer.hpp"
 #include "dispatch/dispatcher.hpp"
 
+#include <base/log_throttle.hpp>
+
 #include <algorithm>
 #include <span>
 
@@ -89,7 +91,7 @@ class Router::Impl final : public ShardRouter, public AcceptedLink::Owner {
   std::int64_t ticked_ms;
   std::int64_t keep_alive_at_ms = 0;
   bool is_status_stale = false;
-  std::map<std::string, std::int64_t> refusal_logged_ms;  // by message
+  std::map<std::string, base::LogThrottle> refusal_logs;  // by message
 };
 
 void Router::Impl::note_client(const muster_request& request) {
@@ -145,10 +147,9 @@ void Router::Impl::link_refused(const std::string& message) {
   constexpr std::size_t most_messages = 64;
   if (context->is_closed) return;
   const std::int64_t now_ms = parts.clock->monotonic_ms();
-  std::erase_if(refusal_logged_ms,
-                [&](const auto& one) { return now_ms - one.second >= quiet_ms; });
-  if (refusal_logged_ms.size() < most_messages &&
-      refusal_logged_ms.emplace(message, now_ms).second) {
+  std::erase_if(refusal_logs, [&](const auto& one) { return one.second.is_idle(now_ms); });
+  if (refusal_logs.size() < most_messages &&
+      refusal_logs.try_emplace(message, 1, quiet_ms).first->second.allows(now_ms)) {
     parts.observer->log(MUSTER_LOG_WARN, message);
   }
 }

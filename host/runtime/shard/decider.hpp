@@ -2,7 +2,7 @@
 // respond. It owns the parts in which the effects are in flight.
 #pragma once
 
-#include "runtime/log_throttle.hpp"
+#include <base/log_throttle.hpp>
 #include "runtime/shard/offloads.hpp"
 #include "runtime/shard/parked_requests.hpp"
 
@@ -40,7 +40,7 @@ class Decider {
   CommitPipeline commits_{shard_, calls_};
   ParkedRequests parked_{shard_, commits_};
   Offloads offloads_{shard_};
-  LogThrottle oversize_log_;
+  base::LogThrottle oversize_log_;
 };
 
 }  // namespace muster::host

@@ -1,7 +1,6 @@
 // What every API of the broker works with, and the small things they all do. Any thread.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -9,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include <base/log_throttle.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/sdk/broker.hpp>
@@ -86,8 +86,8 @@ struct Core {
   FetchWaits waits;
   // After `waits`, because its thread wakes fetches.
   const std::unique_ptr<ProduceWaits> produce_waits;
-  // By the host's monotonic clock: when a missing transaction coordinator may be logged again.
-  std::atomic<std::int64_t> coordinator_warning_due_us{0};
+  // For the warning that no plugin coordinates transactions.
+  base::LogThrottle no_coordinator_log{1, 60'000};
 
  private:
   // One storage may be both.

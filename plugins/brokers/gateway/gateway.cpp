@@ -12,7 +12,6 @@ namespace muster::gateway {
 namespace {
 
 constexpr std::chrono::milliseconds outage_retry{500};
-constexpr std::int64_t trouble_log_pause_us = 30'000'000;
 
 std::filesystem::path cluster_id_path(const sdk::Host& host) {
   return std::filesystem::path(host.data_folder()) / "cluster.id";
@@ -155,9 +154,7 @@ void Gateway::report(const std::string& trouble) {
     if (std::exchange(recovery_due_, false)) host_.info("the upstream is available");
     return;
   }
-  const std::int64_t now_us = host_.monotonic_us();
-  if (trouble_logged_us_ && now_us - *trouble_logged_us_ < trouble_log_pause_us) return;
-  trouble_logged_us_ = now_us;
+  if (!trouble_log_.allows(host_.monotonic_us() / 1000)) return;
   recovery_due_ = true;
   host_.error("the upstream is not available, and Muster keeps trying: ", trouble);
 }

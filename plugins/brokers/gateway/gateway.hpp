@@ -12,6 +12,7 @@
 #include <mutex>
 #include <optional>
 
+#include <base/log_throttle.hpp>
 #include <muster/sdk/broker.hpp>
 
 #include "acls/upstream_acls.hpp"
@@ -84,7 +85,7 @@ class Gateway {
   std::optional<TopicWatch> topics_;  // set by `watch`
   std::size_t brokers_shown_ = 0;
   bool retry_due_ = false;
-  std::optional<std::int64_t> trouble_logged_us_;
+  base::LogThrottle trouble_log_{1, 30'000};
   bool recovery_due_ = false;
 
   OffsetsGuard offsets_guard_{host_};

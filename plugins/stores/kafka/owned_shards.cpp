@@ -12,7 +12,7 @@ constexpr std::chrono::milliseconds longest_retake_pause{2'000};
 // For faults that need an operator. Each attempt appends a claim and may read the whole log.
 constexpr std::chrono::milliseconds fault_retake_pause{10'000};
 constexpr std::chrono::seconds steady_ownership{10};
-constexpr std::chrono::seconds failure_log_pause{30};
+constexpr std::int64_t failure_log_pause_ms = 30'000;
 
 }  // namespace
 
@@ -87,10 +87,10 @@ void OwnedShards::lost(std::uint32_t index, const Loss& loss) {
   } else {
     const std::string fault = sdk::text(was_gained ? "lost shard " : "cannot take shard ", index,
                                         " in the topic ", topic_.name(), ": ", loss.message);
-    // In an outage every attempt fails, for every shard.
-    const auto [logged, is_first] = failure_logged_at_.try_emplace(loss.cause, now);
-    if (was_gained || is_first || now - logged->second >= failure_log_pause) {
-      logged->second = now;
+    // In an outage every attempt fails, for every shard. A lost shard is always logged.
+    if (was_gained) failure_logs_.erase(loss.cause);
+    auto& throttle = failure_logs_.try_emplace(loss.cause, 1, failure_log_pause_ms).first->second;
+    if (throttle.allows(host_.monotonic_us() / 1000)) {
       host_.log(loss.cause == LossCause::claimed ? MUSTER_LOG_WARN : MUSTER_LOG_ERROR, fault);
     }
     hooks_.failed(sdk::Failure(loss.code(), fault));

@@ -10,6 +10,7 @@
 #include <map>
 #include <set>
 
+#include <base/log_throttle.hpp>
 #include <muster/sdk/store.hpp>
 
 #include "log/shard_log.hpp"
@@ -68,7 +69,7 @@ class OwnedShards {
   StoreMetrics metrics_;
   std::vector<Shard> shards_;
   std::set<std::int32_t> polled_leaders_;  // those with a ListOffsets request in flight
-  std::map<LossCause, Partition::Clock::time_point> failure_logged_at_;
+  std::map<LossCause, base::LogThrottle> failure_logs_;
 };
 
 }  // namespace muster::kafka_store

@@ -11,7 +11,6 @@ constexpr std::chrono::milliseconds shortest_prepare_pause{20};
 constexpr std::chrono::milliseconds longest_prepare_pause{500};
 // The brokers log each refused login.
 constexpr std::chrono::milliseconds refused_login_pause{5'000};
-constexpr std::chrono::seconds trouble_log_pause{30};
 constexpr std::uint64_t ticks_per_settings_check = 5;
 
 sdk::Failure open_failure(const client::Failure& failure) {
@@ -212,9 +211,7 @@ void Space::report_trouble(const std::string& why) {
       host_.info("the upstream is available for ", topic_.name());
     return;
   }
-  const auto now = Partition::Clock::now();
-  if (trouble_logged_at_ && now - *trouble_logged_at_ < trouble_log_pause) return;
-  trouble_logged_at_ = now;
+  if (!trouble_log_.allows(host_.monotonic_us() / 1000)) return;
   recovery_due_ = true;
   host_.warn(membership_ ? "cannot reach the hosts' group " : "cannot reach the topic ",
              topic_.name(), ", and Muster keeps trying: ", why);

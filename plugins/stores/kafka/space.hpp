@@ -11,6 +11,7 @@
 
 #include <mutex>
 
+#include <base/log_throttle.hpp>
 #include <muster/sdk/shared_store.hpp>
 
 #include "hosts/membership.hpp"
@@ -79,7 +80,7 @@ class Space {
   bool has_table_ = false;
   std::uint64_t ticks_ = 0;
   std::string trouble_;  // why the topic or the hosts' group cannot be used now
-  std::optional<Partition::Clock::time_point> trouble_logged_at_;
+  base::LogThrottle trouble_log_{1, 30'000};
   bool recovery_due_ = false;
   std::string unsafe_;  // the latest complaint about the topic's settings
 

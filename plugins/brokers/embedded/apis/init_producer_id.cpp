@@ -34,11 +34,7 @@ InitProducerIdResponse refused(Error error) {
 // Clients retry most errors until they time out. This one is fatal to the Java client and to
 // librdkafka alike, and Kafka also uses it for a kind of transaction that is switched off.
 InitProducerIdResponse refused_without_coordinator(Core& core, const sdk::Request& request) {
-  constexpr std::int64_t log_interval_us = 60'000'000;
-  const std::int64_t now_us = core.host.monotonic_us();
-  std::int64_t due_us = core.coordinator_warning_due_us;
-  if (now_us >= due_us &&
-      core.coordinator_warning_due_us.compare_exchange_strong(due_us, now_us + log_interval_us)) {
+  if (core.no_coordinator_log.allows(core.host.monotonic_us() / 1000)) {
     core.host.warn("refused a transactional producer from ", request.client_host(),
                    " with TRANSACTIONAL_ID_AUTHORIZATION_FAILED because no plugin coordinates "
                    "transactions; add a [[plugin]] with id = \"org.muster.transactions\" to the "

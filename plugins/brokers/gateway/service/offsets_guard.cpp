@@ -61,9 +61,7 @@ std::optional<protocol::Buffer> OffsetsGuard::refuse_local_offsets(const sdk::Re
   };
   if (!call || std::ranges::none_of(call->transactions, adds_offsets)) return std::nullopt;
 
-  constexpr std::int64_t log_pause_us = 30'000'000;
-  if (const std::int64_t now_us = host_.monotonic_us(); now_us >= next_log_us_) {
-    next_log_us_ = now_us + log_pause_us;
+  if (refusal_log_.allows(host_.monotonic_us() / 1000)) {
     host_.error(
         "refused an offset commit in a transaction, because the upstream cannot complete offsets "
         "that are stored in Muster; bind org.muster.upstream-offsets instead of "

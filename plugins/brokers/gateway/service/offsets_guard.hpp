@@ -1,10 +1,10 @@
 // Refuses the requests that the upstream would accept although they silently lose offsets.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <optional>
 
+#include <base/log_throttle.hpp>
 #include <muster/protocol/types.hpp>
 #include <muster/sdk/broker.hpp>
 
@@ -22,7 +22,7 @@ class OffsetsGuard {
   std::optional<protocol::Buffer> refuse_local_offsets(const sdk::Request& request);
 
   const sdk::Host host_;
-  std::atomic<std::int64_t> next_log_us_{INT64_MIN};
+  base::LogThrottle refusal_log_{1, 30'000};
 };
 
 }  // namespace muster::gateway

@@ -12,7 +12,6 @@ namespace {
 // A broker learns of a change a little after the controller has acknowledged it.
 constexpr std::chrono::milliseconds topic_follow_up{500};
 constexpr std::chrono::milliseconds stale_routes_pause{500};
-constexpr std::int64_t outage_log_pause_us = 30'000'000;
 
 }  // namespace
 
@@ -70,9 +69,8 @@ void ServiceClient::report_connect(const client::BrokerAddress& address,
     if (!std::exchange(outage.recovery_due, false)) return;
     return host_.info("upstream broker ", address.node, " is reachable again");
   }
-  const std::int64_t now_us = host_.monotonic_us();
-  if (outage.logged_us && now_us - *outage.logged_us < outage_log_pause_us) return;
-  outage = {now_us, true};
+  if (!outage.log.allows(host_.monotonic_us() / 1000)) return;
+  outage.recovery_due = true;
   host_.warn("upstream broker ", address.node, ": ", *why);
 }
 

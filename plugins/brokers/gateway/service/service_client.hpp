@@ -6,6 +6,7 @@
 #include <map>
 #include <mutex>
 
+#include <base/log_throttle.hpp>
 #include <client/cluster_routes.hpp>
 
 #include "settings.hpp"
@@ -61,7 +62,7 @@ class ServiceClient final : public Upstream {
   std::atomic<bool> follow_up_due_{false};
   std::atomic<bool> routes_stale_{false};
   struct Outage {
-    std::optional<std::int64_t> logged_us;
+    base::LogThrottle log{1, 30'000};
     bool recovery_due = false;  // the latest line about this address reported a failure
   };
   std::map<client::Address, Outage> outages_;  // only the service thread uses it
