@@ -3,12 +3,13 @@
 
 #include "plugins/private_copy.hpp"
 
+#include <base/descriptor.hpp>
+#include <base/subprocess.hpp>
+
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -16,14 +17,11 @@
 #include <charconv>
 #include <optional>
 #include <string_view>
-#include <thread>
-
-extern char** environ;
+#include <system_error>
 
 namespace muster::host {
 namespace {
 
-using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
 // A loaded machine may take its time to start a process; that is not the plugin's fault.
@@ -35,7 +33,7 @@ constexpr const char* passed_library = "/proc/self/fd/3";
 
 struct Child {
   pid_t pid = -1;
-  int output = -1;
+  base::Descriptor output;
 };
 
 std::expected<Child, std::string> spawn(const ProbeRequest& request) {
@@ -43,32 +41,24 @@ std::expected<Child, std::string> spawn(const ProbeRequest& request) {
   if (::pipe2(pipe_ends.data(), O_CLOEXEC) != 0) {
     return std::unexpected(std::string("cannot probe: ") + ::strerror(errno));
   }
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_adddup2(&actions, pipe_ends[1], 1);
-  posix_spawn_file_actions_addopen(&actions, 2, "/dev/null", O_WRONLY, 0);
+  base::Descriptor output(pipe_ends[0]);
+  const base::Descriptor child_output(pipe_ends[1]);
+  std::vector descriptors{base::null_device, child_output.get(), base::null_device};
   const std::string program = request.executable.string();
   const std::string name = request.library.filename().string();
   int file = -1;
   const bool passed =
       request.library.string().starts_with("/proc/self/fd/") &&
       std::from_chars(name.data(), name.data() + name.size(), file).ec == std::errc();
-  if (passed) posix_spawn_file_actions_adddup2(&actions, file, 3);
-  // During a reload, the child must not hold the host's sockets open.
-  posix_spawn_file_actions_addclosefrom_np(&actions, passed ? 4 : 3);
-  const std::string library = passed ? passed_library : request.library.string();
-  std::array<const char*, 6> arguments{program.c_str(), "plugin",        "probe",
-                                       "--here",        library.c_str(), nullptr};
-  Child child;
-  const int error = ::posix_spawn(&child.pid, program.c_str(), &actions, nullptr,
-                                  const_cast<char* const*>(arguments.data()), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  ::close(pipe_ends[1]);
-  child.output = pipe_ends[0];
-  if (error == 0) return child;
-  ::close(child.output);
-  return std::unexpected("cannot probe: " + program + ": " + ::strerror(error));
+  if (passed) descriptors.push_back(file);
+  const char* const library = passed ? passed_library : request.library.c_str();
+  try {
+    const pid_t pid = base::spawn_child(
+        {program, {program.c_str(), "plugin", "probe", "--here", library}, std::move(descriptors)});
+    return Child{pid, std::move(output)};
+  } catch (const std::system_error& error) {
+    return std::unexpected(std::string("cannot probe: ") + error.what());
+  }
 }
 
 // How far the child came, by its own words.
@@ -136,30 +126,12 @@ std::string culprit(const Progress& progress) {
   return progress.stage == "entry" ? "the entry point" : "startup or shutdown";
 }
 
-std::string how_it_ended(const Progress& progress, int status) {
+std::string how_it_ended(const Progress& progress, const base::ChildEnd& end) {
   const std::string who = culprit(progress);
-  if (WIFSIGNALED(status)) {
-    return who + " crashed (" + ::strsignal(WTERMSIG(status)) + ") in the probe process";
+  if (end.signal != 0) {
+    return who + " crashed (" + ::strsignal(end.signal) + ") in the probe process";
   }
-  return who + " terminated the probe process (exit code " + std::to_string(WEXITSTATUS(status)) +
-         ")";
-}
-
-// A child may close its output and live on. nullopt: it had to be killed.
-std::optional<int> wait_for(pid_t pid, std::chrono::milliseconds patience) {
-  constexpr std::chrono::milliseconds pause{2};
-  const Clock::time_point deadline = Clock::now() + patience;
-  int status = 0;
-  while (Clock::now() < deadline) {
-    const pid_t ended = ::waitpid(pid, &status, WNOHANG);
-    if (ended == pid) return status;
-    if (ended < 0 && errno != EINTR) return std::nullopt;
-    std::this_thread::sleep_for(pause);
-  }
-  ::kill(pid, SIGKILL);
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  return std::nullopt;
+  return who + " terminated the probe process (exit code " + std::to_string(end.status) + ")";
 }
 
 std::string seconds_text(std::chrono::milliseconds time) {
@@ -173,12 +145,14 @@ std::expected<void, std::string> probe_in_child(const ProbeRequest& request) {
   const auto child = spawn(request);
   if (!child) return std::unexpected(request.library.string() + ": " + child.error());
   Watch watch(request.patience);
-  const bool closed = watch.read_to_end(child->output);
-  const auto status = wait_for(child->pid, closed ? request.patience : 0ms);
-  ::close(child->output);
+  const bool closed = watch.read_to_end(child->output.get());
+  // A child may close its output and live on.
+  const auto end = closed ? base::await_child(child->pid, request.patience) : std::nullopt;
+  if (!end) ::kill(child->pid, SIGKILL);
+  base::reap_child(child->pid);
   const Progress& progress = watch.progress();
   const std::string library = request.library.string() + ": ";
-  if (!status) {
+  if (!end || !end->is_known) {
     return std::unexpected(library + culprit(progress) + " hung for " +
                            seconds_text(request.patience) + " in the probe process");
   }
@@ -186,10 +160,8 @@ std::expected<void, std::string> probe_in_child(const ProbeRequest& request) {
     return std::unexpected(
         replace_path(progress.message, passed_library, request.library.string()));
   }
-  if (progress.stage == "passed" && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) {
-    return {};
-  }
-  return std::unexpected(library + how_it_ended(progress, *status));
+  if (progress.stage == "passed" && end->signal == 0 && end->status == 0) return {};
+  return std::unexpected(library + how_it_ended(progress, *end));
 }
 
 }  // namespace muster::host

@@ -1,8 +1,9 @@
 #include "author/store_check/child.hpp"
 
+#include <base/subprocess.hpp>
+
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -11,8 +12,6 @@
 #include <cstdio>
 #include <cstring>
 #include <mutex>
-#include <optional>
-#include <thread>
 
 namespace muster::host::store_check {
 namespace {
@@ -66,29 +65,6 @@ std::mutex child_mutex;  // Guards the log and the conclusion in *child_progress
   conclude(Verdict::passed, {});
 }
 
-// Returns the child's wait status, or nothing if it hung. Ends the processes that it started too.
-std::optional<int> await_child(pid_t pid, const Progress& progress,
-                               std::chrono::milliseconds patience) {
-  using std::chrono::steady_clock;
-  std::uint64_t steps = 0;
-  auto deadline = steady_clock::now() + patience;
-  bool hung = false;
-  for (siginfo_t info{}; !hung; std::this_thread::sleep_for(std::chrono::milliseconds(1))) {
-    const int error = ::waitid(P_PID, static_cast<id_t>(pid), &info, WEXITED | WNOHANG | WNOWAIT);
-    if (error != 0 || info.si_pid != 0) break;
-    const auto now = steady_clock::now();
-    const std::uint64_t current = progress.steps;
-    if (std::exchange(steps, current) != current) deadline = now + patience;
-    hung = now > deadline;
-  }
-  if (hung) ::kill(pid, SIGKILL);
-  ::kill(-pid, SIGKILL);
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  return hung ? std::nullopt : std::optional(status);
-}
-
 std::string activity_text(const Progress& progress) {
   std::string text;
   for (const auto& activity : progress.activities) {
@@ -96,14 +72,6 @@ std::string activity_text(const Progress& progress) {
     if (!what.empty()) text += (text.empty() ? "during " : " or ") + what;
   }
   return text.empty() ? "between callbacks" : text;
-}
-
-std::string ending_text(std::optional<int> status, std::chrono::milliseconds patience) {
-  if (!status) return "hung for " + std::to_string(patience.count()) + " ms";
-  if (!WIFSIGNALED(*status)) return "exited with status " + std::to_string(WEXITSTATUS(*status));
-  const char* const name = ::sigabbrev_np(WTERMSIG(*status));
-  return "crashed with " + (name == nullptr ? "signal " + std::to_string(WTERMSIG(*status))
-                                            : std::string("SIG") + name);
 }
 
 }  // namespace
@@ -116,11 +84,15 @@ Conclusion run_in_child(std::chrono::milliseconds patience, const std::function<
   if (pid < 0) throw std::system_error(errno, std::generic_category(), "fork");
   if (pid == 0) be_child(*progress, part);
 
-  const std::optional<int> status = await_child(pid, *progress, patience);
+  const auto end = base::await_child(pid, patience, [&] { return progress->steps.load(); });
+  if (!end) ::kill(pid, SIGKILL);
+  ::kill(-pid, SIGKILL);  // the processes that it started
+  base::reap_child(pid);
   Conclusion conclusion{progress->verdict, progress->reason.get()};
   if (!progress->concluded) {
-    conclusion = {Verdict::failed,
-                  "the store " + ending_text(status, patience) + " " + activity_text(*progress)};
+    const std::string ending =
+        end ? end->text("crashed with") : "hung for " + std::to_string(patience.count()) + " ms";
+    conclusion = {Verdict::failed, "the store " + ending + " " + activity_text(*progress)};
   }
   if (const std::string log = progress->log.get();
       conclusion.verdict == Verdict::failed && !log.empty()) {

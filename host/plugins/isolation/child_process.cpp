@@ -3,9 +3,9 @@
 #include "plugins/isolation/isolation.hpp"
 #include "runtime/assignors/assignor.hpp"
 
+#include <base/subprocess.hpp>
+
 #include <fcntl.h>
-#include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -17,48 +17,17 @@
 #include <thread>
 
 namespace muster::host::isolation {
-namespace {
-
-std::string end_text(const siginfo_t& info) {
-  const std::string number = std::to_string(info.si_status);
-  if (info.si_code == CLD_EXITED) return "the assignor process exited with status " + number;
-  const char* const name = ::sigabbrev_np(info.si_status);
-  return "the assignor process was killed by " +
-         (name == nullptr ? "signal " + number : std::string("SIG") + name);
-}
-
-}  // namespace
 
 void ChildProcess::spawn(const std::filesystem::path& executable, const std::string& name,
                          const std::vector<int>& fds) {
-  // The copies lie above the targets, so that no dup2 overwrites the source of the next.
-  std::vector<base::Descriptor> copies(fds.size());
-  for (std::size_t i = 0; i < fds.size(); ++i) {
-    copies[i] =
-        base::Descriptor(checked(::fcntl(fds[i], F_DUPFD_CLOEXEC, library_fd + 1), "fcntl"));
-  }
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   // Scripts parse the host's standard output.
-  ::posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
-  int target = command_fd;
-  for (const base::Descriptor& copy : copies)
-    ::posix_spawn_file_actions_adddup2(&actions, copy.get(), target++);
-  ::posix_spawn_file_actions_addclosefrom_np(&actions, target);
-
-  // In its own session, the child gets no signal from the terminal.
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
-
-  const std::array<const char*, 4> arguments{"muster-assignor", isolated_child_flag, name.c_str(),
-                                             nullptr};
-  const int error = ::posix_spawn(&pid_, executable.c_str(), &actions, &attributes,
-                                  const_cast<char* const*>(arguments.data()), environ);
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) throw std::system_error(error, std::generic_category(), executable.string());
+  std::vector descriptors{base::null_device, STDERR_FILENO, STDERR_FILENO};
+  static_assert(command_fd == 3);
+  for (const int fd : fds) descriptors.push_back(fd);
+  pid_ = base::spawn_child({.program = executable,
+                            .arguments = {"muster-assignor", isolated_child_flag, name.c_str()},
+                            .descriptors = std::move(descriptors),
+                            .own_session = true});
 
   const std::string statm = "/proc/" + std::to_string(pid_) + "/statm";
   statm_ = base::Descriptor(::open(statm.c_str(), O_RDONLY | O_CLOEXEC));
@@ -70,21 +39,17 @@ void ChildProcess::spawn(const std::filesystem::path& executable, const std::str
 
 void ChildProcess::reap() {
   await_end();
-  while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
-  }
+  base::reap_child(pid_);
 }
 
 std::optional<Fault> ChildProcess::ended() {
   const std::lock_guard lock(mutex_);
   if (cause_) return cause_;
-  siginfo_t info{};
-  if (::waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT) != 0) {
-    // The host was started with SIGCHLD ignored, so the kernel has discarded the status.
-    cause_ = Fault{process_died, "the assignor process ended"};
-  } else if (info.si_pid != 0) {
-    end({process_died, end_text(info)});
-  }
-  return cause_;
+  const auto how = base::child_end(pid_);
+  if (!how) return std::nullopt;
+  Fault cause{process_died, "the assignor process " + how->text("was killed by")};
+  // If the kernel has discarded the status, it has also released the process id.
+  return how->is_known ? end(std::move(cause)) : cause_.emplace(std::move(cause));
 }
 
 Fault ChildProcess::kill(Fault cause) {
