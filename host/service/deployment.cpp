@@ -5,6 +5,7 @@
 #include "service/storage.hpp"
 
 #include <base/ascii.hpp>
+#include <base/threads.hpp>
 
 #include <algorithm>
 #include <random>
@@ -87,12 +88,7 @@ std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::str
                   [this] { return ++last_connection_; },
                   [this](std::string_view id) { store_->unreachable(store_self_, to_abi(id)); },
                   {}});
-  ticker_ = std::jthread([this](const std::stop_token& stop) {
-    while (!stop.stop_requested()) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(Router::tick_ms));
-      router_->tick();
-    }
-  });
+  ticker_ = base::start_periodic_thread(Router::tick_ms, [this](const auto&) { router_->tick(); });
   parts_.log.info("cluster", "joining the deployment",
                   {{"name", name_}, {"host", id_}, {"peer", address_}});
   const std::lock_guard lock(update_mutex_);

@@ -5,7 +5,7 @@
 // low priority never holds a shard.
 #pragma once
 
-#include "observe/task_queue.hpp"
+#include <base/threads.hpp>
 
 #include <atomic>
 #include <cstdint>
@@ -53,7 +53,7 @@ class ShardLister {
   const bool is_shared_;
   const bool relays_;
   std::atomic<bool> is_closed_{false};
-  TaskQueue thread_;
+  base::TaskQueue thread_;
 };
 
 }  // namespace muster::host

@@ -1,7 +1,6 @@
 #include "service/watchdog.hpp"
 
-#include <chrono>
-#include <condition_variable>
+#include <base/threads.hpp>
 
 #include "runtime/plugin_call.hpp"
 
@@ -16,21 +15,16 @@ constexpr std::uint32_t samples_per_deadline = 10;
 Watchdog::Watchdog(Log& log, std::uint32_t deadline_ms)
     : log_(log),
       deadline_ms_(deadline_ms),
-      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+      thread_(base::start_periodic_thread(deadline_ms / samples_per_deadline,
+                                          [this](const auto&) { sample(); })) {}
 
 std::string Watchdog::problem() const {
   const std::lock_guard lock(mutex_);
   return problem_;
 }
 
-void Watchdog::run(const std::stop_token& stop) {
-  const std::chrono::milliseconds interval(deadline_ms_ / samples_per_deadline);
-  std::condition_variable_any stopped;
-  std::unique_lock lock(mutex_);
-  while (!stopped.wait_for(lock, stop, interval, [&] { return stop.stop_requested(); })) sample();
-}
-
 void Watchdog::sample() {
+  const std::lock_guard lock(mutex_);
   std::map<std::uint64_t, std::uint64_t> sightings;
   std::string found;
   for (const auto& [id, at] : sample_plugin_calls()) {

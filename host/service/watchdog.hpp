@@ -20,7 +20,6 @@ class Watchdog {
   [[nodiscard]] std::string problem() const;
 
  private:
-  void run(const std::stop_token& stop);
   void sample();
 
   Log& log_;

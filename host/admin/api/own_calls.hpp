@@ -6,8 +6,9 @@
 #pragma once
 
 #include "admin/inspect/client.hpp"
-#include "observe/task_queue.hpp"
 #include "runtime/ports.hpp"
+
+#include <base/threads.hpp>
 
 namespace muster::host {
 
@@ -41,7 +42,7 @@ class OwnCalls {
   client::BrokerVersions versions_;
   std::shared_ptr<Pending> versions_call_;
   std::optional<std::int64_t> versions_asked_ms_;
-  TaskQueue threads_;
+  base::TaskQueue threads_;
 };
 
 }  // namespace muster::host

@@ -2,6 +2,8 @@
 
 #include "admin/inspect/client.hpp"
 
+#include <functional>
+
 namespace muster::host {
 namespace {
 
@@ -19,15 +21,6 @@ struct LagSurvey::Scrape {
   std::vector<bool> own_shards;
   std::string text = {};  // for `own_shards`
 };
-
-LagSurvey::~LagSurvey() {
-  {
-    const std::lock_guard lock(mutex_);
-    is_stopping_ = true;
-  }
-  changed_.notify_all();
-  if (thread_.joinable()) thread_.join();
-}
 
 std::shared_ptr<const SurveyedLags> LagSurvey::all_lags() {
   std::unique_lock lock(mutex_);
@@ -52,7 +45,7 @@ std::string LagSurvey::metrics_text() {
 void LagSurvey::ask(std::unique_lock<std::mutex>& lock, ListScope scope) {
   if (!thread_.joinable()) {
     first_asked_ms_ = context_.monotonic_ms();
-    thread_ = std::thread(&LagSurvey::run, this);
+    thread_ = std::jthread(std::bind_front(&LagSurvey::run, this));
   }
   if (wanted_ != ListScope::all_shards) wanted_ = scope;
   asked_at_ = Pace::Clock::now();
@@ -63,14 +56,14 @@ void LagSurvey::ask(std::unique_lock<std::mutex>& lock, ListScope scope) {
   changed_.wait_until(lock, from + survey_patience, [&] { return ended_ >= next || is_resting_; });
 }
 
-void LagSurvey::run() {
+void LagSurvey::run(std::stop_token stop) {
+  stop_ = std::move(stop);
   lower_thread_priority();
   for (;;) {
     std::unique_lock lock(mutex_);
     // A request that came early in a long survey does not start another one.
     const auto idle_at = Pace::Clock::now();
-    changed_.wait(
-        lock, [&] { return (wanted_ && asked_at_ + survey_patience > idle_at) || is_stopping_; });
+    changed_.wait(lock, stop_, [&] { return wanted_ && asked_at_ + survey_patience > idle_at; });
     lock.unlock();
     if (!rest()) return;
     lock.lock();
@@ -95,10 +88,10 @@ bool LagSurvey::rest() {
   if (!pace_.is_due()) {
     is_resting_ = true;
     changed_.notify_all();
-    changed_.wait_until(lock, pace_.due(), [this] { return is_stopping_; });
+    changed_.wait_until(lock, stop_, pace_.due(), [] { return false; });
     is_resting_ = false;
   }
-  return !is_stopping_;
+  return !stop_.stop_requested();
 }
 
 bool LagSurvey::read_paced(ReadBatch read, std::span<GroupFigures> groups, BatchResult& result) {

@@ -22,16 +22,13 @@ struct SurveyedLags {
   std::string problem;  // why some are missing or too low
 };
 
+// Make the clients' calls fail before it is destroyed.
 class LagSurvey {
  public:
   // The first three outlive it. `most_groups` is admin.lag_groups.
   LagSurvey(const ApiContext& context, ShardLister& lister, GroupCatalog& catalog,
             std::size_t most_groups)
       : context_(context), lister_(lister), catalog_(catalog), most_groups_(most_groups) {}
-  // Make the clients' calls fail first.
-  ~LagSurvey();
-  LagSurvey(const LagSurvey&) = delete;
-  LagSurvey& operator=(const LagSurvey&) = delete;
 
   // Covers the groups of every host. Null until the first survey has ended.
   [[nodiscard]] std::shared_ptr<const SurveyedLags> all_lags();
@@ -43,7 +40,7 @@ class LagSurvey {
   using ReadBatch = BatchResult (*)(Client&, std::span<GroupFigures>);
 
   void ask(std::unique_lock<std::mutex>& lock, ListScope scope);
-  void run();
+  void run(std::stop_token stop);
   void survey(ListScope scope);
   // These return false if the host stops.
   bool read_paced(ReadBatch read, std::span<GroupFigures> groups, BatchResult& result);
@@ -54,12 +51,13 @@ class LagSurvey {
   GroupCatalog& catalog_;
   const std::size_t most_groups_;
 
-  // Only the survey's thread uses these two.
+  // Only the survey's thread uses these three.
+  std::stop_token stop_;
   Pace pace_{{.one_in = 25, .burst = std::chrono::milliseconds(100)}};
   RebalanceWatch watch_;
 
   std::mutex mutex_;  // guards the members below
-  std::condition_variable changed_;
+  std::condition_variable_any changed_;
   std::optional<ListScope> wanted_;
   Pace::Clock::time_point asked_at_;
   std::uint64_t begun_ = 0;
@@ -67,10 +65,9 @@ class LagSurvey {
   Pace::Clock::time_point begun_at_;
   std::int64_t first_asked_ms_ = 0;
   bool is_resting_ = false;
-  bool is_stopping_ = false;
   std::shared_ptr<const SurveyedLags> all_lags_;
   std::shared_ptr<const Scrape> scrape_;
-  std::thread thread_;  // started by the first to ask
+  std::jthread thread_;  // started by the first to ask
 };
 
 }  // namespace muster::host

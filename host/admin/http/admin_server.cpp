@@ -2,8 +2,7 @@
 // stream operations would take this file a quarter of a minute to compile).
 #include "admin/http/admin_server.hpp"
 
-#include "observe/task_queue.hpp"
-
+#include <base/threads.hpp>
 #include <client/stream.hpp>
 
 #include <boost/asio/io_context.hpp>
@@ -70,8 +69,8 @@ struct Serving {
 
   AdminHandlers handlers;
   // A scrape can enter a shard, whose clients must not wait for a thread of low priority.
-  TaskQueue scrapes{1, most_scrapes};
-  TaskQueue workers{route_threads, AdminServer::most_route_requests, lower_thread_priority};
+  base::TaskQueue scrapes{1, most_scrapes};
+  base::TaskQueue workers{route_threads, AdminServer::most_route_requests, lower_thread_priority};
 };
 
 HttpMethod method_of(http::verb verb) {
@@ -230,7 +229,7 @@ class Session : public std::enable_shared_from_this<Session> {
         self->respond(std::move(response));
       });
     };
-    TaskQueue& queue = path == "/metrics" ? serving_.scrapes : serving_.workers;
+    base::TaskQueue& queue = path == "/metrics" ? serving_.scrapes : serving_.workers;
     if (queue.post(std::move(task))) return close_after(handler_patience);
     respond(error_response(HttpStatus::unavailable,
                            "the admin listener has too many requests in progress; try again"));

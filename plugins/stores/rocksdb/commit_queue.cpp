@@ -42,16 +42,7 @@ rocksdb::Status put(rocksdb::WriteBatch& into, const CommitState& state, const s
 
 CommitQueue::CommitQueue(database::Database& database, const CommitSettings& settings)
     : database_(database), sync_(settings.sync), max_batch_bytes_(settings.max_batch_bytes) {
-  thread_ = std::thread([this] { run(); });
-}
-
-CommitQueue::~CommitQueue() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  more_.notify_one();
-  thread_.join();
+  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
 }
 
 void CommitQueue::add(CommitState& state, const sdk::Batch& batch, sdk::CommitDone done) {
@@ -129,13 +120,12 @@ void CommitQueue::end_load(CommitState& state, std::uint64_t epoch, std::uint64_
   state.failed = false;
 }
 
-void CommitQueue::run() {
+void CommitQueue::run(const std::stop_token& stop) {
   Group group;
   for (;;) {
     {
       std::unique_lock lock(mutex_);
-      more_.wait(lock, [this] { return stopping_ || !filling_.waiters.empty(); });
-      if (filling_.waiters.empty()) return;
+      if (!more_.wait(lock, stop, [this] { return !filling_.waiters.empty(); })) return;
       std::swap(group, filling_);
     }
     write(group);

@@ -34,10 +34,6 @@ struct CommitSettings {
 class CommitQueue {
  public:
   CommitQueue(database::Database& database, const CommitSettings& settings);
-  // Writes what was added, answers it, and ends.
-  ~CommitQueue();
-  CommitQueue(const CommitQueue&) = delete;
-  CommitQueue& operator=(const CommitQueue&) = delete;
 
   void add(CommitState& state, const sdk::Batch& batch, sdk::CommitDone done);
   // A new owner; whoever commits with an older epoch is fenced from now on.
@@ -60,7 +56,7 @@ class CommitQueue {
 
   muster_code check(CommitState& state, const sdk::Batch& batch) const;
   muster_code append(CommitState& state, const sdk::Batch& batch, sdk::CommitDone& done);
-  void run();
+  void run(const std::stop_token& stop);
   void write(Group& group);
   // Keeps the database's log short.
   void flush_if_due(std::size_t written_bytes);
@@ -71,11 +67,11 @@ class CommitQueue {
   const bool sync_;
   const std::uint64_t max_batch_bytes_;
   std::mutex mutex_;
-  std::condition_variable more_, idle_;
+  std::condition_variable_any more_;
+  std::condition_variable idle_;
   std::size_t logged_bytes_ = 0;  // since the last flush; the thread's own
   Group filling_;
-  bool stopping_ = false;
-  std::thread thread_;
+  std::jthread thread_;  // Before it ends, it writes and answers all that was added.
 };
 
 }  // namespace muster::rocks_store

@@ -7,17 +7,14 @@
 namespace muster::embedded {
 
 FetchWaits::FetchWaits()
-    : sleeps_until_(Deadline::max()), thread_([this] { run(); }), reader_([this] { read_due(); }) {}
+    : sleeps_until_(Deadline::max()),
+      thread_([this](const std::stop_token& stop) { run(stop); }),
+      reader_([this](const std::stop_token& stop) { read_due(stop); }) {}
 
 FetchWaits::~FetchWaits() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  woken_.notify_one();
-  read_.notify_one();
-  thread_.join();
-  reader_.join();
+  reader_.request_stop();
+  thread_ = {};
+  reader_ = {};
   for (const auto& fetch : to_read_) fetch->abandon();
   for (Shard& shard : shards_) {
     decltype(shard.parked) left;
@@ -70,21 +67,21 @@ void FetchWaits::gone(std::uint64_t connection) {
   for (const auto& fetch : left) fetch->abandon();
 }
 
-void FetchWaits::run() {
+void FetchWaits::run(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
-  while (!stopping_) {
+  while (!stop.stop_requested()) {
     look_again_ = false;
     sleeps_until_ = Deadline::max();
     lock.unlock();
     const Deadline next = expire_due();
     lock.lock();
-    if (stopping_ || look_again_) continue;
+    if (look_again_) continue;
     sleeps_until_ = next;
-    const auto woken = [this] { return stopping_ || look_again_; };
+    const auto woken = [this] { return look_again_; };
     if (next == Deadline::max()) {
-      woken_.wait(lock, woken);
+      woken_.wait(lock, stop, woken);
     } else {
-      woken_.wait_until(lock, next, woken);
+      woken_.wait_until(lock, stop, next, woken);
     }
   }
 }
@@ -111,11 +108,9 @@ FetchWaits::Deadline FetchWaits::expire_due() {
   return next;
 }
 
-void FetchWaits::read_due() {
+void FetchWaits::read_due(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
-  for (;;) {
-    read_.wait(lock, [this] { return stopping_ || !to_read_.empty(); });
-    if (stopping_) return;
+  while (read_.wait(lock, stop, [this] { return !to_read_.empty(); }) && !stop.stop_requested()) {
     const auto fetch = std::move(to_read_.front());
     to_read_.pop_front();
     lock.unlock();

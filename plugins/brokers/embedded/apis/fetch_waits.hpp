@@ -67,20 +67,19 @@ class FetchWaits {
   };
 
   Shard& shard_of(std::uint64_t connection) { return shards_[connection % shards_.size()]; }
-  void run();
+  void run(const std::stop_token& stop);
   Deadline expire_due();
-  void read_due();
+  void read_due(const std::stop_token& stop);
 
   std::array<Shard, 8> shards_;
   std::mutex mutex_;
-  std::condition_variable woken_;
-  bool stopping_ = false;  // guarded by mutex_, as is the next
-  bool look_again_ = false;
+  std::condition_variable_any woken_;
+  bool look_again_ = false;             // guarded by mutex_
   std::atomic<Deadline> sleeps_until_;  // max while the thread is awake
-  std::condition_variable read_;
+  std::condition_variable_any read_;
   std::deque<std::shared_ptr<ParkedFetch>> to_read_;  // guarded by mutex_
-  std::thread thread_;
-  std::thread reader_;
+  std::jthread thread_;
+  std::jthread reader_;
 };
 
 }  // namespace muster::embedded

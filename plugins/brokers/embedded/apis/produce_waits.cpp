@@ -34,16 +34,8 @@ struct ProduceWaits::Waiter {
   std::optional<CoordinatorReply> reply{};
 };
 
-ProduceWaits::ProduceWaits(const sdk::Host& host) : host_(host), thread_([this] { run(); }) {}
-
-ProduceWaits::~ProduceWaits() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  woken_.notify_one();
-  thread_.join();
-}
+ProduceWaits::ProduceWaits(const sdk::Host& host)
+    : host_(host), thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 bool ProduceWaits::has(std::uint64_t connection) {
   if (count_of(connection) == 0) return false;
@@ -76,13 +68,15 @@ void ProduceWaits::gone(std::uint64_t connection) {
   remove(queue);
 }
 
-void ProduceWaits::run() {
+void ProduceWaits::run(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
-  while (!stopping_) {
+  while (!stop.stop_requested()) {
     const Clock::time_point now = Clock::now();
     if (wakes_.empty() || wakes_.begin()->first > now) {
       sleeps_until_ = wakes_.empty() ? now + std::chrono::hours(1) : wakes_.begin()->first;
-      woken_.wait_until(lock, sleeps_until_);
+      woken_.wait_until(lock, stop, sleeps_until_, [this] {
+        return !wakes_.empty() && wakes_.begin()->first < sleeps_until_;
+      });
       sleeps_until_ = Clock::time_point::min();
       continue;
     }

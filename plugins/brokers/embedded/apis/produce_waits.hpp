@@ -28,13 +28,10 @@ namespace muster::embedded {
 
 class ProduceAppends;
 
+// Its destructor closes the connections of the requests that still wait.
 class ProduceWaits {
  public:
   explicit ProduceWaits(const sdk::Host& host);
-  // Closes the connections of the requests that still wait.
-  ~ProduceWaits();
-  ProduceWaits(const ProduceWaits&) = delete;
-  ProduceWaits& operator=(const ProduceWaits&) = delete;
 
   // Whether the connection's next request must go to add(). Usually this takes no lock.
   bool has(std::uint64_t connection);
@@ -52,7 +49,7 @@ class ProduceWaits {
   };
   using Queues = std::map<std::uint64_t, Queue>;
 
-  void run();
+  void run(const std::stop_token& stop);
   // These are for the first request of a queue, and are called without the lock.
   void advance(const WaiterPtr& waiter);
   void call_coordinator(const WaiterPtr& waiter);
@@ -68,12 +65,11 @@ class ProduceWaits {
   std::array<std::atomic<std::uint32_t>, 1024> counts_{};  // of queues, by a hash of their key
 
   std::mutex mutex_;  // guards the members below, and each waiter's reply
-  std::condition_variable woken_;
-  bool stopping_ = false;
+  std::condition_variable_any woken_;
   Clock::time_point sleeps_until_ = Clock::time_point::min();  // min while the thread is awake
   Queues queues_;
   std::set<std::pair<Clock::time_point, std::uint64_t>> wakes_;
-  std::thread thread_;
+  std::jthread thread_;
 };
 
 }  // namespace muster::embedded

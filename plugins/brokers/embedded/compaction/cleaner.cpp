@@ -1,6 +1,8 @@
 // See cleaner.hpp.
 #include "compaction/cleaner.hpp"
 
+#include <base/threads.hpp>
+
 #include <algorithm>
 #include <exception>
 #include <vector>
@@ -28,20 +30,20 @@ Cleaner::Cleaner(const sdk::Host& host, TopicRegistry& topics, const CleanerSett
       uncleanable_(host.gauge("muster_log_cleaner_uncleanable_partitions",
                               "Partitions whose last compaction failed")) {
   if (!settings.enabled) return;
-  task_.emplace(std::max<std::int64_t>(settings.backoff_ms, 1),
-                [this](PeriodicTask& task) { work(task); });
+  thread_ = base::start_periodic_thread(std::max<std::int64_t>(settings.backoff_ms, 1),
+                                        [this](const std::stop_token& stop) { work(stop); });
 }
 
-void Cleaner::work(PeriodicTask& task) {
+void Cleaner::work(const std::stop_token& stop) {
   try {
-    for (bool busy = true; busy && !task.stopping();) busy = round(task);
+    for (bool busy = true; busy && !stop.stop_requested();) busy = round(stop);
   } catch (const std::exception& error) {
     failures_.add(1);
     host_.error("cannot choose logs to compact: ", error.what());
   }
 }
 
-bool Cleaner::round(PeriodicTask& task) {
+bool Cleaner::round(const std::stop_token& stop) {
   const Topics topics = topics_.current();
   std::erase_if(logs_, [&](const auto& entry) {
     const Topic* const topic = topics->by_id(entry.first);
@@ -53,7 +55,7 @@ bool Cleaner::round(PeriodicTask& task) {
     if (!topic->config->compacted) continue;
     std::vector<LogState>& states = logs_[topic->id];
     states.resize(topic->partitions.size());
-    for (std::size_t i = 0; i < states.size() && !task.stopping(); ++i) {
+    for (std::size_t i = 0; i < states.size() && !stop.stop_requested(); ++i) {
       const Target target{*topic, static_cast<std::int32_t>(i), *topic->partitions[i], states[i]};
       if (const auto pass = check(target)) {
         due.emplace_back(*pass, targets.size());
@@ -65,8 +67,8 @@ bool Cleaner::round(PeriodicTask& task) {
                     [](const auto& one) { return std::pair(-one.first.dirty_ratio, one.second); });
   bool completed = false;
   for (const auto& [pass, index] : due) {
-    if (task.stopping()) break;
-    if (is_current(targets[index])) completed |= clean(targets[index], pass, task);
+    if (stop.stop_requested()) break;
+    if (is_current(targets[index])) completed |= clean(targets[index], pass, stop);
   }
   count_uncleanable();
   return completed;
@@ -85,7 +87,7 @@ std::optional<DuePass> Cleaner::check(const Target& target) {
   return *due;
 }
 
-bool Cleaner::clean(const Target& target, const DuePass& pass, PeriodicTask& task) {
+bool Cleaner::clean(const Target& target, const DuePass& pass, const std::stop_token& stop) {
   const std::int64_t started_us = host_.monotonic_us();
   const BrokerTime now(host_);
   Stored<PassResult> result;
@@ -98,8 +100,8 @@ bool Cleaner::clean(const Target& target, const DuePass& pass, PeriodicTask& tas
                     .map_bytes = settings_.map_bytes,
                     .map_load_factor = settings_.map_load_factor,
                     .proceed = [&](std::int64_t bytes) {
-                      throttle(bytes, task);
-                      return !task.stopping() && is_current(target);
+                      throttle(bytes, stop);
+                      return !stop.stop_requested() && is_current(target);
                     }};
     host_.fill_random(input.secret);
     result = run_pass(target.partition.log_to_compact(), input);
@@ -130,14 +132,15 @@ bool Cleaner::is_current(const Target& target) const {
   return topic != nullptr && topic->config == target.topic.config && !target.partition.closed();
 }
 
-void Cleaner::throttle(std::int64_t bytes, PeriodicTask& task) {
+void Cleaner::throttle(std::int64_t bytes, const std::stop_token& stop) {
   io_bytes_.add(static_cast<double>(bytes));
   if (settings_.bytes_per_second == 0) return;
   constexpr double burst_ms = 100;
   const double now_ms = static_cast<double>(host_.monotonic_us()) / 1000;
   io_paid_until_ms_ = std::max(io_paid_until_ms_, now_ms - burst_ms) +
                       1000 * static_cast<double>(bytes) / settings_.bytes_per_second;
-  if (io_paid_until_ms_ > now_ms) task.sleep(static_cast<std::int64_t>(io_paid_until_ms_ - now_ms));
+  if (io_paid_until_ms_ > now_ms)
+    base::sleep_unless_stopped(stop, static_cast<std::int64_t>(io_paid_until_ms_ - now_ms));
 }
 
 void Cleaner::fail(const Target& target, const std::string& cause) {

@@ -9,13 +9,13 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include <muster/sdk/host.hpp>
 
 #include "compaction/schedule.hpp"
 #include "settings.hpp"
-#include "topics/periodic_task.hpp"
 #include "topics/topic_registry.hpp"
 
 namespace muster::embedded {
@@ -39,14 +39,14 @@ class Cleaner {
     LogState& state;
   };
 
-  void work(PeriodicTask& task);
+  void work(const std::stop_token& stop);
   // Returns whether a pass completed.
-  bool round(PeriodicTask& task);
+  bool round(const std::stop_token& stop);
   std::optional<DuePass> check(const Target& target);
-  bool clean(const Target& target, const DuePass& pass, PeriodicTask& task);
+  bool clean(const Target& target, const DuePass& pass, const std::stop_token& stop);
   // Whether the partition still exists, with the configs for which the pass was planned.
   [[nodiscard]] bool is_current(const Target& target) const;
-  void throttle(std::int64_t bytes, PeriodicTask& task);
+  void throttle(std::int64_t bytes, const std::stop_token& stop);
   void fail(const Target& target, const std::string& cause);
   void count_uncleanable();
 
@@ -57,7 +57,7 @@ class Cleaner {
   std::int64_t uncleanable_count_ = 0;
   std::map<protocol::Uuid, std::vector<LogState>> logs_;  // by topic id and partition
   double io_paid_until_ms_ = 0;                           // on the monotonic clock
-  std::optional<PeriodicTask> task_;                      // its thread uses all of the above
+  std::jthread thread_;                                   // uses all of the above
 };
 
 }  // namespace muster::embedded

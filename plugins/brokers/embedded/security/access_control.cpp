@@ -50,15 +50,6 @@ AccessControl::AccessControl(const sdk::Host& host, const Settings& settings,
   }
 }
 
-AccessControl::~AccessControl() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  woken_.notify_one();
-  if (thread_.joinable()) thread_.join();
-}
-
 void AccessControl::enforce_acls() {
   former_.set_rules(authorizer_->policy(), state_.acls);
   authorizer_->replace(state_.acls);
@@ -74,27 +65,15 @@ bool AccessControl::allows_any(const sdk::Principal& who, sdk::Operation operati
   return !authorizer_ || authorizer_->allows_any(who, operation, type, former_.of(who.name));
 }
 
-void AccessControl::post(std::move_only_function<void()> job) {
-  const std::lock_guard lock(mutex_);
-  if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
-  jobs_.push_back(std::move(job));
-  woken_.notify_one();
-}
-
-void AccessControl::run() {
-  for (;;) {
-    std::unique_lock lock(mutex_);
-    woken_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });
-    if (stopping_) return;
-    auto job = std::move(jobs_.front());
-    jobs_.pop_front();
-    lock.unlock();
+void AccessControl::post(base::TaskQueue::Task job) {
+  std::call_once(first_job_, [this] { jobs_.emplace(1, SIZE_MAX); });
+  (void)jobs_->post([this, job = std::move(job)]() mutable {
     try {
       job();
     } catch (const std::exception& error) {
       host_.error("cannot serve a request for ACLs or credentials: ", error.what());
     }
-  }
+  });
 }
 
 TopicFault AccessControl::set_acls(std::vector<acls::Binding> acls) {

@@ -3,14 +3,11 @@
 // run in order on one thread of this class.
 #pragma once
 
-#include <condition_variable>
-#include <deque>
-#include <functional>
 #include <mutex>
 #include <optional>
-#include <thread>
 
 #include <acls/authorizer.hpp>
+#include <base/threads.hpp>
 
 #include "apis/topic_creation.hpp"
 #include "core.hpp"
@@ -24,10 +21,6 @@ class AccessControl {
  public:
   // Throws if the stored state cannot be read, or has ACLs that the settings would ignore.
   AccessControl(const sdk::Host& host, const Settings& settings, MetadataStorage& storage);
-  // Drops the requests that have not started.
-  ~AccessControl();
-  AccessControl(const AccessControl&) = delete;
-  AccessControl& operator=(const AccessControl&) = delete;
 
   // Null if authorization is off.
   const acls::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
@@ -59,8 +52,7 @@ class AccessControl {
   TopicFault set_credentials(Credentials credentials);
 
  private:
-  void post(std::move_only_function<void()> job);
-  void run();
+  void post(base::TaskQueue::Task job);
   void enforce_acls();
   TopicFault commit(AccessState next);
 
@@ -72,11 +64,8 @@ class AccessControl {
   FormerPrincipals former_{host_};
   Published<Credentials> credentials_;
 
-  std::mutex mutex_;  // guards the next three
-  std::deque<std::move_only_function<void()>> jobs_;
-  bool stopping_ = false;
-  std::thread thread_;  // starts with the first job
-  std::condition_variable woken_;
+  std::once_flag first_job_;
+  std::optional<base::TaskQueue> jobs_;  // At its end, it drops those that have not started.
 };
 
 }  // namespace muster::embedded

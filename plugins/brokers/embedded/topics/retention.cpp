@@ -1,6 +1,8 @@
 // See retention.hpp.
 #include "topics/retention.hpp"
 
+#include <base/threads.hpp>
+
 #include <utility>
 #include <vector>
 
@@ -53,13 +55,14 @@ Stored<std::int64_t> retained_from(const PartitionLog& log, const TopicConfig& c
 
 Retention::Retention(RetentionParts parts)
     : parts_(std::move(parts)),
-      task_(parts_.check_interval_ms, [this](const PeriodicTask& task) { check(task); }) {}
+      thread_(base::start_periodic_thread(parts_.check_interval_ms,
+                                          [this](const std::stop_token& stop) { check(stop); })) {}
 
-void Retention::check(const PeriodicTask& task) {
+void Retention::check(const std::stop_token& stop) {
   const Topics topics = parts_.topics.current();
   for (const TopicPtr& topic : topics->all()) {
     for (const auto& partition : topic->partitions) {
-      if (task.stopping()) return;
+      if (stop.stop_requested()) return;
       cut(*topic, *partition);
     }
   }

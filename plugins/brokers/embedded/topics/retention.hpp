@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <thread>
 
 #include "log/log.hpp"
-#include "topics/periodic_task.hpp"
 #include "topics/topic_config.hpp"
 #include "topics/topic_registry.hpp"
 
@@ -26,11 +26,11 @@ class Retention {
   explicit Retention(RetentionParts parts);
 
  private:
-  void check(const PeriodicTask& task);
+  void check(const std::stop_token& stop);
   void cut(const Topic& topic, Partition& partition);
 
   RetentionParts parts_;
-  PeriodicTask task_;
+  std::jthread thread_;
 };
 
 }  // namespace muster::embedded

@@ -15,10 +15,7 @@ class Outage {
  public:
   // `recover` runs on a thread of this object, and throws while the failure lasts.
   explicit Outage(std::function<void()> recover)
-      : recover_(std::move(recover)), thread_([this] { run(); }) {}
-  ~Outage() { stop(); }
-  Outage(const Outage&) = delete;
-  Outage& operator=(const Outage&) = delete;
+      : recover_(std::move(recover)), thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
   // Returns true if this failure starts an outage.
   bool begin(const std::string& reason) {
@@ -37,23 +34,17 @@ class Outage {
   }
 
   // Waits for a running attempt and starts no other.
-  void stop() {
-    {
-      const std::lock_guard lock(mutex_);
-      stopping_ = true;
-    }
-    changed_.notify_one();
-    if (thread_.joinable()) thread_.join();
-  }
+  void stop() { thread_ = {}; }
 
  private:
   static constexpr std::chrono::milliseconds retry_interval{500};
 
-  void run() {
+  void run(const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
-    for (;;) {
-      changed_.wait(lock, [this] { return stopping_ || !reason_.empty(); });
-      if (changed_.wait_for(lock, retry_interval, [this] { return stopping_; })) return;
+    while (changed_.wait(lock, stop, [this] { return !reason_.empty(); })) {
+      if (changed_.wait_for(lock, stop, retry_interval, [&] { return stop.stop_requested(); })) {
+        return;
+      }
       const std::uint64_t failures = failures_;
       lock.unlock();
       std::string obstacle = attempt();
@@ -73,12 +64,11 @@ class Outage {
   }
 
   const std::function<void()> recover_;
-  mutable std::mutex mutex_;  // guards reason_, failures_ and stopping_
-  std::condition_variable changed_;
+  mutable std::mutex mutex_;  // guards reason_ and failures_
+  std::condition_variable_any changed_;
   std::string reason_;
   std::uint64_t failures_ = 0;
-  bool stopping_ = false;
-  std::thread thread_;
+  std::jthread thread_;
 };
 
 }  // namespace muster::database
