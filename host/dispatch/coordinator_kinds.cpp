@@ -34,13 +34,11 @@ void create_topic_of(const CoordinatorKind& kind, Caller& caller, std::function<
   topic.configs.push_back({"cleanup.policy", kind.is_compacted ? "compact" : "delete"});
   if (!kind.is_compacted) topic.configs.push_back({"retention.ms", "-1"});
   topic.configs.push_back({"compression.type", "producer"});
-  InternalCall call{protocol::api::create_topics, create_topics_version, {}, {}, {}, {}};
-  protocol::encode(create, create_topics_version, call.body);
   auto created = std::make_shared<CallReply>([then = std::move(done)](OwnedAnswer answer) {
     answer.join();
     then(topic_exists(answer.body));
   });
-  caller.call(std::move(call), ReplyTo{std::move(created), 0});
+  caller.call(internal_call(create, create_topics_version), ReplyTo{std::move(created), 0});
 }
 
 }  // namespace muster::host

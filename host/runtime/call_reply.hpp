@@ -1,12 +1,22 @@
-// Hands the answer to one of the host's own calls to a function, on the thread that brings it.
+// The two ends of a call that the host makes through its own dispatch.
 #pragma once
 
-#include "runtime/answer.hpp"
+#include "runtime/ports.hpp"
+
+#include <muster/protocol/codec.hpp>
 
 #include <functional>
 
 namespace muster::host {
 
+template <class Request>
+InternalCall internal_call(const Request& request, std::int16_t version) {
+  InternalCall call{Request::api_key, version, {}, {}, {}, {}};
+  protocol::encode(request, version, call.body);
+  return call;
+}
+
+// Hands the answer to a function, on the thread that brings it.
 class CallReply : public AnswerSink {
  public:
   using Done = std::function<void(OwnedAnswer)>;

@@ -5,6 +5,8 @@
 #include "runtime/shard.hpp"
 #include "service/list_shards.hpp"
 
+#include <client/request.hpp>
+
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/list_config_resources_request.hpp>
@@ -103,12 +105,13 @@ class DisplacementSearch {
   bool search(std::uint32_t shard) {
     protocol::ListConfigResourcesRequest configs_request;
     configs_request.resource_types = {group_config_resource};
-    Buffer bytes;
     const auto groups = lister_.group_types(shard);
-    const auto configs = ask<protocol::ListConfigResourcesResponse>(shard, configs_request, bytes);
-    if (!groups || !configs || configs->error_code != 0) return false;
+    const auto configs = client::ask<protocol::ListConfigResourcesResponse>(
+        transport_to(shard), configs_request, protocol::ListConfigResourcesRequest::max_version,
+        "a shard");
+    if (!groups || !configs || configs->message.error_code != 0) return false;
     for (const auto& [group, type] : *groups) check_requests(shard, group, type);
-    for (const auto& config : configs->config_resources) {
+    for (const auto& config : configs->message.config_resources) {
       const std::string group(config.resource_name);
       check_configs(group, groups->contains(group) ? found.existing : found.configured);
     }
@@ -141,32 +144,30 @@ class DisplacementSearch {
     }
     protocol::DescribeAssignorRequest request;
     request.group_id = group;
-    Buffer bytes;
-    const auto status = ask<protocol::DescribeAssignorResponse>(shard, request, bytes);
-    const auto at = names->second.find(std::string(status ? status->wanted : ""));
+    const auto status = client::ask<protocol::DescribeAssignorResponse>(
+        transport_to(shard), request, protocol::DescribeAssignorRequest::max_version, "a shard");
+    const auto at = names->second.find(std::string(status ? status->message.wanted : ""));
     if (at == names->second.end()) return;
     found.existing.push_back("the members of group '" + group + "' ask for the assignor " +
                              at->second + " of " + names->first);
   }
 
-  // The response points into `bytes`.
-  template <class Response, class Request>
-  std::optional<Response> ask(std::uint32_t shard, const Request& request, Buffer& bytes) {
-    if (has_timed_out_) return std::nullopt;
-    InternalCall call{Request::api_key, Request::max_version, {}, {}, {}, {}};
-    protocol::encode(request, call.version, call.body);
-    const auto body = std::make_shared<std::promise<Buffer>>();
-    auto arrived = body->get_future();
-    const auto done = [body](OwnedAnswer answer) {
-      answer.join();
-      body->set_value(std::move(answer.body));
+  // After one timeout, every call fails at once.
+  client::Transport transport_to(std::uint32_t shard) {
+    return [this, shard](client::Call call, Buffer request) -> client::Result<Buffer> {
+      if (has_timed_out_) return client::fail(client::Cause::unreachable, "a shard is silent");
+      const auto body = std::make_shared<std::promise<Buffer>>();
+      auto arrived = body->get_future();
+      const auto done = [body](OwnedAnswer answer) {
+        answer.join();
+        body->set_value(std::move(answer.body));
+      };
+      dispatcher_.call_shard({call.api_key, call.version, std::move(request), {}, {}, {}}, shard,
+                             {std::make_shared<CallReply>(done), 0});
+      if (arrived.wait_for(shard_patience) == std::future_status::ready) return arrived.get();
+      has_timed_out_ = true;
+      return client::fail(client::Cause::unreachable, "the shard is silent");
     };
-    dispatcher_.call_shard(call, shard, {std::make_shared<CallReply>(done), 0});
-    has_timed_out_ = arrived.wait_for(shard_patience) != std::future_status::ready;
-    if (has_timed_out_) return std::nullopt;
-    bytes = arrived.get();
-    auto response = protocol::decode<Response>(bytes, call.version);
-    return response ? std::optional(std::move(*response)) : std::nullopt;
   }
 
   LostChoices lost_;

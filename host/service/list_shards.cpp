@@ -1,6 +1,7 @@
 #include "service/list_shards.hpp"
 
 #include "dispatch/dispatcher.hpp"
+#include "runtime/call_reply.hpp"
 #include "runtime/kafka_error.hpp"
 
 #include <muster/protocol/messages/list_groups_request.hpp>
@@ -87,11 +88,7 @@ std::vector<bool> ShardLister::own_shards() const {
 
 std::expected<ShardLister::Lists, std::string> ShardLister::list(const std::vector<bool>& shards,
                                                                  std::int16_t version) {
-  InternalCall call;
-  call.api_key = protocol::ListGroupsRequest::api_key;
-  call.version = version;
-  protocol::encode(protocol::ListGroupsRequest{}, version, call.body);
-
+  const InternalCall call = internal_call(protocol::ListGroupsRequest{}, version);
   const auto round = std::make_shared<Round>(shards.size());
   round->missing = std::ranges::count(shards, true);
   const bool is_posted = thread_.post([this, round, call, shards] {

@@ -49,10 +49,6 @@ void describe_log_dirs(NodeConfigs& configs, Caller& caller,
   static constexpr std::int16_t version = 2;
   protocol::DescribeLogDirsRequest request;
   request.topics.emplace();  // null would list every partition
-  InternalCall call;
-  call.api_key = protocol::DescribeLogDirsRequest::api_key;
-  call.version = version;
-  protocol::encode(request, version, call.body);
   const auto done = [&configs](OwnedAnswer answer) {
     answer.join();
     const auto response = protocol::decode<protocol::DescribeLogDirsResponse>(answer.body, version);
@@ -61,7 +57,7 @@ void describe_log_dirs(NodeConfigs& configs, Caller& caller,
     for (const auto& result : response->results) append_to_list(directories, result.log_dir);
     set_log_dirs(configs, std::move(directories));
   };
-  caller.call(std::move(call), {std::make_shared<CallReply>(done), 0});
+  caller.call(internal_call(request, version), {std::make_shared<CallReply>(done), 0});
 }
 
 }  // namespace muster::host

@@ -18,26 +18,27 @@ constexpr std::int64_t versions_lifetime_ms = 1000;
 constexpr std::chrono::milliseconds versions_patience{300};
 constexpr std::int16_t api_versions_version = 3;  // the first with features
 
-std::unexpected<Failure> not_available(std::string why) {
-  return std::unexpected(Failure{std::move(why), ExitCode::unreachable});
+std::unexpected<client::Failure> not_available(std::string why) {
+  return client::fail(client::Cause::unreachable, std::move(why));
 }
 
 }  // namespace
 
 struct OwnCalls::Pending {
   const std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
-  std::optional<Outcome<protocol::Buffer>> result;
+  std::optional<client::Result<protocol::Buffer>> result;
 };
 
 struct OwnCalls::Waiting {
-  void finish(Pending& call, Outcome<protocol::Buffer> result) {
+  void finish(Pending& call, client::Result<protocol::Buffer> result) {
     const std::lock_guard lock(mutex);
     call.result = std::move(result);
     changed.notify_all();
   }
 
   // Returns nothing if the call has no result within `limit` of its start.
-  std::optional<Outcome<protocol::Buffer>> take(Pending& call, std::chrono::milliseconds limit) {
+  std::optional<client::Result<protocol::Buffer>> take(Pending& call,
+                                                       std::chrono::milliseconds limit) {
     std::unique_lock lock(mutex);
     changed.wait_until(lock, call.started + limit,
                        [&] { return call.result.has_value() || is_closed; });
@@ -97,7 +98,7 @@ std::shared_ptr<OwnCalls::Pending> OwnCalls::start(client::Call call, protocol::
   return pending;
 }
 
-Outcome<protocol::Buffer> OwnCalls::exchange(client::Call call, protocol::Buffer body) {
+client::Result<protocol::Buffer> OwnCalls::exchange(client::Call call, protocol::Buffer body) {
   const auto pending = start(call, std::move(body));
   if (auto result = waiting_->take(*pending, timeout_)) return *std::move(result);
   return not_available(client::api_name(call.api_key) + " got no response within " +

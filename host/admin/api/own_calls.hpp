@@ -29,7 +29,7 @@ class OwnCalls {
   struct Waiting;
 
   std::shared_ptr<Pending> start(client::Call call, protocol::Buffer body);
-  Outcome<protocol::Buffer> exchange(client::Call call, protocol::Buffer body);
+  client::Result<protocol::Buffer> exchange(client::Call call, protocol::Buffer body);
   client::BrokerVersions current_versions();
   void adopt_versions();
 

@@ -119,18 +119,19 @@ Outcome<std::int16_t> Client::common_version(std::int16_t api_key,
               (theirs.apis.contains(api_key) ? " in any version that this command supports" : "")});
 }
 
-Outcome<protocol::Buffer> Client::exchange(client::Call call, protocol::Buffer body) {
-  if (!connection_) return own_host_.exchange(call, std::move(body));
-  auto response = connection_->exchange(call, body);
-  if (response) return std::move(*response);
-  const client::Failure& failure = response.error();
-  if (failure.cause == Cause::protocol) return std::unexpected(Failure{failure.what});
+client::Result<protocol::Buffer> Client::exchange(client::Call call, protocol::Buffer body) {
+  return connection_ ? connection_->exchange(call, body)
+                     : own_host_.exchange(call, std::move(body));
+}
+
+Failure Client::explain(const client::Failure& failure) const {
+  if (failure.cause == Cause::protocol) return {failure.what};
   std::string what = failure.what;
   if (was_closed()) {
     what += "; check that it is a Kafka listener";
     if (may_need_login()) what += " and whether it requires a login (see --command-config)";
   }
-  return std::unexpected(Failure{what, ExitCode::unreachable});
+  return {what, ExitCode::unreachable};
 }
 
 }  // namespace muster::host

@@ -32,8 +32,7 @@ struct Target {
 // the right broker or host.
 struct OwnHost {
   client::BrokerVersions versions;
-  // Blocks until it has the response's body.
-  std::function<Outcome<protocol::Buffer>(client::Call, protocol::Buffer body)> exchange;
+  client::Transport exchange;
 };
 
 class Client {
@@ -75,17 +74,10 @@ class Client {
                                              std::int16_t newest = Request::max_version) {
     const auto version = common_version(Request::api_key, {Request::min_version, newest});
     if (!version) return std::unexpected(version.error());
-    protocol::Buffer body;
-    protocol::encode(request, *version, body);
-    auto bytes = exchange(client::call_of<Request>(*version), std::move(body));
-    if (!bytes) return std::unexpected(bytes.error());
-    Reply<Response> reply{std::move(*bytes)};
-    auto message = protocol::decode<Response>(reply.bytes, *version);
-    if (!message) {
-      return std::unexpected(Failure{client::unreadable_response(Request::api_key, peer()).what});
-    }
-    reply.message = std::move(*message);
-    return reply;
+    auto reply =
+        client::ask<Response>(std::bind_front(&Client::exchange, this), request, *version, peer());
+    if (!reply) return std::unexpected(explain(reply.error()));
+    return std::move(*reply);
   }
 
   // As `ask`, again and again while the host still loads, for as long as one waits for an answer.
@@ -114,7 +106,8 @@ class Client {
            error == protocol::code(protocol::Error::coordinator_not_available);
   }
   Outcome<std::int16_t> common_version(std::int16_t api_key, client::VersionRange ours) const;
-  Outcome<protocol::Buffer> exchange(client::Call call, protocol::Buffer body);
+  client::Result<protocol::Buffer> exchange(client::Call call, protocol::Buffer body);
+  Failure explain(const client::Failure& failure) const;
   const client::BrokerVersions& versions() const {
     return connection_ ? connection_->versions() : own_host_.versions;
   }

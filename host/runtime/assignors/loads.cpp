@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "runtime/assignors/load_sum.hpp"
+#include "runtime/call_reply.hpp"
 #include "runtime/kafka_error.hpp"
 
 namespace muster::host {
@@ -36,15 +37,6 @@ TopicLoads unknown_loads(const std::vector<LoadSource>& sources) {
     }
   }
   return topics;
-}
-
-template <class Request>
-InternalCall internal_call(const Request& request, std::int16_t version) {
-  InternalCall call;
-  call.api_key = Request::api_key;
-  call.version = version;
-  protocol::encode(request, version, call.body);
-  return call;
 }
 
 // Calls set(load, partition) for those of a response's partitions that the view has.

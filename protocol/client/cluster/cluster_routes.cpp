@@ -116,12 +116,8 @@ void Routes::send_refresh() {
 
 Routes::Refresh Routes::adopt(const CallResult& result) {
   if (!result) return std::unexpected(result.error());
-  const auto response =
-      protocol::decode<protocol::MetadataResponse>(result->body(), result->version);
-  if (!response) {
-    return std::unexpected(
-        CallFailure{unreadable_response(protocol::MetadataRequest::api_key, "a broker")});
-  }
+  const auto response = decode_response<protocol::MetadataResponse>(result, "a broker");
+  if (!response) return std::unexpected(CallFailure{response.error()});
   auto next = std::make_shared<const Topology>(to_topology(*response, topology().get()));
   if (next->brokers.empty()) {
     return std::unexpected(CallFailure{{Cause::unreachable, "the cluster lists no live broker"}});

@@ -62,32 +62,25 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
     request.host_filter = std::nullopt;
     request.operation = std::to_underlying(acls::Operation::any);
     request.permission_type = std::to_underlying(acls::Permission::any);
-    ask(client::any_node, client::cluster_call(request, 1, 3), "DescribeAcls", &SurveyRun::on_acls);
+    ask(client::any_node, client::cluster_call(request, 1, 3), &SurveyRun::on_acls);
   }
 
  private:
   // The survey ends when no call is outstanding.
   template <class Response>
-  void ask(std::int32_t node, client::ClusterCall call, const char* api,
+  void ask(std::int32_t node, client::ClusterCall call,
            void (SurveyRun::*on_response)(const Response&)) {
     ++outstanding_;
-    upstream_.call(node, std::move(call),
-                   [self = shared_from_this(), api, on_response](client::CallResult result) {
-                     self->receive(result, api, on_response);
-                     if (--self->outstanding_ == 0) self->done_(std::move(self->survey_));
-                   });
-  }
-
-  template <class Response>
-  void receive(const client::CallResult& result, const char* api,
-               void (SurveyRun::*on_response)(const Response&)) {
-    if (!result) {
-      survey_.failure = sdk::text(api, " failed: ", result.error().what);
-    } else if (const auto response = protocol::decode<Response>(result->body(), result->version)) {
-      (this->*on_response)(*response);
-    } else {
-      survey_.failure = sdk::text("the upstream's ", api, " response is malformed");
-    }
+    const auto receive = [this, self = shared_from_this(),
+                          on_response](const client::Result<Response>& response) {
+      if (response) {
+        (this->*on_response)(*response);
+      } else {
+        survey_.failure = client::api_name(Response::api_key) + " failed: " + response.error().what;
+      }
+      if (--outstanding_ == 0) done_(std::move(survey_));
+    };
+    client::ask<Response>(upstream_, node, std::move(call), receive);
   }
 
   // Returns whether the response has no error.
@@ -127,7 +120,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
     if (!scope_.configs) return;
     protocol::MetadataRequest request;
     request.topics.emplace();
-    ask(client::any_node, client::cluster_call(request, 1, 12), "Metadata", &SurveyRun::on_brokers);
+    ask(client::any_node, client::cluster_call(request, 1, 12), &SurveyRun::on_brokers);
   }
 
   void on_brokers(const protocol::MetadataResponse& response) {
@@ -145,7 +138,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
             resource.configuration_keys = std::nullopt;
             protocol::encode(request, version, out);
           }};
-      ask(broker.node_id, std::move(call), "DescribeConfigs", &SurveyRun::on_configs);
+      ask(broker.node_id, std::move(call), &SurveyRun::on_configs);
     }
   }
 

@@ -124,9 +124,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     ListGroupsResponse merged;
     for (const auto& [node, result] : results) {
       const ListGroupsResponse part =
-          result ? protocol::decode<ListGroupsResponse>(result->body(), result->version)
-                       .value_or(missing)
-                 : missing;
+          client::decode_response<ListGroupsResponse>(result, "a broker").value_or(missing);
       if (merged.error_code == 0) merged.error_code = part.error_code;
       merged.groups.insert(merged.groups.end(), part.groups.begin(), part.groups.end());
     }

@@ -36,12 +36,10 @@ template <class Response, class Request, class Read>
 auto ask(Upstream& upstream, const Request& request, std::int16_t version, Read read) {
   const auto result =
       upstream.call_and_wait(client::any_node, client::cluster_call(request, version, version));
-  const std::string prefix = "cannot check the service principal's rights: ";
-  if (!result) throw sdk::Failure(MUSTER_UNAVAILABLE, prefix + result.error().what);
-  const auto response = protocol::decode<Response>(result->body(), version);
+  const auto response = client::decode_response<Response>(result, "the upstream");
   if (response) return read(*response);
   throw sdk::Failure(MUSTER_UNAVAILABLE,
-                     prefix + client::unreadable_response(Request::api_key, "the upstream").what);
+                     "cannot check the service principal's rights: " + response.error().what);
 }
 
 constexpr auto error_of = [](const auto& response) { return Error{response.error_code}; };

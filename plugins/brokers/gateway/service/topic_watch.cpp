@@ -87,11 +87,8 @@ void TopicWatch::ask_about(const std::vector<protocol::Uuid>& missing) {
   request.allow_auto_topic_creation = false;
   for (const protocol::Uuid& id : missing) request.topics->push_back({id, std::nullopt});
   asking_ = true;
-  const auto read = [this](const client::CallResult& result) {
+  const auto read = [this](const client::Result<protocol::MetadataResponse>& response) {
     asking_ = false;
-    if (!result) return interrupt();
-    const auto response =
-        protocol::decode<protocol::MetadataResponse>(result->body(), result->version);
     if (!response) return interrupt();
     std::set<protocol::Uuid> denied;
     for (const auto& topic : response->topics) {
@@ -101,9 +98,9 @@ void TopicWatch::ask_about(const std::vector<protocol::Uuid>& missing) {
     }
     take_denials(denied);
   };
-  upstream_.call(client::any_node,
-                 client::cluster_call(request, metadata_by_id_version, metadata_by_id_version),
-                 read);
+  client::ask<protocol::MetadataResponse>(
+      upstream_, client::any_node,
+      client::cluster_call(request, metadata_by_id_version, metadata_by_id_version), read);
 }
 
 void TopicWatch::take_denials(const std::set<protocol::Uuid>& denied) {

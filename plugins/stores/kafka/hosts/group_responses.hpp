@@ -2,21 +2,12 @@
 #pragma once
 
 #include <client/cluster_call.hpp>
-#include <client/framing.hpp>
 #include <muster/protocol/errors.hpp>
 
 namespace muster::kafka_store {
 
 inline constexpr std::chrono::milliseconds group_retry_pause{100};
-
-// Decodes the response, or says why there is none.
-template <class Response>
-client::Result<Response> group_response(const client::CallResult& result) {
-  if (!result) return std::unexpected<client::Failure>(result.error());
-  auto response = protocol::decode<Response>(result->body(), result->version);
-  if (response) return std::move(*response);
-  return std::unexpected(client::unreadable_response(Response::api_key, "the coordinator"));
-}
+inline constexpr std::string_view coordinator_peer = "the coordinator";
 
 inline bool coordinator_is_elsewhere(protocol::Error error) {
   return error == protocol::Error::not_coordinator ||

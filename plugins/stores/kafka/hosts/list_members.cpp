@@ -21,7 +21,8 @@ void list_members(client::Cluster& cluster, client::Routes& routes, std::string 
       *id, std::move(call),
       [&cluster, &routes, id, deadline,
        done = std::move(done)](const client::CallResult& result) mutable {
-        const auto response = group_response<protocol::DescribeGroupsResponse>(result);
+        const auto response =
+            client::decode_response<protocol::DescribeGroupsResponse>(result, coordinator_peer);
         if (!response) return done(std::unexpected(response.error()));
         const protocol::Error error = response->groups.size() == 1
                                           ? protocol::Error{response->groups[0].error_code}

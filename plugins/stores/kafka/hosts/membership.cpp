@@ -67,7 +67,8 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
                              guarded([this, turn = ++turn_](const client::CallResult& result) {
                                asking_for_id_ = false;
                                const auto response =
-                                   group_response<protocol::JoinGroupResponse>(result);
+                                   client::decode_response<protocol::JoinGroupResponse>(
+                                       result, coordinator_peer);
                                if (response && is(*response, protocol::Error::member_id_required)) {
                                  member_id_ = response->member_id;
                                }
@@ -153,7 +154,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
     routes_.call_coordinator(
         config_.group, std::move(call),
         guarded([this, turn = ++turn_, handler](const client::CallResult& result) {
-          if (turn == turn_) handler(group_response<Response>(result));
+          if (turn == turn_) handler(client::decode_response<Response>(result, coordinator_peer));
         }));
   }
 
@@ -330,7 +331,8 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
     routes_.call_coordinator(
         config_.group, std::move(call),
         guarded([done = std::move(done)](const client::CallResult& result) mutable {
-          const auto response = group_response<protocol::LeaveGroupResponse>(result);
+          const auto response =
+              client::decode_response<protocol::LeaveGroupResponse>(result, coordinator_peer);
           // The member's own error can only say that another host was first.
           done(response && is(*response, protocol::Error::none));
         }));

@@ -11,7 +11,7 @@
 #include <muster/protocol/messages/describe_configs_response.hpp>
 
 #include "log/settings.hpp"
-#include "topic/calls.hpp"
+#include "topic/error_texts.hpp"
 
 namespace muster::kafka_store {
 namespace {
@@ -86,7 +86,7 @@ void create_with(client::Cluster& cluster, const std::string& topic, std::uint32
     for (const TopicRule& rule : rules) wanted.configs.push_back({rule.name, rule.value});
     protocol::encode(request, version, out);
   };
-  ask<Response>(
+  client::ask<Response>(
       cluster, client::any_node, {Request::api_key, 4, 7, write},
       [=, &cluster, done = std::move(done)](const client::Result<Response>& response) mutable {
         if (!response) return done(std::unexpected(response.error()));
@@ -145,7 +145,7 @@ void check_topic_settings(client::Cluster& cluster, const std::string& topic, st
     request.resources.push_back({topic_resource, topic, std::nullopt});
     protocol::encode(request, version, out);
   };
-  ask<Response>(
+  client::ask<Response>(
       cluster, client::any_node, {Request::api_key, 1, 4, write},
       [topic, replicas, done = std::move(done)](const client::Result<Response>& response) mutable {
         done(response ? judge_settings(*response, topic, replicas)
@@ -161,18 +161,18 @@ void delete_topics(client::Cluster& cluster, std::vector<std::string> topics, To
     for (const std::string& topic : topics) request.topic_names.emplace_back(topic);
     protocol::encode(request, version, out);
   };
-  ask<Response>(cluster, client::any_node, {Request::api_key, 1, 5, write},
-                [done = std::move(done)](const client::Result<Response>& response) mutable {
-                  if (!response) return done(std::unexpected(response.error()));
-                  constexpr auto unknown =
-                      protocol::code(protocol::Error::unknown_topic_or_partition);
-                  for (const auto& result : response->responses) {
-                    if (result.error_code == 0 || result.error_code == unknown) continue;
-                    return done(topic_failure("delete", "DELETE", result.name.value_or(""),
-                                              result.error_code, result.error_message));
-                  }
-                  done({});
-                });
+  client::ask<Response>(cluster, client::any_node, {Request::api_key, 1, 5, write},
+                        [done = std::move(done)](const client::Result<Response>& response) mutable {
+                          if (!response) return done(std::unexpected(response.error()));
+                          constexpr auto unknown =
+                              protocol::code(protocol::Error::unknown_topic_or_partition);
+                          for (const auto& result : response->responses) {
+                            if (result.error_code == 0 || result.error_code == unknown) continue;
+                            return done(topic_failure("delete", "DELETE", result.name.value_or(""),
+                                                      result.error_code, result.error_message));
+                          }
+                          done({});
+                        });
 }
 
 }  // namespace muster::kafka_store

@@ -6,7 +6,7 @@
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/sdk/host.hpp>
 
-#include "topic/calls.hpp"
+#include "topic/error_texts.hpp"
 
 namespace muster::kafka_store {
 namespace {
@@ -88,15 +88,15 @@ void StateTopic::send_refresh() {
   client::ClusterCall call = client::cluster_call(request, 12, 12);
   call.timeout = metadata_timeout;
   using Response = protocol::MetadataResponse;
-  ask<Response>(cluster_, client::any_node, std::move(call),
-                [this, callers = std::exchange(waiting_, {})](
-                    const client::Result<Response>& response) mutable {
-                  cluster_.after(metadata_pause, [this] { send_refresh(); });
-                  note_contact(response ? nullptr : &response.error());
-                  const auto result =
-                      response ? adopt(*response) : std::unexpected(response.error());
-                  for (TopicDone& caller : callers) caller(result);
-                });
+  client::ask<Response>(cluster_, client::any_node, std::move(call),
+                        [this, callers = std::exchange(waiting_, {})](
+                            const client::Result<Response>& response) mutable {
+                          cluster_.after(metadata_pause, [this] { send_refresh(); });
+                          note_contact(response ? nullptr : &response.error());
+                          const auto result =
+                              response ? adopt(*response) : std::unexpected(response.error());
+                          for (TopicDone& caller : callers) caller(result);
+                        });
 }
 
 void StateTopic::note_contact(const client::Failure* failure) {

@@ -9,7 +9,7 @@
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
 
-#include "topic/calls.hpp"
+#include "topic/error_texts.hpp"
 
 namespace muster::kafka_store {
 namespace {
@@ -57,7 +57,9 @@ PartitionFailure broker_error(StateTopic& topic, std::int16_t api_key, std::int1
 template <class Response, class Done>
 void ask_leader(StateTopic& topic, std::uint32_t partition, client::ClusterCall call, Done done) {
   const std::int32_t leader = topic.leader(partition).node;
-  if (leader >= 0) return ask<Response>(topic.cluster(), leader, std::move(call), std::move(done));
+  if (leader >= 0) {
+    return client::ask<Response>(topic.cluster(), leader, std::move(call), std::move(done));
+  }
   topic.cluster().post([done = std::move(done)]() mutable {
     done(client::Result<Response>(
         client::fail(client::Cause::unreachable, "the partition has no leader")));

@@ -8,9 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include <client/failure.hpp>
+#include <client/request.hpp>
 #include <client/socket.hpp>
-#include <muster/protocol/codec.hpp>
 
 namespace muster::client {
 
@@ -63,6 +62,22 @@ struct CallFailure : Failure {
 
 using CallResult = std::expected<CallResponse, CallFailure>;
 using CallDone = std::move_only_function<void(CallResult)>;
+
+// The response points into `result`.
+template <class Response>
+[[nodiscard]] Result<Response> decode_response(const CallResult& result, std::string_view peer) {
+  if (!result) return std::unexpected<Failure>(result.error());
+  return decode_response<Response>(result->body(), result->version, peer);
+}
+
+// Makes the call through anything that has Cluster's `call`. `done` gets a Result<Response>, whose
+// strings and bytes are valid until it returns.
+template <class Response, class Brokers, class Done>
+void ask(Brokers& brokers, std::int32_t node, ClusterCall call, Done done) {
+  brokers.call(node, std::move(call), [done = std::move(done)](const CallResult& result) mutable {
+    done(decode_response<Response>(result, "a broker"));
+  });
+}
 
 // A broker or a bootstrap server, with what its host name last resolved to.
 struct BrokerAddress {

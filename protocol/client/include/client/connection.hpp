@@ -2,19 +2,11 @@
 // After any failure but Cause::too_old the connection is unusable.
 #pragma once
 
+#include <client/request.hpp>
 #include <client/setup.hpp>
 #include <client/stream.hpp>
 
-#include <muster/protocol/codec.hpp>
-
 namespace muster::client {
-
-// A response. The views in the message point into the bytes, so move it instead of copying it.
-template <class Response>
-struct Reply {
-  protocol::Buffer bytes;
-  Response message{};
-};
 
 class Connection {
  public:
@@ -38,19 +30,6 @@ class Connection {
   // Sends a body and returns the response's body. The connection sets the correlation id.
   [[nodiscard]] Result<protocol::Buffer> exchange(Call call, protocol::Bytes body);
 
-  template <class Response, class Request>
-  [[nodiscard]] Result<Reply<Response>> call_in(const Request& request, std::int16_t version) {
-    protocol::Buffer body;
-    protocol::encode(request, version, body);
-    auto bytes = exchange(call_of<Request>(version), body);
-    if (!bytes) return std::unexpected(bytes.error());
-    Reply<Response> reply{std::move(*bytes)};
-    auto message = protocol::decode<Response>(reply.bytes, version);
-    if (!message) return std::unexpected(unreadable_response(Request::api_key, peer_));
-    reply.message = std::move(*message);
-    return reply;
-  }
-
   // Uses the newest version in `ours` that the broker supports.
   template <class Response, class Request>
   [[nodiscard]] Result<Reply<Response>> call(const Request& request,
@@ -58,7 +37,7 @@ class Connection {
                                                                   Request::max_version}) {
     const auto version = versions_.choose(Request::api_key, ours, peer_);
     if (!version) return std::unexpected(version.error());
-    return call_in<Response>(request, *version);
+    return ask<Response>(std::bind_front(&Connection::exchange, this), request, *version, peer_);
   }
 
  private:

@@ -1,0 +1,21 @@
+// The texts for the errors of calls to the upstream.
+#pragma once
+
+#include <client/cluster.hpp>
+#include <muster/protocol/errors.hpp>
+#include <muster/sdk/text.hpp>
+
+namespace muster::kafka_store {
+
+// "NOT_ENOUGH_REPLICAS", followed by the broker's message if there is one.
+inline std::string error_text(std::int16_t code, std::optional<std::string_view> message = {}) {
+  const std::string_view known = protocol::name(protocol::Error{code});
+  const std::string text = known.empty() ? sdk::text("error ", code) : std::string(known);
+  return message.value_or("").empty() ? text : sdk::text(text, " (", *message, ')');
+}
+
+inline std::string lack_of(std::string_view rights, std::string_view topic) {
+  return sdk::text("the service principal lacks ", rights, " on the topic ", topic);
+}
+
+}  // namespace muster::kafka_store
