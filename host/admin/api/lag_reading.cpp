@@ -32,18 +32,27 @@ class LagBatch {
     OffsetRow row;
   };
 
-  // Calls `read(figures, entry)` for each entry without an error. They are in the request's order.
-  template <class Response, class Read>
-  void each_entry(const Outcome<Reply<Response>>& reply, const std::vector<GroupFigures*>& groups,
-                  Read read) {
+  static std::vector<std::string_view> ids_of(const std::vector<GroupFigures*>& groups) {
+    std::vector<std::string_view> ids;
+    ids.reserve(groups.size());
+    for (const GroupFigures* figures : groups) ids.emplace_back(figures->group->id);
+    return ids;
+  }
+
+  // The response has the groups in the request's order.
+  template <class Response>
+  void add(const Outcome<Reply<Response>>& reply, const std::vector<GroupFigures*>& groups) {
     if (!reply) return result_.note(reply.error().what);
-    const auto& entries = reply->message.groups;
+    const std::vector<GroupOffsets> entries = offsets_in(reply->message);
     for (std::size_t i = 0; i < groups.size(); ++i) {
       const std::string& id = groups[i]->group->id;
-      if (i >= entries.size() || entries[i].group_id != id) {
+      if (i >= entries.size() || entries[i].id != id) {
         return result_.note("a response lacks the offsets of group '" + id + "'");
       }
-      if (is_usable(*groups[i], entries[i].error_code)) read(*groups[i], entries[i]);
+      if (!is_usable(*groups[i], entries[i].error)) continue;
+      for (const PartitionOffset& at : entries[i].partitions) {
+        if (is_usable(*groups[i], at.error)) positions_.push_back({groups[i], OffsetRow::of(at)});
+      }
     }
   }
 
@@ -57,18 +66,7 @@ class LagBatch {
     return error == 0;
   }
 
-  OffsetRow& add(GroupFigures& figures, std::string_view topic, std::int32_t partition,
-                 std::int64_t offset) {
-    OffsetRow& row = positions_.emplace_back(Position{&figures, {}}).row;
-    row.topic = topic;
-    row.partition = partition;
-    row.committed = offset;
-    return row;
-  }
-
   void read_ends();
-
-  static constexpr std::int64_t absent = -1;
 
   Client& client_;
   std::vector<Position> positions_;  // those of one group and topic are adjacent
@@ -76,46 +74,19 @@ class LagBatch {
 };
 
 void LagBatch::read_committed(const std::vector<GroupFigures*>& groups) {
-  // Earlier versions take one group, and later ones give topic ids instead of names.
-  constexpr std::int16_t oldest_version = 8;
-  constexpr std::int16_t newest_version = 9;
   if (groups.empty()) return;
-  if (client_.version_of<protocol::OffsetFetchRequest>(newest_version) < oldest_version) {
+  if (client_.version_of<protocol::OffsetFetchRequest>(last_fetch_by_name) <
+      first_fetch_of_groups) {
     return result_.note("this host does not serve OffsetFetch for several groups");
   }
-  protocol::OffsetFetchRequest request;
-  for (const GroupFigures* figures : groups) {
-    request.groups.push_back({.group_id = figures->group->id, .topics = std::nullopt});
-  }
-  const auto reply = client_.ask<protocol::OffsetFetchResponse>(request, newest_version);
-  each_entry(reply, groups, [this](GroupFigures& figures, const auto& entry) {
-    for (const auto& topic : entry.topics) {
-      for (const auto& partition : topic.partitions) {
-        if (!is_usable(figures, partition.error_code) || partition.committed_offset == absent)
-          continue;
-        add(figures, topic.name, partition.partition_index, partition.committed_offset);
-      }
-    }
-  });
+  const auto request = committed_offsets_request(ids_of(groups));
+  add(client_.ask<protocol::OffsetFetchResponse>(request, last_fetch_by_name), groups);
 }
 
 void LagBatch::read_share_starts(const std::vector<GroupFigures*>& groups) {
   if (groups.empty()) return;
-  protocol::DescribeShareGroupOffsetsRequest request;
-  for (const GroupFigures* figures : groups) {
-    request.groups.push_back({.group_id = figures->group->id, .topics = std::nullopt});
-  }
-  const auto reply = client_.ask<protocol::DescribeShareGroupOffsetsResponse>(request);
-  each_entry(reply, groups, [this](GroupFigures& figures, const auto& entry) {
-    for (const auto& topic : entry.topics) {
-      for (const auto& partition : topic.partitions) {
-        if (!is_usable(figures, partition.error_code) || partition.start_offset == absent) continue;
-        OffsetRow& row =
-            add(figures, topic.topic_name, partition.partition_index, partition.start_offset);
-        if (partition.lag >= 0) row.told_lag = partition.lag;
-      }
-    }
-  });
+  const auto request = share_offsets_request(ids_of(groups));
+  add(client_.ask<protocol::DescribeShareGroupOffsetsResponse>(request), groups);
 }
 
 void LagBatch::read_ends() {

@@ -45,12 +45,19 @@ void RebalanceReport::compare(const GroupDescription& before, const GroupDescrip
   move_count = static_cast<std::int32_t>(moves.size());
 }
 
+OffsetRow OffsetRow::of(const PartitionOffset& found) {
+  return {.topic = std::string(found.topic),
+          .partition = found.partition,
+          .committed = found.offset,
+          .metadata = std::string(found.metadata),
+          .member = {},
+          .told_lag = found.lag};
+}
+
 std::optional<std::int64_t> OffsetRow::lag() const {
   if (told_lag) return told_lag;
   if (!committed || !end) return std::nullopt;
-  // A client can commit any number, and a negative one could overflow.
-  const std::int64_t position = std::max<std::int64_t>(*committed, 0);
-  return *end > position ? *end - position : 0;
+  return lag_between(*committed, *end);
 }
 
 }  // namespace muster::host

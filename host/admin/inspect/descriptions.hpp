@@ -1,6 +1,8 @@
 // What the command line and the admin API know about groups of any type. Plain values.
 #pragma once
 
+#include "runtime/lag.hpp"
+
 #include <cstdint>
 #include <expected>
 #include <map>
@@ -98,6 +100,7 @@ struct OffsetRow {
   std::string member;  // who has it, with commas between several; empty: nobody
   std::optional<std::int64_t> told_lag = {};  // where records behind the offset may be done with
 
+  [[nodiscard]] static OffsetRow of(const PartitionOffset& found);
   [[nodiscard]] std::optional<std::int64_t> lag() const;
 };
 

@@ -11,12 +11,6 @@
 namespace muster::host {
 namespace {
 
-using protocol::OffsetFetchResponse;
-
-constexpr std::int16_t groups_version = 8;  // from which OffsetFetch takes groups
-constexpr std::int16_t newest_by_name = 9;  // the last one that names topics instead of their ids
-constexpr std::int64_t no_offset = -1;
-
 // Committed offsets, and the partitions that somebody has without one.
 using OffsetRows = std::map<std::pair<std::string, std::int32_t>, OffsetRow>;
 
@@ -27,55 +21,34 @@ OffsetRow& row_at(OffsetRows& rows, const std::string& topic, std::int32_t parti
   return row;
 }
 
-Outcome<OffsetRows> committed_offsets(Client& client, const std::string& id) {
-  protocol::OffsetFetchRequest request;
-  auto& group = request.groups.emplace_back();
-  group.group_id = id;
-  group.topics = std::nullopt;
-  const auto version = client.version_of<protocol::OffsetFetchRequest>(newest_by_name);
-  if (!version || *version < groups_version) {
-    return std::unexpected(Failure{"the host is too old to list all offsets of a group"});
-  }
-  const auto reply = client.ask_loaded<OffsetFetchResponse>(
-      request, error_of_group<OffsetFetchResponse>, newest_by_name);
+template <class Response, class Request>
+Outcome<OffsetRows> ask_for_rows(Client& client, const Request& request,
+                                 std::int16_t newest = Request::max_version) {
+  const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>, newest);
   if (!reply) return std::unexpected(reply.error());
   OffsetRows rows;
-  for (const auto& told : reply->message.groups) {
-    if (told.error_code != 0) return std::unexpected(kafka_failure("OffsetFetch", told.error_code));
-    for (const auto& topic : told.topics) {
-      for (const auto& partition : topic.partitions) {
-        if (partition.error_code != 0 || partition.committed_offset == no_offset) continue;
-        OffsetRow& row = row_at(rows, std::string(topic.name), partition.partition_index);
-        row.committed = partition.committed_offset;
-        row.metadata = partition.metadata.value_or("");
-      }
+  for (const GroupOffsets& group : offsets_in(reply->message)) {
+    if (group.error != 0) {
+      return std::unexpected(kafka_failure(client::api_name(Request::api_key), group.error));
+    }
+    for (const PartitionOffset& at : group.partitions) {
+      if (at.error == 0) rows[{std::string(at.topic), at.partition}] = OffsetRow::of(at);
     }
   }
   return rows;
 }
 
-// Of a share group: all below its start offset is done with.
-Outcome<OffsetRows> start_offsets(Client& client, const std::string& id) {
-  using Response = protocol::DescribeShareGroupOffsetsResponse;
-  protocol::DescribeShareGroupOffsetsRequest request;
-  request.groups.push_back({id, std::nullopt});
-  const auto reply = client.ask_loaded<Response>(request, error_of_group<Response>);
-  if (!reply) return std::unexpected(reply.error());
-  OffsetRows rows;
-  for (const auto& told : reply->message.groups) {
-    if (told.error_code != 0) {
-      return std::unexpected(kafka_failure("DescribeShareGroupOffsets", told.error_code));
-    }
-    for (const auto& topic : told.topics) {
-      for (const auto& partition : topic.partitions) {
-        if (partition.error_code != 0 || partition.start_offset == no_offset) continue;
-        OffsetRow& row = row_at(rows, std::string(topic.topic_name), partition.partition_index);
-        row.committed = partition.start_offset;
-        if (partition.lag >= 0) row.told_lag = partition.lag;
-      }
-    }
+Outcome<OffsetRows> read_offset_rows(Client& client, const GroupRow& group) {
+  const std::string_view ids[] = {group.id};
+  if (group.type == "share") {
+    return ask_for_rows<protocol::DescribeShareGroupOffsetsResponse>(client,
+                                                                     share_offsets_request(ids));
   }
-  return rows;
+  if (client.version_of<protocol::OffsetFetchRequest>(last_fetch_by_name) < first_fetch_of_groups) {
+    return std::unexpected(Failure{"the host is too old to list all offsets of a group"});
+  }
+  return ask_for_rows<protocol::OffsetFetchResponse>(client, committed_offsets_request(ids),
+                                                     last_fetch_by_name);
 }
 
 void add_owners(const GroupDescription& description, OffsetRows& rows) {
@@ -99,8 +72,7 @@ void add_owners(const GroupDescription& description, OffsetRows& rows) {
 
 void read_offsets(Client& client, GroupDescription& description) {
   const GroupRow& group = description.group;
-  auto rows =
-      group.type == "share" ? start_offsets(client, group.id) : committed_offsets(client, group.id);
+  auto rows = read_offset_rows(client, group);
   if (!rows) {
     description.offsets_unknown = rows.error().what;
     return;

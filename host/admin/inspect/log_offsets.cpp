@@ -13,33 +13,16 @@ namespace {
 // Stores the results in `offsets`. Returns the partitions that another broker leads.
 Outcome<TopicPartitions> ask_for_offsets(Client& client, const TopicPartitions& partitions,
                                          std::int64_t timestamp, PartitionOffsets& offsets) {
-  protocol::ListOffsetsRequest request;
-  request.replica_id = -1;
-  request.timeout_ms = 5000;
-  for (const auto& [name, indexes] : partitions) {
-    auto& topic = request.topics.emplace_back();
-    topic.name = name;
-    for (const std::int32_t index : indexes) {
-      auto& partition = topic.partitions.emplace_back();
-      partition.partition_index = index;
-      partition.timestamp = timestamp;
-    }
-  }
   TopicPartitions elsewhere;
-  if (request.topics.empty()) return elsewhere;
-  const auto reply = client.ask<protocol::ListOffsetsResponse>(request);
+  if (partitions.empty()) return elsewhere;
+  const auto reply =
+      client.ask<protocol::ListOffsetsResponse>(log_offsets_request(partitions, timestamp));
   if (!reply) return std::unexpected(reply.error());
-  for (const auto& topic : reply->message.topics) {
-    for (const auto& partition : topic.partitions) {
-      auto& offset = offsets[{std::string(topic.name), partition.partition_index}];
-      if (partition.error_code == 0) {
-        offset = partition.offset;
-      } else {
-        offset = std::unexpected(error_name(partition.error_code));
-      }
-      if (partition.error_code == protocol::code(protocol::Error::not_leader_or_follower)) {
-        elsewhere[std::string(topic.name)].push_back(partition.partition_index);
-      }
+  for (const PartitionOffset& at : offsets_in(reply->message)) {
+    auto& offset = offsets[{std::string(at.topic), at.partition}] = at.offset;
+    if (at.error != 0) offset = std::unexpected(error_name(at.error));
+    if (at.error == code_of(Error::not_leader_or_follower)) {
+      elsewhere[std::string(at.topic)].push_back(at.partition);
     }
   }
   return elsewhere;

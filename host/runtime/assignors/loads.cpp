@@ -8,12 +8,14 @@
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <utility>
 
 #include "runtime/assignors/load_sum.hpp"
 #include "runtime/call_reply.hpp"
 #include "runtime/kafka_error.hpp"
+#include "runtime/lag.hpp"
 
 namespace muster::host {
 namespace {
@@ -39,50 +41,32 @@ TopicLoads unknown_loads(const std::vector<LoadSource>& sources) {
   return topics;
 }
 
-// Calls set(load, partition) for those of a response's partitions that the view has.
-template <class Partitions, class Set>
-void each_load(TopicLoads& topics, std::string_view topic, const Partitions& partitions, Set set) {
-  const auto found = topics.find(topic);
-  if (found == topics.end()) return;
-  for (const auto& partition : partitions) {
-    const auto index = static_cast<std::size_t>(partition.partition_index);
-    if (index < found->second.size()) set(found->second[index], partition);
-  }
-}
-
-std::int64_t offset_or_unknown(std::int64_t offset, std::int16_t error_code) {
-  return error_code == 0 && offset >= 0 ? offset : -1;
+// Ignores a partition that the view does not have.
+void set_offset(TopicLoads& topics, const PartitionOffset& at, std::int64_t muster_load::* field,
+                std::int64_t unknown = -1) {
+  const auto topic = topics.find(at.topic);
+  const auto index = static_cast<std::size_t>(at.partition);
+  if (topic == topics.end() || index >= topic->second.size()) return;
+  topic->second[index].*field = at.error == 0 && at.offset >= 0 ? at.offset : unknown;
 }
 
 void read_end_offsets(Bytes body, TopicLoads& topics) {
   const auto response = protocol::decode<protocol::ListOffsetsResponse>(body, list_offsets_version);
   if (!response) return;
-  for (const auto& topic : response->topics) {
-    each_load(topics, topic.name, topic.partitions, [](muster_load& load, const auto& got) {
-      const bool absent = got.error_code == code_of(Error::unknown_topic_or_partition);
-      load.end_offset = absent ? no_such_partition : offset_or_unknown(got.offset, got.error_code);
-    });
+  for (const PartitionOffset& at : offsets_in(*response)) {
+    const bool absent = at.error == code_of(Error::unknown_topic_or_partition);
+    set_offset(topics, at, &muster_load::end_offset, absent ? no_such_partition : -1);
   }
 }
 
-void read_committed_offsets(Bytes body, TopicLoads& topics) {
-  const auto response = protocol::decode<protocol::OffsetFetchResponse>(body, offset_fetch_version);
+template <class Response>
+void read_group_offsets(Bytes body, std::int16_t version, TopicLoads& topics) {
+  const auto response = protocol::decode<Response>(body, version);
   if (!response) return;
-  for (const auto& topic : response->topics) {
-    each_load(topics, topic.name, topic.partitions, [](muster_load& load, const auto& got) {
-      load.committed_offset = offset_or_unknown(got.committed_offset, got.error_code);
-    });
-  }
-}
-
-void read_start_offsets(Bytes body, TopicLoads& topics) {
-  const auto response =
-      protocol::decode<protocol::DescribeShareGroupOffsetsResponse>(body, share_offsets_version);
-  if (!response || response->groups.empty()) return;
-  for (const auto& topic : response->groups.front().topics) {
-    each_load(topics, topic.topic_name, topic.partitions, [](muster_load& load, const auto& got) {
-      load.committed_offset = offset_or_unknown(got.start_offset, got.error_code);
-    });
+  for (const GroupOffsets& group : offsets_in(*response)) {
+    for (const PartitionOffset& at : group.partitions) {
+      set_offset(topics, at, &muster_load::committed_offset);
+    }
   }
 }
 
@@ -141,26 +125,17 @@ LoadQuery::LoadQuery(Subject subject, Clock& clock, std::function<void()> ready)
 
 InternalCall LoadQuery::request(Part part) const {
   if (part == end_offsets) {
-    constexpr std::int64_t latest = -1;
-    protocol::ListOffsetsRequest list;
-    list.replica_id = -1;
+    TopicPartitions asked;
     for (const auto& [name, partitions] : unknown_loads(subject_.sources)) {
-      auto& topic = list.topics.emplace_back();
-      topic.name = name;
-      for (std::int32_t p = 0; p < std::ssize(partitions); ++p) {
-        topic.partitions.push_back({.partition_index = p, .timestamp = latest});
-      }
+      auto& indexes = asked[std::string(name)];
+      indexes.resize(partitions.size());
+      std::iota(indexes.begin(), indexes.end(), 0);
     }
-    return internal_call(list, list_offsets_version);
+    return internal_call(log_offsets_request(asked, latest_timestamp), list_offsets_version);
   }
-  // A null list of topics asks for all offsets of the group.
-  if (subject_.is_share) {
-    protocol::DescribeShareGroupOffsetsRequest describe;
-    describe.groups.push_back({.group_id = subject_.group, .topics = std::nullopt});
-    return internal_call(describe, share_offsets_version);
-  }
-  const protocol::OffsetFetchRequest fetch{.group_id = subject_.group, .topics = std::nullopt};
-  return internal_call(fetch, offset_fetch_version);
+  const std::span group(&subject_.group, 1);
+  return subject_.is_share ? internal_call(share_offsets_request(group), share_offsets_version)
+                           : internal_call(committed_offsets_request(group), offset_fetch_version);
 }
 
 void LoadQuery::receive(Part part, OwnedAnswer answer) {
@@ -183,8 +158,13 @@ void LoadQuery::stop_waiting() {
 
 std::vector<muster_load> LoadQuery::loads(ProduceRates& rates) const {
   TopicLoads topics = unknown_loads(subject_.sources);
-  const auto read_committed = subject_.is_share ? read_start_offsets : read_committed_offsets;
-  read_committed(responses_[committed_offsets], topics);
+  const Bytes committed = responses_[committed_offsets];
+  if (subject_.is_share) {
+    read_group_offsets<protocol::DescribeShareGroupOffsetsResponse>(committed,
+                                                                    share_offsets_version, topics);
+  } else {
+    read_group_offsets<protocol::OffsetFetchResponse>(committed, offset_fetch_version, topics);
+  }
   read_end_offsets(responses_[end_offsets], topics);
   for (auto& [name, partitions] : topics) rates.sample(name, partitions, sampled_ms_);
 
