@@ -7,7 +7,6 @@
 #include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/isolation/isolation.hpp"
-#include "plugins/library.hpp"
 
 #include <client/secret.hpp>
 
@@ -98,17 +97,11 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
   return static_cast<int>(grammar.result());
 }
 
-std::expected<const muster_plugin*, std::string> load_library(const std::filesystem::path& file) {
-  const auto library = Library::load(file);
-  if (!library) return std::unexpected(library.error());
-  return &library->descriptor();
-}
-
 }  // namespace
 
 int run_cli(int argc, const char* const* argv, const CliHooks& hooks) {
   if (argc > 1 && std::string_view(argv[1]) == isolated_child_flag) {
-    return run_isolated_child(load_library);
+    return run_isolated_child();
   }
   return parse_and_run({argv, static_cast<std::size_t>(argc)}, hooks);
 }

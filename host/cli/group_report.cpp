@@ -115,7 +115,7 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
                    {"MEMBER"}});
   for (const OffsetRow& row : description.offsets) {
     table.add({row.topic, std::to_string(row.partition), number_text(row.committed),
-               row.end ? std::to_string(*row.end) : or_dash(row.end.error()),
+               row.end ? std::to_string(*row.end) : or_dash(row.end.error().what),
                number_text(row.lag()), or_dash(row.member)});
   }
   table.print(out);

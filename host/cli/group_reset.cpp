@@ -124,10 +124,10 @@ Outcome<std::vector<std::int64_t>> offsets_at(Client& client, const std::string&
   std::vector<std::int64_t> offsets;
   for (const ResetKey& key : keys) {
     const auto at = found->find(key);
-    const Reading offset = at == found->end() ? std::unexpected("no result") : at->second;
+    const Reading offset = at == found->end() ? std::unexpected(Failure{"no result"}) : at->second;
     if (!offset) {
       return reset_refusal(group, "cannot read the log offsets of " + partition_name(key) + ": " +
-                                      offset.error() + "; --topic selects other partitions");
+                                      offset.error().what + "; --topic selects other partitions");
     }
     offsets.push_back(*offset);
   }

@@ -25,7 +25,7 @@ Json json_of(const PartitionRow& row) {
   Json json{{"partition", row.partition}, {"leader", row.leader},        {"replicas", row.replicas},
             {"in_sync", row.in_sync},     {"start", json_of(row.start)}, {"end", json_of(row.end)}};
   for (const Reading* reading : {&row.start, &row.end}) {
-    if (!*reading) json["error"] = reading->error();
+    if (!*reading) json["error"] = reading->error().what;
   }
   return json;
 }
@@ -52,7 +52,7 @@ Json json_of(const TopicDescription& description) {
 
 std::string text_of(const Reading& reading) {
   if (reading) return std::to_string(*reading);
-  return reading.error().empty() ? "-" : reading.error();
+  return reading.error().what.empty() ? "-" : reading.error().what;
 }
 
 std::string text_of(const std::vector<std::int32_t>& nodes) {

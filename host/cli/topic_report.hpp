@@ -24,8 +24,8 @@ struct PartitionRow {
   std::int32_t leader = -1;  // -1: none
   std::vector<std::int32_t> replicas;
   std::vector<std::int32_t> in_sync;
-  Reading start = std::unexpected("");
-  Reading end = std::unexpected("");
+  Reading start = std::unexpected(Failure{});
+  Reading end = std::unexpected(Failure{});
 };
 
 struct TopicDescription {

@@ -4,7 +4,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
 
 namespace muster::host {
 
@@ -15,9 +14,5 @@ namespace muster::host {
 // The size limit of such a request's body, which holds a few strings or a list of group ids.
 inline constexpr std::size_t muster_request_bytes = std::size_t{128} * 1024;
 inline constexpr std::size_t inspected_groups_max = 1000;
-
-// The message of a forwarded request's error if the other host does not know the request.
-inline constexpr std::string_view owner_lacks_api =
-    "the host that owns the group's shard does not serve this API version";
 
 }  // namespace muster::host

@@ -8,9 +8,6 @@
 
 namespace muster::host {
 
-// Precedes the list of the loaded exports in the message about an unknown one.
-inline constexpr const char* valid_names_intro = "; the valid names are ";
-
 // Empty if nothing is close, or within `max_edits`.
 [[nodiscard]] std::string nearest_name(std::string_view mistyped,
                                        std::span<const std::string> known,

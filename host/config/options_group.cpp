@@ -68,7 +68,7 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
   std::string valid;
   if (of_interface != names_.end()) {
     for (const auto& [known, definitions] : of_interface->second) {
-      valid += (valid.empty() ? valid_names_intro : ", ") + known;
+      valid += (valid.empty() ? "; the valid names are " : ", ") + known;
     }
   }
   return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +

@@ -104,10 +104,15 @@ void rename_mapping(const std::filesystem::path& copy) {
 
 }  // namespace
 
+Result<const muster_plugin*> Library::descriptor_in(const std::filesystem::path& file) {
+  auto descriptor = load_descriptor(file);
+  if (descriptor) rename_mapping(file);
+  return descriptor;
+}
+
 std::expected<Library, std::string> Library::load(const std::filesystem::path& file) {
-  const auto descriptor = load_descriptor(file);
+  const auto descriptor = descriptor_in(file);
   if (!descriptor) return std::unexpected(file.string() + ": " + descriptor.error());
-  rename_mapping(file);
   return Library(file, *descriptor);
 }
 

@@ -21,6 +21,9 @@ class Library {
   // Maps the copy, unless the same content of the same file is already mapped. Errors, backtraces
   // and debuggers name the original.
   [[nodiscard]] static std::expected<Library, std::string> load(const PrivateCopy& copy);
+  // As `load`, for a caller that names the file in errors itself.
+  [[nodiscard]] static std::expected<const muster_plugin*, std::string> descriptor_in(
+      const std::filesystem::path& file);
 
   [[nodiscard]] const muster_plugin& descriptor() const { return *descriptor_; }
   [[nodiscard]] const std::filesystem::path& file() const { return file_; }

@@ -95,7 +95,7 @@ std::string why_lag_is_missing(const GroupDescription& description) {
     has_offsets = true;
     if (row.lag()) continue;
     return "the end offset of partition " + std::to_string(row.partition) + " of topic '" +
-           row.topic + "' is unknown: " + row.end.error();
+           row.topic + "' is unknown: " + row.end.error().what;
   }
   return has_offsets ? "" : "the group has no offsets";
 }

@@ -100,15 +100,13 @@ void LagBatch::read_ends() {
   }
   const auto ends = list_offsets(client_, asked, latest_timestamp);
   if (!ends) return result_.note("cannot read end offsets: " + ends.error().what);
-  const std::string deleted =
-      error_name(protocol::code(protocol::Error::unknown_topic_or_partition));
   for (auto& [figures, row] : positions_) {
     if (row.told_lag) continue;
     const auto end = ends->find({row.topic, row.partition});
-    row.end = end != ends->end() ? end->second : std::unexpected("the response lacks it");
-    if (row.end || row.end.error() == deleted) continue;
+    row.end = end != ends->end() ? end->second : std::unexpected(Failure{"the response lacks it"});
+    if (row.end || row.lacks_partition()) continue;
     result_.note("cannot read the end offset of " + row.topic + "-" +
-                 std::to_string(row.partition) + ": " + row.end.error());
+                 std::to_string(row.partition) + ": " + row.end.error().what);
   }
 }
 

@@ -1,6 +1,7 @@
 // What the command line and the admin API know about groups of any type. Plain values.
 #pragma once
 
+#include "admin/inspect/failure.hpp"
 #include "runtime/lag.hpp"
 
 #include <cstdint>
@@ -13,8 +14,8 @@
 
 namespace muster::host {
 
-// A number, or the name of the error that came instead.
-using Reading = std::expected<std::int64_t, std::string>;
+// A number, or the error that came instead, with its name as the text.
+using Reading = Outcome<std::int64_t>;
 
 struct ConfigRow {
   std::string name;
@@ -96,12 +97,15 @@ struct OffsetRow {
   std::int32_t partition = 0;
   std::optional<std::int64_t> committed;
   std::string metadata;
-  Reading end = std::unexpected("");
+  Reading end = std::unexpected(Failure{});
   std::string member;  // who has it, with commas between several; empty: nobody
   std::optional<std::int64_t> told_lag = {};  // where records behind the offset may be done with
 
   [[nodiscard]] static OffsetRow of(const PartitionOffset& found);
   [[nodiscard]] std::optional<std::int64_t> lag() const;
+  [[nodiscard]] bool lacks_partition() const {
+    return !end && end.error().kafka_error == code_of(Error::unknown_topic_or_partition);
+  }
 };
 
 // A DescribeAssignor response. A field that is unknown or does not apply is empty.

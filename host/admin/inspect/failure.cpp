@@ -40,11 +40,16 @@ std::string_view meaning(Error error) {
 Failure kafka_failure(const std::string& what, std::int16_t code,
                       std::optional<std::string_view> message) {
   std::string text = what + ": " + error_name(code);
-  // Kafka's "Authorization failed." and its variants only repeat the name.
-  const bool informative = message && !message->empty() && !message->ends_with("ization failed.");
-  const std::string_view why = informative ? *message : meaning(static_cast<Error>(code));
-  if (!why.empty()) text += ": " + std::string(why);
-  return {text, ExitCode::failed, code};
+  const auto error = static_cast<Error>(code);
+  const std::string theirs(message.value_or(""));
+  std::string why = theirs.empty() ? std::string(meaning(error)) : theirs;
+  // Kafka's message for a denial mostly repeats the error's name.
+  const bool is_denial = error == Error::topic_authorization_failed ||
+                         error == Error::group_authorization_failed ||
+                         error == Error::cluster_authorization_failed;
+  if (is_denial && !theirs.empty()) why = std::string(meaning(error)) + " (" + theirs + ")";
+  if (!why.empty()) text += ": " + why;
+  return {text, ExitCode::failed, code, theirs};
 }
 
 }  // namespace muster::host

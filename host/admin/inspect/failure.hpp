@@ -25,13 +25,15 @@ enum class ExitCode : int {
 struct Failure {
   std::string what;
   ExitCode code = ExitCode::failed;
-  std::int16_t kafka_error = 0;  // if a response reported the failure
+  std::int16_t kafka_error = 0;    // if a response reported the failure
+  std::string kafka_message = {};  // that response's own words, to be shown and never parsed
 };
 
 template <class Value>
 using Outcome = std::expected<Value, Failure>;
 
-// "WHAT: NAME: MESSAGE", with the host's message, or with ours where it sent none.
+// "WHAT: NAME: MESSAGE", with the host's message, or with ours where it sent none. A denial has
+// both.
 [[nodiscard]] Failure kafka_failure(const std::string& what, std::int16_t code,
                                     std::optional<std::string_view> message = std::nullopt);
 

@@ -2,7 +2,6 @@
 
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_reading.hpp"
-#include "config/nearest_name.hpp"
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
@@ -67,14 +66,14 @@ Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
 }
 
 // A group protocol cannot list the loaded assignors, but the host does when it rejects a config
-// that names an unknown one. Returns that part of its message, if there is one.
-std::string valid_assignors(Client& client, const GroupRow& group, const std::string& assignor) {
+// that names an unknown one. Returns its message in parentheses, if it does reject it.
+std::string config_objection(Client& client, const GroupRow& group, const std::string& assignor) {
   if (assignor.empty()) return {};
   const auto tried =
       alter_group_configs(client, group.id, {{group.type + ".assignor.name=" + assignor}, {}},
                           /*validate_only=*/true);
-  const std::size_t at = tried ? std::string::npos : tried.error().what.rfind(valid_names_intro);
-  return at == std::string::npos ? "" : tried.error().what.substr(at);
+  if (tried || tried.error().kafka_error != code_of(Error::invalid_config)) return {};
+  return " (" + tried.error().kafka_message + ")";
 }
 
 Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group,
@@ -88,9 +87,7 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
   if (!reply) {
     Failure failure = reply.error();
     if (failure.code == ExitCode::failed) {
-      const std::string valid = valid_assignors(client, group, options.assignor);
-      if (!valid.empty() && failure.what.ends_with('.')) failure.what.pop_back();
-      failure.what += valid;
+      failure.what += config_objection(client, group, options.assignor);
     }
     return std::unexpected(std::move(failure));
   }

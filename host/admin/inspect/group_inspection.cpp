@@ -68,11 +68,8 @@ Outcome<GroupInspection> inspection_in(const Outcome<Reply<InspectResponse>>& re
   }
   const InspectResponse::Group& group = response.groups[index];
   if (group.error_code != 0) {
-    const std::string_view why =
-        group.error_message == owner_lacks_api
-            ? "its shard is on a host that runs an older Muster; upgrade that host"
-            : group.error_message;
-    return std::unexpected(kafka_failure(cannot_inspect(id), group.error_code, why));
+    return std::unexpected(
+        kafka_failure(cannot_inspect(id), group.error_code, group.error_message));
   }
   return GroupInspection{std::string(id),
                          std::string(group.plugin),
@@ -120,9 +117,7 @@ Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
   auto request = inspect_request(options);
   request.group_ids = {id};
   const auto error_of = [](const InspectResponse& response) {
-    const bool may_pass =
-        !response.groups.empty() && response.groups.front().error_message != owner_lacks_api;
-    return may_pass ? response.groups.front().error_code : response.error_code;
+    return response.groups.empty() ? response.error_code : response.groups.front().error_code;
   };
   const auto reply = client.ask_loaded<InspectResponse>(request, error_of);
   if (reply && !reply->message.groups.empty()) {

@@ -62,8 +62,7 @@ struct InspectOptions {
 };
 
 // Waits for a shard that is loading. Failure::kafka_error is GROUP_ID_NOT_FOUND for an unknown
-// group, and COORDINATOR_NOT_AVAILABLE if its shard is on a host of an older release.
-// A group that has only offsets is an empty classic group without a plugin.
+// group. A group that has only offsets is an empty classic group without a plugin.
 [[nodiscard]] Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
                                                      InspectOptions options = {});
 

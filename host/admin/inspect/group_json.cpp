@@ -52,7 +52,7 @@ void to_json(ordered_json& json, const OffsetRow& row) {
           {"end", row.end ? ordered_json(*row.end) : ordered_json()},
           {"lag", json_or_null(row.lag())},
           {"member", json_or_null(row.member)}};
-  if (!row.end && !row.end.error().empty()) json["error"] = row.end.error();
+  if (!row.end && !row.end.error().what.empty()) json["error"] = row.end.error().what;
 }
 
 void to_json(ordered_json& json, const RebalanceReport& report) {

@@ -82,16 +82,14 @@ void read_offsets(Client& client, GroupDescription& description) {
   for (const auto& [key, row] : *rows) asked[key.first].push_back(key.second);
   const auto ends = list_offsets(client, asked, latest_timestamp);
   if (!ends) description.ends_unknown = ends.error().what;
-  const std::unexpected no_partition(
-      error_name(protocol::code(protocol::Error::unknown_topic_or_partition)));
   for (auto& [key, row] : *rows) {
     if (!ends) {
-      row.end = std::unexpected("not told");
+      row.end = std::unexpected(Failure{"not told"});
     } else if (const auto at = ends->find(key); at != ends->end()) {
       row.end = at->second;
     }
     // An input topic can have fewer partitions than its sub-topology has tasks.
-    if (group.type == "streams" && !row.committed && row.end == no_partition) continue;
+    if (group.type == "streams" && !row.committed && row.lacks_partition()) continue;
     description.offsets.push_back(std::move(row));
   }
 }

@@ -10,6 +10,10 @@
 namespace muster::host {
 namespace {
 
+Reading no_offset(std::int16_t error) {
+  return std::unexpected(Failure{error_name(error), ExitCode::failed, error});
+}
+
 // Stores the results in `offsets`. Returns the partitions that another broker leads.
 Outcome<TopicPartitions> ask_for_offsets(Client& client, const TopicPartitions& partitions,
                                          std::int64_t timestamp, PartitionOffsets& offsets) {
@@ -19,8 +23,8 @@ Outcome<TopicPartitions> ask_for_offsets(Client& client, const TopicPartitions& 
       client.ask<protocol::ListOffsetsResponse>(log_offsets_request(partitions, timestamp));
   if (!reply) return std::unexpected(reply.error());
   for (const PartitionOffset& at : offsets_in(reply->message)) {
-    auto& offset = offsets[{std::string(at.topic), at.partition}] = at.offset;
-    if (at.error != 0) offset = std::unexpected(error_name(at.error));
+    offsets[{std::string(at.topic), at.partition}] =
+        at.error == 0 ? at.offset : no_offset(at.error);
     if (at.error == code_of(Error::not_leader_or_follower)) {
       elsewhere[std::string(at.topic)].push_back(at.partition);
     }
@@ -67,9 +71,9 @@ Outcome<PartitionOffsets> list_offsets(Client& client, const TopicPartitions& pa
   for (const auto& [address, led] : *leaders) {
     const auto leader = client.broker(address);
     if (leader && ask_for_offsets(**leader, led, timestamp, offsets)) continue;
-    const std::string error = error_name(protocol::code(protocol::Error::broker_not_available));
+    const Reading error = no_offset(code_of(Error::broker_not_available));
     for (const auto& [topic, indexes] : led) {
-      for (const std::int32_t index : indexes) offsets[{topic, index}] = std::unexpected(error);
+      for (const std::int32_t index : indexes) offsets[{topic, index}] = error;
     }
   }
   return offsets;

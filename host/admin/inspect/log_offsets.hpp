@@ -2,13 +2,11 @@
 #pragma once
 
 #include "admin/inspect/client.hpp"
-#include "runtime/lag.hpp"
+#include "admin/inspect/descriptions.hpp"
 
 namespace muster::host {
 
-// The offset of each partition, or the error's name instead of it.
-using PartitionOffsets =
-    std::map<std::pair<std::string, std::int32_t>, std::expected<std::int64_t, std::string>>;
+using PartitionOffsets = std::map<std::pair<std::string, std::int32_t>, Reading>;
 
 // Asks the leaders of the partitions that the connected broker does not lead.
 [[nodiscard]] Outcome<PartitionOffsets> list_offsets(Client& client,

@@ -1,7 +1,5 @@
 #include "dispatch/cluster/peer.hpp"
 
-#include "config/muster_apis.hpp"
-
 #include "dispatch/cluster/link.hpp"
 #include "dispatch/dispatcher.hpp"
 
@@ -256,7 +254,7 @@ void Peer::take_response(RouterLock& lock, Lane& lane, const LinkResponse& respo
     }
     // Clients give up after UNSUPPORTED_VERSION, but this lasts only until the owner is upgraded.
     return refuse_routed(lock, std::move(request), Error::coordinator_not_available,
-                         owner_lacks_api);
+                         "the host that owns the group's shard does not serve this API version");
   }
   const AnswerKind kind = response.kind == Kind::body   ? AnswerKind::body
                           : response.kind == Kind::none ? AnswerKind::none

@@ -3,6 +3,7 @@
 #include "plugins/isolation/payloads.hpp"
 #include "plugins/isolation/service_client.hpp"
 #include "plugins/isolation/shared_view.hpp"
+#include "plugins/library.hpp"
 #include "runtime/assignors/view_arrays.hpp"
 #include "runtime/guarded.hpp"
 
@@ -39,8 +40,6 @@ void connect_sink(muster_task_sink& sink, ResultWriter& to) {
 
 class CommandLoop {
  public:
-  explicit CommandLoop(LoadLibrary loader) : load_(loader) {}
-
   // Serves until the host closes the channel, then destroys the assignor.
   void run() {
     while (const auto command = commands_.receive()) {
@@ -80,13 +79,8 @@ class CommandLoop {
   muster_code load(Kind kind, Decoder& in) {
     muster_str file{};
     in.read(file);
-    const std::string library(from_abi(file));
-    const auto plugin = load_(library);
-    if (!plugin) {
-      std::string_view why = plugin.error();
-      if (why.starts_with(library + ": ")) why.remove_prefix(library.size() + 2);
-      return refuse(why);
-    }
+    const auto plugin = Library::descriptor_in(from_abi(file));
+    if (!plugin) return refuse(plugin.error());
     if (kind == Kind::create) return create(**plugin, in);
     value_ = encode_descriptor(**plugin);
     return MUSTER_OK;
@@ -141,7 +135,6 @@ class CommandLoop {
     return MUSTER_INVALID_ARGUMENT;
   }
 
-  LoadLibrary load_;
   Channel commands_{base::Descriptor(command_fd), SIZE_MAX};
   SharedView view_{base::Descriptor(view_fd)};
   AssignorTable table_;
@@ -172,14 +165,14 @@ void prepare_process() {
 }  // namespace
 }  // namespace isolation
 
-int run_isolated_child(LoadLibrary load) {
+int run_isolated_child() {
   if (!isolation::bind_to_host()) {
     std::fprintf(stderr, "%s is only for processes that a running host starts\n",
                  isolated_child_flag);
     return EXIT_FAILURE;
   }
   isolation::prepare_process();
-  isolation::CommandLoop loop(load);
+  isolation::CommandLoop loop;
   loop.run();
   // Static destructors are skipped, because threads of the plugin may still run.
   std::fflush(nullptr);

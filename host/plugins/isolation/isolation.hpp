@@ -54,8 +54,6 @@ struct IsolatedAssignor {
 
 // A child is started as `EXECUTABLE --isolated-child NAME`, and then calls run_isolated_child.
 inline constexpr const char* isolated_child_flag = "--isolated-child";
-using LoadLibrary =
-    std::expected<const muster_plugin*, std::string> (*)(const std::filesystem::path& file);
-[[nodiscard]] int run_isolated_child(LoadLibrary load);
+[[nodiscard]] int run_isolated_child();
 
 }  // namespace muster::host

@@ -62,12 +62,28 @@ TEST(TopicReport, TopicsAreOneLineEach) {
             (json{{"name", "orders"}, {"id", "id1"}, {"partitions", 12}, {"internal", false}}));
 }
 
+TEST(KafkaFailure, TheErrorCodeAloneDecidesWhetherTheMeaningIsAdded) {
+  const auto text = [](Error error, std::string_view message) {
+    return kafka_failure("no", code_of(error), message).what;
+  };
+  EXPECT_EQ(text(Error::group_authorization_failed, "Denied."),
+            "no: GROUP_AUTHORIZATION_FAILED: the user is not permitted to do this to the group "
+            "(Denied.)");
+  EXPECT_EQ(text(Error::invalid_config, "Serialization failed."),
+            "no: INVALID_CONFIG: Serialization failed.");
+  EXPECT_EQ(text(Error::invalid_config, ""), "no: INVALID_CONFIG: the configuration is invalid");
+}
+
 TopicDescription orders() {
   TopicDescription description;
   description.topic = {"orders", "id1", 2, false};
   description.partitions.push_back({0, 1, {1, 2}, {1}, 5, 17});
-  description.partitions.push_back(
-      {1, -1, {2}, {}, std::unexpected("NOT_LEADER_OR_FOLLOWER"), std::unexpected("X")});
+  description.partitions.push_back({1,
+                                    -1,
+                                    {2},
+                                    {},
+                                    std::unexpected(Failure{"NOT_LEADER_OR_FOLLOWER"}),
+                                    std::unexpected(Failure{"X"})});
   description.configs.push_back({"retention.ms", "60000", true});
   description.configs.push_back({"segment.bytes", "1073741824", false});
   return description;
@@ -183,7 +199,7 @@ TEST(GroupReport, MembersOfStreamsGroupsHaveTasks) {
 
 TEST(GroupReport, LagIsNeverNegativeAndUnknownWithoutBothOffsets) {
   EXPECT_EQ((OffsetRow{"t", 0, 9, "", 4, ""}.lag()), 0);
-  EXPECT_EQ((OffsetRow{"t", 0, 9, "", std::unexpected("X"), ""}.lag()), std::nullopt);
+  EXPECT_EQ((OffsetRow{"t", 0, 9, "", std::unexpected(Failure{"X"}), ""}.lag()), std::nullopt);
   EXPECT_EQ((OffsetRow{"t", 0, std::nullopt, "", 4, ""}.lag()), std::nullopt);
 }
 

@@ -24,10 +24,15 @@ Refusal cannot(std::string_view group_id, std::string_view why) {
           sdk::text("Cannot upgrade classic group ", group_id, " to consumer group because ", why)};
 }
 
-constexpr std::string_view malformed = "the embedded consumer protocol is malformed.";
-constexpr std::string_view custom_assignor =
-    "an unsupported custom assignor is in use. Please refer to the documentation or switch to a "
-    "default assignor before re-attempting the upgrade.";
+enum class Obstacle { none, malformed, user_data, shared_partition };
+
+std::string_view reason_for(Obstacle obstacle) {
+  if (obstacle == Obstacle::malformed) return "the embedded consumer protocol is malformed.";
+  if (obstacle == Obstacle::shared_partition)
+    return "two members have the same partition assigned.";
+  return "an unsupported custom assignor is in use. Please refer to the documentation or switch to "
+         "a default assignor before re-attempting the upgrade.";
+}
 
 // What is known about the assignments of the members that are converted.
 enum class Delivery {
@@ -48,16 +53,17 @@ class Upgrade {
         is_lenient_(delivery != Delivery::unknown),
         ignores_user_data_(is_lenient_ && is_sticky_assignor(value.protocol.value_or(""))) {}
 
-  // Empty: taken over; else why the group cannot be.
-  std::string_view add(const ClassicMember& member, ClassicMemberMetadata classic) {
+  // Takes the member over, or returns why the group cannot be.
+  Obstacle add(const ClassicMember& member, ClassicMemberMetadata classic) {
     // Before the first generation no protocol is chosen, and none of them is in the record.
     protocol::Bytes subscribed = member.subscription;
     if (subscribed.empty()) subscribed = classic.first_protocol().metadata;
     const auto subscription =
         is_lenient_ ? read_subscription_leniently(subscribed) : read_subscription(subscribed);
-    if (!subscription) return malformed;
+    if (!subscription) return Obstacle::malformed;
     Partitions assigned;
-    if (const auto why = read_assigned(member.assignment, assigned); !why.empty()) return why;
+    const Obstacle why = read_assigned(member.assignment, assigned);
+    if (why != Obstacle::none) return why;
 
     MemberMetadata metadata;
     if (member.group_instance_id) metadata.instance_id = std::string(*member.group_instance_id);
@@ -71,7 +77,7 @@ class Upgrade {
     group_.put_metadata(member.member_id, std::move(metadata), subscription->topics);
 
     for (const TopicPartition& at : assigned) {
-      if (!targeted_.insert(at).second) return "two members have the same partition assigned.";
+      if (!targeted_.insert(at).second) return Obstacle::shared_partition;
     }
     if (delivery_ == Delivery::withheld) assigned.clear();
     group_.put_target(member.member_id, assigned);
@@ -79,7 +85,7 @@ class Upgrade {
     const std::int32_t owned_generation =
         delivery_ == Delivery::delivered ? -1 : subscription->generation_id;
     claimants_.push_back({std::move(assigned), owned_by(*subscription), owned_generation});
-    return {};
+    return Obstacle::none;
   }
 
   void finish() {
@@ -101,18 +107,20 @@ class Upgrade {
 
  private:
   // A member that has never synced has none.
-  std::string_view read_assigned(protocol::Bytes bytes, Partitions& assigned) {
-    if (bytes.empty()) return {};
+  Obstacle read_assigned(protocol::Bytes bytes, Partitions& assigned) {
+    if (bytes.empty()) return Obstacle::none;
     const auto assignment = read_assignment(bytes);
-    if (!assignment) return malformed;
+    if (!assignment) return Obstacle::malformed;
     if (!ignores_user_data_ && assignment->user_data && !assignment->user_data->empty())
-      return custom_assignor;
+      return Obstacle::user_data;
     assigned = to_partitions(assignment->assigned_partitions, metadata_);
     is_outdated_ =
         is_outdated_ || std::ranges::any_of(assignment->assigned_partitions, [&](const auto& of) {
           return !metadata_.by_name(of.topic);
         });
-    return std::ranges::all_of(assigned, is_legal, &TopicPartition::partition) ? "" : malformed;
+    return std::ranges::all_of(assigned, is_legal, &TopicPartition::partition)
+               ? Obstacle::none
+               : Obstacle::malformed;
   }
 
   template <class Names>
@@ -182,8 +190,8 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
   auto upgraded = std::make_unique<Upgraded>(group_id);
   Upgrade conversion(context, upgraded->group, value, Delivery::unknown);
   for (const ClassicMember& member : value.members) {
-    const std::string_view why = conversion.add(member, exported.classic_of(member.member_id));
-    if (!why.empty()) return refused(why);
+    const Obstacle why = conversion.add(member, exported.classic_of(member.member_id));
+    if (why != Obstacle::none) return refused(reason_for(why));
   }
   conversion.finish();
   context.host.info("group ", group_id, " is upgraded to a consumer group");
@@ -224,9 +232,11 @@ std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignm
       return refused("member ", member.member_id, " prefers the assignor '", preferred,
                      "', which may need user data.");
     }
-    const std::string_view why = conversion.add(member, std::move(classic));
-    if (why == custom_assignor) return refused("'", selected, "' puts user data into assignments.");
-    if (!why.empty()) return refused(why);
+    const Obstacle why = conversion.add(member, std::move(classic));
+    if (why == Obstacle::user_data) {
+      return refused("'", selected, "' puts user data into assignments.");
+    }
+    if (why != Obstacle::none) return refused(reason_for(why));
   }
   conversion.finish();
   return upgraded;
