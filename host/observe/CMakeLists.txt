@@ -2,4 +2,4 @@
 find_package(spdlog REQUIRED)
 find_library(PROMETHEUS_CORE_LIBRARY prometheus-cpp-core REQUIRED)
 
-muster_host_library(PRIVATE spdlog::spdlog nlohmann_json::nlohmann_json "${PROMETHEUS_CORE_LIBRARY}" Threads::Threads)
+muster_host_library(PUBLIC nlohmann_json::nlohmann_json PRIVATE spdlog::spdlog "${PROMETHEUS_CORE_LIBRARY}" Threads::Threads)

@@ -12,7 +12,7 @@ std::string json_string(std::string_view text) {
       nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
 }
 
-std::string json_object(std::initializer_list<JsonField> texts, const JsonField& json) {
+nlohmann::ordered_json json_object(std::initializer_list<JsonField> texts, const JsonField& json) {
   nlohmann::ordered_json out;
   for (const JsonField& text : texts) out[text.name] = text.value;
   if (!json.value.empty()) {
@@ -27,7 +27,7 @@ std::string json_object(std::initializer_list<JsonField> texts, const JsonField&
     out[json.name] =
         too_deep || parsed.is_discarded() ? nlohmann::ordered_json(json.value) : std::move(parsed);
   }
-  return out.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+  return out;
 }
 
 }  // namespace muster::host

@@ -1,6 +1,8 @@
 // Text as JSON. Owner: host/observe. Pure.
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <initializer_list>
 #include <string>
 #include <string_view>
@@ -14,9 +16,9 @@ struct JsonField {
   std::string_view name;
   std::string_view value;
 };
-// An object of texts, for people, and behind them one field whose value is JSON already. Empty: it
+// An object of texts, and behind them one field whose value is JSON already. Empty: it
 // is left out; no JSON: it is shown as the text it is.
-[[nodiscard]] std::string json_object(std::initializer_list<JsonField> texts,
-                                      const JsonField& json);
+[[nodiscard]] nlohmann::ordered_json json_object(std::initializer_list<JsonField> texts,
+                                                 const JsonField& json);
 
 }  // namespace muster::host

@@ -5,6 +5,7 @@
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "admin/inspect/plugin_report.hpp"
 #include "observe/json_text.hpp"
 
 #include <base/ascii.hpp>
@@ -14,6 +15,7 @@
 #include <algorithm>
 #include <limits>
 #include <memory>
+#include <utility>
 
 namespace muster::host {
 namespace group_routes {
@@ -209,13 +211,13 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
   const auto found = inspect_group(client, id, {.report = true});
   if (!found) return std::unexpected(found.error());
   // json_object limits the depth of the report, and keeps one that is not JSON as text.
-  Json json = Json::parse(json_object({{"group", id},
-                                       {"key", encode_key(id)},
-                                       {"plugin", found->plugin},
-                                       {"type", found->type},
-                                       {"protocol_type", found->protocol_type},
-                                       {"state", found->state}},
-                                      {"report", found->report}));
+  Json json = json_object({{"group", id},
+                           {"key", encode_key(id)},
+                           {"plugin", found->plugin},
+                           {"type", found->type},
+                           {"protocol_type", found->protocol_type},
+                           {"state", found->state}},
+                          {"report", found->report});
   json["shard"] = found->shard;
   json["assignor"] = nullptr;
   GroupDescription description;
@@ -227,12 +229,10 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
         {"options", json_or_null(status->options)}, {"wanted", json_or_null(status->wanted)},
         {"fault", json_or_null(status->fault)},     {"warning", json_or_null(status->warning)}};
   }
-  const auto exceeds = [&](const char* field, std::size_t size) {
-    return json.contains("report") && json["report"].contains(field) &&
-           json["report"][field].is_number() && json["report"][field] > size;
-  };
+  const ReportFields fields = json.contains("report") ? fields_of(json["report"]) : ReportFields{};
   const bool is_large =
-      exceeds("member_count", small_members) || exceeds("share_partition_count", small_partitions);
+      std::cmp_greater(fields.member_count.value_or(0), small_members) ||
+      std::cmp_greater(fields.share_partition_count.value_or(0), small_partitions);
   return Summary{json_response(json), !is_large};
 }
 

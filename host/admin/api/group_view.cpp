@@ -2,11 +2,10 @@
 
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/plugin_report.hpp"
 
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <numeric>
@@ -26,31 +25,9 @@ std::set<Unit> units_of(const PartitionsByTopic& all) {
   return units;
 }
 
-// Returns what each member is revoking. A plugin writes the report, so it can have any form.
-std::map<std::string, PartitionsByTopic> revocations_in(const std::string& report) {
-  std::map<std::string, PartitionsByTopic> all;
-  using Json = nlohmann::ordered_json;
-  const auto is_needed = [](int depth, Json::parse_event_t event, const Json& value) {
-    constexpr int depth_of_numbers = 5;
-    if (depth == 1 && event == Json::parse_event_t::key) return value == "blockers";
-    return depth <= depth_of_numbers;
-  };
-  const Json parsed = Json::parse(report, is_needed, /*allow_exceptions=*/false);
-  if (!parsed.contains("blockers")) return all;
-  try {
-    for (const auto& blocker : parsed.at("blockers")) {
-      if (blocker.at("reason") != "revoking" || !blocker.contains("holds")) continue;
-      blocker.at("holds").get_to(all[blocker.at("member").get<std::string>()]);
-    }
-  } catch (const Json::exception&) {
-    all.clear();
-  }
-  return all;
-}
-
 // The report is older than the members, so what it names may have a new owner by now.
 void add_revocations(const std::string& report, std::vector<MemberRow>& members) {
-  const auto revocations = revocations_in(report);
+  const auto revocations = parse_fields(report).revoking;
   if (revocations.empty()) return;
   std::set<Unit> owned;
   for (const MemberRow& member : members) owned.merge(units_of(member.active()));

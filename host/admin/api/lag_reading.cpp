@@ -3,13 +3,12 @@
 #include "admin/inspect/descriptions.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/log_offsets.hpp"
+#include "admin/inspect/plugin_report.hpp"
 
 #include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
-
-#include <nlohmann/json.hpp>
 
 namespace muster::host {
 namespace {
@@ -125,16 +124,6 @@ BatchResult LagBatch::finish() {
   return std::move(result_);
 }
 
-// A plugin's report may be anything.
-std::optional<std::int64_t> reported_member_count(const std::string& report) {
-  using Json = nlohmann::json;
-  const auto skip_details = [](int depth, Json::parse_event_t, const Json&) { return depth <= 1; };
-  const Json fields = Json::parse(report, skip_details, false);
-  const auto count = fields.find("member_count");
-  if (count == fields.end() || !count->is_number_unsigned()) return std::nullopt;
-  return count->get<std::int64_t>();
-}
-
 }  // namespace
 
 BatchResult read_lags(Client& client, std::span<GroupFigures> batch) {
@@ -169,7 +158,7 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
   const auto inspections = inspect_groups(client, ids, {.report = true});
   for (std::size_t i = 0; i < asked.size(); ++i) {
     if (const auto& inspection = inspections[i]) {
-      asked[i]->members = reported_member_count(inspection->report);
+      asked[i]->members = parse_fields(inspection->report).member_count;
       result.items += 1 + inspection->report.size() / report_bytes_per_item +
                       static_cast<std::uint32_t>(asked[i]->members.value_or(0));
     } else if (inspection.error().kafka_error != no_such_group) {

@@ -6,6 +6,7 @@
 #include "observe/metrics.hpp"
 
 #include <gmock/gmock.h>
+#include <nlohmann/json.hpp>
 
 #include <map>
 #include <random>
@@ -52,7 +53,7 @@ TEST(ValidText, EveryPartOfALogLineIsEscaped) {
 
 TEST(ValidText, ADeeplyNestedReportIsShownAsAString) {
   const std::string report = std::string(100'000, '[') + std::string(100'000, ']');
-  EXPECT_TRUE(json_object({}, {"report", report}).contains('"' + report + '"'));
+  EXPECT_TRUE(json_object({}, {"report", report}).at("report") == report);
 }
 
 TEST(ValidText, DifferentIdsAreDifferentSeries) {
