@@ -34,8 +34,9 @@ HttpStatus http_status_of(const Failure& failure) {
 }  // namespace
 
 AdminResponse json_response(const nlohmann::ordered_json& json) {
-  return {.type = json_content_type,
-          .body = json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
+  return {
+      .type = json_content_type,
+      .body = json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n"};
 }
 
 AdminResponse failure_response(const Failure& failure) {
