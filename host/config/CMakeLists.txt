@@ -3,8 +3,10 @@ find_package(tomlplusplus REQUIRED)
 find_library(TOMLPLUSPLUS_LIBRARY tomlplusplus REQUIRED)
 
 set(embedded "${PROJECT_SOURCE_DIR}/config/embedded.toml")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${embedded}")
+set(rebind "${PROJECT_SOURCE_DIR}/config/rebind.toml")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${embedded}" "${rebind}")
 file(READ "${embedded}" MUSTER_BUILTIN_CONFIG)
+file(READ "${rebind}" MUSTER_BUILTIN_REBIND)
 configure_file(builtin_config.cpp.in builtin_config.cpp @ONLY)
 
 muster_host_library(PRIVATE muster_client "${TOMLPLUSPLUS_LIBRARY}")

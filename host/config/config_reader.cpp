@@ -13,7 +13,7 @@ using Kind = TomlNode::Kind;
 
 const std::vector<std::string> table_names{"admin",  "bind",     "features", "host",
                                            "limits", "listener", "log",      "options",
-                                           "peer",   "plugin",   "plugins"};
+                                           "peer",   "plugin",   "plugins",  "rebind"};
 
 std::string join(const std::string& prefix, const std::string& key) {
   return prefix.empty() ? key : prefix + "." + key;
@@ -57,6 +57,7 @@ void ConfigReader::read_defaults(const TomlNode& root) {
 
 void ConfigReader::read(const TomlNode& root) {
   for (const auto& [name, node] : root.members) {
+    if (name == "rebind") continue;  // see rebind.hpp
     if (name == "options" && node.kind == Kind::table) {
       read_options("", node);
     } else if (name == "features" && node.kind == Kind::table) {

@@ -3,6 +3,7 @@
 #include "config/environment.hpp"
 #include "config/host_config.hpp"
 #include "config/option_value.hpp"
+#include "config/rebind.hpp"
 #include "config/text_file.hpp"
 
 #include <base/ascii.hpp>
@@ -70,80 +71,6 @@ bool stands_alone(const TomlNode& root, const std::vector<std::string>& sets) {
   return binds_own("store") && binds_own("broker");
 }
 
-auto plugin_of(const HostConfig& config, const BoundName& bound) {
-  return std::ranges::find(config.plugins, bound.name.substr(0, bound.name.find('/')),
-                           &PluginDefinition::name);
-}
-
-bool is_bound_to(const HostConfig& config, const BoundName& bound, std::string_view id) {
-  const auto plugin = plugin_of(config, bound);
-  return plugin != config.plugins.end() && plugin->id == id;
-}
-
-// Puts a plugin in the place of the one with the id `former`, if `bound` names that one.
-bool replace_bound(HostConfig& config, BoundName& bound, std::string_view former,
-                   const PluginDefinition& with) {
-  if (!is_bound_to(config, bound, former)) return false;
-  const auto old = plugin_of(config, bound);
-  const Origin origin = old->origin;
-  config.plugins.erase(old);
-  auto defined = std::ranges::find(config.plugins, with.id, &PluginDefinition::id);
-  if (defined == config.plugins.end()) {
-    defined = config.plugins.insert(defined, with);
-    defined->origin = origin;
-  }
-  if (defined->name.empty()) defined->name = with.name;
-  defined->named = true;
-  bound.name = defined->name;
-  return true;
-}
-
-bool has_option(const HostConfig& config, std::string_view option) {
-  return std::ranges::any_of(config.options, [&](const ConfiguredValue& value) {
-    return value.name == option || value.name == variable_of(option);
-  });
-}
-
-PluginDefinition built_in_plugin(std::string name, std::string id) {
-  return PluginDefinition{std::move(name), std::move(id), {}, true, false, {}};
-}
-
-// Another broker has transactions of its own or none, so it does not get the default coordinator.
-// With an upstream, a file that is a copy of the defaults loses it too.
-void unbind_transactions(HostConfig& config) {
-  const auto bound = std::ranges::find_if(config.bind.groups, [&](const BoundName& group) {
-    return is_bound_to(config, group, "org.muster.transactions");
-  });
-  if (bound == config.bind.groups.end() ||
-      is_bound_to(config, config.bind.broker, "org.muster.broker.embedded"))
-    return;
-  if (bound->origin.layer() != Layer::defaults &&
-      !is_bound_to(config, config.bind.broker, "org.muster.broker.gateway"))
-    return;
-  config.plugins.erase(plugin_of(config, *bound));
-  config.bind.groups.erase(bound);
-}
-
-// With an upstream, the gateway replaces the embedded broker, and offsets are kept upstream.
-void bind_gateway(HostConfig& config) {
-  if (!has_option(config, "upstream.bootstrap.servers")) return;
-  if (!replace_bound(config, config.bind.broker, "org.muster.broker.embedded",
-                     built_in_plugin("gateway", "org.muster.broker.gateway"))) {
-    return;
-  }
-  for (BoundName& group : config.bind.groups) {
-    replace_bound(config, group, "org.muster.offsets",
-                  built_in_plugin("upstream-offsets", "org.muster.upstream-offsets"));
-  }
-}
-
-// The hosts of a deployment keep their state upstream.
-void bind_kafka_store(HostConfig& config) {
-  if (!has_option(config, cluster_name_option)) return;
-  replace_bound(config, config.bind.store, "org.muster.store.rocksdb",
-                built_in_plugin("kafka", "org.muster.store.kafka"));
-}
-
 }  // namespace
 
 Layer Origin::layer() const {
@@ -203,9 +130,7 @@ std::expected<HostConfig, ConfigErrors> load_config(const ConfigSource& source) 
   }
   reader.read_environment(source.environment);
   reader.read_command_line(source);
-  bind_gateway(config);
-  unbind_transactions(config);
-  bind_kafka_store(config);
+  rebind(config, *root, errors);
   reader.finish();
   if (errors.errors.empty()) return config;
   sort_by_line(errors, config.source);

@@ -1,5 +1,6 @@
 #include "service/deployment.hpp"
 
+#include "config/rebind.hpp"
 #include "service/deployment_metrics.hpp"
 #include "service/host_details.hpp"
 #include "service/storage.hpp"
@@ -24,8 +25,10 @@ std::string new_host_id() {
 std::string unshared_mistake(const HostConfig& config, const std::string& name,
                              const std::string& store) {
   const std::string but = "' is set, but hosts cannot share the store '" + store + "'; ";
-  if (!name.empty())
-    return "'" + std::string(cluster_name_option) + but + "bind the plugin org.muster.store.kafka";
+  if (!name.empty()) {
+    return "'" + std::string(cluster_name_option) + but + "bind the plugin " +
+           plugin_bound_by(cluster_name_option);
+  }
   for (const auto& [setting, text] : config.given_settings) {
     if (setting.starts_with("peer."))
       return "'" + setting + but + "set the option " + std::string(cluster_name_option);

@@ -4,6 +4,7 @@
 #include "config/listener_settings.hpp"
 #include "config/option_value.hpp"
 #include "config/properties.hpp"
+#include "config/rebind.hpp"
 #include "config/text_file.hpp"
 #include "support/paths.hpp"
 #include "support/scratch_folder.hpp"
@@ -79,6 +80,50 @@ TEST_F(Layers, OnlyTheEmbeddedBrokerGetsTheTransactionCoordinatorByDefault) {
   const HostConfig gateway = load("[options]\nupstream.bootstrap.servers = ['kafka:9092']\n");
   EXPECT_EQ(gateway.bind.groups.back().name, "share");
   EXPECT_FALSE(plugin_names(gateway).contains("transactions"));
+}
+
+std::string bound_names(const HostConfig& config) {
+  std::string names = config.bind.broker.name + "," + config.bind.store.name;
+  for (const BoundName& group : config.bind.groups) names += "," + group.name;
+  return names;
+}
+
+TEST_F(Layers, AnUpstreamAndAClusterNameReplaceOnlyTheDefaultPlugins) {
+  source_.sets = {"upstream.bootstrap.servers=kafka:9092"};
+  source_.environment = {"MUSTER_CLUSTER_NAME=c"};
+  const std::string groups = "[bind]\ngroups = 'offsets,transactions'\n";
+  EXPECT_EQ(bound_names(load(groups)), "gateway,kafka,upstream-offsets");
+  EXPECT_EQ(bound_names(load(groups + "store = 'memory'\nbroker = 'b'\n" + own_storage)),
+            "b,memory,offsets,transactions");
+  EXPECT_EQ(plugin_bound_by(cluster_name_option), plugin_named(load(""), "kafka").id);
+}
+
+TEST_F(Layers, TheRulesOfAFileGiveOtherPluginsThePlaceOfTheBuiltInOnes) {
+  const std::string rules =
+      "[[plugin]]\nname = 'shared'\npath = '/s.so'\n"
+      "[[rebind]]\nif_set = 'upstream.bootstrap.servers'\nreplace.embedded = 'x.relay'\n"
+      "remove = ['share']\n"
+      "[[rebind]]\nif_set = 'cluster.name'\nreplace.'org.muster.store.rocksdb' = 'shared'\n";
+  EXPECT_EQ(bound_names(load(rules)), bound_names(load("")));
+  source_.sets = {"upstream.bootstrap.servers=kafka:9092", "cluster.name=c"};
+  const HostConfig config = load(rules);
+  EXPECT_EQ(bound_names(config), "relay,shared,offsets,classic,consumer,streams");
+  EXPECT_THAT(plugin_names(config), EndsWith(",share-simple,memory,shared,relay"));
+  EXPECT_EQ(plugin_named(config, "relay").id, "x.relay");
+  EXPECT_EQ(plugin_named(config, "relay").origin.line, 4);
+}
+
+TEST_F(Layers, AMistakeInARuleIsNamed) {
+  for (const auto& [text, message] : std::map<std::string, std::string>{
+           {"[rebind]", ":1: 'rebind' must be an array of tables: [[rebind]]"},
+           {"[[rebind]]\nifset = 'a'", ":2: unknown key 'ifset' of a [[rebind]]; did you mean"},
+           {"[[rebind]]\nif_set = 1", ":2: 'if_set' of a [[rebind]] must be a name"},
+           {"[[rebind]]\nremove = 'share'", ":2: 'remove' of a [[rebind]] must be a list"},
+           {"[[rebind]]\nreplace.x.y = 'z'", "with each id in quotes"},
+           {"[[rebind]]\nreplace.embeded = 'z'",
+            "'embeded', which no [[plugin]] defines; did you mean 'embedded'?"}}) {
+    EXPECT_THAT(complaint(text), HasSubstr(message));
+  }
 }
 
 TEST_F(Layers, AFileWithItsOwnStoreAndBrokerGetsNoDefaults) {
