@@ -36,6 +36,8 @@ FNR == 1 {
   if (/\/(home|root|Users|mnt)\//) report(FNR, "a path of one machine")
   if (file ~ /^host\// && file !~ allowed_group_words && match(tolower($0), group_words))
     report(FNR, "'" substr($0, RSTART, RLENGTH) "': the host knows no group type")
+  if (file ~ /^host\// && match($0, /org\.muster\.[a-z][a-z.-]*/))
+    report(FNR, "'" substr($0, RSTART, RLENGTH) "': the host names no plugin; see config/rebind.toml")
   if (/^ *# *include/) { include_line(); next }
   code = strip($0)
   if (match(tolower(code), /(helper|manager|utils)/))

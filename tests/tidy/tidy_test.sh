@@ -17,6 +17,8 @@ put host/net/loads.cpp <<<'#include <boost/asio/post.hpp>
 put host/runtime/knows.cpp <<<'constexpr int key = ConsumerGroupHeartbeat;
 // share.version is no business of this file'
 put host/config/group_configs.cpp <<<'// consumer groups have options'
+put host/config/ids.cpp <<<'auto id = "org.muster.store.kafka";
+auto reserved_prefix = "org.muster.";'
 put host/runtime/near.hpp <<<'#pragma once'
 put host/runtime/uses.cpp <<<'#include "near.hpp"
 #include "host/runtime/near.hpp"
@@ -68,6 +70,7 @@ host/cli/text_utils.cpp:1: 'helper', 'manager' or 'utils' in a file's name
 host/cli/names.cpp:2: 'Manager' in a name says nothing; say what it does
 host/cli/open.cpp:2: an open end: finish it, or name it in docs/compatibility.md
 host/cli/twice.hpp:1: nothing keeps it from being included twice
+host/config/ids.cpp:2: 'org.muster.store.kafka': the host names no plugin; see config/rebind.toml
 host/net/loads.cpp:3: may not include boost/dll/shared_library.hpp here
 host/runtime/knows.cpp:2: 'ConsumerGroup': the host knows no group type
 host/runtime/knows.cpp:3: 'share.version': the host knows no group type
