@@ -18,6 +18,13 @@ namespace {
 
 constexpr const char* version_line = "muster " MUSTER_VERSION;
 
+class HelpFormatter final : public CLI::Formatter {
+ public:
+  std::string make_option(const CLI::Option* option, bool is_positional) const override {
+    return is_offered(option) ? Formatter::make_option(option, is_positional) : "";
+  }
+};
+
 void add_commands(Grammar& grammar, const CliHooks& hooks) {
   add_host_commands(grammar, hooks);
   add_topic_commands(grammar);
@@ -73,6 +80,7 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
   const Streams streams{out.stream(), err.stream()};
   CLI::App app{"Muster: a Kafka group coordinator composed from plugins", "muster"};
   app.require_subcommand(1);
+  app.formatter(std::make_shared<HelpFormatter>());
   app.set_version_flag("--version", version_line, "Print the version");
   Grammar grammar(app, streams);
   add_commands(grammar, hooks);

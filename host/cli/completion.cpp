@@ -7,14 +7,18 @@ namespace {
 
 std::vector<std::string> flag_names(const CLI::App& command) {
   std::vector<std::string> names;
-  for (const CLI::Option* option : command.get_options()) {
-    if (option->get_group().empty()) continue;
+  for (const CLI::Option* option : command.get_options(is_offered)) {
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
   }
   return names;
 }
 
 }  // namespace
+
+bool is_offered(const CLI::Option* option) {
+  return !option->get_group().empty() &&
+         (option->get_positional() || !option->get_description().empty());
+}
 
 std::vector<std::string> command_names(const CLI::App& parent) {
   const auto commands =

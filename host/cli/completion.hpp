@@ -13,6 +13,10 @@ namespace muster::host {
 // `muster --complete WORD...` prints the completions of the last word, one per line.
 inline constexpr std::string_view complete_flag = "--complete";
 
+// Whether help and completion offer it. A flag without a description is accepted, but not offered.
+// It differs from one that CLI11 hides in that errors can still name it.
+[[nodiscard]] bool is_offered(const CLI::Option* option);
+
 // Returns the names of the commands under `parent`, without the hidden ones.
 [[nodiscard]] std::vector<std::string> command_names(const CLI::App& parent);
 

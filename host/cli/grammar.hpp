@@ -45,7 +45,15 @@ void add_group_commands(Grammar& grammar);
 void add_plugin_commands(Grammar& grammar);
 void add_plugin_new_command(Grammar& grammar);  // after add_plugin_commands
 
+inline constexpr const char* config_flags = "--config,--config-file";
+
+// Adds a flag or positional argument that names the configuration file. A command may have several
+// for the same `file`; giving them different values is an error.
+CLI::Option* add_config_file(CLI::App& command, const char* names, std::string& file,
+                             const char* description);
+
 // Adds the flags that select a running host, and --json.
-void add_remote_options(CLI::App& command, RemoteScope& remote);
+void add_remote_options(CLI::App& command, RemoteScope& remote,
+                        const char* file_flags = config_flags);
 
 }  // namespace muster::host

@@ -34,8 +34,9 @@ struct HostArguments {
 };
 
 void add_source(CLI::App& command, HostArguments& args) {
-  command.add_option("CONFIG", args.config,
-                     "TOML file or server.properties with what differs from the defaults");
+  add_config_file(command, "CONFIG", args.config, "The same as --config")->option_text(" ");
+  add_config_file(command, config_flags, args.config,
+                  "TOML file or server.properties with what differs from the defaults");
   command
       .add_option("--set", args.sets,
                   "Override a setting with NAME=VALUE; see docs/configuration.md")
@@ -84,6 +85,9 @@ void add_reload(Grammar& grammar, HostArguments& args) {
   CLI::App* reload = grammar.app().add_subcommand(
       "reload", "Make a running host reread its configuration and assignors");
   add_remote_options(*reload, args.remote);
+  // The host refuses a reload over TCP, and says so.
+  for (const char* flag : {"--server", "--command-config"})
+    reload->get_option(flag)->description("");
   reload->add_flag("--force", args.force,
                    "Apply it even if groups lose an assignor that they chose");
   grammar.on(*reload, [&args](const Streams& streams) {
@@ -139,6 +143,24 @@ void add_cluster(Grammar& grammar, HostArguments& args) {
 }
 
 }  // namespace
+
+CLI::Option* add_config_file(CLI::App& command, const char* names, std::string& file,
+                             const char* description) {
+  const CLI::callback_t take = [&file](const CLI::results_t& values) {
+    for (const std::string& value : values) {
+      std::error_code ignored;
+      if (!file.empty() && file != value && !std::filesystem::equivalent(file, value, ignored)) {
+        throw CLI::ValidationError("two configuration files are named: " + file + " and " + value);
+      }
+      file = value;
+    }
+    return true;
+  };
+  return command.add_option(names, take, description)
+      ->take_all()
+      ->type_name("FILE")
+      ->option_text("FILE");
+}
 
 void add_host_commands(Grammar& grammar, const CliHooks& hooks) {
   auto& args = grammar.arguments<HostArguments>();

@@ -3,6 +3,7 @@
 
 #include "cli/assign_command.hpp"
 #include "cli/plugin_check.hpp"
+#include "config/environment.hpp"
 
 namespace muster::host {
 namespace {
@@ -16,14 +17,15 @@ struct PluginArguments {
 
   [[nodiscard]] PluginScope scope() const {
     PluginScope out;
-    if (!plugin_config.empty()) out.config = plugin_config;
+    if (!plugin_config.empty()) out.config = expand_home(plugin_config);
     out.folders.assign(folders.begin(), folders.end());
     return out;
   }
 };
 
 void add_scope(CLI::App& command, PluginArguments& args) {
-  command.add_option("--config", args.plugin_config, "Configuration file to take the plugins from");
+  add_config_file(command, config_flags, args.plugin_config,
+                  "Configuration file to take the plugins from");
   command.add_option("--folder", args.folders, "Directories to search for plugins")
       ->allow_extra_args(false);
 }

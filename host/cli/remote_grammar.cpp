@@ -5,7 +5,7 @@
 
 namespace muster::host {
 
-void add_remote_options(CLI::App& command, RemoteScope& remote) {
+void add_remote_options(CLI::App& command, RemoteScope& remote, const char* file_flags) {
   const auto add = [&](CLI::Option* option, const char* value) {
     return option->option_text(value)->group("Connection options");
   };
@@ -17,8 +17,8 @@ void add_remote_options(CLI::App& command, RemoteScope& remote) {
                              "Data directory of a host on this machine (default: data)"),
           "FOLDER");
   CLI::Option* file =
-      add(command.add_option("--config-file", remote.config_file,
-                             "Configuration file that names the host's data directory"),
+      add(add_config_file(command, file_flags, remote.config_file,
+                          "Configuration file that names the host's data directory"),
           "FILE");
   add(command.add_option("--command-config", remote.command_config,
                          "Kafka client properties with the TLS and SASL settings for --server"),

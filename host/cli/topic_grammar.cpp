@@ -2,6 +2,7 @@
 #include "cli/grammar.hpp"
 
 #include "cli/topic_commands.hpp"
+#include "config/environment.hpp"
 
 #include <limits>
 
@@ -33,12 +34,26 @@ void add_topic_commands(Grammar& grammar) {
                    "Replication factor (default: the host's setting)")
       ->check(CLI::PositiveNumber)
       ->option_text("N");
+  // Kafka's tools use --config for topic configs, and all other commands for the file. CLI11 reads
+  // the values of --config-file after these, because that flag is added later.
+  const CLI::callback_t take_configs = [create, &args](const CLI::results_t& values) {
+    for (const std::string& value : values) {
+      std::error_code ignored;
+      if (!value.contains('=') && std::filesystem::exists(expand_home(value), ignored)) {
+        create->get_option("--config-file")->add_result(value);
+      } else {
+        args.new_topic.configs.push_back(value);
+      }
+    }
+    return true;
+  };
   create
-      ->add_option("--config", args.new_topic.configs,
-                   "Topic config, such as retention.ms=60000; can be repeated")
-      ->allow_extra_args(false)
-      ->option_text("NAME=VALUE");
-  add_remote_options(*create, args.remote);
+      ->add_option("--config", take_configs,
+                   "Topic config, such as retention.ms=60000, or as --config-file; can be repeated")
+      ->take_all()
+      ->type_name("NAME=VALUE")
+      ->option_text("NAME=VALUE|FILE");
+  add_remote_options(*create, args.remote, "--config-file");
   grammar.on(*create, [&args](const Streams& streams) {
     return create_topic_command(args.remote, args.new_topic, streams);
   });

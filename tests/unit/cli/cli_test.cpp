@@ -15,7 +15,9 @@ namespace {
 using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
+using ::testing::Not;
 using ::testing::StartsWith;
+using CommandLine = std::vector<std::string>;
 
 const std::string bad = muster::testing::build_path("bad_plugins");
 
@@ -84,6 +86,49 @@ TEST_F(Cli, ServeWithoutAFileUsesTheBuiltInConfiguration) {
   EXPECT_EQ(run({"serve"}), 7);
   ASSERT_TRUE(served_);
   EXPECT_EQ(served_->source, "(built-in)");
+}
+
+TEST_F(Cli, EveryCommandThatReadsAConfigurationTakesItWithTheSameFlags) {
+  const std::string file = folder_.write("c.toml", "[log]\nlevel = 1\n");
+  const std::vector<CommandLine> commands{{"serve"},
+                                          {"check"},
+                                          {"config", "show"},
+                                          {"data", "verify"},
+                                          {"state", "export", "s"},
+                                          {"reload"},
+                                          {"cluster", "status"},
+                                          {"group", "list"},
+                                          {"group", "config", "g"},
+                                          {"topic", "create", "t", "--config", "a=b"},
+                                          {"plugin", "list"},
+                                          {"plugin", "options", "p"}};
+  for (const char* flag : {"--config", "--config-file"}) {
+    for (CommandLine words : commands) {
+      SCOPED_TRACE(words.front() + " " + flag);
+      words.insert(words.end(), {flag, file, "--config", file});
+      EXPECT_EQ(run(words), 3);
+      EXPECT_THAT(err(), HasSubstr("c.toml:2: 'log.level'"));
+      words.insert(words.end(), {"--config-file", "other.toml"});
+      EXPECT_EQ(run(words), 2);
+      EXPECT_THAT(err(), AllOf(StartsWith("two configuration files"), HasSubstr("other.toml")));
+    }
+  }
+  EXPECT_EQ(run({"serve", file, "--config", file}), 3);
+  EXPECT_EQ(run({"serve", "other.toml", "--config", file}), 2);
+  EXPECT_EQ(run({"topic", "create", "t", "--config", file, "--data-dir", "d"}), 2);
+  EXPECT_EQ(run({"serve", "--set", "ssl.key.password", "hunter2", "--config", file}), 2);
+  EXPECT_THAT(err(), Not(HasSubstr("hunter2")));
+}
+
+TEST_F(Cli, ReloadAcceptsAServerButDoesNotOfferIt) {
+  EXPECT_EQ(run({"reload", "--help"}), 0);
+  EXPECT_THAT(out(), AllOf(HasSubstr("--data-dir"), Not(HasSubstr("--server"))));
+  EXPECT_EQ(run({"--complete", "reload", "--s"}), 0);
+  EXPECT_THAT(out(), IsEmpty());
+  EXPECT_EQ(run({"reload", "--server", "9092"}), 2);
+  EXPECT_THAT(err(), StartsWith("--server must be HOST:PORT"));
+  EXPECT_EQ(run({"reload", "--server", "127.0.0.1:1", "--data-dir", "d"}), 2);
+  EXPECT_THAT(err(), StartsWith("--server excludes --data-dir"));
 }
 
 TEST_F(Cli, WrongConfigurationIsCodeThreeAndOneLineAMistake) {
