@@ -10,6 +10,7 @@
 
 #include <client/secret.hpp>
 
+#include <algorithm>
 #include <iostream>
 #include <span>
 
@@ -38,22 +39,40 @@ void add_commands(Grammar& grammar, const CliHooks& hooks) {
              });
 }
 
-// If parsing failed for want of a valid command, returns a message that lists the valid ones.
-std::optional<std::string> missing_command(const CLI::App& root) {
-  const CLI::App* parent = &root;
-  std::string path = root.get_name();
-  while (!parent->get_subcommands().empty()) {
-    parent = parent->get_subcommands().front();
-    path += " " + parent->get_name();
+// As did_you_mean, but also for a name that is cut short, such as --dry.
+std::string suggestion_for(const std::string& typed, const std::vector<std::string>& valid) {
+  const auto longer = std::ranges::find_if(
+      valid, [&](const std::string& name) { return typed.size() > 3 && name.starts_with(typed); });
+  return did_you_mean(longer == valid.end() ? typed : *longer, valid);
+}
+
+// CLI11 reports an unknown flag last, after the errors that follow from it.
+std::optional<std::string> misspelt_flag(const CLI::App& command) {
+  const std::vector<std::string> valid = flag_names(command);
+  for (const std::string& word : command.remaining()) {
+    if (word == "--") break;
+    const std::string flag = word.substr(0, word.find('='));
+    const std::string advice = flag.starts_with('-') ? suggestion_for(flag, valid) : "";
+    if (!advice.empty()) return "unknown flag '" + flag + "'" + advice + "\n";
   }
-  const std::vector<std::string> valid = command_names(*parent);
+  return std::nullopt;
+}
+
+// If parsing failed for a misspelt flag or for want of a valid command, returns the message.
+std::optional<std::string> naming_mistake(const CLI::App& command, const std::string& path) {
+  if (auto message = misspelt_flag(command)) return message;
+  const std::vector<std::string> valid = command_names(command);
   if (valid.empty()) return std::nullopt;
-  const std::vector<std::string> rest = parent->remaining();
-  const std::string problem =
-      rest.empty() ? "a command is required"
-      : rest.front().starts_with('-')
-          ? "a command is required before '" + rest.front() + "'"
-          : "unknown command '" + rest.front() + "'" + did_you_mean(rest.front(), valid);
+  const std::vector<std::string> rest = command.remaining();
+  const bool is_word = !rest.empty() && !rest.front().starts_with('-');
+  const std::string advice = is_word ? suggestion_for(rest.front(), valid) : "";
+  // CLI11 skips an unknown word, so it selects `check` in `muster plugn check`.
+  if (const auto selected = command.get_subcommands(); !selected.empty() && advice.empty()) {
+    return naming_mistake(*selected.front(), path + " " + selected.front()->get_name());
+  }
+  const std::string problem = rest.empty() ? "a command is required"
+                              : is_word    ? "unknown command '" + rest.front() + "'" + advice
+                                           : "a command is required before '" + rest.front() + "'";
   return problem + "\nThe commands of '" + path + "' are: " + listed(valid) + "\n";
 }
 
@@ -93,7 +112,7 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
   } catch (const CLI::Success& done) {
     return app.exit(done, streams.out, streams.err);
   } catch (const CLI::ParseError& error) {
-    if (const auto message = missing_command(app)) {
+    if (const auto message = naming_mistake(app, app.get_name())) {
       streams.err << *message;
     } else {
       const CLI::Error shown(error.get_name(), without_secrets(error.what(), words),

@@ -3,7 +3,11 @@
 #include <CLI/CLI.hpp>
 
 namespace muster::host {
-namespace {
+
+bool is_offered(const CLI::Option* option) {
+  return !option->get_group().empty() &&
+         (option->get_positional() || !option->get_description().empty());
+}
 
 std::vector<std::string> flag_names(const CLI::App& command) {
   std::vector<std::string> names;
@@ -11,13 +15,6 @@ std::vector<std::string> flag_names(const CLI::App& command) {
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
   }
   return names;
-}
-
-}  // namespace
-
-bool is_offered(const CLI::Option* option) {
-  return !option->get_group().empty() &&
-         (option->get_positional() || !option->get_description().empty());
 }
 
 std::vector<std::string> command_names(const CLI::App& parent) {

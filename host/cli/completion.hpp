@@ -17,6 +17,9 @@ inline constexpr std::string_view complete_flag = "--complete";
 // It differs from one that CLI11 hides in that errors can still name it.
 [[nodiscard]] bool is_offered(const CLI::Option* option);
 
+// Returns the long flags that `command` offers, with their dashes.
+[[nodiscard]] std::vector<std::string> flag_names(const CLI::App& command);
+
 // Returns the names of the commands under `parent`, without the hidden ones.
 [[nodiscard]] std::vector<std::string> command_names(const CLI::App& parent);
 

@@ -67,6 +67,24 @@ TEST_F(Cli, NothingAndNonsenseAreUsageErrors) {
   EXPECT_THAT(err(), HasSubstr("ID is required"));
 }
 
+TEST_F(Cli, AMisspeltFlagOrCommandGetsASuggestion) {
+  const auto error = [&](const CommandLine& words) {
+    EXPECT_EQ(run(words), 2);
+    return err();
+  };
+  EXPECT_EQ(error({"serve", "--upstraem=a:1"}),
+            "unknown flag '--upstraem'; did you mean '--upstream'?\n");
+  EXPECT_THAT(error({"--verison"}), HasSubstr("did you mean '--version'?"));
+  EXPECT_THAT(error({"assign", "--inptu", "f"}), HasSubstr("did you mean '--input'?"));
+  EXPECT_THAT(error({"group", "rebalance", "g", "--dry"}), HasSubstr("did you mean '--dry-run'?"));
+  EXPECT_THAT(error({"topic", "list", "-json"}), HasSubstr("did you mean '--json'?"));
+  EXPECT_THAT(error({"group", "reset", "g"}), HasSubstr("did you mean 'reset-offsets'?"));
+  EXPECT_THAT(error({"plugn", "check", "a", "b"}), HasSubstr("'plugn'; did you mean 'plugin'?"));
+  EXPECT_THAT(error({"serve", "--frobnicate"}),
+              AllOf(HasSubstr("--frobnicate"), Not(HasSubstr("mean"))));
+  EXPECT_THAT(error({"plugin", "probe", "p", "--hree"}), Not(HasSubstr("--here")));
+}
+
 TEST_F(Cli, HelpIsNoError) {
   EXPECT_EQ(run({"--help"}), 0);
   EXPECT_THAT(out(), AllOf(HasSubstr("serve"), HasSubstr("check"), HasSubstr("plugin")));
