@@ -3,6 +3,7 @@
 #include "admin/inspect/failure.hpp"
 #include "author/offline/group_file.hpp"
 #include "cli/assign_report.hpp"
+#include "cli/plugin_lookup.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
@@ -73,6 +74,15 @@ Outcome<const muster_export*> select_assignor(const offline::PluginFile& plugin,
                                              (name.empty() ? "" : did_you_mean(name, names)));
 }
 
+// Whether `word` stands for a plugin, and is not the name of an installed assignor.
+bool names_a_plugin(const std::string& word) {
+  using enum offline::GroupType;
+  for (const offline::GroupType type : {consumer, share, streams}) {
+    if (offline::find_installed(type, word)) return false;
+  }
+  return look_up_plugin(word).has_value();
+}
+
 class AssignCommand {
  public:
   AssignCommand(const AssignOptions& options, const Streams& streams)
@@ -85,12 +95,16 @@ class AssignCommand {
           "name a library with --plugin, or an installed assignor with --assignor");
     }
     Outcome<void> ready;
-    if (!options_.library.empty()) ready = add_plugin(options_.library, options_.assignor);
+    if (!options_.library.empty()) {
+      ready = add_plugin(options_.library, options_.assignor);
+    } else if (names_a_plugin(options_.assignor)) {
+      ready = add_plugin(options_.assignor, "");
+    }
     if (ready) ready = read_groups();
-    if (ready && options_.library.empty()) ready = add_installed(options_.assignor);
+    if (ready && plugins_.empty()) ready = add_installed(options_.assignor);
     if (ready && !options_.against.empty()) {
-      ready = options_.against.ends_with(".so") ? add_plugin(options_.against, "")
-                                                : add_installed(options_.against);
+      ready = names_a_plugin(options_.against) ? add_plugin(options_.against, "")
+                                               : add_installed(options_.against);
     }
     if (ready) ready = configure();
     if (!ready) return std::unexpected(ready.error());
@@ -102,8 +116,10 @@ class AssignCommand {
   }
 
  private:
-  Outcome<void> add_plugin(const std::filesystem::path& library, const std::string& assignor) {
-    auto plugin = offline::PluginFile::open(library);
+  Outcome<void> add_plugin(const std::string& word, const std::string& assignor) {
+    const auto library = look_up_plugin(word);
+    if (!library) return assign_failure(ExitCode::plugin, library.error());
+    auto plugin = offline::PluginFile::open(*library);
     if (!plugin) return assign_failure(ExitCode::plugin, plugin.error());
     plugins_.push_back(std::move(*plugin));
     names_.push_back(assignor);
@@ -113,14 +129,14 @@ class AssignCommand {
   Outcome<void> add_installed(const std::string& assignor) {
     const auto library = offline::find_installed(groups_.front().type, assignor);
     if (!library) return assign_failure(ExitCode::usage, library.error());
-    return add_plugin(*library, assignor);
+    return add_plugin(library->string(), assignor);
   }
 
   // A group that states no type is a share group if only that suits the assignor.
   [[nodiscard]] offline::GroupType default_type() const {
     const auto suits = [&](offline::GroupType type) {
       return plugins_.empty() ? offline::find_installed(type, options_.assignor).has_value()
-                              : !assignors_of(plugins_[0], options_.assignor, type).empty();
+                              : !assignors_of(plugins_[0], names_[0], type).empty();
     };
     using enum offline::GroupType;
     return !suits(consumer) && suits(share) ? share : consumer;

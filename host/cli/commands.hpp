@@ -33,11 +33,11 @@ struct PluginScope {
 [[nodiscard]] ExitCode data_command(const ConfigSource& source, bool repair,
                                     const Streams& streams);
 [[nodiscard]] ExitCode list_command(const PluginScope& scope, const Streams& streams);
-[[nodiscard]] ExitCode describe_command(const PluginScope& scope, const std::string& id,
+// `word` is the name, id or path of a plugin.
+[[nodiscard]] ExitCode describe_command(const PluginScope& scope, const std::string& word,
                                         const Streams& streams);
-[[nodiscard]] ExitCode options_command(const PluginScope& scope, const std::string& id,
+[[nodiscard]] ExitCode options_command(const PluginScope& scope, const std::string& word,
                                        const Streams& streams);
-[[nodiscard]] ExitCode probe_command(const std::filesystem::path& library, bool here,
-                                     const Streams& streams);
+[[nodiscard]] ExitCode probe_command(const std::string& word, bool here, const Streams& streams);
 
 }  // namespace muster::host

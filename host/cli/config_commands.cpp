@@ -2,6 +2,7 @@
 #include "cli/commands.hpp"
 
 #include "cli/config_loading.hpp"
+#include "cli/plugin_lookup.hpp"
 #include "cli/remote_scope.hpp"
 #include "service/rehearsal.hpp"
 #include "service/storage.hpp"
@@ -22,6 +23,23 @@ ExitCode complain(const ConfigErrors& errors, const Streams& streams) {
   return exit_code_of(errors);
 }
 
+// As load_config, but --plugin may also be a name or an id. That takes a first reading, because the
+// configuration says where to look.
+std::expected<HostConfig, ConfigErrors> load_with_named_plugins(ConfigSource source) {
+  auto config = load_config(source);
+  const auto words = source.plugins;
+  for (std::filesystem::path& plugin : source.plugins) {
+    const auto library = look_up_plugin(plugin, config.value_or(HostConfig{}));
+    if (!library && !config) return config;
+    if (!library) {
+      return std::unexpected(ConfigErrors{{{{"--plugin", 0}, library.error(), true}}});
+    }
+    plugin = *library;
+  }
+  if (source.plugins != words) config = load_config(source);
+  return config;
+}
+
 void print_warnings(const std::vector<std::string>& warnings, const Streams& streams) {
   for (const std::string& warning : warnings) streams.err << "warning: " << warning << "\n";
 }
@@ -34,14 +52,14 @@ ExitCode exit_code_of(const ConfigErrors& errors) {
 }
 
 ExitCode serve_command(const ConfigSource& source, const CliHooks& hooks, const Streams& streams) {
-  const auto config = load_config(source);
+  const auto config = load_with_named_plugins(source);
   if (!config) return complain(config.error(), streams);
   return static_cast<ExitCode>(hooks.serve(*config));
 }
 
 std::expected<LoadedConfig, ExitCode> load_and_compose(const ConfigSource& source,
                                                        const Streams& streams) {
-  auto config = load_config(source);
+  auto config = load_with_named_plugins(source);
   if (!config) return std::unexpected(complain(config.error(), streams));
   auto composition = compose(*config, registry_environment(*config));
   if (!composition) return std::unexpected(complain(composition.error(), streams));

@@ -5,8 +5,12 @@
 #include "admin/inspect/group_reading.hpp"
 #include "cli/group_filter.hpp"
 #include "cli/group_report.hpp"
+#include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
+#include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
+#include "plugins/inspect.hpp"
+#include "plugins/isolation/isolation.hpp"
 
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
@@ -14,6 +18,7 @@
 #include <nlohmann/json.hpp>
 
 #include <ostream>
+#include <set>
 
 namespace muster::host {
 namespace {
@@ -79,6 +84,30 @@ void warn_of_new_assignment(Client& client, const std::string& id, const ConfigC
   if (std::ranges::none_of(changes.set, selects)) return;
   const std::string warning = warning_after_swap(client, id);
   if (!warning.empty()) err << "warning: " << printable(warning) << "\n";
+}
+
+// A word that the host does not take for an assignor may stand for a plugin on this machine. If it
+// does not, it stays, so that the host lists its assignors.
+Outcome<std::string> assignor_meant_by(const std::string& word, Client& client,
+                                       const GroupRow& group, const RemoteScope& scope) {
+  const ConfigChanges selection{{group.type + ".assignor.name=" + word}, {}};
+  if (word.empty() || alter_group_configs(client, group.id, selection, /*validate_only=*/true)) {
+    return word;
+  }
+  const HostConfig config = config_of(scope).value_or(HostConfig{});
+  const auto library = look_up_plugin(word, config);
+  if (!library) return word;
+  const auto manifest = inspect_library(*library, registry_environment(config));
+  if (!manifest) return word;
+  std::set<std::string> names;
+  for (const ManifestExport& exported : manifest->exports) {
+    if (is_assignor_interface(exported.interface_id)) names.insert(exported.name);
+  }
+  if (names.empty() || names.contains(word)) return word;
+  if (names.size() == 1) return *names.begin();
+  return std::unexpected(Failure{"the plugin '" + word + "' has several assignors, so name one: " +
+                                     listed({names.begin(), names.end()}),
+                                 ExitCode::usage});
 }
 
 }  // namespace
@@ -159,7 +188,9 @@ ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id
   if (!client) return complain(client.error(), streams);
   const auto group = find_group(*client, id);
   if (!group) return complain(group.error(), streams);
-  const auto report = rebalance_group(*client, *group, options);
+  const auto assignor = assignor_meant_by(options.assignor, *client, *group, scope);
+  if (!assignor) return complain(assignor.error(), streams);
+  const auto report = rebalance_group(*client, *group, {*assignor, options.dry_run});
   if (!report) return complain(report.error(), streams);
   print(*report, form_of(scope), streams.out);
   return ExitCode::ok;

@@ -55,8 +55,9 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
       group.add_subcommand("rebalance", "Reassign a group now and show the moves and balance");
   rebalance->add_option("ID", args.id)->required()->option_text(" ");
   rebalance
-      ->add_option("--assignor", options.assignor,
-                   "Switch to this assignor by setting the group config TYPE.assignor.name")
+      ->add_option(
+          "--assignor", options.assignor,
+          "Switch to this assignor, or to that of this plugin, by setting TYPE.assignor.name")
       ->option_text("NAME");
   rebalance->add_flag("--dry-run", options.dry_run, "Show the result, but change nothing");
   add_remote_options(*rebalance, args.remote);

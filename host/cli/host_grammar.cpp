@@ -42,10 +42,11 @@ void add_source(CLI::App& command, HostArguments& args) {
                   "Override a setting with NAME=VALUE; see docs/configuration.md")
       ->allow_extra_args(false);
   command
-      .add_option("--plugin", args.plugins,
-                  "Load a plugin library and use its assignors and group protocols; repeatable")
+      .add_option(
+          "--plugin", args.plugins,
+          "Use the assignors and group protocols of this plugin (name, id or path); repeatable")
       ->allow_extra_args(false)
-      ->option_text("PATH");
+      ->option_text("PLUGIN");
   command.add_option("--data-dir", args.data_dir, "Short for --set host.data_dir=FOLDER")
       ->option_text("FOLDER");
   command

@@ -5,6 +5,7 @@
 #include "author/offline/group_file.hpp"
 #include "author/store_check/store_check.hpp"
 #include "cli/assign_report.hpp"
+#include "cli/plugin_lookup.hpp"
 #include "observe/valid_text.hpp"
 
 #include <muster/abi/store.h>
@@ -219,7 +220,10 @@ ExitCode check_library(const PluginCheckOptions& options, CheckJson& json, const
     streams.err << why << "\n";
     return code;
   };
-  const auto plugin = offline::PluginFile::open(options.library);
+  const auto library = look_up_plugin(options.library);
+  if (!library) return refuse(library.error(), ExitCode::plugin);
+  json["library"] = library->string();
+  const auto plugin = offline::PluginFile::open(*library);
   if (!plugin) return refuse(plugin.error(), ExitCode::plugin);
   json["id"] = plugin->descriptor->id;
   json["version"] = plugin->descriptor->version;

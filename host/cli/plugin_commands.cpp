@@ -1,8 +1,8 @@
 // plugin list, describe, options, probe. All but probe read manifests where there are any.
 #include "cli/commands.hpp"
 
+#include "cli/plugin_lookup.hpp"
 #include "config/environment.hpp"
-#include "config/nearest_name.hpp"
 #include "plugins/inspect.hpp"
 #include "plugins/library.hpp"
 #include "plugins/manifest.hpp"
@@ -18,41 +18,31 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The manifests in a scope, and what is wrong with its configuration.
-struct Found {
-  ScannedManifests scanned;
-  std::optional<HostConfig> config;
-  ConfigErrors errors;
-};
-
-Found find(const PluginScope& scope) {
-  Found found;
-  HostConfig config;
-  if (scope.config) {
-    auto loaded = load_config({scope.config, {}, {}, muster_variables()});
-    if (!loaded) {
-      found.errors = std::move(loaded.error());
-      return found;
-    }
-    config = *loaded;
-    found.config = *loaded;
-  }
-  if (!scope.folders.empty()) config.plugin_search_path = scope.folders;
-  found.scanned = scan(registry_environment(config).search_path);
-  for (const PluginDefinition& plugin : config.plugins) {
-    if (plugin.path.empty()) continue;
-    if (auto manifest = inspect_library(plugin.path, registry_environment(config))) {
-      found.scanned.manifests.push_back(std::move(*manifest));
-    } else {
-      found.scanned.errors.push_back(manifest.error());
-    }
-  }
-  return found;
+// Writes errors to standard error, as does scoped_plugin.
+std::expected<HostConfig, ExitCode> scoped_config(const PluginScope& scope,
+                                                  const Streams& streams) {
+  if (!scope.config) return HostConfig{};
+  auto config = load_config({scope.config, {}, {}, muster_variables()});
+  if (config) return std::move(*config);
+  streams.err << config.error().to_string() << "\n";
+  return std::unexpected(ExitCode::configuration);
 }
 
-ExitCode complain(const Found& found, const Streams& streams) {
-  streams.err << found.errors.to_string() << "\n";
-  return ExitCode::configuration;
+std::expected<Manifest, ExitCode> scoped_plugin(const PluginScope& scope, const std::string& word,
+                                                const Streams& streams) {
+  auto config = scoped_config(scope, streams);
+  if (!config) return std::unexpected(config.error());
+  if (!scope.folders.empty()) config->plugin_search_path = scope.folders;
+  // Here an id wins over a file of the same name in the working directory.
+  for (Manifest& manifest : available_plugins(*config).manifests) {
+    if (manifest.id == word) return std::move(manifest);
+  }
+  const auto library = look_up_plugin(word, *config);
+  auto manifest = library ? inspect_library(*library, registry_environment(*config))
+                          : std::unexpected(library.error());
+  if (manifest) return std::move(*manifest);
+  streams.err << manifest.error() << "\n";
+  return std::unexpected(ExitCode::failed);
 }
 
 std::string exports_text(const Manifest& manifest) {
@@ -72,15 +62,6 @@ void list_states(const HostConfig& config, const Streams& streams) {
     if (!status.why.empty()) streams.out << "  " << status.why;
     streams.out << "\n";
   }
-}
-
-const Manifest* find_id(const Found& found, const std::string& id, const Streams& streams) {
-  const auto at = std::ranges::find(found.scanned.manifests, id, &Manifest::id);
-  if (at != found.scanned.manifests.end()) return &*at;
-  std::vector<std::string> known;
-  for (const Manifest& manifest : found.scanned.manifests) known.push_back(manifest.id);
-  streams.err << "no plugin with the id '" << id << "'" << did_you_mean(id, known) << "\n";
-  return nullptr;
 }
 
 std::string value(const std::map<std::string, std::string>& row, const std::string& key) {
@@ -108,25 +89,26 @@ std::string range_text(const std::map<std::string, std::string>& row) {
 }  // namespace
 
 ExitCode list_command(const PluginScope& scope, const Streams& streams) {
-  const Found found = find(scope);
-  if (!found.errors.errors.empty()) return complain(found, streams);
-  if (found.config) {
-    list_states(*found.config, streams);
+  auto config = scoped_config(scope, streams);
+  if (!config) return config.error();
+  if (scope.config) {
+    list_states(*config, streams);
     return ExitCode::ok;
   }
-  for (const Manifest& manifest : found.scanned.manifests) {
+  config->plugin_search_path = scope.folders;
+  const ScannedManifests found = available_plugins(*config);
+  for (const Manifest& manifest : found.manifests) {
     streams.out << std::left << std::setw(32) << manifest.id << ' ' << std::setw(8)
                 << manifest.version << ' ' << exports_text(manifest) << "\n";
   }
-  for (const std::string& error : found.scanned.errors) streams.err << error << "\n";
+  for (const std::string& error : found.errors) streams.err << error << "\n";
   return ExitCode::ok;
 }
 
-ExitCode describe_command(const PluginScope& scope, const std::string& id, const Streams& streams) {
-  const Found found = find(scope);
-  if (!found.errors.errors.empty()) return complain(found, streams);
-  const Manifest* manifest = find_id(found, id, streams);
-  if (manifest == nullptr) return ExitCode::failed;
+ExitCode describe_command(const PluginScope& scope, const std::string& word,
+                          const Streams& streams) {
+  const auto manifest = scoped_plugin(scope, word, streams);
+  if (!manifest) return manifest.error();
   streams.out << "id       " << manifest->id << "\nversion  " << manifest->version << "\nlicense  "
               << manifest->license << "\nabi      " << manifest->abi << "\nlibrary  "
               << manifest->library.string() << "\n";
@@ -141,11 +123,10 @@ ExitCode describe_command(const PluginScope& scope, const std::string& id, const
   return ExitCode::ok;
 }
 
-ExitCode options_command(const PluginScope& scope, const std::string& id, const Streams& streams) {
-  const Found found = find(scope);
-  if (!found.errors.errors.empty()) return complain(found, streams);
-  const Manifest* manifest = find_id(found, id, streams);
-  if (manifest == nullptr) return ExitCode::failed;
+ExitCode options_command(const PluginScope& scope, const std::string& word,
+                         const Streams& streams) {
+  const auto manifest = scoped_plugin(scope, word, streams);
+  if (!manifest) return manifest.error();
   for (const ManifestExport& e : manifest->exports) {
     for (const auto& option : e.options) {
       if (value(option, "internal") == "true") continue;
@@ -159,14 +140,16 @@ ExitCode options_command(const PluginScope& scope, const std::string& id, const 
   return ExitCode::ok;
 }
 
-ExitCode probe_command(const fs::path& library, bool here, const Streams& streams) {
-  if (here) return static_cast<ExitCode>(probe_here(library));
+ExitCode probe_command(const std::string& word, bool here, const Streams& streams) {
+  if (here) return static_cast<ExitCode>(probe_here(word));
   const auto refused = [&](const std::string& why) {
     streams.err << why << "\n";
     return ExitCode::plugin;
   };
   const RegistryEnvironment environment = registry_environment({});
-  const auto manifest = inspect_library(library, environment);
+  const auto library = look_up_plugin(word);
+  if (!library) return refused(library.error());
+  const auto manifest = inspect_library(*library, environment);
   if (!manifest) return refused(manifest.error());
   const fs::path& file = manifest->library;
   const auto survived = probe_in_child({environment.executable, file, environment.probe_patience});
@@ -175,7 +158,7 @@ ExitCode probe_command(const fs::path& library, bool here, const Streams& stream
   if (!loaded) return refused(loaded.error());
   const auto honest = compare(*manifest, loaded->descriptor());
   if (!honest) return refused(honest.error());
-  streams.out << library.string() << ": good: " << manifest->id << " " << manifest->version << ", "
+  streams.out << library->string() << ": good: " << manifest->id << " " << manifest->version << ", "
               << exports_text(*manifest) << "\n";
   return ExitCode::ok;
 }

@@ -11,8 +11,7 @@ namespace {
 struct PluginArguments {
   std::string plugin_config;
   std::vector<std::string> folders;
-  std::string id;
-  std::string library;
+  std::string plugin;
   bool here = false;
 
   [[nodiscard]] PluginScope scope() const {
@@ -28,6 +27,12 @@ void add_scope(CLI::App& command, PluginArguments& args) {
                   "Configuration file to take the plugins from");
   command.add_option("--folder", args.folders, "Directories to search for plugins")
       ->allow_extra_args(false);
+}
+
+void add_plugin_argument(CLI::App& command, std::string& plugin) {
+  command.add_option("PLUGIN", plugin, "Name, id or path of the plugin")
+      ->required()
+      ->option_text(" ");
 }
 
 void add_run_options(CLI::App& command, std::vector<std::string>& sets, bool& json) {
@@ -49,7 +54,7 @@ void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
   auto& options = grammar.arguments<PluginCheckOptions>();
   CLI::App* check =
       plugin.add_subcommand("check", "Check a library's assignors and stores against the contract");
-  check->add_option("FILE", options.library)->required()->option_text(" ");
+  add_plugin_argument(*check, options.library);
   check->add_option("--seed", options.seed, "Selects the generated inputs (default: 1)")
       ->check(CLI::Range(std::int64_t{0}, INT64_MAX))
       ->option_text("N");
@@ -70,12 +75,12 @@ void add_assign(Grammar& grammar) {
   const auto add = [&](const char* flag, std::string& value, const char* text, const char* what) {
     return assign->add_option(flag, value, what)->option_text(text);
   };
-  add("--plugin", options.library, "FILE", "Library that exports the assignor");
+  add("--plugin", options.library, "PLUGIN", "Name, id or path of the plugin with the assignor");
   add("--input", options.input, "FILE", "The group as JSON, or - for standard input")->required();
   add("--assignor", options.assignor, "NAME",
-      "One of the library's assignors; without --plugin, an installed one");
+      "One of the plugin's assignors; without --plugin, an installed one or a plugin");
   add("--against", options.against, "NAME",
-      "Installed assignor, or .so file, to show side by side");
+      "Installed assignor, or a plugin, to show side by side");
 
   // The steps keep the order of the command line.
   const auto add_step = [&](offline::Change change, const char* what) {
@@ -118,27 +123,26 @@ void add_plugin_commands(Grammar& grammar) {
   grammar.on(*list,
              [&args](const Streams& streams) { return list_command(args.scope(), streams); });
 
-  CLI::App* describe = plugin->add_subcommand("describe", "Show the plugin with the given id");
-  describe->add_option("ID", args.id)->required();
+  CLI::App* describe = plugin->add_subcommand("describe", "Show a plugin's version and exports");
+  add_plugin_argument(*describe, args.plugin);
   add_scope(*describe, args);
   grammar.on(*describe, [&args](const Streams& streams) {
-    return describe_command(args.scope(), args.id, streams);
+    return describe_command(args.scope(), args.plugin, streams);
   });
 
-  CLI::App* options =
-      plugin->add_subcommand("options", "List the options of the plugin with the given id");
-  options->add_option("ID", args.id)->required();
+  CLI::App* options = plugin->add_subcommand("options", "List a plugin's options");
+  add_plugin_argument(*options, args.plugin);
   add_scope(*options, args);
   grammar.on(*options, [&args](const Streams& streams) {
-    return options_command(args.scope(), args.id, streams);
+    return options_command(args.scope(), args.plugin, streams);
   });
 
   CLI::App* probe = plugin->add_subcommand("probe", "Test a plugin library in a separate process");
-  probe->add_option("FILE", args.library)->required();
+  add_plugin_argument(*probe, args.plugin);
   // What that process of its own runs; not for people.
   probe->add_flag("--here", args.here)->group("");
   grammar.on(*probe, [&args](const Streams& streams) {
-    return probe_command(args.library, args.here, streams);
+    return probe_command(args.plugin, args.here, streams);
   });
 
   add_plugin_check(grammar, *plugin);

@@ -54,6 +54,15 @@ Outcome<void> apply_command_config(const std::string& file, Target& target) {
 
 }  // namespace
 
+Outcome<HostConfig> config_of(const RemoteScope& scope) {
+  ConfigSource source;
+  if (!scope.config_file.empty()) source.file = expand_home(scope.config_file);
+  source.environment = muster_variables();
+  auto config = load_config(source);
+  if (config) return std::move(*config);
+  return std::unexpected(Failure{config.error().to_string(), exit_code_of(config.error())});
+}
+
 Outcome<Target> target_of(const RemoteScope& scope) {
   Target target;
   target.patience = std::chrono::seconds(scope.timeout_s);
@@ -71,13 +80,8 @@ Outcome<Target> target_of(const RemoteScope& scope) {
     target.data_dir = expand_home(scope.data_dir);
     return target;
   }
-  ConfigSource source;
-  if (!scope.config_file.empty()) source.file = expand_home(scope.config_file);
-  source.environment = muster_variables();
-  auto config = load_config(source);
-  if (!config) {
-    return std::unexpected(Failure{config.error().to_string(), exit_code_of(config.error())});
-  }
+  auto config = config_of(scope);
+  if (!config) return std::unexpected(config.error());
   target.data_dir = std::move(config->data_dir);
   return target;
 }

@@ -21,6 +21,8 @@ struct RemoteScope {
   bool json = false;
 };
 
+// The configuration that the command line names, or else the built-in one.
+[[nodiscard]] Outcome<HostConfig> config_of(const RemoteScope& scope);
 // Where to look, from what the command line says.
 [[nodiscard]] Outcome<Target> target_of(const RemoteScope& scope);
 [[nodiscard]] Outcome<Client> connect(const RemoteScope& scope);

@@ -111,6 +111,17 @@ TEST_F(Assignors, DryRunChangesNothingAndPredictsTheSwap) {
   EXPECT_EQ(group({"rebalance", "g", "--json"}).json().at("move_count"), 0);
 }
 
+TEST_F(Assignors, APluginsIdOrPathStandsForItsAssignor) {
+  join_two_consumers();
+  const auto rebalance = [&](const std::string& word, const char* flag) {
+    return group({"rebalance", "g", "--assignor", word, flag});
+  };
+  EXPECT_THAT(rebalance(testing::plugin_path("range"), "--dry-run").out,
+              HasSubstr("moves     1\n"));
+  EXPECT_EQ(rebalance("org.muster.assignor.range", "--json").json().at("config_set"),
+            "consumer.assignor.name=range");
+}
+
 TEST_F(Assignors, CommandsWarnOfSplitPairsIfAClassicMemberPrefersRange) {
   join_two_consumers();
   EXPECT_EQ(described().at("assignor_warning"), nullptr);

@@ -64,7 +64,7 @@ TEST_F(Cli, NothingAndNonsenseAreUsageErrors) {
   EXPECT_EQ(run({"serve", "--what"}), 2);
   EXPECT_EQ(run({"plugin"}), 2);
   EXPECT_EQ(run({"plugin", "describe"}), 2);
-  EXPECT_THAT(err(), HasSubstr("ID is required"));
+  EXPECT_THAT(err(), HasSubstr("PLUGIN is required"));
 }
 
 TEST_F(Cli, AMisspeltFlagOrCommandGetsASuggestion) {
@@ -194,9 +194,42 @@ TEST_F(Cli, DescribeKnowsOnePlugin) {
   EXPECT_EQ(run({"plugin", "describe", "org.example.bad.store_fences", "--folder", bad}), 0);
   EXPECT_THAT(out(), HasSubstr("export   muster.store/1 store_fences, 0 options\n"));
   EXPECT_EQ(run({"plugin", "describe", "org.example.bad.store_fence", "--folder", bad}), 1);
-  EXPECT_EQ(err(),
-            "no plugin with the id 'org.example.bad.store_fence'; did you mean "
-            "'org.example.bad.store_fences'?\n");
+  EXPECT_THAT(err(), AllOf(StartsWith("no plugin has the name, id or path "
+                                      "'org.example.bad.store_fence'; the plugins are: "),
+                           HasSubstr("; did you mean 'org.example.bad.store_fences'?\n")));
+}
+
+TEST_F(Cli, APluginIsFoundByItsNameIdOrPath) {
+  const std::string file = folder_.write("c.toml", good_config());
+  for (const std::string& word :
+       CommandLine{"s", "store_fences", "org.example.bad.store_fences", bad + "/store_fences",
+                   bad + "/store_fences/store_fences.so"}) {
+    EXPECT_EQ(run({"plugin", "describe", word, "--config", file}), 0) << err();
+    EXPECT_THAT(out(), StartsWith("id       org.example.bad.store_fences\n"));
+  }
+}
+
+TEST_F(Cli, AnAmbiguousPluginNameIsRefusedWithTheIds) {
+  const auto install = [&](const std::string& plugin, const std::string& folder) {
+    std::filesystem::copy(bad + "/" + plugin, folder_.path() / folder);
+    std::filesystem::rename(folder_.path() / folder / (plugin + ".so"),
+                            folder_.path() / folder / "twin.so");
+  };
+  install("store_fences", "a");
+  install("assign_twice", "b");
+  EXPECT_EQ(run({"plugin", "describe", "twin", "--folder", folder_.path()}), 1);
+  EXPECT_THAT(err(),
+              HasSubstr("id of one: org.example.bad.assign_twice, org.example.bad.store_fences"));
+  EXPECT_EQ(run({"plugin", "describe", "assign_twice", "--folder", folder_.path()}), 0) << err();
+  EXPECT_THAT(out(), HasSubstr("b/twin.so"));
+}
+
+TEST_F(Cli, ServeLooksUpAPluginOnTheSearchPathOfItsConfiguration) {
+  EXPECT_EQ(run({"serve", "--set", "plugins.search_path=" + bad, "--plugin", "assign_twice"}), 7);
+  ASSERT_TRUE(served_);
+  EXPECT_EQ(served_->plugins.back().path, bad + "/assign_twice/assign_twice.so");
+  EXPECT_EQ(run({"serve", "--set", "plugins.search_path=" + bad, "--plugin", "assign_twcie"}), 4);
+  EXPECT_THAT(err(), HasSubstr("did you mean 'assign_twice'?"));
 }
 
 TEST_F(Cli, OptionsAreListedWithTheirBounds) {

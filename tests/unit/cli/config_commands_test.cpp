@@ -121,6 +121,17 @@ TEST_F(Configured, ALibraryWithTheIdOfADefaultPluginTakesItsPlace) {
   EXPECT_EQ(shown["options"]["group.consumer.assignors"]["value"], json({"range", "uniform"}));
 }
 
+TEST_F(Configured, AnInstalledPluginIsTakenByItsNameOrId) {
+  for (const char* word : {"range", "org.muster.assignor.range"}) {
+    EXPECT_EQ(show({"--plugin", word})["options"]["group.consumer.assignors"]["value"],
+              json({"range", "uniform"}));
+    EXPECT_THAT(muster({"plugin", "probe", word}).out,
+                HasSubstr("good: org.muster.assignor.range"));
+    EXPECT_THAT(muster({"plugin", "check", word, "--set", "x=1"}).err,
+                HasSubstr("group.consumer.assignor.range.co.partitioned"));
+  }
+}
+
 TEST_F(Configured, AnAddedGroupProtocolIsBound) {
   const std::string protocol = testing::bad_plugin_path("decide_nothing");
   const json groups{"offsets", "classic", "consumer", "streams", "transactions", "decide_nothing"};

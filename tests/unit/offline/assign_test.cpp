@@ -91,6 +91,19 @@ TEST(Assign, TakesTheTypeFromTheAssignor) {
   EXPECT_EQ(group.at("runs").at(0).at("unassigned"), 1);
 }
 
+TEST(Assign, TakesAPluginByItsNameIdOrPath) {
+  for (const std::string& word : Words{"simple", "share-simple", "org.muster.assignor.share-simple",
+                                       testing::plugin_path("share-simple")}) {
+    for (const char* flag : {"--plugin", "--assignor"}) {
+      const Ran ran = assign(two_members, {flag, word, "--against", word});
+      EXPECT_THAT(ran.out, HasSubstr("simple (against)")) << flag << " " << word << ran.err;
+    }
+  }
+  const Ran unknown = assign(two_members, {"--plugin", "rnage"});
+  EXPECT_EQ(unknown.code, 4);
+  EXPECT_THAT(unknown.err, HasSubstr("did you mean 'range'?"));
+}
+
 TEST(Assign, PassesOptionsRacksAndLoads) {
   const std::string weighted = R"({"topics": {"a": 6}, "members": ["x", "y"],
       "options": {"consumer.assignor.weighted.weights": ["x=2"]}})";

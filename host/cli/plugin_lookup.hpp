@@ -1,0 +1,22 @@
+// Finds the plugin that a word of the command line stands for.
+#pragma once
+
+#include "config/host_config.hpp"
+#include "plugins/manifest.hpp"
+
+#include <expected>
+#include <filesystem>
+#include <string>
+
+namespace muster::host {
+
+// The plugins on the search path of `config`, and then those that it gives by path.
+[[nodiscard]] ScannedManifests available_plugins(const HostConfig& config);
+
+// Returns the library, or its directory. The first of these that matches wins: a path, an id, a
+// name in `config`, the name of a library, the name of an export. A path is returned as it is, and
+// need not exist. The error lists the candidates. No thread remains when it returns.
+[[nodiscard]] std::expected<std::filesystem::path, std::string> look_up_plugin(
+    const std::string& word, const HostConfig& config = {});
+
+}  // namespace muster::host
