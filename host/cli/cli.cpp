@@ -32,6 +32,7 @@ void add_commands(Grammar& grammar, const CliHooks& hooks) {
   add_group_commands(grammar);
   add_plugin_commands(grammar);
   add_plugin_new_command(grammar);
+  add_manual_command(grammar);
   grammar.on(*grammar.app().add_subcommand("version", "Print the version"),
              [](const Streams& streams) {
                streams.out << version_line << "\n";

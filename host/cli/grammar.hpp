@@ -44,6 +44,7 @@ void add_topic_commands(Grammar& grammar);
 void add_group_commands(Grammar& grammar);
 void add_plugin_commands(Grammar& grammar);
 void add_plugin_new_command(Grammar& grammar);  // after add_plugin_commands
+void add_manual_command(Grammar& grammar);
 
 inline constexpr const char* config_flags = "--config,--config-file";
 

@@ -37,10 +37,9 @@ void add_source(CLI::App& command, HostArguments& args) {
   add_config_file(command, "CONFIG", args.config, "The same as --config")->option_text(" ");
   add_config_file(command, config_flags, args.config,
                   "TOML file or server.properties with what differs from the defaults");
-  command
-      .add_option("--set", args.sets,
-                  "Override a setting with NAME=VALUE; see docs/configuration.md")
-      ->allow_extra_args(false);
+  command.add_option("--set", args.sets, "Override a setting or an option; can be repeated")
+      ->allow_extra_args(false)
+      ->option_text("NAME=VALUE");
   command
       .add_option(
           "--plugin", args.plugins,

@@ -25,8 +25,9 @@ struct PluginArguments {
 void add_scope(CLI::App& command, PluginArguments& args) {
   add_config_file(command, config_flags, args.plugin_config,
                   "Configuration file to take the plugins from");
-  command.add_option("--folder", args.folders, "Directories to search for plugins")
-      ->allow_extra_args(false);
+  command.add_option("--folder", args.folders, "Directory to search for plugins; can be repeated")
+      ->allow_extra_args(false)
+      ->option_text("FOLDER");
 }
 
 void add_plugin_argument(CLI::App& command, std::string& plugin) {

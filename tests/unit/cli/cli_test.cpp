@@ -5,6 +5,7 @@
 
 #include <gmock/gmock.h>
 
+#include <iterator>
 #include <sstream>
 
 #include "support/paths.hpp"
@@ -90,6 +91,37 @@ TEST_F(Cli, HelpIsNoError) {
   EXPECT_THAT(out(), AllOf(HasSubstr("serve"), HasSubstr("check"), HasSubstr("plugin")));
   EXPECT_EQ(run({"plugin", "probe", "--help"}), 0);
   EXPECT_THAT(out(), ::testing::Not(HasSubstr("--here")));
+}
+
+TEST_F(Cli, TheManualHasEveryCommandWithItsFlags) {
+  ASSERT_EQ(run({"manual"}), 0);
+  std::string manual = out();
+  EXPECT_THAT(manual, AllOf(StartsWith(".TH MUSTER 1 "), HasSubstr("\n.SH EXIT STATUS\n")));
+  std::erase_if(manual, [](char c) { return c == '\\' || c == '&'; });
+  const auto completions = [&](CommandLine words, const char* start) {
+    words.front() = "--complete";
+    words.emplace_back(start);
+    run(words);
+    std::istringstream lines(out());
+    return CommandLine(std::istream_iterator<std::string>(lines), {});
+  };
+  std::vector<CommandLine> commands{{"muster"}};
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    const CommandLine command = commands[i];
+    const CommandLine names = completions(command, "");
+    for (const std::string& name : names) commands.emplace_back(command).push_back(name);
+    if (!names.empty()) continue;
+    std::string title;
+    for (const std::string& word : command) title += (title.empty() ? ".SS \"" : " ") + word;
+    const std::size_t start = manual.find(title);
+    ASSERT_NE(start, std::string::npos) << title;
+    const std::string entry = manual.substr(start, manual.find("\n.S", start) - start);
+    for (const std::string& flag : completions(command, "--")) {
+      EXPECT_TRUE(flag == "--help" || entry.contains(flag)) << title << " " << flag;
+    }
+  }
+  EXPECT_GT(commands.size(), 30U);
+  EXPECT_THAT(manual, Not(HasSubstr("--here")));
 }
 
 TEST_F(Cli, ServeHandsOverTheConfigurationAndReturnsTheCode) {
