@@ -109,7 +109,8 @@ void print_cluster_status(const protocol::DescribeHostsResponse& status, bool js
                           std::ostream& out) {
   const ClusterText report(status);
   if (!json) return report.print_text(out);
-  out << report.json().dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+  out << report.json().dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+      << "\n";
 }
 
 ExitCode cluster_status_command(const RemoteScope& scope, const Streams& streams) {

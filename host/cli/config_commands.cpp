@@ -105,7 +105,8 @@ ExitCode reload_command(const RemoteScope& scope, bool force, const Streams& str
     report["warnings"] = response.warnings;
     report["reassigned_groups"] = nullptr;
     if (response.reassigned_groups >= 0) report["reassigned_groups"] = response.reassigned_groups;
-    streams.out << report.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    streams.out << report.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+                << "\n";
     return ExitCode::ok;
   }
   print_warnings({response.warnings.begin(), response.warnings.end()}, streams);

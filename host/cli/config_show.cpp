@@ -209,7 +209,8 @@ ExitCode show_command(const ConfigSource& source, bool json, const Streams& stre
   hide_secrets(all["settings"]);
   hide_secrets(all["options"]);
   if (json) {
-    streams.out << all.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    streams.out << all.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+                << "\n";
     return ExitCode::ok;
   }
   if (!config.has_defaults) {

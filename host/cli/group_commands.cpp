@@ -151,7 +151,8 @@ ExitCode group_delete_command(const RemoteScope& scope, const std::string& id,
   if (!removed) return complain(removed.error(), streams);
   if (scope.json) {
     const nlohmann::ordered_json json{{"deleted", id}};
-    streams.out << json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+                << "\n";
   } else {
     streams.out << "deleted group '" << printable(id) << "'\n";
   }

@@ -100,7 +100,8 @@ ExitCode group_history_command(const RemoteScope& scope, const std::string& id, 
   if (!group) return complain(history_failure(*client, id, group.error()), streams);
   if (scope.json) {
     const nlohmann::ordered_json json = group->history;
-    streams.out << json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+                << "\n";
   } else {
     print_history(group->history, with_moves, streams.out);
   }

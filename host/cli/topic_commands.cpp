@@ -245,7 +245,8 @@ ExitCode create_topic_command(const RemoteScope& scope, const NewTopic& topic,
   if (scope.json) {
     const nlohmann::ordered_json json{
         {"name", created->name}, {"id", created->id}, {"partitions", created->partitions}};
-    streams.out << json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+                << "\n";
     return ExitCode::ok;
   }
   streams.out << "created topic '" << printable(created->name) << "' with " << created->partitions
@@ -281,7 +282,8 @@ ExitCode add_partitions_command(const RemoteScope& scope, const std::string& nam
   if (scope.json) {
     const nlohmann::ordered_json json{
         {"name", name}, {"partitions", total}, {"added", total - *before}};
-    streams.out << json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+                << "\n";
   } else {
     streams.out << "topic '" << printable(name) << "' now has " << total
                 << " partitions instead of " << *before << "\n";
@@ -297,7 +299,8 @@ ExitCode delete_topic_command(const RemoteScope& scope, const std::string& name,
   if (!removed) return complain(removed.error(), streams);
   if (scope.json) {
     const nlohmann::ordered_json json{{"deleted", name}};
-    streams.out << json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
+                << "\n";
   } else {
     streams.out << "deleted topic '" << printable(name) << "'\n";
   }
