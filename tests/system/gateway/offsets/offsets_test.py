@@ -123,7 +123,7 @@ class Fixture(unittest.TestCase):
 
     def remove_placeholder(self) -> None:
         """Runs the program that the manual gives."""
-        source = re.search(r'```java\n(.*?)```', (CHECKOUT / 'docs/cut-over.md').read_text(), re.S)
+        source = re.search(r'```java\n(.*?)```', (CHECKOUT / 'docs/gateway.md').read_text(), re.S)
         assert source
         program = self.muster.work / 'RemovePlaceholder.java'
         program.write_text(source[1])
