@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Checks that relative inline links and their anchors resolve in Markdown files."""
+"""Checks that relative inline links and their anchors resolve in Markdown files.
+
+The links of the manual must also resolve once it is installed without the sources.
+"""
 
 import argparse
 import os
@@ -9,6 +12,8 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import unquote
+
+INSTALLED = ("README.md", "LICENSE", "NOTICE", "docs")
 
 
 def markdown_files(root: Path) -> Iterator[Path]:
@@ -44,7 +49,11 @@ def anchors(page: Path) -> Iterator[str]:
             seen[slug] += 1
 
 
-def broken_links(page: Path) -> Iterator[str]:
+def is_installed(root: Path, path: Path) -> bool:
+    return any(path.resolve().is_relative_to(root.resolve() / n) for n in INSTALLED)
+
+
+def broken_links(root: Path, page: Path) -> Iterator[str]:
     for number, line in prose_lines(page):
         for link in re.findall(r"\]\(([^)\s]+)", re.sub(r"`[^`]*`", "", line)):
             if re.match(r"[a-z][a-z0-9+.-]*:", link):
@@ -53,6 +62,8 @@ def broken_links(page: Path) -> Iterator[str]:
             target = page.parent / unquote(name) if name else page
             if not os.path.exists(target):
                 yield f"{page}:{number}: no such file: {link}"
+            elif is_installed(root, page) and not is_installed(root, target):
+                yield f"{page}:{number}: not installed with the manual: {link}"
             elif anchor and target.suffix == ".md" and anchor not in anchors(target):
                 yield f"{page}:{number}: no such heading: {link}"
 
@@ -64,7 +75,7 @@ def main() -> None:
     pages = list(markdown_files(root))
     if not pages:
         sys.exit(f"no Markdown files in {root}")
-    if problems := [problem for page in pages for problem in broken_links(page)]:
+    if problems := [one for page in pages for one in broken_links(root, page)]:
         sys.exit("\n".join(problems))
 
 

@@ -16,7 +16,8 @@ class ToolsTest(unittest.TestCase):
 
     def broken(self, text):
         self.page.write_text(text, "utf-8")
-        return [p.removeprefix(f"{self.page}:") for p in links.broken_links(self.page)]
+        problems = links.broken_links(self.root, self.page)
+        return [problem.removeprefix(f"{self.page}:") for problem in problems]
 
     def test_reports_missing_files_and_headings(self):
         self.assertEqual(
@@ -27,6 +28,17 @@ class ToolsTest(unittest.TestCase):
     def test_accepts_valid_links_and_ignores_code_and_urls(self):
         text = "# A `b_c.h`\n# D\n# D\n[a](#a-b_ch) [d](page.md#d-1)\n"
         self.assertEqual(self.broken(text + "`[](int)` [u](https://example.org)"), [])
+
+    def test_only_the_manual_may_not_link_to_sources(self):
+        (self.root / "docs").mkdir()
+        for name in ("LICENSE", "dev"):
+            (self.root / name).touch()
+        self.assertEqual(self.broken("[a](dev)"), [])
+        self.page = self.root / "docs/page.md"
+        self.assertEqual(
+            self.broken("[a](../LICENSE) [b](page.md) [c](../dev)"),
+            ["1: not installed with the manual: ../dev"],
+        )
 
     def test_finds_a_broken_link_after_random_markup(self):
         rng = random.Random(1)
