@@ -22,6 +22,8 @@ if [ "$format" = deb ]; then
   [ ! -e "$prefix/lib/muster/runtime" ] || fail "the package has copies of the system's libraries"
   [[ $(dpkg-deb --field "$packages"/muster_*.deb Depends) == *librocksdb* ]] || fail "the package does not depend on RocksDB"
   [ -z "$(dpkg-deb --field "$packages"/muster-sdk_*.deb Depends)" ] || fail "the SDK has dependencies"
+  command -v lintian >/dev/null || exec "$here/../../skip.sh" "no lintian"
+  lintian --fail-on error "$packages"/muster{,-sdk}_*.deb || fail "lintian finds errors"
 else
   prefix=$root/moved
   tar -C "$root" -xzf "$packages"/muster-*.tar.gz
@@ -33,6 +35,9 @@ else
   ! grep -E '^(/usr)?/lib' <<<"$loaded" | grep -vE '/(ld-linux[^/]*|libc|libm|libdl|librt|libpthread|libgcc_s|libstdc\+\+)\.so' ||
     fail "these libraries come from the system"
 fi
+
+zgrep -q '^\.TH' "$prefix/share/man/man1/muster.1.gz" || fail "there is no man page"
+python3 "$here/../../tidy/docs/links.py" "$prefix/share/doc/muster" || fail "the installed manual has broken links"
 
 # shellcheck source=../../../config/deploy/completion/muster.bash
 . "$prefix/share/bash-completion/completions/muster"
