@@ -10,8 +10,15 @@ foreach(folder config observe runtime plugins dispatch net service admin author 
   add_subdirectory(${folder})
 endforeach()
 
+# These are off the path of Kafka's requests, and compile up to a third faster with less optimisation.
+target_compile_options(muster_host_admin PRIVATE -O1)
+target_compile_options(muster_host_author PRIVATE -Og)
+target_compile_options(muster_host_cli PRIVATE -Og)
+
 add_executable(muster main.cpp)
-target_link_libraries(muster PRIVATE muster_host_cli muster_warnings)
+# Of several copies of a template's code, the linker keeps the first. That must be the server's.
+target_link_libraries(muster PRIVATE muster_host_service muster_host_net muster_host_dispatch muster_host_runtime
+  muster_host_plugins muster_host_observe muster_host_config muster_client muster::protocol muster_host_cli muster_warnings)
 
 # What one thread allocates another gives back here, which glibc is slow at. Plugins get it with the process.
 find_library(JEMALLOC_LIBRARY jemalloc)

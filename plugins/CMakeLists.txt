@@ -7,3 +7,12 @@ foreach(folder IN LISTS plugin_folders)
     add_subdirectory(${folder})
   endif()
 endforeach()
+
+# For `./dev run`, which builds only the plugins that it needs: a line each with target, id and library.
+get_property(plugins GLOBAL PROPERTY MUSTER_PLUGINS)
+set(lines "")
+foreach(plugin IN LISTS plugins)
+  get_target_property(id ${plugin} MUSTER_PLUGIN_ID)
+  string(APPEND lines "${plugin}\t${id}\t$<TARGET_FILE:${plugin}>\n")
+endforeach()
+file(GENERATE OUTPUT "${CMAKE_BINARY_DIR}/plugin-targets.tsv" CONTENT "${lines}")

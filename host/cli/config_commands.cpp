@@ -84,6 +84,16 @@ ExitCode check_command(const ConfigSource& source, const Streams& streams) {
   return ExitCode::ok;
 }
 
+ExitCode plugins_command(const ConfigSource& source, const Streams& streams) {
+  const auto config = load_with_named_plugins(source);
+  if (!config) return complain(config.error(), streams);
+  for (const PluginDefinition& plugin : config->plugins) {
+    if (!plugin.enabled) continue;
+    streams.out << (plugin.path.empty() ? plugin.id : plugin.path.string()) << "\n";
+  }
+  return ExitCode::ok;
+}
+
 ExitCode reload_command(const RemoteScope& scope, bool force, const Streams& streams) {
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);

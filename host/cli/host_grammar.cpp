@@ -79,6 +79,11 @@ void add_config(Grammar& grammar, HostArguments& args) {
   grammar.on(*show, [&args](const Streams& streams) {
     return show_command(args.source(), args.json, streams);
   });
+  CLI::App* plugins =
+      config->add_subcommand("plugins", "Print the id or path of each plugin that it needs");
+  add_source(*plugins, args);
+  grammar.on(*plugins,
+             [&args](const Streams& streams) { return plugins_command(args.source(), streams); });
 }
 
 void add_reload(Grammar& grammar, HostArguments& args) {

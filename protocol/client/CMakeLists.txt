@@ -3,14 +3,14 @@ find_package(OpenSSL 3.0 REQUIRED)
 find_package(Boost 1.81 REQUIRED)
 find_package(Threads REQUIRED)
 
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
-add_library(muster_client STATIC ${sources})
-target_include_directories(muster_client PUBLIC include PRIVATE .)
+file(GLOB sources CONFIGURE_DEPENDS src/*.cpp)
+muster_plugin_library(muster_client ${sources})
 target_link_libraries(muster_client
-  PUBLIC muster_base muster::protocol OpenSSL::SSL OpenSSL::Crypto
-  PRIVATE Boost::headers Threads::Threads muster_warnings)
+  PUBLIC muster_base muster::protocol OpenSSL::SSL OpenSSL::Crypto PRIVATE Boost::headers Threads::Threads)
 target_compile_definitions(muster_client PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")
-set_target_properties(muster_client PROPERTIES
-  POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
-# The host and the embedded broker do not use the cluster client, so it gets an object file of its own.
-muster_unity_by_folder(muster_client)
+
+# Connections to all brokers of a cluster. Only the plugins that work with an upstream need them.
+file(GLOB sources CONFIGURE_DEPENDS cluster/*.cpp)
+muster_plugin_library(muster_cluster_client ${sources})
+target_include_directories(muster_cluster_client PRIVATE .)
+target_link_libraries(muster_cluster_client PUBLIC muster_client PRIVATE Boost::headers Threads::Threads)

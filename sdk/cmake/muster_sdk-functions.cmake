@@ -70,7 +70,7 @@ macro(_muster_plugin_module name)
   add_library(${name} MODULE $<TARGET_OBJECTS:${name}_objects>)
   set(_folder "${CMAKE_BINARY_DIR}/plugins/${name}")
   set_target_properties(${name} PROPERTIES
-    PREFIX "" SUFFIX ".so" LINKER_LANGUAGE ${language}
+    PREFIX "" SUFFIX ".so" LINKER_LANGUAGE ${language} MUSTER_PLUGIN_ID "${arg_ID}"
     LIBRARY_OUTPUT_DIRECTORY "$<1:${_folder}>")
   target_link_libraries(${name} PRIVATE ${arg_LIBRARIES})
   set(_script "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/plugin.map")

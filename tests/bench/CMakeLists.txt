@@ -1,4 +1,4 @@
-# Benchmarks, mirroring the tree; none is part of the default build or of a test run.
+# Benchmarks, mirroring the tree; `./dev test` compiles them but runs none.
 add_custom_target(benchmarks)
 file(GLOB bench_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true
   RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/*")

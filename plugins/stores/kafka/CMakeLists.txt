@@ -6,13 +6,7 @@ list(FILTER sources EXCLUDE REGEX "/plugin\\.cpp$")
 muster_plugin_library(kafka_store ${sources})
 target_include_directories(kafka_store PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
 target_link_libraries(kafka_store PUBLIC muster_upstream muster::protocol Threads::Threads)
-set_target_properties(kafka_store PROPERTIES UNITY_BUILD_MODE GROUP
-  POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
-foreach(source IN LISTS sources)
-  cmake_path(GET source PARENT_PATH folder)
-  cmake_path(GET folder FILENAME group)
-  set_source_files_properties("${source}" PROPERTIES UNITY_GROUP "${group}")
-endforeach()
+muster_unity_by_folder(kafka_store)
 
 muster_add_plugin(kafka
   ID org.muster.store.kafka

@@ -143,6 +143,7 @@ TEST_F(Cli, EveryCommandThatReadsAConfigurationTakesItWithTheSameFlags) {
   const std::vector<CommandLine> commands{{"serve"},
                                           {"check"},
                                           {"config", "show"},
+                                          {"config", "plugins"},
                                           {"data", "verify"},
                                           {"state", "export", "s"},
                                           {"reload"},

@@ -16,6 +16,7 @@ namespace fs = std::filesystem;
 using nlohmann::json;
 using ::testing::AllOf;
 using ::testing::HasSubstr;
+using ::testing::Not;
 using Words = std::vector<std::string>;
 
 class Variable {
@@ -119,6 +120,15 @@ TEST_F(Configured, ALibraryWithTheIdOfADefaultPluginTakesItsPlace) {
   EXPECT_EQ(shown["plugins"]["range"]["value"]["path"], library);
   EXPECT_FALSE(shown["plugins"].contains("other"));
   EXPECT_EQ(shown["options"]["group.consumer.assignors"]["value"], json({"range", "uniform"}));
+}
+
+TEST_F(Configured, ListsThePluginsThatItNeedsWithoutLoadingThem) {
+  const std::string config = file(
+      "[[plugin]]\nid = 'org.example.absent'\n[[plugin]]\nname = 'memory'\nenabled = false\n");
+  const Ran ran = muster({"config", "plugins", config, "--upstream", "k:9092", "--plugin", good_});
+  EXPECT_THAT(ran.out, AllOf(HasSubstr("\norg.muster.broker.gateway\n"),
+                             HasSubstr("\norg.example.absent\n"), HasSubstr("\n" + good_ + "\n"),
+                             Not(HasSubstr("broker.embedded")), Not(HasSubstr("store.memory"))));
 }
 
 TEST_F(Configured, AnInstalledPluginIsTakenByItsNameOrId) {

@@ -4,7 +4,7 @@ muster_tests_of(muster)
 file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/plugins/stores/kafka/hosts/*.cpp")
 add_executable(membership_test leader_test.cpp membership_test.cpp ${sources})
 target_include_directories(membership_test PRIVATE "${PROJECT_SOURCE_DIR}/plugins/stores/kafka")
-target_link_libraries(membership_test PRIVATE muster_client muster::sdk muster_test_support muster_warnings GTest::gmock_main)
+target_link_libraries(membership_test PRIVATE muster_cluster_client muster::sdk muster_test_support muster_warnings GTest::gmock_main)
 gtest_discover_tests(membership_test TEST_PREFIX "cluster.membership." TEST_FILTER "-HostsGroup.*"
   PROPERTIES LABELS unit TIMEOUT 60)
 
