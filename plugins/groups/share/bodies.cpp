@@ -33,19 +33,6 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Err
   return body;
 }
 
-protocol::Buffer refuse_description_request(const sdk::Request& request, const No& no,
-                                            Error error) {
-  const auto message = groups::parse<DescribeRequest>(request);
-  if (protocol::comes_after_checks(error)) {
-    if (!no.settings.enabled()) {
-      error = Error::unsupported_version;
-    } else if (message.group_ids.size() == 1 && message.group_ids.front().empty()) {
-      error = Error::invalid_group_id;
-    }
-  }
-  return refuse_description(message, request.version(), error);
-}
-
 // Clients of share sessions ask no coordinator, and know none of its errors. What they had here is
 // gone for them: they open another session.
 template <class Message>
@@ -105,7 +92,8 @@ void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
   }
   switch (request.api_key()) {
     case DescribeRequest::api_key:
-      return out.write(sdk::Bytes(refuse_description_request(request, no, error)));
+      return out.write(sdk::Bytes(groups::refuse_descriptions<DescribeResponse, DescribeRequest>(
+          request, no.settings.enabled(), error)));
     case ShareFetchRequest::api_key:
       return out.write(sdk::Bytes(
           refuse_fetch(request.version(), error_of<ShareFetchRequest>(request, no, error))));

@@ -31,18 +31,6 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Err
   return body;
 }
 
-protocol::Buffer refuse_describe(const sdk::Request& request, const No& no, Error error) {
-  const auto message = groups::parse<DescribeRequest>(request);
-  if (protocol::comes_after_checks(error)) {
-    if (!no.settings.enabled()) {
-      error = Error::unsupported_version;
-    } else if (message.group_ids.size() == 1 && message.group_ids.front().empty()) {
-      error = Error::invalid_group_id;
-    }
-  }
-  return refuse_description(message, request.version(), error);
-}
-
 protocol::Buffer refuse_update(const sdk::Request& request, const No& no, Error error) {
   std::optional<Refusal> refusal;
   if (protocol::comes_after_checks(error)) {
@@ -81,7 +69,8 @@ void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
     return out.write(sdk::Bytes(groups::refuse_classic_request(request, error)));
   switch (request.api_key()) {
     case DescribeRequest::api_key:
-      return out.write(sdk::Bytes(refuse_describe(request, no, error)));
+      return out.write(sdk::Bytes(groups::refuse_descriptions<DescribeResponse, DescribeRequest>(
+          request, no.settings.enabled(), error)));
     case DescriptionUpdate::api_key:
       return out.write(sdk::Bytes(refuse_update(request, no, error)));
     default: return out.write(sdk::Bytes(refuse_heartbeat(request, no, error)));

@@ -3,7 +3,6 @@
 
 #include <common/descriptions.hpp>
 #include <common/member_order.hpp>
-#include <muster/sdk/text.hpp>
 
 #include <algorithm>
 
@@ -12,55 +11,18 @@
 namespace muster::consumer {
 namespace {
 
-using protocol::Error;
 using Described = DescribeResponse::DescribedGroup;
 using TopicPartitions = DescribeResponse::TopicPartitions;
-constexpr auto& error_of = groups::error_of<Described>;
 
-// One answer; keeps the error texts that the message only views.
-class Description {
+class Describer {
  public:
-  Description(const Context& context, const sdk::Request& request, const DescribeRequest& message)
-      : context_(context),
-        message_(message),
-        who_{request.principal(), request.client_host()},
-        owner_(request.owner()),
-        metadata_(context.metadata()) {
-    texts_.reserve(message.group_ids.size());
-  }
+  static constexpr std::string_view topics_denied =
+      "The group has described topic(s) that the client is not authorized to describe.";
 
-  Described of(std::string_view id) {
-    if (!context_.settings.enabled()) return error_of(id, Error::unsupported_version);
-    if (!may(sdk::Operation::describe, sdk::Resource::group, id)) {
-      return error_of(id, Error::group_authorization_failed);
-    }
-    if (id.empty()) return error_of(id, Error::invalid_group_id);
-    const Group* group = context_.state.find(id);
-    if (group == nullptr) return not_found(id);
-    if (!may_see_topics(*group)) {
-      Described out = error_of(id, Error::topic_authorization_failed);
-      out.error_message =
-          "The group has described topic(s) that the client is not authorized to describe.";
-      return out;
-    }
-    return describe(id, *group);
-  }
-
- private:
-  bool may(sdk::Operation operation, sdk::Resource type, std::string_view name) const {
-    return context_.host.allowed(who_, operation, type, name);
-  }
-
-  Described not_found(std::string_view id) {
-    Described out = error_of(id, Error::group_id_not_found);
-    out.error_message =
-        texts_.emplace_back(owner_.empty() ? sdk::text("Group ", id, " not found.")
-                                           : sdk::text("Group ", id, " is not a consumer group."));
-    return out;
-  }
+  explicit Describer(const Context& context) : context_(context), metadata_(context.metadata()) {}
 
   // Of the topics that the description would name.
-  bool may_see_topics(const Group& group) const {
+  bool may_see_topics(const Group& group, const auto& sees) const {
     std::vector<TopicId> seen;
     const auto add = [&](const auto& partitions) {
       for (const auto& one : partitions) {
@@ -77,7 +39,7 @@ class Description {
     seen.erase(repeated.begin(), repeated.end());
     return std::ranges::all_of(seen, [&](const TopicId& id) {
       const auto topic = metadata_.by_id(id.as<sdk::Uuid>());
-      return !topic || may(sdk::Operation::describe, sdk::Resource::topic, topic->name());
+      return !topic || sees(topic->name());
     });
   }
 
@@ -101,48 +63,28 @@ class Description {
     return out;
   }
 
-  Described describe(std::string_view id, const Group& group) const {
+  Described of(std::string_view id, const Group& group) const {
     Described out;
-    out.group_id = id;
-    out.group_state = to_text(state_of(group));
     out.group_epoch = group.epoch;
-    out.assignment_epoch = group.assignment_epoch;
     out.assignor_name = group.described_assignor(wanted_assignor(context_, id, group));
     for (const auto* entry : groups::in_kafka_order(group.members())) {
       const auto& [member_id, member] = *entry;
       out.members.push_back(describe(member_id, member, group.target_of(member_id)));
     }
-    if (message_.include_authorized_operations) {
-      out.authorized_operations = groups::authorized_operations(context_.host, who_, id);
-    }
     return out;
   }
 
+ private:
   const Context& context_;
-  const DescribeRequest& message_;
-  sdk::Principal who_;
-  std::string_view owner_;
   sdk::Metadata metadata_;
-  std::vector<std::string> texts_;
 };
 
 }  // namespace
 
 void describe(const Context& context, const sdk::Request& request, const DescribeRequest& message,
               sdk::Decision& decision) {
-  Description description(context, request, message);
-  DescribeResponse response;
-  for (const std::string_view id : message.group_ids) {
-    response.groups.push_back(description.of(id));
-  }
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  decision.respond_owned(std::move(body));
-}
-
-protocol::Buffer refuse_description(const DescribeRequest& message, std::int16_t version,
-                                    Error error) {
-  return groups::refuse_descriptions<DescribeResponse>(message, version, error);
+  groups::describe_groups<DescribeResponse>(context, request, message, Describer(context),
+                                            decision);
 }
 
 }  // namespace muster::consumer

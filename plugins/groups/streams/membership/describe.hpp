@@ -1,4 +1,4 @@
-// StreamsGroupDescribe: one group as tools see it, and the bodies that refuse. Reads only.
+// StreamsGroupDescribe: one group as tools see it. Reads only.
 #pragma once
 
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
@@ -16,9 +16,5 @@ using DescribeResponse = protocol::StreamsGroupDescribeResponse;
 // [shard] Answers for each group id of the message, which all are this shard's.
 void describe(const Context& context, const sdk::Request& request, const DescribeRequest& message,
               sdk::Decision& decision);
-
-// [any] Each group id of the message with this error.
-protocol::Buffer refuse_description(const DescribeRequest& message, std::int16_t version,
-                                    protocol::Error error);
 
 }  // namespace muster::streams

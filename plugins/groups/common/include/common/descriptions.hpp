@@ -4,11 +4,15 @@
 
 #include <common/parse.hpp>
 #include <common/topic_partitions.hpp>
-#include <muster/protocol/errors.hpp>
+#include <muster/protocol/coordinator_errors.hpp>
+#include <muster/sdk/decision.hpp>
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/metadata.hpp>
+#include <muster/sdk/text.hpp>
 
 #include <cstdint>
+#include <deque>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -52,16 +56,24 @@ Described error_of(std::string_view group, protocol::Error error) {
   return out;
 }
 
-// Response: with groups. The same error for all groups of the request.
+// Response: with groups. The same error for all groups of the request, unless the request is wrong.
 template <class Response, class Message>
-protocol::Buffer refuse_descriptions(const Message& message, std::int16_t version,
+protocol::Buffer refuse_descriptions(const sdk::Request& request, bool enabled,
                                      protocol::Error error) {
+  const auto message = parse<Message>(request);
+  if (protocol::comes_after_checks(error)) {
+    if (!enabled) {
+      error = protocol::Error::unsupported_version;
+    } else if (message.group_ids.size() == 1 && message.group_ids.front().empty()) {
+      error = protocol::Error::invalid_group_id;
+    }
+  }
   Response response;
   for (const std::string_view id : message.group_ids) {
     response.groups.push_back(error_of<typename Response::DescribedGroup>(id, error));
   }
   protocol::Buffer body;
-  protocol::encode(response, version, body);
+  protocol::encode(response, request.version(), body);
   return body;
 }
 
@@ -92,6 +104,54 @@ inline std::int32_t authorized_operations(const sdk::Host& host, const sdk::Prin
     }
   }
   return bits;
+}
+
+// [shard] Responds for each group id of the message, which all are this shard's. `describer` has
+// of(id, group), may_see_topics(group, may_see_topic), and the message `topics_denied`.
+template <class Response>
+void describe_groups(const auto& context, const sdk::Request& request, const auto& message,
+                     auto describer, sdk::Decision& decision) {
+  using Described = typename Response::DescribedGroup;
+  using protocol::Error;
+  const sdk::Principal who{request.principal(), request.client_host()};
+  const auto may_see_topic = [&](std::string_view topic) {
+    return context.host.allowed(who, sdk::Operation::describe, sdk::Resource::topic, topic);
+  };
+  std::deque<std::string> texts;  // which the response only views
+  const auto describe = [&](std::string_view id) {
+    if (!context.settings.enabled()) return error_of<Described>(id, Error::unsupported_version);
+    if (!context.host.allowed(who, sdk::Operation::describe, sdk::Resource::group, id)) {
+      return error_of<Described>(id, Error::group_authorization_failed);
+    }
+    if (id.empty()) return error_of<Described>(id, Error::invalid_group_id);
+    const auto* group = context.state.find(id);
+    if (group == nullptr) {
+      auto out = error_of<Described>(id, Error::group_id_not_found);
+      out.error_message = texts.emplace_back(
+          request.owner().empty()
+              ? sdk::text("Group ", id, " not found.")
+              : sdk::text("Group ", id, " is not a ", context.settings.type().name, " group."));
+      return out;
+    }
+    if (!describer.may_see_topics(*group, may_see_topic)) {
+      auto out = error_of<Described>(id, Error::topic_authorization_failed);
+      out.error_message = describer.topics_denied;
+      return out;
+    }
+    Described out = describer.of(id, *group);
+    out.group_id = id;
+    out.group_state = to_text(state_of(*group));
+    out.assignment_epoch = group->assignment_epoch;
+    if (message.include_authorized_operations) {
+      out.authorized_operations = authorized_operations(context.host, who, id);
+    }
+    return out;
+  };
+  Response response;
+  for (const std::string_view id : message.group_ids) response.groups.push_back(describe(id));
+  protocol::Buffer body;
+  protocol::encode(response, request.version(), body);
+  decision.respond_owned(std::move(body));
 }
 
 }  // namespace muster::groups
