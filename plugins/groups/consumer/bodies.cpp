@@ -1,6 +1,4 @@
 // Routing, joining, refusing. Pure, any thread.
-#include "bodies.hpp"
-
 #include <common/assignor_requests.hpp>
 #include <common/classic_requests.hpp>
 #include <common/descriptions.hpp>
@@ -10,6 +8,7 @@
 #include <muster/sdk/failure.hpp>
 
 #include "classic/server_assignment.hpp"
+#include "consumer_groups.hpp"
 #include "membership/answer.hpp"
 #include "membership/describe.hpp"
 #include "membership/validate.hpp"
@@ -19,14 +18,15 @@ namespace {
 
 using protocol::Error;
 
-protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Error error) {
+protocol::Buffer refuse_heartbeat(const sdk::Request& request, const ConsumerGroups& plugin,
+                                  Error error) {
   std::optional<Refusal> refusal;
   if (protocol::comes_after_checks(error)) {
     const auto message = groups::parse<HeartbeatRequest>(request);
-    refusal = check_permission(message, request, no.host, no.settings);
+    refusal = check_permission(message, request, plugin.host(), plugin.settings());
     if (!refusal) refusal = check_request(message, request.version());
     if (!refusal && message.member_epoch == join_epoch) {
-      refusal = check_assignor(message, no.host, no.settings);
+      refusal = check_assignor(message, plugin.host(), plugin.settings());
     }
   }
   protocol::Buffer body;
@@ -36,7 +36,7 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Err
 
 }  // namespace
 
-void route(const sdk::Request& request, sdk::RouteSink& out) {
+void ConsumerGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
   if (groups::is_assignor_request(request)) {
     return out.key(groups::group_of_assignor_request(request));
   }
@@ -50,21 +50,23 @@ void route(const sdk::Request& request, sdk::RouteSink& out) {
   }
 }
 
-void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) {
+void ConsumerGroups::join(const sdk::Request& request, sdk::Parts parts,
+                          sdk::BytesSink& out) const {
   groups::join_descriptions<DescribeResponse>(request, parts, out);
 }
 
-void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
-  const Error error = protocol::to_coordinator_error(static_cast<Error>(no.kafka_error));
+void ConsumerGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
+                            sdk::BytesSink& out) const {
+  const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
   if (groups::is_assignor_request(request)) {
     return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
   }
   switch (request.api_key()) {
     case DescribeRequest::api_key:
       return out.write(sdk::Bytes(groups::refuse_descriptions<DescribeResponse, DescribeRequest>(
-          request, no.settings.enabled(), error)));
+          request, settings().enabled(), error)));
     case HeartbeatRequest::api_key:
-      return out.write(sdk::Bytes(refuse_heartbeat(request, no, error)));
+      return out.write(sdk::Bytes(refuse_heartbeat(request, *this, error)));
     default: return out.write(sdk::Bytes(groups::refuse_classic_request(request, error)));
   }
 }

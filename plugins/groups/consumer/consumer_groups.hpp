@@ -2,11 +2,8 @@
 // its slots may be called on any thread.
 #pragma once
 
-#include <muster/abi/plugin.h>
-#include <muster/sdk/coordinator_metrics.hpp>
-#include <muster/sdk/group_protocol.hpp>
+#include <common/group_plugin.hpp>
 
-#include "bodies.hpp"
 #include "classic/classic_join.hpp"
 #include "classic/classic_member.hpp"
 #include "classic/server_assignment.hpp"
@@ -18,16 +15,13 @@
 
 namespace muster::consumer {
 
-class ConsumerGroups {
+class ConsumerGroups : public groups::GroupPlugin<Settings> {
  public:
   using Shard = consumer::Shard;
 
-  static constexpr const char* shard_space = "groups";
   static constexpr muster_api_claim apis[] = {
-      {HeartbeatRequest::api_key, HeartbeatRequest::min_version, HeartbeatRequest::max_version,
-       HeartbeatRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
-      {DescribeRequest::api_key, DescribeRequest::min_version, DescribeRequest::max_version,
-       DescribeRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
+      groups::own_claim<HeartbeatRequest>,
+      groups::own_claim<DescribeRequest>,
       // Of classic members in consumer groups; every other group is the classic protocol's.
       groups::classic_claim<JoinRequest>,
       groups::classic_claim<SyncRequest>,
@@ -42,39 +36,22 @@ class ConsumerGroups {
   static constexpr muster_feature features[] = {{"group.version", 0, 1, 1}};
 
   ConsumerGroups(const sdk::Host& host, const sdk::Options& values)
-      : host_(host),
-        settings_(values),
-        rebalances_(sdk::coordinator_counter(host_, "consumer_group_rebalance_count",
-                                             "Consumer group rebalances")) {
-    sdk::declare_groups(host_, "consumer", {"Empty", "Assigning", "Reconciling", "Stable", "Dead"});
+      : GroupPlugin(host, values, "consumer_group_rebalance_count", "Consumer group rebalances") {
+    sdk::declare_groups(host, "consumer", {"Empty", "Assigning", "Reconciling", "Stable", "Dead"});
   }
 
-  [[nodiscard]] const sdk::Host& host() const { return host_; }
-  [[nodiscard]] const Settings& settings() const { return settings_; }
-  // Counted as Kafka counts them.
-  [[nodiscard]] const sdk::Metric& rebalances() const { return rebalances_; }
-
-  void route(const sdk::Request& request, sdk::RouteSink& out) const {
-    consumer::route(request, out);
-  }
-  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
-    consumer::join(request, parts, out);
-  }
-  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
-              sdk::BytesSink& out) const {
-    consumer::refuse(request, {kafka_error, host_, settings_}, out);
-  }
+  // These three work from the bodies alone. They throw Failure(MUSTER_INVALID_ARGUMENT) for a body
+  // that cannot be read.
+  void route(const sdk::Request& request, sdk::RouteSink& out) const;
+  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
+  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view message,
+              sdk::BytesSink& out) const;
   void work(const sdk::Work& work, sdk::BytesSink& out) const {
     if (work.kind != regex_work) {
       throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "unknown work kind");
     }
-    out.write(sdk::Bytes(match_regexes(host_, work.input)));
+    out.write(sdk::Bytes(match_regexes(host(), work.input)));
   }
-
- private:
-  sdk::Host host_;
-  Settings settings_;
-  sdk::Metric rebalances_;
 };
 
 }  // namespace muster::consumer

@@ -1,6 +1,4 @@
 // Routing, joining, refusing. Pure, any thread.
-#include "bodies.hpp"
-
 #include <common/assignor_requests.hpp>
 #include <common/descriptions.hpp>
 #include <common/parse.hpp>
@@ -14,6 +12,7 @@
 #include "membership/describe.hpp"
 #include "membership/validate.hpp"
 #include "sessions/check_request.hpp"
+#include "share_groups.hpp"
 #include "state/requests.hpp"
 
 namespace muster::share {
@@ -21,11 +20,12 @@ namespace {
 
 using protocol::Error;
 
-protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Error error) {
+protocol::Buffer refuse_heartbeat(const sdk::Request& request, const ShareGroups& plugin,
+                                  Error error) {
   std::optional<Refusal> refusal;
   if (protocol::comes_after_checks(error)) {
     const auto message = groups::parse<HeartbeatRequest>(request);
-    refusal = check_permission(message, request, no.host, no.settings);
+    refusal = check_permission(message, request, plugin.host(), plugin.settings());
     if (!refusal) refusal = check_request(message);
   }
   protocol::Buffer body;
@@ -36,7 +36,7 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Err
 // Clients of share sessions ask no coordinator, and know none of its errors. What they had here is
 // gone for them: they open another session.
 template <class Message>
-Error error_of(const sdk::Request& request, const No& no, Error error) {
+Error error_of(const sdk::Request& request, const ShareGroups& plugin, Error error) {
   switch (error) {
     case Error::coordinator_load_in_progress:
     case Error::coordinator_not_available:
@@ -44,7 +44,7 @@ Error error_of(const sdk::Request& request, const No& no, Error error) {
     default: return error;
   }
   const auto message = groups::parse<Message>(request);
-  const Error wrong = check_request(message, request, no.host, no.settings);
+  const Error wrong = check_request(message, request, plugin.host(), plugin.settings());
   // The host sends this error while it has no current ACLs, and every check denies then.
   const bool is_undecided =
       error == Error::coordinator_not_available && wrong == Error::group_authorization_failed;
@@ -61,7 +61,7 @@ void route_to_group(const sdk::Request& request, sdk::RouteSink& out) {
 
 }  // namespace
 
-void route(const sdk::Request& request, sdk::RouteSink& out) {
+void ShareGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
   if (groups::is_assignor_request(request)) {
     return out.key(groups::group_of_assignor_request(request));
   }
@@ -75,32 +75,34 @@ void route(const sdk::Request& request, sdk::RouteSink& out) {
   }
 }
 
-void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) {
+void ShareGroups::join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
   if (request.api_key() == DescribeOffsetsRequest::api_key) {
     return join_offsets_descriptions(request, parts, out);
   }
   groups::join_descriptions<DescribeResponse>(request, parts, out);
 }
 
-void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
-  const Error error = protocol::to_coordinator_error(static_cast<Error>(no.kafka_error));
+void ShareGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
+                         sdk::BytesSink& out) const {
+  const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
   if (groups::is_assignor_request(request)) {
     return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
   }
   if (is_state_request(request.api_key())) {
-    return out.write(sdk::Bytes(refuse_state_request(request, no, error)));
+    return out.write(
+        sdk::Bytes(refuse_state_request(request, host(), settings().enabled(), error)));
   }
   switch (request.api_key()) {
     case DescribeRequest::api_key:
       return out.write(sdk::Bytes(groups::refuse_descriptions<DescribeResponse, DescribeRequest>(
-          request, no.settings.enabled(), error)));
+          request, settings().enabled(), error)));
     case ShareFetchRequest::api_key:
       return out.write(sdk::Bytes(
-          refuse_fetch(request.version(), error_of<ShareFetchRequest>(request, no, error))));
+          refuse_fetch(request.version(), error_of<ShareFetchRequest>(request, *this, error))));
     case ShareAcknowledgeRequest::api_key:
       return out.write(sdk::Bytes(refuse_acknowledge(
-          request.version(), error_of<ShareAcknowledgeRequest>(request, no, error))));
-    default: return out.write(sdk::Bytes(refuse_heartbeat(request, no, error)));
+          request.version(), error_of<ShareAcknowledgeRequest>(request, *this, error))));
+    default: return out.write(sdk::Bytes(refuse_heartbeat(request, *this, error)));
   }
 }
 

@@ -36,7 +36,6 @@ class Shard : public groups::ShardCore<Shard, Draft> {
                    sdk::Decision& decision) const;
   void digest(sdk::Digest part, sdk::BytesSink& out) const;
 
-  void describe_listed(std::string_view group, sdk::ListedSink& out) const;
   void check_commit(const sdk::Commit& commit, std::span<std::int16_t> errors,
                     sdk::Decision& decision) const;
   std::int16_t check_fetch(const sdk::Fetcher& who) const;

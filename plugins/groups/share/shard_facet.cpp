@@ -14,10 +14,6 @@ using protocol::Error;
 
 }  // namespace
 
-void Shard::describe_listed(std::string_view group, sdk::ListedSink& out) const {
-  out.listed("share", "share", to_text(state_of(existing(group))));
-}
-
 // A share group commits no offsets.
 void Shard::check_commit(const sdk::Commit&, std::span<std::int16_t> errors, sdk::Decision&) const {
   std::ranges::fill(errors, static_cast<std::int16_t>(Error::group_id_not_found));
@@ -32,15 +28,10 @@ bool Shard::subscribes(std::string_view group, std::string_view topic) const {
 }
 
 std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {
-  const Group* group = state_.find(id);
-  if (group == nullptr) return static_cast<std::int16_t>(Error::group_id_not_found);
-  if (!group->members().empty()) return static_cast<std::int16_t>(Error::non_empty_group);
-  measurements.forget(id);
-  const Context context = this->context();
-  Draft draft(context, id, *group);
-  draft.records.remove_whole_group(*group);
-  draft.emit(decision);
-  StateWrites writes = context.stored().writes(id);
+  const std::int16_t error = remove_if_empty(
+      id, decision, [](Draft& draft) { draft.records.remove_whole_group(draft.group); });
+  if (error != 0) return error;
+  StateWrites writes = context().stored().writes(id);
   writes.remove_all();
   writes.emit(decision);
   return 0;

@@ -2,12 +2,9 @@
 // its slots may be called on any thread.
 #pragma once
 
-#include <muster/abi/plugin.h>
-#include <muster/sdk/coordinator_metrics.hpp>
+#include <common/group_plugin.hpp>
 #include <muster/sdk/coordinators.hpp>
-#include <muster/sdk/group_protocol.hpp>
 
-#include "bodies.hpp"
 #include "declared_options.hpp"
 #include "membership/describe.hpp"
 #include "membership/validate.hpp"
@@ -19,22 +16,16 @@
 
 namespace muster::share {
 
-class ShareGroups {
+class ShareGroups : public groups::GroupPlugin<Settings> {
  public:
   using Shard = share::Shard;
 
-  static constexpr const char* shard_space = "groups";
   static constexpr muster_api_claim apis[] = {
-      {HeartbeatRequest::api_key, HeartbeatRequest::min_version, HeartbeatRequest::max_version,
-       HeartbeatRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
-      {DescribeRequest::api_key, DescribeRequest::min_version, DescribeRequest::max_version,
-       DescribeRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
+      groups::own_claim<HeartbeatRequest>,
+      groups::own_claim<DescribeRequest>,
       // Clients send these to leaders, without asking for a coordinator or waiting for one to load.
-      {ShareFetchRequest::api_key, ShareFetchRequest::min_version, ShareFetchRequest::max_version,
-       ShareFetchRequest::first_flexible_version, MUSTER_SCOPE_RESOURCE, 1},
-      {ShareAcknowledgeRequest::api_key, ShareAcknowledgeRequest::min_version,
-       ShareAcknowledgeRequest::max_version, ShareAcknowledgeRequest::first_flexible_version,
-       MUSTER_SCOPE_RESOURCE, 1},
+      groups::own_claim<ShareFetchRequest, MUSTER_SCOPE_RESOURCE>,
+      groups::own_claim<ShareAcknowledgeRequest, MUSTER_SCOPE_RESOURCE>,
       // The share coordinator's, and the offsets admin.
       {83, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},
       {84, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},
@@ -52,40 +43,27 @@ class ShareGroups {
   static constexpr muster_feature features[] = {{"share.version", 0, 2, 2}};
 
   ShareGroups(const sdk::Host& host, const sdk::Options& values)
-      : host_(host),
-        settings_(values),
-        rebalances_(sdk::coordinator_counter(host_, "share_group_rebalance_count",
-                                             "Share group rebalances")) {
-    sdk::declare_groups(host_, "share", {"Empty", "Stable", "Dead"});
+      : GroupPlugin(host, values, "share_group_rebalance_count", "Share group rebalances") {
+    sdk::declare_groups(host, "share", {"Empty", "Stable", "Dead"});
     const sdk::Int64Option partitions(values, "share.coordinator.state.topic.num.partitions");
-    sdk::declare_coordinator(host_,
+    sdk::declare_coordinator(host,
                              sdk::share_coordinator(static_cast<std::uint32_t>(partitions())));
   }
-
-  [[nodiscard]] const sdk::Host& host() const { return host_; }
-  [[nodiscard]] const Settings& settings() const { return settings_; }
-  // Counted as Kafka counts them.
-  [[nodiscard]] const sdk::Metric& rebalances() const { return rebalances_; }
 
   // Of all shards: their limit is the broker's.
   [[nodiscard]] SessionCount& sessions() { return sessions_; }
 
-  void route(const sdk::Request& request, sdk::RouteSink& out) const { share::route(request, out); }
-  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
-    share::join(request, parts, out);
-  }
-  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
-              sdk::BytesSink& out) const {
-    share::refuse(request, {kafka_error, host_, settings_}, out);
-  }
+  // These three work from the bodies alone. They throw Failure(MUSTER_INVALID_ARGUMENT) for a body
+  // that cannot be read.
+  void route(const sdk::Request& request, sdk::RouteSink& out) const;
+  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
+  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view message,
+              sdk::BytesSink& out) const;
   void mirror(sdk::Bytes key, std::optional<sdk::Bytes> value, sdk::MirrorSink& out) const {
     share::mirror(key, value, out);
   }
 
  private:
-  sdk::Host host_;
-  Settings settings_;
-  sdk::Metric rebalances_;
   SessionCount sessions_;
 };
 

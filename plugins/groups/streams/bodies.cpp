@@ -1,6 +1,4 @@
 // Routing, joining, refusing. Pure, any thread.
-#include "bodies.hpp"
-
 #include <common/assignor_requests.hpp>
 #include <common/classic_requests.hpp>
 #include <common/descriptions.hpp>
@@ -12,6 +10,7 @@
 #include "membership/answer.hpp"
 #include "membership/describe.hpp"
 #include "membership/validate.hpp"
+#include "streams_groups.hpp"
 #include "topology/description.hpp"
 
 namespace muster::streams {
@@ -19,11 +18,12 @@ namespace {
 
 using protocol::Error;
 
-protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Error error) {
+protocol::Buffer refuse_heartbeat(const sdk::Request& request, const StreamsGroups& plugin,
+                                  Error error) {
   std::optional<Refusal> refusal;
   if (protocol::comes_after_checks(error)) {
     const auto message = groups::parse<HeartbeatRequest>(request);
-    refusal = check_permission(message, request, no.host, no.settings);
+    refusal = check_permission(message, request, plugin.host(), plugin.settings());
     if (!refusal) refusal = check_request(message);
   }
   protocol::Buffer body;
@@ -31,18 +31,19 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const No& no, Err
   return body;
 }
 
-protocol::Buffer refuse_update(const sdk::Request& request, const No& no, Error error) {
+protocol::Buffer refuse_update(const sdk::Request& request, const StreamsGroups& plugin,
+                               Error error) {
   std::optional<Refusal> refusal;
   if (protocol::comes_after_checks(error)) {
     const auto message = groups::parse<DescriptionUpdate>(request);
-    refusal = check_description_update(message, request, no.host, no.settings);
+    refusal = check_description_update(message, request, plugin.host(), plugin.settings());
   }
   return refuse_description_update(refusal.value_or(Refusal{error, std::nullopt}));
 }
 
 }  // namespace
 
-void route(const sdk::Request& request, sdk::RouteSink& out) {
+void StreamsGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
   if (groups::is_assignor_request(request)) {
     return out.key(groups::group_of_assignor_request(request));
   }
@@ -56,12 +57,13 @@ void route(const sdk::Request& request, sdk::RouteSink& out) {
   }
 }
 
-void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) {
+void StreamsGroups::join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
   groups::join_descriptions<DescribeResponse>(request, parts, out);
 }
 
-void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
-  const Error error = protocol::to_coordinator_error(static_cast<Error>(no.kafka_error));
+void StreamsGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
+                           sdk::BytesSink& out) const {
+  const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
   if (groups::is_assignor_request(request)) {
     return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
   }
@@ -70,10 +72,10 @@ void refuse(const sdk::Request& request, const No& no, sdk::BytesSink& out) {
   switch (request.api_key()) {
     case DescribeRequest::api_key:
       return out.write(sdk::Bytes(groups::refuse_descriptions<DescribeResponse, DescribeRequest>(
-          request, no.settings.enabled(), error)));
+          request, settings().enabled(), error)));
     case DescriptionUpdate::api_key:
-      return out.write(sdk::Bytes(refuse_update(request, no, error)));
-    default: return out.write(sdk::Bytes(refuse_heartbeat(request, no, error)));
+      return out.write(sdk::Bytes(refuse_update(request, *this, error)));
+    default: return out.write(sdk::Bytes(refuse_heartbeat(request, *this, error)));
   }
 }
 

@@ -31,13 +31,11 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void on_owner(std::string_view group, bool mine, sdk::Decision& decision) const;
   void digest(sdk::Digest part, sdk::BytesSink& out) const;
 
-  void describe_listed(std::string_view group, sdk::ListedSink& out) const;
   void check_commit(const sdk::Commit& commit, std::span<std::int16_t> errors,
                     sdk::Decision& decision) const;
   std::int16_t check_fetch(const sdk::Fetcher& who) const;
   bool subscribes(std::string_view group, std::string_view topic) const;
   std::int16_t remove(std::string_view group, sdk::Decision& decision) const;
-  sdk::Expiry expires(std::string_view group) const;
   void report(std::string_view id, sdk::BytesSink& out) const;
 
  private:

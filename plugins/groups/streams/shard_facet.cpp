@@ -26,10 +26,6 @@ void add_noted(groups::Digest& digest, const std::string& id, const Group& group
 
 }  // namespace
 
-void Shard::describe_listed(std::string_view group, sdk::ListedSink& out) const {
-  out.listed("streams", "streams", to_text(state_of(existing(group))));
-}
-
 void Shard::check_commit(const sdk::Commit& commit, std::span<std::int16_t> errors,
                          sdk::Decision&) const {
   const Group* group = state_.find(commit.group());
@@ -48,21 +44,10 @@ bool Shard::subscribes(std::string_view id, std::string_view topic) const {
 }
 
 std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {
-  const Group* group = state_.find(id);
-  if (group == nullptr) return static_cast<std::int16_t>(Error::group_id_not_found);
-  if (!group->members().empty()) return static_cast<std::int16_t>(Error::non_empty_group);
-  measurements.forget(id);
-  const Context context = this->context();
-  Draft draft(context, id, *group);
-  draft.records.remove_whole_group(*group);
-  if (group->notes.is_delayed) draft.cancel_timer(Timer::delay, {});
-  draft.emit(decision);
-  return 0;
-}
-
-sdk::Expiry Shard::expires(std::string_view group) const {
-  static_cast<void>(existing(group));
-  return {.when = sdk::Expiry::When::from_commit, .from_ms = 0, .unsubscribed_only = true};
+  return remove_if_empty(id, decision, [](Draft& draft) {
+    draft.records.remove_whole_group(draft.group);
+    if (draft.group.notes.is_delayed) draft.cancel_timer(Timer::delay, {});
+  });
 }
 
 void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {

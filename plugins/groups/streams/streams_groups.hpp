@@ -2,12 +2,9 @@
 // its slots may be called on any thread.
 #pragma once
 
-#include <muster/abi/plugin.h>
 #include <common/classic_requests.hpp>
-#include <muster/sdk/coordinator_metrics.hpp>
-#include <muster/sdk/group_protocol.hpp>
+#include <common/group_plugin.hpp>
 
-#include "bodies.hpp"
 #include "declared_options.hpp"
 #include "membership/describe.hpp"
 #include "settings.hpp"
@@ -16,18 +13,14 @@
 
 namespace muster::streams {
 
-class StreamsGroups {
+class StreamsGroups : public groups::GroupPlugin<Settings> {
  public:
   using Shard = streams::Shard;
 
-  static constexpr const char* shard_space = "groups";
   static constexpr muster_api_claim apis[] = {
-      {HeartbeatRequest::api_key, HeartbeatRequest::min_version, HeartbeatRequest::max_version,
-       HeartbeatRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
-      {DescribeRequest::api_key, DescribeRequest::min_version, DescribeRequest::max_version,
-       DescribeRequest::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
-      {DescriptionUpdate::api_key, DescriptionUpdate::min_version, DescriptionUpdate::max_version,
-       DescriptionUpdate::first_flexible_version, MUSTER_SCOPE_GROUP, 1},
+      groups::own_claim<HeartbeatRequest>,
+      groups::own_claim<DescribeRequest>,
+      groups::own_claim<DescriptionUpdate>,
       groups::classic_claim<groups::JoinRequest>,
       groups::classic_claim<groups::SyncRequest>,
       groups::classic_claim<groups::BeatRequest>,
@@ -40,34 +33,17 @@ class StreamsGroups {
   static constexpr muster_feature features[] = {{"streams.version", 0, 1, 1}};
 
   StreamsGroups(const sdk::Host& host, const sdk::Options& values)
-      : host_(host),
-        settings_(values),
-        rebalances_(sdk::coordinator_counter(host_, "streams_group_rebalance_count",
-                                             "Streams group rebalances")) {
-    sdk::declare_groups(host_, "streams",
+      : GroupPlugin(host, values, "streams_group_rebalance_count", "Streams group rebalances") {
+    sdk::declare_groups(host, "streams",
                         {"Empty", "NotReady", "Assigning", "Reconciling", "Stable", "Dead"});
   }
 
-  [[nodiscard]] const sdk::Host& host() const { return host_; }
-  [[nodiscard]] const Settings& settings() const { return settings_; }
-  // Counted as Kafka counts them.
-  [[nodiscard]] const sdk::Metric& rebalances() const { return rebalances_; }
-
-  void route(const sdk::Request& request, sdk::RouteSink& out) const {
-    streams::route(request, out);
-  }
-  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
-    streams::join(request, parts, out);
-  }
-  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
-              sdk::BytesSink& out) const {
-    streams::refuse(request, {kafka_error, host_, settings_}, out);
-  }
-
- private:
-  sdk::Host host_;
-  Settings settings_;
-  sdk::Metric rebalances_;
+  // These three work from the bodies alone. They throw Failure(MUSTER_INVALID_ARGUMENT) for a body
+  // that cannot be read.
+  void route(const sdk::Request& request, sdk::RouteSink& out) const;
+  void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
+  void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view message,
+              sdk::BytesSink& out) const;
 };
 
 }  // namespace muster::streams

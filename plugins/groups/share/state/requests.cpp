@@ -133,15 +133,15 @@ void route_state_request(const sdk::Request& request, sdk::RouteSink& out) {
   route_offsets_description(request, out);
 }
 
-protocol::Buffer refuse_state_request(const sdk::Request& request, const No& no, Error error) {
+protocol::Buffer refuse_state_request(const sdk::Request& request, const sdk::Host& host,
+                                      bool enabled, Error error) {
   const std::int16_t api_key = request.api_key();
-  if (is_coordinator_request(api_key)) return refuse_coordinator_request(request, no.host, error);
-  const bool enabled = no.settings.enabled();
+  if (is_coordinator_request(api_key)) return refuse_coordinator_request(request, host, error);
   if (!is_offsets_admin(api_key)) {
-    return refuse_offsets_description(request, no.host, enabled, error);
+    return refuse_offsets_description(request, host, enabled, error);
   }
   if (protocol::comes_after_checks(error)) {
-    const Error checked = check_offsets_admin(request, no.host, enabled);
+    const Error checked = check_offsets_admin(request, host, enabled);
     if (checked != Error::none) error = checked;
   }
   return refuse_offsets_admin(request, error);

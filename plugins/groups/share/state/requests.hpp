@@ -6,7 +6,6 @@
 
 #include <cstdint>
 
-#include "bodies.hpp"
 #include "context.hpp"
 #include "state/describe_offsets.hpp"
 
@@ -16,8 +15,8 @@ namespace muster::share {
 
 // [any]
 void route_state_request(const sdk::Request& request, sdk::RouteSink& out);
-protocol::Buffer refuse_state_request(const sdk::Request& request, const No& no,
-                                      protocol::Error error);
+protocol::Buffer refuse_state_request(const sdk::Request& request, const sdk::Host& host,
+                                      bool enabled, protocol::Error error);
 
 // [shard]
 void decide_state_request(const Context& context, const sdk::Request& request,

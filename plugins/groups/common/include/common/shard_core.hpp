@@ -6,6 +6,8 @@
 #include <common/group_core.hpp>
 #include <common/measurements.hpp>
 #include <common/scheduler.hpp>
+#include <muster/protocol/errors.hpp>
+#include <muster/sdk/group_protocol.hpp>
 #include <muster/sdk/history.hpp>
 
 #include <algorithm>
@@ -75,8 +77,26 @@ class ShardCore {
   void export_group(std::string_view id, sdk::Decision& /*decision*/, sdk::RecordSink& out) const {
     records_of(id).emit(out);
   }
+  void describe_listed(std::string_view id, sdk::ListedSink& out) const {
+    const std::string_view type = self().context().settings.type().name;
+    out.listed(type, type, to_text(state_of(existing(id))));
+  }
+  [[nodiscard]] sdk::Expiry expires(std::string_view id) const {
+    static_cast<void>(existing(id));
+    return {.when = sdk::Expiry::When::from_commit, .from_ms = 0, .unsubscribed_only = true};
+  }
 
  protected:
+  // Calls remove(Draft&) if the group is empty. Returns Kafka's error code.
+  std::int16_t remove_if_empty(std::string_view id, sdk::Decision& decision,
+                               const auto& remove) const {
+    const auto* group = table().find(id);
+    if (group == nullptr) return protocol::code(protocol::Error::group_id_not_found);
+    if (!group->members().empty()) return protocol::code(protocol::Error::non_empty_group);
+    measurements.forget(id);
+    edit(id, decision, remove);
+    return 0;
+  }
   void decide_assignor_request(const sdk::Request& request, sdk::Decision& decision) const {
     with_requests(group_of_assignor_request(request), decision,
                   [&](AssignorRequests requests) { requests.decide(request); });
