@@ -69,9 +69,7 @@ muster_code join(void*, const muster_request*, const muster_bytes*, std::uint32_
 }
 
 Buffer body_of(const UpdateFeaturesResponse& response, std::int16_t version) {
-  Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 muster_code refuse(void*, const muster_request* request, std::int16_t kafka_error, muster_str why,

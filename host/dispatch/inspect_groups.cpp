@@ -31,9 +31,7 @@ auto request_in(const muster_request& frame) {
 
 template <class Message>
 Buffer body_for(const muster_request& frame, const Message& message) {
-  Buffer body;
-  protocol::encode(message, frame.version, body);
-  return body;
+  return encode_message(message, frame.version);
 }
 
 muster_code write(const muster_bytes_sink& out, const Buffer& body) {

@@ -26,9 +26,7 @@ Buffer produce_request(std::string_view topic, std::uint32_t partition, const Bu
   auto& part = data.partition_data.emplace_back();
   part.index = static_cast<std::int32_t>(partition);
   part.records = Bytes(batch);
-  Buffer body;
-  protocol::encode(request, produce_version, body);
-  return body;
+  return encode_message(request, produce_version);
 }
 
 // The result for the one partition of a request.

@@ -12,11 +12,7 @@ namespace {
 
 using DescribedHosts = protocol::DescribeHostsResponse;
 
-Buffer encoded(const DescribedHosts& response) {
-  Buffer body;
-  protocol::encode(response, 0, body);
-  return body;
-}
+Buffer encoded(const DescribedHosts& response) { return encode_message(response, 0); }
 
 // Its strings point into `details`.
 std::optional<DescribedHosts::Host> read_details(Bytes details) {

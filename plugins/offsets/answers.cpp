@@ -114,7 +114,7 @@ protocol::OffsetCommitRequest plain_commit(const protocol::TxnOffsetCommitReques
 protocol::Buffer encode_commit_response(const protocol::OffsetCommitResponse& response,
                                         std::int16_t api_key, std::int16_t version) {
   if (api_key == protocol::OffsetCommitRequest::api_key) {
-    return encode_body(response, version);
+    return encode_message(response, version);
   }
   protocol::TxnOffsetCommitResponse out;
   for (const auto& topic : response.topics) {
@@ -128,7 +128,7 @@ protocol::Buffer encode_commit_response(const protocol::OffsetCommitResponse& re
            is_unknown_error ? code(protocol::Error::coordinator_not_available) : one.error_code});
     }
   }
-  return encode_body(out, version);
+  return encode_message(out, version);
 }
 
 std::vector<std::string_view> distinct(const std::vector<std::string_view>& names) {

@@ -35,18 +35,11 @@ Message decode_body(const sdk::Request& request) {
   return *std::move(decoded);
 }
 
-template <class Message>
-protocol::Buffer encode_body(const Message& message, std::int16_t version) {
-  protocol::Buffer body;
-  protocol::encode(message, version, body);
-  return body;
-}
-
 // Small answers are copied into what leaves anyway; large ones are worth an owner.
 template <class Message>
 void respond(const Message& message, const sdk::Request& request, sdk::Decision& out) {
   constexpr std::size_t large = 4096;
-  protocol::Buffer body = encode_body(message, request.version());
+  protocol::Buffer body = encode_message(message, request.version());
   if (body.size() < large) return out.respond(body);
   out.respond_owned(std::move(body));
 }

@@ -44,7 +44,7 @@ void route_fetch(const sdk::Request& request, sdk::RouteSink& out) {
     const std::string_view id = group.group_id;
     part.groups.clear();
     part.groups.push_back(std::move(group));
-    out.part(sdk::Scope::group, id, encode_body(part, request.version()));
+    out.part(sdk::Scope::group, id, encode_message(part, request.version()));
   }
 }
 
@@ -54,7 +54,7 @@ void route_ids(const std::vector<std::string_view>& ids, const sdk::Request& req
                sdk::RouteSink& out, Only&& only) {
   if (ids.size() == 1) return out.key(ids.front());
   for (const std::string_view id : ids) {
-    out.part(sdk::Scope::group, id, encode_body(only(id), request.version()));
+    out.part(sdk::Scope::group, id, encode_message(only(id), request.version()));
   }
 }
 
@@ -69,7 +69,7 @@ void join_entries(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink&
     all.insert(all.end(), std::make_move_iterator(more.begin()),
                std::make_move_iterator(more.end()));
   }
-  out.write(encode_body(whole, request.version()));
+  out.write(encode_message(whole, request.version()));
 }
 
 // A shard that is not here lists nothing; any other error is the answer, as in Kafka.
@@ -87,7 +87,7 @@ void join_lists(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& o
     }
     whole.groups.insert(whole.groups.end(), answer->groups.begin(), answer->groups.end());
   }
-  out.write(encode_body(whole, request.version()));
+  out.write(encode_message(whole, request.version()));
 }
 
 }  // namespace

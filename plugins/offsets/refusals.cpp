@@ -31,7 +31,7 @@ void refuse_fetch(const OffsetApis& apis, const sdk::Request& request, std::int1
     const std::int16_t its = apis.checked(request, error, sdk::Operation::describe, group.group_id);
     answers.push_back(fetch_error(group, for_fetch(its), request.version()));
   }
-  out.write(encode_body(fetched(std::move(answers), request.version()), request.version()));
+  out.write(encode_message(fetched(std::move(answers), request.version()), request.version()));
 }
 
 void refuse_describe(const OffsetApis& apis, const sdk::Request& request, std::int16_t error,
@@ -42,7 +42,7 @@ void refuse_describe(const OffsetApis& apis, const sdk::Request& request, std::i
     answer.groups.push_back(
         describe_error(id, apis.checked(request, error, sdk::Operation::describe, id)));
   }
-  out.write(encode_body(answer, request.version()));
+  out.write(encode_message(answer, request.version()));
 }
 
 void refuse_delete(const OffsetApis& apis, const sdk::Request& request, std::int16_t error,
@@ -53,7 +53,7 @@ void refuse_delete(const OffsetApis& apis, const sdk::Request& request, std::int
     answer.results.push_back(
         delete_result(id, apis.checked(request, error, sdk::Operation::remove, id)));
   }
-  out.write(encode_body(answer, request.version()));
+  out.write(encode_message(answer, request.version()));
 }
 
 template <class Message, class Response>
@@ -61,7 +61,7 @@ void refuse_whole(const sdk::Request& request, std::int16_t error, sdk::BytesSin
   decode_body<Message>(request);
   Response answer;
   answer.error_code = error;
-  out.write(encode_body(answer, request.version()));
+  out.write(encode_message(answer, request.version()));
 }
 
 }  // namespace
@@ -85,7 +85,7 @@ void OffsetApis::refuse(const sdk::Request& request, std::int16_t kafka_error, s
       const auto message = decode_body<OffsetCommitRequest>(request);
       const std::int16_t error =
           checked(request, kafka_error, sdk::Operation::read, message.group_id);
-      return out.write(encode_body(commit_error(message, error), request.version()));
+      return out.write(encode_message(commit_error(message, error), request.version()));
     }
     case TxnOffsetCommitRequest::api_key: {
       const auto message = decode_body<TxnOffsetCommitRequest>(request);

@@ -72,7 +72,7 @@ void describe_transactions(Turn& turn, const sdk::Request& request) {
       }
     }
   }
-  turn.out.respond(encoded(response, request.version()));
+  turn.out.respond(encode_message(response, request.version()));
 }
 
 void list_transactions(Turn& turn, const sdk::Request& request) {
@@ -86,7 +86,7 @@ void list_transactions(Turn& turn, const sdk::Request& request) {
     response.error_code = code(Error::invalid_regular_expression);
   }
   if (pattern.empty() || response.transaction_states.empty()) {
-    return turn.out.respond(encoded(response, version));
+    return turn.out.respond(encode_message(response, version));
   }
   const std::uint64_t token = turn.next_token++;
   note_job(token, {Job::Kind::list, version, {}, pattern_input(pattern, response, version)},
@@ -103,7 +103,7 @@ void Transactions::work(const sdk::Work& work, sdk::BytesSink& out) const {
   if (!pattern.compiled()) response.error_code = code(Error::invalid_regular_expression);
   std::erase_if(response.transaction_states,
                 [&](const auto& listed) { return !pattern.matches(listed.transactional_id); });
-  out.write(encoded(response, version));
+  out.write(encode_message(response, version));
 }
 
 void on_pattern_matched(Turn& turn, std::uint64_t token, const sdk::TaskResult& result) {
@@ -111,7 +111,7 @@ void on_pattern_matched(Turn& turn, std::uint64_t token, const sdk::TaskResult& 
   if (result.ok()) return turn.out.complete(token, result.bytes());
   ListTransactionsResponse failed;
   failed.error_code = code(Error::coordinator_not_available);
-  turn.out.complete(token, encoded(failed, turn.table.job(token).version));
+  turn.out.complete(token, encode_message(failed, turn.table.job(token).version));
 }
 
 }  // namespace muster::transactions

@@ -27,7 +27,7 @@ void route_additions(const sdk::Request& request, sdk::RouteSink& out) {
     part.transactions.clear();
     part.transactions.push_back(std::move(addition));
     out.part(sdk::Scope::transaction, part.transactions.front().transactional_id,
-             encoded(part, request.version()));
+             encode_message(part, request.version()));
   }
 }
 
@@ -37,11 +37,11 @@ protocol::Buffer joined(Response whole, sdk::Parts parts, std::int16_t version) 
   for (const sdk::Bytes body : parts) {
     auto part = parsed<Response>(body, version);
     if constexpr (requires { part.error_code; }) {
-      if (part.error_code != 0) return encoded(part, version);
+      if (part.error_code != 0) return encode_message(part, version);
     }
     std::ranges::move(part.*Entries, std::back_inserter(whole.*Entries));
   }
-  return encoded(whole, version);
+  return encode_message(whole, version);
 }
 
 }  // namespace
@@ -106,17 +106,18 @@ protocol::Buffer init_response(Error error, Producer producer, std::int16_t vers
   response.error_code = fence_code(error, version >= 4);
   response.producer_id = producer.id;
   response.producer_epoch = producer.epoch;
-  return encoded(response, version);
+  return encode_message(response, version);
 }
 
 protocol::Buffer end_response(Error error, Producer producer, std::int16_t version) {
-  return encoded(
+  return encode_message(
       protocol::EndTxnResponse{0, fence_code(error, version >= 2), producer.id, producer.epoch},
       version);
 }
 
 protocol::Buffer add_offsets_response(Error error, std::int16_t version) {
-  return encoded(protocol::AddOffsetsToTxnResponse{0, fence_code(error, version >= 2)}, version);
+  return encode_message(protocol::AddOffsetsToTxnResponse{0, fence_code(error, version >= 2)},
+                        version);
 }
 
 protocol::ListTransactionsResponse list_response(const protocol::ListTransactionsRequest& message) {
@@ -154,7 +155,7 @@ void Transactions::route(const sdk::Request& request, sdk::RouteSink& out) const
       const auto message = parsed<protocol::DescribeTransactionsRequest>(request);
       for (const std::string_view id : message.transactional_ids) {
         out.part(sdk::Scope::transaction, id,
-                 encoded(protocol::DescribeTransactionsRequest{{id}}, request.version()));
+                 encode_message(protocol::DescribeTransactionsRequest{{id}}, request.version()));
       }
       return;
     }
@@ -228,13 +229,13 @@ void Transactions::refuse(const sdk::Request& request, std::int16_t kafka_error,
         described.transactional_id = id;
         described.error_code = code(first(checks.of_id(sdk::Operation::describe, id)));
       }
-      return out.write(encoded(response, version));
+      return out.write(encode_message(response, version));
     }
     case protocol::ListTransactionsRequest::api_key: {
       auto response = list_response(parsed<protocol::ListTransactionsRequest>(request));
       // A shard that is not here lists nothing.
       if (refusal != Error::not_coordinator) response.error_code = kafka_error;
-      return out.write(encoded(response, version));
+      return out.write(encode_message(response, version));
     }
     default: throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this is no API of transactions");
   }

@@ -41,13 +41,6 @@ Message parsed(const sdk::Request& request) {
   return parsed<Message>(request.body(), request.version());
 }
 
-template <class Message>
-protocol::Buffer encoded(const Message& message, std::int16_t version) {
-  protocol::Buffer body;
-  protocol::encode(message, version, body);
-  return body;
-}
-
 // The transactions of an AddPartitionsToTxn request of any version.
 std::vector<Addition> additions_of(const sdk::Request& request);
 
@@ -96,7 +89,7 @@ class AddResponse {
     add(addition, [error](std::string_view, std::int32_t) { return error; });
   }
   void refuse_whole(Error error) { response_.error_code = protocol::code(error); }
-  [[nodiscard]] protocol::Buffer body() const { return encoded(response_, version_); }
+  [[nodiscard]] protocol::Buffer body() const { return encode_message(response_, version_); }
 
  private:
   std::vector<protocol::AddPartitionsToTxnResponse::AddPartitionsToTxnTopicResult>& start(

@@ -51,7 +51,7 @@ void fetch_producer_id(Turn& turn, const Ask& ask) {
   note_job(ask.token, {ask.kind, ask.version, {}, {ask.body.begin(), ask.body.end()}}, turn.out);
   turn.out.park(ask.token);
   turn.out.call_broker({ask.token, true, InitProducerIdRequest::api_key, allocation_version,
-                        encoded(request, allocation_version)});
+                        encode_message(request, allocation_version)});
 }
 
 void serve(Turn& turn, const Ask& ask, const InitProducerIdRequest& message) {

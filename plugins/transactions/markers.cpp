@@ -96,7 +96,8 @@ void start_markers(Turn& turn, std::uint64_t token, std::string_view id,
   marker.transaction_version = static_cast<std::int8_t>(prepared.version);
   for (const auto& [topic, numbers] : prepared.partitions)
     marker.topics.push_back({topic, numbers});
-  const Job job{Job::Kind::markers, version, std::string{id}, encoded(request, markers_version)};
+  const Job job{Job::Kind::markers, version, std::string{id},
+                encode_message(request, markers_version)};
   note_job(token, job, turn.out);
   send_markers(turn, token, job);
 }
@@ -122,7 +123,8 @@ void on_markers_reply(Turn& turn, std::uint64_t token, const Job& job, protocol:
     return complete_in_memory(turn, job.id);
   }
   const std::uint32_t failures = job.failures + 1;
-  note_job(token, {job.kind, Job::no_request, job.id, encoded(request, markers_version), failures},
+  note_job(token,
+           {job.kind, Job::no_request, job.id, encode_message(request, markers_version), failures},
            turn.out);
   turn.out.timer(sdk::text(markers_timer_prefix, token),
                  std::min(first_retry_ms << std::min(job.failures, 10U), longest_retry_ms));

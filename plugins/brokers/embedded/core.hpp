@@ -109,9 +109,7 @@ inline constexpr std::string_view cluster_denied = "Cluster authorization failed
 // Sends a response message.
 template <class Message>
 void reply(const sdk::Request& request, sdk::Answer& answer, const Message& message) {
-  protocol::Buffer body;
-  protocol::encode(message, request.version(), body);
-  answer.owned(std::move(body));
+  answer.owned(encode_message(message, request.version()));
 }
 
 }  // namespace muster::embedded

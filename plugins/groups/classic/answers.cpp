@@ -9,15 +9,8 @@
 namespace muster::classic {
 namespace {
 
-template <class Message>
-protocol::Buffer encode(const Message& message, std::int16_t version) {
-  protocol::Buffer body;
-  protocol::encode(message, version, body);
-  return body;
-}
-
 // Before version 7 there is no null to say that no protocol was chosen.
-protocol::Buffer encode(protocol::JoinGroupResponse& response, std::int16_t version) {
+protocol::Buffer encode_message(protocol::JoinGroupResponse& response, std::int16_t version) {
   constexpr std::int16_t first_nullable_version = 7;
   const bool is_nullable = version >= first_nullable_version;
   if (!is_nullable && !response.protocol_name) response.protocol_name = std::string_view();
@@ -32,7 +25,7 @@ protocol::Buffer join_error(Error error, std::string_view member_id, std::int16_
   response.error_code = protocol::code(error);
   response.member_id = member_id;
   response.protocol_name.reset();
-  return encode(response, version);
+  return encode_message(response, version);
 }
 
 protocol::Buffer join_answer(const Joined& joined, std::int16_t version) {
@@ -54,13 +47,13 @@ protocol::Buffer join_answer(const Joined& joined, std::int16_t version) {
       if (const protocol::Buffer* metadata = member.metadata(protocol)) out.metadata = *metadata;
     });
   }
-  return encode(response, version);
+  return encode_message(response, version);
 }
 
 protocol::Buffer sync_error(Error error, std::int16_t version) {
   protocol::SyncGroupResponse response;
   response.error_code = protocol::code(error);
-  return encode(response, version);
+  return encode_message(response, version);
 }
 
 protocol::Buffer sync_answer(const Header& header, protocol::Bytes assignment,
@@ -69,19 +62,19 @@ protocol::Buffer sync_answer(const Header& header, protocol::Bytes assignment,
   response.protocol_type = header.protocol_type;
   response.protocol_name = header.protocol_name;
   response.assignment = assignment;
-  return encode(response, version);
+  return encode_message(response, version);
 }
 
 protocol::Buffer heartbeat_answer(Error error, std::int16_t version) {
   protocol::HeartbeatResponse response;
   response.error_code = protocol::code(error);
-  return encode(response, version);
+  return encode_message(response, version);
 }
 
 protocol::Buffer leave_error(Error error, std::int16_t version) {
   protocol::LeaveGroupResponse response;
   response.error_code = protocol::code(error);
-  return encode(response, version);
+  return encode_message(response, version);
 }
 
 }  // namespace muster::classic

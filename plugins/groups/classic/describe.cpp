@@ -88,9 +88,7 @@ void describe_groups(const Context& context, const sdk::Request& request,
   const Description description(context, request, message);
   DescribeGroupsResponse response;
   for (const std::string_view id : message.groups) response.groups.push_back(description.of(id));
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  decision.respond_owned(std::move(body));
+  decision.respond_owned(encode_message(response, request.version()));
 }
 
 }  // namespace muster::classic

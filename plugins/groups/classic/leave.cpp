@@ -78,9 +78,7 @@ protocol::Buffer answer(const LeaveGroupRequest& message, std::int16_t version,
     response.error_code = response.members.front().error_code;
     response.members.clear();
   }
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 }  // namespace

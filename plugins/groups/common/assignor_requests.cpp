@@ -27,9 +27,7 @@ constexpr int repetition_shift = 32;
 
 template <class Response>
 protocol::Buffer body_of(const Response& response) {
-  protocol::Buffer body;
-  protocol::encode(response, 0, body);
-  return body;
+  return encode_message(response, 0);
 }
 
 template <class Response>

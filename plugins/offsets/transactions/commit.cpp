@@ -150,7 +150,7 @@ void ask_coordinator(const ShardView& view, const sdk::Request& request,
                                {{offsets_topic, {static_cast<std::int32_t>(view.shard.shard())}}}});
   out.park(request.id(), parked_commit_ms);
   out.call({request.id(), true, protocol::AddPartitionsToTxnRequest::api_key,
-            AddedPartitions::version, encode_body(call, AddedPartitions::version)});
+            AddedPartitions::version, encode_message(call, AddedPartitions::version)});
 }
 
 }  // namespace

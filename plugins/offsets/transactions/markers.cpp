@@ -119,7 +119,7 @@ void route_markers(const sdk::Request& request, sdk::RouteSink& out) {
     for (const std::int32_t shard : shards) {
       marker.topics = {{offsets_topic, {shard}}};
       out.shard(OffsetsProtocol::shard_space, static_cast<std::uint32_t>(shard),
-                encode_body(WriteTxnMarkersRequest{{marker}}, request.version()));
+                encode_message(WriteTxnMarkersRequest{{marker}}, request.version()));
     }
     if (others.empty()) continue;
     marker.topics = std::move(others);
@@ -127,7 +127,7 @@ void route_markers(const sdk::Request& request, sdk::RouteSink& out) {
   }
   if (for_broker.markers.empty()) return;
   out.part(sdk::Scope::topic, for_broker.markers.front().topics.front().name,
-           encode_body(for_broker, request.version()));
+           encode_message(for_broker, request.version()));
 }
 
 void join_markers(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) {
@@ -150,7 +150,7 @@ void join_markers(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink&
       whole.markers.back().topics.push_back({name, std::move(partitions)});
     }
   }
-  out.write(encode_body(whole, request.version()));
+  out.write(encode_message(whole, request.version()));
 }
 
 void refuse_markers(const sdk::Host& host, const sdk::Request& request, std::int16_t kafka_error,
@@ -173,7 +173,7 @@ void refuse_markers(const sdk::Host& host, const sdk::Request& request, std::int
                                 error == Error::coordinator_load_in_progress;
     return of_coordinator ? Error::not_leader_or_follower : error;
   };
-  out.write(encode_body(marker_results(message, error_of), request.version()));
+  out.write(encode_message(marker_results(message, error_of), request.version()));
 }
 
 void write_marker(const ShardView& view, const sdk::Request& request,

@@ -42,13 +42,13 @@ class Admission {
   }
   template <class Message>
   Immediate respond(const Message& message) const {
-    return encode_body(message, request_.version);
+    return encode_message(message, request_.version);
   }
   template <class Message>
   Immediate forward(Action action, const Message& message, std::int16_t version) {
     request_.action = action;
     request_.upstream_version = version;
-    request_.upstream_body = encode_body(message, version);
+    request_.upstream_body = encode_message(message, version);
     return std::nullopt;
   }
   template <class Message>
@@ -99,7 +99,7 @@ Immediate Admission::check_commit(protocol::OffsetCommitRequest& message, Messag
   }
   request_.group = upstream.group_id = message.group_id;
   request_.needs_placeholder = has_members(turn_.shard, message.group_id);
-  request_.draft = encode_body(draft, by_name_version);
+  request_.draft = encode_message(draft, by_name_version);
   for (const auto& topic : draft.topics) request_.topic_ids.push_back(topic.topic_id);
   return forward(Action::commit, upstream, version);
 }
@@ -149,7 +149,7 @@ Immediate Admission::fetch() {
       return offsets::no_offsets(topic, undecided);
     });
   }
-  request_.draft = encode_body(offsets::fetched({draft}, by_name_version), by_name_version);
+  request_.draft = encode_message(offsets::fetched({draft}, by_name_version), by_name_version);
   protocol::MetadataRequest lookup;
   lookup.allow_auto_topic_creation = false;
   lookup.topics.emplace();
@@ -195,7 +195,7 @@ Immediate Admission::delete_offsets() {
   // Even without a partition, only the upstream can tell whether an unowned group exists.
   if (draft.error_code != 0 || is_in_use) return respond(draft);
   request_.group = message.group_id;
-  request_.draft = encode_body(draft, request_.version);
+  request_.draft = encode_message(draft, request_.version);
   return forward(Action::delete_offsets, upstream, request_.version);
 }
 
@@ -248,7 +248,7 @@ Immediate Admission::list() {
   }
   if (turn_.shard.shard() != 0) return respond(part);
   keep_original();
-  request_.draft = encode_body(part, request_.version);
+  request_.draft = encode_message(part, request_.version);
   return forward(Action::list, protocol::ListGroupsRequest{}, request_.version);
 }
 

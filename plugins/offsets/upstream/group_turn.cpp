@@ -47,7 +47,7 @@ protocol::Buffer as_member(const Pending& request, const Membership& membership)
   message.generation_id_or_member_epoch = membership.generation;
   message.member_id = membership.member_id;
   message.group_instance_id = placeholder_instance;
-  return offsets::encode_body(message, request.upstream_version);
+  return encode_message(message, request.upstream_version);
 }
 
 }  // namespace

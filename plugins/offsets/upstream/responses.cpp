@@ -101,8 +101,7 @@ Completed complete_commit(Turn& turn, const Pending& request, const Reply& reply
 protocol::Buffer encode_fetch(const Pending& request, offsets::FetchedGroup group) {
   std::vector<offsets::FetchedGroup> groups;
   groups.push_back(std::move(group));
-  return offsets::encode_body(offsets::fetched(std::move(groups), request.version),
-                              request.version);
+  return encode_message(offsets::fetched(std::move(groups), request.version), request.version);
 }
 
 protocol::Buffer fetch_error_response(const Pending& request, std::int16_t error) {
@@ -169,7 +168,7 @@ protocol::Buffer complete_offset_delete(Turn& turn, const Pending& request, cons
     partition.error_code =
         has_nothing ? std::int16_t{0} : error_at(errors, {topic, partition.partition_index});
   });
-  return offsets::encode_body(*response, request.version);
+  return encode_message(*response, request.version);
 }
 
 protocol::Buffer complete_group_delete(Turn& turn, const Pending& request, const Reply& reply) {
@@ -227,7 +226,7 @@ Completed complete_response(Turn& turn, const Pending& request, const Reply& rep
 
 protocol::Buffer error_response(const Pending& request, std::int16_t error) {
   const auto encode = [&](const auto& response) {
-    return offsets::encode_body(response, request.version);
+    return encode_message(response, request.version);
   };
   switch (request.action) {
     case Action::commit: {
@@ -260,7 +259,7 @@ protocol::Buffer describe_response(const offsets::Caller& caller, const Pending&
   offsets::finish_description(caller, asked.value().include_authorized_operations, group, message);
   protocol::DescribeGroupsResponse response;
   response.groups.push_back(std::move(group));
-  return offsets::encode_body(response, request.version);
+  return encode_message(response, request.version);
 }
 
 bool lacks_all_topics(const Reply& reply) {
@@ -302,7 +301,7 @@ protocol::Buffer merge_lists(const sdk::Host& host, const ListQuery& query,
   for (const auto& [id, group] : merged) {
     if (filter.passes(group.group_type, group.group_state)) whole.groups.push_back(group);
   }
-  return offsets::encode_body(whole, query.version);
+  return encode_message(whole, query.version);
 }
 
 }  // namespace muster::upstream_offsets

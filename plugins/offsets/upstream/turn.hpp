@@ -70,7 +70,7 @@ struct Turn {
   }
   template <class Message>
   void call(const OpenCall& open, const Message& message, std::int16_t version) {
-    call(open, Message::api_key, version, offsets::encode_body(message, version));
+    call(open, Message::api_key, version, encode_message(message, version));
   }
 
   void complete(const Pending& request, sdk::Bytes response) {

@@ -89,9 +89,7 @@ protocol::Buffer ProduceAppends::verification_request() const {
   for (const auto& [name, indexes] : partitions) {
     transaction.topics.push_back({name, {indexes.begin(), indexes.end()}});
   }
-  protocol::Buffer body;
-  protocol::encode(request, verification_version, body);
-  return body;
+  return encode_message(request, verification_version);
 }
 
 bool ProduceAppends::verified(const CoordinatorReply& reply, bool may_retry) {
@@ -132,9 +130,7 @@ void ProduceAppends::append_all(const BrokerTime& now) {
 
 void ProduceAppends::respond(sdk::Answer& answer) const {
   if (acknowledged_) {
-    protocol::Buffer body;
-    protocol::encode(response_, version_, body);
-    return answer.owned(std::move(body));
+    return answer.owned(encode_message(response_, version_));
   }
   for (const auto& topic : response_.responses) {
     for (const auto& partition : topic.partition_responses) {

@@ -38,11 +38,8 @@ class AccessControl {
     post([bytes = protocol::Buffer(request.body().begin(), request.body().end()),
           version = request.version(), answer = std::move(answer),
           serve = std::move(serve)]() mutable {
-      serve(protocol::decode<Request>(bytes, version).value(), [&](const auto& response) {
-        protocol::Buffer body;
-        protocol::encode(response, version, body);
-        answer.owned(std::move(body));
-      });
+      serve(protocol::decode<Request>(bytes, version).value(),
+            [&](const auto& response) { answer.owned(encode_message(response, version)); });
     });
   }
 

@@ -16,9 +16,7 @@ namespace {
 
 template <class Message>
 protocol::Buffer sasl_body(const Message& message, std::int16_t version) {
-  protocol::Buffer body;
-  protocol::encode(message, version, body);
-  return body;
+  return encode_message(message, version);
 }
 
 std::unexpected<protocol::Buffer> refused_handshake(protocol::Error error) {

@@ -25,9 +25,7 @@ std::optional<protocol::Buffer> refused_coordinator_lookup(const sdk::Request& r
   for (const std::string_view key : lookup->coordinator_keys) {
     response.coordinators.push_back({key, -1, {}, -1, error, why});
   }
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  return body;
+  return encode_message(response, request.version());
 }
 
 }  // namespace

@@ -15,9 +15,7 @@ constexpr std::int8_t topic_type = 2, broker_type = 4, logger_type = 8, client_m
 constexpr std::int8_t listed_types[] = {topic_type, broker_type, logger_type, client_metrics_type};
 
 void send_list(const ResourceList& list, std::int16_t version, sdk::Answer& answer) {
-  protocol::Buffer body;
-  protocol::encode(list, version, body);
-  answer.owned(std::move(body));
+  answer.owned(encode_message(list, version));
 }
 
 // Adds the brokers and topics, in Kafka's order, to what an older broker has listed.

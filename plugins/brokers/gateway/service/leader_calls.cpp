@@ -52,9 +52,7 @@ struct Asked {
 
   template <class Response>
   void respond(const Response& response) {
-    protocol::Buffer encoded;
-    protocol::encode(response, version, encoded);
-    answer.owned(std::move(encoded));
+    answer.owned(encode_message(response, version));
   }
 };
 

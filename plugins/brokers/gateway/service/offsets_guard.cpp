@@ -32,9 +32,7 @@ std::optional<protocol::Buffer> refuse_internal_partitions(const sdk::Request& r
          "The request adds partitions to an internal topic, whose number of partitions decides "
          "where each key is kept."});
   }
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  return body;
+  return encode_message(response, request.version());
 }
 
 }  // namespace
@@ -70,9 +68,7 @@ std::optional<protocol::Buffer> OffsetsGuard::refuse_local_offsets(const sdk::Re
   // Every client reports this error at once, and none retries it.
   protocol::AddPartitionsToTxnResponse response;
   response.error_code = protocol::code(protocol::Error::transactional_id_authorization_failed);
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  return body;
+  return encode_message(response, request.version());
 }
 
 }  // namespace muster::gateway

@@ -22,9 +22,7 @@ protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_featur
   }
   if (with_gateway_feature)
     response.finalized_features.push_back({upstream::gateway_feature, 1, 1});
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 ServiceClient::ServiceClient(const sdk::Host& host, const Settings& settings,

@@ -217,9 +217,7 @@ void describe_as_classic(const Context& context, const sdk::Request& request,
   if (message.include_authorized_operations) {
     out.authorized_operations = groups::authorized_operations(context.host, who, id);
   }
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  decision.respond_owned(std::move(body));
+  decision.respond_owned(encode_message(response, request.version()));
 }
 
 }  // namespace muster::consumer

@@ -35,9 +35,7 @@ protocol::Buffer body_of(const std::vector<PartitionResult>& results, std::int32
     partition.error_code = protocol::code(result.error);
     if (result.error != Error::none) partition.current_leader = {-1, -1};  // unknown
   }
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 }  // namespace
@@ -45,9 +43,7 @@ protocol::Buffer body_of(const std::vector<PartitionResult>& results, std::int32
 protocol::Buffer refuse_acknowledge(std::int16_t version, Error error) {
   ShareAcknowledgeResponse response;
   response.error_code = protocol::code(error);
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 void share_acknowledge(const DeliveryContext& context, const sdk::Request& request,

@@ -64,9 +64,7 @@ protocol::Buffer fetch_body(std::span<const PartitionRead> reads, const ReadLimi
     partition.fetch_offset = reads[i].offset;
     partition.partition_max_bytes = max_bytes.of(i);
   }
-  protocol::Buffer body;
-  protocol::encode(request, fetch_version, body);
-  return body;
+  return encode_message(request, fetch_version);
 }
 
 FetchReply::FetchReply(const sdk::Reply& reply) {

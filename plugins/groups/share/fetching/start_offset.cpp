@@ -33,9 +33,7 @@ protocol::Buffer list_offsets_body(std::span<const TopicPartition> ids, std::int
     partition.partition_index = id.partition;
     partition.timestamp = timestamp;
   }
-  protocol::Buffer body;
-  protocol::encode(request, list_offsets_version, body);
-  return body;
+  return encode_message(request, list_offsets_version);
 }
 
 OffsetsReply::OffsetsReply(const sdk::Reply& reply, const sdk::Metadata& metadata) {

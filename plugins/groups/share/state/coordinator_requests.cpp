@@ -152,16 +152,12 @@ protocol::Buffer answer(const Request& message, std::int16_t version, Decide&& d
       budget.spend(out.size(version));
     }
   }
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 template <class Response>
 protocol::Buffer nothing(std::int16_t version) {
-  protocol::Buffer body;
-  protocol::encode(Response{}, version, body);
-  return body;
+  return encode_message(Response{}, version);
 }
 
 template <class Response, class Request>

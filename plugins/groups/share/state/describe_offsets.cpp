@@ -18,9 +18,7 @@ using protocol::Error;
 constexpr std::int64_t no_lag = -1;
 
 protocol::Buffer encoded(const DescribeOffsetsResponse& response, std::int16_t version) {
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 Error check_description(const sdk::Host& host, const sdk::Principal& who, bool enabled,

@@ -24,9 +24,7 @@ template <class Response>
 protocol::Buffer refused(std::int16_t version, Error error) {
   Response response;
   set_error(response, error);
-  protocol::Buffer body;
-  protocol::encode(response, version, body);
-  return body;
+  return encode_message(response, version);
 }
 
 }  // namespace

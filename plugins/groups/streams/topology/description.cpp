@@ -94,9 +94,7 @@ protocol::Buffer refuse_description_update(const Refusal& refusal) {
   UpdateResponse response;
   response.error_code = static_cast<std::int16_t>(refusal.error);
   response.error_message = refusal.message;
-  protocol::Buffer body;
-  protocol::encode(response, UpdateResponse::max_version, body);
-  return body;
+  return encode_message(response, UpdateResponse::max_version);
 }
 
 void update_description(const Context& context, const sdk::Request& request,
@@ -112,9 +110,7 @@ void update_description(const Context& context, const sdk::Request& request,
   if (draft.metadata != group->metadata) draft.records.group_metadata(draft.metadata);
   draft.notes.description_asked = {};
   draft.emit(decision);
-  protocol::Buffer body;
-  protocol::encode(UpdateResponse{}, UpdateResponse::max_version, body);
-  decision.respond_owned(std::move(body));
+  decision.respond_owned(encode_message(UpdateResponse{}, UpdateResponse::max_version));
 }
 
 }  // namespace muster::streams

@@ -39,6 +39,13 @@ void encode(const T& message, std::int16_t version, Buffer& out) {
   message.write(writer, version);
 }
 
+template <MessageStruct T>
+Buffer encode_message(const T& message, std::int16_t version) {
+  Buffer out;
+  encode(message, version, out);
+  return out;
+}
+
 // Coordinator records. A key is its record type and its fields, always in version 0.
 template <class Key>
 void encode_key(const Key& key, Buffer& out) {

@@ -72,9 +72,7 @@ protocol::Buffer refuse_descriptions(const sdk::Request& request, bool enabled,
   for (const std::string_view id : message.group_ids) {
     response.groups.push_back(error_of<typename Response::DescribedGroup>(id, error));
   }
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  return body;
+  return encode_message(response, request.version());
 }
 
 // Grouped: with topic_id, topic_name and partitions. Topics that no longer exist are left out.
@@ -149,9 +147,7 @@ void describe_groups(const auto& context, const sdk::Request& request, const aut
   };
   Response response;
   for (const std::string_view id : message.group_ids) response.groups.push_back(describe(id));
-  protocol::Buffer body;
-  protocol::encode(response, request.version(), body);
-  decision.respond_owned(std::move(body));
+  decision.respond_owned(encode_message(response, request.version()));
 }
 
 }  // namespace muster::groups
