@@ -7,8 +7,8 @@
 
 namespace muster::groups {
 
-// Claims all versions of an API, as the plugin that routes and refuses it.
-template <class Request, std::int32_t Scope = MUSTER_SCOPE_GROUP>
+// Claims all versions of an API, also for groups that do not exist yet.
+template <class Request, std::uint16_t Scope = MUSTER_SCOPE_GROUP>
 inline constexpr muster_api_claim own_claim{Request::api_key,
                                             Request::min_version,
                                             Request::max_version,
