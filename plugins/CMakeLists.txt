@@ -8,11 +8,11 @@ foreach(folder IN LISTS plugin_folders)
   endif()
 endforeach()
 
-# For `./dev run`, which builds only the plugins that it needs: a line each with target, id and library.
+# For `./dev run`, which builds only the plugins that it needs: a line each with target and id.
 get_property(plugins GLOBAL PROPERTY MUSTER_PLUGINS)
 set(lines "")
 foreach(plugin IN LISTS plugins)
   get_target_property(id ${plugin} MUSTER_PLUGIN_ID)
-  string(APPEND lines "${plugin}\t${id}\t$<TARGET_FILE:${plugin}>\n")
+  string(APPEND lines "${plugin} ${id}\n")
 endforeach()
-file(GENERATE OUTPUT "${CMAKE_BINARY_DIR}/plugin-targets.tsv" CONTENT "${lines}")
+file(WRITE "${CMAKE_BINARY_DIR}/plugin-ids.txt" "${lines}")
