@@ -68,16 +68,12 @@ muster_code join(void*, const muster_request*, const muster_bytes*, std::uint32_
   return MUSTER_INVALID_ARGUMENT;
 }
 
-Buffer body_of(const UpdateFeaturesResponse& response, std::int16_t version) {
-  return encode_message(response, version);
-}
-
 muster_code refuse(void*, const muster_request* request, std::int16_t kafka_error, muster_str why,
                    const muster_bytes_sink* out) {
   UpdateFeaturesResponse response;
   response.error_code = kafka_error;
   if (why.size != 0) response.error_message = from_abi(why);
-  out->bytes(out->self, to_abi(Bytes(body_of(response, request->version))));
+  out->bytes(out->self, to_abi(Bytes(encode_message(response, request->version))));
   return MUSTER_OK;
 }
 
@@ -138,7 +134,7 @@ muster_code decide(void* shard, const muster_request* request, const muster_deci
                        to_abi(Bytes(record_value(level))));
     }
   }
-  decision->respond(decision->self, to_abi(Bytes(body_of(response, request->version))));
+  decision->respond(decision->self, to_abi(Bytes(encode_message(response, request->version))));
   return MUSTER_OK;
 }
 

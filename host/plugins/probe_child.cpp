@@ -147,7 +147,8 @@ std::expected<void, std::string> probe_in_child(const ProbeRequest& request) {
   Watch watch(request.patience);
   const bool closed = watch.read_to_end(child->output.get());
   // A child may close its output and live on.
-  const auto end = closed ? base::await_child(child->pid, request.patience) : std::nullopt;
+  std::optional<base::ChildEnd> end;
+  if (closed) end = base::await_child(child->pid, request.patience);
   if (!end) ::kill(child->pid, SIGKILL);
   base::reap_child(child->pid);
   const Progress& progress = watch.progress();

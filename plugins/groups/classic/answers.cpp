@@ -15,7 +15,7 @@ protocol::Buffer encode_message(protocol::JoinGroupResponse& response, std::int1
   const bool is_nullable = version >= first_nullable_version;
   if (!is_nullable && !response.protocol_name) response.protocol_name = std::string_view();
   if (is_nullable && response.protocol_name == std::string_view()) response.protocol_name.reset();
-  return encode<protocol::JoinGroupResponse>(response, version);
+  return encode_message(response, version);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "describe.hpp"
 
+#include <common/descriptions.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
@@ -36,7 +37,8 @@ class Description {
       throw sdk::Failure(MUSTER_UNAVAILABLE, sdk::text("unknown classic group ", id));
     }
     describe(*group, out);
-    if (wants_operations_) out.authorized_operations = operations(id);
+    if (wants_operations_)
+      out.authorized_operations = groups::authorized_operations(context_.host, who_, id);
     return out;
   }
 
@@ -63,17 +65,6 @@ class Description {
       if (metadata != nullptr) one.member_metadata = *metadata;
       one.member_assignment = member.assigned();
     }
-  }
-
-  // A bit for each operation that a group knows and the caller may do.
-  std::int32_t operations(std::string_view group) const {
-    std::int32_t bits = 0;
-    for (const auto operation :
-         {sdk::Operation::read, sdk::Operation::remove, sdk::Operation::describe,
-          sdk::Operation::describe_configs, sdk::Operation::alter_configs}) {
-      if (may(operation, group)) bits |= 1 << static_cast<int>(operation);
-    }
-    return bits;
   }
 
   const Context& context_;

@@ -2,7 +2,6 @@
 #include "apis/handlers.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <optional>
 #include <set>
 #include <utility>
@@ -48,23 +47,10 @@ struct Found {
   std::int32_t leader_epoch = -1;
 };
 
-RecordScanner scanner_of(const protocol::RecordBatchView& batch) {
-  ScannedBatch scan;
-  scan.codec = static_cast<std::uint8_t>(batch.compression());
-  scan.records = batch.records();
-  scan.record_count = batch.record_count();
-  scan.base_timestamp = batch.base_timestamp();
-  scan.max_record_size = std::numeric_limits<std::int32_t>::max();
-  if (batch.timestamp_type() == protocol::TimestampType::log_append_time) {
-    scan.append_time = batch.max_timestamp();
-  }
-  return RecordScanner(scan);
-}
-
 // Calls see(found) for the batch's records from `from` until it gives false.
 template <class See>
 Stored<void> for_each_record(const protocol::RecordBatchView& batch, std::int64_t from, See see) {
-  RecordScanner scanner = scanner_of(batch);
+  RecordScanner scanner(batch);
   for (;;) {
     const auto record = scanner.next();
     if (!record) return std::unexpected(StorageError{"a stored batch cannot be read"});

@@ -14,19 +14,15 @@
 namespace muster::gateway {
 namespace {
 
-template <class Message>
-protocol::Buffer sasl_body(const Message& message, std::int16_t version) {
-  return encode_message(message, version);
-}
-
 std::unexpected<protocol::Buffer> refused_handshake(protocol::Error error) {
-  return std::unexpected(sasl_body(protocol::SaslHandshakeResponse{std::to_underlying(error)}, 1));
+  return std::unexpected(
+      encode_message(protocol::SaslHandshakeResponse{std::to_underlying(error)}, 1));
 }
 
 std::unexpected<protocol::Buffer> refused_authenticate(protocol::Error error, std::string_view why,
                                                        std::int16_t version) {
   return std::unexpected(
-      sasl_body(protocol::SaslAuthenticateResponse{std::to_underlying(error), why}, version));
+      encode_message(protocol::SaslAuthenticateResponse{std::to_underlying(error), why}, version));
 }
 
 // Kafka enforces a session's lifetime on every client, but only states it from version 1.
@@ -78,7 +74,7 @@ std::expected<Login::Forward, protocol::Buffer> Login::handshake(const Message& 
     first_step_ = *mechanism == client::Mechanism::plain ? Step::plain : Step::scram_first;
   }
   step_ = Step::handshake;
-  return Forward{1, sasl_body(*asked, 1)};
+  return Forward{1, encode_message(*asked, 1)};
 }
 
 std::expected<Login::Forward, protocol::Buffer> Login::authenticate(const Message& message) {
@@ -105,7 +101,7 @@ std::expected<Login::Forward, protocol::Buffer> Login::authenticate(const Messag
     claimed_user_ = std::move(*user);
   }
   const std::int16_t version = version_with_lifetime(message.version);
-  return Forward{version, sasl_body(*asked, version)};
+  return Forward{version, encode_message(*asked, version)};
 }
 
 std::optional<Login::Reply> Login::response(protocol::Bytes body) {
@@ -129,14 +125,15 @@ std::optional<Login::Reply> Login::handshake_response(protocol::Bytes body) {
       established() &&
       response->error_code == std::to_underlying(protocol::Error::illegal_sasl_state);
   step_ = declined ? Step::none : first_step_;
-  return Reply{.body = sasl_body(*response, 1), .closes = response->error_code != 0 && !declined};
+  return Reply{.body = encode_message(*response, 1),
+               .closes = response->error_code != 0 && !declined};
 }
 
 std::optional<Login::Reply> Login::authenticate_response(protocol::Bytes body) {
   const auto response =
       protocol::decode<protocol::SaslAuthenticateResponse>(body, version_with_lifetime(version_));
   if (!response || response->session_lifetime_ms < 0) return std::nullopt;
-  Reply reply{.body = sasl_body(*response, version_), .closes = response->error_code != 0};
+  Reply reply{.body = encode_message(*response, version_), .closes = response->error_code != 0};
   if (reply.closes) return reply;
   if (step_ == Step::scram_first) {
     step_ = Step::scram_final;

@@ -17,10 +17,6 @@ using protocol::Error;
 
 constexpr std::int64_t no_lag = -1;
 
-protocol::Buffer encoded(const DescribeOffsetsResponse& response, std::int16_t version) {
-  return encode_message(response, version);
-}
-
 Error check_description(const sdk::Host& host, const sdk::Principal& who, bool enabled,
                         std::string_view group) {
   if (!enabled) return Error::unsupported_version;
@@ -57,7 +53,7 @@ void join_offsets_descriptions(const sdk::Request& request, sdk::Parts parts, sd
     if (!response) throw sdk::Failure(MUSTER_CORRUPT, std::string(response.error().what));
     move_behind(response->groups, joined.groups);
   }
-  out.write(sdk::Bytes(encoded(joined, request.version())));
+  out.write(sdk::Bytes(encode_message(joined, request.version())));
 }
 
 OffsetsDescription::OffsetsDescription(const StateContext& context, const OffsetsQuestion& question)
@@ -175,7 +171,7 @@ protocol::Buffer OffsetsDescription::answer(std::int16_t version, const OffsetsR
       }
     }
   }
-  return encoded(response, version);
+  return encode_message(response, version);
 }
 
 protocol::Buffer refuse_offsets_description(const sdk::Request& request, const sdk::Host& host,
@@ -191,7 +187,7 @@ protocol::Buffer refuse_offsets_description(const sdk::Request& request, const s
                               : Error::none;
     set_error(out, checked == Error::none ? error : checked);
   }
-  return encoded(response, request.version());
+  return encode_message(response, request.version());
 }
 
 }  // namespace muster::share

@@ -65,8 +65,6 @@ struct HostInfo {
 struct SubscriptionInfo {
   // Offset sums that are not sums. The process runs the task as an active task and has restored it:
   static constexpr std::int64_t running_offset_sum = -2;
-  // The process has state of the task, at an unknown position:
-  static constexpr std::int64_t unknown_offset_sum = -3;
 
   std::int32_t latest_supported_version = classic_metadata_version;
   protocol::Uuid process_id;
