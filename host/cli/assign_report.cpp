@@ -201,7 +201,7 @@ void print_assign_json(std::span<const AssignReport> reports, std::ostream& out)
     assignors.push_back(std::move(json));
   }
   const AssignJson all{{"type", to_string(reports[0].type)}, {"assignors", assignors}};
-  out << all.dump(2, ' ', false, AssignJson::error_handler_t::replace) << "\n";
+  print_json(all, out);
 }
 
 }  // namespace muster::host

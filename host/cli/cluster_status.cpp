@@ -109,8 +109,7 @@ void print_cluster_status(const protocol::DescribeHostsResponse& status, bool js
                           std::ostream& out) {
   const ClusterText report(status);
   if (!json) return report.print_text(out);
-  out << report.json().dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-      << "\n";
+  print_json(report.json(), out);
 }
 
 ExitCode cluster_status_command(const RemoteScope& scope, const Streams& streams) {

@@ -4,6 +4,7 @@
 #include "cli/config_loading.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/remote_scope.hpp"
+#include "cli/text_table.hpp"
 #include "service/rehearsal.hpp"
 #include "service/storage.hpp"
 
@@ -115,8 +116,7 @@ ExitCode reload_command(const RemoteScope& scope, bool force, const Streams& str
     report["warnings"] = response.warnings;
     report["reassigned_groups"] = nullptr;
     if (response.reassigned_groups >= 0) report["reassigned_groups"] = response.reassigned_groups;
-    streams.out << report.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-                << "\n";
+    print_json(report, streams.out);
     return ExitCode::ok;
   }
   print_warnings({response.warnings.begin(), response.warnings.end()}, streams);

@@ -209,8 +209,7 @@ ExitCode show_command(const ConfigSource& source, bool json, const Streams& stre
   hide_secrets(all["settings"]);
   hide_secrets(all["options"]);
   if (json) {
-    streams.out << all.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-                << "\n";
+    print_json(all, streams.out);
     return ExitCode::ok;
   }
   if (!config.has_defaults) {

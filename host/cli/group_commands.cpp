@@ -150,9 +150,7 @@ ExitCode group_delete_command(const RemoteScope& scope, const std::string& id,
   const auto removed = remove(*client, id);
   if (!removed) return complain(removed.error(), streams);
   if (scope.json) {
-    const nlohmann::ordered_json json{{"deleted", id}};
-    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-                << "\n";
+    print_json({{"deleted", id}}, streams.out);
   } else {
     streams.out << "deleted group '" << printable(id) << "'\n";
   }

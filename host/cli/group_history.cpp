@@ -30,20 +30,10 @@ std::string time_to_settle(const PastRebalance& entry, bool is_newest) {
   return std::to_string(*entry.settled_ms - entry.at_ms) + " ms";
 }
 
-// Prints one row for each pair of members.
 void print_past_moves(const PastRebalance& entry, std::ostream& out) {
   if (entry.move_count.value_or(0) == 0) return;
-  std::map<std::pair<std::string, std::string>, PartitionsByTopic> pairs;
-  for (const auto& move : entry.moves) {
-    pairs[{move.from, move.to}][move.topic].push_back(move.partition);
-  }
-  TextTable table({{"FROM"}, {"TO"}, {entry.moves_tasks ? "TASKS" : "PARTITIONS"}});
-  for (auto& [members, partitions] : pairs) {
-    for (auto& [topic, numbers] : partitions) std::ranges::sort(numbers);
-    table.add({or_dash(members.first), or_dash(members.second), text_of(partitions)});
-  }
   out << "\nepoch " << entry.epoch << " at " << history_time(entry.at_ms) << "\n";
-  if (!pairs.empty()) table.print(out);
+  print_moves(entry.moves, entry.moves_tasks, out);
   const auto omitted = *entry.move_count - std::ssize(entry.moves);
   if (omitted > 0) out << "moves not listed: " << omitted << "\n";
 }
@@ -99,9 +89,7 @@ ExitCode group_history_command(const RemoteScope& scope, const std::string& id, 
   const auto group = inspect_group(*client, id, {.history = true});
   if (!group) return complain(history_failure(*client, id, group.error()), streams);
   if (scope.json) {
-    const nlohmann::ordered_json json = group->history;
-    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-                << "\n";
+    print_json(group->history, streams.out);
   } else {
     print_history(group->history, with_moves, streams.out);
   }

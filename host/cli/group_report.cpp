@@ -36,10 +36,6 @@ void add_rows(Json& json, const std::string& name, const std::vector<Row>& rows,
   for (const Row& row : rows) json[name].push_back(row);
 }
 
-void print_json(const Json& json, std::ostream& out) {
-  out << json.dump(2, ' ', false, Json::error_handler_t::replace) << "\n";
-}
-
 template <class Number>
 std::string number_text(const std::optional<Number>& number) {
   return number ? std::to_string(*number) : "-";
@@ -159,20 +155,9 @@ void print_balance(const RebalanceReport& report, std::ostream& out) {
   table.print(out);
 }
 
-// Prints one row for each pair of members.
 void print_moves(const RebalanceReport& report, std::ostream& out) {
   if (report.moves.empty()) return;
-  std::map<std::pair<std::string, std::string>, PartitionsByTopic> pairs;
-  for (const auto& move : report.moves) {
-    pairs[{move.from, move.to}][move.topic].push_back(move.partition);
-  }
-  TextTable table({{"FROM"}, {"TO"}, {report.group.type == "streams" ? "TASKS" : "PARTITIONS"}});
-  for (auto& [members, partitions] : pairs) {
-    for (auto& [topic, numbers] : partitions) std::ranges::sort(numbers);
-    table.add({or_dash(members.first), or_dash(members.second), text_of(partitions)});
-  }
-  out << "\n";
-  table.print(out);
+  host::print_moves(report.moves, report.group.type == "streams", out << "\n");
   const auto omitted = report.move_count - std::ssize(report.moves);
   if (omitted > 0) out << "and " << omitted << " more moves\n";
 }
@@ -294,6 +279,18 @@ void print_offsets(const GroupDescription& description, Form form, std::ostream&
   Json json = description.group;
   add_rows(json, "offsets", description.offsets, description.offsets_unknown);
   print_json(json, out);
+}
+
+void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks,
+                 std::ostream& out) {
+  std::map<std::pair<std::string, std::string>, PartitionsByTopic> pairs;
+  for (const auto& move : moves) pairs[{move.from, move.to}][move.topic].push_back(move.partition);
+  TextTable table({{"FROM"}, {"TO"}, {of_tasks ? "TASKS" : "PARTITIONS"}});
+  for (auto& [members, partitions] : pairs) {
+    for (auto& [topic, numbers] : partitions) std::ranges::sort(numbers);
+    table.add({or_dash(members.first), or_dash(members.second), text_of(partitions)});
+  }
+  if (!pairs.empty()) table.print(out);
 }
 
 }  // namespace muster::host

@@ -9,6 +9,8 @@ namespace muster::host {
 [[nodiscard]] std::string text_of(const PartitionsByTopic& partitions);
 // "active 0 0-1; standby 1 2"
 [[nodiscard]] std::string tasks_text(const TaskRows& tasks);
+// Prints one row for each pair of members.
+void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks, std::ostream& out);
 
 void print(const std::vector<GroupRow>& groups, Form form, std::ostream& out);
 void print(const GroupDescription& description, Form form, std::ostream& out);

@@ -107,10 +107,13 @@ void print_reset_json(const ResetPlan& plan, const std::string& time, bool execu
                        {"clamped", json_or_null(clamped_to(row))},
                        {"error", json_or_null(row.error)}});
   }
-  const nlohmann::ordered_json json{{"id", plan.group.id},        {"type", plan.group.type},
-                                    {"dry_run", !executed},       {"new_group", plan.is_new},
-                                    {"time", json_or_null(time)}, {"offsets", std::move(offsets)}};
-  out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) << "\n";
+  print_json({{"id", plan.group.id},
+              {"type", plan.group.type},
+              {"dry_run", !executed},
+              {"new_group", plan.is_new},
+              {"time", json_or_null(time)},
+              {"offsets", std::move(offsets)}},
+             out);
 }
 
 void print_reset_table(const ResetPlan& plan, std::ostream& out) {

@@ -6,6 +6,7 @@
 #include "author/store_check/store_check.hpp"
 #include "cli/assign_report.hpp"
 #include "cli/plugin_lookup.hpp"
+#include "cli/text_table.hpp"
 #include "observe/valid_text.hpp"
 
 #include <muster/abi/store.h>
@@ -265,7 +266,7 @@ ExitCode plugin_check_command(const PluginCheckOptions& options, const Streams& 
                  {"exports", CheckJson::array()}};
   const ExitCode code = check_library(options, json, streams);
   if (options.json) {
-    streams.out << json.dump(2, ' ', false, CheckJson::error_handler_t::replace) << "\n";
+    print_json(json, streams.out);
   }
   return code;
 }

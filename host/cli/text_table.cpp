@@ -1,5 +1,7 @@
 #include "cli/text_table.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 #include <ostream>
 
@@ -41,6 +43,10 @@ void TextTable::print(std::ostream& out) const {
   };
   print_row(titles);
   for (const auto& row : rows_) print_row(row);
+}
+
+void print_json(const nlohmann::ordered_json& json, std::ostream& out) {
+  out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) << "\n";
 }
 
 }  // namespace muster::host

@@ -3,6 +3,8 @@
 
 #include "observe/valid_text.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <iosfwd>
 #include <string>
 #include <string_view>
@@ -20,6 +22,9 @@ struct Column {
 [[nodiscard]] inline std::string or_dash(const std::string& text) {
   return text.empty() ? "-" : text;
 }
+
+// What --json prints in place of tables.
+void print_json(const nlohmann::ordered_json& json, std::ostream& out);
 
 class TextTable {
  public:

@@ -243,10 +243,8 @@ ExitCode create_topic_command(const RemoteScope& scope, const NewTopic& topic,
   const auto created = create(*client, topic);
   if (!created) return complain(created.error(), streams);
   if (scope.json) {
-    const nlohmann::ordered_json json{
-        {"name", created->name}, {"id", created->id}, {"partitions", created->partitions}};
-    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-                << "\n";
+    print_json({{"name", created->name}, {"id", created->id}, {"partitions", created->partitions}},
+               streams.out);
     return ExitCode::ok;
   }
   streams.out << "created topic '" << printable(created->name) << "' with " << created->partitions
@@ -280,10 +278,7 @@ ExitCode add_partitions_command(const RemoteScope& scope, const std::string& nam
   const auto before = add_partitions(*client, name, total);
   if (!before) return complain(before.error(), streams);
   if (scope.json) {
-    const nlohmann::ordered_json json{
-        {"name", name}, {"partitions", total}, {"added", total - *before}};
-    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-                << "\n";
+    print_json({{"name", name}, {"partitions", total}, {"added", total - *before}}, streams.out);
   } else {
     streams.out << "topic '" << printable(name) << "' now has " << total
                 << " partitions instead of " << *before << "\n";
@@ -298,9 +293,7 @@ ExitCode delete_topic_command(const RemoteScope& scope, const std::string& name,
   const auto removed = remove_topic(*client, name);
   if (!removed) return complain(removed.error(), streams);
   if (scope.json) {
-    const nlohmann::ordered_json json{{"deleted", name}};
-    streams.out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-                << "\n";
+    print_json({{"deleted", name}}, streams.out);
   } else {
     streams.out << "deleted topic '" << printable(name) << "'\n";
   }

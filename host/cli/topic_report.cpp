@@ -87,7 +87,7 @@ void print(const std::vector<TopicRow>& topics, Form form, std::ostream& out) {
   if (form == Form::json) {
     Json json = Json::array();
     for (const TopicRow& topic : topics) json.push_back(json_of(topic));
-    out << json.dump(2, ' ', false, Json::error_handler_t::replace) << "\n";
+    print_json(json, out);
     return;
   }
   if (topics.empty()) {
@@ -104,7 +104,7 @@ void print(const std::vector<TopicRow>& topics, Form form, std::ostream& out) {
 
 void print(const TopicDescription& description, TopicForm form, std::ostream& out) {
   if (form.form == Form::json) {
-    out << json_of(description).dump(2, ' ', false, Json::error_handler_t::replace) << "\n";
+    print_json(json_of(description), out);
     return;
   }
   const TopicRow& topic = description.topic;

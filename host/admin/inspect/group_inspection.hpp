@@ -16,12 +16,7 @@ class Client;
 
 // A string that is unknown or does not apply is empty.
 struct PastRebalance {
-  struct Move {
-    std::string topic;  // or the sub-topology, if `moves_tasks` is set
-    std::int32_t partition = 0;
-    std::string from;
-    std::string to;
-  };
+  using Move = RebalanceReport::Move;
 
   std::int64_t at_ms = 0;
   std::optional<std::int64_t> settled_ms;
