@@ -262,6 +262,7 @@ LoadResult Life::load() {
         life.keep_unknown(record);
       } else {
         wrong = life.replay(sequence, owner, false, record);
+        life.owner_changes_.clear();  // a load reports none, and the list is searched linearly
       }
     }
   } replay{*this, {}};
@@ -271,7 +272,6 @@ LoadResult Life::load() {
     return space.store->load(space.store_self, to_abi(std::string_view(space.name)), shard, epoch,
                              &sink, error.sink());
   });
-  owner_changes_.clear();
   if (code != MUSTER_OK) return {code, "the store could not load the shard: " + error.text()};
   if (!replay.wrong.empty()) return {MUSTER_CORRUPT, std::move(replay.wrong)};
   own_unknown();
