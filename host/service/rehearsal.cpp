@@ -10,6 +10,8 @@
 #include <base/durable_file.hpp>
 #include <base/temporary_directory.hpp>
 
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <memory>
 #include <span>
@@ -140,10 +142,16 @@ bool fails_by_configuration(const HostConfig& config) {
   rehearsal.scratch = (*scratch)->path();
   rehearsal.repeats_start = true;
   if (rehearse_in(rehearsal, config, std::move(*composition)).empty()) return false;
-  // The temporary directory may be on the full disk that made the start fail. The plugins write
-  // much less than this when they start.
+  // The rehearsal may lack the descriptors or the disk space that the start lacked. It needs much
+  // less than this.
+  constexpr rlim_t descriptors = 256;
   const std::string probe(std::size_t{1} << 20, 'x');
-  return base::replace_file(rehearsal.scratch / ".probe", probe).has_value();
+  const auto allows = [](auto resource, rlim_t amount) {
+    rlimit limit{};
+    return ::getrlimit(resource, &limit) == 0 && limit.rlim_cur >= amount;
+  };
+  return allows(RLIMIT_NOFILE, descriptors) && allows(RLIMIT_FSIZE, probe.size()) &&
+         base::replace_file(rehearsal.scratch / ".probe", probe).has_value();
 }
 
 }  // namespace muster::host
