@@ -1,6 +1,7 @@
 // What only a group's coordinator knows, read with Muster's InspectGroups request. One thread.
 #pragma once
 
+#include "admin/inspect/descriptions.hpp"
 #include "admin/inspect/failure.hpp"
 
 #include <cstdint>

@@ -1,9 +1,7 @@
 // Fencing of offsets. [shard]
 #include "facet.hpp"
 
-#include <muster/protocol/errors.hpp>
-#include <muster/protocol/messages/offset_commit_request.hpp>
-#include <muster/protocol/messages/txn_offset_commit_request.hpp>
+#include <common/commit_checks.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -12,25 +10,6 @@ namespace muster::consumer {
 namespace {
 
 using protocol::Error;
-
-constexpr std::int16_t member_epoch_version = 9;         // of OffsetCommit
-constexpr std::int16_t transactional_epoch_version = 6;  // of TxnOffsetCommit
-
-bool is_transactional(const sdk::Commit& commit) {
-  return commit.api_key() == protocol::TxnOffsetCommitRequest::api_key;
-}
-
-bool names_nobody(const sdk::Commit& commit) {
-  return commit.epoch() == -1 && commit.member().empty() && !commit.instance();
-}
-
-// Classic members, and transactions of older producers, know no member epochs.
-Error stale(const sdk::Commit& commit, const Member& member) {
-  const bool knows_epochs =
-      !member.metadata.classic &&
-      (!is_transactional(commit) || commit.version() >= transactional_epoch_version);
-  return knows_epochs ? Error::stale_member_epoch : Error::illegal_generation;
-}
 
 TopicId id_of(const Context& context, const sdk::TopicPartition& at) {
   if (!at.topic_id.is_zero()) return TopicId::of(at.topic_id);
@@ -49,17 +28,16 @@ bool has_held_since(const Context& context, const sdk::Commit& commit, const Mem
 }
 
 Error check(const Context& context, const Group& group, const sdk::Commit& commit) {
-  if (commit.epoch() < 0 && group.members().empty()) return Error::none;
-  if (is_transactional(commit) && names_nobody(commit)) return Error::none;
+  if (groups::needs_no_member(commit, group.members().empty())) return Error::none;
   const Member* member = group.find_member(commit.member());
   if (member == nullptr) return Error::unknown_member_id;
-  if (!is_transactional(commit) && !member->metadata.classic &&
-      commit.version() < member_epoch_version) {
+  const bool has_epochs = !member->metadata.classic && groups::knows_epochs(commit);
+  if (!has_epochs && !member->metadata.classic && !groups::is_transactional(commit)) {
     return Error::unsupported_version;
   }
   if (commit.epoch() == member->current.epoch) return Error::none;
   if (commit.epoch() > member->current.epoch || !has_held_since(context, commit, *member)) {
-    return stale(commit, *member);
+    return has_epochs ? Error::stale_member_epoch : Error::illegal_generation;
   }
   return Error::none;
 }

@@ -20,14 +20,7 @@ using MemberValue = protocol::ConsumerGroupMemberMetadataValue;
 using TargetValue = protocol::ConsumerGroupTargetAssignmentMemberValue;
 
 std::vector<CurrentValue::TopicPartitions> with_epochs(const AssignedPartitions& partitions) {
-  auto topics = to_grouped<CurrentValue::TopicPartitions>(partitions);
-  auto next = partitions.begin();
-  for (auto& topic : topics) {
-    auto& epochs = topic.assignment_epochs.emplace();
-    epochs.reserve(topic.partitions.size());
-    for (std::size_t i = 0; i < topic.partitions.size(); ++i) epochs.push_back((next++)->epoch);
-  }
-  return topics;
+  return groups::with_epochs(to_grouped<CurrentValue::TopicPartitions>(partitions), partitions);
 }
 
 MemberValue::ClassicMemberMetadata to_value(const ClassicMemberMetadata& classic) {

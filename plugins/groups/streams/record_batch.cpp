@@ -23,14 +23,7 @@ using TargetKey = protocol::StreamsGroupTargetAssignmentMemberKey;
 using TargetMetadataKey = protocol::StreamsGroupTargetAssignmentMetadataKey;
 
 std::vector<CurrentValue::TaskIds> with_epochs(const ActiveTasks& tasks) {
-  auto out = to_grouped<CurrentValue::TaskIds>(tasks);
-  auto next = tasks.begin();
-  for (auto& group : out) {
-    auto& epochs = group.assignment_epochs.emplace();
-    epochs.reserve(group.partitions.size());
-    for (std::size_t i = 0; i < group.partitions.size(); ++i) epochs.push_back((next++)->epoch);
-  }
-  return out;
+  return groups::with_epochs(to_grouped<CurrentValue::TaskIds>(tasks), tasks);
 }
 
 std::vector<CurrentValue::TaskIds> without_epochs(const Tasks& tasks) {

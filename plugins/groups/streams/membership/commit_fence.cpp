@@ -1,8 +1,7 @@
 // Fencing of offsets. Pure, any thread.
 #include "membership/commit_fence.hpp"
 
-#include <muster/protocol/messages/offset_commit_request.hpp>
-#include <muster/protocol/messages/txn_offset_commit_request.hpp>
+#include <common/commit_checks.hpp>
 
 #include <algorithm>
 
@@ -10,24 +9,6 @@ namespace muster::streams {
 namespace {
 
 using protocol::Error;
-
-constexpr std::int16_t member_epoch_version = 9;         // of OffsetCommit
-constexpr std::int16_t transactional_epoch_version = 6;  // of TxnOffsetCommit
-
-bool is_transactional(const sdk::Commit& commit) {
-  return commit.api_key() == protocol::TxnOffsetCommitRequest::api_key;
-}
-
-bool names_nobody(const sdk::Commit& commit) {
-  return commit.epoch() == -1 && commit.member().empty() && !commit.instance();
-}
-
-// Transactions of older producers know no member epochs.
-Error stale(const sdk::Commit& commit) {
-  const bool knows_epochs =
-      !is_transactional(commit) || commit.version() >= transactional_epoch_version;
-  return knows_epochs ? Error::stale_member_epoch : Error::illegal_generation;
-}
 
 // Whether the member has run the task that reads the partition since the epoch.
 bool has_run_since(const Group& group, const CurrentAssignment& current, std::int32_t epoch,
@@ -52,18 +33,17 @@ bool may_commit_at(const Group& group, const CurrentAssignment& current,
 }  // namespace
 
 protocol::Error check_commit(const Group& group, const sdk::Commit& commit) {
-  if (commit.epoch() < 0 && group.members().empty()) return Error::none;
-  if (is_transactional(commit) && names_nobody(commit)) return Error::none;
+  if (groups::needs_no_member(commit, group.members().empty())) return Error::none;
   const Member* member = group.find_member(commit.member());
   if (member == nullptr) return Error::unknown_member_id;
   // A classic member has a generation instead of an epoch, in any version of the request.
   if (classic_of(*member) != nullptr) {
     return may_commit_at(group, member->current, commit) ? Error::none : Error::illegal_generation;
   }
-  if (!is_transactional(commit) && commit.version() < member_epoch_version) {
-    return Error::unsupported_version;
-  }
-  return may_commit_at(group, member->current, commit) ? Error::none : stale(commit);
+  const bool has_epochs = groups::knows_epochs(commit);
+  if (!has_epochs && !groups::is_transactional(commit)) return Error::unsupported_version;
+  if (may_commit_at(group, member->current, commit)) return Error::none;
+  return has_epochs ? Error::stale_member_epoch : Error::illegal_generation;
 }
 
 protocol::Error check_fetch(const Group& group, const sdk::Fetcher& who) {

@@ -15,6 +15,17 @@
 
 namespace muster::groups {
 
+// Gives each partition of `grouped` the epoch of its entry. Both are in the same order.
+template <class Grouped>
+std::vector<Grouped> with_epochs(std::vector<Grouped> grouped, const auto& entries) {
+  auto next = entries.begin();
+  for (Grouped& one : grouped) {
+    for (auto& epoch : one.assignment_epochs.emplace(one.partitions.size()))
+      epoch = (next++)->epoch;
+  }
+  return grouped;
+}
+
 class RecordBatch {
  public:
   struct Entry {
