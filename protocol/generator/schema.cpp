@@ -1,6 +1,8 @@
 // Reads a schema file and checks what the emitters rely on.
 #include "schema.hpp"
 
+#include "expressions.hpp"
+
 #include "names.hpp"
 
 #include <nlohmann/json.hpp>
@@ -40,18 +42,9 @@ Versions versions_of(const Json& json, const char* key) {
 std::size_t minimal_size(const Message& message, const Field& field) {
   const bool ever_flexible = !(field.flexible & field.versions).empty();
   if (field.array || field.kind == Kind::bytes) return ever_flexible ? 1 : 4;
-  switch (field.kind) {
-    case Kind::boolean:
-    case Kind::int8: return 1;
-    case Kind::int16:
-    case Kind::uint16: return 2;
-    case Kind::int32: return 4;
-    case Kind::int64:
-    case Kind::float64: return 8;
-    case Kind::uuid: return 16;
-    case Kind::string: return ever_flexible ? 1 : 2;
-    default: return field.optional() ? 1 : message.find(field.struct_name).minimal_size;
-  }
+  if (const auto size = fixed_size(field)) return *size;
+  if (field.kind == Kind::string) return ever_flexible ? 1 : 2;
+  return field.optional() ? 1 : message.find(field.struct_name).minimal_size;
 }
 
 // Walks a schema depth first, so that each struct is finished before it is used.
