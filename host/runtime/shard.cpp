@@ -138,12 +138,6 @@ void Shard::visit(std::function<void(Life*)> then) {
   queue.push(Lane::ordinary, [this, tell = std::move(then)] { tell(serving()); });
 }
 
-void Shard::count_groups(std::function<void(GroupCounts)> then) {
-  visit([tell = std::move(then)](Life* life) {
-    tell(life ? count_groups_of(*life) : GroupCounts());
-  });
-}
-
 Buffer Shard::digest(std::int32_t part) {
   BytesCollector out;
   if (!life_) return {};

@@ -53,10 +53,8 @@ class Shard final : private ShardCore {
   }
   std::uint64_t epoch() const { return epoch_.load(std::memory_order_acquire); }
 
-  // `then` runs in the shard's turn after all that is queued now. It gets null, or no counts,
-  // unless the shard is active.
+  // `then` runs in the shard's turn after all that is queued now. It gets null if it is not active.
   void visit(std::function<void(Life*)> then);
-  void count_groups(std::function<void(GroupCounts)> then);
 
   // Text of the digest part of every protocol, for tests. In the shard's turn or when idle.
   Buffer digest(std::int32_t part);

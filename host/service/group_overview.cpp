@@ -55,8 +55,9 @@ void GroupOverview::count() {
     counts_->answers = 0;
   }
   for (std::uint32_t i = 0; i < space_.size(); ++i) {
-    space_.shard(i).count_groups(
-        [counts = counts_, round, i](GroupCounts of) { counts->keep(round, i, std::move(of)); });
+    space_.shard(i).visit([counts = counts_, round, i](Life* life) {
+      counts->keep(round, i, life != nullptr ? count_groups_of(*life) : GroupCounts());
+    });
   }
   const GroupCounts now = counts_->sum();
   std::map<std::string, std::uint64_t> by_type;
