@@ -12,17 +12,6 @@ function(muster_plugin_library name)
   target_compile_options(${name} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
 endfunction()
 
-# muster_unity_by_folder(TARGET): a unity build compiles each folder of the target as one file.
-function(muster_unity_by_folder target)
-  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
-  get_target_property(sources ${target} SOURCES)
-  foreach(source IN LISTS sources)
-    cmake_path(GET source PARENT_PATH folder)
-    cmake_path(GET folder FILENAME group)
-    set_source_files_properties("${source}" PROPERTIES UNITY_GROUP "${group}")
-  endforeach()
-endfunction()
-
 # muster_host_library([USES FOLDER...] [PUBLIC LIBRARY...] [PRIVATE LIBRARY...]): builds this folder of
 # host/ and its subfolders as muster_host_FOLDER. It can include only its own headers and those that
 # USES leads to, because host/ is on no include path: each library exports a directory that holds
@@ -42,7 +31,6 @@ function(muster_host_library)
 
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
   add_library(${name} STATIC ${sources})
-  muster_unity_by_folder(${name})
   target_include_directories(${name} PUBLIC "${CMAKE_CURRENT_BINARY_DIR}/include")
   target_compile_definitions(${name} PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")
   target_link_libraries(${name}

@@ -6,6 +6,7 @@ find_package(Threads REQUIRED)
 find_path(XXHASH_INCLUDE xxhash.h REQUIRED)
 find_library(XXHASH_LIBRARY xxhash REQUIRED)
 
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 48)  # each batch parses the same headers again
 foreach(folder config observe runtime plugins dispatch net service admin author cli)
   add_subdirectory(${folder})
 endforeach()

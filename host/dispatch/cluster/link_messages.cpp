@@ -6,7 +6,7 @@
 namespace muster::host {
 namespace {
 
-constexpr bool compact = true;
+constexpr bool compact_fields = true;
 constexpr std::size_t usual_field_bytes = 256;
 
 template <class Enum>
@@ -25,14 +25,14 @@ class FieldWriter {
   void write(std::int32_t value) { out_.write_int32(value); }
   void write(std::uint32_t value) { out_.write_uint32(value); }
   void write(std::uint64_t value) { out_.write_int64(static_cast<std::int64_t>(value)); }
-  void write(Bytes bytes) { out_.write_bytes(bytes, compact); }
+  void write(Bytes bytes) { out_.write_bytes(bytes, compact_fields); }
   void write(muster_bytes bytes) { write(from_abi(bytes)); }
   void write(std::string_view text) { write(protocol::as_bytes(text)); }
   void write(muster_str text) {
-    text.data == nullptr ? out_.write_null_count(compact) : write(from_abi(text));
+    text.data == nullptr ? out_.write_null_count(compact_fields) : write(from_abi(text));
   }
   void write(const std::vector<LinkStatus::Entry>& entries) {
-    out_.write_count(entries.size(), compact);
+    out_.write_count(entries.size(), compact_fields);
     for (const auto& one : entries) (*this)(one.space, one.shard, one.epoch, one.is_active);
   }
 
@@ -55,16 +55,16 @@ class FieldReader {
   void read(std::int32_t& value) { value = in_.read_int32(); }
   void read(std::uint32_t& value) { value = in_.read_uint32(); }
   void read(std::uint64_t& value) { value = static_cast<std::uint64_t>(in_.read_int64()); }
-  void read(Bytes& bytes) { bytes = in_.read_bytes(compact); }
-  void read(muster_bytes& bytes) { bytes = to_abi(Bytes(in_.read_bytes(compact))); }
-  void read(std::string_view& text) { text = protocol::as_text(in_.read_bytes(compact)); }
+  void read(Bytes& bytes) { bytes = in_.read_bytes(compact_fields); }
+  void read(muster_bytes& bytes) { bytes = to_abi(Bytes(in_.read_bytes(compact_fields))); }
+  void read(std::string_view& text) { text = protocol::as_text(in_.read_bytes(compact_fields)); }
   void read(muster_str& text) {
-    const auto bytes = in_.read_nullable_bytes(compact);
+    const auto bytes = in_.read_nullable_bytes(compact_fields);
     text = bytes ? to_abi(protocol::as_text(*bytes)) : muster_str{nullptr, 0};
   }
   void read(std::vector<LinkStatus::Entry>& entries) {
     constexpr std::size_t least_entry_bytes = 14;
-    entries.resize(static_cast<std::size_t>(in_.read_count(compact, least_entry_bytes)));
+    entries.resize(static_cast<std::size_t>(in_.read_count(compact_fields, least_entry_bytes)));
     for (auto& one : entries) (*this)(one.space, one.shard, one.epoch, one.is_active);
   }
 
@@ -129,7 +129,7 @@ Buffer encode_link_response(std::uint64_t number, const Answer& answer) {
     out.reserve(most_header_bytes + size);
     out.write_int8(static_cast<std::int8_t>(LinkMessage(LinkResponse{}).index()));
     FieldWriter{out}(number, kind);
-    out.write_count(size, compact);
+    out.write_count(size, compact_fields);
     out.write_raw(answer.body);
     for (const muster_bytes& part : answer.shared.parts()) out.write_raw(from_abi(part));
   }

@@ -14,7 +14,6 @@ namespace muster::upstream_offsets {
 
 namespace {
 
-using offsets::encode_body;
 using Immediate = std::optional<protocol::Buffer>;
 
 // The first version of TxnOffsetCommit that can name the placeholder.

@@ -6,7 +6,6 @@ list(FILTER sources EXCLUDE REGEX "/plugin\\.cpp$")
 muster_plugin_library(kafka_store ${sources})
 target_include_directories(kafka_store PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
 target_link_libraries(kafka_store PUBLIC muster_upstream muster::protocol Threads::Threads)
-muster_unity_by_folder(kafka_store)
 
 muster_add_plugin(kafka
   ID org.muster.store.kafka

@@ -21,7 +21,9 @@ class GroupReadings : public ::testing::Test {
   }
   GroupCounts count() {
     GroupCounts out;
-    rig.shard().count_groups([&](GroupCounts counts) { out = std::move(counts); });
+    rig.shard().visit([&](host::Life* life) {
+      out = life != nullptr ? host::count_groups_of(*life) : GroupCounts();
+    });
     return out;
   }
   void own(const std::string& group, const std::string& state) {

@@ -29,12 +29,12 @@ using Resource = IncrementalAlterConfigsRequest::AlterConfigsResource;
 using Verdict = std::expected<void, TopicFault>;
 
 // Kafka's AlterConfigOp.OpType.
-enum class Operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
+enum class ConfigOperation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
 constexpr std::size_t most_value_bytes = 32767;
 
-Operation operation(const Config& config) {
-  return static_cast<Operation>(config.config_operation);
+ConfigOperation operation(const Config& config) {
+  return static_cast<ConfigOperation>(config.config_operation);
 }
 
 std::unexpected<TopicFault> fault(Error error, std::string why) {
@@ -47,7 +47,8 @@ Resource to_incremental(const AlterConfigsRequest::AlterConfigsResource& resourc
   out.resource_type = resource.resource_type;
   out.resource_name = resource.resource_name;
   for (const auto& config : resource.configs) {
-    out.configs.push_back({config.name, static_cast<std::int8_t>(Operation::set), config.value});
+    out.configs.push_back(
+        {config.name, static_cast<std::int8_t>(ConfigOperation::set), config.value});
   }
   return out;
 }
@@ -60,7 +61,7 @@ Verdict check_form(const Resource& resource) {
     if (!names.insert(config.name).second) {
       return fault(Error::invalid_request, "Error due to duplicate config keys");
     }
-    if (config.value || operation(config) == Operation::remove) continue;
+    if (config.value || operation(config) == ConfigOperation::remove) continue;
     if (!null_names.empty()) null_names += ", ";
     null_names += config.name;
   }
@@ -70,7 +71,7 @@ Verdict check_form(const Resource& resource) {
 
 // A list that is not set yet is edited from Kafka's default, whatever the broker's own is.
 Verdict edit_list(const Config& config, ConfigOverrides& configs) {
-  const bool appends = operation(config) == Operation::append;
+  const bool appends = operation(config) == ConfigOperation::append;
   if (!TopicConfig::is_list(config.name)) {
     return fault(Error::invalid_config,
                  sdk::text("Can't ", appends ? "APPEND" : "SUBTRACT", " to key ", config.name,
@@ -167,12 +168,12 @@ class Alteration {
 
   static Verdict apply(const Config& config, ConfigOverrides& configs) {
     switch (operation(config)) {
-      case Operation::set:
+      case ConfigOperation::set:
         configs.insert_or_assign(std::string(config.name), std::string(*config.value));
         return {};
-      case Operation::remove: configs.erase(std::string(config.name)); return {};
-      case Operation::append:
-      case Operation::subtract: break;
+      case ConfigOperation::remove: configs.erase(std::string(config.name)); return {};
+      case ConfigOperation::append:
+      case ConfigOperation::subtract: break;
     }
     return edit_list(config, configs);
   }
@@ -188,7 +189,8 @@ class Alteration {
 // else that it was asked to alter.
 bool stumbles(const Resource& resource) {
   return std::ranges::any_of(resource.configs, [](const Config& config) {
-    return operation(config) < Operation::set || operation(config) > Operation::subtract;
+    return operation(config) < ConfigOperation::set ||
+           operation(config) > ConfigOperation::subtract;
   });
 }
 

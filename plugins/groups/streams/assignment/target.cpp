@@ -31,7 +31,7 @@ void assign_nothing(Draft& draft, const Subject* subject) {
   draft.notes.held_back.clear();
 }
 
-Tasks to_tasks(const sdk::TaskView& view, sdk::TaskView::Indexes numbers) {
+Tasks tasks_at(const sdk::TaskView& view, sdk::TaskView::Indexes numbers) {
   Tasks out;
   out.reserve(numbers.size());
   const sdk::TaskView::Indexes first = view.task_first();
@@ -109,7 +109,7 @@ void Draft::write_targets(const sdk::TaskResult& result) {
   for (std::uint32_t member = 0; member < ids.size(); ++member) {
     const TaskNumbers& of = refined[member];
     set_target(ids[member],
-               {to_tasks(view, of.active), to_tasks(view, of.standby), to_tasks(view, of.warmup)});
+               {tasks_at(view, of.active), tasks_at(view, of.standby), tasks_at(view, of.warmup)});
   }
 }
 
