@@ -10,7 +10,7 @@ namespace muster::classic {
 namespace {
 
 // Before version 7 there is no null to say that no protocol was chosen.
-protocol::Buffer encode_message(protocol::JoinGroupResponse& response, std::int16_t version) {
+protocol::Buffer encode_join(protocol::JoinGroupResponse& response, std::int16_t version) {
   constexpr std::int16_t first_nullable_version = 7;
   const bool is_nullable = version >= first_nullable_version;
   if (!is_nullable && !response.protocol_name) response.protocol_name = std::string_view();
@@ -25,7 +25,7 @@ protocol::Buffer join_error(Error error, std::string_view member_id, std::int16_
   response.error_code = protocol::code(error);
   response.member_id = member_id;
   response.protocol_name.reset();
-  return encode_message(response, version);
+  return encode_join(response, version);
 }
 
 protocol::Buffer join_answer(const Joined& joined, std::int16_t version) {
@@ -47,7 +47,7 @@ protocol::Buffer join_answer(const Joined& joined, std::int16_t version) {
       if (const protocol::Buffer* metadata = member.metadata(protocol)) out.metadata = *metadata;
     });
   }
-  return encode_message(response, version);
+  return encode_join(response, version);
 }
 
 protocol::Buffer sync_error(Error error, std::int16_t version) {
