@@ -21,9 +21,9 @@ using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
 // A connection to 127.0.0.1 that reads until the other side closes.
-class Client {
+class HttpClient {
  public:
-  explicit Client(std::uint16_t port) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
+  explicit HttpClient(std::uint16_t port) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
     sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_port = htons(port);
@@ -31,9 +31,9 @@ class Client {
     connected_ =
         ::connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
   }
-  ~Client() { ::close(socket_); }
-  Client(const Client&) = delete;
-  Client& operator=(const Client&) = delete;
+  ~HttpClient() { ::close(socket_); }
+  HttpClient(const HttpClient&) = delete;
+  HttpClient& operator=(const HttpClient&) = delete;
 
   [[nodiscard]] bool connected() const { return connected_; }
   [[nodiscard]] bool has_input() const {
@@ -99,8 +99,8 @@ class AdminServerTest : public ::testing::Test {
     --scrapers_;
     return "metric 1\n";
   }
-  std::deque<Client> send_many(const std::string& path, std::size_t count) const {
-    std::deque<Client> clients;
+  std::deque<HttpClient> send_many(const std::string& path, std::size_t count) const {
+    std::deque<HttpClient> clients;
     while (clients.size() < count) clients.emplace_back(server_->port()).send(request(path));
     return clients;
   }
@@ -108,7 +108,7 @@ class AdminServerTest : public ::testing::Test {
     return "GET " + path + " HTTP/1.1\r\nHost: x\r\n" + fields + "Connection: close\r\n\r\n";
   }
   std::string exchange(std::string_view text) const {
-    const Client client(server_->port());
+    const HttpClient client(server_->port());
     client.send(text);
     return client.read_to_end();
   }
@@ -162,7 +162,7 @@ TEST_F(AdminServerTest, PipelinedRequestsOfOneConnectionAreAnsweredInOrder) {
 }
 
 TEST_F(AdminServerTest, GarbageClosesAndSilenceHoldsUpNobody) {
-  const Client silent(server_->port());
+  const HttpClient silent(server_->port());
   silent.send("GET /heal");
   EXPECT_THAT(exchange("\x01\x02\x03\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
   EXPECT_THAT(exchange("GET / HTTP/1.1\r\nX: " + std::string(20000, 'x')),
@@ -198,17 +198,19 @@ TEST_F(AdminServerTest, AHandlerThatThrowsGives500) {
 
 TEST_F(AdminServerTest, SlowRoutesFillTheirQueueAndDelayNoProbeScrapeOrFile) {
   const auto clients = send_many("/slow", AdminServer::most_route_requests + 1);
-  while (std::ranges::none_of(clients, &Client::has_input)) std::this_thread::yield();
+  while (std::ranges::none_of(clients, &HttpClient::has_input)) std::this_thread::yield();
   for (const char* path : {"/healthz", "/readyz", "/metrics", "/file"}) {
     EXPECT_THAT(get(path), StartsWith("HTTP/1.1 200 "));
   }
   EXPECT_THAT(get("/slow"), StartsWith("HTTP/1.1 503 "));
   // Idle connections replace each other, not those that wait for a handler.
-  std::deque<Client> idle;
+  std::deque<HttpClient> idle;
   while (idle.size() < 40) idle.emplace_back(server_->port());
   EXPECT_THAT(get("/healthz"), StartsWith("HTTP/1.1 200 "));
   release();
-  const auto served = [](const Client& client) { return client.read_to_end().ends_with("late\n"); };
+  const auto served = [](const HttpClient& client) {
+    return client.read_to_end().ends_with("late\n");
+  };
   EXPECT_EQ(std::ranges::count_if(clients, served), std::ssize(clients) - 1);
 }
 
@@ -217,13 +219,13 @@ TEST_F(AdminServerTest, ItClosesItsPortBeforeItWaitsForAHandler) {
   while (slow_calls_ == 0) std::this_thread::yield();
   const std::uint16_t port = server_->port();
   const std::jthread stopping([this] { server_.reset(); });
-  while (Client(port).connected()) std::this_thread::yield();
+  while (HttpClient(port).connected()) std::this_thread::yield();
   release();
   EXPECT_EQ(clients.front().read_to_end(), "");
 }
 
 TEST_F(AdminServerTest, ScrapesRunOneAtATimeAndEachUpdatesTheMetrics) {
-  for (const Client& client : send_many("/metrics", 6)) {
+  for (const HttpClient& client : send_many("/metrics", 6)) {
     EXPECT_THAT(client.read_to_end(), EndsWith("metric 1\n"));
   }
   EXPECT_EQ(updates_, 6);
@@ -272,7 +274,7 @@ TEST(AdminServer, ClosesItsPortWhenItGoes) {
   ASSERT_TRUE(server);
   const std::uint16_t port = (*server)->port();
   server->reset();
-  EXPECT_FALSE(Client(port).connected());
+  EXPECT_FALSE(HttpClient(port).connected());
 }
 
 }  // namespace
