@@ -2,21 +2,21 @@
 set(tests "${PROJECT_SOURCE_DIR}/tests")
 set(through_muster "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream} "${tests}/clients/kit.sh" {})
 
-add_test(NAME gateway.short COMMAND "${tests}/gateway/with-kafka.sh" 3.9.1 1 ${through_muster} librdkafka)
+add_test(NAME gateway.short COMMAND "${tests}/system/gateway/with-kafka.sh" 3.9.1 1 ${through_muster} librdkafka)
 set_tests_properties(gateway.short PROPERTIES LABELS gateway TIMEOUT 1200 SKIP_RETURN_CODE 77 COST 40)
 
 foreach(version 3.9.1 4.4.0)
-  add_test(NAME gateway.scenarios.${version} COMMAND "${tests}/gateway/with-kafka.sh" ${version} 3 ${through_muster} all)
+  add_test(NAME gateway.scenarios.${version} COMMAND "${tests}/system/gateway/with-kafka.sh" ${version} 3 ${through_muster} all)
   set_tests_properties(gateway.scenarios.${version} PROPERTIES
     LABELS "full;gateway" TIMEOUT 2400 SKIP_RETURN_CODE 77 RUN_SERIAL ON
     ENVIRONMENT "KIT_TOPOLOGY_DESCRIPTION=required;KIT_GATEWAY=1")
 endforeach()
 
-add_test(NAME gateway.example COMMAND "${tests}/gateway/with-kafka.sh" --secured 3.9.1 1
+add_test(NAME gateway.example COMMAND "${tests}/system/gateway/with-kafka.sh" --secured 3.9.1 1
   "${CMAKE_CURRENT_SOURCE_DIR}/example.sh" "$<TARGET_FILE:muster>")
 set_tests_properties(gateway.example PROPERTIES LABELS "full;gateway;security" TIMEOUT 1200 SKIP_RETURN_CODE 77)
 
-add_test(NAME gateway.assignor-inputs COMMAND "${tests}/gateway/with-kafka.sh" 3.9.1 3
+add_test(NAME gateway.assignor-inputs COMMAND "${tests}/system/gateway/with-kafka.sh" 3.9.1 3
   "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream} --set group.consumer.assignor.rack.aware=true
   --set group.consumer.assignors=uniform,lag-aware "${tests}/clients/kit.sh" {} assignor-inputs)
 set_tests_properties(gateway.assignor-inputs PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
