@@ -1,49 +1,56 @@
 // The options that the host itself declares, under Kafka's names.
 #include "config/options.hpp"
 
-#include <muster/sdk/options.hpp>
-
 namespace muster::host {
 namespace {
 
+constexpr std::int32_t config_type_boolean = 1;
+constexpr std::int32_t described_as_int = 3;
+constexpr std::int32_t config_type_long = 5;
+
+constexpr muster_option host_option(const char* name, std::int32_t config_type, const char* value,
+                                    const char* doc, const char* min = nullptr,
+                                    const char* max = nullptr) {
+  muster_option option{};
+  option.name = name;
+  option.type = config_type == config_type_boolean ? MUSTER_OPTION_BOOL : MUSTER_OPTION_INT64;
+  option.scope = MUSTER_OPTION_HOST;
+  option.config_type = config_type;
+  option.default_value = value;
+  option.min = min;
+  option.max = max;
+  option.doc = doc;
+  option.since = "0.1.0";
+  return option;
+}
+
 constexpr muster_option declared[] = {
-    sdk::long_option("connections.max.idle.ms")
-        .by_default("600000")
-        .doc("Connections that are idle for longer than this are closed. A negative value disables "
-             "the timeout.")
-        .since("0.1.0"),
-    sdk::bool_option("internal.topics.mirror")
-        .by_default("false")
-        .doc("Mirrors offset, group and transaction records to Kafka's internal topics, for tools.")
-        .since("0.1.0"),
-    sdk::int_option("max.connections")
-        .by_default("2147483647")
-        .range("1", "2147483647")
-        .doc("The maximum number of client connections. The open file limit may lower it. Further "
-             "connections are closed.")
-        .since("0.1.0"),
-    sdk::int_option("max.connections.per.ip")
-        .by_default("2147483647")
-        .range("1", "2147483647")
-        .doc("The maximum number of client connections from one IP address.")
-        .since("0.1.0"),
-    sdk::int_option("node.id")
-        .by_default("0")
-        .range("0", nullptr)
-        .doc("The broker id that this host reports to clients.")
-        .since("0.1.0"),
-    sdk::int_option("offsets.topic.num.partitions")
-        .by_default("50")
-        .range("1", "10000")
-        .doc("The number of shards that groups are distributed over. It cannot be changed for an "
-             "existing data directory.")
-        .since("0.1.0"),
-    sdk::int_option("socket.request.max.bytes")
-        .by_default("104857600")
-        .range("1024", nullptr)
-        .doc("The maximum request size in bytes. A connection that announces a larger request is "
-             "closed.")
-        .since("0.1.0"),
+    host_option(
+        "connections.max.idle.ms", config_type_long, "600000",
+        "Connections that are idle for longer than this are closed. A negative value disables "
+        "the timeout."),
+    host_option(
+        "internal.topics.mirror", config_type_boolean, "false",
+        "Mirrors offset, group and transaction records to Kafka's internal topics, for tools."),
+    host_option(
+        "max.connections", described_as_int, "2147483647",
+        "The maximum number of client connections. The open file limit may lower it. Further "
+        "connections are closed.",
+        "1", "2147483647"),
+    host_option("max.connections.per.ip", described_as_int, "2147483647",
+                "The maximum number of client connections from one IP address.", "1", "2147483647"),
+    host_option("node.id", described_as_int, "0",
+                "The broker id that this host reports to clients.", "0"),
+    host_option(
+        "offsets.topic.num.partitions", described_as_int, "50",
+        "The number of shards that groups are distributed over. It cannot be changed for an "
+        "existing data directory.",
+        "1", "10000"),
+    host_option(
+        "socket.request.max.bytes", described_as_int, "104857600",
+        "The maximum request size in bytes. A connection that announces a larger request is "
+        "closed.",
+        "1024"),
 };
 
 }  // namespace
