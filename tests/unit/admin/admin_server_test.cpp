@@ -86,7 +86,7 @@ class AdminServerTest : public ::testing::Test {
     EXPECT_TRUE(server);
     if (server) server_ = std::move(*server);
   }
-  ~AdminServerTest() override { release(); }
+  void TearDown() override { release(); }
 
   void release() {
     released_ = true;

@@ -123,8 +123,8 @@ TEST_F(Configured, ALibraryWithTheIdOfADefaultPluginTakesItsPlace) {
 }
 
 TEST_F(Configured, ListsThePluginsThatItNeedsWithoutLoadingThem) {
-  const std::string config = file(
-      "[[plugin]]\nid = 'org.example.absent'\n[[plugin]]\nname = 'memory'\nenabled = false\n");
+  const std::string config =
+      file("[[plugin]]\nid = 'org.example.absent'\n[[plugin]]\nname = 'memory'\nenabled = false\n");
   const Ran ran = muster({"config", "plugins", config, "--upstream", "k:9092", "--plugin", good_});
   EXPECT_THAT(ran.out, AllOf(HasSubstr("\norg.muster.broker.gateway\n"),
                              HasSubstr("\norg.example.absent\n"), HasSubstr("\n" + good_ + "\n"),
