@@ -4,7 +4,6 @@
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/coordinator_errors.hpp>
-#include <muster/sdk/failure.hpp>
 
 #include "acknowledging/share_acknowledge.hpp"
 #include "fetching/fetch_answer.hpp"

@@ -8,11 +8,8 @@
 #include "shard.hpp"
 
 namespace muster::share {
-namespace {
 
 using protocol::Error;
-
-}  // namespace
 
 // A share group commits no offsets.
 void Shard::check_commit(const sdk::Commit&, std::span<std::int16_t> errors, sdk::Decision&) const {

@@ -5,7 +5,6 @@
 #include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/coordinator_errors.hpp>
-#include <muster/sdk/failure.hpp>
 
 #include "membership/answer.hpp"
 #include "membership/describe.hpp"

@@ -5,8 +5,6 @@
 #include <common/member_order.hpp>
 
 #include <algorithm>
-#include <string>
-#include <vector>
 
 namespace muster::share {
 namespace {

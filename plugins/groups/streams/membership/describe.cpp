@@ -3,12 +3,9 @@
 
 #include <common/descriptions.hpp>
 #include <common/member_order.hpp>
-#include <muster/protocol/codec.hpp>
 
 #include <algorithm>
 #include <deque>
-#include <string>
-#include <vector>
 
 #include "membership/described.hpp"
 
