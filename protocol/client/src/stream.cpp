@@ -184,9 +184,10 @@ Io Stream::handshake() {
   if (result == 1) return {};
   const Io io = tls_failure(result);
   if (io.status == IoStatus::closed && SSL_is_server(tls_.get()) == 0) {
-    failure_ = {Cause::protocol,
-                "the server closed the connection during the handshake; check that the listener "
-                "uses TLS"};
+    // A balancer without backends does the same, so this may pass by itself.
+    failure_ = {Cause::unreachable,
+                "the server closed the connection during the handshake; check that it is up and "
+                "that the listener uses TLS"};
   }
   return io;
 }

@@ -52,6 +52,20 @@ std::optional<std::string> login_demand(const ServiceClient& upstream, const Set
   return std::nullopt;
 }
 
+// A plaintext listener closes the connection during the TLS handshake, as a balancer without
+// backends does. Only the former responds to ApiVersions, which is all that this sends.
+std::optional<std::string> plaintext_demand(const Settings& settings) {
+  constexpr std::chrono::milliseconds timeout{1'000};
+  client::ClientSettings plain;
+  plain.client_id = service_client_id;
+  for (const client::Address& server : settings.bootstrap) {
+    if (!client::Connection::open(server, plain, timeout, nullptr)) continue;
+    return sdk::text(server.text(), " does not use TLS, but upstream.security.protocol is ",
+                     client::name(settings.service.protocol));
+  }
+  return std::nullopt;
+}
+
 // Returns a message if a broker that accepts Muster's certificate refuses clients without one.
 std::optional<std::string> certificate_demand(const ServiceClient& upstream,
                                               const Settings& settings,
@@ -126,6 +140,8 @@ client::Routes::Refresh first_contact(ServiceClient& upstream, const Settings& s
     demand = certificate_demand(upstream, settings, **contact);
   } else if (contact.error().sent && !upstream.uses_sasl()) {
     demand = login_demand(upstream, settings);
+  } else if (contact.error().cause == client::Cause::unreachable && upstream.relay_tls()) {
+    demand = plaintext_demand(settings);
   }
   if (!demand) return contact;
   return std::unexpected(client::CallFailure{{client::Cause::settings, std::move(*demand)}});

@@ -272,7 +272,10 @@ void FakeCluster::serve(std::int32_t node, int socket, int connection) {
   };
   Session session{*this, state_, node};
   for (protocol::Buffer size(4); receive(size);) {
-    protocol::Buffer frame(protocol::Reader(size).read_uint32());
+    constexpr std::uint32_t frame_bytes_max = 100 << 20;  // which a TLS handshake exceeds
+    const std::uint32_t frame_bytes = protocol::Reader(size).read_uint32();
+    if (frame_bytes > frame_bytes_max) break;
+    protocol::Buffer frame(frame_bytes);
     if (!receive(frame)) break;
     const auto [key, version, correlation_id] = protocol::peek_request(frame).value();
     const std::int16_t flexible = protocol::find_api(key)->first_flexible_version;

@@ -121,6 +121,14 @@ TEST_F(GatewayLife, SaslMustBeOnBothSidesOrOnNeither) {
   EXPECT_THAT(gateway.start(), HasSubstr("the listener does not use SASL"));
 }
 
+TEST_F(GatewayLife, AClosedTlsHandshakeIsAwaitedUnlessTheListenerIsPlaintext) {
+  gateway.options.set("upstream.security.protocol", "SSL");
+  EXPECT_THAT(gateway.start(), HasSubstr("does not use TLS"));
+  fake.change([](State& state) { state.dropped = {{1, api::api_versions}}; });
+  ASSERT_EQ(gateway.start(), "");
+  EXPECT_TRUE(is_not_ready_for("closed the connection during the handshake"));
+}
+
 TEST_F(GatewayLife, OptionsThatTheProtocolWouldIgnoreAreRefused) {
   gateway.options.set("upstream.sasl.username", "muster");
   EXPECT_THAT(gateway.start(), HasSubstr("an upstream.sasl option is set"));
