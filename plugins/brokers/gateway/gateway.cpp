@@ -142,6 +142,7 @@ void Gateway::announce(const client::Topology& topology) {
       (void)host_.node_address(listener.name, node);
   }
   topics_->update(topology);
+  broker_watch_.update(topology);
 }
 
 void Gateway::report(const std::string& trouble) {
@@ -221,6 +222,7 @@ void Gateway::reload_secrets() {
 std::string Gateway::not_ready() const {
   const std::lock_guard lock(mutex_);
   if (!trouble_.empty()) return "the upstream is not available: " + trouble_;
+  if (std::string why = broker_watch_.trouble(); !why.empty()) return why;
   return acls_.ready() ? "" : "there is no usable copy of the upstream's ACLs; see the log";
 }
 

@@ -17,6 +17,7 @@
 
 #include "acls/upstream_acls.hpp"
 #include "relay/relay.hpp"
+#include "service/broker_watch.hpp"
 #include "service/offsets_guard.hpp"
 #include "service/service_client.hpp"
 #include "service/topic_watch.hpp"
@@ -90,6 +91,7 @@ class Gateway {
 
   OffsetsGuard offsets_guard_{host_};
   mutable ServiceClient upstream_;
+  BrokerWatch broker_watch_{host_, upstream_};
   UpstreamAcls acls_;
   Relay relay_;
 };

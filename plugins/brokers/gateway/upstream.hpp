@@ -20,6 +20,8 @@ namespace muster::gateway {
 // ACLs are destroyed, and callbacks that have not run by then are dropped.
 class Upstream {
  public:
+  static constexpr std::int64_t longest_keep_alive_ms = 60'000;
+
   virtual ~Upstream() = default;
 
   // Where to connect for `node`. For client::any_node, successive calls rotate over the brokers
@@ -35,6 +37,8 @@ class Upstream {
   // Muster's own certificate. Ask for each connection, since a reload replaces it.
   [[nodiscard]] virtual std::shared_ptr<const client::TlsContext> relay_tls() const = 0;
   [[nodiscard]] virtual bool uses_sasl() const = 0;
+  // How long a connection may be idle before it needs a request, lest the broker close it.
+  [[nodiscard]] virtual std::int64_t keep_alive_ms() const { return longest_keep_alive_ms; }
 
   // Reports a broker's true address from a relayed response. This is cheap if it is known.
   virtual void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) = 0;

@@ -118,7 +118,8 @@ Routes::Refresh Routes::adopt(const CallResult& result) {
   if (!result) return std::unexpected(result.error());
   const auto response = decode_response<protocol::MetadataResponse>(result, "a broker");
   if (!response) return std::unexpected(CallFailure{response.error()});
-  auto next = std::make_shared<const Topology>(to_topology(*response, topology().get()));
+  auto next = std::make_shared<Topology>(to_topology(*response, topology().get()));
+  next->source = result->node;
   if (next->brokers.empty()) {
     return std::unexpected(CallFailure{{Cause::unreachable, "the cluster lists no live broker"}});
   }

@@ -10,7 +10,7 @@
 namespace muster::gateway {
 namespace {
 
-constexpr std::int64_t link_idle_ms = 60'000;
+constexpr std::int64_t link_stall_ms = 60'000;
 constexpr std::int64_t link_linger_ms = 5'000;
 // Kafka closes a connection that sends a request after its session has expired.
 constexpr std::int64_t link_session_margin_ms = 10'000;
@@ -199,7 +199,7 @@ void Link::on_dialed(Dialer::Progress progress) {
   context_.connections.add(1);
   // Attaching again ends the interest in writability, which would cost a wake-up for each response.
   watch_->attach(stream_.descriptor());
-  watch_->set_timer(lingering_ ? link_linger_ms : link_idle_ms);
+  watch_->set_timer(lingering_ ? link_linger_ms : context_.upstream.keep_alive_ms());
   on_event(MUSTER_IO_WRITABLE);
 }
 
@@ -295,15 +295,16 @@ std::unique_ptr<LentResponse> Link::lend(client::Block block) {
 void Link::on_timer() {
   if (lingering_) return end();
   const std::int64_t idle_ms = now_ms() - active_ms_;
-  watch_->set_timer(idle_ms < link_idle_ms ? link_idle_ms - idle_ms : link_idle_ms);
-  if (idle_ms < link_idle_ms) return;
+  const std::int64_t interval_ms = context_.upstream.keep_alive_ms();
+  watch_->set_timer(idle_ms < interval_ms ? interval_ms - idle_ms : interval_ms);
+  if (idle_ms < interval_ms) return;
   if (pending_.empty() && requests_.empty()) {
     // The host can pass on a part of a config request after it has reported that the client is
     // gone. Such a link has no login to lose, and nothing else would end it.
     if (only_configs_) return end(false);
     const Outgoing fallback{protocol::api::api_versions, 0, std::nullopt, {}};
     if (may_keep_alive()) send(keep_alive_ ? keep_alive_->view() : fallback, std::nullopt);
-  } else if (!requests_.empty() || !pending_.front().answer) {
+  } else if (idle_ms >= link_stall_ms && (!requests_.empty() || !pending_.front().answer)) {
     context_.host.warn("closing a relayed connection: nothing has moved to or from ", peer_,
                        " for a minute");
     end();

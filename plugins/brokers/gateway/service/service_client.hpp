@@ -30,6 +30,7 @@ class ServiceClient final : public Upstream {
   // Until this is called, failures are only returned to the callers.
   void start_logging() { logging_ = true; }
   void replace(Secrets secrets);
+  void set_keep_alive_ms(std::int64_t interval_ms) { keep_alive_ms_ = interval_ms; }
   // Reports that a call went to the wrong leader or coordinator. The rate of refreshes is limited.
   void routes_are_stale();
   // Adds a call's result to the metrics.
@@ -39,6 +40,7 @@ class ServiceClient final : public Upstream {
   void connect_failed(const client::BrokerAddress& address, std::string_view why) override;
   [[nodiscard]] std::shared_ptr<const client::TlsContext> relay_tls() const override;
   [[nodiscard]] bool uses_sasl() const override { return uses_sasl_; }
+  [[nodiscard]] std::int64_t keep_alive_ms() const override { return keep_alive_ms_; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override;
   void topics_changed() override;
   void call(std::int32_t node, client::ClusterCall call, client::CallDone done) override;
@@ -58,6 +60,7 @@ class ServiceClient final : public Upstream {
   const sdk::Metric calls_, call_failures_, connect_failures_;
   mutable std::mutex mutex_;  // guards relay_tls_
   std::shared_ptr<const client::TlsContext> relay_tls_;
+  std::atomic<std::int64_t> keep_alive_ms_{longest_keep_alive_ms};
   std::atomic<bool> logging_{false};
   std::atomic<bool> follow_up_due_{false};
   std::atomic<bool> routes_stale_{false};

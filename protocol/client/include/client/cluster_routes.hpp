@@ -34,6 +34,7 @@ struct Topology {
   // The leader of the group's partition of __consumer_offsets, or -1.
   [[nodiscard]] std::int32_t coordinator_of(std::string_view group) const;
 
+  std::int32_t source = any_node;  // who responded; any_node for a bootstrap server
   std::string cluster_id;
   std::int32_t controller = -1;
   std::map<std::int32_t, Broker> brokers;  // those that are up

@@ -321,6 +321,17 @@ TEST_F(RelayLink, EachIdleMinuteRepeatsTheClientsApiVersionsRequest) {
   EXPECT_EQ(behind.body, Buffer{9});
 }
 
+TEST_F(RelayLink, AShortIdleLimitHastensKeepAlivesButNotTheEndOfASlowBroker) {
+  upstream.keep_alive_interval_ms = 5'000;
+  BrokerEnd end = connected();
+  host.advance(5'000);
+  EXPECT_EQ(end.receive().api_key, api::api_versions);
+  host.advance(55'000);
+  EXPECT_TRUE(end.is_quiet());
+  host.advance(5'000);
+  EXPECT_TRUE(end.is_closed());
+}
+
 TEST_F(RelayLink, ABrokerThatIgnoresAKeepAliveIsDisconnected) {
   BrokerEnd end = connected();
   host.advance(60'000);

@@ -61,6 +61,7 @@ struct FakeUpstream : Upstream {
   }
   std::shared_ptr<const client::TlsContext> relay_tls() const override { return nullptr; }
   bool uses_sasl() const override { return sasl; }
+  std::int64_t keep_alive_ms() const override { return keep_alive_interval_ms; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override {
     seen[node] = sdk::text(host, ":", port);
   }
@@ -83,6 +84,7 @@ struct FakeUpstream : Upstream {
   std::map<std::int32_t, std::shared_ptr<client::BrokerAddress>> nodes;
   std::ptrdiff_t turn = 0;
   bool sasl = false;
+  std::int64_t keep_alive_interval_ms = longest_keep_alive_ms;
   std::map<std::int32_t, std::string> failures;
   std::map<std::int32_t, std::string> seen;
   int topic_reports = 0;

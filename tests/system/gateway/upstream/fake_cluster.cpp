@@ -83,6 +83,8 @@ struct FakeCluster::Session {
     for (const auto& [id, broker] : cluster.brokers_) {
       if (state.fenced.contains(id)) continue;
       response.brokers.push_back({id, "127.0.0.1", broker.port});
+      if (state.advertised_ports.contains(id))
+        response.brokers.back().port = state.advertised_ports.at(id);
       if (state.racks.contains(id)) response.brokers.back().rack = state.racks.at(id);
     }
     const auto asked = read<protocol::MetadataRequest>().topics;

@@ -38,7 +38,8 @@ class FakeCluster {
     std::string id = "fake-cluster";
     std::map<std::string, Topic, std::less<>> topics;
     std::map<std::int32_t, std::string> racks;
-    std::set<std::int32_t> fenced;  // left out of Metadata responses
+    std::set<std::int32_t> fenced;                           // left out of Metadata responses
+    std::map<std::int32_t, std::uint16_t> advertised_ports;  // in place of the true ones
     std::int32_t coordinator = 1;
     std::map<std::int16_t, std::int16_t> newest;  // by API key
     std::string password;                         // if set, the listeners use SASL PLAIN

@@ -53,6 +53,20 @@ TEST_F(GatewayLife, AnUpstreamThatIsDownAtTheStartIsAwaited) {
   EXPECT_EQ(gateway.observed().metrics["muster_gateway_upstream_up"], 0);
 }
 
+TEST_F(GatewayLife, IsReadyOnlyWhileABrokerCanBeReachedAtItsAdvertisedAddress) {
+  fake.stop(2);
+  fake.stop(3);
+  const std::uint16_t closed = fake.address(2).port;
+  fake.change([&](State& state) { state.advertised_ports = {{1, closed}}; });
+  ASSERT_EQ(gateway.start(), "");
+  EXPECT_TRUE(
+      is_not_ready_for("no upstream broker can be reached at the address that it advertises"));
+  fake.start(3);
+  EXPECT_TRUE(becomes_ready());
+  fake.stop(3);
+  EXPECT_TRUE(is_not_ready_for("no upstream broker can be reached"));
+}
+
 TEST_F(GatewayLife, EveryBrokerGetsItsPortBeforeAClientAsks) {
   ASSERT_EQ(gateway.start(), "");
   fake.start(1001);
