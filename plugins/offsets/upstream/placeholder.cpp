@@ -64,13 +64,16 @@ void PlaceholderDraft::join() {
   set({Phase::joining, 0, progress().refusal});
   protocol::JoinGroupRequest request;
   request.group_id = group_;
-  request.session_timeout_ms = static_cast<std::int32_t>(turn_.plugin.session_timeout_ms());
+  OpenCall call = open(Purpose::join);
+  call.request = turn_.plugin.session_timeout.attempt();
+  request.session_timeout_ms =
+      static_cast<std::int32_t>(turn_.plugin.session_timeout.ms(call.request));
   request.rebalance_timeout_ms = rebalance_timeout_ms;
   request.group_instance_id = placeholder_instance;
   request.protocol_type = consumer_type;
   // The upstream cannot read empty metadata as a subscription, so it expires no topic's offsets.
   request.protocols.push_back({turn_.plugin.protocol_name, {}});
-  turn_.call(open(Purpose::join), request, join_version);
+  turn_.call(call, request, join_version);
   ++turn_.joins;
   turn_.plugin.metrics.joins.add(1);
 }
@@ -99,14 +102,14 @@ void PlaceholderDraft::give_up(std::string_view member_id, const sdk::Metric& re
 
 bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool is_wanted) {
   switch (call.purpose) {
-    case Purpose::join: return on_joined(reply);
+    case Purpose::join: return on_joined(call.request, reply);
     case Purpose::sync: return on_synced(reply);
     case Purpose::leave: return on_left(reply, is_wanted);
     default: on_heartbeat(call, reply); return true;
   }
 }
 
-bool PlaceholderDraft::on_joined(const Reply& reply) {
+bool PlaceholderDraft::on_joined(std::uint64_t attempt, const Reply& reply) {
   const auto joined = reply.decode<protocol::JoinGroupResponse>(join_version);
   if (error_of(joined) == code(Error::inconsistent_group_protocol) &&
       !membership().member_id.empty()) {
@@ -115,9 +118,18 @@ bool PlaceholderDraft::on_joined(const Reply& reply) {
     leave();
     return true;
   }
+  const SessionTimeout& timeout = turn_.plugin.session_timeout;
+  if (error_of(joined) == code(Error::invalid_session_timeout) && timeout.refuse(attempt)) {
+    set({Phase::stale});
+    return true;
+  }
   if (error_of(joined) != 0) {
     fail_join(error_of(joined));
     return false;
+  }
+  if (timeout.accept(attempt) && timeout.ms(attempt) != timeout.ms(0)) {
+    turn_.plugin.host.warn("the upstream refuses upstream.offsets.session.timeout.ms=",
+                           timeout.ms(0), ", so placeholder members use ", timeout.ms(attempt));
   }
   // Nothing is sent with this id until it is durable. A deposed owner of the shard stops here.
   store({std::string{joined->member_id}, joined->generation_id});
@@ -207,7 +219,8 @@ OpenCall PlaceholderDraft::open(Purpose purpose) const {
 }
 
 std::int64_t PlaceholderDraft::next_heartbeat_ms() const {
-  return turn_.now_ms + turn_.plugin.session_timeout_ms() / heartbeats_per_session;
+  const SessionTimeout& timeout = turn_.plugin.session_timeout;
+  return turn_.now_ms + timeout.ms(timeout.attempt()) / heartbeats_per_session;
 }
 
 }  // namespace muster::upstream_offsets

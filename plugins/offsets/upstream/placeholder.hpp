@@ -38,7 +38,7 @@ class PlaceholderDraft {
   bool on_reply(const OpenCall& call, const Reply& reply, bool is_wanted);
 
  private:
-  bool on_joined(const Reply& reply);
+  bool on_joined(std::uint64_t attempt, const Reply& reply);
   bool on_synced(const Reply& reply);
   bool on_left(const Reply& reply, bool is_wanted);
   void on_heartbeat(const OpenCall& call, const Reply& reply);

@@ -92,8 +92,8 @@ enum class Purpose : std::int8_t { request, join, sync, heartbeat, leave, sweep 
 struct OpenCall {
   Purpose purpose = Purpose::request;
   std::string group;
-  std::uint64_t request = 0;
-  std::string member_id;  // the placeholder's id that it carried, if any
+  std::uint64_t request = 0;  // its id, or for a join the SessionTimeout's attempt
+  std::string member_id;      // the placeholder's id that it carried, if any
 };
 
 struct Queued {

@@ -93,7 +93,7 @@ Metrics::Metrics(const sdk::Host& host)
 UpstreamOffsets::UpstreamOffsets(const sdk::Host& services, const sdk::Options& values)
     : OffsetApis(services),
       protocol_name("muster-" + deployment_name(host, values)),
-      session_timeout_ms(values, "upstream.offsets.session.timeout.ms"),
+      session_timeout(sdk::Int64Option(values, "upstream.offsets.session.timeout.ms")()),
       retention_check_interval_ms(values, "offsets.retention.check.interval.ms"),
       metrics(host) {}
 

@@ -18,6 +18,7 @@
 
 #include "checks.hpp"
 #include "offset_apis.hpp"
+#include "session_timeout.hpp"
 
 namespace muster::upstream_offsets {
 
@@ -61,8 +62,8 @@ class UpstreamOffsets : public offsets::OffsetApis {
       sdk::int_option("upstream.offsets.session.timeout.ms")
           .by_default("300000")
           .range("6000", "2147483647")
-          .doc("Session timeout of placeholder members. It must be within the upstream's "
-               "group.min.session.timeout.ms and group.max.session.timeout.ms."),
+          .doc("Session timeout of placeholder members. If the upstream refuses it, Muster tries "
+               "shorter and then longer ones."),
   };
 
   UpstreamOffsets(const sdk::Host& services, const sdk::Options& values);
@@ -70,7 +71,7 @@ class UpstreamOffsets : public offsets::OffsetApis {
   void join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const;
 
   std::string protocol_name;  // of the placeholders: muster-NAME
-  sdk::Int64Option session_timeout_ms;
+  SessionTimeout session_timeout;
   sdk::Int64Option retention_check_interval_ms;
   Metrics metrics;
 };
