@@ -153,12 +153,26 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
                               config.value.value_or("(hidden)"),
                               ", whose decisions Muster cannot reproduce", unverified_remedy));
       }
-      if (scope_.allow_if_no_acl && std::ranges::none_of(result.configs, may_allow_everyone)) {
+      const auto setting = std::ranges::find_if(result.configs, may_allow_everyone);
+      if (setting != result.configs.end()) {
+        doubt(setting->value.has_value());
+      } else if (scope_.allow_if_no_acl) {
         add_problem(
             "allow.everyone.if.no.acl.found is true here but not on the upstream, so Muster would "
             "allow what the upstream denies; set it to false");
       }
     }
+  }
+
+  void doubt(bool is_known_to_allow) {
+    if (is_known_to_allow && scope_.allow_if_no_acl) return;
+    survey_.doubt = sdk::text(
+        "the upstream sets allow.everyone.if.no.acl.found",
+        is_known_to_allow ? "=true" : " but hides its value",
+        scope_.allow_if_no_acl
+            ? "; it is true here, so if it is false there, Muster allows what the upstream denies"
+            : "; it is false here, so where no ACL applies, Muster denies what the upstream may "
+              "allow");
   }
 
   Upstream& upstream_;

@@ -21,6 +21,8 @@ struct Survey {
   std::string failure{};
   // What an operator has to change: a missing right, or a config that Muster cannot reproduce.
   std::vector<std::string> problems{};
+  // What may differ between Muster and the upstream, which hides it. Empty if nothing does.
+  std::string doubt{};
   // Whether at least one broker showed its configs.
   bool saw_configs = false;
 };

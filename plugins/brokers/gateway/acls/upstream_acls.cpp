@@ -116,6 +116,7 @@ bool UpstreamAcls::is_refused(std::string_view principal) const {
 }
 
 void UpstreamAcls::tick() {
+  if (std::exchange(logged_doubt_, doubt_) != doubt_ && !doubt_.empty()) host_.warn(doubt_);
   if (now_ms() >= next_renewal_ms_) renew();
   publish();
 }
@@ -140,6 +141,7 @@ void UpstreamAcls::apply(Survey survey, std::int64_t asked_ms) {
     verified_ = false;
   } else if (survey.saw_configs) {
     verified_ = true;
+    doubt_ = survey.doubt;
     verify_at_ms_ = asked_ms + acl_verification_ms;
   }
   bool succeeded = true;

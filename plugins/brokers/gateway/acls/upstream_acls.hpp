@@ -50,6 +50,8 @@ class UpstreamAcls {
   // no reason: the same checks then run before the first copy is used. Call it at most once, before
   // `start` and never on the service thread.
   [[nodiscard]] std::vector<std::string> check();
+  // What `check` could not compare, or an empty string. Call it before `start`.
+  [[nodiscard]] const std::string& doubt() const { return doubt_; }
   // Starts the renewals.
   void start();
   // Reports the response to a relayed CreateAcls or DeleteAcls request.
@@ -108,6 +110,8 @@ class UpstreamAcls {
   std::int64_t eager_until_ms_ = never;
   bool verified_ = false;
   std::string trouble_;  // As last logged.
+  std::string doubt_;
+  std::string logged_doubt_;
   sdk::Metric failures_;
   Level ready_level_, count_level_, age_level_, refused_level_;
 };

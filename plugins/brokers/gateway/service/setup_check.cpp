@@ -180,6 +180,7 @@ void check_upstream(const sdk::Host& host, const Settings& settings, AclSettings
   UpstreamAcls acls(host, std::move(acl_settings), upstream);
   // It names the missing rights on the cluster.
   for (const std::string& problem : acls.check()) findings.damage(problem);
+  if (!acls.doubt().empty()) findings.note(acls.doubt());
   check_rights(upstream, **contact, findings);
   upstream.stop();
 }

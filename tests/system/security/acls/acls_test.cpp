@@ -309,6 +309,18 @@ TEST_F(AclCopy, AllowingEveryoneNeedsTheSameSettingUpstream) {
   EXPECT_THAT(check(), ElementsAre(HasSubstr("allow.everyone.if.no.acl.found")));
 }
 
+TEST_F(AclCopy, AHiddenSettingForEveryoneIsNamedOnce) {
+  start();
+  EXPECT_EQ(copy->doubt(), "");
+  upstream.second_broker_configs = {{"allow.everyone.if.no.acl.found", std::nullopt}};
+  pass(180'000);
+  EXPECT_TRUE(copy->ready());
+  EXPECT_THAT(copy->doubt(), HasSubstr("hides its value; it is false here"));
+  EXPECT_EQ(std::ranges::count_if(host.log_lines,
+                                  [&](const auto& line) { return line.second == copy->doubt(); }),
+            1);
+}
+
 TEST_F(AclCopy, AnAclWithAHostRefusesTheStartUnlessOverridden) {
   upstream.bindings = {grant("User:alice", "10.0.0.1")};
   EXPECT_THAT(check(), ElementsAre(AllOf(HasSubstr("ALLOW User:alice from 10.0.0.1 to READ"),

@@ -131,6 +131,7 @@ class DocumentedRights(unittest.TestCase):
         status, findings = self.check()
         self.assertEqual(status, 0, findings)
         self.assertNotIn('service principal', findings)
+        self.assertIn(f'allow.everyone.if.no.acl.found but hides its value; it is {ALLOWS_EVERYONE} here', findings)
         self.use_gateway(NAMES if is_open else NAMES[1:], {})
 
         self.follow_manual('Rights for several hosts')
