@@ -57,6 +57,8 @@ inline constexpr muster_api_claim relayed_apis[] = {
     {64, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // UnregisterBroker
     {65, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeTransactions
     {66, 0, 2, 0, MUSTER_SCOPE_BROKER, 0},          // ListTransactions
+    {71, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // GetTelemetrySubscriptions
+    {72, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // PushTelemetry
     {74, 0, 1, 0, MUSTER_SCOPE_BROKER, 0},          // ListConfigResources
     {75, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeTopicPartitions
     {80, 0, 1, 0, MUSTER_SCOPE_BROKER, 0},          // AddRaftVoter

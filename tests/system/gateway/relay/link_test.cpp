@@ -46,7 +46,11 @@ TEST(RelayedApis, MatchKafkasVersionsAndLeaveOutGroupsAndShareState) {
   EXPECT_EQ(left_out,
             (std::vector<std::int16_t>{8,  9,  11, 12, 13, 14, 15, 16, 28, 42, 47, 68, 69, 76,
                                        77, 78, 79, 83, 84, 85, 86, 87, 88, 89, 90, 91, 92, 93}));
-  EXPECT_EQ(std::size(relayed_apis) + left_out.size(), protocol::all_apis().size());
+  // A broker offers these only if it has a receiver for them.
+  const std::array telemetry{api::get_telemetry_subscriptions, api::push_telemetry};
+  for (const std::int16_t key : telemetry) EXPECT_NE(relayed_api(key), nullptr);
+  EXPECT_EQ(std::size(relayed_apis) + left_out.size(),
+            protocol::all_apis().size() + telemetry.size());
 }
 
 TEST_F(RelayLink, AnApiThatIsNotRelayedClosesTheConnection) {
