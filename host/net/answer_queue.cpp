@@ -36,10 +36,10 @@ const ResponseShape* AnswerQueue::awaited(std::uint64_t slot) const {
 void AnswerQueue::append(const ResponseShape& shape, Answer answer, OutBuffer& out) {
   const bool shared = answer.kind == AnswerKind::shared;
   const std::size_t body = shared ? answer.shared.size() : answer.body.size();
-  const std::size_t header = shape.flexible_header ? 5 : 4;
+  const std::size_t header = shape.is_token ? 0 : 4 + (shape.flexible_header ? 1 : 0);
   Buffer& bytes = out.bytes();
   put_int32(bytes, static_cast<std::uint32_t>(header + body));
-  put_int32(bytes, static_cast<std::uint32_t>(shape.correlation_id));
+  if (!shape.is_token) put_int32(bytes, static_cast<std::uint32_t>(shape.correlation_id));
   if (shape.flexible_header) bytes.push_back(0);
   if (shared) {
     out.append(std::move(answer.shared));

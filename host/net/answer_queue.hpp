@@ -16,6 +16,7 @@ struct ResponseShape {
   std::size_t request_bytes = 0;
   RequestStart start = {};
   bool in_broker_order = false;
+  bool is_token = false;  // of SASL, which has no header
 };
 
 class AnswerQueue {

@@ -164,14 +164,15 @@ bool Connection::handle_frames() {
     left_frames_ = runner_.awaits_worker() || !may_read();
     const auto frame = left_frames_ ? std::nullopt : frames_.next();
     if (!frame) break;
-    const auto prefix = protocol::peek_request(*frame);
+    const Bytes request = guard_.request_in(*frame);
+    const auto prefix = protocol::peek_request(request);
     const ApiEntry* const api = prefix ? parts_.dispatcher->apis().find(prefix->api_key) : nullptr;
     if (api != nullptr && must_wait(*api)) {
       frames_.put_back(*frame);
       break;
     }
     if (count++ == 0) read_us = parts_.clock->monotonic_us();
-    good = api ? handle_frame(*frame, *prefix, *api, read_us) : refuse("unknown API key");
+    good = api ? handle_frame(request, *prefix, *api, read_us) : refuse("unknown API key");
   }
   handling_ = false;
   if (count != 0) {
@@ -228,8 +229,12 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   const auto header = protocol::response_header_version(key, api.claim.first_flexible, version);
   const bool ordered = broker_order_.covers(api);
   if (ordered) broker_order_.started(api);
-  const std::uint64_t slot =
-      answers_.open({correlation_id, header == 1, frame.size(), {key, version, read_us}, ordered});
+  const std::uint64_t slot = answers_.open({correlation_id,
+                                            header == 1,
+                                            frame.size(),
+                                            {key, version, read_us},
+                                            ordered,
+                                            guard_.login().expects_token()});
   tally_.received(key);
   ReplyTo to{shared_from_this(), slot};
   const auto verdict = guard_.admit(request, to);
@@ -263,9 +268,14 @@ void Connection::take(std::uint64_t slot, Answer answer) {
     };
     return guard_.answered(std::move(answer), mailbox_.exchange_grant(std::nullopt), then);
   }
+  std::optional<Buffer> token;
   if (const ResponseShape* shape = answers_.awaited(slot)) {
     tally_.answered(shape->start, answer);
     if (shape->in_broker_order) broker_order_.answered();
+    if (shape->is_token) {
+      token = token_in(answer);
+      answer = token ? Answer{AnswerKind::body, *token, {}} : Answer{AnswerKind::close, {}, {}};
+    }
   }
   if (!answers_.fill(slot, std::move(answer), writer_.out())) advance(Phase::closing);
   memory_.lower_unanswered(answers_.unanswered_bytes());

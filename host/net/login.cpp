@@ -3,8 +3,10 @@
 #include "runtime/kafka_error.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/sasl_authenticate_request.hpp>
 #include <muster/protocol/messages/sasl_authenticate_response.hpp>
 #include <muster/protocol/messages/sasl_handshake_response.hpp>
+#include <muster/protocol/request_header.hpp>
 
 #include <algorithm>
 #include <cassert>
@@ -25,17 +27,17 @@ std::string name_of_api(std::int16_t key) {
   return api != nullptr ? std::string(api->name) : "API " + std::to_string(key);
 }
 
+Buffer bytes_of(const Answer& answer) {
+  Buffer bytes(answer.body.begin(), answer.body.end());
+  for (const muster_bytes& part : answer.shared.parts()) {
+    if (part.data != nullptr) bytes.insert(bytes.end(), part.data, part.data + part.size);
+  }
+  return bytes;
+}
+
 // Both SASL responses begin with their error code.
 Error leading_error(const Answer& answer) {
-  Buffer head;
-  const auto add = [&](Bytes bytes) {
-    const Bytes wanted = bytes.first(std::min(bytes.size(), 2 - head.size()));
-    head.insert(head.end(), wanted.begin(), wanted.end());
-  };
-  add(answer.body);
-  for (const muster_bytes& part : answer.shared.parts()) {
-    if (part.data != nullptr) add(from_abi(part));
-  }
+  const Buffer head = bytes_of(answer);
   return head.size() < 2 ? Error::unknown_server_error : static_cast<Error>(head[0] << 8 | head[1]);
 }
 
@@ -43,15 +45,6 @@ std::string failure_text(Error error) {
   if (error == Error::sasl_authentication_failed) return "the credentials were not accepted";
   if (error == Error::unsupported_sasl_mechanism) return "the SASL mechanism is not enabled";
   return "the broker responded with error code " + std::to_string(code_of(error));
-}
-
-LoginFailure old_handshake_failure() {
-  protocol::SaslHandshakeResponse response;
-  response.error_code = code_of(Error::unsupported_version);
-  LoginFailure failure{"SaslHandshake v0 is not supported; use a client for Kafka 1.0 or later",
-                       {}};
-  protocol::encode(response, 0, failure.response);
-  return failure;
 }
 
 LoginFailure principal_failure(std::string why, std::int16_t version) {
@@ -64,6 +57,19 @@ LoginFailure principal_failure(std::string why, std::int16_t version) {
 }
 
 }  // namespace
+
+Buffer request_with_token(Bytes token) {
+  Buffer frame = encode_message(protocol::RequestHeader{authenticate_key, 0, 0, ""}, 1);
+  protocol::encode(protocol::SaslAuthenticateRequest{token}, 0, frame);
+  return frame;
+}
+
+std::optional<Buffer> token_in(const Answer& response) {
+  const Buffer body = bytes_of(response);
+  const auto decoded = protocol::decode<protocol::SaslAuthenticateResponse>(body, 0);
+  if (!decoded || decoded->error_code != 0) return std::nullopt;
+  return Buffer(decoded->auth_bytes.begin(), decoded->auth_bytes.end());
+}
 
 void Login::identify(std::string principal) {
   assert(state_ == State::without_sasl);
@@ -97,9 +103,11 @@ std::expected<Login::Admission, std::string> Login::admit(const muster_request& 
   if (key == api_versions_key && ++api_versions_requests_ > most_api_versions_requests) {
     return refuse("too often without logging in");
   }
+  const bool is_old = key == handshake_key && request.version == 0;
+  if (is_old && renews) return refuse("in version 0, which cannot renew a session");
+  if (key == handshake_key) uses_tokens_ = is_old;
   awaited_ = {slot, key, request.version};
-  // After v0 the SASL messages would follow without request headers.
-  return key == handshake_key && request.version == 0 ? Admission::old_handshake : Admission::serve;
+  return is_old ? Admission::old_handshake : Admission::serve;
 }
 
 std::expected<Login::Progress, LoginFailure> Login::answered(const Answer& answer,
@@ -109,9 +117,6 @@ std::expected<Login::Progress, LoginFailure> Login::answered(const Answer& answe
   const Awaited request = *std::exchange(awaited_, std::nullopt);
   if (request.api_key == api_versions_key) return Progress::continues;
   state_ = State::failed;
-  if (request.api_key == handshake_key && request.version == 0) {
-    return std::unexpected(old_handshake_failure());
-  }
   if (answer.kind == AnswerKind::close || answer.kind == AnswerKind::none) {
     return std::unexpected(LoginFailure{"the broker gave no response", {}});
   }

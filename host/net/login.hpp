@@ -4,6 +4,9 @@
 // On a SASL listener a connection may send ApiVersions, then SaslHandshake, then SaslAuthenticate
 // until the broker reports a principal. If that session has a lifetime, another SaslHandshake
 // starts a re-authentication. A failure is final.
+//
+// After SaslHandshake v0, both sides send bare tokens in place of SaslAuthenticate. The broker
+// still sees version 1 and SaslAuthenticate.
 #pragma once
 
 #include "runtime/answer.hpp"
@@ -28,12 +31,17 @@ struct LoginFailure {
   Buffer response;  // if not empty, it replaces the broker's response
 };
 
+// The frame of a SaslAuthenticate request with this token, without its length.
+[[nodiscard]] Buffer request_with_token(Bytes token);
+// The token in the response to that. An error can only be told by closing, and gives nothing.
+[[nodiscard]] std::optional<Buffer> token_in(const Answer& response);
+
 class Login {
  public:
   enum class Admission : std::uint8_t {
     serve,
     illegal_sasl_state,  // respond with that error; the connection stays open
-    old_handshake,       // the broker must not see it; pass an empty answer to answered()
+    old_handshake,       // serve it as version 1
   };
   enum class Progress : std::uint8_t { continues, logged_in };
 
@@ -48,6 +56,8 @@ class Login {
   // Whether the first login has yet to succeed.
   [[nodiscard]] bool is_due() const { return state_ != State::without_sasl && principal_.empty(); }
   [[nodiscard]] bool has_failed() const { return state_ == State::failed; }
+  // Whether the client's next frame is a bare token.
+  [[nodiscard]] bool expects_token() const { return uses_tokens_ && state_ == State::exchange; }
   // While this holds, no request may be passed to admit().
   [[nodiscard]] bool blocks() const { return awaited_.has_value() || has_failed(); }
   [[nodiscard]] bool awaits(std::uint64_t slot) const { return awaited_ && awaited_->slot == slot; }
@@ -75,6 +85,7 @@ class Login {
                                                std::int64_t now_ms);
 
   State state_;
+  bool uses_tokens_ = false;
   std::uint8_t api_versions_requests_ = 0;  // before the login
   std::optional<Awaited> awaited_;
   std::string principal_;

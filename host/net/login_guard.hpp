@@ -49,14 +49,21 @@ class LoginGuard {
     if (!login_.is_due()) cancel();
     return true;
   }
+  // The request that a frame stands for. It is valid until the login's next frame.
+  [[nodiscard]] Bytes request_in(Bytes frame) {
+    if (!login_.expects_token()) return frame;
+    return token_request_ = request_with_token(frame);
+  }
   // Answers the request unless the verdict is to serve it.
-  [[nodiscard]] Verdict admit(const muster_request& request, const ReplyTo& to) {
+  [[nodiscard]] Verdict admit(muster_request& request, const ReplyTo& to) {
     if (login_.ignores(request.api_key)) return Verdict::serve;
     const auto admission = login_.admit(request, to.slot, parts_.clock->monotonic_ms());
-    if (admission == Login::Admission::serve) return Verdict::serve;
-    if (admission == Login::Admission::illegal_sasl_state) Sasl::answer(request, to);
-    if (admission == Login::Admission::old_handshake) to.body({});
-    if (admission) return Verdict::answered;
+    if (admission == Login::Admission::old_handshake) request.version = 1;
+    if (admission && admission != Login::Admission::illegal_sasl_state) return Verdict::serve;
+    if (admission) {
+      Sasl::answer(request, to);
+      return Verdict::answered;
+    }
     report(ClientFault::request, admission.error());
     to.deliver({AnswerKind::close, {}, {}});
     return Verdict::refused;
@@ -99,6 +106,7 @@ class LoginGuard {
   const ServerParts& parts_;
   const ConnectionIdentity& who_;
   Login login_;
+  Buffer token_request_;
   boost::asio::steady_timer timer_;
   Timed timed_ = Timed::nothing;  // what `timer_` runs for
 };

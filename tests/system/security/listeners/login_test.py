@@ -1,5 +1,6 @@
 """What a connection to a SASL listener may do before, during and after its login."""
 
+import socket
 import struct
 import time
 import unittest
@@ -8,7 +9,7 @@ from fixture import API_VERSIONS, METADATA, SASL_HANDSHAKE, HostTest, authentica
 from support.kafka_wire import frame
 
 SASL = "listener.security=SASL_PLAINTEXT"
-UNSUPPORTED_MECHANISM, ILLEGAL_SASL_STATE, UNSUPPORTED_VERSION, FAILED = 33, 34, 35, 58
+UNSUPPORTED_MECHANISM, ILLEGAL_SASL_STATE, FAILED = 33, 34, 58
 WHO = frame(METADATA, 0, b"who")
 
 
@@ -53,7 +54,7 @@ class Logins(HostTest):
         self.serve("direct", SASL)
         for request, error in (
             (handshake(b"GSSAPI"), UNSUPPORTED_MECHANISM),
-            (handshake(version=0), UNSUPPORTED_VERSION),
+            (handshake(b"GSSAPI", 0), UNSUPPORTED_MECHANISM),
         ):
             client = self.connect()
             start = time.monotonic()
@@ -63,6 +64,24 @@ class Logins(HostTest):
         client = self.connect()
         self.assertEqual(client.log_in("Muster:host"), FAILED)
         self.assertIsNone(client.tell("who"))
+
+    def test_after_handshake_version_0_the_tokens_are_bare(self) -> None:
+        def token(text: bytes) -> bytes:
+            return struct.pack(">i", len(text)) + text
+
+        self.serve("direct", SASL)
+        good, bad, framed = self.connect(), self.connect(), self.connect()
+        good.socket.sendall(handshake(version=0) + token(b"more") + token(b"grant User:alice 600000") + WHO)
+        self.assertEqual(error_of(good.receive()), 0)
+        for _ in range(2):
+            self.assertEqual(good.socket.recv(4, socket.MSG_WAITALL), token(b""))
+        self.assertEqual(good.receive(), b"User:alice at -1")
+        self.assertIsNone(good.ask(handshake(version=0)))
+        for client, wrong in ((bad, token(b"wrong")), (framed, WHO)):
+            self.assertEqual(error_of(client.ask(handshake(version=0))), 0)
+            self.assertIsNone(client.ask(wrong + token(b"grant User:alice 0")))
+        self.assertEqual(self.metric('muster_logins_total{result="succeeded"}'), 1)
+        self.assertEqual(self.metric('muster_logins_total{result="failed"}'), 2)
 
     def test_a_login_is_limited_in_time_and_size(self) -> None:
         self.serve("direct", SASL, "limits.login_ms=2000")
