@@ -96,6 +96,17 @@ class Traffic(ProcessTest):
         self.assertEqual((fetched["ErrorCode"], fetched["CommittedOffset"]), (0, 1))
         host.await_log("bind org.muster.upstream-offsets")
 
+    def test_a_client_outlasts_the_upstreams_short_idle_limit(self):
+        broker = self.serve("impatient", settings={"connections.max.idle.ms": 3000})
+        gateway = self.serve("patient", "--upstream", broker.bootstrap)
+        relayed = self.connect(gateway.port)
+        brokers = relayed.call("Metadata", {}, 12)["Brokers"]
+        for _ in range(2):
+            direct = self.connect(broker.port)
+            direct.call("Metadata", {}, 12)
+            self.assertEqual(direct.socket.recv(1), b"")
+        self.assertEqual(relayed.call("Metadata", {}, 12)["Brokers"], brokers)
+
     def test_a_request_that_adds_partitions_to_an_internal_topic_is_not_relayed(self):
         client = self.connect(self.node_port)
 

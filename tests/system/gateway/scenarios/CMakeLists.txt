@@ -2,7 +2,9 @@
 set(tests "${PROJECT_SOURCE_DIR}/tests")
 set(through_muster "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream} "${tests}/clients/kit.sh" {})
 
-add_test(NAME gateway.short COMMAND "${tests}/system/gateway/with-kafka.sh" 3.9.1 1 ${through_muster} librdkafka)
+# This upstream refuses the default session timeout of placeholders.
+add_test(NAME gateway.short COMMAND "${tests}/system/gateway/with-kafka.sh"
+  --config group.max.session.timeout.ms=120000 3.9.1 1 ${through_muster} librdkafka)
 set_tests_properties(gateway.short PROPERTIES LABELS gateway TIMEOUT 1200 SKIP_RETURN_CODE 77 COST 40)
 
 foreach(version 3.9.1 4.4.0)

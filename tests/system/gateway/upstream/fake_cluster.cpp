@@ -11,6 +11,7 @@
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
 #include <muster/protocol/messages/describe_acls_response.hpp>
+#include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/fetch_request.hpp>
 #include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
@@ -192,6 +193,7 @@ struct FakeCluster::Session {
       case api::delete_groups:
         return send(protocol::DeleteGroupsResponse{0, {{"g", group_error()}}});
       case api::list_groups: return send(protocol::ListGroupsResponse{0, 0, {{group}}});
+      case api::describe_configs: return send(protocol::DescribeConfigsResponse{});
       case api::describe_acls:
         return send(protocol::DescribeAclsResponse{0, code(Error::security_disabled)});
       case api::sasl_handshake:
@@ -211,11 +213,12 @@ int FakeCluster::State::count(std::int16_t api_key, std::int32_t node) const {
 }
 
 FakeCluster::FakeCluster(const std::vector<std::int32_t>& nodes) {
-  state_.newest = {{api::produce, 11},          {api::fetch, 17},       {api::list_offsets, 9},
-                   {api::metadata, 12},         {api::offset_fetch, 9}, {api::find_coordinator, 6},
-                   {api::join_group, 9},        {api::heartbeat, 4},    {api::list_groups, 5},
-                   {api::sasl_handshake, 1},    {api::api_versions, 4}, {api::describe_acls, 3},
-                   {api::sasl_authenticate, 2}, {api::delete_groups, 2}};
+  state_.newest = {
+      {api::produce, 11},          {api::fetch, 17},        {api::list_offsets, 9},
+      {api::metadata, 12},         {api::offset_fetch, 9},  {api::find_coordinator, 6},
+      {api::join_group, 9},        {api::heartbeat, 4},     {api::list_groups, 5},
+      {api::sasl_handshake, 1},    {api::api_versions, 4},  {api::describe_acls, 3},
+      {api::sasl_authenticate, 2}, {api::delete_groups, 2}, {api::describe_configs, 4}};
   for (const std::int32_t node : nodes) start(node);
 }
 
