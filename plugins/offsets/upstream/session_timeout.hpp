@@ -1,4 +1,4 @@
-// The session timeout of placeholders: the configured one, or else the nearest that the upstream
+// The session timeout of placeholders: the configured one, or else another that the upstream
 // accepts. Reading its limits would need a further right, so values are tried. Any thread.
 #pragma once
 
