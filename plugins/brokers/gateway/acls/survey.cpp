@@ -3,7 +3,6 @@
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/describe_acls_request.hpp>
 #include <muster/protocol/messages/describe_acls_response.hpp>
-#include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
@@ -13,6 +12,7 @@
 #include <array>
 #include <memory>
 
+#include "broker_configs.hpp"
 #include "upstream.hpp"
 
 namespace muster::gateway {
@@ -20,7 +20,6 @@ namespace {
 
 using BrokerConfig = protocol::DescribeConfigsResponse::DescribeConfigsResourceResult;
 
-constexpr std::int8_t broker_config_resource = 4;
 // KRaft's authorizer, ZooKeeper's, and the short name that Muster's embedded broker accepts.
 constexpr std::array<std::string_view, 3> standard_authorizers{
     "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -126,19 +125,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
   void on_brokers(const protocol::MetadataResponse& response) {
     if (response.brokers.empty()) survey_.failure = "the upstream lists no brokers";
     for (const auto& broker : response.brokers) {
-      client::ClusterCall call{
-          .api_key = protocol::DescribeConfigsRequest::api_key,
-          .min_version = 1,
-          .max_version = 4,
-          .write = [name = sdk::text(broker.node_id)](std::int16_t version, protocol::Buffer& out) {
-            protocol::DescribeConfigsRequest request;
-            auto& resource = request.resources.emplace_back();
-            resource.resource_type = broker_config_resource;
-            resource.resource_name = name;
-            resource.configuration_keys = std::nullopt;
-            protocol::encode(request, version, out);
-          }};
-      ask(broker.node_id, std::move(call), &SurveyRun::on_configs);
+      ask(broker.node_id, broker_configs_call(broker.node_id), &SurveyRun::on_configs);
     }
   }
 

@@ -5,24 +5,15 @@
 
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/api_versions_request.hpp>
-#include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
+
+#include "broker_configs.hpp"
 
 namespace muster::gateway {
 namespace {
 
 constexpr std::int64_t broker_watch_interval_ms = 60'000;
 constexpr std::string_view idle_limit_config = "connections.max.idle.ms";
-
-client::ClusterCall idle_limit_call(std::int32_t node) {
-  const auto write = [name = sdk::text(node)](std::int16_t version, protocol::Buffer& out) {
-    constexpr std::int8_t broker_resource = 4;
-    const protocol::DescribeConfigsRequest request{
-        .resources = {{broker_resource, name, std::vector{idle_limit_config}}}};
-    protocol::encode(request, version, out);
-  };
-  return {protocol::DescribeConfigsRequest::api_key, 1, 4, write};
-}
 
 std::int64_t idle_limit_in(const protocol::DescribeConfigsResponse::DescribeConfigsResult& result) {
   std::int64_t limit_ms = 0;
@@ -79,7 +70,8 @@ void BrokerWatch::read_idle_limit(std::int32_t node) {
     }
     finish(node, "");
   };
-  client::ask<Response>(upstream_, node, idle_limit_call(node), read);
+  client::ask<Response>(upstream_, node, broker_configs_call(node, std::vector{idle_limit_config}),
+                        read);
 }
 
 void BrokerWatch::finish(std::int32_t node, const std::string& failure) {
