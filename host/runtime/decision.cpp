@@ -122,6 +122,11 @@ void set_effects(muster_decision& table) {
     decision.calls.push_back({port(self).plugin(), token, true, api_key, version,
                               decision.keep(from_abi(body)), true, node});
   };
+  table.call_client_id = [](void* self, muster_str client_id) {
+    Decision& decision = port(self).decision();
+    if (!decision.calls.empty())
+      decision.calls.back().client_id = decision.keep(from_abi(client_id));
+  };
 }
 
 }  // namespace

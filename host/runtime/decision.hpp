@@ -57,6 +57,7 @@ class Decision {
     Piece body;
     bool to_broker = false;
     std::int32_t node = MUSTER_NO_NODE;
+    Piece client_id{};
   };
   enum class Reply : std::uint8_t { nothing, body, shared, none, parked, handed_on };
 

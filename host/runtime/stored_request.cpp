@@ -5,8 +5,10 @@
 namespace muster::host {
 
 StoredRequest::StoredRequest(const muster_request& source) : request_(source) {
-  muster_str* const strings[] = {&request_.principal, &request_.client_id, &request_.client_host,
-                                 &request_.listener,  &request_.key,       &request_.owner};
+  muster_str* const strings[] = {
+      &request_.principal, &request_.client_id, &request_.client_host,      &request_.listener,
+      &request_.key,       &request_.owner,     &request_.claimed_principal};
+  request_.client_certificate = {};
   size_ = source.body.size;
   for (const muster_str* text : strings) size_ += text->size;
   memory_ = std::make_unique_for_overwrite<std::uint8_t[]>(size_ + 1);

@@ -229,6 +229,7 @@ CheckedShard::CheckedShard(CheckedProtocol& its_protocol, const muster_shard* it
   MUSTER_WRAP_CALL(call)
   MUSTER_WRAP_CALL(hand_on)
   MUSTER_WRAP_CALL(call_broker)
+  MUSTER_WRAP_CALL(call_client_id)
 #undef MUSTER_WRAP_CALL
 }
 
@@ -258,6 +259,7 @@ void wrap_shard(CheckedProtocol& checked, const muster_group_protocol_v1* from) 
   MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, on_owner)
   MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, digest)
   MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, on_reconfigured)
+  MUSTER_WRAP(ShardSlot, table, from, muster_group_protocol_v1, check_join)
 }
 
 void wrap_facet(CheckedProtocol& checked, const muster_group_facet_v1* from) {

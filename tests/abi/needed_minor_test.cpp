@@ -6,7 +6,7 @@
 
 // As the headers of a later minor would have it.
 #undef MUSTER_ABI_MINOR
-#define MUSTER_ABI_MINOR 7
+#define MUSTER_ABI_MINOR 99
 #define MUSTER_PLUGIN_ID "org.example.needs-little"
 #define MUSTER_PLUGIN_VERSION "0.1.0"
 #define MUSTER_PLUGIN_LICENSE "Apache-2.0"

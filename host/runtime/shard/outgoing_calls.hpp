@@ -19,9 +19,10 @@ class OutgoingCalls {
       request.to_broker = wanted.to_broker;
       request.node = wanted.node;
       request.body.assign(body.begin(), body.end());
+      request.client_id = from.decision.text(wanted.client_id);
       if (wanted.as_host || caller == nullptr) return;
       request.principal = from_abi(caller->principal);
-      request.client_id = from_abi(caller->client_id);
+      if (request.client_id.empty()) request.client_id = from_abi(caller->client_id);
       request.client_host = from_abi(caller->client_host);
     }
 

@@ -54,6 +54,28 @@ typedef struct muster_metadata_events {
 /* muster_broker_v1.flags. The broker relays to a Kafka cluster: see docs/abi-reference.md. */
 #define MUSTER_BROKER_RELAYS 1u
 
+/* Since ABI 0.8. Verdicts. From `allowed`, MUSTER_ASK sends the host to `ask`; from `ask`, it means
+ * that the verdict is unknown. */
+#define MUSTER_DENIED 0
+#define MUSTER_ALLOWED 1
+#define MUSTER_ASK 2
+
+/* A right, numbered as for muster_authorize_v1. Frozen layout. */
+typedef struct muster_question {
+  int32_t operation, resource_type;
+  muster_str resource;
+} muster_question;
+
+/* Where the verdicts of one `ask` go. */
+typedef struct muster_verdict_sink {
+  uint32_t struct_size;
+  void* self;
+  /* [any] Call it once, with a verdict for each question, in order; they are copied. They last for
+   * `lifetime_ms` from when they were asked for. With another `count`, all are unknown. The object
+   * is gone afterwards. */
+  void (*verdicts)(void* self, const uint8_t* verdicts, uint32_t count, uint32_t lifetime_ms);
+} muster_verdict_sink;
+
 typedef struct muster_broker_v1 {
   uint32_t struct_size;
   const muster_api_claim* apis;
@@ -85,12 +107,13 @@ typedef struct muster_broker_v1 {
   /* [any] Returns the upstream node that coordinates `group`, or MUSTER_NO_NODE if it is unknown.
    */
   int32_t (*coordinator)(void* self, muster_str group);
-  /* [any] Decides for muster_authorize_v1.allowed: 1 allows, and anything else denies. The host
-   * does not ask about MUSTER_HOST_PRINCIPAL. If NULL, everything is allowed. */
+  /* [any] Decides for muster_authorize_v1.allowed: 1 allows, and anything else denies, but for
+   * MUSTER_ASK about a handle. The host does not ask about MUSTER_HOST_PRINCIPAL. If NULL,
+   * everything is allowed. */
   int32_t (*allowed)(void* self, muster_str principal, muster_str client_host, int32_t operation,
                      int32_t resource_type, muster_str resource);
   /* [any] Returns 0 while `allowed` has no current ACLs. Clients' requests for group protocols then
-   * get a retriable error, because a denial is fatal to a client. */
+   * get a retriable error, because a denial is fatal to a client. Handles are exempt. */
   int32_t (*acls_ready)(void* self);
   /* [control] Reads certificates and secrets from their files again, while `handle` may run. After
    * a failure the previous ones must stay in use. */
@@ -99,6 +122,17 @@ typedef struct muster_broker_v1 {
    * nothing. A finding of kind MUSTER_FINDING_NOTE is a warning, and any other fails the check. */
   muster_code (*check)(const muster_host* host, const muster_options* options,
                        const muster_finding_sink* out, const muster_error_sink* error);
+
+  /* Since ABI 0.8. Both may be NULL. */
+  /* [control] Called once, after `create`. If it returns 1, clients' principals are handles, and
+   * what muster_answer.authenticated reports is only muster_request.claimed_principal. */
+  int32_t (*asks)(void* self);
+  /* [any] Finds out whether the connection of `client`, a request without API or body, has these
+   * rights. It is called on the thread of that connection's `handle`, never after its `gone`, and
+   * not again for it before `out` was called. `is_refresh` is 1 if no request waits for the
+   * verdicts. `out` lives until it is called, and the rest until this returns. */
+  void (*ask)(void* self, const muster_request* client, const muster_question* questions,
+              uint32_t count, int32_t is_refresh, const muster_verdict_sink* out);
 } muster_broker_v1;
 
 #ifdef __cplusplus

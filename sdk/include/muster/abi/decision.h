@@ -59,6 +59,9 @@ typedef struct muster_decision {
    * `handle`, even if a group protocol serves that API. `node` becomes muster_request.node. */
   void (*call_broker)(void* self, uint64_t token, int32_t node, int16_t api_key, int16_t version,
                       muster_bytes body);
+  /* Since ABI 0.8. Sets the client id of this decision's latest call, so that the upstream charges
+   * the call to that client's quota. It is copied, and ignored if there is no call. */
+  void (*call_client_id)(void* self, muster_str client_id);
 } muster_decision;
 
 #ifdef __cplusplus

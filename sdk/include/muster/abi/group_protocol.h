@@ -279,6 +279,14 @@ typedef struct muster_group_protocol_v1 {
    * must not modify the plugin's state. */
   muster_code (*on_reconfigured)(void* shard, muster_str group, const muster_decision* decision,
                                  const muster_error_sink* error);
+
+  /* [shard] (optional) Since ABI 0.8. Called before another plugin decides a JoinGroup, or a
+   * consumer, share or streams heartbeat, from a client with READ on `group`. `*kafka_error` is 0,
+   * which lets the request pass, and any other value refuses it. After COORDINATOR_LOAD_IN_PROGRESS
+   * the host first holds the request for up to 2 s, and calls this again after each `on_reply`. It
+   * must not modify the plugin's state. */
+  muster_code (*check_join)(void* shard, muster_str group, int16_t* kafka_error,
+                            const muster_decision* decision, const muster_error_sink* error);
 } muster_group_protocol_v1;
 
 #ifdef __cplusplus

@@ -36,6 +36,9 @@ typedef struct muster_type_claim {
 /* The principal of the host's own calls and of its local socket. It has every right, and no login
  * yields it. */
 #define MUSTER_HOST_PRINCIPAL "Muster:host"
+/* Since ABI 0.8. With a broker that asks for verdicts, a client's principal is a handle that starts
+ * with this and names one login of one connection. No login yields such a name. */
+#define MUSTER_HANDLE_PREFIX "Connection:"
 
 /* A request, or one part of it. The host's; everything lives until the slot returns, also where the
  * answer comes later. */
@@ -53,6 +56,11 @@ typedef struct muster_request {
   /* Since ABI 0.4. The upstream node whose port the client connected to, or that `call_broker`
    * named. Otherwise MUSTER_NO_NODE. */
   int32_t node;
+  /* Since ABI 0.8. If `principal` is a handle, this is the principal that the client's login named,
+   * or empty if that cannot be read. The upstream may know the client by another name. */
+  muster_str claimed_principal;
+  /* The certificate that the client proved to own, as DER, or empty. Only a broker gets it. */
+  muster_bytes client_certificate;
 } muster_request;
 
 /* Says where a request goes. Call `key`, or `every_shard`, or `part`/`shard` once a part; parts

@@ -9,6 +9,10 @@
 //   static constexpr std::uint64_t broker_flags;
 //   std::int32_t upstream_coordinator(std::string_view group) const;                  // [any]
 //   bool acls_allow(const Principal&, Operation, Resource, std::string_view) const;   // [any]
+//     or the same, returning a Verdict
+//   bool asks_verdicts() const;                                                       // [control]
+//   void ask_verdicts(const Request&, std::span<const muster_question>, bool is_refresh,
+//                     VerdictSink);                                                   // [any]
 //   bool acls_ready() const;                                                          // [any]
 //   void reload_secrets();                                                            // [control]
 //   static void check_setup(const Host&, const Options&, const Findings&);            // [control]
@@ -95,6 +99,38 @@ class Answer {
   const muster_answer* table_;
 };
 
+// `ask` is what `acls_allow` returns to have the host ask, and `unknown` what asking may yield.
+enum class Verdict : std::uint8_t {
+  denied = MUSTER_DENIED,
+  allowed = MUSTER_ALLOWED,
+  ask = MUSTER_ASK,
+  unknown = MUSTER_ASK,
+};
+
+// Takes the verdicts of one `ask` once, from any thread. If it is dropped, all are unknown.
+class VerdictSink {
+ public:
+  explicit VerdictSink(const muster_verdict_sink* table) : table_(table) {}
+  VerdictSink(VerdictSink&& other) noexcept : table_(std::exchange(other.table_, nullptr)) {}
+  VerdictSink& operator=(VerdictSink&& other) noexcept {
+    std::swap(table_, other.table_);
+    return *this;
+  }
+  ~VerdictSink() {
+    if (table_ != nullptr) table_->verdicts(table_->self, nullptr, 0, 0);
+  }
+
+  void give(std::span<const Verdict> verdicts, std::uint32_t lifetime_ms) {
+    const auto send = offered(table_, &muster_verdict_sink::verdicts);
+    send(std::exchange(table_, nullptr)->self,
+         reinterpret_cast<const std::uint8_t*>(verdicts.data()),
+         static_cast<std::uint32_t>(verdicts.size()), lifetime_ms);
+  }
+
+ private:
+  const muster_verdict_sink* table_;
+};
+
 // What changed; from any thread, one call at a time. Topics are the created and changed ones in
 // full, hash 0. The first call, from within watch, carries every topic.
 class MetadataEvents {
@@ -154,8 +190,9 @@ struct BrokerSlots {
         Self::complaint(self, "allowed"),
         [&]() -> std::int32_t {
           const Broker& broker = Self::of(self);
-          return broker.acls_allow({to_view(principal), to_view(client_host)}, Operation{operation},
-                                   Resource{resource_type}, to_view(resource));
+          return static_cast<std::int32_t>(
+              broker.acls_allow({to_view(principal), to_view(client_host)}, Operation{operation},
+                                Resource{resource_type}, to_view(resource)));
         },
         [](muster_code) -> std::int32_t { return 0; });
   }
@@ -164,6 +201,21 @@ struct BrokerSlots {
         Self::complaint(self, "acls_ready"),
         [&]() -> std::int32_t { return std::as_const(Self::of(self)).acls_ready(); },
         [](muster_code) -> std::int32_t { return 0; });
+  }
+  static std::int32_t asks(void* self) noexcept {
+    return guarded(
+        Self::complaint(self, "asks"),
+        [&]() -> std::int32_t { return std::as_const(Self::of(self)).asks_verdicts(); },
+        [](muster_code) -> std::int32_t { return 1; });
+  }
+  static void ask(void* self, const muster_request* client, const muster_question* questions,
+                  std::uint32_t count, std::int32_t is_refresh,
+                  const muster_verdict_sink* out) noexcept {
+    guarded_void(Self::complaint(self, "ask"), [&] {
+      VerdictSink once{out};
+      Self::of(self).ask_verdicts(Request{client}, std::span(questions, count), is_refresh != 0,
+                                  std::move(once));
+    });
   }
   static muster_code reload(void* self, const muster_error_sink* error) noexcept {
     return guarded_code(Complaint{error}, [&] { Self::of(self).reload_secrets(); });
@@ -194,6 +246,8 @@ constexpr muster_broker_v1 make_broker_table() {
   }
   if constexpr (requires { &Broker::acls_allow; }) table.allowed = &Slots::allowed;
   if constexpr (requires { &Broker::acls_ready; }) table.acls_ready = &Slots::acls_ready;
+  if constexpr (requires { &Broker::asks_verdicts; }) table.asks = &Slots::asks;
+  if constexpr (requires { &Broker::ask_verdicts; }) table.ask = &Slots::ask;
   if constexpr (requires { &Broker::reload_secrets; }) table.reload = &Slots::reload;
   if constexpr (requires { &Broker::check_setup; }) {
     table.check = &storage_command<&Broker::check_setup>;

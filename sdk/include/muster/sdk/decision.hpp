@@ -22,6 +22,7 @@ struct Call {
   std::int16_t api_key;
   std::int16_t version;
   Bytes body;
+  std::string_view client_id{};  // whose quota pays for it; a host before ABI 0.8 ignores it
 };
 
 class Decision {
@@ -86,11 +87,13 @@ class Decision {
   void call(const Call& call) {
     emit<&muster_decision::call>(call.token, call.as_host ? 1 : 0, call.api_key, call.version,
                                  to_bytes(call.body));
+    name_client(call);
   }
   // Sends the request straight to the broker, always in the host's name.
   void call_broker(const Call& call, std::int32_t node = MUSTER_NO_NODE) {
     emit<&muster_decision::call_broker>(call.token, node, call.api_key, call.version,
                                         to_bytes(call.body));
+    name_client(call);
   }
 
   const muster_decision* table() const { return table_; }
@@ -99,6 +102,10 @@ class Decision {
   template <auto Slot, class... Args>
   void emit(const Args&... args) {
     offered(table_, Slot)(table_->self, args...);
+  }
+  void name_client(const Call& call) {
+    const auto set = member_or(*table_, &muster_decision::call_client_id);
+    if (set != nullptr && !call.client_id.empty()) set(table_->self, to_str(call.client_id));
   }
   static std::uint32_t count(const SharedBytes& body) {
     return static_cast<std::uint32_t>(body.parts.size());

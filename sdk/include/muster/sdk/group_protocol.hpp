@@ -18,6 +18,7 @@
 //   void on_disconnect(std::uint64_t connection, Decision&);
 //   void on_owner(std::string_view group, bool mine, Decision&);
 //   void on_reconfigured(std::string_view group, Decision&);
+//   std::int16_t check_join(std::string_view group, Decision&);
 //   void digest(Digest part, BytesSink&);
 //   and the seven facet slots: see facet.hpp
 // What each means: docs/plugin-abi.md. A slot throws to fail. They are found by name: public, and
@@ -47,6 +48,7 @@ constexpr void fill_optional_slots(muster_group_protocol_v1& table) {
   if constexpr (HasOnDisconnect<Shard>) table.on_disconnect = &Slots::on_disconnect;
   if constexpr (HasOnOwner<Shard>) table.on_owner = &Slots::on_owner;
   if constexpr (HasOnReconfigured<Shard>) table.on_reconfigured = &Slots::on_reconfigured;
+  if constexpr (HasCheckJoin<Shard>) table.check_join = &Slots::check_join;
   if constexpr (HasFacet<Shard>) table.facet = &facet_table<P>;
   if constexpr (HasDigest<Shard>) table.digest = &Slots::digest;
 }

@@ -54,6 +54,8 @@ concept HasOnOwner = requires { &T::on_owner; };
 template <class T>
 concept HasOnReconfigured = requires { &T::on_reconfigured; };
 template <class T>
+concept HasCheckJoin = requires { &T::check_join; };
+template <class T>
 concept HasDigest = requires { &T::digest; };
 
 // What `shard` points to.
@@ -208,6 +210,14 @@ struct ShardSlots {
                                      const muster_error_sink* error) noexcept {
     return deciding(shard, decision, error, [&](const auto& object, Decision& out) {
       return object.on_reconfigured(to_view(group), out);
+    });
+  }
+
+  static muster_code check_join(void* shard, muster_str group, std::int16_t* kafka_error,
+                                const muster_decision* decision,
+                                const muster_error_sink* error) noexcept {
+    return deciding(shard, decision, error, [&](const auto& object, Decision& out) {
+      *kafka_error = object.check_join(to_view(group), out);
     });
   }
 

@@ -12,6 +12,11 @@
 
 namespace muster::sdk {
 
+// Whether `principal` names a connection whose rights are asked for, and not a user.
+inline bool is_handle(std::string_view principal) {
+  return principal.starts_with(MUSTER_HANDLE_PREFIX);
+}
+
 class Request {
  public:
   explicit Request(const muster_request* table) : table_(table) {}
@@ -32,6 +37,14 @@ class Request {
   // The upstream node whose port the client connected to, or MUSTER_NO_NODE.
   std::int32_t node() const {
     return covers(*table_, &muster_request::node) ? table_->node : MUSTER_NO_NODE;
+  }
+  // If the principal is a handle, what the client's login named, or else empty.
+  std::string_view claimed_principal() const {
+    return to_view(member_or(*table_, &muster_request::claimed_principal));
+  }
+  // As DER, or empty. Only a broker gets it.
+  Bytes client_certificate() const {
+    return to_span(member_or(*table_, &muster_request::client_certificate));
   }
   // Whether the host itself or a user of its local socket sent the request.
   bool from_host() const { return principal() == MUSTER_HOST_PRINCIPAL; }

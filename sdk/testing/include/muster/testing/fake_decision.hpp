@@ -65,6 +65,7 @@ struct Call {
   Buffer body;
   bool to_broker = false;  // made by call_broker
   std::int32_t node = MUSTER_NO_NODE;
+  std::string client_id{};
 };
 
 // What one slot did. `code` other than MUSTER_OK: the rig dropped the rest.
@@ -162,6 +163,9 @@ class FakeDecision {
                           std::int16_t version, muster_bytes body) {
     out(self).calls.push_back({token, true, api_key, version, copy_of(body), true, node});
   }
+  static void call_client_id(void* self, muster_str client_id) {
+    if (!out(self).calls.empty()) out(self).calls.back().client_id = copy_of(client_id);
+  }
 
   static void hand_on(void* self) { out(self).handed_on = true; }
 
@@ -170,7 +174,7 @@ class FakeDecision {
   muster_decision table_{sizeof table_,    this,         &record,           &note,    &respond,
                          &respond_shared,  &no_response, &close_connection, &park,    &complete,
                          &complete_shared, &timer,       &cancel,           &offload, &call,
-                         &hand_on,         &call_broker};
+                         &hand_on,         &call_broker, &call_client_id};
 };
 
 }  // namespace muster::testing

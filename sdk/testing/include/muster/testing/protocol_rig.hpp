@@ -118,6 +118,12 @@ class ProtocolRig : public RigCore {
     });
   }
   // An empty `group` stands for a reload of the host's configuration.
+  Outcome check_join(const std::string& group, std::int16_t& kafka_error) {
+    kafka_error = 0;
+    return run("check_join", [&](const muster_decision* out, const muster_error_sink* error) {
+      return table()->check_join(shard_object(), to_str(group), &kafka_error, out, error);
+    });
+  }
   Outcome on_reconfigured(const std::string& group = {}) {
     return run("on_reconfigured", [&](const muster_decision* out, const muster_error_sink* error) {
       return table()->on_reconfigured(shard_object(), to_str(group), out, error);

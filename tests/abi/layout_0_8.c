@@ -1,0 +1,18 @@
+/* The layout of what ABI 0.8 adds, on 64-bit targets. Compiling is the test. */
+#include <muster/abi/broker.h>
+
+#define AT(type, member, bytes) \
+  _Static_assert(offsetof(type, member) == (bytes), "place of " #type "." #member)
+
+_Static_assert(MUSTER_DENIED == 0 && MUSTER_ALLOWED == 1 && MUSTER_ASK == 2, "values of verdicts");
+_Static_assert(sizeof(muster_question) == 24, "muster_question is frozen");
+AT(muster_question, resource_type, 4);
+AT(muster_question, resource, 8);
+AT(muster_verdict_sink, self, 8);
+AT(muster_verdict_sink, verdicts, 16);
+AT(muster_broker_v1, asks, 144);
+AT(muster_broker_v1, ask, 152);
+AT(muster_request, claimed_principal, 152);
+AT(muster_request, client_certificate, 168);
+AT(muster_decision, call_client_id, 136);
+AT(muster_group_protocol_v1, check_join, 232);
