@@ -141,14 +141,14 @@ void GroupTurn::send(Queued& queued) {
   // call waits for this write, which a deposed owner cannot commit.
   if (request.is_deletion()) store_membership(group_, nullptr, turn_.out);
   if (request.action != Action::commit || !placeholder_.exists()) {
-    return turn_.call(call, request.api_key, request.upstream_version, request.upstream_body);
+    return turn_.call_for(request, call, request.api_key, request.upstream_body);
   }
   const Membership& membership = placeholder_.membership();
   call.member_id = membership.member_id;
-  turn_.call(call, request.api_key, request.upstream_version,
-             request.api_key == protocol::OffsetCommitRequest::api_key
-                 ? as_member<protocol::OffsetCommitRequest>(request, membership)
-                 : as_member<protocol::TxnOffsetCommitRequest>(request, membership));
+  turn_.call_for(request, call, request.api_key,
+                 request.api_key == protocol::OffsetCommitRequest::api_key
+                     ? as_member<protocol::OffsetCommitRequest>(request, membership)
+                     : as_member<protocol::TxnOffsetCommitRequest>(request, membership));
 }
 
 void GroupTurn::refuse_unsent(protocol::Error error, bool only_deletions) {

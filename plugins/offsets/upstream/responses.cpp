@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/txn_offset_commit_response.hpp>
@@ -89,7 +90,10 @@ Completed complete_commit(Turn& turn, const Pending& request, const Reply& reply
     const std::int16_t error = error_at(errors, {topic, partition.partition_index});
     const bool rejected = sent_as_member && rejects_member(error);
     out.member_rejected |= rejected;
-    out.outcome_unknown |= is_transient(error) || error == code(Error::unknown_server_error);
+    // With this error the gateway reports a commit that it has not sent.
+    const bool unsent = error == code(Error::throttling_quota_exceeded);
+    out.outcome_unknown |=
+        (is_transient(error) && !unsent) || error == code(Error::unknown_server_error);
     partition.error_code = rejected ? unavailable : for_client(error);
     if (error == 0) ++committed;
   });
@@ -207,10 +211,8 @@ protocol::Buffer complete_list(Turn& turn, const Pending& request, const Reply& 
                      {&whole, 1});
 }
 
-}  // namespace
-
-Completed complete_response(Turn& turn, const Pending& request, const Reply& reply,
-                            bool sent_as_member) {
+Completed complete_action(Turn& turn, const Pending& request, const Reply& reply,
+                          bool sent_as_member) {
   switch (request.action) {
     case Action::commit: return complete_commit(turn, request, reply, sent_as_member);
     case Action::fetch:
@@ -222,6 +224,26 @@ Completed complete_response(Turn& turn, const Pending& request, const Reply& rep
     case Action::find_topics: break;
   }
   return {retry_response(request)};
+}
+
+// Each of these responses starts with its throttle time, except that of OffsetDelete.
+void copy_throttle_time(const Pending& request, const Reply& reply, protocol::Buffer& response) {
+  namespace api = protocol::api;
+  const std::int16_t key = request.api_key;
+  if (request.version < 3 && (key == api::offset_commit || key == api::offset_fetch)) return;
+  if (request.version < 1 && (key == api::describe_groups || key == api::list_groups)) return;
+  const std::size_t at = key == api::offset_delete ? sizeof(std::int16_t) : 0;
+  if (std::min(reply.body.size(), response.size()) < at + sizeof(std::int32_t)) return;
+  std::copy_n(reply.body.data() + at, sizeof(std::int32_t), response.data() + at);
+}
+
+}  // namespace
+
+Completed complete_response(Turn& turn, const Pending& request, const Reply& reply,
+                            bool sent_as_member) {
+  Completed completed = complete_action(turn, request, reply, sent_as_member);
+  copy_throttle_time(request, reply, completed.response);
+  return completed;
 }
 
 protocol::Buffer error_response(const Pending& request, std::int16_t error) {

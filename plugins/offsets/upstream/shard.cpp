@@ -4,6 +4,7 @@
 
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/sdk/reply_body.hpp>
+#include <upstream/client_ids.hpp>
 
 #include "admission.hpp"
 #include "group_turn.hpp"
@@ -19,10 +20,18 @@ constexpr std::uint32_t queue_timeout_ms = 15'000;
 constexpr std::size_t max_group_requests = 2000;
 constexpr std::size_t max_shard_requests = 10'000;
 constexpr std::size_t max_shard_bytes = std::size_t{8} << 20;
+// A client id with less than this waiting may use as much room again, so that the backlog of a
+// throttled id does not shut out the others.
+constexpr std::size_t modest_client_bytes = std::size_t{64} << 10;
 
 // A request of any size is admitted while there is room, so that large ones do not starve.
 bool has_room(const State& state, const Pending& request) {
-  if (state.requests.size() >= max_shard_requests || state.request_bytes >= max_shard_bytes) {
+  const auto own = state.request_bytes_by_client.find(request.client_id);
+  const bool is_modest =
+      own == state.request_bytes_by_client.end() || own->second < modest_client_bytes;
+  const std::size_t factor = is_modest ? 2 : 1;
+  if (state.requests.size() >= factor * max_shard_requests ||
+      state.request_bytes >= factor * max_shard_bytes) {
     return false;
   }
   const auto group = state.groups.find(request.group);
@@ -34,10 +43,10 @@ void start(Turn& turn, const Pending& request) {
   note_request(request.id, &request, turn.out);
   if (!request.is_queued()) {
     const bool is_lookup = request.action == Action::find_topics;
-    return turn.call({Purpose::request, request.group, request.id, {}},
-                     is_lookup ? protocol::MetadataRequest::api_key : request.api_key,
-                     request.upstream_version, request.upstream_body,
-                     request.action == Action::list ? request.node : MUSTER_NO_NODE);
+    return turn.call_for(request, {Purpose::request, request.group, request.id, {}},
+                         is_lookup ? protocol::MetadataRequest::api_key : request.api_key,
+                         request.upstream_body,
+                         request.action == Action::list ? request.node : MUSTER_NO_NODE);
   }
   // The timer runs while any group has a placeholder or a queue.
   if (turn.state.groups.empty()) turn.out.timer(tick_timer, tick_ms);
@@ -120,6 +129,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
   pending.node = request.node();
   pending.principal = request.principal();
   pending.client_host = request.client_host();
+  if (!request.from_host()) pending.client_id = upstream::charged_client_id(request.client_id());
   const bool is_for_lag = request.from_host() && request.connection() == 0;
   try {
     if (const auto response = admit(turn, {request.body(), is_for_lag}, pending)) {

@@ -29,7 +29,7 @@ void each_field(Is<OpenCall> auto& of, auto&& visit) {
 void each_field(Is<Pending> auto& of, auto&& visit) {
   visit(of.id, of.action, of.api_key, of.version, of.node, of.group, of.principal, of.client_host,
         of.needs_placeholder, of.partitions, of.upstream_version, of.upstream_body, of.draft,
-        of.topic_ids, of.original);
+        of.topic_ids, of.original, of.client_id);
 }
 
 // Notes never leave the process, so their fields are copied as they lie in memory.
@@ -105,7 +105,8 @@ void emit_note(const Buffer& key, const auto* value, sdk::Decision& out) {
 
 std::size_t Pending::bytes() const {
   return sizeof(Pending) + group.size() + principal.size() + partitions.size() * 8 +
-         upstream_body.size() + draft.size() + topic_ids.size() * 16 + original.size();
+         upstream_body.size() + draft.size() + topic_ids.size() * 16 + original.size() +
+         client_id.size();
 }
 
 void store_membership(std::string_view group, const Membership* membership, sdk::Decision& out) {
@@ -202,6 +203,9 @@ void State::replay_request(std::uint64_t id, std::optional<sdk::Bytes> value) {
       if (group.queue.empty() && !group.placeholder) groups.erase(old.group);
     }
     request_bytes -= old.bytes();
+    const auto of_client = request_bytes_by_client.find(old.client_id);
+    of_client->second -= old.bytes();
+    if (of_client->second == 0) request_bytes_by_client.erase(of_client);
     metrics_.requests.add(-1);
     requests.erase(found);
   }
@@ -209,6 +213,7 @@ void State::replay_request(std::uint64_t id, std::optional<sdk::Bytes> value) {
   const Pending& added = requests[id] = read_note<Pending>(*value);
   if (added.is_queued()) groups[added.group].queue.push_back({&added});
   request_bytes += added.bytes();
+  request_bytes_by_client[added.client_id] += added.bytes();
   metrics_.requests.add(1);
 }
 

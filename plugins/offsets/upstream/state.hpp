@@ -69,6 +69,7 @@ struct Pending {
   std::int16_t version = 0;
   std::int32_t node = MUSTER_NO_NODE;
   std::string group, principal, client_host;
+  std::string client_id;           // whose quota its call counts against; empty for Muster's
   bool needs_placeholder = false;  // a commit that arrived while the group had members
   // Hashes of its partitions. A collision only makes a request wait. Empty stands for all.
   std::vector<std::uint64_t> partitions;
@@ -124,6 +125,7 @@ class State {
   std::set<std::string, std::less<>> to_sweep;  // The first one's call is in flight.
   std::uint64_t next_token = 1;
   std::size_t request_bytes = 0;
+  std::map<std::string, std::size_t, std::less<>> request_bytes_by_client;
   std::size_t joins = 0;  // in flight
 
  private:

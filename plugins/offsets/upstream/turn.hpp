@@ -68,6 +68,13 @@ struct Turn {
     note_call(next_token, &open, out);
     out.call_broker({next_token++, true, api_key, version, body}, node);
   }
+  // The same for a client's request, whose id the call carries.
+  void call_for(const Pending& request, const OpenCall& open, std::int16_t api_key, sdk::Bytes body,
+                std::int32_t node = MUSTER_NO_NODE) {
+    note_call(next_token, &open, out);
+    out.call_broker(
+        {next_token++, true, api_key, request.upstream_version, body, request.client_id}, node);
+  }
   template <class Message>
   void call(const OpenCall& open, const Message& message, std::int16_t version) {
     call(open, Message::api_key, version, encode_message(message, version));
