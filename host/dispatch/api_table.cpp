@@ -24,6 +24,11 @@ bool Broker::acls_ready() const {
          table->acls_ready(self) != 0;
 }
 
+bool Broker::asks() const {
+  return self != nullptr && relays() && offers(table, &muster_broker_v1::ask) &&
+         offers(table, &muster_broker_v1::asks) && table->asks(self) == 1;
+}
+
 ApiEntry& ApiTable::entry(std::int16_t key) {
   ApiEntry& made = entries_[key];
   if (key >= 0 && static_cast<std::size_t>(key) < near_.size()) {

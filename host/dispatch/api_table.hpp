@@ -25,6 +25,7 @@ struct Broker {
   // Whether it claims SaslAuthenticate, and so can serve a SASL listener.
   [[nodiscard]] bool authenticates() const;
   [[nodiscard]] bool acls_ready() const;
+  [[nodiscard]] bool asks() const;  // [control]
 };
 
 enum class BuiltIn : std::uint8_t {

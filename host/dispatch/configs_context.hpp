@@ -4,9 +4,9 @@
 
 #include "config/options.hpp"
 #include "dispatch/node_configs.hpp"
-#include "dispatch/permissions.hpp"
 #include "runtime/bytes.hpp"
 #include "runtime/kafka_error.hpp"
+#include "runtime/permissions.hpp"
 
 #include <muster/abi/group_protocol.h>
 #include <muster/abi/host.h>

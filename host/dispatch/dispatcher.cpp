@@ -4,10 +4,10 @@
 #include "dispatch/configs_route.hpp"
 #include "dispatch/fanout.hpp"
 #include "dispatch/paced_parts.hpp"
-#include "dispatch/permissions.hpp"
 #include "dispatch/request_limits.hpp"
 #include "dispatch/slow_requests.hpp"
 #include "runtime/guarded.hpp"
+#include "runtime/permissions.hpp"
 #include "runtime/shard_of.hpp"
 
 #include <muster/protocol/apis.hpp>
@@ -49,10 +49,6 @@ std::vector<Space*> Dispatcher::spaces() const {
   all.reserve(spaces_.size());
   for (const SpaceEntry& entry : spaces_) all.push_back(entry.space);
   return all;
-}
-
-bool Dispatcher::can_authorize(const muster_request& request) const {
-  return parts_.broker.acls_ready() || is_from_host(request);
 }
 
 bool Dispatcher::ready(const Space& space) const {
@@ -269,6 +265,11 @@ void Dispatcher::to_resource(Passing keyed) {
 }
 
 void Dispatcher::to_shard(Passing keyed, Space& space, std::uint32_t shard) {
+  if (keyed.request.client_certificate.size != 0) {
+    muster_request without = keyed.request;
+    without.client_certificate = {};
+    return to_shard({keyed.api, without, std::move(keyed.to), keyed.touched}, space, shard);
+  }
   if (!can_authorize(keyed.request)) {
     refuse(keyed, Error::coordinator_not_available, no_acls);
     return;
@@ -304,6 +305,7 @@ void Dispatcher::refuse(const Passing& passing, Error error, std::string_view wh
   BytesCollector body;
   const muster_code code =
       guarded(site(creator_name(api), "refuse"), nullptr, [&]() -> muster_code {
+        const Inquiry::Scope lenient(nullptr);
         if (!api.broker_creates()) {
           const Protocol& creator = api.space->context().protocols->at(api.protocols->creator);
           return creator.table->refuse(creator.self, &request, code_of(error), to_abi(why),
@@ -375,6 +377,9 @@ void Dispatcher::call_here(const InternalCall& call, ReplyTo to) {
   if (api == nullptr || call.version < api->claim.min || call.version > api->claim.max) {
     to.deliver({AnswerKind::close, {}, {}});
     return;
+  }
+  if (call.api_key == protocol::api::find_coordinator && is_handle(call.principal)) {
+    return find_coordinator_for(request, std::move(to));
   }
   dispatch(request, std::move(to));
 }

@@ -31,6 +31,9 @@ struct DispatcherParts {
   const ApiVersions* api_versions = nullptr;
   FindCoordinator* find_coordinator = nullptr;
   std::function<void(std::uint64_t)> close_connection;
+  Verdicts* verdicts = nullptr;  // null unless the broker can ask
+  // Names this process in the handles of its clients. If it is empty, they get none.
+  std::string handle_prefix{};
 };
 
 // [any] Takes the requests for shards if other hosts own some of them (host/dispatch/cluster).
@@ -102,6 +105,12 @@ class Dispatcher : public Caller {
   // False while the ACLs that would decide the request are missing or out of date.
   bool can_authorize(const muster_request& request) const;
   static constexpr std::string_view no_acls = "the coordinator has no current ACLs";
+  Verdicts* verdicts() const { return parts_.verdicts; }
+  // Returns nothing unless the broker asks for its clients' rights.
+  std::string handle_for(std::uint64_t connection) const;
+  // As muster_broker_v1.ask.
+  void ask(const muster_request& client, std::span<const Question> questions, bool is_refresh,
+           VerdictsDone done) const;
 
  private:
   struct SpaceEntry {
@@ -124,6 +133,12 @@ class Dispatcher : public Caller {
   void serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to);
   void describe_hosts(const muster_request& request, ReplyTo to);
   void relay_api_versions(const muster_request& request, ReplyTo to);
+  // dispatcher_verdicts.cpp
+  // Calls `then` on any thread, with MUSTER_ALLOWED if the client has all of the rights.
+  using Authorized = std::move_only_function<void(const muster_request&, std::uint8_t verdict)>;
+  void authorize(const muster_request& request, std::vector<Question> rights, Authorized then,
+                 Inquiry inquiry = {});
+  void find_coordinator_for(const muster_request& request, ReplyTo to);
 
   void call_here(const InternalCall& call, ReplyTo to);
   void to_broker(const muster_request& request, ReplyTo to);

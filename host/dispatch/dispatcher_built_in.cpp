@@ -4,9 +4,9 @@
 #include "dispatch/api_versions.hpp"
 #include "dispatch/find_coordinator.hpp"
 #include "dispatch/own_protocol.hpp"
-#include "dispatch/permissions.hpp"
 #include "dispatch/sasl.hpp"
 #include "runtime/call_reply.hpp"
+#include "runtime/permissions.hpp"
 
 #include <muster/protocol/messages/describe_hosts_request.hpp>
 #include <muster/protocol/messages/describe_hosts_response.hpp>
@@ -61,19 +61,21 @@ void Dispatcher::describe_hosts(const muster_request& request, ReplyTo to) {
   if (!protocol::decode<protocol::DescribeHostsRequest>(from_abi(request.body), request.version)) {
     return to.deliver({AnswerKind::close, {}, {}});
   }
-  protocol::DescribeHostsResponse refusal;
-  if (!can_authorize(request)) {
-    refusal.error_code = code_of(Error::coordinator_not_available);
-    refusal.error_message = no_acls;
-  } else if (!is_allowed(authorize_, request, {describe_operation, cluster_acl, cluster_name})) {
-    refusal.error_code = code_of(Error::cluster_authorization_failed);
-    refusal.error_message = "describing the hosts requires the DESCRIBE permission on the cluster";
-  } else {
-    return describe_hosts_(request, std::move(to));
-  }
-  Buffer body;
-  protocol::encode(refusal, request.version, body);
-  to.body(body);
+  auto then = [this, reply = std::move(to)](const muster_request& asked, std::uint8_t verdict) {
+    if (verdict == MUSTER_ALLOWED) return describe_hosts_(asked, reply);
+    protocol::DescribeHostsResponse refusal;
+    if (verdict == MUSTER_DENIED) {
+      refusal.error_code = code_of(Error::cluster_authorization_failed);
+      refusal.error_message =
+          "describing the hosts requires the DESCRIBE permission on the cluster";
+    } else {
+      refusal.error_code = code_of(Error::coordinator_not_available);
+      refusal.error_message = is_handle(from_abi(asked.principal)) ? no_verdict : no_acls;
+    }
+    reply.body(encode_message(refusal, asked.version));
+  };
+  authorize(request, {{describe_operation, cluster_acl, std::string(cluster_name)}},
+            std::move(then));
 }
 
 // The local socket gets the host's own versions while the upstream is down, so that an operator can

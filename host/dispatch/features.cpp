@@ -3,8 +3,8 @@
 
 #include "dispatch/features_update.hpp"
 #include "dispatch/own_protocol.hpp"
-#include "dispatch/permissions.hpp"
 #include "runtime/bytes.hpp"
+#include "runtime/permissions.hpp"
 
 #include <muster/protocol/messages/update_features_response.hpp>
 #include <muster/protocol/reader.hpp>

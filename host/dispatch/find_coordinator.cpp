@@ -1,6 +1,6 @@
 #include "dispatch/find_coordinator.hpp"
 
-#include "dispatch/permissions.hpp"
+#include "runtime/permissions.hpp"
 #include "runtime/shard_of.hpp"
 
 #include <muster/protocol/messages/find_coordinator_request.hpp>

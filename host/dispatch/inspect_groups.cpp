@@ -2,10 +2,10 @@
 
 #include "config/muster_apis.hpp"
 #include "dispatch/own_protocol.hpp"
-#include "dispatch/permissions.hpp"
 #include "runtime/group_reading.hpp"
 #include "runtime/kafka_error.hpp"
 #include "runtime/life.hpp"
+#include "runtime/permissions.hpp"
 
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/messages/inspect_groups_request.hpp>

@@ -40,6 +40,10 @@ asio::awaitable<void> Connection::sleep(std::chrono::steady_clock::duration long
 
 void Connection::start() {
   parts_.observer->opened();
+  if (std::string handle = parts_.dispatcher->handle_for(identity_.id);
+      !handle.empty() && guard_.login().principal() != MUSTER_HOST_PRINCIPAL) {
+    handle_ = std::make_shared<ClientHandle>(context_, *parts_.dispatcher, std::move(handle));
+  }
   guard_.start([self = shared_from_this()] { self->shut(); });
   asio::co_spawn(context_, [self = shared_from_this()]() { return self->run(); }, asio::detached);
 }
@@ -226,6 +230,8 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   if (split->header.client_id) request.client_id = to_abi(*split->header.client_id);
   request.client_host = to_abi(std::string_view(identity_.client_host));
   request.listener = to_abi(std::string_view(identity_.role.listener));
+  request.client_certificate = to_abi(transport_.client_certificate());
+  if (handle_) handle_->name(request, guard_.login().claimed_principal(), !guard_.login().is_due());
   const auto header = protocol::response_header_version(key, api.claim.first_flexible, version);
   const bool ordered = broker_order_.covers(api);
   if (ordered) broker_order_.started(api);
@@ -378,6 +384,7 @@ void Connection::shut() {
 void Connection::report_end() {
   owes_end_ = runner_.awaits_worker();
   if (owes_end_) return;
+  if (handle_) handle_->end();
   if (phase_ != Phase::closed) return parts_.dispatcher->disconnected(identity_.id, {});
   // Posted: a protocol's on_disconnect may end a request of this very connection.
   post([this] {

@@ -12,6 +12,7 @@
 
 #include "net/answer_queue.hpp"
 #include "net/broker_order.hpp"
+#include "net/client_handle.hpp"
 #include "net/frames.hpp"
 #include "net/hand_over.hpp"
 #include "net/login_guard.hpp"
@@ -96,6 +97,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   RequestTally& tally_ = parts_.observer->tally_of(&context_);
   Transport transport_;
   LoginGuard guard_{context_, parts_, identity_};
+  std::shared_ptr<ClientHandle> handle_;  // null unless the broker asks for its rights
   Frames frames_{guard_.frame_limit()};
   BrokerOrder broker_order_{parts_.broker_relays};
   RequestRunner runner_{context_, parts_};

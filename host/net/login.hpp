@@ -53,6 +53,10 @@ class Login {
   [[nodiscard]] std::string_view principal() const {
     return principal_.empty() ? anonymous_principal : std::string_view(principal_);
   }
+  // As muster_request::claimed_principal.
+  [[nodiscard]] std::string_view claimed_principal() const {
+    return state_ == State::without_sasl ? principal() : principal_;
+  }
   // Whether the first login has yet to succeed.
   [[nodiscard]] bool is_due() const { return state_ != State::without_sasl && principal_.empty(); }
   [[nodiscard]] bool has_failed() const { return state_ == State::failed; }

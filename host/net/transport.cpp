@@ -105,6 +105,7 @@ asio::awaitable<Transport::Handshake> Transport::shake_hands() {
     const bool ready = co_await await_socket(io.status);
     if (!ready) co_return failed("");
   }
+  certificate_ = tls_->peer_certificate();
   if (!role_.certificate_names_client) co_return Handshake();
   co_return tls_->peer_subject();
 }

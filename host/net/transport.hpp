@@ -24,6 +24,8 @@ class Transport {
 
   void set_options();
   boost::asio::awaitable<Handshake> shake_hands();
+  // As DER. It is empty unless the client has proved to own it.
+  [[nodiscard]] Bytes client_certificate() const { return certificate_; }
   // Yields 0 if nothing more can be read.
   boost::asio::awaitable<std::size_t> read(std::span<std::uint8_t> into);
   // Sends what one call can of the bytes after the first `skip`, and returns their number.
@@ -44,6 +46,7 @@ class Transport {
   StreamSocket socket_;
   const PortRole& role_;
   std::unique_ptr<client::Stream> tls_;  // null without TLS
+  Buffer certificate_;
   State state_ = State::open;
   boost::system::error_code ignored_;
 };

@@ -1,6 +1,8 @@
 // Log over spdlog: it keeps time, levels and the lock of the sink; the words are made here.
 #include "observe/log.hpp"
 
+#include <base/muting.hpp>
+
 #include "observe/json_text.hpp"
 #include "observe/log_tap.hpp"
 #include "observe/valid_text.hpp"
@@ -108,6 +110,7 @@ struct Service {
 };
 
 void write_slot(void* self, std::int32_t level, muster_str message) {
+  if (base::is_plugin_muted) return;
   const Service& service = *static_cast<Service*>(self);
   const std::string_view text =
       message.data == nullptr ? std::string_view() : std::string_view(message.data, message.size);

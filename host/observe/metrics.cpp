@@ -1,6 +1,8 @@
 // Metrics: who has which name, the border's table, the text form by prometheus-cpp.
 #include "observe/metrics.hpp"
 
+#include <base/muting.hpp>
+
 #include "observe/plugin_histograms.hpp"
 #include "observe/valid_text.hpp"
 
@@ -308,7 +310,7 @@ Metrics::Metrics() : impl_(std::make_unique<Impl>()) {
   table.add = [](void* self, std::int32_t handle, double by) {
     Impl& impl = *static_cast<Impl*>(self);
     Series* series = impl.handles.find(handle);
-    if (series == nullptr) return;
+    if (series == nullptr || base::is_plugin_muted) return;
     if (series->gauge) series->gauge->add(by);
     if (series->counter && by > 0 && by < 0x1p64)
       series->counter->add(static_cast<std::uint64_t>(by));

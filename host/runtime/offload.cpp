@@ -20,9 +20,11 @@ class WorkJob final : public OffloadJob {
     BytesCollector collector;
     ErrorText error;
     const muster_code code = guarded(blocking_site(protocol.name, "work"), error.sink(), [&] {
+      const Inquiry::Scope scope(&inquiry);
       return protocol.table->work(protocol.self, to_abi(request.kind), to_abi(Bytes(input)),
                                   collector.sink(), error.sink());
     });
+    if (inquiry.has_misses()) return {OffloadStatus::unsettled};
     result_ = std::move(collector.buffer());
     return {code == MUSTER_OK ? OffloadStatus::done : OffloadStatus::error, code, error.text()};
   }

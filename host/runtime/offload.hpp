@@ -15,6 +15,7 @@
 #include <muster/abi/group_protocol.h>
 #include "runtime/assignors/assignor_run.hpp"
 #include "runtime/space.hpp"
+#include "runtime/verdicts.hpp"
 
 namespace muster::host {
 
@@ -28,6 +29,7 @@ struct OffloadRequest {
 
 enum class OffloadStatus : std::uint8_t {
   done,
+  unsettled,  // the inquiry has misses, so the work must be repeated
   withdrawn,  // task_input no longer wanted it, which is nobody's fault
   no_input,   // the protocol's fault, even if the job is an assignor's
   not_loaded,
@@ -76,6 +78,7 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
 
   const OffloadRequest request;
   std::function<void(OffloadOutcome)> done;  // [worker]
+  Inquiry inquiry;                           // the worker's from start() until `done`
 
  protected:
   virtual OffloadOutcome execute() = 0;  // [worker]

@@ -29,7 +29,7 @@ void Shard::handle(ShardRequest request) {
   if (frame.body.size >= large_state_bytes && frame.connection != 0) {
     queue.set_large_sender(frame.connection, true);
   }
-  if (active()) return decider_.serve(*life_, std::move(request));
+  if (active()) return decider_.serve(std::move(request));
   if (state_ != State::loading || request.api->claim.scope != MUSTER_SCOPE_RESOURCE) {
     return refuse_for_state(request);
   }
@@ -68,6 +68,7 @@ void Shard::refuse(const PendingRequest& pending, const ApiClaimants& api, Error
   const Protocol& protocol = space.protocols->at(api.creator);
   BytesCollector body;
   const muster_code code = guarded(site(protocol.name, "refuse"), nullptr, [&] {
+    const Inquiry::Scope lenient(nullptr);
     return protocol.table->refuse(protocol.self, pending.request, code_of(error), to_abi(why),
                                   body.sink());
   });
@@ -105,6 +106,7 @@ void Shard::disconnected(std::uint64_t connection) {
     });
     for (const ShardRequest& one : gone) refuse_for_state(one);
     awaiting_load_.erase(gone.begin(), gone.end());
+    decider_.disconnected(connection);
     notify_protocols(&muster_group_protocol_v1::on_disconnect, "on_disconnect", connection);
     queue.set_large_sender(connection, false);
   });
@@ -174,7 +176,7 @@ void Shard::drain() {
   queue.push(Lane::urgent, [this] {
     stop_loading(State::draining);
     deadlines.clear_timers();
-    decider_.refuse_parked(Error::coordinator_not_available, "the coordinator is shutting down");
+    decider_.refuse_waiting(Error::coordinator_not_available, "the coordinator is shutting down");
     handle_awaiting_load();
     if (space.on_settled) space.on_settled(index);
   });

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include <muster/abi/host.h>
 #include <muster/abi/store.h>
 #include "runtime/assignors/assignor_set.hpp"
 #include "runtime/metadata.hpp"
@@ -49,6 +50,7 @@ struct SpaceContext {
   std::string internal_topic;  // Kafka's topic for this space
   Mirror* mirror = nullptr;    // NULL: commits are not shown anywhere
   std::atomic<std::uint64_t>* request_ids = nullptr;
+  const muster_authorize_v1* authorize = nullptr;  // null: everything is allowed
   ShardLimits limits;
   // Shards load only after the first metadata, since without it every topic would look deleted.
   bool awaits_metadata = false;

@@ -8,8 +8,7 @@ StoredRequest::StoredRequest(const muster_request& source) : request_(source) {
   muster_str* const strings[] = {
       &request_.principal, &request_.client_id, &request_.client_host,      &request_.listener,
       &request_.key,       &request_.owner,     &request_.claimed_principal};
-  request_.client_certificate = {};
-  size_ = source.body.size;
+  size_ = source.body.size + source.client_certificate.size;
   for (const muster_str* text : strings) size_ += text->size;
   memory_ = std::make_unique_for_overwrite<std::uint8_t[]>(size_ + 1);
 
@@ -21,8 +20,8 @@ StoredRequest::StoredRequest(const muster_request& source) : request_(source) {
     at += size;
     return start;
   };
-  if (source.body.data != nullptr) {
-    request_.body.data = copy(source.body.data, source.body.size);
+  for (muster_bytes* bytes : {&request_.body, &request_.client_certificate}) {
+    if (bytes->data != nullptr) bytes->data = copy(bytes->data, bytes->size);
   }
   for (muster_str* text : strings) {
     if (text->data != nullptr) {

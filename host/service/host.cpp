@@ -20,9 +20,12 @@
 #include "service/storage.hpp"
 #include "service/watchdog.hpp"
 
+#include <base/threads.hpp>
+
 #include <chrono>
 #include <functional>
 #include <future>
+#include <random>
 #include <thread>
 
 namespace muster::host {
@@ -46,6 +49,25 @@ std::vector<ListenerSecurity> listener_security(const HostConfig& config) {
   return all;
 }
 
+void set_verdict_metrics(Metrics& metrics, const Verdicts::Counters& counters) {
+  const auto total = [&](const MetricName& name, std::uint64_t value) {
+    metrics.fractional_counter(name).set(static_cast<double>(value));
+  };
+  total({"muster_verdict_waits_total", "Times that a request waited for the upstream's verdicts"},
+        counters.waits);
+  total({"muster_verdict_failures_total", "Those waits that ended without a verdict"},
+        counters.failures);
+  total({"muster_verdict_refreshes_total", "Times that verdicts were asked for ahead of their end"},
+        counters.refreshes);
+  metrics.gauge({"muster_verdict_bytes", "Bytes of memory held by verdicts"})
+      .set(static_cast<double>(counters.bytes));
+}
+
+std::string random_process_name() {
+  std::random_device random;
+  return std::to_string(std::uniform_int_distribution<std::uint64_t>()(random));
+}
+
 }  // namespace
 
 struct Host::Impl {
@@ -64,7 +86,7 @@ struct Host::Impl {
                   },
                   &data_folder, clock.service(), listener_security(config),
                   std::bind_front(&Impl::node_address, this), io.service(), deployment.rollout(),
-                  calls.service()}),
+                  calls.service(), &verdicts}),
         composition(std::move(its_composition)) {}
 
   std::string start();
@@ -94,6 +116,7 @@ struct Host::Impl {
   Listeners listeners;
   IoService io{pool, [this](std::uint64_t id) { listeners.server().close_connection(id); }};
   std::vector<std::unique_ptr<Space>> spaces;
+  Verdicts verdicts{clock, observer};
   std::unique_ptr<Dispatcher> dispatcher;
   Deployment deployment{{config, log, metrics, clock, observer, pool, listeners, spaces}};
   CallService calls;
@@ -107,6 +130,7 @@ struct Host::Impl {
   std::unique_ptr<FindCoordinator> find_coordinator;
   std::unique_ptr<MirrorTopics> mirror;
   std::optional<Watchdog> watchdog;
+  std::jthread verdict_ticker;
   AdminPlane::Start start_admin_plane = nullptr;
   std::unique_ptr<AdminPlane> admin;
   std::atomic<bool> draining{false};
@@ -213,6 +237,10 @@ std::string Host::Impl::start() {
   });
   watchdog.emplace(log, config.callback_deadline_ms);
   pool.start();
+  if (dispatcher->verdicts() != nullptr) {
+    verdict_ticker =
+        base::start_periodic_thread(Verdicts::tick_ms, [this](const auto&) { verdicts.tick(); });
+  }
   for (const auto& space : spaces) {
     if (auto why = space->open(); !why.empty()) return why;
   }
@@ -262,9 +290,12 @@ void Host::Impl::make_dispatcher() {
   find.node = services.node();
   find.authorize = services.authorize();
   find_coordinator = std::make_unique<FindCoordinator>(find);
+  // A host that copies the ACLs must still ask about the clients of one that does not.
+  const bool can_ask = broker.relays() && offers(broker.table, &muster_broker_v1::ask);
   dispatcher = std::make_unique<Dispatcher>(DispatcherParts{
       broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
-      [this](std::uint64_t connection) { listeners.server().close_connection(connection); }});
+      [this](std::uint64_t connection) { listeners.server().close_connection(connection); },
+      can_ask ? &verdicts : nullptr, broker.asks() ? random_process_name() : ""});
   dispatcher->set_limits(config.limits);
   dispatcher->set_executor(pool);
   for (const ListenerConfig& listener : config.listeners) {
@@ -296,6 +327,7 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.metadata = &metadata;
   context.assignors = &instances->assignors();
   context.request_ids = &request_ids;
+  context.authorize = services.authorize();
   context.limits.uncommitted_bytes = config.limits.shard_uncommitted_bytes;
   context.limits.uncommitted_ms = config.limits.shard_uncommitted_ms;
   context.limits.assignor_deadline_ms = config.assignor_deadline_ms;
@@ -348,6 +380,7 @@ std::string Host::Impl::metrics_text() {
   if (groups) groups->count();
   deployment.update_metrics();
   observer.update_metrics();
+  if (dispatcher->verdicts() != nullptr) set_verdict_metrics(metrics, verdicts.counters());
   const Server& server = listeners.server();
   metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
       .set(static_cast<double>(server.in_flight_bytes()));
@@ -411,6 +444,7 @@ void Host::Impl::fail(std::string why) {
 void Host::Impl::stop() {
   admin.reset();
   if (reloader) reloader->stop();
+  verdict_ticker = {};
   deployment.stop();
   watchdog.reset();
   pool.stop();

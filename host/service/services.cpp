@@ -64,9 +64,13 @@ void Services::set_authorize() {
                           muster_str resource) -> std::int32_t {
     const auto& services = *static_cast<const Services*>(self);
     const muster_broker_v1* const broker = services.broker_with(&muster_broker_v1::allowed);
-    return broker == nullptr || from_abi(principal) == MUSTER_HOST_PRINCIPAL ||
-           broker->allowed(services.broker_self_, principal, client_host, operation, type,
-                           resource) == 1;
+    if (broker == nullptr || from_abi(principal) == MUSTER_HOST_PRINCIPAL) return 1;
+    const std::int32_t verdict =
+        broker->allowed(services.broker_self_, principal, client_host, operation, type, resource);
+    if (verdict != MUSTER_ASK) return verdict == MUSTER_ALLOWED;
+    Verdicts* const verdicts = services.parts_.verdicts;
+    return verdicts != nullptr && is_handle(from_abi(principal)) &&
+           verdicts->allows(from_abi(principal), {operation, type, from_abi(resource)});
   };
 }
 

@@ -7,6 +7,7 @@
 #include "observe/metrics.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/ports.hpp"
+#include "runtime/verdicts.hpp"
 #include "service/data_folder.hpp"
 
 #include <muster/abi/broker.h>
@@ -54,6 +55,7 @@ struct ServiceParts {
   const muster_io_v1* io = nullptr;
   const muster_rollout_v1* rollout = nullptr;
   const muster_call_v1* call = nullptr;
+  Verdicts* verdicts = nullptr;
 };
 
 class Services {

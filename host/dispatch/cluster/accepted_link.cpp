@@ -6,6 +6,37 @@
 
 namespace muster::host {
 
+// Asks the client's own host.
+class AcceptedLink::RemoteSource final : public VerdictSource {
+ public:
+  RemoteSource(std::weak_ptr<AcceptedLink> link, const muster_request& request)
+      : link_(std::move(link)),
+        connection_(request.connection),
+        handle_(from_abi(request.principal)) {}
+
+  void ask(std::vector<Question> questions, bool is_refresh, VerdictsDone done) override {
+    {
+      const std::lock_guard lock(mutex_);
+      done_ = std::move(done);
+    }
+    const auto link = link_.lock();
+    if (link) link->send(LinkAsk{connection_, handle_, is_refresh, std::move(questions)});
+  }
+  void take(const LinkVerdicts& given) {
+    std::unique_lock lock(mutex_);
+    VerdictsDone done = std::exchange(done_, nullptr);
+    lock.unlock();
+    if (done) done({given.verdicts.begin(), given.verdicts.end()}, given.lifetime_ms);
+  }
+
+ private:
+  const std::weak_ptr<AcceptedLink> link_;
+  const std::uint64_t connection_;  // on its own host
+  const std::string handle_;
+  std::mutex mutex_;  // guards `done_`
+  VerdictsDone done_;
+};
+
 AcceptedLink::AcceptedLink(std::shared_ptr<RouterContext> context,
                            std::shared_ptr<PeerLink> transport, Routes& routes, Owner& owner)
     : Link(std::move(context)), routes_(routes), owner_(owner) {
@@ -32,6 +63,10 @@ void AcceptedLink::on_message(RouterLock& lock, LinkMessage& message) {
     if (auto entry = clients_.extract(gone->connection)) {
       remove_client(lock, std::move(entry.mapped()));
     }
+  } else if (const auto* given = std::get_if<LinkVerdicts>(&message)) {
+    const auto client = clients_.find(given->connection);
+    if (client == clients_.end() || !client->second.source) return;
+    lock.afterwards([source = client->second.source, given] { source->take(*given); });
   }
 }
 
@@ -59,7 +94,7 @@ void AcceptedLink::take_request(RouterLock& lock, LinkRequest& message) {
   }
   ShardRoute& route = routes_.at(*api->space, message.shard);
   request.id = dispatcher.next_request_id();
-  if (request.connection != 0) request.connection = note_use(request.connection, route.shard());
+  if (request.connection != 0) request.connection = note_use(request, route.shard());
   ++context().owed;
   RoutedRequest routed{
       &route, api->protocols, {&request, nullptr, {shared_from_this(), message.number}}};
@@ -79,11 +114,17 @@ void AcceptedLink::take_request(RouterLock& lock, LinkRequest& message) {
   });
 }
 
-std::uint64_t AcceptedLink::note_use(std::uint64_t remote_id, Shard& shard) {
+std::uint64_t AcceptedLink::note_use(const muster_request& request, Shard& shard) {
+  const std::uint64_t remote_id = request.connection;
   Client& client = clients_[remote_id];
   if (client.id == 0) {
     client.id = parts().next_connection_id();
     routes_.clients.emplace(client.id, RoutedClient{lane_, this, remote_id});
+    Verdicts* const verdicts = parts().dispatcher->verdicts();
+    if (verdicts != nullptr && is_handle(from_abi(request.principal))) {
+      client.source = std::make_shared<RemoteSource>(weak_from_this(), request);
+      verdicts->open(request, client.source);
+    }
   }
   if (std::ranges::find(client.shards, &shard) == client.shards.end()) {
     client.shards.push_back(&shard);

@@ -36,9 +36,11 @@ class AcceptedLink final : public Link,
   void deliver(std::uint64_t slot, Answer answer) override;
 
  private:
+  class RemoteSource;
   struct Client {
     std::uint64_t id = 0;  // on this host
     std::vector<Shard*> shards;
+    std::shared_ptr<RemoteSource> source;  // if its principal is a handle
   };
 
   void on_hello(const LinkHello& hello) override;
@@ -49,7 +51,7 @@ class AcceptedLink final : public Link,
 
   void take_request(RouterLock& lock, LinkRequest& message);
   // Returns the client's id on this host.
-  std::uint64_t note_use(std::uint64_t remote_id, Shard& shard);
+  std::uint64_t note_use(const muster_request& request, Shard& shard);
   void remove_client(RouterLock& lock, Client client);
 
   Routes& routes_;

@@ -49,6 +49,7 @@ void Link::check_hello(RouterLock& lock, const LinkHello& hello) {
     return end(lock, {.why = std::move(why)});
   }
   is_greeted_ = true;
+  carries_handles_ = hello.newest_version >= first_link_version_with_handles;
   on_up(lock);
 }
 

@@ -17,6 +17,9 @@ class FieldWriter {
   explicit FieldWriter(protocol::Writer& out) : out_(out) {}
 
   void operator()(const auto&... fields) { (write(fields), ...); }
+  void optional(muster_str text) {
+    if (text.size != 0) write(text);
+  }
 
  private:
   void write(bool value) { out_.write_bool(value); }
@@ -35,6 +38,11 @@ class FieldWriter {
     out_.write_count(entries.size(), compact_fields);
     for (const auto& one : entries) (*this)(one.space, one.shard, one.epoch, one.is_active);
   }
+  void write(const std::vector<Question>& questions) {
+    out_.write_count(questions.size(), compact_fields);
+    for (const auto& one : questions)
+      (*this)(one.operation, one.acl, std::string_view(one.resource));
+  }
 
   protocol::Writer& out_;
 };
@@ -44,6 +52,9 @@ class FieldReader {
   explicit FieldReader(protocol::Reader& in) : in_(in) {}
 
   void operator()(auto&... fields) { (read(fields), ...); }
+  void optional(muster_str& text) {
+    if (in_.ok() && in_.remaining() != 0) read(text);
+  }
 
  private:
   void read(bool& value) { value = in_.read_bool(); }
@@ -67,6 +78,13 @@ class FieldReader {
     entries.resize(static_cast<std::size_t>(in_.read_count(compact_fields, least_entry_bytes)));
     for (auto& one : entries) (*this)(one.space, one.shard, one.epoch, one.is_active);
   }
+  void read(std::string& text) { text = protocol::as_text(in_.read_bytes(compact_fields)); }
+  void read(std::vector<Question>& questions) {
+    constexpr std::size_t least_question_bytes = 9;
+    questions.resize(
+        static_cast<std::size_t>(in_.read_count(compact_fields, least_question_bytes)));
+    for (auto& one : questions) (*this)(one.operation, one.acl, one.resource);
+  }
 
   protocol::Reader& in_;
 };
@@ -84,6 +102,11 @@ void link_fields(auto& io, Message& message) {
     io(message.number, message.generation, message.space, message.shard, request.api_key,
        request.version, request.connection, request.deadline_ms, request.node, request.principal,
        request.client_id, request.client_host, request.listener, request.key, request.body);
+    io.optional(request.claimed_principal);
+  } else if constexpr (std::is_same_v<Type, LinkAsk>) {
+    io(message.connection, message.handle, message.is_refresh, message.questions);
+  } else if constexpr (std::is_same_v<Type, LinkVerdicts>) {
+    io(message.connection, message.lifetime_ms, message.verdicts);
   } else if constexpr (std::is_same_v<Type, LinkResponse>) {
     io(message.number, message.kind, message.body);
   } else if constexpr (!std::is_same_v<Type, std::monostate>) {

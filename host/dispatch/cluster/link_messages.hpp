@@ -8,6 +8,7 @@
 
 #include <muster/abi/request.h>
 #include "runtime/answer.hpp"
+#include "runtime/verdicts.hpp"
 
 #include <expected>
 #include <variant>
@@ -15,7 +16,8 @@
 namespace muster::host {
 
 inline constexpr std::int16_t oldest_link_version = 1;
-inline constexpr std::int16_t newest_link_version = 1;
+inline constexpr std::int16_t newest_link_version = 2;
+inline constexpr std::int16_t first_link_version_with_handles = 2;
 
 // Each host dials each other host once per lane, so that records do not delay heartbeats.
 enum class LinkLane : std::uint8_t { groups, records };
@@ -48,7 +50,8 @@ struct LinkRequest {
   std::uint64_t generation = 0;  // of the sender's table
   std::string_view space;
   std::uint32_t shard = 0;
-  // `id` and `owner` are not carried. `connection` is the sender's id.
+  // `id`, `owner` and the certificate are not carried, and `claimed_principal` comes last, if it is
+  // not empty. `connection` is the sender's id.
   muster_request request{};
 };
 
@@ -71,9 +74,24 @@ struct LinkCloseClient {
   std::uint64_t connection = 0;
 };
 
+// From the dialled host, about a client of the dialling host. One is in flight for each client.
+struct LinkAsk {
+  std::uint64_t connection = 0;
+  std::string_view handle;
+  bool is_refresh = false;
+  std::vector<Question> questions;
+};
+
+// The response to that.
+struct LinkVerdicts {
+  std::uint64_t connection = 0;
+  std::uint32_t lifetime_ms = 0;
+  Bytes verdicts;
+};
+
 // The index is the type byte. `monostate` is a message of an unknown type.
 using LinkMessage = std::variant<std::monostate, LinkHello, LinkStatus, LinkRequest, LinkResponse,
-                                 LinkClientGone, LinkCloseClient>;
+                                 LinkClientGone, LinkCloseClient, LinkAsk, LinkVerdicts>;
 
 [[nodiscard]] Buffer encode_link_message(const LinkMessage& message);
 // Copies each of the answer's shared parts only once. None of them may lie in a file.

@@ -42,7 +42,18 @@ class Peer::DialledLink final : public Link {
       if (lane_.name == LinkLane::groups) peer_.take_status(*status);
     } else if (const auto* close = std::get_if<LinkCloseClient>(&message)) {
       if (lane_.users.contains(close->connection)) peer_.close_client(lock, close->connection);
+    } else if (auto* ask = std::get_if<LinkAsk>(&message)) {
+      lock.afterwards([link = lane_.link, ask] { answer(link, *ask); });
     }
+  }
+  static void answer(const std::shared_ptr<DialledLink>& link, LinkAsk& ask) {
+    auto done = [link, connection = ask.connection](const VerdictList& verdicts,
+                                                    std::uint32_t lifetime_ms) {
+      link->send(LinkVerdicts{connection, lifetime_ms, verdicts});
+    };
+    Verdicts* const verdicts = link->parts().dispatcher->verdicts();
+    if (verdicts == nullptr) return done({}, 0);
+    verdicts->ask(ask.handle, {std::move(ask.questions), true, ask.is_refresh}, std::move(done));
   }
 
   void on_end(RouterLock& lock, const LinkEnd& how) override {
@@ -219,17 +230,30 @@ bool Peer::can_take(LinkLane lane) const {
   return link && link->is_up() && !link->is_full();
 }
 
-void Peer::forward(RoutedRequest request, LinkLane lane) {
+void Peer::forward(RouterLock& lock, RoutedRequest request, LinkLane lane) {
   Lane& through = lane_of(lane);
   const ShardPlace& place = *request.place;
   assert(through.link && place.owner == this);
+  muster_request sent = *request.pending.request;
+  // An older host judges by the user's name, with its copy of the ACLs.
+  if (!through.link->carries_handles() && is_handle(from_abi(sent.principal))) {
+    sent.principal = std::exchange(sent.claimed_principal, {});
+    if (sent.principal.size == 0) {
+      if (unsupported_log_.allows(context_->parts.clock->monotonic_ms())) {
+        log(MUSTER_LOG_WARN, "",
+            " cannot ask for the rights of a login without a readable name; upgrade it");
+      }
+      return refuse_routed(lock, std::move(request), Error::coordinator_not_available,
+                           "the host that owns the group's shard is too old for this login");
+    }
+  }
   if (request.connection() != 0) {
     auto& used = through.users[request.connection()];
     if (std::ranges::find(used, &place) == used.end()) used.push_back(&place);
   }
   const std::uint64_t number = ++last_number_;
-  through.link->send(LinkRequest{number, place.generation.value_or(0), place.space_name(),
-                                 place.index, *request.pending.request});
+  through.link->send(
+      LinkRequest{number, place.generation.value_or(0), place.space_name(), place.index, sent});
   request.pending.keep();  // a refusal is made from the request
   through.in_flight.emplace_hint(
       through.in_flight.end(), number,

@@ -35,7 +35,7 @@ class Peer {
 
   [[nodiscard]] bool can_take(LinkLane lane) const;
   // Requires `can_take`.
-  void forward(RoutedRequest request, LinkLane lane);
+  void forward(RouterLock& lock, RoutedRequest request, LinkLane lane);
   void client_gone(std::uint64_t connection, LinkLane lane);
   // Disconnects the clients that this peer's shards have taken for gone, if it has a link again and
   // still owns them. Call it when the table has changed.

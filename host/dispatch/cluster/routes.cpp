@@ -72,7 +72,7 @@ void Routes::pass_on(RouterLock& lock, Step step, RoutedRequest request) {
   const ShardPlace& place = *request.place;
   if (step == Step::forward) {
     const LinkLane lane = lane_of(request.connection());
-    return place.owner->forward(std::move(request), lane);
+    return place.owner->forward(lock, std::move(request), lane);
   }
   const auto [error, why] = [&]() -> std::pair<Error, std::string_view> {
     if (step == Step::closed) {

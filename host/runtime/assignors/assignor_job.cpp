@@ -24,6 +24,7 @@ constexpr std::int64_t isolation_grace_ms = 2000;
 std::string_view fault_label(OffloadStatus status) {
   switch (status) {
     case OffloadStatus::done:
+    case OffloadStatus::unsettled:
     case OffloadStatus::withdrawn:
     case OffloadStatus::no_input: break;
     case OffloadStatus::not_loaded: return "not_loaded";

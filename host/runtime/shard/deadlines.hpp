@@ -9,9 +9,9 @@
 
 namespace muster::host {
 
-// Names a parked request, an outstanding call or a running offload.
+// Names a parked or held request, an outstanding call or a running offload.
 struct ShardToken {
-  enum class Kind : std::uint8_t { parked, call, offload };
+  enum class Kind : std::uint8_t { parked, call, offload, held };
   struct Hash {
     std::size_t operator()(const ShardToken& key) const {
       return (key.id * 0x9E3779B97F4A7C15u) ^ (key.plugin * 4 + static_cast<unsigned>(key.kind));

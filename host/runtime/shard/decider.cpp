@@ -15,29 +15,90 @@ bool has_claimed_records(const ProtocolShard& by, const char* callback) {
   return true;
 }
 
+// Kafka's keys of the requests by which a member joins a group, whatever the group's type.
+bool is_membership_api(std::int16_t key) {
+  return key == 11 || key == 68 || key == 76 || key == 88;
+}
+
+constexpr std::int64_t longest_join_hold_ms = 2000;
+
 }  // namespace
 
-void Decider::serve(Life& life, ShardRequest request) {
+void Decider::attempt(Attempt& attempt) {
+  if (held_.queue(attempt)) return;
+  if (!attempt.inquiry.failed().empty()) {
+    refuse(attempt, Error::coordinator_not_available, no_verdict);
+    return;
+  }
+  Life& life = *shard_.serving();
+  const muster_request* const frame = attempt.request.pending.request;
+  if (route(life, attempt) != Step::held) return;
+  life.decision.clear();
+  attempt.request.pending.request = frame;
+  held_.hold(attempt);
+}
+
+Decider::Step Decider::refuse(const Attempt& attempt, Error error, std::string_view why) const {
+  shard_.refuse(attempt.request, error, why);
+  return Step::finished;
+}
+
+Decider::Step Decider::route(Life& life, Attempt& attempt) {
+  ShardRequest& request = attempt.request;
   const ApiClaimants& api = *request.api;
   const muster_request& frame = *request.pending.request;
   if (const Protocol& creator = life.space.protocols->at(api.creator); creator.read != nullptr) {
-    const std::optional<Buffer> body = creator.read(creator.self, life, frame);
-    if (!body) return request.pending.to.deliver({AnswerKind::close, {}, {}});
-    return commits_.respond(std::move(request), {AnswerKind::body, *body, {}});
+    const std::optional<Buffer> body =
+        attempt.inquiry.run([&] { return creator.read(creator.self, life, frame); });
+    if (attempt.inquiry.has_misses()) return Step::held;
+    body ? commits_.respond(std::move(request), {AnswerKind::body, *body, {}})
+         : request.pending.to.deliver({AnswerKind::close, {}, {}});
+    return Step::finished;
   }
   const bool has_group = api.claim.scope == MUSTER_SCOPE_GROUP && frame.key.data != nullptr;
+  if (has_group && is_membership_api(frame.api_key)) {
+    if (const Step step = check_join(life, attempt); step != Step::passed) return step;
+  }
   const int owner = has_group ? life.directory.find(from_abi(frame.key)) : GroupDirectory::nobody;
   if (owner == GroupDirectory::unknown) {
-    return shard_.refuse(request, Error::group_id_not_found, "the group's protocol is not loaded");
+    return refuse(attempt, Error::group_id_not_found, "the group's protocol is not loaded");
   }
   const bool is_owners = api.claimed_by(owner);
   const std::size_t first = is_owners ? static_cast<std::size_t>(owner) : api.creator;
-  decide(*life.protocols[first], std::move(request), is_owners ? GroupDirectory::nobody : owner);
+  return decide(*life.protocols[first], attempt, is_owners ? GroupDirectory::nobody : owner);
 }
 
-void Decider::decide(ProtocolShard& by, ShardRequest request, int owner) {
+Decider::Step Decider::check_join(Life& life, Attempt& attempt) {
+  const muster_request& frame = *attempt.request.pending.request;
+  for (const auto& by : life.protocols) {
+    if (!offers(by->protocol.table, &muster_group_protocol_v1::check_join)) continue;
+    const bool may_join = attempt.inquiry.run([&] {
+      return is_allowed(life.space.authorize, frame,
+                        {read_operation, group_acl, from_abi(frame.key)});
+    });
+    if (attempt.inquiry.has_misses()) return Step::held;
+    if (!may_join) return Step::passed;  // to be refused by its own protocol
+    std::int16_t code = 0;
+    if (!life.ask(*by, &muster_group_protocol_v1::check_join, "check_join", frame.key, &code) ||
+        !carry_out(*by, "check_join")) {
+      return refuse(attempt, Error::coordinator_not_available, "the group could not be checked");
+    }
+    if (code == 0) continue;
+    const auto error = static_cast<Error>(code);
+    const std::int64_t now_ms = life.space.clock->monotonic_ms();
+    if (attempt.join_deadline_ms == 0) attempt.join_deadline_ms = now_ms + longest_join_hold_ms;
+    if (error == Error::coordinator_load_in_progress && now_ms < attempt.join_deadline_ms) {
+      return Step::held;
+    }
+    return refuse(attempt, error, "the group cannot take members here now; see Muster's log");
+  }
+  return Step::passed;
+}
+
+Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   Life& life = by.life;
   Decision& decision = life.decision;
+  ShardRequest& request = attempt.request;
   const ApiClaimants& api = *request.api;
   muster_request with_owner;
   if (owner >= 0) {
@@ -48,10 +109,13 @@ void Decider::decide(ProtocolShard& by, ShardRequest request, int owner) {
   const muster_request& frame = *request.pending.request;
   const auto reject = [&](std::string_view fault) {
     if (!fault.empty()) by.misbehaved("decide", fault);
-    shard_.refuse(request, Error::unknown_server_error, "the group protocol failed");
+    return refuse(attempt, Error::unknown_server_error, "the group protocol failed");
   };
 
-  if (!life.ask(by, &muster_group_protocol_v1::decide, "decide", &frame)) return reject({});
+  const bool decided = attempt.inquiry.run(
+      [&] { return life.ask(by, &muster_group_protocol_v1::decide, "decide", &frame); });
+  if (attempt.inquiry.has_misses()) return Step::held;
+  if (!decided) return reject({});
   if (decision.reply == Decision::Reply::handed_on) {
     const int found = life.directory.find(from_abi(frame.key));
     const bool creator_owns =
@@ -61,20 +125,51 @@ void Decider::decide(ProtocolShard& by, ShardRequest request, int owner) {
       return reject("the plugin passed on a request for which it is the creating protocol");
     }
     const std::size_t next = creator_owns ? api.offered_after(by.index) : api.creator;
-    return decide(*life.protocols[next], std::move(request), found);
+    return decide(*life.protocols[next], attempt, found);
   }
   if (decision.reply == Decision::Reply::nothing && decision.closes.empty()) {
     return reject("the plugin neither responded to the request nor parked it");
   }
   if (const auto why = oversize_batch(by, "decide")) {
-    return shard_.refuse(request, Error::invalid_request, *why);
+    return refuse(attempt, Error::invalid_request, *why);
   }
   if (!has_claimed_records(by, "decide")) return reject({});
   if (const muster_code code = apply(life, &frame); code != MUSTER_OK) {
-    return shard_.refuse(request, error_after_unload(code), "the group's shard failed");
+    return refuse(attempt, error_after_unload(code), "the group's shard failed");
   }
-  if (decision.reply == Decision::Reply::parked) return parked_.park(by, std::move(request));
-  commits_.respond(std::move(request), decision.take_answer());
+  decision.reply == Decision::Reply::parked
+      ? parked_.park(by, std::move(request))
+      : commits_.respond(std::move(request), decision.take_answer());
+  return Step::finished;
+}
+
+void Decider::on_reply(const ShardToken& token, OutgoingCalls::Reply reply, Inquiry inquiry) {
+  // What the plugin makes of denials that the upstream never gave must not reach the client.
+  for (const std::string& handle : inquiry.failed()) {
+    parked_.refuse_of(handle, Error::coordinator_not_available, no_verdict);
+  }
+  Life& life = *shard_.serving();
+  ProtocolShard& by = *life.protocols[token.plugin];
+  if (!offers(by.protocol.table, &muster_group_protocol_v1::on_reply)) return;
+  const bool decided = inquiry.run([&] {
+    return life.ask(by, &muster_group_protocol_v1::on_reply, "on_reply", token.id, reply.table());
+  });
+  if (!inquiry.has_misses()) {
+    if (decided) carry_out(by, "on_reply");
+    return held_.release_joins();
+  }
+  life.decision.clear();
+  Inquiry::settle(std::move(inquiry), [this, token, number = life.number,
+                                       kept = std::move(reply)](Inquiry settled) mutable {
+    const ShardCore::Pace pace = kept.pace;
+    Task event = [this, token, number, again = std::move(kept),
+                  with = std::move(settled)]() mutable {
+      const Life* const current = shard_.serving();
+      if (current == nullptr || current->number != number) return;
+      on_reply(token, std::move(again), std::move(with));
+    };
+    shard_.queue.push(ShardCore::Lane::ordinary, std::move(event), pace);
+  });
 }
 
 bool Decider::carry_out(ProtocolShard& by, const char* callback) {
@@ -125,14 +220,15 @@ muster_code Decider::apply(Life& life, const muster_request* caller) {
 void Decider::on_due(const ShardToken& token) {
   switch (token.kind) {
     case ShardToken::Kind::parked: return parked_.expire(token);
-    case ShardToken::Kind::call: return calls_.finish(token, {}, Error::request_timed_out);
+    case ShardToken::Kind::call: return calls_.finish(token, {{}, Error::request_timed_out});
+    case ShardToken::Kind::held: return held_.release(token.id);
     case ShardToken::Kind::offload: return offloads_.on_due(token.id);
   }
 }
 
 void Decider::abort(Error error, std::string_view why) {
   commits_.abort(error, why);
-  parked_.refuse_all(error, why);
+  refuse_waiting(error, why);
   calls_.clear();
   shard_.deadlines.clear_timers();
   shard_.deadlines.clear_tokens();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <base/log_throttle.hpp>
+#include "runtime/shard/held_requests.hpp"
 #include "runtime/shard/offloads.hpp"
 #include "runtime/shard/parked_requests.hpp"
 
@@ -12,10 +13,20 @@ class Decider {
  public:
   explicit Decider(ShardCore& shard) : shard_(shard) {}
 
-  void serve(Life& life, ShardRequest request);
+  void serve(ShardRequest request) {  // requires an active shard
+    Attempt first{std::move(request)};
+    attempt(first);
+  }
   bool carry_out(ProtocolShard& by, const char* callback);  // as ShardCore::carry_out
   void on_due(const ShardToken& token);
-  void refuse_parked(Error error, std::string_view why) { parked_.refuse_all(error, why); }
+  void refuse_waiting(Error error, std::string_view why) {
+    parked_.refuse_all(error, why);
+    held_.refuse_all(error, why);
+  }
+  // Served later, its requests would leave behind what lasts as long as the connection.
+  void disconnected(std::uint64_t connection) {
+    held_.refuse(connection, Error::not_coordinator, "the connection is closing");
+  }
   // Ends all that the incarnation has in flight, and refuses the requests among it.
   void abort(Error error, std::string_view why);
   // Releases all that belongs to plugins, without responding.
@@ -23,12 +34,21 @@ class Decider {
     commits_.discard();
     offloads_.discard();
     parked_.discard();
+    held_.discard();
   }
   std::uint32_t offloads_waiting() const { return offloads_.waiting(); }  // [any]
 
  private:
+  // How a step has left the request.
+  enum class Step : std::uint8_t { passed, finished, held };
+
+  void attempt(Attempt& attempt);
+  Step route(Life& life, Attempt& attempt);
+  Step check_join(Life& life, Attempt& attempt);
   // `owner` owns the id but has not served this request. It may be GroupDirectory::nobody.
-  void decide(ProtocolShard& by, ShardRequest request, int owner);
+  Step decide(ProtocolShard& by, Attempt& attempt, int owner);
+  Step refuse(const Attempt& attempt, Error error, std::string_view why) const;
+  void on_reply(const ShardToken& token, OutgoingCalls::Reply reply, Inquiry inquiry);
   // If the decision does not fit in one batch of the store, logs and returns a message.
   std::optional<std::string> oversize_batch(const ProtocolShard& by, const char* callback);
   // Replays and commits a checked decision and starts its effects. After an error the shard has
@@ -36,9 +56,12 @@ class Decider {
   muster_code apply(Life& life, const muster_request* caller);
 
   ShardCore& shard_;
-  OutgoingCalls calls_{shard_};
+  OutgoingCalls calls_{shard_, [this](const ShardToken& token, OutgoingCalls::Reply reply) {
+                         on_reply(token, std::move(reply), {});
+                       }};
   CommitPipeline commits_{shard_, calls_};
   ParkedRequests parked_{shard_, commits_};
+  HeldRequests held_{shard_, [this](Attempt& held) { attempt(held); }};
   Offloads offloads_{shard_};
   base::LogThrottle oversize_log_;
 };

@@ -18,11 +18,12 @@ void Offloads::start(const Life& life) {
   }
 }
 
-void Offloads::start_job(const Life& life, OffloadRequest request) {
+void Offloads::start_job(const Life& life, OffloadRequest request, Inquiry inquiry) {
   const std::uint64_t id = ++last_id_;
   running_[{request.plugin, request.key}].id = id;
   const auto make_job = request.kind.starts_with("work/") ? work_job : assignor_job;
   OffloadJob& job = *(jobs_[id] = make_job(shard_.space, std::move(request)));
+  job.inquiry = std::move(inquiry);
   job.done = [this, id](OffloadOutcome outcome) {
     Task event = [this, id, kept = std::move(outcome)] { finish(id, kept); };
     shard_.queue.push(ShardCore::Lane::ordinary, std::move(event), ShardCore::Pace::slow);
@@ -34,7 +35,33 @@ void Offloads::start_job(const Life& life, OffloadRequest request) {
   shard_.deadlines.ask_for_wake();
 }
 
+void Offloads::settle(std::uint64_t id) {
+  const auto job = jobs_.find(id);
+  if (job == jobs_.end()) return;  // abandoned
+  shard_.deadlines.cancel(token_of(id));
+  Inquiry::settle(std::move(job->second->inquiry), [this, id](Inquiry settled) {
+    Task event = [this, id, inquiry = std::move(settled)]() mutable {
+      repeat(id, std::move(inquiry));
+    };
+    shard_.queue.push(ShardCore::Lane::ordinary, std::move(event), ShardCore::Pace::slow);
+  });
+}
+
+void Offloads::repeat(std::uint64_t id, Inquiry inquiry) {
+  const auto job = jobs_.find(id);
+  if (job == jobs_.end()) return;
+  OffloadRequest request = job->second->request;
+  const auto found = running_.find({request.plugin, request.key});
+  if (!inquiry.failed().empty() || shard_.serving() == nullptr || found == running_.end() ||
+      found->second.id != id) {
+    return finish(id, {OffloadStatus::withdrawn, MUSTER_UNAVAILABLE});
+  }
+  jobs_.erase(job);
+  start_job(*shard_.serving(), std::move(request), std::move(inquiry));
+}
+
 void Offloads::finish(std::uint64_t id, const OffloadOutcome& outcome) {
+  if (outcome.status == OffloadStatus::unsettled) return settle(id);
   const auto entry = jobs_.extract(id);
   if (!entry) return;  // abandoned
   shard_.deadlines.cancel(token_of(id));

@@ -25,7 +25,10 @@ class Offloads {
   };
 
   static ShardToken token_of(std::uint64_t id) { return {ShardToken::Kind::offload, 0, id}; }
-  void start_job(const Life& life, OffloadRequest request);
+  void start_job(const Life& life, OffloadRequest request, Inquiry inquiry = {});
+  // Asks for the verdicts that the job missed, and then repeats it with new input.
+  void settle(std::uint64_t id);
+  void repeat(std::uint64_t id, Inquiry inquiry);
   void finish(std::uint64_t id, const OffloadOutcome& outcome);
 
   ShardCore& shard_;

@@ -31,7 +31,43 @@ class OutgoingCalls {
     InternalCall request;
   };
 
-  explicit OutgoingCalls(ShardCore& shard) : shard_(shard) {}
+  class Reply {
+   public:
+    Reply(OwnedAnswer answer, Error error)
+        : kept_(std::make_shared<OwnedAnswer>(std::move(answer))), error_(error) {}
+
+    // It is valid until the reply is moved.
+    const muster_reply* table() {
+      whole_ = to_abi(Bytes(kept_->body));
+      table_.struct_size = sizeof table_;
+      table_.kafka_error = code_of(error_);
+      if (kept_->kind == AnswerKind::shared) {
+        table_.parts = kept_->shared.parts().data();
+        table_.part_count = static_cast<std::uint32_t>(kept_->shared.parts().size());
+      } else if (kept_->kind == AnswerKind::body && error_ == Error::none) {
+        table_.parts = &whole_;
+        table_.part_count = 1;
+      }
+      table_.self = &kept_;
+      table_.retain = [](void* self) -> void* { return new Kept(*static_cast<Kept*>(self)); };
+      table_.release = [](void* owner) { delete static_cast<Kept*>(owner); };
+      return &table_;
+    }
+
+    ShardCore::Pace pace = ShardCore::Pace::quick;
+
+   private:
+    using Kept = std::shared_ptr<OwnedAnswer>;  // a plugin that retains the reply holds a copy
+    Kept kept_;
+    Error error_;
+    muster_bytes whole_{};
+    muster_reply table_{};
+  };
+  // Is called while the shard is active.
+  using OnReply = std::function<void(const ShardToken&, Reply)>;
+
+  OutgoingCalls(ShardCore& shard, OnReply on_reply)
+      : shard_(shard), on_reply_(std::move(on_reply)) {}
 
   void send(Call call) {
     const SpaceContext& space = shard_.space;
@@ -44,12 +80,13 @@ class OutgoingCalls {
       const bool is_slow =
           fetches || answer.body.size() + answer.shared.size() >= large_request_bytes;
       const Error error = answer.kind == AnswerKind::close ? Error::network_exception : Error::none;
-      Task reply = [this, life, token, error, kept = std::move(answer)]() mutable {
+      Reply reply(std::move(answer), error);
+      const auto pace = reply.pace = is_slow ? ShardCore::Pace::slow : ShardCore::Pace::quick;
+      Task event = [this, life, token, kept = std::move(reply)]() mutable {
         const Life* const current = shard_.serving();
-        if (current != nullptr && current->number == life) finish(token, std::move(kept), error);
+        if (current != nullptr && current->number == life) finish(token, std::move(kept));
       };
-      shard_.queue.push(ShardCore::Lane::ordinary, std::move(reply),
-                        is_slow ? ShardCore::Pace::slow : ShardCore::Pace::quick);
+      shard_.queue.push(ShardCore::Lane::ordinary, std::move(event), pace);
     };
     // Posted, not made here: the call may come back into this very shard.
     space.executor->post([caller = space.caller, request = std::move(call.request),
@@ -57,35 +94,17 @@ class OutgoingCalls {
       caller->call(std::move(request), ReplyTo{sink, 0});
     });
   }
-  // Passes the reply or the error to on_reply, unless the call has had one.
-  void finish(const ShardToken& token, OwnedAnswer answer, Error error) {
-    const Life* const life = shard_.serving();
-    if (life == nullptr || outstanding_.erase(token) == 0) return;
+  // Passes the reply on, unless the call has had one.
+  void finish(const ShardToken& token, Reply reply) {
+    if (shard_.serving() == nullptr || outstanding_.erase(token) == 0) return;
     shard_.deadlines.cancel(token);
-
-    using Kept = std::shared_ptr<OwnedAnswer>;  // a plugin that retains the reply holds a copy
-    Kept kept = std::make_shared<OwnedAnswer>(std::move(answer));
-    const muster_bytes whole = to_abi(Bytes(kept->body));
-    muster_reply reply{};
-    reply.struct_size = sizeof reply;
-    reply.kafka_error = code_of(error);
-    if (kept->kind == AnswerKind::shared) {
-      reply.parts = kept->shared.parts().data();
-      reply.part_count = static_cast<std::uint32_t>(kept->shared.parts().size());
-    } else if (kept->kind == AnswerKind::body && error == Error::none) {
-      reply.parts = &whole;
-      reply.part_count = 1;
-    }
-    reply.self = &kept;
-    reply.retain = [](void* self) -> void* { return new Kept(*static_cast<Kept*>(self)); };
-    reply.release = [](void* owner) { delete static_cast<Kept*>(owner); };
-    shard_.run(*life->protocols[token.plugin], &muster_group_protocol_v1::on_reply, "on_reply",
-               token.id, &reply);
+    on_reply_(token, std::move(reply));
   }
   void clear() { outstanding_.clear(); }
 
  private:
   ShardCore& shard_;
+  const OnReply on_reply_;
   std::unordered_set<ShardToken, ShardToken::Hash> outstanding_;
 };
 

@@ -54,6 +54,14 @@ class ParkedRequests {
       shard_.refuse(request, error, why);
     }
   }
+  void refuse_of(std::string_view principal, Error error, std::string_view why) {
+    std::erase_if(parked_, [&](const auto& one) {
+      if (from_abi(one.second.pending.request->principal) != principal) return false;
+      shard_.deadlines.cancel(one.first);
+      shard_.refuse(one.second, error, why);
+      return true;
+    });
+  }
   void discard() { parked_.clear(); }
 
  private:

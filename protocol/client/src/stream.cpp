@@ -282,4 +282,15 @@ std::optional<std::string> Stream::peer_subject() const {
   return java_subject(X509_get_subject_name(certificate));
 }
 
+std::vector<std::uint8_t> Stream::peer_certificate() const {
+  if (!tls_ || SSL_get_verify_result(tls_.get()) != X509_V_OK) return {};
+  const X509* const certificate = SSL_get0_peer_certificate(tls_.get());
+  const int size = certificate != nullptr ? i2d_X509(certificate, nullptr) : 0;
+  if (size <= 0) return {};
+  std::vector<std::uint8_t> der(static_cast<std::size_t>(size));
+  std::uint8_t* end = der.data();
+  i2d_X509(certificate, &end);
+  return der;
+}
+
 }  // namespace muster::client

@@ -39,12 +39,28 @@ TEST(LinkMessages, AreWrittenAsInVersion1) {
 
 TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
   for (const std::string_view bytes : link_version_1) {
-    const std::string longer = std::string(bytes) + "more";
+    const std::string longer = std::string(bytes) + '\0' + "more";  // after no claimed principal
     const auto message = decode_link_message(as_bytes(longer));
     ASSERT_TRUE(message);
     EXPECT_EQ(as_text(encode_link_message(*message)), bytes);
   }
   EXPECT_EQ(decode_link_message(as_bytes("\177new")).value().index(), 0U);
+}
+
+TEST(LinkMessages, AreWrittenAsInVersion2) {
+  using namespace std::string_view_literals;
+  muster_request request{};
+  request.claimed_principal = {"User:u", 6};
+  const Buffer named = encode_link_message(LinkRequest{1, 2, "groups", 3, request});
+  EXPECT_TRUE(as_text(named).ends_with("\7User:u"));
+  const auto ask = "\7\0\0\0\0\0\0\0\6\2h\1\2\0\0\0\3\0\0\0\2\2t"sv;
+  const auto verdicts = "\10\0\0\0\0\0\0\0\6\0\0\0\11\2\1"sv;
+  EXPECT_EQ(as_text(encode_link_message(LinkAsk{6, "h", true, {{3, 2, "t"}}})), ask);
+  EXPECT_EQ(as_text(encode_link_message(LinkVerdicts{6, 9, as_bytes("\1")})), verdicts);
+  for (const std::string_view bytes : {as_text(named), ask, verdicts}) {
+    EXPECT_EQ(as_text(encode_link_message(decode_link_message(as_bytes(bytes)).value())), bytes);
+    EXPECT_FALSE(decode_link_message(as_bytes(bytes.substr(0, bytes.size() - 1))));
+  }
 }
 
 TEST(LinkMessages, TruncatedOnesAreMalformed) {

@@ -21,6 +21,7 @@ class FakeNetwork : public host::PeerNetwork {
     explicit End(FakeNetwork& its_network) : network(its_network) {}
 
     void send(host::Buffer message) override {
+      if (network.rewrite) network.rewrite(message);
       if (is_closed || network.drops) return;
       network.events.emplace_back([this, bytes = std::move(message)] {
         if (other != nullptr && other->handler) other->handler->received(bytes);
@@ -82,6 +83,7 @@ class FakeNetwork : public host::PeerNetwork {
   std::map<std::string, host::Router*> listeners;
   std::vector<std::shared_ptr<End>> ends;
   std::deque<host::Task> events;
+  std::function<void(host::Buffer&)> rewrite;
   bool drops = false;
 };
 
@@ -97,6 +99,7 @@ class LinkedHost {
   static constexpr std::int16_t group_api = 900;
   static constexpr std::int16_t config_api = 901;
   static constexpr std::int16_t records_api = 78;
+  static constexpr std::int16_t join_api = 11;
   static constexpr std::uint64_t first_remote_id = 1000;
 
   LinkedHost(host::RouterParts parts, FakeNetwork& network, ManualClock& its_clock)
@@ -109,8 +112,10 @@ class LinkedHost {
     EXPECT_EQ(protocols.add({"groups", groups.table(), &groups}), "");
     EXPECT_EQ(protocols.add({"configs", configs.table(), &configs}), "");
     EXPECT_EQ(protocols.add({"records", records.table(), &records}), "");
+    EXPECT_EQ(protocols.add({"joins", joins.table(), &joins}), "");
     host::SpaceContext context = space_context(*this);
     context.shard_count = 2;
+    context.authorize = &authorize;
     context.store = store.table();
     space.emplace(std::move(context));
     EXPECT_EQ(caller.add_space(*space), "");
@@ -166,6 +171,8 @@ class LinkedHost {
     request.version = version;
     request.id = ++ids;
     request.connection = connection;
+    request.principal = host::to_abi(std::string_view(principal));
+    request.claimed_principal = host::to_abi(std::string_view(claimed_principal));
     request.body = host::to_abi(host::Bytes(protocol::as_bytes(body)));
     caller.dispatch(request, {answers, request.id}, &touched[connection]);
     return request.id;
@@ -183,9 +190,11 @@ class LinkedHost {
   ScriptProtocol groups{{0x4000, group_api}};
   ScriptProtocol configs{{0x4001, config_api, true, MUSTER_SCOPE_RESOURCE}};
   ScriptProtocol records{{0x4002, records_api}};
+  ScriptProtocol joins{{0x4003, join_api}};
   ManualExecutor executor;
   ManualStore store;
   RecordingObserver observer;
+  host::Verdicts verdicts{clock, observer};
   host::Metadata metadata;
   host::AssignorSet assignors;
   host::ProtocolSet protocols;
@@ -193,6 +202,7 @@ class LinkedHost {
   muster_authorize_v1 authorize{};
   std::pair<std::int32_t, std::int32_t> allowed;  // operation and resource type
   bool has_acls = true;
+  std::string principal, claimed_principal;
   std::int16_t version = 0;
   std::atomic<std::uint64_t> ids{0};
   std::uint64_t remote_ids = first_remote_id;
@@ -205,7 +215,8 @@ class LinkedHost {
                            &ids,
                            nullptr,
                            nullptr,
-                           [this](std::uint64_t connection) { closed.push_back(connection); }}};
+                           [this](std::uint64_t connection) { closed.push_back(connection); },
+                           &verdicts}};
   std::optional<host::Space> space;
   std::optional<host::Router> router;
 };

@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <span>
+#include <vector>
 
 struct ssl_st;  // OpenSSL's SSL
 
@@ -63,6 +64,8 @@ class Stream {
   [[nodiscard]] const Failure& failure() const { return failure_; }
   // The subject of the peer's verified certificate in RFC 2253 form, as in Kafka's principals.
   [[nodiscard]] std::optional<std::string> peer_subject() const;
+  // That certificate as DER, or nothing.
+  [[nodiscard]] std::vector<std::uint8_t> peer_certificate() const;
   [[nodiscard]] bool is_tls() const { return tls_ != nullptr; }
   [[nodiscard]] int descriptor() const { return descriptor_; }
 

@@ -12,6 +12,7 @@
 namespace muster::host {
 
 // AclOperation.
+inline constexpr std::int32_t read_operation = 3;
 inline constexpr std::int32_t write_operation = 4;
 inline constexpr std::int32_t alter_operation = 7;
 inline constexpr std::int32_t describe_operation = 8;
