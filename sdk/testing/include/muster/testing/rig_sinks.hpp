@@ -43,7 +43,9 @@ class RequestTable {
                to_str("TEST"),
                to_str(spec.key),
                to_str(spec.owner),
-               spec.node} {}
+               spec.node,
+               {},
+               {}} {}
   const muster_request* table() const { return &table_; }
 
  private:
