@@ -1,5 +1,7 @@
 #include "gateway.hpp"
 
+#include <ranges>
+
 #include <base/durable_file.hpp>
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
@@ -39,6 +41,7 @@ Settings checked_settings(const sdk::Host& host, const sdk::Options& values) {
 Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
     : host_(host),
       settings_(checked_settings(host, values)),
+      acl_settings_(AclSettings::read(values)),
       listeners_(host.listeners()),
       cluster_id_file_(cluster_id_path(host)),
       up_(host.gauge("muster_gateway_upstream_up",
@@ -49,9 +52,18 @@ Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
       upstream_(host, settings_,
                 {[this](const client::Topology& topology) { return vet_cluster(topology); },
                  [this](const client::Routes::Refresh& result) { refreshed(result); }}),
-      acls_(host, AclSettings::read(values), upstream_),
-      relay_(host, upstream_, [this] { acls_.changed(); }) {
+      acls_(host, acl_settings_, upstream_),
+      relay_(
+          host, upstream_,
+          [this] {
+            acls_.changed();
+            if (authorizer_) authorizer_->changed();
+          },
+          acl_settings_.asks ? Login::Accepts::any : Login::Accepts::named) {
   try {
+    if (acl_settings_.asks) {
+      authorizer_.emplace(host, acl_settings_, settings_.verdict_lifetime, upstream_);
+    }
     try_upstream();
   } catch (...) {
     upstream_.stop();
@@ -62,8 +74,9 @@ Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
 void Gateway::try_upstream() {
   const auto topology = first_contact(upstream_, settings_);
   if (!topology && topology.error().cause == client::Cause::unreachable) return;
-  const std::vector<std::string> problems =
-      topology ? acls_.check() : std::vector{topology.error().what};
+  const std::vector<std::string> problems = !topology     ? std::vector{topology.error().what}
+                                            : authorizer_ ? authorizer_->check()
+                                                          : acls_.check();
   if (problems.empty()) return;
   std::string all;
   for (const std::string& problem : problems) all.append(all.empty() ? "" : "; ").append(problem);
@@ -85,7 +98,7 @@ void Gateway::watch(const sdk::MetadataEvents& events) {
     announce(*topology);
   });
   upstream_.every(settings_.metadata_interval, [this] { upstream_.routes().refresh(); });
-  acls_.start();
+  authorizer_ ? authorizer_->start() : acls_.start();
 }
 
 client::Result<void> Gateway::vet_cluster(const client::Topology& topology) {
@@ -143,6 +156,9 @@ void Gateway::announce(const client::Topology& topology) {
   }
   topics_->update(topology);
   broker_watch_.update(topology);
+  if (!authorizer_) return;
+  const auto nodes = std::views::keys(topology.brokers);
+  authorizer_->update({nodes.begin(), nodes.end()});
 }
 
 void Gateway::report(const std::string& trouble) {
@@ -171,34 +187,104 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
   if (!serving_) return answer.close();
   if (const auto refusal = offsets_guard_.refusal(request)) return answer.body(*refusal);
   if (api_key == protocol::api::list_config_resources) {
-    if (!request.from_host() && !acls_.ready()) return answer.close();
-    const bool allowed =
-        request.from_host() ||
-        acls_.allows({request.principal(), request.client_host()}, sdk::Operation::describe_configs,
-                     sdk::Resource::cluster, acls::cluster_name);
-    return list_config_resources(upstream_, request, allowed, std::move(answer));
+    return list_configs(request, std::move(answer));
   }
   if (request.from_host() || (request.connection() == 0 && may_call_for_client(request))) {
     return serve_host(upstream_, relay_, request, std::move(answer));
   }
   const bool logs_in = asks_versions || is_sasl_api(api_key);
-  if (request.connection() == 0 || !(logs_in || acls_.admits(request.principal()))) {
+  if (request.connection() == 0 || !(logs_in || admits(request))) {
     return answer.close();
   }
   relay_.handle(request, std::move(answer));
 }
 
+bool Gateway::admits(const sdk::Request& request) const {
+  if (!authorizer_) return acls_.admits(request.principal());
+  const bool has_handle = sdk::is_handle(request.principal());
+  return authorizer_->ready() &&
+         authorizer_->admits(has_handle ? request.claimed_principal() : request.principal());
+}
+
+sdk::Verdict Gateway::acls_allow(const sdk::Principal& who, sdk::Operation operation,
+                                 sdk::Resource type, std::string_view name) const {
+  // A client in the hosts' group could take shards, and a placeholder there would keep hosts out.
+  if (settings_.has_cluster_name && type == sdk::Resource::group && upstream::is_state_name(name)) {
+    return sdk::Verdict::denied;
+  }
+  if (allows_all()) return sdk::Verdict::allowed;
+  if (!sdk::is_handle(who.name)) {
+    return acls_.allows(who, operation, type, name) ? sdk::Verdict::allowed : sdk::Verdict::denied;
+  }
+  // The probe for CREATE on a topic covers that right, and Kafka would log this denial.
+  const bool creates = type == sdk::Resource::cluster && operation == sdk::Operation::create;
+  return creates ? sdk::Verdict::denied : sdk::Verdict::ask;
+}
+
+// Where verdicts are asked for, only a request from an older host gets here.
+bool Gateway::acls_ready() const {
+  if (!serving_) return false;
+  acls_.start();
+  return allows_all() || acls_.ready();
+}
+
+void Gateway::ask_verdicts(const sdk::Request& client, std::span<const muster_question> questions,
+                           bool is_refresh, sdk::VerdictSink out) {
+  if (!serving_ || !authorizer_ || !authorizer_->ready()) return;
+  const auto lifetime_ms = static_cast<std::uint32_t>(settings_.verdict_lifetime.count());
+  if (!admits(client)) {
+    return out.give(std::vector(questions.size(), sdk::Verdict::denied), lifetime_ms);
+  }
+  std::vector<probes::Question> asked;
+  asked.reserve(questions.size());
+  for (const auto& [operation, type, name] : questions) {
+    asked.push_back(
+        {sdk::Operation{operation}, sdk::Resource{type}, std::string(sdk::to_view(name))});
+  }
+  const auto topology = upstream_.routes().topology();
+  const probes::Facts facts{authorizer_->has_group_configs(), [&](std::string_view topic) {
+                              return topology && topology->find(topic) != nullptr;
+                            }};
+  auto give = [sink = std::move(out), lifetime_ms](std::span<const sdk::Verdict> verdicts) mutable {
+    sink.give(verdicts, lifetime_ms);
+  };
+  relay_.ask(client, {probes::Plan(std::move(asked), facts), std::move(give), is_refresh});
+}
+
+// Without a verdict the connection is closed, because clients retry no error of this API.
+void Gateway::list_configs(const sdk::Request& request, sdk::Answer answer) {
+  const probes::Question right{sdk::Operation::describe_configs, sdk::Resource::cluster,
+                               std::string(acls::cluster_name)};
+  auto list = [this, version = request.version(),
+               body = protocol::Buffer(request.body().begin(), request.body().end()),
+               held = std::move(answer)](std::span<const sdk::Verdict> verdicts) mutable {
+    if (verdicts.front() == sdk::Verdict::unknown) return held.close();
+    list_config_resources(upstream_, body, version, verdicts.front() == sdk::Verdict::allowed,
+                          std::move(held));
+  };
+  if (request.from_host()) return list(std::array{sdk::Verdict::allowed});
+  if (!sdk::is_handle(request.principal()) && !acls_ready()) return;
+  const sdk::Verdict known = acls_allow({request.principal(), request.client_host()},
+                                        right.operation, right.type, right.name);
+  if (known != sdk::Verdict::ask) return list(std::array{known});
+  if (request.connection() == 0 || !admits(request)) return;
+  relay_.ask(request, {probes::Plan({right}), std::move(list)});
+}
+
 // A plugin's call in a client's name would get the service principal's rights. Only the search for
-// a group's coordinator is served, with the check that the upstream would make.
+// a group's coordinator is served, with the check that the upstream would make. For a handle the
+// host has made it.
 bool Gateway::may_call_for_client(const sdk::Request& request) const {
-  if (request.api_key() != protocol::api::find_coordinator || !acls_.ready()) return false;
+  if (request.api_key() != protocol::api::find_coordinator) return false;
   auto find = protocol::decode<protocol::FindCoordinatorRequest>(request.body(), request.version());
   if (!find || find->key_type != 0) return false;
+  if (sdk::is_handle(request.principal())) return authorizer_.has_value();
+  if (!acls_ready()) return false;
   constexpr std::int16_t first_batched = 4;
   if (request.version() < first_batched) find->coordinator_keys = {find->key};
   return std::ranges::all_of(find->coordinator_keys, [&](std::string_view group) {
-    return acls_.allows({request.principal(), request.client_host()}, sdk::Operation::describe,
-                        sdk::Resource::group, group);
+    return allows_all() || acls_.allows({request.principal(), request.client_host()},
+                                        sdk::Operation::describe, sdk::Resource::group, group);
   });
 }
 
@@ -223,6 +309,8 @@ std::string Gateway::not_ready() const {
   const std::lock_guard lock(mutex_);
   if (!trouble_.empty()) return "the upstream is not available: " + trouble_;
   if (std::string why = broker_watch_.trouble(); !why.empty()) return why;
+  if (authorizer_)
+    return authorizer_->ready() ? "" : "the upstream has not responded to DescribeAcls";
   return acls_.ready() ? "" : "there is no usable copy of the upstream's ACLs; see the log";
 }
 

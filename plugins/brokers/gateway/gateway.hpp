@@ -4,7 +4,8 @@
 // refuses the start. If the upstream is merely down, the gateway starts, is not ready and closes
 // its clients' connections until the upstream appears and passes the same checks. From then on it
 // relays clients' requests on their own connections (relay/), makes the host's calls as the service
-// principal (service/), and authorizes with a copy of the upstream's ACLs (acls/).
+// principal (service/), and authorizes by asking the upstream on a client's connection (probes/) or
+// with a copy of its ACLs (acls/).
 #pragma once
 
 #include <atomic>
@@ -15,6 +16,7 @@
 #include <base/log_throttle.hpp>
 #include <muster/sdk/broker.hpp>
 
+#include "acls/authorizer_watch.hpp"
 #include "acls/upstream_acls.hpp"
 #include "relay/relay.hpp"
 #include "service/broker_watch.hpp"
@@ -39,14 +41,12 @@ class Gateway {
   void watch(const sdk::MetadataEvents& events);
   void cluster_id(sdk::BytesSink& out) const;
   [[nodiscard]] std::int32_t upstream_coordinator(std::string_view group) const;
-  [[nodiscard]] bool acls_allow(const sdk::Principal& who, sdk::Operation operation,
-                                sdk::Resource type, std::string_view name) const {
-    // A client in the hosts' group could take shards, and a placeholder there would keep hosts out.
-    const bool is_reserved =
-        settings_.has_cluster_name && type == sdk::Resource::group && upstream::is_state_name(name);
-    return !is_reserved && acls_.allows(who, operation, type, name);
-  }
-  [[nodiscard]] bool acls_ready() const { return serving_ && acls_.ready(); }
+  [[nodiscard]] sdk::Verdict acls_allow(const sdk::Principal& who, sdk::Operation operation,
+                                        sdk::Resource type, std::string_view name) const;
+  [[nodiscard]] bool acls_ready() const;
+  [[nodiscard]] bool asks_verdicts() const { return authorizer_.has_value(); }
+  void ask_verdicts(const sdk::Request& client, std::span<const muster_question> questions,
+                    bool is_refresh, sdk::VerdictSink out);
   void reload_secrets();
   static void check_setup(const sdk::Host& host, const sdk::Options& values,
                           const sdk::Findings& findings);
@@ -63,6 +63,9 @@ class Gateway {
  private:
   void try_upstream();
   [[nodiscard]] bool may_call_for_client(const sdk::Request& request) const;
+  [[nodiscard]] bool admits(const sdk::Request& request) const;
+  [[nodiscard]] bool allows_all() const { return authorizer_ && authorizer_->allows_all(); }
+  void list_configs(const sdk::Request& request, sdk::Answer answer);
 
   // These run on the service thread.
   client::Result<void> vet_cluster(const client::Topology& topology);
@@ -72,6 +75,7 @@ class Gateway {
 
   const sdk::Host host_;
   const Settings settings_;
+  const AclSettings acl_settings_;
   const std::vector<sdk::Listener> listeners_;
   const std::filesystem::path cluster_id_file_;
   const sdk::Metric up_, brokers_;
@@ -92,7 +96,8 @@ class Gateway {
   OffsetsGuard offsets_guard_{host_};
   mutable ServiceClient upstream_;
   BrokerWatch broker_watch_{host_, upstream_};
-  UpstreamAcls acls_;
+  std::optional<AuthorizerWatch> authorizer_;  // set if verdicts are asked for
+  mutable UpstreamAcls acls_;
   Relay relay_;
 };
 

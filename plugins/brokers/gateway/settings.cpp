@@ -7,8 +7,8 @@ Settings Settings::read(const sdk::Options& options) {
     return std::chrono::milliseconds(sdk::Int64Option(options, name)());
   };
   return {Access::read(options, service_client_id), duration_of("upstream.metadata.interval.ms"),
-          duration_of("upstream.topic.deletion.delay.ms"),
-          !upstream::cluster_name(options).empty()};
+          duration_of("upstream.topic.deletion.delay.ms"), !upstream::cluster_name(options).empty(),
+          duration_of("upstream.verdict.lifetime.ms")};
 }
 
 Secrets Settings::read_secrets() const {

@@ -26,6 +26,12 @@ inline constexpr auto gateway_options = upstream::access_options_and({
         .range("0", "3600000")
         .doc("How long the upstream must deny a topic's id before groups treat it as deleted.")
         .since("0.1.0"),
+    authorization_option,
+    sdk::int_option("upstream.verdict.lifetime.ms")
+        .by_default("14000")
+        .range("1000", "600000")
+        .doc("How long a verdict that Muster has asked for lasts, and so a revoked right.")
+        .since("0.1.0"),
     verify_configs_option,
     allow_hosts_option,
     acls::super_users_option,
@@ -52,6 +58,7 @@ struct Settings : upstream::Access {
   std::chrono::milliseconds metadata_interval{};
   std::chrono::milliseconds deletion_delay{};
   bool has_cluster_name = false;
+  std::chrono::milliseconds verdict_lifetime{};
 };
 
 }  // namespace muster::gateway

@@ -61,7 +61,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
     request.host_filter = std::nullopt;
     request.operation = std::to_underlying(acls::Operation::any);
     request.permission_type = std::to_underlying(acls::Permission::any);
-    ask(client::any_node, client::cluster_call(request, 1, 3), &SurveyRun::on_acls);
+    ask(scope_.node, client::cluster_call(request, 1, 3), &SurveyRun::on_acls);
   }
 
  private:
@@ -76,6 +76,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
         (this->*on_response)(*response);
       } else {
         survey_.failure = client::api_name(Response::api_key) + " failed: " + response.error().what;
+        survey_.is_unreachable = response.error().cause == client::Cause::unreachable;
       }
       if (--outstanding_ == 0) done_(std::move(survey_));
     };

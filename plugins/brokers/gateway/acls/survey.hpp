@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <acls/binding.hpp>
+#include <client/cluster_call.hpp>
 
 namespace muster::gateway {
 
@@ -25,11 +26,14 @@ struct Survey {
   std::string doubt{};
   // Whether at least one broker showed its configs.
   bool saw_configs = false;
+  // Whether a call failed because no broker could be reached, or none responded.
+  bool is_unreachable = false;
 };
 
 struct SurveyScope {
   bool configs = false;          // Reads every broker's configs, if the upstream has an authorizer.
   bool allow_if_no_acl = false;  // Muster's own setting, which must not exceed the upstream's.
+  std::int32_t node = client::any_node;  // The broker that is asked for the ACLs.
 };
 
 using SurveyDone = std::move_only_function<void(Survey)>;

@@ -4,6 +4,8 @@
 #include <future>
 #include <mutex>
 
+#include <base/ascii.hpp>
+
 #include "upstream.hpp"
 
 namespace muster::gateway {
@@ -20,21 +22,37 @@ constexpr std::int64_t acl_propagation_ms = 1'000;
 // During a rolling restart only some brokers have an authorizer. Their ACLs win for this long.
 constexpr std::int64_t acl_removal_ms = 30'000;
 
-bool names_host(const acls::Binding& binding) { return binding.host != acls::wildcard; }
+}  // namespace
 
-std::string host_acl_problem(const acls::Binding& binding) {
+std::string host_acl_problem(const acls::Binding& binding, const AclSettings& settings) {
   return sdk::text("the upstream ACL '", binding.to_string(),
                    "' names a host, but the upstream sees only Muster's address; remove the ACL or "
-                   "set upstream.acls.allow.hosts=true");
+                   "set upstream.acls.allow.hosts=true",
+                   settings.asks ? " and upstream.authorization=ask" : "");
 }
 
-}  // namespace
+sdk::Metric acls_ready_gauge(const sdk::Host& host) {
+  return host.gauge("muster_gateway_acls_ready",
+                    "1 while Muster can authorize the requests that it serves");
+}
+
+sdk::Metric refused_principals_gauge(const sdk::Host& host) {
+  return host.gauge("muster_gateway_acl_refused_principals",
+                    "Principals that are refused because an ACL names a host");
+}
 
 AclSettings AclSettings::read(const sdk::Options& options) {
   const auto flag = [&](const muster_option& option) {
     return sdk::BoolOption(options, option.name)();
   };
-  return {acls::Policy::read(options), flag(verify_configs_option), flag(allow_hosts_option)};
+  AclSettings settings{acls::Policy::read(options), flag(verify_configs_option),
+                       flag(allow_hosts_option)};
+  const bool configures_copy = !settings.policy.super_users.empty() ||
+                               settings.policy.allow_if_no_acl || !settings.verify_configs ||
+                               settings.allow_hosts;
+  const std::string_view mode = sdk::StringOption(options, "upstream.authorization")();
+  settings.asks = mode.empty() ? !configures_copy : base::same_ignoring_case(mode, "ask");
+  return settings;
 }
 
 void UpstreamAcls::Level::set(double to) { metric.add(to - std::exchange(value, to)); }
@@ -42,19 +60,16 @@ void UpstreamAcls::Level::set(double to) { metric.add(to - std::exchange(value, 
 UpstreamAcls::UpstreamAcls(const sdk::Host& host, AclSettings settings, Upstream& upstream)
     : host_(host),
       upstream_(upstream),
-      verify_configs_(settings.verify_configs),
-      allow_hosts_(settings.allow_hosts),
-      authorizer_(std::move(settings.policy)),
-      verified_(!verify_configs_),
+      settings_(std::move(settings)),
+      authorizer_(settings_.policy),
+      verified_(!settings_.verify_configs),
       failures_(host.counter("muster_gateway_acl_refresh_failures_total",
                              "Attempts to copy the upstream's ACLs that gave no usable copy")),
-      ready_level_{host.gauge("muster_gateway_acls_ready",
-                              "1 while Muster can authorize the requests that it serves")},
+      ready_level_{settings_.asks ? sdk::Metric() : acls_ready_gauge(host)},
       count_level_{host.gauge("muster_gateway_acls", "ACLs in the copy of the upstream's ACLs")},
       age_level_{host.gauge("muster_gateway_acls_age_seconds",
                             "Age of the copy of the upstream's ACLs, or 0 without one")},
-      refused_level_{host.gauge("muster_gateway_acl_refused_principals",
-                                "Principals that are refused because an ACL names a host")} {}
+      refused_level_{settings_.asks ? sdk::Metric() : refused_principals_gauge(host)} {}
 
 std::vector<std::string> UpstreamAcls::check() {
   std::promise<std::vector<std::string>> promise;
@@ -62,8 +77,8 @@ std::vector<std::string> UpstreamAcls::check() {
   const std::int64_t asked_ms = now_ms();
   send_survey([this, asked_ms, promise = std::move(promise)](Survey survey) mutable {
     const auto with_host = std::ranges::find_if(survey.bindings, names_host);
-    if (!allow_hosts_ && with_host != survey.bindings.end()) {
-      survey.problems.push_back(host_acl_problem(*with_host));
+    if (!settings_.allow_hosts && with_host != survey.bindings.end()) {
+      survey.problems.push_back(host_acl_problem(*with_host, settings_));
     }
     std::vector<std::string> found = survey.problems;
     // The caller reports the problems, and the renewals report a failure that lasts.
@@ -76,12 +91,14 @@ std::vector<std::string> UpstreamAcls::check() {
 }
 
 void UpstreamAcls::start() {
+  if (started_ || started_.exchange(true)) return;
+  if (settings_.asks) host_.info("copying the upstream's ACLs, for the clients of an older host");
   upstream_.after({}, [this] { tick(); });
   upstream_.every(acl_tick, [this] { tick(); });
 }
 
 void UpstreamAcls::changed() {
-  if (change_pending_.exchange(true)) return;
+  if (!started_ || change_pending_.exchange(true)) return;
   upstream_.after({}, [this] {
     change_pending_ = false;
     const std::int64_t now = now_ms();
@@ -105,7 +122,7 @@ bool UpstreamAcls::allows(const sdk::Principal& who, sdk::Operation operation, s
 }
 
 bool UpstreamAcls::admits(std::string_view principal) const {
-  if (unsecured_ || allow_hosts_) return true;
+  if (unsecured_ || settings_.allow_hosts) return true;
   return known_ ? !is_refused(principal) : authorizer_.policy().is_super_user(principal);
 }
 
@@ -131,7 +148,7 @@ void UpstreamAcls::renew() {
 }
 
 void UpstreamAcls::send_survey(SurveyDone done) {
-  const bool configs = verify_configs_ && (!verified_ || now_ms() >= verify_at_ms_);
+  const bool configs = settings_.verify_configs && (!verified_ || now_ms() >= verify_at_ms_);
   survey_upstream(upstream_, {configs, authorizer_.policy().allow_if_no_acl}, std::move(done));
 }
 
@@ -159,7 +176,7 @@ void UpstreamAcls::apply(Survey survey, std::int64_t asked_ms) {
     copied_ms_ = never;
     usable_until_ms_ = never;
     known_ = false;
-    verified_ = !verify_configs_;
+    verified_ = !settings_.verify_configs;
   }
   // Only a broker with an authorizer refuses DescribeAcls.
   if (is_copy || !survey.problems.empty()) unsecured_ = false;
@@ -177,10 +194,11 @@ void UpstreamAcls::adopt(std::vector<acls::Binding> bindings) {
   if (bindings == previous->bindings()) return;
   Principals refused;
   for (const acls::Binding& binding : bindings) {
-    const bool refuses = !allow_hosts_ && names_host(binding);
+    const bool refuses = !settings_.allow_hosts && names_host(binding);
     if (refuses) refused.insert(binding.principal);
     if (std::ranges::binary_search(previous->bindings(), binding)) continue;
-    if (refuses) host_.error("refusing ", binding.principal, ": ", host_acl_problem(binding));
+    if (refuses)
+      host_.error("refusing ", binding.principal, ": ", host_acl_problem(binding, settings_));
     if (!binding.is_concrete()) {
       host_.warn("the upstream ACL '", binding.to_string(),
                  "' has an unknown value, so it grants nothing here and may deny more");

@@ -19,7 +19,15 @@
 
 namespace muster::gateway {
 
-// The gateway declares these two, acls::super_users_option and acls::allow_everyone_option.
+// The gateway declares these three, acls::super_users_option and acls::allow_everyone_option.
+inline constexpr sdk::DeclaredOption authorization_option =
+    sdk::string_option("upstream.authorization")
+        .one_of("ask,acls")
+        .doc(
+            "Whether Muster asks the upstream for each verdict, or decides with a copy of its "
+            "ACLs. The default is ask, or acls if super.users, allow.everyone.if.no.acl.found or "
+            "an upstream.acls option differs from its default.")
+        .since("0.1.0");
 inline constexpr sdk::DeclaredOption verify_configs_option =
     sdk::bool_option("upstream.acls.verify.configs")
         .by_default("true")
@@ -35,10 +43,21 @@ struct AclSettings {
   acls::Policy policy;
   bool verify_configs = true;
   bool allow_hosts = false;
+  bool asks = false;  // The copy then decides only what an older host forwards.
 
   // Throws sdk::Failure if super.users is malformed.
   [[nodiscard]] static AclSettings read(const sdk::Options& options);
 };
+
+[[nodiscard]] inline bool names_host(const acls::Binding& binding) {
+  return binding.host != acls::wildcard;
+}
+[[nodiscard]] std::string host_acl_problem(const acls::Binding& binding,
+                                           const AclSettings& settings);
+
+// Whichever of the copy and the AuthorizerWatch judges this host's own clients sets these two.
+[[nodiscard]] sdk::Metric acls_ready_gauge(const sdk::Host& host);
+[[nodiscard]] sdk::Metric refused_principals_gauge(const sdk::Host& host);
 
 // Any thread may call any function.
 class UpstreamAcls {
@@ -52,7 +71,7 @@ class UpstreamAcls {
   [[nodiscard]] std::vector<std::string> check();
   // What `check` could not compare, or an empty string. Call it before `start`.
   [[nodiscard]] const std::string& doubt() const { return doubt_; }
-  // Starts the renewals.
+  // Starts the renewals, unless they are running.
   void start();
   // Reports the response to a relayed CreateAcls or DeleteAcls request.
   void changed();
@@ -90,13 +109,13 @@ class UpstreamAcls {
 
   sdk::Host host_;
   Upstream& upstream_;
-  const bool verify_configs_;
-  const bool allow_hosts_;
+  const AclSettings settings_;
   acls::Authorizer authorizer_;
 
   std::atomic<bool> unsecured_ = false;  // The upstream has no authorizer.
   std::atomic<bool> known_ = false;      // The upstream has told its ACLs, or that it has none.
   std::atomic<std::int64_t> usable_until_ms_ = never;
+  std::atomic<bool> started_ = false;
   std::atomic<bool> change_pending_ = false;
   std::atomic<bool> refuses_some_ = false;
   mutable std::shared_mutex mutex_;  // Guards refused_.

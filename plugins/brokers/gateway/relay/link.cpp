@@ -14,6 +14,7 @@ constexpr std::int64_t link_stall_ms = 60'000;
 constexpr std::int64_t link_linger_ms = 5'000;
 // Kafka closes a connection that sends a request after its session has expired.
 constexpr std::int64_t link_session_margin_ms = 10'000;
+constexpr std::int64_t link_probe_margin_ms = 1'000;
 constexpr std::size_t link_lent_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t link_copied_bytes_max = sizeof(ResponseFrames::Scratch);
 constexpr std::size_t link_keep_alive_bytes_max = 512;
@@ -104,6 +105,13 @@ void Link::handle(const sdk::Request& request, sdk::Answer answer) {
   run([&] { relay(outgoing, std::move(answer)); });
 }
 
+void Link::ask(probes::Inquiry inquiry) {
+  const std::lock_guard lock(mutex_);
+  if (!watch_) return;
+  mailed_inquiries_.push_back(std::move(inquiry));
+  watch_->wake();
+}
+
 void Link::client_gone() {
   std::unique_lock lock(mutex_);
   gone_ = true;
@@ -131,23 +139,33 @@ void Link::on_event(std::uint32_t event) {
 void Link::take_mail() {
   std::unique_lock lock(mutex_);
   auto mail = std::exchange(mail_, {});
+  inquiries_.splice(inquiries_.end(), mailed_inquiries_);
   const bool gone = gone_;
   lock.unlock();
   for (auto& [request, answer] : mail) relay(request.view(), std::move(answer));
+  if (!inquiries_.empty()) dial();
+  send_inquiries();
   if (gone && !std::exchange(lingering_, true) && state_ == State::open) {
     watch_->set_timer(link_linger_ms);
   }
 }
 
+void Link::dial() {
+  if (state_ != State::fresh) return;
+  state_ = State::dialing;
+  dialer_ = std::make_unique<Dialer>(context_.upstream, node_, *watch_, stream_);
+  on_dialed(dialer_->start());
+}
+
 void Link::relay(const Outgoing& request, sdk::Answer answer) {
   only_configs_ = only_configs_ && is_config_api(request.api_key);
-  if (state_ == State::fresh) {
-    state_ = State::dialing;
-    dialer_ = std::make_unique<Dialer>(context_.upstream, node_, *watch_, stream_);
-    on_dialed(dialer_->start());
-  }
+  dial();
   if (state_ == State::ended) return answer.close();
   if (is_sasl_api(request.api_key)) return relay_login(request, std::move(answer));
+  // The host asks with this request whether the login is complete.
+  if (request.api_key == protocol::api::metadata && login_.may_be_complete()) {
+    return confirm_login(std::move(answer), std::nullopt);
+  }
   // Any other ApiVersions request would replace the client's name and version in the broker's
   // metrics.
   if (request.api_key == protocol::api::api_versions &&
@@ -178,12 +196,57 @@ void Link::send(const Outgoing& request, std::optional<sdk::Answer> answer) {
         {call, std::exchange(answer, std::nullopt), only_validates(call, request.body), overtaken});
   }
   if (overtaken) watch_->wake();  // see pause_if_client_lags
+  write(call, request, std::move(answer));
+}
+
+void Link::send_probe(const probes::Probe& probe, std::optional<std::string_view> client_id,
+                      std::move_only_function<void(sdk::Bytes)> read) {
+  client::Call call = probe.call;
+  call.correlation_id = static_cast<std::int32_t>(++correlation_id_ & INT32_MAX);
+  pending_.push_back({.call = call, .answer = std::nullopt, .read = std::move(read)});
+  write(call, {call.api_key, call.version, client_id, probe.body}, std::nullopt);
+}
+
+void Link::write(const client::Call& call, const Outgoing& request,
+                 std::optional<sdk::Answer> unanswered) {
   const bool queued = !requests_.empty();
   const auto status = requests_.push(state_ == State::open ? &stream_ : nullptr,
                                      request_start(call, request.client_id, request.body.size()),
-                                     request.body, std::move(answer), request.owner);
+                                     request.body, std::move(unanswered), request.owner);
   if (!queued) active_ms_ = now_ms();
   on_status(status);
+}
+
+// A broker closes the connection at a request that it reads during a login or after the session's
+// end, and it reads none while a Fetch waits.
+void Link::send_inquiries() {
+  const auto is_fetch = [](const Pending& one) { return one.call.api_key == protocol::api::fetch; };
+  if (inquiries_.empty() || login_.in_progress()) return;
+  if (session_lifetime_ms_ != 0 && std::ranges::any_of(pending_, is_fetch)) return;
+  for (probes::Inquiry& inquiry : std::exchange(inquiries_, {})) {
+    // Clients renew a session when at most 95 % of it have passed.
+    const std::int64_t margin_ms = inquiry.is_refresh
+                                       ? link_probe_margin_ms
+                                       : std::min(link_probe_margin_ms, session_lifetime_ms_ / 20);
+    if (has_session_for(margin_ms)) {
+      send_inquiry(std::make_shared<probes::Inquiry>(std::move(inquiry)));
+    }
+  }
+}
+
+void Link::send_inquiry(const std::shared_ptr<probes::Inquiry>& inquiry) {
+  const std::vector<probes::Probe>& all = inquiry->plan.probes();
+  for (std::size_t at = 0; at < all.size() && state_ != State::ended; ++at) {
+    context_.probes_sent.add(1);
+    send_probe(all[at], inquiry->client_id, [this, inquiry, at](sdk::Bytes body) {
+      probes::Plan& plan = inquiry->plan;
+      plan.read(at, body);
+      if (at + 1 != plan.probes().size()) return;
+      const auto unknown = std::ranges::count(plan.verdicts(), probes::Verdict::unknown);
+      context_.unknown_verdicts.add(static_cast<double>(unknown));
+      inquiry->done(plan.verdicts());
+    });
+  }
 }
 
 void Link::on_dialed(Dialer::Progress progress) {
@@ -230,6 +293,7 @@ void Link::receive() {
       if (!frame) return fail(frame.error().what);
       if (!*frame) break;
       on_response(std::move(**frame));
+      send_inquiries();
       if (state_ != State::open) return;
     }
     active_ms_ = now_ms();
@@ -240,11 +304,13 @@ void Link::receive() {
 }
 
 // The host sends responses in the client's order. If that differs from the upstream's, the lent
-// ones wait for a response that is still to be read, and pausing would stop both forever.
+// ones wait for a response that is still to be read, and pausing would stop both forever. They may
+// also wait behind a request that needs a probe.
 bool Link::pause_if_client_lags() {
   const std::lock_guard lock(mutex_);
-  paused_ =
-      lent_bytes_ > link_lent_bytes_max && std::ranges::none_of(pending_, &Pending::overtaken);
+  const auto is_awaited = [](const Pending& one) { return one.overtaken || one.read != nullptr; };
+  paused_ = lent_bytes_ > link_lent_bytes_max && inquiries_.empty() &&
+            std::ranges::none_of(pending_, is_awaited);
   return paused_;
 }
 
@@ -256,6 +322,7 @@ void Link::on_response(ResponseFrames::Frame frame) {
   const auto body = client::response_body(call, frame.bytes, peer_);
   if (!body) return fail(body.error().what);
   responded_ = true;
+  if (pending.read) return pending.read(*body);
   if (!pending.answer) return;
   if (is_sasl_api(call.api_key)) return on_login_response(*body, std::move(*pending.answer));
   auto lent = frame.bytes.size() > link_copied_bytes_max ? lend(std::move(frame.block)) : nullptr;
@@ -267,15 +334,34 @@ void Link::on_response(ResponseFrames::Frame frame) {
 }
 
 void Link::on_login_response(sdk::Bytes body, sdk::Answer answer) {
-  const auto reply = login_.response(body);
+  auto reply = login_.response(body);
   if (!reply) return fail(sdk::text(peer_, " sent a malformed SASL response"));
-  if (reply->session) {
-    login_ms_ = now_ms();
-    session_lifetime_ms_ = reply->session->lifetime_ms;
-    answer.authenticated(reply->session->principal, reply->session->lifetime_ms);
-  }
+  if (reply->session || login_.may_be_complete()) login_ms_ = now_ms();
+  if (reply->confirms) return confirm_login(std::move(answer), std::move(reply->body));
+  if (reply->session) begin_session(*reply->session, answer);
   answer.body(reply->body);
   if (reply->closes) end();
+}
+
+// `last_response` is that of the login, unless the client already has it.
+void Link::confirm_login(sdk::Answer answer, std::optional<protocol::Buffer> last_response) {
+  login_.begin_confirmation();
+  auto read = [this, held = std::move(answer),
+               response = std::move(last_response)](sdk::Bytes body) mutable {
+    const auto session = login_.confirmed(probes::confirms_login(body));
+    if (!session) return end();
+    begin_session(*session, held);
+    response ? held.body(*response) : held.none();
+  };
+  send_probe(probes::login_probe(), keep_alive_ ? keep_alive_->view().client_id : std::nullopt,
+             std::move(read));
+}
+
+void Link::begin_session(const Login::Session& session, sdk::Answer& answer) {
+  session_lifetime_ms_ = session.lifetime_ms;
+  const std::int64_t left_ms =
+      std::max<std::int64_t>(session.lifetime_ms - (now_ms() - login_ms_), 1);
+  answer.authenticated(session.principal, session.lifetime_ms == 0 ? 0 : left_ms);
 }
 
 std::unique_ptr<LentResponse> Link::lend(client::Block block) {
@@ -303,7 +389,9 @@ void Link::on_timer() {
     // gone. Such a link has no login to lose, and nothing else would end it.
     if (only_configs_) return end(false);
     const Outgoing fallback{protocol::api::api_versions, 0, std::nullopt, {}};
-    if (may_keep_alive()) send(keep_alive_ ? keep_alive_->view() : fallback, std::nullopt);
+    if (has_session_for(link_session_margin_ms)) {
+      send(keep_alive_ ? keep_alive_->view() : fallback, std::nullopt);
+    }
   } else if (idle_ms >= link_stall_ms && (!requests_.empty() || !pending_.front().answer)) {
     context_.host.warn("closing a relayed connection: nothing has moved to or from ", peer_,
                        " for a minute");
@@ -312,11 +400,10 @@ void Link::on_timer() {
 }
 
 // Kafka closes the connection on a second ApiVersions request before a login.
-bool Link::may_keep_alive() const {
+bool Link::has_session_for(std::int64_t margin_ms) const {
   if (login_.in_progress()) return false;
-  if (!login_ms_) return !context_.upstream.uses_sasl();
-  return session_lifetime_ms_ == 0 ||
-         now_ms() - *login_ms_ < session_lifetime_ms_ - link_session_margin_ms;
+  if (!login_.established()) return !context_.upstream.uses_sasl();
+  return session_lifetime_ms_ == 0 || now_ms() - login_ms_ < session_lifetime_ms_ - margin_ms;
 }
 
 // Whether nothing is left that a departed client would have expected to take effect. The host also
@@ -345,6 +432,7 @@ void Link::end(bool close_client) {
   std::unique_lock lock(mutex_);
   watch_.reset();
   const auto mail = std::exchange(mail_, {});
+  const auto mailed_inquiries = std::exchange(mailed_inquiries_, {});
   const bool gone = gone_;
   lock.unlock();
   if (before == State::open) {
@@ -355,6 +443,7 @@ void Link::end(bool close_client) {
   stream_ = {};
   responses_ = {};
   const auto pending = std::exchange(pending_, {});
+  const auto inquiries = std::exchange(inquiries_, {});
   const auto unsent = std::exchange(requests_, {});
   if (close_client && !gone) context_.io.close_connection(connection_);
   if (gone || only_configs_) context_.forget(connection_, *this);

@@ -58,8 +58,16 @@ std::expected<Login::Forward, protocol::Buffer> Login::request(const Message& me
   auto forward = is_handshake ? handshake(message) : authenticate(message);
   if (!forward) step_ = Step::failed;
   in_flight_ = forward.has_value();
+  may_be_complete_ = false;
   version_ = message.version;
   return forward;
+}
+
+Login::Step Login::first_step_of(std::string_view mechanism) const {
+  if (mechanism == "PLAIN") return Step::plain;
+  if (mechanism == "SCRAM-SHA-256" || mechanism == "SCRAM-SHA-512") return Step::scram_first;
+  if (accepts_ == Accepts::named) return Step::failed;
+  return mechanism == "OAUTHBEARER" ? Step::bearer : Step::unread;
 }
 
 // Requests are encoded anew, so that the upstream reads exactly what was checked here.
@@ -69,10 +77,8 @@ std::expected<Login::Forward, protocol::Buffer> Login::handshake(const Message& 
   const auto asked = protocol::decode<protocol::SaslHandshakeRequest>(message.body, 1);
   if (!asked || step_ != Step::none) return refused_handshake(protocol::Error::illegal_sasl_state);
   // An unsupported mechanism is relayed too, since the refusal must list the enabled ones.
-  first_step_ = Step::failed;
-  if (const auto mechanism = client::parse_mechanism(asked->mechanism)) {
-    first_step_ = *mechanism == client::Mechanism::plain ? Step::plain : Step::scram_first;
-  }
+  first_step_ = first_step_of(asked->mechanism);
+  claimed_user_.clear();
   step_ = Step::handshake;
   return Forward{1, encode_message(*asked, 1)};
 }
@@ -81,7 +87,9 @@ std::expected<Login::Forward, protocol::Buffer> Login::authenticate(const Messag
   const auto asked =
       protocol::decode<protocol::SaslAuthenticateRequest>(message.body, message.version);
   const bool is_first = step_ == Step::plain || step_ == Step::scram_first;
-  if (!asked || in_flight_ || (!is_first && step_ != Step::scram_final)) {
+  const bool is_unread =
+      step_ == Step::scram_final || step_ == Step::bearer || step_ == Step::unread;
+  if (!asked || in_flight_ || (!is_first && !is_unread)) {
     return refused_authenticate(protocol::Error::illegal_sasl_state,
                                 "The SaslAuthenticate request is malformed or out of order.",
                                 message.version);
@@ -90,7 +98,9 @@ std::expected<Login::Forward, protocol::Buffer> Login::authenticate(const Messag
     const std::string_view text = protocol::as_text(asked->auth_bytes);
     auto user = step_ == Step::plain ? user_in(client::parse_plain(text))
                                      : user_in(client::parse_client_first(text));
-    if (user && established() && *user != user_) {
+    if (!user && accepts_ == Accepts::any) {
+      user = "";
+    } else if (user && !user_.empty() && *user != user_) {
       user = std::unexpected("re-authentication cannot change the user");
     }
     if (!user) {
@@ -116,7 +126,8 @@ std::optional<Login::Reply> Login::response(protocol::Bytes body) {
 std::optional<Login::Reply> Login::handshake_response(protocol::Bytes body) {
   auto response = protocol::decode<protocol::SaslHandshakeResponse>(body, 1);
   if (!response) return std::nullopt;
-  std::erase_if(response->mechanisms, [](auto name) { return !client::parse_mechanism(name); });
+  std::erase_if(response->mechanisms,
+                [this](auto name) { return first_step_of(name) == Step::failed; });
   if (response->error_code == 0 && first_step_ == Step::failed) {
     response->error_code = std::to_underlying(protocol::Error::unsupported_sasl_mechanism);
   }
@@ -135,6 +146,13 @@ std::optional<Login::Reply> Login::authenticate_response(protocol::Bytes body) {
   if (!response || response->session_lifetime_ms < 0) return std::nullopt;
   Reply reply{.body = encode_message(*response, version_), .closes = response->error_code != 0};
   if (reply.closes) return reply;
+  lifetime_ms_ = response->session_lifetime_ms;
+  if (step_ == Step::bearer || step_ == Step::unread) {
+    may_be_complete_ = true;
+    // A token that the upstream rejects gets a challenge.
+    reply.confirms = step_ == Step::bearer && response->auth_bytes.empty();
+    return reply;
+  }
   if (step_ == Step::scram_first) {
     step_ = Step::scram_final;
     return reply;
@@ -144,10 +162,24 @@ std::optional<Login::Reply> Login::authenticate_response(protocol::Bytes body) {
     reply.closes = !verdict || !verdict->error.empty();
     if (reply.closes) return reply;
   }
-  step_ = Step::none;
-  user_ = claimed_user_;
-  reply.session = {"User:" + user_, response->session_lifetime_ms};
+  reply.session = complete();
   return reply;
+}
+
+void Login::begin_confirmation() {
+  step_ = std::exchange(may_be_complete_, false) ? Step::confirmation : Step::failed;
+}
+
+std::optional<Login::Session> Login::confirmed(bool is_logged_in) {
+  if (is_logged_in && step_ == Step::confirmation) return complete();
+  step_ = Step::failed;
+  return std::nullopt;
+}
+
+Login::Session Login::complete() {
+  step_ = Step::none;
+  if (!std::exchange(established_, true)) user_ = claimed_user_;
+  return {user_.empty() ? "" : "User:" + user_, lifetime_ms_};
 }
 
 }  // namespace muster::gateway

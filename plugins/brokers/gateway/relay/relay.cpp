@@ -31,14 +31,27 @@ std::optional<protocol::Buffer> refused_coordinator_lookup(const sdk::Request& r
 }  // namespace
 
 struct Relay::State {
-  State(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed)
+  State(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed,
+        Login::Accepts logins)
       : context{host,
                 sdk::Io(host),
                 upstream,
                 Responder(host, upstream, std::move(acls_changed)),
                 host.gauge("muster_gateway_relayed_connections",
                            "Open upstream connections that belong to a client"),
-                std::bind_front(&State::forget, this)} {}
+                std::bind_front(&State::forget, this),
+                logins,
+                host.counter("muster_gateway_probes_total",
+                             "Requests that asked the upstream for a client's rights"),
+                host.counter("muster_gateway_unknown_verdicts_total",
+                             "Rights that the response to a probe neither granted nor denied")} {}
+
+  std::shared_ptr<Link> link_of(const sdk::Request& request) {
+    const std::lock_guard lock(mutex);
+    const auto found = links.find(request.connection());
+    if (found != links.end()) return found->second;
+    return links[request.connection()] = std::make_shared<Link>(context, request);
+  }
 
   // The caller holds a reference, so the link is not destroyed under the lock.
   void forget(std::uint64_t connection, const Link& link) {
@@ -52,23 +65,22 @@ struct Relay::State {
   std::unordered_map<std::uint64_t, std::shared_ptr<Link>> links;
 };
 
-Relay::Relay(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed)
-    : state_(std::make_unique<State>(host, upstream, std::move(acls_changed))) {}
+Relay::Relay(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed,
+             Login::Accepts logins)
+    : state_(std::make_unique<State>(host, upstream, std::move(acls_changed), logins)) {}
 
 Relay::~Relay() = default;
 
 void Relay::handle(const sdk::Request& request, sdk::Answer answer) {
   if (relayed_api(request.api_key()) == nullptr) return answer.close();
   if (const auto refusal = refused_coordinator_lookup(request)) return answer.body(*refusal);
-  std::unique_lock lock(state_->mutex);
-  auto found = state_->links.find(request.connection());
-  if (found == state_->links.end()) {
-    auto made = std::make_shared<Link>(state_->context, request);
-    found = state_->links.emplace(request.connection(), std::move(made)).first;
-  }
-  const std::shared_ptr<Link> link = found->second;
-  lock.unlock();
-  link->handle(request, std::move(answer));
+  state_->link_of(request)->handle(request, std::move(answer));
+}
+
+void Relay::ask(const sdk::Request& client, probes::Inquiry inquiry) {
+  if (inquiry.plan.probes().empty()) return inquiry.done(inquiry.plan.verdicts());
+  inquiry.client_id = sdk::to_nullable_view(client.table()->client_id);
+  state_->link_of(client)->ask(std::move(inquiry));
 }
 
 void Relay::gone(std::uint64_t connection) {

@@ -4,7 +4,9 @@
 // Threads: any. Destroy the relay after the host's I/O threads and the Upstream's have stopped.
 #pragma once
 
+#include "probes/inquiry.hpp"
 #include "relay/apis.hpp"
+#include "relay/login.hpp"
 
 #include <functional>
 #include <memory>
@@ -20,13 +22,16 @@ class Relay {
  public:
   // Throws if the host lacks muster.io/1. `upstream` is not used before the first request.
   // `acls_changed` is called, on any thread, for each response to CreateAcls or DeleteAcls.
-  Relay(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed = {});
+  Relay(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed = {},
+        Login::Accepts logins = Login::Accepts::named);
   ~Relay();
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
 
   // The request must come from a client connection, and its API must be in `relayed_apis`.
   void handle(const sdk::Request& request, sdk::Answer answer);
+  // Sends probes on the upstream connection of `client`, which is opened if it needs no login.
+  void ask(const sdk::Request& client, probes::Inquiry inquiry);
   void gone(std::uint64_t connection);
 
   struct Response {

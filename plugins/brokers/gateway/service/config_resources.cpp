@@ -50,11 +50,9 @@ void complete_list(ResourceList list, const std::vector<std::int8_t>& types,
 
 }  // namespace
 
-void list_config_resources(ServiceClient& upstream, const sdk::Request& request, bool allowed,
-                           sdk::Answer answer) {
-  const std::int16_t version = request.version();
-  const auto asked =
-      protocol::decode<protocol::ListConfigResourcesRequest>(request.body(), version);
+void list_config_resources(ServiceClient& upstream, sdk::Bytes body, std::int16_t version,
+                           bool allowed, sdk::Answer answer) {
+  const auto asked = protocol::decode<protocol::ListConfigResourcesRequest>(body, version);
   if (!asked) return answer.close();
   if (!allowed) {
     return send_list({.error_code = protocol::code(protocol::Error::cluster_authorization_failed)},

@@ -10,7 +10,7 @@ namespace muster::gateway {
 
 // `allowed` says whether the caller has DESCRIBE_CONFIGS on the cluster, since the upstream sees
 // only the service principal. The upstream must have listed its topics once.
-void list_config_resources(ServiceClient& upstream, const sdk::Request& request, bool allowed,
-                           sdk::Answer answer);
+void list_config_resources(ServiceClient& upstream, sdk::Bytes body, std::int16_t version,
+                           bool allowed, sdk::Answer answer);
 
 }  // namespace muster::gateway
