@@ -196,7 +196,17 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
   if (request.connection() == 0 || !(logs_in || admits(request))) {
     return answer.close();
   }
+  if (api_key == protocol::api::find_coordinator) try_doubted_right(request);
   relay_.handle(request, std::move(answer));
+}
+
+void Gateway::try_doubted_right(const sdk::Request& request) {
+  const auto right = acls_.doubted_right();
+  if (!right) return;
+  auto report = [this, tried = *right](std::span<const sdk::Verdict> verdicts) {
+    if (verdicts.front() == sdk::Verdict::denied) acls_.was_denied(tried);
+  };
+  relay_.ask(request, {probes::Plan({*right}), std::move(report)});
 }
 
 bool Gateway::admits(const sdk::Request& request) const {

@@ -65,6 +65,7 @@ class Gateway {
   [[nodiscard]] bool may_call_for_client(const sdk::Request& request) const;
   [[nodiscard]] bool admits(const sdk::Request& request) const;
   [[nodiscard]] bool allows_all() const { return authorizer_ && authorizer_->allows_all(); }
+  void try_doubted_right(const sdk::Request& request);
   void list_configs(const sdk::Request& request, sdk::Answer answer);
 
   // These run on the service thread.

@@ -145,9 +145,7 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
       if (setting != result.configs.end()) {
         doubt(setting->value.has_value());
       } else if (scope_.allow_if_no_acl) {
-        add_problem(
-            "allow.everyone.if.no.acl.found is true here but not on the upstream, so Muster would "
-            "allow what the upstream denies; set it to false");
+        add_problem(std::string(allow_everyone_problem));
       }
     }
   }
@@ -160,7 +158,36 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
         scope_.allow_if_no_acl
             ? "; it is true here, so if it is false there, Muster allows what the upstream denies"
             : "; it is false here, so where no ACL applies, Muster denies what the upstream may "
-              "allow");
+              "allow",
+        "; with upstream.authorization=ask the upstream itself decides");
+    if (scope_.allow_if_no_acl && !survey_.doubted_right) try_right_without_acl();
+  }
+
+  // A denial shows that the setting is false. A grant shows nothing, since the service principal
+  // may be a super user.
+  void try_right_without_acl() {
+    using sdk::Operation;
+    using sdk::Resource;
+    const std::string name = "0-muster-probe";
+    const std::vector<probes::Question> rights{
+        {Operation::describe, Resource::group, name},
+        {Operation::describe, Resource::topic, name},
+        {Operation::write, Resource::transactional_id, name}};
+    const acls::AclSet set(survey_.bindings);
+    const auto found =
+        std::ranges::find_if(rights, [&](const auto& right) { return has_no_acl(set, right); });
+    if (found == rights.end()) return;
+    survey_.doubted_right = *found;
+    const auto plan = std::make_shared<probes::Plan>(std::vector{*found});
+    ++outstanding_;
+    upstream_.call(client::any_node, plan->probes().front().cluster_call(),
+                   [this, self = shared_from_this(), plan](const client::CallResult& result) {
+                     if (result) plan->read(0, result->body());
+                     if (plan->verdicts().front() == probes::Verdict::denied) {
+                       add_problem(std::string(allow_everyone_problem));
+                     }
+                     if (--outstanding_ == 0) done_(std::move(survey_));
+                   });
   }
 
   Upstream& upstream_;
@@ -171,6 +198,15 @@ class SurveyRun : public std::enable_shared_from_this<SurveyRun> {
 };
 
 }  // namespace
+
+bool has_no_acl(const acls::AclSet& acls, const probes::Question& right) {
+  const auto allows = [&](bool allow_if_no_acl) {
+    return acls.allows({{}, allow_if_no_acl}, {"User:", "/127.0.0.1"},
+                       static_cast<acls::Operation>(right.operation),
+                       static_cast<acls::ResourceType>(right.type), right.name);
+  };
+  return allows(true) && !allows(false);
+}
 
 void survey_upstream(Upstream& upstream, SurveyScope scope, SurveyDone done) {
   std::make_shared<SurveyRun>(upstream, scope, std::move(done))->ask_for_acls();

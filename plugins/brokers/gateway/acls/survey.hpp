@@ -6,8 +6,10 @@
 #include <string>
 #include <vector>
 
-#include <acls/binding.hpp>
+#include <acls/authorizer.hpp>
 #include <client/cluster_call.hpp>
+
+#include "probes/plan.hpp"
 
 namespace muster::gateway {
 
@@ -24,6 +26,8 @@ struct Survey {
   std::vector<std::string> problems{};
   // What may differ between Muster and the upstream, which hides it. Empty if nothing does.
   std::string doubt{};
+  // A right that Muster grants to everyone, and that the upstream may grant only to super users.
+  std::optional<probes::Question> doubted_right{};
   // Whether at least one broker showed its configs.
   bool saw_configs = false;
   // Whether a call failed because no broker could be reached, or none responded.
@@ -35,6 +39,13 @@ struct SurveyScope {
   bool allow_if_no_acl = false;  // Muster's own setting, which must not exceed the upstream's.
   std::int32_t node = client::any_node;  // The broker that is asked for the ACLs.
 };
+
+// Whether no ACL applies to the resource, so that allow.everyone.if.no.acl.found decides.
+[[nodiscard]] bool has_no_acl(const acls::AclSet& acls, const probes::Question& right);
+
+inline constexpr std::string_view allow_everyone_problem =
+    "allow.everyone.if.no.acl.found is true here but not on the upstream, so Muster would allow "
+    "what the upstream denies; set it to false";
 
 using SurveyDone = std::move_only_function<void(Survey)>;
 

@@ -110,6 +110,19 @@ void UpstreamAcls::changed() {
   });
 }
 
+std::optional<probes::Question> UpstreamAcls::doubted_right() const {
+  const std::shared_lock lock(mutex_);
+  return doubted_right_;
+}
+
+void UpstreamAcls::was_denied(probes::Question right) {
+  upstream_.after({}, [this, denied = std::move(right)] {
+    if (std::exchange(denied_right_, denied)) return;
+    usable_until_ms_ = never;
+    renew();
+  });
+}
+
 bool UpstreamAcls::ready() const { return unsecured_ || now_ms() < usable_until_ms_; }
 
 bool UpstreamAcls::allows(const sdk::Principal& who, sdk::Operation operation, sdk::Resource type,
@@ -154,12 +167,21 @@ void UpstreamAcls::send_survey(SurveyDone done) {
 
 void UpstreamAcls::apply(Survey survey, std::int64_t asked_ms) {
   const bool is_copy = survey.outcome == Survey::Outcome::copied;
+  if (is_copy && denied_right_) {
+    if (has_no_acl(acls::AclSet(survey.bindings), *denied_right_)) {
+      survey.problems.emplace_back(allow_everyone_problem);
+    } else {
+      denied_right_.reset();
+    }
+  }
   if (is_copy && !survey.problems.empty()) {
     verified_ = false;
   } else if (survey.saw_configs) {
     verified_ = true;
     doubt_ = survey.doubt;
     verify_at_ms_ = asked_ms + acl_verification_ms;
+    const std::unique_lock lock(mutex_);
+    doubted_right_ = survey.doubted_right;
   }
   bool succeeded = true;
   if (is_copy) {

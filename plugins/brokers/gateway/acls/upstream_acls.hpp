@@ -71,6 +71,11 @@ class UpstreamAcls {
   [[nodiscard]] std::vector<std::string> check();
   // What `check` could not compare, or an empty string. Call it before `start`.
   [[nodiscard]] const std::string& doubt() const { return doubt_; }
+  // A right to try on clients' connections, while the upstream may deny what Muster allows to all.
+  [[nodiscard]] std::optional<probes::Question> doubted_right() const;
+  // Reports that the upstream has denied it. The copy is unusable for as long as no ACL explains
+  // that.
+  void was_denied(probes::Question right);
   // Starts the renewals, unless they are running.
   void start();
   // Reports the response to a relayed CreateAcls or DeleteAcls request.
@@ -118,8 +123,9 @@ class UpstreamAcls {
   std::atomic<bool> started_ = false;
   std::atomic<bool> change_pending_ = false;
   std::atomic<bool> refuses_some_ = false;
-  mutable std::shared_mutex mutex_;  // Guards refused_.
+  mutable std::shared_mutex mutex_;  // Guards the next two.
   Principals refused_;
+  std::optional<probes::Question> doubted_right_;
 
   // Only the service thread uses the rest.
   bool in_flight_ = false;
@@ -131,6 +137,7 @@ class UpstreamAcls {
   std::string trouble_;  // As last logged.
   std::string doubt_;
   std::string logged_doubt_;
+  std::optional<probes::Question> denied_right_;
   sdk::Metric failures_;
   Level ready_level_, count_level_, age_level_, refused_level_;
 };
