@@ -1,6 +1,7 @@
 // Fuzzes what the relay parses. The first byte chooses the address rewriting, the splitting of
-// responses into frames, or the observer of SASL exchanges.
+// responses into frames, the observer of SASL exchanges, or the readers of probes' responses.
 #include "choices.hpp"
+#include "probes/plan.hpp"
 #include "relay/addresses.hpp"
 #include "relay/apis.hpp"
 #include "relay/login.hpp"
@@ -137,17 +138,37 @@ void observe(testing::Choices choices) {
   }
 }
 
+// A response can grant a right on a named resource only if it has the name, and no verdict depends
+// on what was read before.
+void read_probe(std::uint8_t operation, std::uint8_t type, Bytes response) {
+  const probes::Question question{sdk::Operation{operation}, sdk::Resource{type}, "name"};
+  probes::Plan plan({question});
+  if (plan.probes().empty()) return require(plan.verdicts().at(0) == probes::Verdict::denied);
+  plan.read(0, response);
+  const bool is_named =
+      question.type == sdk::Resource::topic ||
+      (question.type == sdk::Resource::group && question.operation >= sdk::Operation::describe);
+  require(plan.verdicts().at(0) == probes::Verdict::unknown || !is_named ||
+          protocol::as_text(response).contains("name"));
+  plan.read(0, {});
+  require(plan.verdicts().at(0) == probes::Verdict::unknown);
+  require(!probes::has_group_configs(response) || protocol::as_text(response).contains("muster"));
+  require(!probes::confirms_login(response) ||
+          protocol::decode<protocol::MetadataResponse>(response, 12));
+}
+
 }  // namespace muster::gateway::relay_fuzz
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace fuzz = muster::gateway::relay_fuzz;
   if (size < 3) return 0;
   const fuzz::Bytes rest(data + 3, size - 3);
-  switch (data[0] % 3) {
+  switch (data[0] % 4) {
     case 0: fuzz::rewrite(data[1], data[2], rest); break;
     case 1:
       fuzz::require(fuzz::frames_of(rest, data[1] + 1U) == fuzz::frames_of(rest, size));
       break;
+    case 3: fuzz::read_probe(data[1], data[2], rest); break;
     default: fuzz::observe(muster::testing::Choices(rest));
   }
   return 0;

@@ -1,13 +1,17 @@
-// Writes the seeds of relay_fuzz: responses with addresses in every version, frames, and logins.
+// Writes the seeds of relay_fuzz: responses with addresses in every version, frames, logins, and
+// responses to probes.
 #include <filesystem>
 #include <fstream>
 
+#include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/describe_cluster_response.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/describe_quorum_response.hpp>
 #include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
+#include <muster/protocol/messages/incremental_alter_configs_response.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
 
 namespace muster::protocol::relay_fuzz_seeds {
@@ -30,8 +34,31 @@ std::string step(bool handshake, const std::string& text, const std::string& rep
          static_cast<char>(reply.size()) + reply;
 }
 
+// Each seed starts with the operation and the resource type of its question.
+void write_probes(const std::filesystem::path& folder) {
+  const auto write = [&](std::uint8_t operation, std::uint8_t type, const Buffer& body) {
+    std::ofstream(folder / ("probe-" + std::to_string(operation) + "-" + std::to_string(type)))
+        << '\3' << operation << type << as_text(body);
+  };
+  write(3, 3, Buffer(7));
+  write(6, 3, Buffer(10));
+  write(4, 5, Buffer(7));
+  write(8, 3, encode_message(OffsetFetchResponse{.groups = {{"name"}}}, 8));
+  write(10, 3, encode_message(DescribeConfigsResponse{0, {{0, {}, 32, "name"}}}, 4));
+  write(10, 4, encode_message(DescribeConfigsResponse{0, {{0, {}, 4, ""}}}, 4));
+  write(11, 3, encode_message(IncrementalAlterConfigsResponse{0, {{0, {}, 32, "name"}}}, 1));
+  write(3, 2,
+        encode_message(
+            MetadataResponse{.brokers = {{1, "a", 1}},
+                             .topics = {{.name = "name", .topic_authorized_operations = 8}}},
+            12));
+  write(5, 2, encode_message(CreateTopicsResponse{0, {{"name", {}, 37}}}, 7));
+  write(8, 4, encode_message(DescribeClusterResponse{.cluster_authorized_operations = 256}, 0));
+}
+
 void write_all(const std::filesystem::path& folder) {
   std::filesystem::create_directories(folder);
+  write_probes(folder);
   ProduceResponse produce{.node_endpoints = {{1, "a", 1, "r"}, {2, "b", 1, {}}}};
   produce.responses.emplace_back().partition_responses.push_back(
       {.record_errors = {{1, "bad"}}, .current_leader = {2, 4}});

@@ -2,6 +2,8 @@
 #include "relay_fixture.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/sasl_authenticate_request.hpp>
 #include <muster/protocol/messages/sasl_authenticate_response.hpp>
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
@@ -224,6 +226,111 @@ TEST_F(RelayedLogin, KeepAlivesAreSentOnlyWithinASession) {
   step(alice);
   handshake("PLAIN");
   EXPECT_TRUE(stays_quiet()) << "a re-authentication is in progress";
+}
+
+class AnyLogin : public RelayedLogin {
+ protected:
+  AnyLogin() { relay.emplace(host.host(), upstream, nullptr, Login::Accepts::any); }
+
+  // Responds to the probe, as Kafka does with or without a login.
+  void confirm(bool is_logged_in) {
+    const BrokerEnd::Received probe = end->receive();
+    ASSERT_EQ(probe.api_key, protocol::api::metadata);
+    protocol::MetadataResponse response;
+    if (is_logged_in) response.brokers.push_back({0, "broker", 9092});
+    end->respond(probe, encoded(response, probe.version));
+  }
+  void ask(bool is_refresh = false) {
+    probes::Plan plan({{sdk::Operation::read, sdk::Resource::group, "g"}});
+    relay->ask(sdk::Request(&next), {std::move(plan), [](auto /*verdicts*/) {}, is_refresh});
+  }
+  bool gets_probe() {
+    if (end->is_quiet()) return false;
+    const BrokerEnd::Received probe = end->receive();
+    end->respond(probe, protocol::Buffer(7));
+    return probe.api_key == protocol::api::heartbeat;
+  }
+};
+
+TEST_F(AnyLogin, OnlyAnUnambiguousLoginYieldsAName) {
+  EXPECT_EQ(handshake("PLAIN").body,
+            encoded(SaslHandshakeResponse{0, {"GSSAPI", "PLAIN", "OAUTHBEARER"}}, 1));
+  EXPECT_EQ(step(alice).login, "User:alice 0");
+  reconnect();
+  handshake("PLAIN");
+  EXPECT_EQ(step("admin\0alice\0secret"sv).login, " 0");
+  reconnect();
+  handshake("SCRAM-SHA-256");
+  EXPECT_EQ(step("n,,n=admin,r=abc,tokenauth=true").login, "");
+  EXPECT_EQ(step(scram_last, "v=c2lnbmVk").login, " 0");
+}
+
+TEST_F(AnyLogin, AnAcceptedTokenIsConfirmedBeforeTheClientHearsOfIt) {
+  for (const bool is_logged_in : {true, false}) {
+    handshake("OAUTHBEARER");
+    const Outcome& outcome = offer("token");
+    end->respond(end->receive(), encoded(SaslAuthenticateResponse{0, {}, {}, 5000}, 2));
+    EXPECT_EQ(outcome.kind, Kind::open);
+    confirm(is_logged_in);
+    EXPECT_EQ(finished(outcome), is_logged_in ? Kind::body : Kind::closed);
+    EXPECT_EQ(outcome.login, is_logged_in ? " 5000" : "");
+    reconnect();
+  }
+}
+
+TEST_F(AnyLogin, ARejectedTokenYieldsNobody) {
+  handshake("OAUTHBEARER");
+  EXPECT_EQ(step("token", R"({"status":"invalid_token"})").login, "");
+  EXPECT_TRUE(end->is_quiet());
+  const Outcome& confirmation = send(protocol::MetadataRequest{}, 4);
+  confirm(false);
+  EXPECT_EQ(finished(confirmation), Kind::closed);
+  EXPECT_EQ(confirmation.login, "");
+}
+
+TEST_F(AnyLogin, AnUnknownMechanismIsConfirmedWhenTheHostAsks) {
+  handshake("X-INVENTED");
+  EXPECT_EQ(step("first").login, "");
+  lifetime_ms = 5000;
+  EXPECT_EQ(step("second").login, "");
+  host.advance(2000);
+  EXPECT_TRUE(end->is_quiet());
+  const Outcome& confirmation = send(protocol::MetadataRequest{}, 4);
+  confirm(true);
+  EXPECT_EQ(finished(confirmation), Kind::none);
+  EXPECT_EQ(confirmation.login, " 3000");
+}
+
+TEST_F(AnyLogin, ProbesAreSentOnlyWithinASession) {
+  exchange(send(protocol::api::api_versions, 0, {}), {0, 0});
+  ask();
+  EXPECT_FALSE(gets_probe());
+  handshake("PLAIN");
+  ask();
+  EXPECT_FALSE(gets_probe());
+  lifetime_ms = 10'000;
+  step(alice);
+  EXPECT_TRUE(gets_probe()) << "it has waited for the login";
+  host.advance(9'200);
+  ask(true);
+  EXPECT_FALSE(gets_probe());
+  ask();
+  EXPECT_TRUE(gets_probe()) << "the client may not have renewed the session yet";
+  host.advance(800);
+  ask();
+  EXPECT_FALSE(gets_probe());
+}
+
+TEST_F(AnyLogin, AProbeDoesNotQueueBehindAFetchThatMayOutlastTheSession) {
+  lifetime_ms = 10'000;
+  handshake("PLAIN");
+  step(alice);
+  send(protocol::api::fetch, 4, {});
+  const BrokerEnd::Received fetch = end->receive();
+  ask(true);
+  EXPECT_FALSE(gets_probe());
+  end->respond(fetch, protocol::Buffer(8));
+  EXPECT_TRUE(gets_probe());
 }
 
 }  // namespace muster::gateway::login_test

@@ -207,7 +207,7 @@ class Logins(ProcessTest):
         acls = [describe_group | {"Principal": f"User:{user}", "ResourceName": group} for user, group in self.groups.items()]
         self.admin.call("CreateAcls", {"Creations": acls}, 1)
         wait_for("Kafka's ACLs", lambda: self.identities(self.logged_in(self.kafka_port)) == ["alice"])
-        options = {
+        self.options = {
             "listener.security": "SASL_PLAINTEXT",
             "upstream.security.protocol": "SASL_SSL",
             "upstream.ssl.ca.location": certificates / "ca.pem",
@@ -215,7 +215,7 @@ class Logins(ProcessTest):
             "upstream.sasl.username": "admin",
             "upstream.sasl.password.file": certificates / "admin.password",
         }
-        self.port = self.serve("gateway", "--upstream", os.environ["KAFKA_SECURED"], settings=options).port
+        self.port = self.serve("gateway", "--upstream", os.environ["KAFKA_SECURED"], settings=self.options).port
         wait_for("the gateway's ACLs", lambda: self.identities(self.logged_in(self.port)) == ["alice"])
 
     def open(self, port):
@@ -262,12 +262,17 @@ class Logins(ProcessTest):
                 self.assertEqual(self.plain(client, message)["ErrorCode"], SASL_AUTHENTICATION_FAILED)
                 self.assertIsNone(self.identities(client))
 
-    def test_a_delegation_token_that_kafka_accepts_is_refused(self):
+    def test_a_delegation_token_acts_as_its_owner_unless_the_acls_are_copied(self):
         token = self.logged_in(self.port).call("CreateDelegationToken", {"MaxLifetimeMs": -1}, 2)
         self.assertEqual(token["ErrorCode"], 0)
         login = (token["TokenId"], base64.b64encode(token["Hmac"]).decode(), ",tokenauth=true")
         wait_for("the token", lambda: self.scram(self.open(self.kafka_port), *login) == 0)
-        self.assertEqual(self.scram(self.open(self.port), *login), SASL_AUTHENTICATION_FAILED)
+        client = self.open(self.port)
+        self.assertEqual(self.scram(client, *login), 0)
+        self.assertEqual(self.identities(client), ["alice"])
+        copying = self.serve("copying", "--upstream", os.environ["KAFKA_SECURED"],
+                             settings=self.options | {"upstream.authorization": "acls"})
+        self.assertEqual(self.scram(self.open(copying.port), *login), SASL_AUTHENTICATION_FAILED)
 
     def test_a_session_ends_unless_the_same_user_renews_it(self):
         renewed, changed, old = self.logged_in(self.port), self.logged_in(self.port), self.open(self.port)

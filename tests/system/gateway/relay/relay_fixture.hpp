@@ -145,7 +145,8 @@ class BrokerEnd {
     if (size.empty()) return {};
     const protocol::Buffer frame = read(protocol::Reader(size).read_uint32());
     const std::int16_t key = protocol::peek_request(frame).value().api_key;
-    const auto request = protocol::split_request(frame, relayed_api(key)->first_flexible).value();
+    const auto request =
+        protocol::split_request(frame, protocol::find_api(key)->first_flexible_version).value();
     return {key,
             request.header.request_api_version,
             request.header.correlation_id,
@@ -154,7 +155,8 @@ class BrokerEnd {
   }
   static protocol::Buffer frame(const Received& request, protocol::Bytes body) {
     const std::int16_t header = protocol::response_header_version(
-        request.api_key, relayed_api(request.api_key)->first_flexible, request.version);
+        request.api_key, protocol::find_api(request.api_key)->first_flexible_version,
+        request.version);
     protocol::Buffer bytes;
     {
       protocol::Writer out(bytes);

@@ -15,11 +15,19 @@ set_tests_properties(acls.verdicts.kafka PROPERTIES LABELS "full;security" SKIP_
 set(rights "${CMAKE_CURRENT_SOURCE_DIR}/rights.sh")
 add_test(NAME acls.rights.embedded COMMAND "${rights}" embedded "${CMAKE_BINARY_DIR}")
 add_test(NAME acls.hosts COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/host_acls_test.py")
-set_tests_properties(acls.rights.embedded acls.hosts PROPERTIES LABELS sockets TIMEOUT 300)
+add_test(NAME acls.asked COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/asked_test.py")
+set_tests_properties(acls.rights.embedded acls.hosts acls.asked PROPERTIES LABELS sockets TIMEOUT 300)
 add_test(NAME acls.rights.gateway COMMAND "${rights}" gateway "${CMAKE_BINARY_DIR}")
+add_test(NAME acls.rights.asked COMMAND "${rights}" asked "${CMAKE_BINARY_DIR}")
 add_test(NAME acls.rights.kafka COMMAND "${rights}" kafka)
-set_tests_properties(acls.rights.gateway acls.rights.kafka PROPERTIES
+set_tests_properties(acls.rights.gateway acls.rights.asked acls.rights.kafka PROPERTIES
   LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 900)
+
+set(asked "${CMAKE_CURRENT_SOURCE_DIR}/asked-kafka.sh")
+add_test(NAME acls.asked.kafka-4.4 COMMAND "${asked}" 4.4.0 1000)
+add_test(NAME acls.asked.kafka-3.9 COMMAND "${asked}" 3.9.1 100)
+set_tests_properties(acls.asked.kafka-4.4 acls.asked.kafka-3.9 PROPERTIES
+  LABELS "full;security" SKIP_RETURN_CODE 77 TIMEOUT 1800)
 
 foreach(allows_everyone true false)
   add_test(NAME acls.documented.allow-everyone-${allows_everyone}

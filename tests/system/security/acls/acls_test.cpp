@@ -4,10 +4,12 @@
 #include <muster/protocol/messages/describe_acls_response.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/testing/rig_host.hpp>
 
 #include <deque>
 
+#include "acls/authorizer_watch.hpp"
 #include "acls/upstream_acls.hpp"
 #include "upstream.hpp"
 
@@ -87,7 +89,10 @@ class FakeUpstream final : public gateway::Upstream {
   std::vector<Binding> bindings{grant()};
   std::map<std::string, std::optional<std::string>> second_broker_configs;
   Error acls_error = Error::none;
+  std::optional<Error> second_broker_acls_error;
   Error configs_error = Error::none;
+  Error probe_error = Error::none;
+  bool first_broker_agrees = false;  // It has the second one's configs too.
   bool is_down = false;
   bool holds = false;
   int copies = 0;
@@ -123,6 +128,9 @@ class FakeUpstream final : public gateway::Upstream {
     if (api_key == protocol::DescribeAclsResponse::api_key) {
       ++copies;
       protocol::DescribeAclsResponse response{.error_code = protocol::code(acls_error)};
+      if (node == 2 && second_broker_acls_error) {
+        response.error_code = protocol::code(*second_broker_acls_error);
+      }
       for (const Binding& acl : bindings) {
         response.resources.push_back({std::to_underlying(acl.resource_type),
                                       acl.resource_name,
@@ -134,12 +142,18 @@ class FakeUpstream final : public gateway::Upstream {
     } else if (api_key == protocol::MetadataResponse::api_key) {
       protocol::encode(protocol::MetadataResponse{.brokers = {{.node_id = 1}, {.node_id = 2}}},
                        version, body);
+    } else if (api_key == protocol::OffsetFetchResponse::api_key) {
+      protocol::encode(
+          protocol::OffsetFetchResponse{
+              .groups = {{"0-muster-probe", {}, protocol::code(probe_error)}}},
+          version, body);
     } else {
       protocol::DescribeConfigsResponse response;
       auto& result = response.results.emplace_back();
       result.error_code = protocol::code(configs_error);
+      result.resource_name = "muster-probe";
       for (const auto& [name, value] : second_broker_configs) {
-        if (node != 2) break;
+        if (node != 2 && !first_broker_agrees) break;
         result.configs.push_back({.name = name, .value = value, .is_sensitive = !value});
       }
       protocol::encode(response, version, body);
@@ -321,6 +335,30 @@ TEST_F(AclCopy, AHiddenSettingForEveryoneIsNamedOnce) {
             1);
 }
 
+TEST_F(AclCopy, AllowingEveryoneIsRefusedIfTheServicePrincipalIsDeniedWithoutAnAcl) {
+  settings.policy.allow_if_no_acl = true;
+  upstream.second_broker_configs = {{"allow.everyone.if.no.acl.found", std::nullopt}};
+  upstream.first_broker_agrees = true;
+  EXPECT_THAT(check(), IsEmpty());
+  upstream.probe_error = Error::group_authorization_failed;
+  EXPECT_THAT(check(), ElementsAre(HasSubstr("is true here but not on the upstream")));
+}
+
+TEST_F(AclCopy, AllowingEveryoneEndsIfAClientIsDeniedAndNoAclExplainsIt) {
+  settings.policy.allow_if_no_acl = true;
+  upstream.second_broker_configs = {{"allow.everyone.if.no.acl.found", std::nullopt}};
+  upstream.first_broker_agrees = true;
+  start();
+  EXPECT_TRUE(copy->ready());
+  copy->was_denied(copy->doubted_right().value());
+  pass(120'000);
+  EXPECT_FALSE(copy->ready());
+  EXPECT_THAT(log(), HasSubstr("is true here but not on the upstream"));
+  upstream.bindings.push_back(with(grant(), &Binding::resource_name, "*"));
+  pass(1'000);
+  EXPECT_TRUE(copy->ready());
+}
+
 TEST_F(AclCopy, AnAclWithAHostRefusesTheStartUnlessOverridden) {
   upstream.bindings = {grant("User:alice", "10.0.0.1")};
   EXPECT_THAT(check(), ElementsAre(AllOf(HasSubstr("ALLOW User:alice from 10.0.0.1 to READ"),
@@ -349,6 +387,72 @@ TEST_F(AclCopy, ALaterAclWithAHostRefusesItsPrincipal) {
   upstream.bindings.pop_back();
   pass(5'000);
   EXPECT_TRUE(may("User:alice") && copy->admits("User:alice"));
+}
+
+class WatchedAuthorizer : public AclCopy {
+ protected:
+  void begin() {
+    ASSERT_THAT(watch.check(), IsEmpty());
+    watch.start();
+    watch.update({1, 2});
+  }
+
+  gateway::AuthorizerWatch watch{sdk::Host{host.table()}, settings, std::chrono::seconds(14),
+                                 upstream};
+};
+
+TEST_F(WatchedAuthorizer, AllIsAllowedOnlyWhileEveryBrokerHasLatelyDeniedHavingOne) {
+  upstream.acls_error = Error::security_disabled;
+  begin();
+  EXPECT_TRUE(watch.allows_all());
+  upstream.is_down = true;
+  pass(14'000);
+  EXPECT_FALSE(watch.allows_all());
+  upstream.is_down = false;
+  pass(5'000);
+  EXPECT_TRUE(watch.allows_all());
+  upstream.holds = true;
+  watch.update({1, 2, 3});
+  EXPECT_FALSE(watch.allows_all());
+  upstream.holds = false;
+  upstream.run();
+  EXPECT_TRUE(watch.allows_all());
+  upstream.second_broker_acls_error = Error::cluster_authorization_failed;
+  pass(5'000);
+  EXPECT_FALSE(watch.allows_all());
+}
+
+TEST_F(WatchedAuthorizer, NeedsNoRightAndRarelyRepeatsADeniedRequest) {
+  upstream.bindings.clear();
+  upstream.acls_error = Error::cluster_authorization_failed;
+  begin();
+  EXPECT_TRUE(watch.ready() && watch.admits("") && !watch.allows_all());
+  EXPECT_EQ(host.metrics.at("muster_gateway_acls_ready"), 1);
+  const int before = upstream.copies;
+  pass(60'000);
+  EXPECT_EQ(upstream.copies, before + 1);
+}
+
+TEST_F(WatchedAuthorizer, AnAclWithAHostRefusesItsPrincipalAndWhoeverHasNoName) {
+  begin();
+  upstream.bindings.push_back(grant("User:alice", "10.0.0.1"));
+  pass(5'000);
+  EXPECT_FALSE(watch.admits("User:alice") || watch.admits(""));
+  EXPECT_TRUE(watch.admits("User:bob"));
+  EXPECT_THAT(watch.check(), ElementsAre(HasSubstr("upstream.acls.allow.hosts")));
+  upstream.bindings.pop_back();
+  watch.changed();
+  pass(250);
+  EXPECT_TRUE(watch.admits("User:alice") && watch.admits(""));
+}
+
+TEST_F(WatchedAuthorizer, NoticesThatTheUpstreamGetsGroupConfigs) {
+  upstream.configs_error = Error::invalid_request;
+  begin();
+  EXPECT_FALSE(watch.has_group_configs());
+  upstream.configs_error = Error::group_authorization_failed;
+  pass(605'000);
+  EXPECT_TRUE(watch.has_group_configs());
 }
 
 }  // namespace

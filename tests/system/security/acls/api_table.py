@@ -45,6 +45,7 @@ KNOWN_DIFFERENCES: dict[str, dict[tuple[str, str], str]] = {
         ('FindCoordinator/share', ':31'): '-',
     },
 }
+KNOWN_DIFFERENCES['asked'] = KNOWN_DIFFERENCES['gateway']
 
 
 def topics(world: World, rest: Message, shorts: str = 'open hidden absent') -> list[Message]:

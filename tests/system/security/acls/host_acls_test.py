@@ -5,12 +5,15 @@ import unittest
 from pathlib import Path
 
 from support.host import Host
+from support.wait import wait_for
 from world import ALL, ALLOW, DENY, GROUP, PREFIXED, READ, TOPIC, World, acl, error_codes
 
 COMMON = {'bind.store': 'memory', 'listener.security': 'SASL_PLAINTEXT', 'super.users': 'User:admin'}
 
 
 class HostAcls(unittest.TestCase):
+    authorization = 'acls'
+
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for name, text in ('users', 'admin=admin-secret'), ('password', 'admin-secret'):
@@ -21,11 +24,13 @@ class HostAcls(unittest.TestCase):
 
     def gateway(self, name, more=None):
         login = {'upstream.security.protocol': 'SASL_PLAINTEXT', 'upstream.sasl.mechanism': 'PLAIN',
-                 'upstream.sasl.username': 'admin', 'upstream.sasl.password.file': self.folder / 'password'}
+                 'upstream.sasl.username': 'admin', 'upstream.sasl.password.file': self.folder / 'password',
+                 'upstream.authorization': self.authorization}
         return Host(self.folder, COMMON | login | (more or {}), ['--upstream', self.upstream.bootstrap], name=name)
 
     def test_it_refuses_its_principal_and_the_next_start_unless_overridden(self):
-        world = World(self.enterContext(self.gateway('first').start()).bootstrap, None)
+        first = self.enterContext(self.gateway('first').start())
+        world = World(first.bootstrap, None)
         world.create_users(['alice', 'bob', 'probe'])
         rights = [acl('User:' + world.name(user), (GROUP, PREFIXED, world.prefix), ALL, ALLOW)
                   for user in ('alice', 'bob')]
@@ -36,7 +41,12 @@ class HostAcls(unittest.TestCase):
             request = {'Groups': [world.name('group')]}
             return set(error_codes(world.connection(user).call('DescribeGroups', request, 5)))
 
+        def await_refused_principals(count):
+            line = f'\nmuster_gateway_acl_refused_principals {count}\n'
+            wait_for('the refusal', lambda: line in first.http('GET', '/metrics').text)
+
         world.set_acls([*rights, with_host])
+        await_refused_principals(1)
         self.assertEqual(describe('alice'), {30})
         self.assertNotIn(30, describe('bob'))
         self.assertTrue(world.connection('bob').call('Metadata', {'Topics': []})['Brokers'])
@@ -50,8 +60,13 @@ class HostAcls(unittest.TestCase):
             self.assertRegex(third.bootstrap, r'^127\.0\.0\.1:\d+$')
 
         world.set_acls(rights)
+        await_refused_principals(0)
         self.assertNotIn(30, describe('alice'))
         self.assertTrue(world.connection('alice').call('Metadata', {'Topics': []})['Brokers'])
+
+
+class HostAclsWhenAsking(HostAcls):
+    authorization = 'ask'
 
 
 if __name__ == '__main__':

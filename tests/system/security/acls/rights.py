@@ -223,7 +223,7 @@ def main() -> None:
         differences += check_regex(world) + check_internal_topics(world)
         if arguments.server != 'kafka':
             differences += check_history(world)
-        if arguments.server == 'gateway':
+        if arguments.server in ('gateway', 'asked'):
             differences += check_random_sets(world, 30)
     finally:
         world.remove()

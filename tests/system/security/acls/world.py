@@ -1,4 +1,5 @@
 """The users, ACLs, topics and groups that the requests run against, all under one name prefix."""
+import itertools
 import os
 import time
 from collections.abc import Iterator
@@ -121,10 +122,14 @@ class World:
             self.must('DeleteAcls', {'Filters': self.acls})
         # Brokers apply changes in order, so a last ACL on a new group shows that all are in force.
         marker = self.name(os.urandom(4).hex())
-        self.acls = [*acls, acl('User:' + self.name('probe'), (GROUP, LITERAL, marker), ALL, ALLOW)]
+        self.acls = [*acls, acl('User:' + self.name('probe'), (GROUP, PREFIXED, marker), ALL, ALLOW)]
         self.must('CreateAcls', {'Creations': self.acls})
+        # A gateway that asks for verdicts keeps each for a while, by connection and name.
+        names = (f'{marker}-{number}' for number in itertools.count())
         wait_for('effect of the ACLs', lambda: not any(error_codes(
-            self.connection('probe').call('DescribeGroups', {'Groups': [marker]}, 5))))
+            self.connection('probe').call('DescribeGroups', {'Groups': [next(names)]}, 5))))
+        for user in set(self.connections) - {'probe'}:
+            self.connections.pop(user).close()
 
     def heartbeat(self, kind: str, group: str, member: str) -> Message:
         """A request that joins the group and subscribes to both topics."""
