@@ -44,7 +44,9 @@ void Connection::start() {
       !handle.empty() && guard_.login().principal() != MUSTER_HOST_PRINCIPAL) {
     handle_ = std::make_shared<ClientHandle>(context_, *parts_.dispatcher, std::move(handle));
   }
-  guard_.start([self = shared_from_this()] { self->shut(); });
+  guard_.start([self = shared_from_this()] {
+    if (!self->guard_.login().may_be_complete() || !self->confirm_login()) self->shut();
+  });
   asio::co_spawn(context_, [self = shared_from_this()]() { return self->run(); }, asio::detached);
 }
 
@@ -166,6 +168,10 @@ bool Connection::handle_frames() {
   bool good = true;
   while (good) {
     left_frames_ = runner_.awaits_worker() || !may_read();
+    if (!left_frames_ && guard_.must_confirm(frames_.upcoming())) {
+      good = confirm_login();
+      continue;
+    }
     const auto frame = left_frames_ ? std::nullopt : frames_.next();
     if (!frame) break;
     const Bytes request = guard_.request_in(*frame);
@@ -194,6 +200,13 @@ bool Connection::handle_frames() {
                   "the client sent an invalid or large frame without logging in");
   }
   return false;
+}
+
+bool Connection::confirm_login() {
+  const Bytes frame = guard_.begin_confirmation();
+  const auto prefix = protocol::peek_request(frame);
+  const ApiEntry* const api = parts_.dispatcher->apis().find(prefix->api_key);
+  return api != nullptr && handle_frame(frame, *prefix, *api, parts_.clock->monotonic_us());
 }
 
 // A request waits for the broker's earlier answers, and a Fetch for memory for its response.

@@ -75,6 +75,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   void release_frame();
   // Handles whole frames while the limits allow. False: an illegal one, nothing more may be read.
   bool handle_frames();
+  bool confirm_login();
   bool must_wait(const ApiEntry& api);
   bool handle_frame(Bytes frame, protocol::RequestPrefix prefix, const ApiEntry& api,
                     std::int64_t read_us);

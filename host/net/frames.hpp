@@ -22,6 +22,8 @@ class Frames {
 
   // The next whole frame without its length, or nothing yet. Valid until the next call of space().
   std::optional<Bytes> next();
+  // What has arrived of the next frames, with their lengths.
+  Bytes upcoming() { return {memory() + begin_, buffered()}; }
   // Undoes the last call of next(), which returned `frame`.
   void put_back(Bytes frame);
   // After next() returned nothing: the size of the incomplete frame if space() needs more than

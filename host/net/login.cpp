@@ -3,6 +3,7 @@
 #include "runtime/kafka_error.hpp"
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/sasl_authenticate_request.hpp>
 #include <muster/protocol/messages/sasl_authenticate_response.hpp>
 #include <muster/protocol/messages/sasl_handshake_response.hpp>
@@ -71,6 +72,17 @@ std::optional<Buffer> token_in(const Answer& response) {
   return Buffer(decoded->auth_bytes.begin(), decoded->auth_bytes.end());
 }
 
+Bytes confirmation_request() {
+  static const Buffer request = [] {
+    constexpr std::int16_t version = 4;
+    Buffer frame =
+        encode_message(protocol::RequestHeader{protocol::api::metadata, version, 0, ""}, 1);
+    protocol::encode(protocol::MetadataRequest{}, version, frame);
+    return frame;
+  }();
+  return request;
+}
+
 void Login::identify(std::string principal) {
   assert(state_ == State::without_sasl);
   principal_ = std::move(principal);
@@ -82,10 +94,27 @@ bool Login::ignores(std::int16_t api_key) const {
   return settled && !is_sasl_api(api_key);
 }
 
+// A producer's first request may be larger than a login's frames.
+bool Login::must_confirm(Bytes start, std::uint32_t frame_limit) const {
+  if (!may_be_complete_) return false;
+  protocol::Reader in(start);
+  const std::uint32_t size = in.read_uint32();
+  if (in.ok() && size > frame_limit) return true;
+  const std::int16_t key = in.read_int16();
+  return in.ok() && key != authenticate_key;
+}
+
+void Login::begin_confirmation() {
+  assert(may_be_complete_);
+  may_be_complete_ = false;
+  state_ = State::confirmation;
+}
+
 std::expected<Login::Admission, std::string> Login::admit(const muster_request& request,
                                                           std::uint64_t slot, std::int64_t now_ms) {
   assert(!blocks());
   const std::int16_t key = request.api_key;
+  may_be_complete_ = false;
   const auto refuse = [&](std::string_view when) {
     state_ = State::failed;
     return std::unexpected("the client sent " + name_of_api(key) + " " + std::string(when));
@@ -116,7 +145,11 @@ std::expected<Login::Progress, LoginFailure> Login::answered(const Answer& answe
   assert(awaited_);
   const Awaited request = *std::exchange(awaited_, std::nullopt);
   if (request.api_key == api_versions_key) return Progress::continues;
-  state_ = State::failed;
+  const bool is_granted = grant && grant->slot == request.slot;
+  if (std::exchange(state_, State::failed) == State::confirmation) {
+    if (is_granted) return accept(std::move(*grant), 0, now_ms);
+    return std::unexpected(LoginFailure{"the upstream did not complete the login", {}});
+  }
   if (answer.kind == AnswerKind::close || answer.kind == AnswerKind::none) {
     return std::unexpected(LoginFailure{"the broker gave no response", {}});
   }
@@ -127,23 +160,25 @@ std::expected<Login::Progress, LoginFailure> Login::answered(const Answer& answe
     return Progress::continues;
   }
   if (error != Error::none) return std::unexpected(LoginFailure{failure_text(error), {}});
-  if (request.api_key == authenticate_key && grant && grant->slot == request.slot) {
+  if (request.api_key == authenticate_key && is_granted) {
     return accept(std::move(*grant), request.version, now_ms);
   }
   state_ = State::exchange;
+  may_be_complete_ = broker_asks_ && request.api_key == authenticate_key && !uses_tokens_;
   return Progress::continues;
 }
 
 std::expected<Login::Progress, LoginFailure> Login::accept(LoginGrant grant, std::int16_t version,
                                                            std::int64_t now_ms) {
-  if (grant.principal.empty() || grant.principal == MUSTER_HOST_PRINCIPAL) {
+  if ((grant.principal.empty() && !broker_asks_) || grant.principal == MUSTER_HOST_PRINCIPAL ||
+      grant.principal.starts_with(MUSTER_HANDLE_PREFIX)) {
     return std::unexpected(
         principal_failure("the broker reported a principal that no client can have", version));
   }
-  if (!principal_.empty() && grant.principal != principal_) {
+  if (has_logged_in_ && grant.principal != principal_) {
     return std::unexpected(principal_failure("re-authentication cannot change the user", version));
   }
-  if (principal_.empty()) principal_ = std::move(grant.principal);
+  if (!std::exchange(has_logged_in_, true)) principal_ = std::move(grant.principal);
   session_end_ms_.reset();
   if (grant.lifetime_ms != 0) session_end_ms_ = now_ms + std::min(grant.lifetime_ms, INT64_MAX / 2);
   state_ = State::session;

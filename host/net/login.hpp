@@ -7,6 +7,9 @@
 //
 // After SaslHandshake v0, both sides send bare tokens in place of SaslAuthenticate. The broker
 // still sees version 1 and SaslAuthenticate.
+//
+// A broker that asks for verdicts may relay a mechanism whose end it cannot see. Once the client
+// goes on to another request, the broker gets a Metadata request first, to confirm the login.
 #pragma once
 
 #include "runtime/answer.hpp"
@@ -35,6 +38,8 @@ struct LoginFailure {
 [[nodiscard]] Buffer request_with_token(Bytes token);
 // The token in the response to that. An error can only be told by closing, and gives nothing.
 [[nodiscard]] std::optional<Buffer> token_in(const Answer& response);
+// The frame of the request that asks the broker to confirm a login, without its length.
+[[nodiscard]] Bytes confirmation_request();
 
 class Login {
  public:
@@ -45,23 +50,32 @@ class Login {
   };
   enum class Progress : std::uint8_t { continues, logged_in };
 
-  explicit Login(bool uses_sasl) : state_(uses_sasl ? State::start : State::without_sasl) {}
+  explicit Login(bool uses_sasl, bool broker_asks = false)
+      : state_(uses_sasl ? State::start : State::without_sasl), broker_asks_(broker_asks) {}
 
   // Names the client of a listener without SASL, before its first request.
   void identify(std::string principal);
-  // The view stays valid when a login completes.
+  // The view stays valid when a login completes. It is empty after a login that names nobody.
   [[nodiscard]] std::string_view principal() const {
-    return principal_.empty() ? anonymous_principal : std::string_view(principal_);
+    return principal_.empty() && !has_logged_in_ ? anonymous_principal
+                                                 : std::string_view(principal_);
   }
   // As muster_request::claimed_principal.
   [[nodiscard]] std::string_view claimed_principal() const {
     return state_ == State::without_sasl ? principal() : principal_;
   }
   // Whether the first login has yet to succeed.
-  [[nodiscard]] bool is_due() const { return state_ != State::without_sasl && principal_.empty(); }
+  [[nodiscard]] bool is_due() const { return state_ != State::without_sasl && !has_logged_in_; }
   [[nodiscard]] bool has_failed() const { return state_ == State::failed; }
   // Whether the client's next frame is a bare token.
   [[nodiscard]] bool expects_token() const { return uses_tokens_ && state_ == State::exchange; }
+  // Whether the exchange may have ended without the broker knowing.
+  [[nodiscard]] bool may_be_complete() const { return may_be_complete_; }
+  // Whether that must be confirmed before the client's next frame, of which `start` has arrived.
+  [[nodiscard]] bool must_confirm(Bytes start, std::uint32_t frame_limit) const;
+  // Lets admit() take confirmation_request(). The client gets no response to it.
+  void begin_confirmation();
+  [[nodiscard]] bool is_confirming() const { return state_ == State::confirmation; }
   // While this holds, no request may be passed to admit().
   [[nodiscard]] bool blocks() const { return awaited_.has_value() || has_failed(); }
   [[nodiscard]] bool awaits(std::uint64_t slot) const { return awaited_ && awaited_->slot == slot; }
@@ -78,7 +92,7 @@ class Login {
                                                                std::int64_t now_ms);
 
  private:
-  enum class State : std::uint8_t { without_sasl, start, exchange, session, failed };
+  enum class State : std::uint8_t { without_sasl, start, exchange, confirmation, session, failed };
   struct Awaited {
     std::uint64_t slot;
     std::int16_t api_key;
@@ -89,6 +103,9 @@ class Login {
                                                std::int64_t now_ms);
 
   State state_;
+  bool broker_asks_;
+  bool has_logged_in_ = false;
+  bool may_be_complete_ = false;
   bool uses_tokens_ = false;
   std::uint8_t api_versions_requests_ = 0;  // before the login
   std::optional<Awaited> awaited_;

@@ -16,7 +16,10 @@ class LoginGuard {
 
   LoginGuard(boost::asio::io_context& context, const ServerParts& parts,
              const ConnectionIdentity& who)
-      : parts_(parts), who_(who), login_(who.role.uses_sasl), timer_(context) {
+      : parts_(parts),
+        who_(who),
+        login_(who.role.uses_sasl, !parts.dispatcher->handle_for(who.id).empty()),
+        timer_(context) {
     // Only the user that runs the host can open the local socket.
     if (who.client_host == local_client_host) login_.identify(MUSTER_HOST_PRINCIPAL);
   }
@@ -33,6 +36,7 @@ class LoginGuard {
     timer_.expires_after(std::chrono::milliseconds(parts_.limits.login_ms));
     timer_.async_wait([this, expired](const boost::system::error_code&) {
       if (timed_ == Timed::nothing || login_.has_failed()) return;
+      if (login_.may_be_complete()) return expired();  // which has it confirmed
       if (timed_ == Timed::handshake) {
         report(ClientFault::handshake, "the client did not complete it within limits.login_ms");
       } else {
@@ -48,6 +52,14 @@ class LoginGuard {
     timed_ = Timed::login;
     if (!login_.is_due()) cancel();
     return true;
+  }
+  [[nodiscard]] bool must_confirm(Bytes upcoming) const {
+    return login_.must_confirm(upcoming, frame_limit());
+  }
+  // Returns the frame of the request to serve next.
+  [[nodiscard]] Bytes begin_confirmation() {
+    login_.begin_confirmation();
+    return confirmation_request();
   }
   // The request that a frame stands for. It is valid until the login's next frame.
   [[nodiscard]] Bytes request_in(Bytes frame) {
@@ -71,7 +83,9 @@ class LoginGuard {
   // Takes the answer that the login awaits, and calls then(response, has_failed): at once, or after
   // a delay if the login has failed.
   void answered(Answer answer, std::optional<LoginGrant> grant, const auto& then) {
+    const bool confirms = login_.is_confirming();
     const auto progress = login_.answered(answer, std::move(grant), parts_.clock->monotonic_ms());
+    if (confirms) answer = {progress ? AnswerKind::none : AnswerKind::close, {}, {}};
     if (progress == Login::Progress::logged_in) {
       cancel();
       parts_.observer->logged_in();
@@ -79,7 +93,7 @@ class LoginGuard {
     if (progress) return then(std::move(answer), false);
     const LoginFailure& failure = progress.error();
     report(ClientFault::login, failure.why);
-    if (!failure.response.empty()) answer = {AnswerKind::body, failure.response, {}};
+    if (!failure.response.empty() && !confirms) answer = {AnswerKind::body, failure.response, {}};
     timed_ = Timed::failure;
     timer_.expires_after(failure_delay);
     timer_.async_wait([this, then, held = OwnedAnswer(std::move(answer))](const auto&) mutable {
