@@ -4,6 +4,7 @@
 
 #include <client/setup.hpp>
 #include <client/socket.hpp>
+#include <client/throttle_time.hpp>
 
 #include <cstdlib>
 
@@ -52,6 +53,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text = muster::protocol::as_text(input);
   client::parse_sasl(text);
   client::set_up(input);
+  if (size >= 2) {
+    client::require(client::throttle_time(input[0] % 96, input[1] % 16, input.subspan(2)).count() >=
+                    0);
+  }
   if (const auto address = client::parse_address(text)) {
     client::require(client::parse_address(address->text()).value() == *address);
   }

@@ -2,6 +2,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include <client/throttle_time.hpp>
 #include <muster/protocol/apis.hpp>
 
 namespace muster::client {
@@ -81,7 +82,7 @@ void BrokerLink::send(const ClusterCall& call, std::int16_t version, CallDone do
   protocol::Buffer body;
   call.write(version, body);
   protocol::Buffer frame;
-  append_request(call_, client_id_, body, frame);
+  append_request(call_, call.client_id.empty() ? client_id_ : call.client_id, body, frame);
   done_ = std::move(done);
   start_write(std::move(frame));
   boost::asio::post(socket_.get_executor(), [self = shared_from_this()] { self->advance(); });
@@ -163,11 +164,13 @@ void BrokerLink::finish_call() {
     const auto body = response_body(call_, buffer_, peer_);
     if (!body) return close(body.error());
     response.body_offset = buffer_.size() - body->size();
+    response.throttle = throttle_time(call_.api_key, call_.version, *body);
     response.frame = std::move(buffer_);
   }
   buffer_ = protocol::Buffer();
   step_ = Step::idle;
   idle_since_ = steady_now();
+  muted_until_ = idle_since_ + response.throttle;
   std::exchange(done_, nullptr)(std::move(response));
 }
 

@@ -37,6 +37,9 @@ class BrokerLink : public std::enable_shared_from_this<BrokerLink> {
   // Whether an idle link can take a call: the broker has not closed it, its SASL session will
   // last, and it has not been idle for long.
   [[nodiscard]] bool usable();
+  // After a throttled response the broker reads nothing from the connection, whatever the client
+  // id.
+  [[nodiscard]] bool is_muted(SteadyTime now) const { return now < muted_until_; }
   [[nodiscard]] const BrokerVersions& versions() const { return setup_.versions(); }
   [[nodiscard]] const BrokerAddress& address() const { return *address_; }
   [[nodiscard]] const std::string& peer() const { return peer_; }
@@ -74,6 +77,7 @@ class BrokerLink : public std::enable_shared_from_this<BrokerLink> {
   Opened opened_;  // set during the set-up
   CallDone done_;  // set during a call
   SteadyTime idle_since_;
+  SteadyTime muted_until_;
   SteadyTime retire_at_ = SteadyTime::max();
 };
 

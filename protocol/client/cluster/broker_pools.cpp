@@ -1,7 +1,7 @@
 #include "cluster/broker_pools.hpp"
 
 #include <algorithm>
-#include <cassert>
+#include <ranges>
 
 #include <boost/asio/post.hpp>
 
@@ -13,6 +13,11 @@ constexpr std::chrono::milliseconds first_backoff{50};
 constexpr std::chrono::milliseconds longest_backoff{1'000};
 constexpr std::chrono::seconds avoid_time{10};
 constexpr std::chrono::seconds name_lifetime{30};
+// A longer throttle is tried again after this, so that a raised quota takes effect.
+constexpr std::chrono::milliseconds longest_hold{30'000};
+// Clients choose their ids. Beyond these limits an id is not held, and a muted link is closed.
+constexpr std::size_t holds_max = 1024;
+constexpr std::ptrdiff_t muted_links_max = 128;
 
 }  // namespace
 
@@ -20,9 +25,14 @@ struct BrokerPools::Pending {
   ClusterCall call;
   CallDone done;  // empty once the call has ended
   boost::asio::steady_timer timer;
-  std::list<std::shared_ptr<Pending>>::iterator place{};  // valid while `link` is null
+  Lane lane{call.client_id, call.api_key};
+  Queue::Place place{};  // valid while `link` is null
   std::shared_ptr<BrokerLink> link{};
 
+  // A client learns at once of a throttle that outlasts its call, and can pause by itself.
+  [[nodiscard]] bool waits_until(SteadyTime throttle_end) const {
+    return call.waits_for_throttle && (call.client_id.empty() || throttle_end < timer.expiry());
+  }
   void end(CallResult&& result) {
     timer.cancel();
     std::exchange(done, nullptr)(std::move(result));
@@ -30,7 +40,8 @@ struct BrokerPools::Pending {
 };
 
 BrokerPools::BrokerPools(const Shared& shared, std::int32_t node, const Address& address)
-    : shared_(shared), retry_timer_(shared.io) {
+    : shared_(shared), retry_timer_(shared.io), hold_timer_(shared.io) {
+  for (const std::size_t size : shared.config.pool_sizes) queues_.emplace_back(size, holds_);
   publish({node, address, {}});
 }
 
@@ -87,15 +98,23 @@ void BrokerPools::sweep() {
 }
 
 bool BrokerPools::has_links() const {
-  return !idle_.empty() ||
-         std::ranges::any_of(queues_, [](const Queue& queue) { return queue.in_flight > 0; });
+  return !idle_.empty() || std::ranges::any_of(queues_, &Queue::any_in_flight);
 }
 
 void BrokerPools::call(ClusterCall call, SteadyTime deadline, CallDone done) {
-  auto& waiting = queues_[static_cast<std::size_t>(call.pool)].waiting;
+  Queue& queue = queues_[static_cast<std::size_t>(call.pool)];
   const auto pending = std::make_shared<Pending>(
       Pending{std::move(call), std::move(done), boost::asio::steady_timer(shared_.io, deadline)});
-  pending->place = waiting.insert(waiting.end(), pending);
+  std::chrono::milliseconds held{0};
+  const auto hold = holds_.find(pending->lane);
+  if (hold != holds_.end()) {
+    held = std::chrono::ceil<std::chrono::milliseconds>(hold->second - steady_now());
+  }
+  if (held.count() > 0 && !pending->waits_until(hold->second)) {
+    return pending->end(throttled(pending->call, held));
+  }
+  pending->place = queue.push(pending->lane, pending);
+  if (held.count() > 0) queue.note_throttle(pending->lane, held);
   pending->timer.async_wait([this, pending](auto cancelled) {
     if (!cancelled && pending->done) expire(pending);
   });
@@ -112,15 +131,19 @@ void BrokerPools::expire(const std::shared_ptr<Pending>& pending) {
     avoid();
     return link->close({Cause::unreachable, peer + " did not respond to " + within});
   }
-  queues_[static_cast<std::size_t>(pending->call.pool)].waiting.erase(pending->place);
+  const auto removed =
+      queues_[static_cast<std::size_t>(pending->call.pool)].remove(pending->lane, pending->place);
+  if (removed.throttle.count() > 0) return pending->end(throttled(pending->call, removed.throttle));
   if (!has_links()) avoid();
   pending->end(unsent({Cause::unreachable, "no connection to " + peer + " for " + within}));
 }
 
 std::shared_ptr<BrokerLink> BrokerPools::take_idle() {
-  while (!idle_.empty()) {
-    auto link = std::move(idle_.back());
-    idle_.pop_back();
+  const SteadyTime now = steady_now();
+  for (auto at = idle_.end(); at != idle_.begin();) {
+    if ((*--at)->is_muted(now)) continue;
+    auto link = std::move(*at);
+    at = idle_.erase(at);
     if (link->address().address == address_->address && link->usable()) return link;
   }
   return nullptr;
@@ -129,21 +152,19 @@ std::shared_ptr<BrokerLink> BrokerPools::take_idle() {
 // Callbacks never come back into this function, because Cluster::call posts.
 void BrokerPools::dispatch() {
   std::size_t lacking = 0;
-  for (std::size_t pool = 0; pool < queues_.size(); ++pool) {
-    Queue& queue = queues_[pool];
-    const std::size_t size = shared_.config.pool_sizes[pool];
-    while (!queue.waiting.empty() && queue.in_flight < size) {
+  for (Queue& queue : queues_) {
+    while (queue.ready(1) > 0) {
       auto link = take_idle();
       if (!link) break;
       send(queue.pop(), std::move(link));
     }
-    lacking += std::min(queue.waiting.size(), size - queue.in_flight);
+    lacking += queue.ready(parallel_connects);
   }
   if (lacking == 0) return;
   if (steady_now() < retry_at_) {
     if (has_links()) return;
     for (Queue& queue : queues_) {
-      while (!queue.waiting.empty()) queue.pop()->end(unsent(*failure_));
+      while (const auto taken = queue.pop_any()) taken->call->end(unsent(*failure_));
     }
     return;
   }
@@ -151,8 +172,14 @@ void BrokerPools::dispatch() {
   while (connecting_ < std::min(lacking, failure_ ? 1 : parallel_connects)) connect();
 }
 
-void BrokerPools::send(const std::shared_ptr<Pending>& pending, std::shared_ptr<BrokerLink> link) {
+void BrokerPools::send(const Queue::Taken& taken, std::shared_ptr<BrokerLink> link) {
+  const std::shared_ptr<Pending>& pending = taken.call;
   const ClusterCall& call = pending->call;
+  // A call that expires in flight costs all idle connections, and leaves its outcome unknown.
+  if (taken.throttle.count() > 0 && steady_now() + call.timeout / 4 >= pending->timer.expiry()) {
+    idle_.push_back(std::move(link));
+    return pending->end(throttled(call, taken.throttle));
+  }
   auto version =
       link->versions().choose(call.api_key, {call.min_version, call.max_version}, link->peer());
   if (steady_now() >= pending->timer.expiry() || (call.still_wanted && !call.still_wanted())) {
@@ -167,13 +194,52 @@ void BrokerPools::send(const std::shared_ptr<Pending>& pending, std::shared_ptr<
   pending->link = std::move(link);
   // The timer's handler owns the call until it has ended.
   pending->link->send(call, *version, [this, &queue, &sent = *pending](CallResult&& result) {
-    assert(queue.in_flight > 0);
-    --queue.in_flight;
+    queue.ended(sent.lane);
     if (result) idle_.push_back(std::move(sent.link));
+    if (result && result->throttle.count() > 0) throttle(sent, result->throttle);
     dispatch();
     sent.end(std::move(result));
   });
-  ++queue.in_flight;
+  queue.started(pending->lane);
+}
+
+// The call's link is the last idle one.
+void BrokerPools::throttle(const Pending& answered, std::chrono::milliseconds time) {
+  if (shared_.config.on_throttle) shared_.config.on_throttle(*address_, answered.call, time);
+  const SteadyTime now = steady_now();
+  const auto muted =
+      std::ranges::count_if(idle_, [&](const auto& link) { return link->is_muted(now); });
+  if (time > longest_hold || muted > muted_links_max) idle_.pop_back();
+  if (holds_.size() >= holds_max && !holds_.contains(answered.lane)) return;
+  SteadyTime& until = holds_[answered.lane];
+  until = std::max(until, now + std::min(time, longest_hold));
+  const auto gives_up = [&](const auto& pending) { return !pending->waits_until(until); };
+  for (Queue& queue : queues_) {
+    for (const auto& pending : queue.remove_if(answered.lane, gives_up)) {
+      pending->end(throttled(pending->call, time));
+    }
+    queue.note_throttle(answered.lane, time);
+  }
+  release_holds();
+}
+
+// Ends the holds that are over, and sets the timer for the next.
+void BrokerPools::release_holds() {
+  std::erase_if(holds_, [now = steady_now()](const auto& hold) { return hold.second <= now; });
+  if (holds_.empty()) return;
+  hold_timer_.expires_at(std::ranges::min(holds_ | std::views::values));
+  hold_timer_.async_wait([this](auto cancelled) {
+    if (cancelled) return;
+    release_holds();
+    dispatch();
+  });
+}
+
+std::unexpected<CallFailure> BrokerPools::throttled(const ClusterCall& call,
+                                                    std::chrono::milliseconds time) const {
+  const std::string what =
+      address_->address.text() + " throttles " + api_name(call.api_key) + " because of a quota";
+  return std::unexpected(CallFailure{{Cause::unreachable, what}, false, time});
 }
 
 void BrokerPools::connect() {

@@ -3,10 +3,11 @@
 #pragma once
 
 #include <atomic>
-#include <list>
+#include <deque>
 #include <mutex>
 
 #include "cluster/broker_link.hpp"
+#include "cluster/call_queue.hpp"
 
 namespace muster::client {
 
@@ -38,22 +39,17 @@ class BrokerPools {
 
  private:
   struct Pending;
-  struct Queue {
-    std::list<std::shared_ptr<Pending>> waiting;
-    std::size_t in_flight = 0;
-
-    std::shared_ptr<Pending> pop() {
-      auto first = std::move(waiting.front());
-      waiting.pop_front();
-      return first;
-    }
-  };
+  using Queue = CallQueue<std::shared_ptr<Pending>>;
 
   void publish(BrokerAddress address);
   void resolved(const Address& name, Result<std::vector<Endpoint>> endpoints);
   void dispatch();
   std::shared_ptr<BrokerLink> take_idle();
-  void send(const std::shared_ptr<Pending>& pending, std::shared_ptr<BrokerLink> link);
+  void send(const Queue::Taken& taken, std::shared_ptr<BrokerLink> link);
+  void throttle(const Pending& answered, std::chrono::milliseconds time);
+  void release_holds();
+  [[nodiscard]] std::unexpected<CallFailure> throttled(const ClusterCall& call,
+                                                       std::chrono::milliseconds time) const;
   void expire(const std::shared_ptr<Pending>& pending);
   void connect();
   void connect_failed(const Failure& failure);
@@ -63,8 +59,10 @@ class BrokerPools {
   mutable std::mutex mutex_;  // guards address_, which only the cluster's thread changes
   std::shared_ptr<const BrokerAddress> address_;
   std::atomic<SteadyTime> avoided_until_{};
-  std::array<Queue, 4> queues_;                    // by Pool
-  std::vector<std::shared_ptr<BrokerLink>> idle_;  // the last one was used most recently
+  Holds holds_;
+  std::deque<Queue> queues_;  // by Pool
+  std::vector<std::shared_ptr<BrokerLink>>
+      idle_;  // also muted ones; the last was used most recently
   std::size_t connecting_ = 0;
   bool resolving_ = false;
   SteadyTime resolved_at_;
@@ -72,6 +70,7 @@ class BrokerPools {
   std::chrono::milliseconds backoff_{0};
   SteadyTime retry_at_;
   boost::asio::steady_timer retry_timer_;
+  boost::asio::steady_timer hold_timer_;  // runs until the first hold ends
 };
 
 }  // namespace muster::client

@@ -112,7 +112,9 @@ void Cluster::Impl::try_next(std::unique_ptr<Search> search) {
   current.candidates[current.tried++]->call(
       current.call, current.deadline,
       [this, search = std::move(search)](CallResult&& result) mutable {
-        if (result || result.error().sent) return search->done(std::move(result));
+        if (result || result.error().sent || result.error().is_throttled()) {
+          return search->done(std::move(result));
+        }
         // A refused login or certificate says more than a broker that is down.
         const bool says_more = search->failure && search->failure->cause == Cause::unreachable &&
                                result.error().cause != Cause::unreachable;

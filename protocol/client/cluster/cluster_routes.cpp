@@ -166,6 +166,7 @@ void Routes::look_up(const std::shared_ptr<GroupCall>& call) {
   // Version 3 is the last with a single key. The callback keeps the key alive.
   ClusterCall find = cluster_call(protocol::FindCoordinatorRequest{.key = call->group}, 1, 3);
   find.timeout = call->time_left();
+  find.client_id = call->call.client_id;
   cluster_.call(any_node, std::move(find), [this, call](const CallResult& result) {
     if (!result) {
       CallFailure failure = result.error();
@@ -196,7 +197,7 @@ void Routes::look_up(const std::shared_ptr<GroupCall>& call) {
 void Routes::send(const std::shared_ptr<GroupCall>& call, std::int32_t node, bool cached) {
   call->call.timeout = call->time_left();
   cluster_.call(node, call->call, [this, call, cached](CallResult&& result) {
-    if (!result && result.error().cause != Cause::too_old) {
+    if (!result && result.error().cause != Cause::too_old && !result.error().is_throttled()) {
       coordinators_.erase(call->group);
       if (cached && !result.error().sent && call->time_left().count() > 0) return look_up(call);
     }

@@ -1,5 +1,6 @@
 // An asynchronous client of a Kafka cluster, with a thread of its own. It connects on demand,
-// keeps a bounded number of connections to each broker, and never resends a request.
+// keeps a bounded number of connections to each broker, and never resends a request. It honours
+// throttle times, and one client id neither waits for another's throttle nor fills a pool.
 #pragma once
 
 #include <array>
@@ -34,6 +35,9 @@ struct ClusterConfig {
   std::function<void(const BrokerAddress&, const Failure*)> on_connect{};
   // Reports an exception that a callback threw.
   std::function<void(std::string_view what)> on_exception{};
+  // Reports a response with a throttle time.
+  std::function<void(const BrokerAddress&, const ClusterCall&, std::chrono::milliseconds)>
+      on_throttle{};
 };
 
 // Any thread may call any function. Callbacks run later, one at a time, on the cluster's thread,

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <expected>
 #include <functional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -34,6 +35,11 @@ struct ClusterCall {
   bool has_response = true;
   // Optional. If it returns false when the call's turn comes, the call fails without being sent.
   std::function<bool()> still_wanted{};
+  // The broker charges the call to this id's quota. Empty stands for the id in the settings.
+  std::string client_id{};
+  // After a throttled response, calls with that client id and API wait for the throttle's end. If
+  // this is false, the call fails at once instead.
+  bool waits_for_throttle = true;
 };
 
 // A call that sends `request`, whose strings and bytes must stay valid until the call has ended.
@@ -52,12 +58,17 @@ struct CallResponse {
   std::int16_t version = 0;
   protocol::Buffer frame{};
   std::size_t body_offset = 0;
+  std::chrono::milliseconds throttle{0};  // as the response states it
 
   [[nodiscard]] protocol::Bytes body() const { return protocol::Bytes{frame}.subspan(body_offset); }
 };
 
 struct CallFailure : Failure {
   bool sent = false;  // the broker may have executed the request
+  // Positive if a throttle kept the call from being sent: how long the caller should pause.
+  std::chrono::milliseconds throttle{0};
+
+  [[nodiscard]] bool is_throttled() const { return throttle.count() > 0; }
 };
 
 using CallResult = std::expected<CallResponse, CallFailure>;
