@@ -3,6 +3,10 @@
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
+#include <muster/protocol/messages/offset_commit_request.hpp>
+#include <muster/protocol/messages/offset_commit_response.hpp>
+#include <muster/protocol/messages/txn_offset_commit_request.hpp>
+#include <muster/protocol/messages/txn_offset_commit_response.hpp>
 
 #include "service/api_codecs.hpp"
 #include "service/leader_calls.hpp"
@@ -31,6 +35,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
         version_(request.version()),
         codec_(find_codec(api_key_)),
         body_(request.body().begin(), request.body().end()),
+        client_id_(upstream_client_id(request)),
         answer_(std::move(answer)) {
     if (request.connection() != 0) listener_.emplace(request.listener());
   }
@@ -60,7 +65,8 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
                 out.insert(out.end(), body.begin(), body.end());
               }
             },
-        .timeout = host_call_timeout};
+        .timeout = host_call_timeout,
+        .client_id = client_id_};
     // A broker holds back the SyncGroup of a follower only, and Muster's member leads its group.
     if (api_key_ == protocol::api::join_group) {
       call.pool = client::Pool::joins;
@@ -81,7 +87,9 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
   void to_controller() {
     upstream_.call(upstream_.routes().topology()->controller, upstream_call(),
                    [self = shared_from_this()](client::CallResult&& result) {
-                     if (!result && !result.error().sent) return self->to_node(client::any_node);
+                     if (!result && !result.error().sent && !result.error().is_throttled()) {
+                       return self->to_node(client::any_node);
+                     }
                      self->finish(std::move(result));
                    });
   }
@@ -126,6 +134,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
       const ListGroupsResponse part =
           client::decode_response<ListGroupsResponse>(result, "a broker").value_or(missing);
       if (merged.error_code == 0) merged.error_code = part.error_code;
+      merged.throttle_time_ms = std::max(merged.throttle_time_ms, part.throttle_time_ms);
       merged.groups.insert(merged.groups.end(), part.groups.begin(), part.groups.end());
     }
     client::CallResponse response{.version = version_};
@@ -133,7 +142,33 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     finish(std::move(response));
   }
 
+  // A commit without a response has an unknown outcome, which costs its group a new placeholder.
+  template <class Request, class Response>
+  void refuse_commit(std::chrono::milliseconds throttle) {
+    const auto request = protocol::decode<Request>(body_, version_);
+    if (!request) return answer_.close();
+    Response response{.throttle_time_ms = static_cast<std::int32_t>(throttle.count())};
+    for (const auto& topic : request->topics) {
+      response.topics.push_back({topic.name, topic.topic_id, {}});
+      for (const auto& partition : topic.partitions) {
+        response.topics.back().partitions.push_back(
+            {partition.partition_index, code(protocol::Error::throttling_quota_exceeded)});
+      }
+    }
+    answer_.owned(encode_message(response, version_));
+  }
+
   void finish(client::CallResult&& result) {
+    if (!result && result.error().is_throttled()) {
+      if (api_key_ == protocol::api::offset_commit) {
+        return refuse_commit<protocol::OffsetCommitRequest, protocol::OffsetCommitResponse>(
+            result.error().throttle);
+      }
+      if (api_key_ == protocol::api::txn_offset_commit) {
+        return refuse_commit<protocol::TxnOffsetCommitRequest, protocol::TxnOffsetCommitResponse>(
+            result.error().throttle);
+      }
+    }
     if (!result && api_key_ == protocol::api::api_versions) {
       return answer_.body(own_api_versions(version_, false));
     }
@@ -156,6 +191,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
   const std::int16_t version_;
   const ApiCodec* const codec_;
   const protocol::Buffer body_;
+  const std::string client_id_;
   std::optional<std::string> listener_;  // set for the local socket, whose users get our addresses
   sdk::Answer answer_;
 };

@@ -9,6 +9,7 @@
 #include <muster/protocol/messages/list_offsets_response.hpp>
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
+#include <upstream/client_ids.hpp>
 
 #include "service/scatter.hpp"
 
@@ -38,6 +39,7 @@ struct Asked {
   ServiceClient& upstream;
   std::int16_t version;
   protocol::Buffer body;
+  std::string client_id;
   sdk::Answer answer;
   Request request{};
 
@@ -47,7 +49,8 @@ struct Asked {
             .min_version = std::min(version, Request::first_flexible_version),
             .max_version = version,
             .write = nullptr,
-            .pool = pool};
+            .pool = pool,
+            .client_id = client_id};
   }
 
   template <class Response>
@@ -92,6 +95,7 @@ void send_once(const std::shared_ptr<Asked<Request>>& asked) {
 // A Fetch runs in rounds. The first asks all leaders without waiting and takes all their records,
 // so a leader that always has records cannot starve a slower one. The later rounds are polls of at
 // most 500 ms, which end when any leader has records, and repeat until the caller's wait is over.
+// A round in which any leader is throttled is the last.
 class FetchRound : public std::enable_shared_from_this<FetchRound> {
  public:
   FetchRound(std::shared_ptr<Asked<FetchRequest>> asked, Clock::time_point deadline, bool polls)
@@ -112,6 +116,8 @@ class FetchRound : public std::enable_shared_from_this<FetchRound> {
         part.request.max_wait_ms = static_cast<std::int32_t>(wait_from(Clock::now()).count());
         protocol::encode(part.request, version, out);
       };
+      // Other members of a share group could not read these partitions while the call waits.
+      call.waits_for_throttle = false;
       call.still_wanted = [self] { return !self->closed_; };
       asked_->upstream.call(entry.first, std::move(call),
                             [self, &part](client::CallResult&& result) {
@@ -139,6 +145,8 @@ class FetchRound : public std::enable_shared_from_this<FetchRound> {
     });
   }
 
+  [[nodiscard]] bool is_throttled() const { return scatter_.merged.throttle_time_ms > 0; }
+
   void take(Part& part, client::CallResult&& result) {
     all_responded_ = all_responded_ && result.has_value();
     scatter_.gather(part, std::move(result), Error::not_leader_or_follower);
@@ -155,7 +163,7 @@ class FetchRound : public std::enable_shared_from_this<FetchRound> {
     if (std::exchange(closed_, true)) return;
     const bool misrouted = scatter_.any_result(is_misrouted);
     if (misrouted) asked_->upstream.routes_are_stale();
-    if (has_news() || Clock::now() >= deadline_) return respond();
+    if (has_news() || is_throttled() || Clock::now() >= deadline_) return respond();
     // A poll that ended early, as on a leader that is down, is not repeated at once.
     const auto pause = started_ + wait_from(started_) - Clock::now();
     asked_->upstream.after(
@@ -168,7 +176,7 @@ class FetchRound : public std::enable_shared_from_this<FetchRound> {
 
   void respond() {
     constexpr std::int16_t first_with_endpoints = 16;
-    if (scatter_.parts.size() == 1 && scatter_.all_routed && all_responded_ &&
+    if (scatter_.parts.size() == 1 && scatter_.all_routed && all_responded_ && !is_throttled() &&
         asked_->version < first_with_endpoints) {
       client::CallResponse& only = scatter_.parts.begin()->second.response;
       if (only.version == asked_->version) return pass_on(std::move(only), asked_->answer);
@@ -211,6 +219,7 @@ void start(ServiceClient& upstream, const sdk::Request& request, sdk::Answer ans
       Asked<Request>{upstream,
                      request.version(),
                      {request.body().begin(), request.body().end()},
+                     upstream_client_id(request),
                      std::move(answer)});
   auto decoded = protocol::decode<Request>(asked->body, asked->version);
   if (!decoded) return asked->answer.close();
@@ -252,6 +261,13 @@ void call_leaders(ServiceClient& upstream, const sdk::Request& request, sdk::Ans
       return start(upstream, request, std::move(answer),
                    send_once<protocol::DeleteRecordsRequest, protocol::DeleteRecordsResponse>);
   }
+}
+
+std::string upstream_client_id(const sdk::Request& request) {
+  const std::string_view id = request.client_id();
+  const bool is_own = request.from_host() &&
+                      (request.connection() != 0 || id.empty() || id == upstream::host_client_id);
+  return is_own ? std::string() : std::string(upstream::charged_client_id(id));
 }
 
 void pass_on(client::CallResponse response, sdk::Answer& answer) {

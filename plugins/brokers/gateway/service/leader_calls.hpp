@@ -14,6 +14,9 @@ namespace muster::gateway {
 // The upstream must have listed its topics once.
 void call_leaders(ServiceClient& upstream, const sdk::Request& request, sdk::Answer answer);
 
+// The client id for the upstream calls that serve `request`; empty for the gateway's own.
+[[nodiscard]] std::string upstream_client_id(const sdk::Request& request);
+
 // Passes on the body of `response` without a copy.
 void pass_on(client::CallResponse response, sdk::Answer& answer);
 

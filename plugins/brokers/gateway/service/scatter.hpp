@@ -9,6 +9,7 @@
 #include <type_traits>
 
 #include <client/cluster_routes.hpp>
+#include <muster/protocol/apis.hpp>
 #include <muster/protocol/errors.hpp>
 
 namespace muster::gateway {
@@ -114,6 +115,14 @@ class Scatter {
   // Puts a part's outcome into `merged`. `if_unknown` is the error for a request that was written
   // and got no response.
   void gather(Part& part, client::CallResult&& outcome, Error if_unknown) {
+    const auto throttle = outcome ? outcome->throttle : outcome.error().throttle;
+    merged.throttle_time_ms =
+        std::max(merged.throttle_time_ms, static_cast<std::int32_t>(throttle.count()));
+    // A broker responds to a throttled Fetch with no partitions and no error.
+    const bool throttled_fetch = Request::api_key == protocol::api::fetch && throttle.count() > 0;
+    if (!outcome && outcome.error().is_throttled()) {
+      return fail_all(part, throttled_fetch ? Error::none : Error::throttling_quota_exceeded);
+    }
     if (!outcome) {
       const bool too_old = outcome.error().cause == client::Cause::too_old;
       const Error unsent = too_old ? Error::unsupported_version : Error::not_leader_or_follower;
@@ -121,7 +130,7 @@ class Scatter {
     }
     part.response = std::move(*outcome);
     auto response = protocol::decode<Response>(part.response.body(), part.response.version);
-    fail_all(part, if_unknown);
+    fail_all(part, throttled_fetch ? Error::none : if_unknown);
     if (!response) return;
     for (TopicResult& topic : fields::topics(*response)) {
       const auto* const known = fields::find(*topology_, topic, part.response.version);

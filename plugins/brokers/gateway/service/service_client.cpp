@@ -39,6 +39,8 @@ ServiceClient::ServiceClient(const sdk::Host& host, const Settings& settings,
                                   "Calls as the service principal that got no response")),
       connect_failures_(host.counter("muster_gateway_connect_failures_total",
                                      "Failed attempts to connect or log in to the upstream")),
+      throttled_calls_(host.counter("muster_gateway_throttled_calls_total",
+                                    "Calls as the service principal that the upstream throttled")),
       relay_tls_(std::move(secrets.relay_tls)),
       cluster_(cluster_config(settings, std::move(secrets.service))),
       routes_(cluster_, std::move(hooks)) {}
@@ -54,7 +56,22 @@ client::ClusterConfig ServiceClient::cluster_config(const Settings& settings,
                 report_connect(address, failure->what);
               },
           .on_exception =
-              [this](std::string_view what) { host_.error("an upstream call failed: ", what); }};
+              [this](std::string_view what) { host_.error("an upstream call failed: ", what); },
+          .on_throttle =
+              [this](const client::BrokerAddress& address, const client::ClusterCall& call,
+                     std::chrono::milliseconds time) { report_throttle(address, call, time); }};
+}
+
+// A client's throttle concerns only that client, which is told. Muster's own delays all groups.
+void ServiceClient::report_throttle(const client::BrokerAddress& address,
+                                    const client::ClusterCall& call,
+                                    std::chrono::milliseconds time) {
+  throttled_calls_.add(1);
+  if (!call.client_id.empty() || !throttle_log_.allows(host_.monotonic_us() / 1000)) return;
+  host_.warn("upstream broker ", address.address.text(), " throttled Muster's own ",
+             client::api_name(call.api_key), " for ", time.count(),
+             " ms; raise the quota of the service principal or of the client id ",
+             service_client_id);
 }
 
 void ServiceClient::report_connect(const client::BrokerAddress& address,

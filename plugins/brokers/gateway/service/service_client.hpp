@@ -54,10 +54,13 @@ class ServiceClient final : public Upstream {
                 Secrets secrets);
   client::ClusterConfig cluster_config(const Settings& settings, client::Credentials credentials);
   void report_connect(const client::BrokerAddress& address, std::optional<std::string_view> why);
+  void report_throttle(const client::BrokerAddress& address, const client::ClusterCall& call,
+                       std::chrono::milliseconds time);
 
   const sdk::Host host_;
   const bool uses_sasl_;
-  const sdk::Metric calls_, call_failures_, connect_failures_;
+  const sdk::Metric calls_, call_failures_, connect_failures_, throttled_calls_;
+  base::LogThrottle throttle_log_{1, 60'000};
   mutable std::mutex mutex_;  // guards relay_tls_
   std::shared_ptr<const client::TlsContext> relay_tls_;
   std::atomic<std::int64_t> keep_alive_ms_{longest_keep_alive_ms};

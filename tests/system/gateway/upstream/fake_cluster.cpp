@@ -22,6 +22,7 @@
 #include <muster/protocol/messages/list_offsets_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/offset_commit_response.hpp>
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
 #include <muster/protocol/messages/sasl_authenticate_request.hpp>
@@ -48,12 +49,14 @@ struct FakeCluster::Session {
   std::int16_t version = 0;
   protocol::Bytes body{};
   protocol::Buffer out{};
+  std::int32_t throttle_ms = 0;
 
   template <class Request>
   Request read() const {
     return protocol::decode<Request>(body, version).value();
   }
-  bool send(const auto& response) {
+  bool send(auto response) {
+    if constexpr (requires { response.throttle_time_ms; }) response.throttle_time_ms = throttle_ms;
     protocol::encode(response, version, out);
     return true;
   }
@@ -111,6 +114,7 @@ struct FakeCluster::Session {
     const auto request = read<protocol::FetchRequest>();
     state.longest_fetch_wait_ms = std::max(state.longest_fetch_wait_ms, request.max_wait_ms);
     protocol::FetchResponse response;
+    if (throttle_ms > 0) return send(response);
     cluster.changed_.wait_for(lock, std::chrono::milliseconds(request.max_wait_ms), [&] {
       bool news = !cluster.brokers_.at(node).up;
       response = {};
@@ -189,6 +193,7 @@ struct FakeCluster::Session {
       case api::list_offsets: return list_offsets();
       case api::produce: return produce();
       case api::heartbeat: return send(protocol::HeartbeatResponse{0, group_error()});
+      case api::offset_commit: return send(protocol::OffsetCommitResponse{});
       case api::join_group: return send(protocol::JoinGroupResponse{0, group_error()});
       case api::delete_groups:
         return send(protocol::DeleteGroupsResponse{0, {{"g", group_error()}}});
@@ -213,12 +218,12 @@ int FakeCluster::State::count(std::int16_t api_key, std::int32_t node) const {
 }
 
 FakeCluster::FakeCluster(const std::vector<std::int32_t>& nodes) {
-  state_.newest = {
-      {api::produce, 11},          {api::fetch, 17},        {api::list_offsets, 9},
-      {api::metadata, 12},         {api::offset_fetch, 9},  {api::find_coordinator, 6},
-      {api::join_group, 9},        {api::heartbeat, 4},     {api::list_groups, 5},
-      {api::sasl_handshake, 1},    {api::api_versions, 4},  {api::describe_acls, 3},
-      {api::sasl_authenticate, 2}, {api::delete_groups, 2}, {api::describe_configs, 4}};
+  state_.newest = {{api::produce, 11},          {api::fetch, 17},        {api::list_offsets, 9},
+                   {api::metadata, 12},         {api::offset_fetch, 9},  {api::find_coordinator, 6},
+                   {api::join_group, 9},        {api::heartbeat, 4},     {api::list_groups, 5},
+                   {api::sasl_handshake, 1},    {api::api_versions, 4},  {api::describe_acls, 3},
+                   {api::sasl_authenticate, 2}, {api::delete_groups, 2}, {api::describe_configs, 4},
+                   {api::offset_commit, 9}};
   for (const std::int32_t node : nodes) start(node);
 }
 
@@ -285,7 +290,9 @@ void FakeCluster::serve(std::int32_t node, int socket, int connection) {
     const auto [key, version, correlation_id] = protocol::peek_request(frame).value();
     const std::int16_t flexible = protocol::find_api(key)->first_flexible_version;
     session.version = version;
-    session.body = protocol::split_request(frame, flexible).value().body;
+    const auto request = protocol::split_request(frame, flexible).value();
+    const std::string client_id(request.header.client_id.value_or(""));
+    session.body = request.body;
     session.out.assign(4, 0);
     {
       protocol::Writer header(session.out);
@@ -293,11 +300,13 @@ void FakeCluster::serve(std::int32_t node, int socket, int connection) {
                                       protocol::response_header_version(key, flexible, version));
     }
     std::unique_lock lock(mutex_);
-    state_.seen.push_back({node, key, version, connection});
+    state_.seen.push_back({node, key, version, connection, client_id});
     changed_.notify_all();
     const std::pair kind(node, key);
     changed_.wait(lock, [&] { return !state_.held.contains(kind) || !brokers_.at(node).up; });
     if (state_.dropped.contains(kind) || version > state_.newest.at(key)) break;
+    session.throttle_ms =
+        state_.throttle_ms.contains(client_id) ? state_.throttle_ms.at(client_id) : 0;
     if (!session.respond(key, lock)) break;
     lock.unlock();
     changed_.notify_all();

@@ -33,6 +33,7 @@ class FakeCluster {
     std::int32_t node;
     std::int16_t api_key, version;
     int connection;
+    std::string client_id;
   };
   struct State {
     std::string id = "fake-cluster";
@@ -46,6 +47,7 @@ class FakeCluster {
     std::int64_t session_ms = 0;
     // Requests of these (node, API) pairs wait until the pair is removed, or close the connection.
     std::set<std::pair<std::int32_t, std::int16_t>> held, dropped;
+    std::map<std::string, std::int32_t, std::less<>> throttle_ms;  // by client id
     std::vector<Seen> seen;
     std::int32_t longest_fetch_wait_ms = 0;
     int expired_sessions = 0;

@@ -186,6 +186,7 @@ std::future<HostedGateway::Body> HostedGateway::send_body(std::int16_t api_key,
   request.body = sdk::to_bytes(body);
   request.connection = caller.connection;
   request.principal = sdk::to_str(caller.principal);
+  request.client_id = sdk::to_str(caller.client_id);
   request.listener = sdk::to_str("TEST");
   request.node = caller.node;
   auto* const answer = new PromisedAnswer;

@@ -28,6 +28,7 @@ class HostedGateway {
     std::int32_t node = MUSTER_NO_NODE;
     std::uint64_t connection = 0;
     std::string_view principal = MUSTER_HOST_PRINCIPAL;
+    std::string_view client_id{};
   };
   struct Observed {
     // One for each change: "created t 2 [a b][]" has two partitions, the first in two racks.
