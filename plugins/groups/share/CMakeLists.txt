@@ -6,4 +6,4 @@ muster_add_plugin(share
   VERSION 0.1.0
   LICENSE Apache-2.0
   SOURCES ${sources}
-  LIBRARIES group_common record_codecs muster::protocol)
+  LIBRARIES group_common record_codecs muster_deployment muster::protocol)

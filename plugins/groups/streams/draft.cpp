@@ -1,6 +1,8 @@
 // What a decision makes of one group, as far as it got. [shard]
 #include "draft.hpp"
 
+#include <upstream/client_ids.hpp>
+
 #include "assignment/advance.hpp"
 
 namespace muster::streams {
@@ -41,9 +43,12 @@ const Creation* Draft::creation(std::string_view topic) const {
   return known == group.creations.end() ? nullptr : &known->second;
 }
 
-void Draft::call(std::uint64_t token, std::int16_t api_key, std::int16_t version,
-                 protocol::Buffer body) {
-  effects.call(token, api_key, version, std::move(body));
+void Draft::emit(sdk::Decision& decision) const {
+  GroupDraft::emit(decision);
+  for (const Call& one : calls_) {
+    decision.call({one.token, true, one.api_key, one.version, one.body,
+                   upstream::charged_client_id(one.client_id)});
+  }
 }
 
 void Draft::answer(std::uint64_t token) { answer_waiting(*this, token); }

@@ -47,8 +47,16 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void put_creation(std::string_view topic, std::optional<Creation> creation);
   // What the group will know of a topic's creation; NULL: nothing.
   [[nodiscard]] const Creation* creation(std::string_view topic) const;
-  // A request in the host's name.
-  void call(std::uint64_t token, std::int16_t api_key, std::int16_t version, protocol::Buffer body);
+  // A request in the host's name that counts against the quota of `client_id`.
+  struct Call {
+    std::uint64_t token;
+    std::int16_t api_key;
+    std::int16_t version;
+    protocol::Buffer body;
+    std::string client_id;
+  };
+  void call(Call call) { calls_.push_back(std::move(call)); }
+  void emit(sdk::Decision& decision) const;
   void answer(std::uint64_t token) override;
   [[nodiscard]] std::string_view wanted_assignor() const override;
   [[nodiscard]] bool may_select(std::string_view assignor) const override {
@@ -64,6 +72,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void write_targets(const sdk::TaskResult& result) override;
 
   std::map<std::string, std::optional<Creation>, std::less<>> creations_;
+  std::vector<Call> calls_;
 };
 
 }  // namespace muster::streams

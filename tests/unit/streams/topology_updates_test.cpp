@@ -172,6 +172,7 @@ TEST_P(StreamsGroupTopology, MissingInternalTopicsAreCreatedOnce) {
   EXPECT_THAT(joined.statuses, ElementsAre("3 Internal topics are missing: log"));
   ASSERT_EQ(rig.calls.size(), 1U);
   EXPECT_TRUE(rig.calls.front().as_host);
+  EXPECT_EQ(rig.calls.front().client_id, Beat{}.client_id);
   EXPECT_EQ(rig.wanted_topics(), "log=2");
   EXPECT_EQ(beat(beats("m1", 2)), "2 3");
   EXPECT_EQ(rig.calls.size(), 1U);

@@ -58,6 +58,7 @@ void share_acknowledge(const DeliveryContext& context, const sdk::Request& reque
   if (error != Error::none) return refuse(error);
 
   DeliveryStep step(context, *message.group_id, decision);
+  step.client_id = request.client_id();
   const SessionId id{std::string(*message.member_id), request.node()};
   const std::int32_t epoch = message.share_session_epoch;
   const Session* session = step.group.find_session(id);

@@ -1,6 +1,7 @@
 #include "dead_letters/courier.hpp"
 
 #include <muster/sdk/text.hpp>
+#include <upstream/client_ids.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -86,10 +87,7 @@ class Courier {
  private:
   void take_configs(const sdk::Reply& reply) {
     // While the broker cannot be reached, letters wait without using up their attempts.
-    if (reply.kafka_error() != 0) {
-      failures_ = std::max(failures_, 1);
-      return pause();
-    }
+    if (reply.kafka_error() != 0) return wait();
     const auto topic = read_letter_topic(reply);
     if (!topic && topic.error() == Error::unknown_topic_or_partition) return create();
     if (!topic) return fail(topic.error());
@@ -148,6 +146,7 @@ class Courier {
   void take_records(const sdk::Reply& reply) {
     max_batch_bytes_ = box_.sending.max_batch_bytes;
     const FetchReply read(reply);
+    if (read.throttle_ms() > 0 && read.of(at_.second).records.empty()) return wait();
     // The last attempt goes without copies, and so does the first for a deleted topic.
     const Error error = reply.kafka_error() != 0 ? static_cast<Error>(reply.kafka_error())
                                                  : read.of(at_.second).error;
@@ -186,8 +185,9 @@ class Courier {
   void call(LetterCall what, std::int64_t records, const LetterRequest& request) {
     const std::uint64_t token = step_.context.outboxes.next_call();
     note(LettersMoved{{what, token, records, failures_, max_batch_bytes_}});
-    step_.decision.call(
-        {token, true, request.api_key, request.version, protocol::Bytes(request.body)});
+    step_.decision.call({token, true, request.api_key, request.version,
+                         protocol::Bytes(request.body),
+                         upstream::charged_client_id(box_.client_id)});
   }
 
   void pause() {
@@ -195,7 +195,14 @@ class Courier {
     step_.decision.timer(letters_key(at_.first, at_.second), pause_ms(failures_));
   }
 
+  // Pauses without using up an attempt.
+  void wait() {
+    failures_ = std::max(failures_, 1);
+    pause();
+  }
+
   void fail(Error error) {
+    if (error == Error::throttling_quota_exceeded) return wait();
     const Sending& last = box_.sending;
     if (++failures_ < most_tries && is_worth_another_try(error)) return pause();
     const bool is_produce = last.call == LetterCall::letters;
@@ -250,7 +257,8 @@ std::vector<DeadLetters> stored_letters(const DeliveryStep& step, const TopicPar
 
 void give_up(DeliveryStep& step, const TopicPartition& id, std::span<const DeadLetters> letters) {
   const OutboxPlace at(step.group_id, id);
-  groups::emit(step.decision, letter_note(at, LettersGivenUp{{letters.begin(), letters.end()}}));
+  groups::emit(step.decision, letter_note(at, LettersGivenUp{{letters.begin(), letters.end()},
+                                                             std::string(step.client_id)}));
   // Who is on the way already takes them along next time.
   if (step.context.outboxes.find(at) == nullptr) {
     step.decision.timer(letters_key(at.first, id), 0);

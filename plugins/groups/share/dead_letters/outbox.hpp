@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <span>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -49,6 +50,7 @@ class Outbox {
   [[nodiscard]] std::int64_t rounded_up(std::int64_t records) const;
 
   Sending sending;
+  std::string client_id;  // whose quota the calls count against: the last to give up a record
 
  private:
   std::deque<DeadLetters> letters_;

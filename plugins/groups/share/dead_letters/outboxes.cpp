@@ -63,6 +63,7 @@ void Outboxes::replay(Bytes key, Bytes value) {
   Outbox& box = boxes_[at];
   if (const auto* given_up = std::get_if<LettersGivenUp>(&change)) {
     box.add(given_up->letters);
+    box.client_id = given_up->client_id;
   } else {
     calls_.erase(box.sending.token);
     const auto* moved = std::get_if<LettersMoved>(&change);
@@ -81,7 +82,8 @@ void Outboxes::replay(Bytes key, Bytes value) {
 
 void Outboxes::add_to(groups::Digest& digest) const {
   for (const auto& [at, box] : boxes_) {
-    digest.add(letter_note(at, LettersGivenUp{{box.letters().begin(), box.letters().end()}}));
+    digest.add(letter_note(
+        at, LettersGivenUp{{box.letters().begin(), box.letters().end()}, box.client_id}));
     digest.add(letter_note(at, LettersMoved{box.sending}));
   }
 }

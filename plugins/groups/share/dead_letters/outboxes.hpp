@@ -28,7 +28,8 @@ constexpr bool is_letter_call(std::uint64_t token) {
 
 struct LettersGivenUp {
   std::vector<DeadLetters> letters;
-  static auto fields(auto& self) { return std::tie(self.letters); }
+  std::string client_id{};
+  static auto fields(auto& self) { return std::tie(self.letters, self.client_id); }
 };
 struct LettersMoved {
   Sending sending;

@@ -41,13 +41,13 @@ Error told_to(const WaitingFetch& fetch, Error error) {
 // The fetch no longer reads these partitions. Returns its deadline, which at an upstream node is
 // brought forward so that the client's next fetch tries them again soon.
 std::int64_t leave_out(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch,
-                       std::vector<PartitionResult> failed) {
+                       std::vector<PartitionResult> failed, std::int32_t throttle_ms = 0) {
   std::int64_t deadline_ms = fetch.limits.deadline_ms;
   if (failed.empty()) return deadline_ms;
   if (fetch.session.is_at_upstream_node()) {
     deadline_ms = std::min(deadline_ms, step.context.monotonic_ms() + retry_pause_ms);
   }
-  step.note(FetchFailed{token, std::move(failed), deadline_ms});
+  step.note(FetchFailed{token, std::move(failed), deadline_ms, throttle_ms});
   return deadline_ms;
 }
 
@@ -65,6 +65,7 @@ class Delivered {
 
   void deliver(const sdk::Reply& reply) {
     const FetchReply read(reply);
+    throttle_ms_ = std::max(fetch_.throttle_ms, read.throttle_ms());
     if (fetch_.session.is_at_upstream_node() && waits_for_upstream(read)) return;
     if (has_ended_early(read)) return wait_on(fetch_.limits.deadline_ms);
     for (const PartitionRead& asked : call_.reads) {
@@ -77,8 +78,8 @@ class Delivered {
       results_.push_back({.id = failed.id, .error = failed.error});
     }
     const Session* session = step_.group.find_session(fetch_.session);
-    const AnsweredFetch of{fetch_.session, fetch_.version, fetch_.session_epoch, session,
-                           fetch_.acknowledged};
+    const AnsweredFetch of{fetch_.session, fetch_.version,      fetch_.session_epoch,
+                           session,        fetch_.acknowledged, throttle_ms_};
     const FetchAnswer answer = to_answer(step_, of, std::move(results_));
     send(answer, call_.fetch, RecordsOwner{reply, read.memory()}, step_.decision);
     count_ended(step_, fetch_, &call_);
@@ -99,7 +100,8 @@ class Delivered {
     return bytes < fetch_.limits.min_bytes;
   }
 
-  // The gateway ends a poll early, and fails a read at once while a leader is unknown or down.
+  // The gateway ends a poll early, and fails a read at once while a leader is unknown or down, or
+  // throttles the client.
   // Returns true if the fetch goes on waiting instead of sending the client an empty response.
   bool waits_for_upstream(const FetchReply& read) {
     const std::int64_t now_ms = step_.context.monotonic_ms();
@@ -110,7 +112,7 @@ class Delivered {
       bytes += std::ssize(read.of(asked.id).records);
       any_failed |= read.of(asked.id).error != Error::none;
     }
-    const bool has_polled = now_ms - call_.since_ms >= shortest_poll_ms;
+    const bool has_polled = now_ms - call_.since_ms >= shortest_poll_ms && read.throttle_ms() == 0;
     const bool is_enough = bytes >= fetch_.limits.min_bytes;
     if (bytes > 0 ? is_enough || any_failed || !has_polled : is_enough && !any_failed) return false;
 
@@ -123,7 +125,7 @@ class Delivered {
       if (would_spin) failed.push_back({asked.id, told_to(fetch_, error)});
     }
     if (!lost_start_.empty()) ask_for_log_start();
-    wait_on(leave_out(step_, call_.fetch, fetch_, std::move(failed)));
+    wait_on(leave_out(step_, call_.fetch, fetch_, std::move(failed), throttle_ms_));
     return true;
   }
 
@@ -156,7 +158,8 @@ class Delivered {
     for (const TopicPartition& id : lost_start_) call.reads.push_back({id, 0});
     step_.call(std::move(call),
                {protocol::ListOffsetsRequest::api_key, list_offsets_version,
-                list_offsets_body(lost_start_, log_start_timestamp, step_.context.metadata())});
+                list_offsets_body(lost_start_, log_start_timestamp, step_.context.metadata()),
+                fetch_.client_id});
   }
 
   void wait_on(std::int64_t deadline_ms) {
@@ -176,6 +179,7 @@ class Delivered {
   const DeliveryCall& call_;
   const WaitingFetch& fetch_;
   std::int32_t left_;  // records that it may still get
+  std::int32_t throttle_ms_ = 0;
   std::vector<PartitionAnswer> results_;
   std::vector<TopicPartition> lost_start_;
 };

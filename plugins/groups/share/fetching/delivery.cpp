@@ -130,6 +130,7 @@ class Deliveries::Replay {
   }
 
   void operator()(FetchWaits& change) {
+    group_.client_id = change.fetch.client_id;
     group_.waiting[change.token] = std::move(change.fetch);
     delivery_.fetches_.insert_or_assign(change.token, std::string(id_));
   }
@@ -140,6 +141,7 @@ class Deliveries::Replay {
     failed.insert(failed.end(), change.failed.begin(), change.failed.end());
     std::int64_t& deadline_ms = found->second.limits.deadline_ms;
     deadline_ms = std::min(deadline_ms, change.deadline_ms);
+    found->second.throttle_ms = std::max(found->second.throttle_ms, change.throttle_ms);
   }
   void operator()(FetchDone& change) {
     for (auto call = group_.calls.begin(); call != group_.calls.end();) {
@@ -239,6 +241,7 @@ class Deliveries::Replay {
 void Deliveries::add_to(groups::Digest& digest) const {
   for (const auto& [id, group] : groups_) {
     digest.add(id);
+    digest.add(group.client_id);
     for (const auto& [session_id, session] : group.sessions) {
       std::vector<TopicPartition> all;
       SessionMoved rest{session_id, session.epoch, {}, {}};

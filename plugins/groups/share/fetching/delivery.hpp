@@ -42,6 +42,7 @@ struct GroupDelivery {
   std::map<TopicPartition, Leader> leaders;
   std::map<std::uint64_t, WaitingFetch> waiting;  // by token, which is as old as the request
   std::map<std::uint64_t, DeliveryCall> calls;
+  std::string client_id;                // of the latest fetch
   std::optional<GroupMetrics> metrics;  // with the first of any of these
 
   [[nodiscard]] const Leader* find_leader(const TopicPartition& id) const;

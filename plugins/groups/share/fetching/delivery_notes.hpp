@@ -61,7 +61,10 @@ struct FetchFailed {
   std::uint64_t token = 0;
   std::vector<PartitionResult> failed;
   std::int64_t deadline_ms = INT64_MAX;  // the fetch ends no later
-  static auto fields(auto& self) { return std::tie(self.token, self.failed, self.deadline_ms); }
+  std::int32_t throttle_ms = 0;
+  static auto fields(auto& self) {
+    return std::tie(self.token, self.failed, self.deadline_ms, self.throttle_ms);
+  }
 };
 // With all that it asked for.
 struct FetchDone {

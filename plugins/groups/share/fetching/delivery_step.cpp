@@ -1,5 +1,7 @@
 #include "fetching/delivery_step.hpp"
 
+#include <upstream/client_ids.hpp>
+
 #include <utility>
 
 #include "fetching/delivery_keys.hpp"
@@ -21,7 +23,8 @@ std::uint64_t DeliveryStep::call(DeliveryCall call, const Request& request) {
   for (const PartitionRead& read : call.reads) take(read.id);
   call.since_ms = context.monotonic_ms();
   note(CallMade{token, std::move(call)});
-  decision.call({token, true, request.api_key, request.version, protocol::Bytes(request.body)});
+  decision.call({token, true, request.api_key, request.version, protocol::Bytes(request.body),
+                 upstream::charged_client_id(request.client_id)});
   return token;
 }
 

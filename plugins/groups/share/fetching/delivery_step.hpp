@@ -23,6 +23,7 @@ class DeliveryStep {
         group_id(id),
         group(of.delivery.of(id)),
         decision(into),
+        client_id(group.client_id),
         next_call_(of.delivery.next_call()),
         writes_(of.stored, group_id, {of.settings.updates_per_snapshot(), of.now_ms()}) {}
 
@@ -30,6 +31,9 @@ class DeliveryStep {
   const std::string group_id;
   const GroupDelivery& group;  // as replayed
   sdk::Decision& decision;
+  // Whose quota the dead letters of this step count against. Without a request, it is the client
+  // that fetched last.
+  std::string_view client_id;
 
   void note(const DeliveryChange& change);
   // What must survive. Emitted by finish.
@@ -41,6 +45,7 @@ class DeliveryStep {
     std::int16_t api_key;
     std::int16_t version;
     protocol::Buffer body;
+    std::string_view client_id;  // of the client that causes it
   };
   // In the host's name. Its partitions are read by nobody else until it is answered.
   std::uint64_t call(DeliveryCall call, const Request& request);

@@ -35,7 +35,7 @@ class BodyWriter {
 
   std::unique_ptr<FetchBody> write() && {
     const auto topics = by_topic(answer_);
-    out_.write_int32(0);  // throttle time
+    out_.write_int32(answer_.throttle_ms);
     out_.write_int16(protocol::code(answer_.error));
     out_.write_nullable_string(std::nullopt, compact);
     out_.write_int32(answer_.lock_duration_ms);

@@ -30,6 +30,7 @@ struct FetchAnswer {
   protocol::Error error = protocol::Error::none;  // of the whole request: nothing else is said
   std::int32_t lock_duration_ms = 0;
   std::vector<PartitionAnswer> partitions = {};
+  std::int32_t throttle_ms = 0;
 };
 
 // Framing and records as they alternate. Pieces point into itself and into the records' memory.

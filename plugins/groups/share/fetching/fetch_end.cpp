@@ -71,6 +71,7 @@ FetchAnswer to_answer(DeliveryStep& step, const AnsweredFetch& of,
   }
   FetchAnswer answer;
   answer.version = of.version;
+  answer.throttle_ms = of.throttle_ms;
   answer.lock_duration_ms = step.context.settings.lock_duration_ms(step.group_id);
   answer.partitions = std::move(results);
   if (of.session_epoch > opening_epoch) {
@@ -98,8 +99,8 @@ void count_ended(const DeliveryStep& step, const WaitingFetch& fetch, const Deli
 
 void end_empty(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch) {
   const Session* session = step.group.find_session(fetch.session);
-  const AnsweredFetch of{fetch.session, fetch.version, fetch.session_epoch, session,
-                         fetch.acknowledged};
+  const AnsweredFetch of{fetch.session, fetch.version,      fetch.session_epoch,
+                         session,       fetch.acknowledged, fetch.throttle_ms};
   send(to_answer(step, of, to_answers(fetch.failed)), token, step.decision);
   end(step, token);
 }

@@ -18,6 +18,7 @@ struct AnsweredFetch {
   std::int32_t session_epoch = 0;
   const Session* session = nullptr;  // as it will be; NULL: there is none any more
   std::span<const PartitionResult> acknowledged;
+  std::int32_t throttle_ms = 0;
 };
 
 // What of the results goes out, as Kafka has it: a new session's first answer names all of them,

@@ -98,7 +98,8 @@ class Planner {
     const std::int64_t timestamp = reset_timestamp(policy, step_.context.now_ms());
     step_.call(std::move(call),
                {protocol::ListOffsetsRequest::api_key, list_offsets_version,
-                list_offsets_body(unknown_starts_, timestamp, step_.context.metadata())});
+                list_offsets_body(unknown_starts_, timestamp, step_.context.metadata()),
+                fetch_.client_id});
   }
 
   void read() {
@@ -112,7 +113,7 @@ class Planner {
     limits.read_committed = step_.context.settings.is_read_committed(step_.group_id);
     const protocol::Buffer body = fetch_body(reads_, limits);
     step_.call({CallKind::records, token_, reads_},
-               {protocol::FetchRequest::api_key, fetch_version, body});
+               {protocol::FetchRequest::api_key, fetch_version, body, fetch_.client_id});
   }
 
   DeliveryStep& step_;

@@ -80,6 +80,7 @@ FetchReply::FetchReply(const sdk::Reply& reply) {
   }
   auto response = protocol::decode<FetchResponse>(body, fetch_version);
   if (!response) return;
+  throttle_ms_ = std::max(response->throttle_time_ms, 0);
   if (response->error_code != 0) failed_.error = static_cast<Error>(response->error_code);
   for (auto& topic : response->responses) {
     for (auto& partition : topic.partitions) {

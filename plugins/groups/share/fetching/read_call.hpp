@@ -55,12 +55,15 @@ class FetchReply {
 
   // What was not answered failed.
   [[nodiscard]] const ReadResult& of(const TopicPartition& id) const;
+  // A read that the upstream throttles has no records, and no error either.
+  [[nodiscard]] std::int32_t throttle_ms() const { return throttle_ms_; }
   // Where records lie beside the reply: whoever keeps them keeps this too. NULL: nowhere.
   [[nodiscard]] const std::shared_ptr<const protocol::Buffer>& memory() const { return joined_; }
 
  private:
   std::shared_ptr<const protocol::Buffer> joined_;
   ReadResult failed_;
+  std::int32_t throttle_ms_ = 0;
   std::map<TopicPartition, ReadResult> results_;
 };
 

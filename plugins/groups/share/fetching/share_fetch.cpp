@@ -33,7 +33,9 @@ class ShareFetch {
         message_(message),
         step_(context, *message.group_id, decision),
         topics_(request, context.host, context.metadata()),
-        id_{std::string(*message.member_id), request.node()} {}
+        id_{std::string(*message.member_id), request.node()} {
+    step_.client_id = request.client_id();
+  }
 
   void finish() { step_.finish(); }
   void decide() {
@@ -177,6 +179,7 @@ class ShareFetch {
     WaitingFetch waiting;
     waiting.session = id_;
     waiting.connection = request_.connection();
+    waiting.client_id = request_.client_id();
     waiting.version = request_.version();
     waiting.session_epoch = message_.share_session_epoch;
     waiting.since_ms = context_.monotonic_ms();

@@ -5,6 +5,7 @@
 #include <muster/protocol/errors.hpp>
 
 #include <cstdint>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -49,11 +50,13 @@ struct WaitingFetch {
   std::vector<TopicPartition> partitions;  // in the order in which they are served
   std::vector<PartitionResult> failed;     // of these, or beside them
   std::vector<PartitionResult> acknowledged;
+  std::string client_id{};
+  std::int32_t throttle_ms = 0;  // that the upstream has imposed on its reads
 
   static auto fields(auto& self) {
     return std::tie(self.session, self.connection, self.version, self.session_epoch,
                     self.is_refused, self.since_ms, self.limits, self.partitions, self.failed,
-                    self.acknowledged);
+                    self.acknowledged, self.client_id, self.throttle_ms);
   }
   friend bool operator==(const WaitingFetch&, const WaitingFetch&) = default;
 };

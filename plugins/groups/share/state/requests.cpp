@@ -4,6 +4,7 @@
 #include <common/parse.hpp>
 #include <muster/protocol/coordinator_errors.hpp>
 #include <muster/protocol/messages/list_offsets_request.hpp>
+#include <upstream/client_ids.hpp>
 
 #include <utility>
 
@@ -117,7 +118,8 @@ void describe(const Context& context, const sdk::Request& request, sdk::Decision
   decision.park(request.id());
   const protocol::Buffer body = list_offsets_body(wanted, end_timestamp, stored.metadata);
   decision.call({description_token | request.id(), true, protocol::ListOffsetsRequest::api_key,
-                 list_offsets_version, body});
+                 list_offsets_version, body,
+                 request.from_host() ? "" : upstream::charged_client_id(request.client_id())});
 }
 
 }  // namespace

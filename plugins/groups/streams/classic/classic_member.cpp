@@ -69,7 +69,8 @@ Error renew(Draft& draft, const sdk::Request& request, std::string_view id, cons
   create_topics(draft,
                 {update->configured->topics_to_create,
                  {request.principal(), request.client_host()},
-                 request.id()},
+                 request.id(),
+                 request.client_id()},
                 unreported);
   const bool has_news = member.progress.is_asked_to_rejoin ||
                         can_advance(draft.group, member, target) ||

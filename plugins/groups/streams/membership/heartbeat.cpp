@@ -217,7 +217,8 @@ void Heartbeat::respond(Draft& draft, const Answering& of, const GroupUpdate& gr
   create_topics(draft,
                 {of.configured.topics_to_create,
                  {request_.principal(), request_.client_host()},
-                 request_.id()},
+                 request_.id(),
+                 request_.client_id()},
                 statuses);
   add_last_statuses(draft, of, statuses);
   encode(answer, request_.version(), body_);

@@ -64,7 +64,8 @@ void ask(Draft& draft, const TopicCreation& creation) {
   if (request.topics.empty()) return;
   protocol::Buffer body;
   protocol::encode(request, request_version, body);
-  draft.call(creation.token, CreateTopicsRequest::api_key, request_version, std::move(body));
+  draft.call({creation.token, CreateTopicsRequest::api_key, request_version, std::move(body),
+              std::string(creation.client_id)});
 }
 
 std::string text_of(Error error, const std::optional<std::string_view>& message) {

@@ -17,6 +17,7 @@ struct TopicCreation {
   const std::vector<InternalTopic>& topics;
   sdk::Principal asked_by;
   std::uint64_t token;  // of the call
+  std::string_view client_id;
 };
 
 // Asks for topics that nobody has been asked for, unless the caller may not create all of them, and

@@ -86,6 +86,7 @@ std::string FakeBroker::name_of(const protocol::Uuid& id) const {
 }
 
 void FakeBroker::take(const testing::Call& call, std::int64_t now_ms) {
+  client_ids.push_back(call.client_id);
   std::int64_t due = now_ms;
   if (call.api_key == FetchRequest::api_key) {
     ++fetches;
@@ -105,6 +106,10 @@ std::optional<std::int64_t> FakeBroker::next_due_ms() const {
 std::optional<Buffer> FakeBroker::fetch(const Pending& waiting, std::int64_t now_ms) {
   const auto request = decoded<FetchRequest>(waiting.call);
   FetchResponse response;
+  if (throttle_ms.contains(waiting.call.client_id)) {
+    response.throttle_time_ms = throttle_ms.at(waiting.call.client_id);
+  }
+  const bool is_throttled = response.throttle_time_ms > 0;
   std::deque<Buffer> records;
   std::size_t bytes = 0;
   bool failed = false;
@@ -118,7 +123,7 @@ std::optional<Buffer> FakeBroker::fetch(const Pending& waiting, std::int64_t now
       out.partition_index = asked.partition;
       if (name.empty()) {
         out.error_code = unknown_topic_id;
-      } else {
+      } else if (!is_throttled) {
         const FakeLog& from = log(name, asked.partition);
         out.error_code = from.error;
         const bool lost = asked.fetch_offset < from.start || asked.fetch_offset > from.end;
@@ -136,7 +141,7 @@ std::optional<Buffer> FakeBroker::fetch(const Pending& waiting, std::int64_t now
     }
   }
   const bool enough = static_cast<std::int64_t>(bytes) >= request.min_bytes;
-  if (!enough && !failed && waiting.due_ms > now_ms) return std::nullopt;
+  if (!enough && !failed && !is_throttled && waiting.due_ms > now_ms) return std::nullopt;
   fetched_bytes = bytes;
   Buffer body;
   protocol::encode(response, waiting.call.version, body);

@@ -59,6 +59,8 @@ class FakeBroker {
   int fetches = 0;                           // Fetch calls so far
   std::int32_t longest_poll_ms = INT32_MAX;  // the gateway ends a poll early
   std::int16_t missing_topic_error = 100;    // of Metadata, for an id that the snapshot lacks
+  std::map<std::string, std::int32_t> throttle_ms;  // of every Fetch, by client id
+  std::vector<std::string> client_ids;              // of all calls so far
 
   struct Pending {
     testing::Call call;

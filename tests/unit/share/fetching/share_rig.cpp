@@ -304,6 +304,7 @@ std::string ShareRig::read_fetch(const Asked& asked, const testing::Buffer& body
   const auto response = protocol::decode<ShareFetchResponse>(body, asked.version);
   if (!response) throw std::logic_error("an answer that cannot be read");
   lock_timeout_ms_ = response->acquisition_lock_timeout_ms;
+  throttle_ms_ = response->throttle_time_ms;
   records_.clear();
   if (response->error_code != 0) {
     if (!response->responses.empty()) throw std::logic_error("an error and partitions");

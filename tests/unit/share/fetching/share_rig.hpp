@@ -84,6 +84,7 @@ class ShareRig : public testing::ProtocolRig {
   // The records that the answer carried: "a:0 0-19".
   [[nodiscard]] const std::string& records() const { return records_; }
   [[nodiscard]] std::int32_t lock_timeout_ms() const { return lock_timeout_ms_; }
+  [[nodiscard]] std::int32_t throttle_ms() const { return throttle_ms_; }
 
   testing::RequestSpec spec_of(const Fetching& what);
   testing::RequestSpec spec_of(const Acknowledging& what);
@@ -122,6 +123,7 @@ class ShareRig : public testing::ProtocolRig {
   std::map<std::uint64_t, std::string> answers_;
   std::string records_;
   std::int32_t lock_timeout_ms_ = -1;
+  std::int32_t throttle_ms_ = 0;
 };
 
 }  // namespace muster::share

@@ -384,4 +384,49 @@ TEST_P(ShareUpstreamLetters, KeepTheirCopyWhenTheSourcesLeaderMoves) {
   EXPECT_THAT(letters.take(), ElementsAre(letter + " null=xxxxxxxxxx"));
 }
 
+// Sends the request with that client id.
+template <class Request>
+std::string send_as(ShareRig& rig, const std::string& client_id, const Request& request) {
+  testing::RequestSpec spec = rig.spec_of(request);
+  spec.client_id = client_id;
+  return rig.decide_and_read(spec);
+}
+
+TEST_P(ShareUpstream, ReadsAndOffsetLookupsCarryTheClientsId) {
+  rig.topic("b", 1, -1);
+  send_as(rig, "shop", at(1, Fetching{.add = {"b:0"}}));
+  EXPECT_THAT(rig.broker.client_ids, ElementsAre("shop", "shop"));
+  send_as(rig, "muster", at(1, Fetching{.member = "n", .add = {"a:0"}}));
+  EXPECT_EQ(rig.broker.client_ids.back(), "muster-unnamed");
+}
+
+TEST_P(ShareUpstream, AThrottledClientIsToldAndLeavesItsPartitionsToTheOthers) {
+  rig.produce("a:0", 1);
+  rig.broker.throttle_ms["greedy"] = 9000;
+  EXPECT_EQ(send_as(rig, "greedy", at(1, Fetching{.add = {"a:0"}})), "waits");
+  const std::uint64_t throttled = rig.newest();
+  EXPECT_EQ(available({"a:0"}), "a:0 0-0x1");
+  EXPECT_EQ(rig.throttle_ms(), 0);
+  rig.pass(250);
+  EXPECT_EQ(rig.answer(throttled), "a:0");
+  EXPECT_EQ(rig.throttle_ms(), 9000);
+  EXPECT_EQ(rig.broker.fetches, 2);
+}
+
+TEST_P(ShareUpstreamLetters, CarryTheRejectingClientsIdAndOutlastItsThrottle) {
+  constexpr std::int16_t throttling_quota_exceeded = 89;
+  letters.add("dlq.g", 1, {});
+  deliver();
+  rig.set("errors.deadletterqueue.copy.record.enable", "true", "g");
+  rig.broker.client_ids.clear();
+  rig.broker.throttle_ms["picky"] = 9000;
+  letters.errors.assign(10, throttling_quota_exceeded);
+  EXPECT_EQ(send_as(rig, "picky", Acknowledging{.acks = {"a:0 0-0 3"}}), "a:0 0");
+  rig.pass(120'000);
+  rig.broker.throttle_ms.clear();
+  rig.pass(60'000);
+  EXPECT_THAT(letters.take(), ElementsAre(letter + " null=xxxxxxxxxx"));
+  EXPECT_THAT(rig.broker.client_ids, ::testing::Each("picky"));
+}
+
 }  // namespace muster::share::upstream_test
