@@ -14,3 +14,10 @@ file(GLOB sources CONFIGURE_DEPENDS cluster/*.cpp)
 muster_plugin_library(muster_cluster_client ${sources})
 target_include_directories(muster_cluster_client PRIVATE .)
 target_link_libraries(muster_cluster_client PUBLIC muster_client PRIVATE Boost::headers Threads::Threads)
+
+# Tokens for OAUTHBEARER. Only the command line and the plugins that work with an upstream need them.
+find_package(nlohmann_json REQUIRED)
+file(GLOB sources CONFIGURE_DEPENDS oauth/*.cpp)
+muster_plugin_library(muster_oauth ${sources})
+target_link_libraries(muster_oauth
+  PUBLIC muster_client PRIVATE Boost::headers nlohmann_json::nlohmann_json Threads::Threads)

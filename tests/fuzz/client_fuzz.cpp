@@ -2,10 +2,12 @@
 // accepts must survive being written and parsed again.
 #include "cli/client/command_config.hpp"
 
+#include <client/oauth.hpp>
 #include <client/setup.hpp>
 #include <client/socket.hpp>
 #include <client/throttle_time.hpp>
 
+#include <algorithm>
 #include <cstdlib>
 
 namespace muster::client {
@@ -35,6 +37,21 @@ void parse_sasl(std::string_view text) {
   if (const auto last = parse_server_final(text)) require(text.starts_with(last->text()));
 }
 
+// Neither a URL nor a token can add a line to a request or a field to a SASL message.
+void parse_oauth(std::string_view text) {
+  if (const auto endpoint = parse_token_endpoint(text)) {
+    require((endpoint->authority + endpoint->target).find_first_of(" \r\n") == std::string::npos);
+    require(parse_token_endpoint(endpoint->text()).value().address == endpoint->address);
+  }
+  const auto whole = parse_token_response(text, true, {});
+  require(!whole || whole->has_value());
+  const auto early = parse_token_response(text, false, {});
+  if (early && *early) require(whole && (*whole)->value == (*early)->value);
+  if (!whole) return;
+  require(std::ranges::count(oauth_message(**whole, {}), '\x01') == 3);
+  require((*whole)->lifetime.value_or(std::chrono::seconds(1)).count() > 0);
+}
+
 // The input is a sequence of responses, each after one byte with its size.
 void set_up(protocol::Bytes input) {
   ConnectionSetup setup({.protocol = SecurityProtocol::sasl_ssl, .user = "u", .password = "p"}, "");
@@ -52,6 +69,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const muster::protocol::Bytes input(data, size);
   const std::string_view text = muster::protocol::as_text(input);
   client::parse_sasl(text);
+  client::parse_oauth(text);
   client::set_up(input);
   if (size >= 2) {
     client::require(client::throttle_time(input[0] % 96, input[1] % 16, input.subspan(2)).count() >=
@@ -61,7 +79,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     client::require(client::parse_address(address->text()).value() == *address);
   }
   if (const auto config = muster::host::parse_command_config(text, "file")) {
-    client::require(!uses_sasl(config->settings.protocol) || !config->settings.password.empty());
+    client::require(!uses_sasl(config->settings.protocol) || !config->settings.password.empty() ||
+                    config->settings.oauth_message);
   }
   return 0;
 }

@@ -25,5 +25,14 @@ int main(int argc, char** argv) {
   std::ofstream(folder / "librdkafka")
       << "security.protocol=sasl_ssl\nsasl.mechanisms=SCRAM-SHA-512\nsasl.username=u\n"
          "sasl.password=p\nssl.ca.location=ca\nssl.endpoint.identification.algorithm=none\n";
+  std::ofstream(folder / "oauth")
+      << "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n"
+         "sasl.oauthbearer.token.endpoint.url=https://a/b\n"
+         "sasl.jaas.config=M required clientId=i clientSecret=s extension_a=b;\n";
+  std::ofstream(folder / "url") << "https://[::1]:8443/token?a=b#c";
+  std::ofstream(folder / "token") << "HTTP/1.0 200 OK\r\n\r\n"
+                                  << R"({"access_token":"a.eyJleHAiOjk5fQ.c","expires_in":"60"})";
+  std::ofstream(folder / "refusal")
+      << "HTTP/1.1 401 No\r\nTransfer-Encoding: chunked\r\n\r\nd\r\n{\"error\":\"x\"}\r\n0\r\n\r\n";
   return 0;
 }

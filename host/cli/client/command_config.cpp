@@ -5,6 +5,7 @@
 #include "config/properties.hpp"
 
 #include <base/ascii.hpp>
+#include <client/oauth.hpp>
 #include <client/secret.hpp>
 
 #include <algorithm>
@@ -17,6 +18,10 @@ namespace {
 const std::vector<std::string>& client_property_names() {
   static const std::vector<std::string> names = split_list(
       "bootstrap.servers,client.id,config.providers,enable.ssl.certificate.verification,"
+      "https.ca.location,sasl.oauthbearer.client.credentials.client.id,"
+      "sasl.oauthbearer.client.credentials.client.secret,sasl.oauthbearer.client.id,"
+      "sasl.oauthbearer.client.secret,sasl.oauthbearer.extensions,sasl.oauthbearer.scope,"
+      "sasl.oauthbearer.token.endpoint.url,"
       "sasl.jaas.config,sasl.mechanism,sasl.mechanisms,sasl.password,sasl.username,"
       "security.protocol,ssl.ca.location,ssl.ca.pem,ssl.certificate.location,ssl.certificate.pem,"
       "ssl.crl.location,ssl.endpoint.identification.algorithm,ssl.key.location,ssl.key.password,"
@@ -230,11 +235,14 @@ class CommandConfigReader {
   void read_login(client::ClientSettings& settings) {
     const Property& wanted_by = properties_.at("security.protocol");
     const Property* const given = find({"sasl.mechanism", "sasl.mechanisms"});
+    if (given != nullptr && base::upper_case(given->value) == client::oauth_mechanism) {
+      return read_oauth(*given, settings);
+    }
     const auto mechanism =
         client::parse_mechanism(given == nullptr ? "" : base::upper_case(given->value));
     if (!mechanism) {
       refuse(given == nullptr ? wanted_by : *given,
-             "sasl.mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, but is " +
+             "sasl.mechanism must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, but is " +
                  (given == nullptr ? "not set" : "'" + client::quotable({}, given->value) + "'"));
       return;
     }
@@ -250,19 +258,68 @@ class CommandConfigReader {
     }
   }
 
-  void read_jaas(const Property& jaas, client::ClientSettings& settings) {
+  std::map<std::string, std::string> options_of(const Property& jaas) {
     auto options = jaas_options(jaas.value);
-    if (!options) {
-      refuse(jaas,
-             "sasl.jaas.config must have the form MODULE required username=\"NAME\" "
-             "password=\"PASSWORD\";");
-      return;
-    }
-    if (base::upper_case((*options)["tokenauth"]) == "TRUE") {
+    if (options) return std::move(*options);
+    refuse(jaas,
+           "sasl.jaas.config must have the form MODULE required username=\"NAME\" "
+           "password=\"PASSWORD\";");
+    return {};
+  }
+
+  void read_jaas(const Property& jaas, client::ClientSettings& settings) {
+    auto options = options_of(jaas);
+    if (base::upper_case(options["tokenauth"]) == "TRUE") {
       refuse(jaas, "delegation tokens are not supported");
     }
-    settings.user = (*options)["username"];
-    settings.password = (*options)["password"];
+    settings.user = options["username"];
+    settings.password = options["password"];
+  }
+
+  void read_oauth(const Property& mechanism, client::ClientSettings& settings) {
+    const Property* const jaas = find({"sasl.jaas.config"});
+    auto options = jaas == nullptr ? std::map<std::string, std::string>() : options_of(*jaas);
+    const auto either = [&](Names names, const char* option) {
+      return find(names) == nullptr ? options[option] : value(names);
+    };
+    client::OAuthSettings oauth;
+    oauth.client_id =
+        either({"sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.id"},
+               "clientId");
+    oauth.client_secret = either(
+        {"sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.client.secret"},
+        "clientSecret");
+    oauth.scope = either({"sasl.oauthbearer.scope"}, "scope");
+    oauth.ca = either({"https.ca.location"}, "ssl.truststore.location");
+    oauth.ca.password = options["ssl.truststore.password"];
+    if (oauth.ca.path == "probe") oauth.ca = {};
+    oauth.extensions = split_list(value({"sasl.oauthbearer.extensions"}));
+    constexpr std::string_view prefix = "extension_";
+    for (const auto& [name, text] : options) {
+      if (name.starts_with(prefix))
+        oauth.extensions.push_back(name.substr(prefix.size()) + "=" + text);
+    }
+    if (const auto valid = client::check_extensions(oauth.extensions); !valid) {
+      refuse(mechanism, valid.error().what);
+    }
+    const Property* const url = find({"sasl.oauthbearer.token.endpoint.url"});
+    constexpr std::string_view file_scheme = "file:";
+    if (url != nullptr && url->value.starts_with(file_scheme)) {
+      oauth.token_file = url->value.substr(file_scheme.size());
+    } else if (url == nullptr || oauth.client_id.empty() || oauth.client_secret.empty()) {
+      refuse(mechanism,
+             "OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url, and a client id and secret "
+             "unless that is a file: URL");
+    } else if (auto endpoint = client::parse_token_endpoint(url->value)) {
+      oauth.endpoint = std::move(*endpoint);
+    } else {
+      refuse(*url, url->name + ": " + endpoint.error().what);
+    }
+    settings.oauth_message = [oauth = std::move(oauth)]() -> client::Result<std::string> {
+      const auto token = client::fetch_token(oauth);
+      if (!token) return std::unexpected(token.error());
+      return client::oauth_message(*token, oauth);
+    };
   }
 
   std::string file_;

@@ -4,4 +4,4 @@ target_include_directories(muster_deployment INTERFACE "$<BUILD_INTERFACE:${CMAK
 target_link_libraries(muster_deployment INTERFACE muster::sdk muster_base)
 
 muster_plugin_library(muster_upstream access.cpp)
-target_link_libraries(muster_upstream PUBLIC muster_deployment muster_cluster_client)
+target_link_libraries(muster_upstream PUBLIC muster_deployment muster_cluster_client muster_oauth)

@@ -1,6 +1,7 @@
 #include <upstream/access.hpp>
 
 #include <base/ascii.hpp>
+#include <base/log_throttle.hpp>
 #include <client/connection.hpp>
 #include <muster/protocol/apis.hpp>
 
@@ -31,15 +32,84 @@ void check_security(const Access& settings) {
   if (tls.certificate.empty() && !tls.key.empty()) {
     refuse_setting("upstream.ssl.key.location needs upstream.ssl.certificate.location");
   }
+  const bool has_password = !service.user.empty() || !settings.password_file.empty();
   if (client::uses_sasl(service.protocol)) {
+    if (settings.tokens) {
+      if (!has_password) return;
+      refuse_setting(
+          "OAUTHBEARER takes the user from the token; remove upstream.sasl.username and "
+          "upstream.sasl.password.file");
+    }
     if (!service.user.empty() && !settings.password_file.empty()) return;
     refuse_setting("upstream.security.protocol ", protocol,
                    " needs upstream.sasl.username and upstream.sasl.password.file");
   }
-  if (!service.user.empty() || !settings.password_file.empty()) {
+  if (has_password || settings.tokens) {
     refuse_setting("an upstream.sasl option is set, but upstream.security.protocol is ", protocol,
                    "; set it to SASL_SSL or SASL_PLAINTEXT");
   }
+}
+
+bool is_local_host(std::string_view host) {
+  return host == "localhost" || host == "::1" ||
+         (host.starts_with("127.") &&
+          host.find_first_not_of("0123456789.") == std::string_view::npos);
+}
+
+void read_oauth(const sdk::Options& options, Access& settings) {
+  const std::string prefix = "upstream.sasl.oauthbearer.";
+  const auto text_of = [&](const char* name) {
+    return std::string(sdk::StringOption(options, prefix + name)());
+  };
+  client::OAuthSettings& oauth = settings.oauth;
+  const std::string url = text_of("token.endpoint.url");
+  oauth.client_id = text_of("client.id");
+  settings.client_secret_file = text_of("client.secret.file");
+  oauth.scope = text_of("scope");
+  oauth.ca = text_of("ca.location");
+  oauth.token_file = text_of("token.file");
+  for (const std::string_view extension : sdk::ListOption(options, prefix + "extensions")()) {
+    oauth.extensions.emplace_back(extension);
+  }
+  const bool has_issuer =
+      !(url + oauth.client_id + settings.client_secret_file + oauth.scope + oauth.ca.path).empty();
+  if (!settings.tokens) {
+    if (!has_issuer && oauth.token_file.empty() && oauth.extensions.empty()) return;
+    refuse_setting(
+        "an upstream.sasl.oauthbearer option is set; set upstream.sasl.mechanism to OAUTHBEARER");
+  }
+  if (const auto valid = client::check_extensions(oauth.extensions); !valid) {
+    refuse_setting(prefix, "extensions: ", valid.error().what);
+  }
+  if (!oauth.token_file.empty()) {
+    if (!has_issuer) return;
+    refuse_setting(prefix,
+                   "token.file replaces the token issuer; remove it or the issuer's options");
+  }
+  if (url.empty() || oauth.client_id.empty() || settings.client_secret_file.empty()) {
+    refuse_setting("OAUTHBEARER needs ", prefix, "token.endpoint.url, ", prefix, "client.id and ",
+                   prefix, "client.secret.file, or else ", prefix, "token.file");
+  }
+  oauth.endpoint = setting_value(client::parse_token_endpoint(url), prefix + "token.endpoint.url");
+  if (oauth.endpoint.uses_tls) return;
+  const bool is_exposed =
+      client::uses_tls(settings.service.protocol) && !is_local_host(oauth.endpoint.address.host);
+  if (is_exposed || !oauth.ca.empty()) {
+    refuse_setting(prefix,
+                   "token.endpoint.url would send the client secret unencrypted; use https");
+  }
+}
+
+void use_client_secret(const Access& settings) {
+  client::OAuthSettings oauth = settings.oauth;
+  if (oauth.token_file.empty()) {
+    oauth.client_secret = setting_value(client::read_secret(settings.client_secret_file),
+                                        "upstream.sasl.oauthbearer.client.secret.file");
+  }
+  const auto used = settings.tokens->use(std::move(oauth));
+  if (used) return;
+  const bool of_ca = used.error().cause == client::Cause::certificate;
+  refuse_setting("upstream.sasl.oauthbearer", of_ca ? ".ca.location: " : ": ", used.error().what);
 }
 
 struct NeededApi {
@@ -70,24 +140,45 @@ Access Access::read(const sdk::Options& options, std::string_view client_id) {
   // The host has checked both against their declared values, without regard to case.
   service.protocol = client::parse_security_protocol(text_of("upstream.security.protocol")).value();
   const std::string mechanism = base::upper_case(text_of("upstream.sasl.mechanism"));
-  service.mechanism = client::parse_mechanism(mechanism).value();
+  if (mechanism == client::oauth_mechanism) {
+    settings.tokens = std::make_shared<client::TokenSource>();
+    service.oauth_message = [tokens = settings.tokens] { return tokens->message(); };
+  } else {
+    service.mechanism = client::parse_mechanism(mechanism).value();
+  }
   service.tls.ca = text_of("upstream.ssl.ca.location");
   service.tls.certificate = text_of("upstream.ssl.certificate.location");
   service.tls.key = text_of("upstream.ssl.key.location");
   service.user = text_of("upstream.sasl.username");
   settings.password_file = text_of("upstream.sasl.password.file");
+  read_oauth(options, settings);
   check_security(settings);
   return settings;
 }
 
 client::Credentials Access::read_credentials() const {
   client::Credentials credentials{service, std::nullopt};
-  if (client::uses_sasl(service.protocol)) {
+  if (client::uses_tls(service.protocol)) credentials.tls = load_tls(service.tls);
+  if (tokens) {
+    use_client_secret(*this);
+  } else if (client::uses_sasl(service.protocol)) {
     credentials.settings.password =
         setting_value(client::read_secret(password_file), "upstream.sasl.password.file");
   }
-  if (client::uses_tls(service.protocol)) credentials.tls = load_tls(service.tls);
   return credentials;
+}
+
+void Access::log_renewals(const sdk::Host& host) const {
+  if (!tokens) return;
+  tokens->observe([host, throttle = std::make_shared<base::LogThrottle>(1, 30'000),
+                   recovery_due = false](const client::Failure* failure) mutable {
+    if (failure == nullptr) {
+      if (std::exchange(recovery_due, false)) host.info("the service principal has a new token");
+    } else if (throttle->allows(host.monotonic_us() / 1000)) {
+      recovery_due = true;
+      host.warn("cannot renew the service principal's token: ", failure->what);
+    }
+  });
 }
 
 client::TlsContext load_tls(const client::TlsFiles& files) {

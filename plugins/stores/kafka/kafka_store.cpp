@@ -35,6 +35,7 @@ std::string required_cluster_name(const sdk::Options& values) {
 }
 
 client::ClusterConfig store_connections(const sdk::Host& host, const upstream::Access& access) {
+  access.log_renewals(host);
   // Each shard has at most one write and one read in flight, and each of them takes a connection.
   return {.bootstrap = access.bootstrap,
           .credentials = access.read_credentials(),

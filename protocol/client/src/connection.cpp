@@ -1,55 +1,6 @@
 #include <client/connection.hpp>
 
-#include <poll.h>
-
-#include <algorithm>
-#include <cerrno>
-#include <climits>
-
 namespace muster::client {
-namespace {
-
-using ConnectionClock = std::chrono::steady_clock;
-
-bool ready_before(int descriptor, short events, ConnectionClock::time_point until) {
-  for (;;) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - ConnectionClock::now());
-    if (left.count() <= 0) return false;
-    pollfd entry{descriptor, events, 0};
-    const int ready =
-        ::poll(&entry, 1, static_cast<int>(std::min<std::int64_t>(left.count(), INT_MAX)));
-    if (ready > 0) return true;
-    if (ready < 0 && errno != EINTR) return false;
-  }
-}
-
-std::unexpected<Failure> no_response(const std::string& peer, Connection::Timeout timeout) {
-  const auto ms = timeout.count();
-  return fail(Cause::unreachable,
-              "no response from " + peer + " within " +
-                  (ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms"));
-}
-
-// Each IP address gets an equal share of the time, so that a silent one does not hide the others.
-Result<Descriptor> connect_within(const Address& address, Connection::Timeout timeout) {
-  const auto endpoints = resolve(address);
-  if (!endpoints) return std::unexpected(endpoints.error());
-  std::optional<Failure> failure;
-  for (const Endpoint& endpoint : *endpoints) {
-    const auto until = ConnectionClock::now() + timeout / std::ssize(*endpoints);
-    auto socket = start_connect(endpoint, address);
-    const Result<void> connected = !socket ? std::unexpected(socket.error())
-                                   : ready_before(socket->get(), POLLOUT, until)
-                                       ? finish_connect(socket->get(), address)
-                                       : no_response(address.text(), timeout);
-    if (connected) return socket;
-    // A refusal says more than an address family that this machine lacks.
-    if (!failure || socket) failure = connected.error();
-  }
-  return std::unexpected(failure.value_or(Failure{}));
-}
-
-}  // namespace
 
 Connection::Connection(Stream stream, std::string peer, std::string client_id, Timeout timeout)
     : stream_(std::move(stream)),
@@ -80,7 +31,7 @@ Result<Connection> Connection::open(Stream stream, std::string peer, const Clien
                                     Timeout timeout) {
   ConnectionSetup setup(settings, peer);
   Connection connection(std::move(stream), std::move(peer), settings.client_id, timeout);
-  const Deadline until = ConnectionClock::now() + timeout;
+  const Deadline until = std::chrono::steady_clock::now() + timeout;
   for (Io io; (io = connection.stream_.handshake()).status != IoStatus::ok;) {
     if (auto ready = connection.await(io, until); !ready) return std::unexpected(ready.error());
   }
@@ -109,8 +60,7 @@ Result<protocol::Buffer> Connection::exchange(Call call, protocol::Bytes body) {
 Result<void> Connection::await(Io io, Deadline until) {
   if (io.status == IoStatus::ok) return {};
   if (io.status == IoStatus::want_read || io.status == IoStatus::want_write) {
-    const short events = io.status == IoStatus::want_read ? POLLIN : POLLOUT;
-    if (ready_before(stream_.descriptor(), events, until)) return {};
+    if (ready_before(stream_.descriptor(), io.status == IoStatus::want_write, until)) return {};
     return no_response(peer_, timeout_);
   }
   closed_by_peer_ = io.status == IoStatus::closed && stream_.failure().cause == Cause::unreachable;
@@ -128,7 +78,7 @@ Result<void> Connection::receive(std::span<std::uint8_t> into, Deadline until) {
 }
 
 Result<protocol::Buffer> Connection::round_trip(protocol::Bytes frame, std::size_t limit) {
-  const Deadline until = ConnectionClock::now() + timeout_;
+  const Deadline until = std::chrono::steady_clock::now() + timeout_;
   for (Stream::Piece rest = frame; !rest.empty();) {
     const Io io = stream_.write(rest);
     if (auto ready = await(io, until); !ready) return std::unexpected(ready.error());

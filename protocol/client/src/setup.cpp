@@ -38,11 +38,13 @@ std::int16_t fallback_version(protocol::Bytes refusal, std::int16_t refused) {
 
 ConnectionSetup::ConnectionSetup(const ClientSettings& settings, std::string peer)
     : protocol_(settings.protocol),
-      mechanism_(settings.mechanism),
+      mechanism_(settings.oauth_message ? oauth_mechanism : name(settings.mechanism)),
       user_(settings.user),
       client_id_(settings.client_id),
-      peer_(std::move(peer)) {
-  if (uses_sasl(protocol_)) login_.emplace(mechanism_, user_, settings.password);
+      peer_(std::move(peer)),
+      oauth_message_(settings.oauth_message) {
+  if (uses_sasl(protocol_) && !oauth_message_)
+    login_.emplace(settings.mechanism, user_, settings.password);
   // Version 4 is the newest of Kafka 3.9, and later ones add nothing that we send.
   ask_versions(4);
 }
@@ -68,8 +70,10 @@ Result<void> ConnectionSetup::ask_authenticate() {
   using Request = protocol::SaslAuthenticateRequest;
   const auto version = versions_.choose(Request::api_key, {0, Request::max_version}, peer_);
   if (!version) return std::unexpected(version.error());
+  const Result<std::string> message = login_ ? login_->message() : oauth_message_();
+  if (!message) return fail(message.error().cause, login_failure(message.error().what).what);
   Request request;
-  request.auth_bytes = protocol::as_bytes(login_->message());
+  request.auth_bytes = protocol::as_bytes(*message);
   prepare(Step::authenticate, request, *version);
   return {};
 }
@@ -96,7 +100,7 @@ Result<void> ConnectionSetup::receive_versions(protocol::Bytes body) {
   for (const auto& feature : response->finalized_features) {
     versions_.features[std::string(feature.name)] = feature.max_version_level;
   }
-  if (!login_) {
+  if (!uses_sasl(protocol_)) {
     step_ = Step::done;
     return {};
   }
@@ -108,7 +112,7 @@ Result<void> ConnectionSetup::receive_versions(protocol::Bytes body) {
   const auto version = versions_.choose(Request::api_key, {1, Request::max_version}, peer_);
   if (!version) return std::unexpected(version.error());
   Request request;
-  request.mechanism = name(mechanism_);
+  request.mechanism = mechanism_;
   prepare(Step::handshake, request, *version);
   return {};
 }
@@ -139,10 +143,17 @@ Result<void> ConnectionSetup::receive_authenticate(protocol::Bytes body) {
     return std::unexpected(
         login_failure(why.empty() ? setup_error_name(response->error_code) : std::string(why)));
   }
-  if (auto step = login_->receive(protocol::as_text(response->auth_bytes)); !step) {
-    return std::unexpected(login_failure(step.error().what));
+  const std::string_view reply = protocol::as_text(response->auth_bytes);
+  if (login_) {
+    if (auto step = login_->receive(reply); !step) {
+      return std::unexpected(login_failure(step.error().what));
+    }
+    if (!login_->done()) return ask_authenticate();
+  } else if (!reply.empty()) {
+    // A broker refuses a token with error 0 and a challenge.
+    return std::unexpected(login_failure("the broker refused the token with " + std::string(reply) +
+                                         "; check the token's issuer, audience and scope"));
   }
-  if (!login_->done()) return ask_authenticate();
   session_lifetime_ =
       std::chrono::milliseconds(std::max<std::int64_t>(response->session_lifetime_ms, 0));
   step_ = Step::done;
@@ -150,8 +161,8 @@ Result<void> ConnectionSetup::receive_authenticate(protocol::Bytes body) {
 }
 
 Failure ConnectionSetup::login_failure(std::string_view why) const {
-  return {Cause::login, "cannot log in to " + peer_ + " as '" + user_ + "' with " +
-                            std::string(name(mechanism_)) + ": " + std::string(why)};
+  return {Cause::login, "cannot log in to " + peer_ + (login_ ? " as '" + user_ + "'" : "") +
+                            " with " + std::string(mechanism_) + ": " + std::string(why)};
 }
 
 Failure ConnectionSetup::closed() const {

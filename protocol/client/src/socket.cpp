@@ -6,12 +6,15 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
+#include <climits>
 #include <cstring>
+#include <optional>
 #include <system_error>
 
 namespace muster::client {
@@ -104,6 +107,49 @@ Result<void> finish_connect(int descriptor, const Address& address) {
   if (::getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
   if (error != 0) return connect_failure(error, address);
   return {};
+}
+
+bool ready_before(int descriptor, bool writable, std::chrono::steady_clock::time_point until,
+                  const std::stop_token& stop) {
+  const std::int64_t slice_ms = stop.stop_possible() ? 100 : INT_MAX;
+  while (!stop.stop_requested()) {
+    const auto left =
+        std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());
+    if (left.count() <= 0) return false;
+    pollfd entry{descriptor, static_cast<short>(writable ? POLLOUT : POLLIN), 0};
+    const int ready =
+        ::poll(&entry, 1, static_cast<int>(std::min<std::int64_t>(left.count(), slice_ms)));
+    if (ready > 0) return true;
+    if (ready < 0 && errno != EINTR) return false;
+  }
+  return false;
+}
+
+// Each IP address gets an equal share of the time, so that a silent one does not hide the others.
+Result<Descriptor> connect_within(const Address& address, std::chrono::milliseconds timeout,
+                                  const std::stop_token& stop) {
+  const auto endpoints = resolve(address);
+  if (!endpoints) return std::unexpected(endpoints.error());
+  std::optional<Failure> failure;
+  for (const Endpoint& endpoint : *endpoints) {
+    const auto until = std::chrono::steady_clock::now() + timeout / std::ssize(*endpoints);
+    auto socket = start_connect(endpoint, address);
+    const Result<void> connected = !socket ? std::unexpected(socket.error())
+                                   : ready_before(socket->get(), true, until, stop)
+                                       ? finish_connect(socket->get(), address)
+                                       : no_response(address.text(), timeout);
+    if (connected) return socket;
+    // A refusal says more than an address family that this machine lacks.
+    if (!failure || socket) failure = connected.error();
+  }
+  return std::unexpected(failure.value_or(Failure{}));
+}
+
+std::unexpected<Failure> no_response(const std::string& peer, std::chrono::milliseconds timeout) {
+  const auto ms = timeout.count();
+  return fail(Cause::unreachable,
+              "no response from " + peer + " within " +
+                  (ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms"));
 }
 
 }  // namespace muster::client

@@ -25,7 +25,12 @@ struct ClientSettings {
   std::string user{};
   std::string password{};
   std::string client_id = "muster";
+  // If set, the login is OAUTHBEARER with the message that this returns (see oauth.hpp), and
+  // `mechanism`, `user` and `password` are unused. For a Cluster it must not block.
+  std::function<Result<std::string>()> oauth_message{};
 };
+
+inline constexpr std::string_view oauth_mechanism = "OAUTHBEARER";
 
 // Reads a whole file of at most 4 MiB. `what` names it in a failure: "certificate file".
 [[nodiscard]] Result<std::string> read_small_file(const std::string& path, std::string_view what);

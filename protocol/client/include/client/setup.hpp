@@ -49,11 +49,12 @@ class ConnectionSetup {
   Failure login_failure(std::string_view why) const;
 
   SecurityProtocol protocol_;
-  Mechanism mechanism_;
-  std::string user_;
+  std::string_view mechanism_;
+  std::string user_;  // empty with OAUTHBEARER
   std::string client_id_;
   std::string peer_;
-  std::optional<SaslLogin> login_;
+  std::optional<SaslLogin> login_;  // for PLAIN and SCRAM
+  std::function<Result<std::string>()> oauth_message_;
   Step step_ = Step::versions;
   Call call_;
   protocol::Buffer request_;

@@ -1,12 +1,14 @@
-// Addresses, name resolution and non-blocking TCP connects.
+// Addresses, name resolution and TCP connects.
 #pragma once
 
 #include <base/descriptor.hpp>
 #include <client/failure.hpp>
 
 #include <array>
+#include <chrono>
 #include <compare>
 #include <cstdint>
+#include <stop_token>
 #include <string_view>
 #include <vector>
 
@@ -38,5 +40,17 @@ using base::Descriptor;
 // it is writable, then call finish_connect. `address` only names the peer in a failure.
 [[nodiscard]] Result<Descriptor> start_connect(const Endpoint& endpoint, const Address& address);
 [[nodiscard]] Result<void> finish_connect(int descriptor, const Address& address);
+
+// For callers that block. A request to stop has the effect of a timeout.
+// Waits until the socket is writable, or else readable.
+[[nodiscard]] bool ready_before(int descriptor, bool writable,
+                                std::chrono::steady_clock::time_point until,
+                                const std::stop_token& stop = {});
+// Tries each IP address of the host.
+[[nodiscard]] Result<Descriptor> connect_within(const Address& address,
+                                                std::chrono::milliseconds timeout,
+                                                const std::stop_token& stop = {});
+[[nodiscard]] std::unexpected<Failure> no_response(const std::string& peer,
+                                                   std::chrono::milliseconds timeout);
 
 }  // namespace muster::client

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include <client/cluster.hpp>
+#include <client/oauth.hpp>
+#include <muster/sdk/host.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::upstream {
@@ -32,7 +34,7 @@ inline constexpr muster_option access_options[] = {
         .since("0.1.0"),
     sdk::string_option("upstream.sasl.mechanism")
         .by_default("PLAIN")
-        .one_of("PLAIN,SCRAM-SHA-256,SCRAM-SHA-512")
+        .one_of("PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER")
         .doc("How the service principal logs in.")
         .since("0.1.0"),
     sdk::string_option("upstream.sasl.username")
@@ -40,6 +42,27 @@ inline constexpr muster_option access_options[] = {
         .since("0.1.0"),
     sdk::string_option("upstream.sasl.password.file")
         .doc("File whose only line is the service principal's password.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.oauthbearer.token.endpoint.url")
+        .doc("The URL at which the service principal gets its OAuth tokens.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.oauthbearer.client.id")
+        .doc("The service principal's client id at the token issuer.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.oauthbearer.client.secret.file")
+        .doc("File whose only line is the secret of that client id.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.oauthbearer.scope")
+        .doc("The scope to ask the token issuer for.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.oauthbearer.ca.location")
+        .doc("PEM file with the CAs of the token issuer's certificate. Without it, the system's.")
+        .since("0.1.0"),
+    sdk::string_option("upstream.sasl.oauthbearer.token.file")
+        .doc("File with a token that another program renews, instead of a token endpoint.")
+        .since("0.1.0"),
+    sdk::list_option("upstream.sasl.oauthbearer.extensions")
+        .doc("SASL extensions to send with the token, each as NAME=VALUE.")
         .since("0.1.0"),
 };
 
@@ -54,11 +77,17 @@ constexpr auto access_options_and(const muster_option (&own)[Size]) {
 // The functions throw sdk::Failure with a message that names the option or the file.
 struct Access {
   [[nodiscard]] static Access read(const sdk::Options& options, std::string_view client_id);
+  // With OAUTHBEARER it blocks to fetch a token. An issuer that is down only fails the logins.
   [[nodiscard]] client::Credentials read_credentials() const;
+  // From now on, failures to renew the token are logged.
+  void log_renewals(const sdk::Host& host) const;
 
   std::vector<client::Address> bootstrap;
   client::ClientSettings service;  // without the password
   std::string password_file;
+  client::OAuthSettings oauth;  // without the secret
+  std::string client_secret_file;
+  std::shared_ptr<client::TokenSource> tokens;  // null unless the mechanism is OAUTHBEARER
 };
 
 // Loads a client's TLS files. Throws sdk::Failure.
