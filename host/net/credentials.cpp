@@ -109,6 +109,29 @@ void read_upstream_files(const UpstreamFiles& files, Credentials& all) {
   }
 }
 
+// The upstream takes Muster's word that a client has shown a certificate. Returns the listener for
+// which that would be untrue, with the remedy, or "".
+std::string check_client_auth(const HostConfig& config, const UpstreamFiles& upstream) {
+  const auto is_set = [&](const char* option) {
+    const auto found = upstream.find(option);
+    return found != upstream.end() && !found->second.empty();
+  };
+  for (const ListenerConfig& listener : config.listeners) {
+    const ClientAuth auth = listener.uses_tls ? listener.tls.client_auth : ClientAuth::none;
+    if (is_set(upstream_relay_option) && auth != ClientAuth::required) {
+      return "listener '" + listener.name + "' admits clients without a certificate, and " +
+             upstream_relay_option +
+             " would lend them one; give it the security SASL_SSL, a client_ca and client_auth "
+             "\"required\"";
+    }
+    if (is_set(upstream_issuer_option) && auth == ClientAuth::none) {
+      return "listener '" + listener.name + "' asks for no client certificate, so " +
+             upstream_issuer_option + " has none to copy; give it TLS and a client_ca";
+    }
+  }
+  return {};
+}
+
 // A peer is believed about the principal of each request. Returns who else could be one, or "".
 std::string check_peer_ca(const HostConfig& config, const UpstreamFiles& upstream,
                           Credentials& all) {
@@ -173,6 +196,7 @@ bool AdminToken::matches(std::string_view candidate) const {
 std::expected<Credentials, std::string> read_credentials(const HostConfig& config,
                                                          const UpstreamFiles& upstream,
                                                          std::int64_t wall_ms) {
+  if (auto why = check_client_auth(config, upstream); !why.empty()) return std::unexpected(why);
   Credentials all;
   const auto read = [&](const std::string& user, const TlsConfig& files) {
     return read_certificate(user, files, wall_ms / 1000, all.warnings);

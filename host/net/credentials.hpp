@@ -49,9 +49,18 @@ struct Credentials {
 using UpstreamFiles = std::map<std::string, std::string>;
 inline constexpr const char* upstream_ca_option = "upstream.ssl.ca.location";
 inline constexpr const char* upstream_password_option = "upstream.sasl.password.file";
-inline constexpr std::array upstream_file_options{
-    upstream_ca_option, "upstream.ssl.certificate.location", "upstream.ssl.key.location",
-    upstream_password_option};
+inline constexpr const char* upstream_relay_option = "upstream.ssl.relay.certificate.location";
+inline constexpr const char* upstream_issuer_option = "upstream.ssl.issuer.certificate.location";
+inline constexpr std::array upstream_file_options{upstream_ca_option,
+                                                  "upstream.ssl.certificate.location",
+                                                  "upstream.ssl.key.location",
+                                                  upstream_password_option,
+                                                  upstream_relay_option,
+                                                  "upstream.ssl.relay.key.location",
+                                                  upstream_issuer_option,
+                                                  "upstream.ssl.issuer.key.location",
+                                                  "upstream.sasl.oauthbearer.client.secret.file",
+                                                  "upstream.sasl.oauthbearer.ca.location"};
 
 // An error names the listener and the file. A certificate that is not valid now is an error, and so
 // is a peer.ca that accepts the certificates of clients or of the upstream.

@@ -241,8 +241,9 @@ std::expected<Address, std::string> Listeners::bind(std::size_t listener, const 
   PortRole role{config.name, node, config.uses_sasl};
   if (config.uses_tls) {
     role.tls = [this, listener] { return credentials()->listeners[listener]->context; };
-    // An upstream never sees the certificate, so it would take the client for someone else.
-    role.certificate_names_client = !config.uses_sasl && !relays_;
+    // Without a copy of the certificate, an upstream would take the client for someone else.
+    const bool is_copied = !upstream_files_.at(upstream_issuer_option).empty();
+    role.certificate_names_client = !config.uses_sasl && (!relays_ || is_copied);
   }
   return server_->bind(address, std::move(role));
 }

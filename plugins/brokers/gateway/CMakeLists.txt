@@ -1,4 +1,5 @@
 find_package(Threads REQUIRED)
+find_library(RE2_LIBRARY re2 REQUIRED)
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 muster_add_plugin(gateway
@@ -6,4 +7,4 @@ muster_add_plugin(gateway
   VERSION 0.1.0
   LICENSE Apache-2.0
   SOURCES ${sources}
-  LIBRARIES muster_upstream muster_acls muster_base muster::protocol Threads::Threads)
+  LIBRARIES muster_upstream muster_acls muster_base muster::protocol Threads::Threads "${RE2_LIBRARY}")

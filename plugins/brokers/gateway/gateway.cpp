@@ -319,6 +319,7 @@ std::string Gateway::not_ready() const {
   const std::lock_guard lock(mutex_);
   if (!trouble_.empty()) return "the upstream is not available: " + trouble_;
   if (std::string why = broker_watch_.trouble(); !why.empty()) return why;
+  if (std::string why = upstream_.relay_trouble(); !why.empty()) return why;
   if (authorizer_)
     return authorizer_->ready() ? "" : "the upstream has not responded to DescribeAcls";
   return acls_.ready() ? "" : "there is no usable copy of the upstream's ACLs; see the log";

@@ -6,17 +6,24 @@ Settings Settings::read(const sdk::Options& options) {
   const auto duration_of = [&](std::string_view name) {
     return std::chrono::milliseconds(sdk::Int64Option(options, name)());
   };
-  return {Access::read(options, service_client_id), duration_of("upstream.metadata.interval.ms"),
-          duration_of("upstream.topic.deletion.delay.ms"), !upstream::cluster_name(options).empty(),
-          duration_of("upstream.verdict.lifetime.ms")};
+  Settings settings{
+      Access::read(options, service_client_id), duration_of("upstream.metadata.interval.ms"),
+      duration_of("upstream.topic.deletion.delay.ms"), !upstream::cluster_name(options).empty(),
+      duration_of("upstream.verdict.lifetime.ms")};
+  settings.relay_tls = RelayTlsSettings::read(options, settings.service);
+  if (settings.relay_tls.subjects && !client::uses_sasl(settings.service.protocol) &&
+      !AclSettings::read(options).asks) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                       "a copy of the ACLs cannot tell which user the upstream derives from a "
+                       "certificate; with the issuing CA, set upstream.authorization to ask");
+  }
+  return settings;
 }
 
 Secrets Settings::read_secrets() const {
   Secrets secrets{read_credentials(), nullptr};
   if (secrets.service.tls) {
-    secrets.relay_tls = std::make_shared<const client::TlsContext>(
-        service.tls.certificate.empty() ? *secrets.service.tls
-                                        : upstream::load_tls({.ca = service.tls.ca}));
+    secrets.relay_tls = std::make_shared<const RelayTls>(relay_tls, secrets.service);
   }
   return secrets;
 }

@@ -12,10 +12,16 @@
 #include <upstream/deployment.hpp>
 
 #include "acls/upstream_acls.hpp"
+#include "relay/relay_tls.hpp"
 
 namespace muster::gateway {
 
 inline constexpr auto gateway_options = upstream::access_options_and({
+    relay_certificate_option,
+    relay_key_option,
+    issuer_certificate_option,
+    issuer_key_option,
+    issuer_subjects_option,
     sdk::int_option("upstream.metadata.interval.ms")
         .by_default("5000")
         .range("50", "60000")
@@ -45,7 +51,7 @@ inline constexpr std::string_view service_client_id = upstream::gateway_client_i
 // What the files contain.
 struct Secrets {
   client::Credentials service;
-  std::shared_ptr<const client::TlsContext> relay_tls;  // null without TLS
+  std::shared_ptr<const RelayTls> relay_tls;  // null without TLS
 };
 
 // The functions throw sdk::Failure with a message that names the option or the file.
@@ -59,6 +65,7 @@ struct Settings : upstream::Access {
   std::chrono::milliseconds deletion_delay{};
   bool has_cluster_name = false;
   std::chrono::milliseconds verdict_lifetime{};
+  RelayTlsSettings relay_tls{};
 };
 
 }  // namespace muster::gateway

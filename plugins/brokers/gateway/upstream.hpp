@@ -33,9 +33,12 @@ class Upstream {
   // avoids it for a while, and `why` is logged, with a limit on the rate.
   virtual void connect_failed(const client::BrokerAddress& address, std::string_view why) = 0;
 
-  // The context for clients' connections, or null if the upstream does not use TLS. It never has
-  // Muster's own certificate. Ask for each connection, since a reload replaces it.
-  [[nodiscard]] virtual std::shared_ptr<const client::TlsContext> relay_tls() const = 0;
+  // The context for the connection of a client with this certificate, which is DER or empty. It is
+  // null if the upstream does not use TLS. After a failure, which is logged, close the client.
+  [[nodiscard]] virtual client::Result<std::shared_ptr<const client::TlsContext>> client_tls(
+      std::string_view /*certificate*/) {
+    return nullptr;
+  }
   [[nodiscard]] virtual bool uses_sasl() const = 0;
   // How long a connection may be idle before it needs a request, lest the broker close it.
   [[nodiscard]] virtual std::int64_t keep_alive_ms() const { return longest_keep_alive_ms; }

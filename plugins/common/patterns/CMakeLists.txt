@@ -1,4 +1,4 @@
-# Regular expressions in Kafka's dialect: a library that plugins link, and their only use of RE2.
+# Regular expressions in Kafka's dialect: a library that plugins link.
 find_path(RE2_INCLUDE re2/re2.h REQUIRED)
 find_library(RE2_LIBRARY re2 REQUIRED)
 

@@ -145,6 +145,9 @@ Result<void> Stream::start_tls(const TlsContext& context, const std::string& hos
   if (bio == nullptr) return fail(Cause::unreachable, "cannot start TLS: out of memory");
   SSL_set_bio(tls.get(), bio, bio);
   SSL_set_read_ahead(tls.get(), 1);
+  if (context.identity() && !context.identity()(tls.get())) {
+    return fail(Cause::settings, "OpenSSL refuses the issued certificate or its CA as too weak");
+  }
   if (context.role() == TlsRole::server) {
     SSL_set_accept_state(tls.get());
   } else if (expect_server(tls.get(), host, context.verifies_host_name())) {

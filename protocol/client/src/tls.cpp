@@ -224,6 +224,12 @@ Result<TlsContext> TlsContext::load(TlsRole role, const TlsFiles& files) {
   return context;
 }
 
+TlsContext TlsContext::presenting(Identity identity) const {
+  TlsContext other = *this;
+  other.identity_ = std::move(identity);
+  return other;
+}
+
 Result<std::shared_ptr<ReloadableTls>> ReloadableTls::load(TlsRole role, TlsFiles files) {
   auto context = TlsContext::load(role, files);
   if (!context) return std::unexpected(context.error());

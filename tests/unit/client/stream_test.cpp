@@ -2,11 +2,14 @@
 #include "support/paths.hpp"
 #include "support/scratch_folder.hpp"
 
+#include <client/issuer.hpp>
 #include <client/settings.hpp>
 #include <client/stream.hpp>
 
 #include <gmock/gmock.h>
 
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <sys/socket.h>
 
 #include <random>
@@ -55,6 +58,24 @@ struct Pair {
 };
 
 Pair plain_or_tls(bool tls) { return tls ? Pair(server_files(), {file("ca.pem")}) : Pair(); }
+
+TEST(Tls, AnIssuedCertificateHasTheOriginalsNamesAndLastsFiveMinutes) {
+  const auto issuer = CertificateIssuer::load(file("other-ca.pem"), file("other-ca.key")).value();
+  const TlsContext context = TlsContext::load(TlsRole::client, server_files()).value();
+  const TlsContext issued = issuer.issue(context, own_certificate(context)).value();
+  const std::shared_ptr<SSL> session(SSL_new(issued.native_handle()), SSL_free);
+  ASSERT_TRUE(issued.identity()(session.get()));
+  X509* const copy = SSL_get_certificate(session.get());
+  const X509* const original = SSL_CTX_get0_certificate(context.native_handle());
+  EXPECT_EQ(X509_subject_name_cmp(copy, original), 0);
+  EXPECT_NE(X509_issuer_name_cmp(copy, original), 0);
+  EXPECT_EQ(X509_check_ip_asc(copy, "127.0.0.1", 0), 1);
+  EXPECT_EQ(X509_check_ca(copy), 0);
+  EXPECT_EQ(X509_check_purpose(copy, X509_PURPOSE_SSL_SERVER, 0), 0);
+  std::time_t later = std::time(nullptr) + 301;
+  EXPECT_EQ(X509_cmp_time(X509_get0_notAfter(copy), &later), -1);
+  EXPECT_FALSE(issuer.issue(context, "no certificate"));
+}
 
 TEST(Tls, TheServersNameOrAddressIsVerified) {
   for (const char* host : {"localhost", "localhost.", "127.0.0.1"}) {

@@ -17,6 +17,13 @@ constexpr int dial_picks_max = 16;
 
 }  // namespace
 
+Dialer::Progress Dialer::start(std::string_view certificate) {
+  auto tls = upstream_.client_tls(certificate);
+  if (!tls) return Progress::failed;
+  tls_ = std::move(*tls);
+  return try_next();
+}
+
 Dialer::Progress Dialer::advance(std::uint32_t event) {
   if (phase_ == Phase::finding) return try_next();
   const client::Address& address = broker()->address;
@@ -28,8 +35,8 @@ Dialer::Progress Dialer::advance(std::uint32_t event) {
   }
   if (phase_ == Phase::handshaking) return handshake();
   auto ready = client::finish_connect(stream_.descriptor(), address);
-  if (const auto tls = ready ? upstream_.relay_tls() : nullptr) {
-    ready = stream_.start_tls(*tls, address.host);
+  if (ready && tls_) {
+    ready = stream_.start_tls(*tls_, address.host);
     watch_.set_timer(dial_handshake_timeout_ms);
   }
   if (!ready) return retry_after(ready.error().what);

@@ -22,7 +22,8 @@ class Dialer {
   Dialer(Upstream& upstream, std::int32_t node, sdk::Watch& watch, client::Stream& stream)
       : upstream_(upstream), node_(node), watch_(watch), stream_(stream) {}
 
-  [[nodiscard]] Progress start() { return try_next(); }
+  // `certificate` is the client's, as DER, or empty.
+  [[nodiscard]] Progress start(std::string_view certificate);
   // Call it for the watch's descriptor and timer events while the result is `waiting`.
   [[nodiscard]] Progress advance(std::uint32_t event);
   // The broker that was connected to.
@@ -42,6 +43,7 @@ class Dialer {
   std::int32_t node_;
   sdk::Watch& watch_;
   client::Stream& stream_;
+  std::shared_ptr<const client::TlsContext> tls_;  // null without TLS
   Phase phase_ = Phase::finding;
   std::vector<std::shared_ptr<const client::BrokerAddress>> tried_;
   std::size_t next_endpoint_ = 0;  // of the last broker in `tried_`

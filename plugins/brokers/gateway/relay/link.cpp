@@ -71,7 +71,8 @@ Link::Link(LinkContext& context, const sdk::Request& first)
     : context_(context),
       connection_(first.connection()),
       node_(first.node()),
-      listener_(first.listener()) {
+      listener_(first.listener()),
+      certificate_(sdk::as_text(first.client_certificate())) {
   watch_.emplace(context_.io,
                  [this](std::uint32_t event) { run([this, event] { on_event(event); }); });
 }
@@ -154,7 +155,7 @@ void Link::dial() {
   if (state_ != State::fresh) return;
   state_ = State::dialing;
   dialer_ = std::make_unique<Dialer>(context_.upstream, node_, *watch_, stream_);
-  on_dialed(dialer_->start());
+  on_dialed(dialer_->start(std::exchange(certificate_, {})));
 }
 
 void Link::relay(const Outgoing& request, sdk::Answer answer) {

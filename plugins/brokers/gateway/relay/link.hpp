@@ -107,6 +107,7 @@ class Link : public std::enable_shared_from_this<Link> {
   const std::uint64_t connection_;
   const std::int32_t node_;
   const std::string listener_;
+  std::string certificate_;  // the client's, until the link dials
 
   State state_ = State::fresh;
   std::unique_ptr<Dialer> dialer_;

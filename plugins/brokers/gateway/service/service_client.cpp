@@ -2,6 +2,7 @@
 
 #include <future>
 
+#include <base/threads.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
 
 #include "relay/apis.hpp"
@@ -12,6 +13,7 @@ namespace {
 // A broker learns of a change a little after the controller has acknowledged it.
 constexpr std::chrono::milliseconds topic_follow_up{500};
 constexpr std::chrono::milliseconds stale_routes_pause{500};
+constexpr std::int64_t relay_trial_pause_ms = 10'000;
 
 }  // namespace
 
@@ -43,7 +45,27 @@ ServiceClient::ServiceClient(const sdk::Host& host, const Settings& settings,
                                     "Calls as the service principal that the upstream throttled")),
       relay_tls_(std::move(secrets.relay_tls)),
       cluster_(cluster_config(settings, std::move(secrets.service))),
-      routes_(cluster_, std::move(hooks)) {}
+      routes_(cluster_, std::move(hooks)) {
+  settings.log_renewals(host);
+}
+
+void ServiceClient::stop() {
+  relay_trials_ = {};
+  cluster_.stop();
+}
+
+void ServiceClient::start_logging() {
+  logging_ = true;
+  const auto tls = current_relay_tls();
+  if (!tls || !tls->needs_trial()) return;
+  relay_trials_ =
+      base::start_periodic_thread(relay_trial_pause_ms, [this](const std::stop_token& stop) {
+        std::string trouble = relay_refusal(stop).value_or("");
+        if (!trouble.empty() && relay_trouble().empty()) host_.error(trouble);
+        const std::lock_guard lock(mutex_);
+        relay_trouble_ = std::move(trouble);
+      });
+}
 
 client::ClusterConfig ServiceClient::cluster_config(const Settings& settings,
                                                     client::Credentials credentials) {
@@ -125,9 +147,47 @@ void ServiceClient::connect_failed(const client::BrokerAddress& address, std::st
   routes_are_stale();
 }
 
-std::shared_ptr<const client::TlsContext> ServiceClient::relay_tls() const {
+std::shared_ptr<const RelayTls> ServiceClient::current_relay_tls() const {
   const std::lock_guard lock(mutex_);
   return relay_tls_;
+}
+
+client::Result<std::shared_ptr<const client::TlsContext>> ServiceClient::client_tls(
+    std::string_view certificate) {
+  const auto tls = current_relay_tls();
+  if (!tls) return nullptr;
+  auto context = tls->for_client(certificate);
+  if (context) return std::make_shared<const client::TlsContext>(std::move(*context));
+  if (refused_clients_log_.allows(host_.monotonic_us() / 1000)) {
+    host_.warn("closing a client's connection: ", context.error().what);
+  }
+  return std::unexpected(context.error());
+}
+
+std::shared_ptr<const client::TlsContext> ServiceClient::relay_tls() const {
+  const auto tls = current_relay_tls();
+  if (!tls) return nullptr;
+  auto context = tls->for_trial();
+  if (!context) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, context.error().what);
+  return std::make_shared<const client::TlsContext>(std::move(*context));
+}
+
+std::optional<std::string> ServiceClient::relay_refusal(const std::stop_token& stop) {
+  const auto tls = current_relay_tls();
+  const auto topology = routes_.topology();
+  if (!tls || !topology) return std::nullopt;
+  std::optional<std::string> refusal;
+  for (const auto& [node, broker] : topology->brokers) {
+    const auto tried = tls->try_at(broker.address);
+    if (tried || stop.stop_requested()) return std::nullopt;
+    if (tried.error().cause == client::Cause::settings) refusal = tried.error().what;
+  }
+  return refusal;
+}
+
+std::string ServiceClient::relay_trouble() const {
+  const std::lock_guard lock(mutex_);
+  return relay_trouble_;
 }
 
 void ServiceClient::saw_broker(std::int32_t node, std::string_view host, std::int32_t port) {

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <thread>
 
 #include <base/log_throttle.hpp>
 #include <client/cluster_routes.hpp>
@@ -23,12 +24,20 @@ class ServiceClient final : public Upstream {
   ServiceClient(const sdk::Host& host, const Settings& settings, client::Routes::Hooks hooks);
   ~ServiceClient() override { stop(); }
 
-  void stop() { cluster_.stop(); }
+  void stop();
   [[nodiscard]] client::Routes& routes() { return routes_; }
   // Blocks until the upstream has listed its brokers and topics, or has failed to.
   [[nodiscard]] client::Routes::Refresh refresh_and_wait();
-  // Until this is called, failures are only returned to the callers.
-  void start_logging() { logging_ = true; }
+  // Until this is called, failures are only returned to the callers. It also starts to repeat
+  // `relay_refusal` for `relay_trouble`, since certificates expire and truststores change.
+  void start_logging();
+  // The context for checks in a client's place, or null if the upstream does not use TLS.
+  [[nodiscard]] std::shared_ptr<const client::TlsContext> relay_tls() const;
+  // Blocks until a broker takes the TLS connection of a client. If none does and one refuses it,
+  // returns why.
+  [[nodiscard]] std::optional<std::string> relay_refusal(const std::stop_token& stop = {});
+  // The latest such refusal, or an empty string.
+  [[nodiscard]] std::string relay_trouble() const;
   void replace(Secrets secrets);
   void set_keep_alive_ms(std::int64_t interval_ms) { keep_alive_ms_ = interval_ms; }
   // Reports that a call went to the wrong leader or coordinator. The rate of refreshes is limited.
@@ -38,7 +47,8 @@ class ServiceClient final : public Upstream {
 
   [[nodiscard]] std::shared_ptr<const client::BrokerAddress> address_of(std::int32_t node) override;
   void connect_failed(const client::BrokerAddress& address, std::string_view why) override;
-  [[nodiscard]] std::shared_ptr<const client::TlsContext> relay_tls() const override;
+  [[nodiscard]] client::Result<std::shared_ptr<const client::TlsContext>> client_tls(
+      std::string_view certificate) override;
   [[nodiscard]] bool uses_sasl() const override { return uses_sasl_; }
   [[nodiscard]] std::int64_t keep_alive_ms() const override { return keep_alive_ms_; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override;
@@ -56,13 +66,16 @@ class ServiceClient final : public Upstream {
   void report_connect(const client::BrokerAddress& address, std::optional<std::string_view> why);
   void report_throttle(const client::BrokerAddress& address, const client::ClusterCall& call,
                        std::chrono::milliseconds time);
+  [[nodiscard]] std::shared_ptr<const RelayTls> current_relay_tls() const;
 
   const sdk::Host host_;
   const bool uses_sasl_;
   const sdk::Metric calls_, call_failures_, connect_failures_, throttled_calls_;
   base::LogThrottle throttle_log_{1, 60'000};
-  mutable std::mutex mutex_;  // guards relay_tls_
-  std::shared_ptr<const client::TlsContext> relay_tls_;
+  mutable std::mutex mutex_;  // guards the next two
+  std::shared_ptr<const RelayTls> relay_tls_;
+  std::string relay_trouble_;
+  base::LogThrottle refused_clients_log_{5, 10'000};
   std::atomic<std::int64_t> keep_alive_ms_{longest_keep_alive_ms};
   std::atomic<bool> logging_{false};
   std::atomic<bool> follow_up_due_{false};
@@ -74,6 +87,7 @@ class ServiceClient final : public Upstream {
   std::map<client::Address, Outage> outages_;  // only the service thread uses it
   client::Cluster cluster_;
   client::Routes routes_;
+  std::jthread relay_trials_;
 };
 
 }  // namespace muster::gateway

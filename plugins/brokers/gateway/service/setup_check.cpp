@@ -66,20 +66,6 @@ std::optional<std::string> plaintext_demand(const Settings& settings) {
   return std::nullopt;
 }
 
-// Returns a message if a broker that accepts Muster's certificate refuses clients without one.
-std::optional<std::string> certificate_demand(const ServiceClient& upstream,
-                                              const Settings& settings,
-                                              const client::Topology& topology) {
-  if (settings.service.tls.certificate.empty()) return std::nullopt;
-  const client::Address& broker = topology.brokers.begin()->second.address;
-  const auto connection = connect_as_client(upstream, broker);
-  if (connection || connection.error().cause != client::Cause::certificate) return std::nullopt;
-  return sdk::text(
-      "relayed clients cannot present a certificate, so the upstream's listener must "
-      "not require one (use ssl.client.auth=requested): ",
-      connection.error().what);
-}
-
 bool share_an_ip_address(const client::Address& one, const client::Address& other) {
   const auto first = client::resolve(one);
   const auto second = client::resolve(other);
@@ -137,7 +123,7 @@ client::Routes::Refresh first_contact(ServiceClient& upstream, const Settings& s
   client::Routes::Refresh contact = upstream.refresh_and_wait();
   std::optional<std::string> demand;
   if (contact) {
-    demand = certificate_demand(upstream, settings, **contact);
+    demand = upstream.relay_refusal();
   } else if (contact.error().sent && !upstream.uses_sasl()) {
     demand = login_demand(upstream, settings);
   } else if (contact.error().cause == client::Cause::unreachable && upstream.relay_tls()) {
@@ -149,7 +135,12 @@ client::Routes::Refresh first_contact(ServiceClient& upstream, const Settings& s
 
 void try_secrets(Upstream& upstream, const Secrets& secrets) {
   const auto broker = upstream.address_of(client::any_node);
-  if (broker) muster::upstream::try_credentials(secrets.service, broker->address);
+  if (!broker) return;
+  muster::upstream::try_credentials(secrets.service, broker->address);
+  if (!secrets.relay_tls) return;
+  const auto tried = secrets.relay_tls->try_at(broker->address);
+  if (tried || tried.error().cause != client::Cause::settings) return;
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT, tried.error().what);
 }
 
 std::optional<std::string> own_address(const sdk::Host& host, const Settings& settings) {

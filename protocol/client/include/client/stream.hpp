@@ -9,8 +9,6 @@
 #include <span>
 #include <vector>
 
-struct ssl_st;  // OpenSSL's SSL
-
 namespace muster::client {
 
 enum class IoStatus {

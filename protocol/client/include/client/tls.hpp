@@ -3,11 +3,13 @@
 
 #include <client/failure.hpp>
 
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
 
 struct ssl_ctx_st;  // OpenSSL's SSL_CTX
+struct ssl_st;      // OpenSSL's SSL
 
 namespace muster::client {
 
@@ -44,6 +46,9 @@ struct TlsFiles {
 // A cheap handle to an immutable context. Any thread may use it; each stream keeps its own alive.
 class TlsContext {
  public:
+  // Gives a new session its certificate and key. Returns false if it cannot.
+  using Identity = std::function<bool(ssl_st*)>;
+
   // Reads the files. A failure has Cause::settings and names the file.
   [[nodiscard]] static Result<TlsContext> load(TlsRole role, const TlsFiles& files);
 
@@ -52,10 +57,16 @@ class TlsContext {
   // Borrowed. Call SSL_CTX_up_ref before handing it to an owner such as asio::ssl::context.
   [[nodiscard]] ssl_ctx_st* native_handle() const { return context_.get(); }
 
+  // The same context for streams with another certificate, which is far cheaper than a new one.
+  [[nodiscard]] TlsContext presenting(Identity identity) const;
+  // Empty unless `presenting` made this handle.
+  [[nodiscard]] const Identity& identity() const { return identity_; }
+
  private:
   TlsContext() = default;
 
   std::shared_ptr<ssl_ctx_st> context_;
+  Identity identity_;
   TlsRole role_ = TlsRole::client;
   bool verify_host_name_ = true;
 };

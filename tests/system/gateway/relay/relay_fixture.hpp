@@ -59,7 +59,6 @@ struct FakeUpstream : Upstream {
   void connect_failed(const client::BrokerAddress& address, std::string_view why) override {
     failures.emplace(address.node, why);
   }
-  std::shared_ptr<const client::TlsContext> relay_tls() const override { return nullptr; }
   bool uses_sasl() const override { return sasl; }
   std::int64_t keep_alive_ms() const override { return keep_alive_interval_ms; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override {

@@ -116,7 +116,6 @@ class FakeUpstream final : public gateway::Upstream {
 
   std::shared_ptr<const client::BrokerAddress> address_of(std::int32_t) override { return {}; }
   void connect_failed(const client::BrokerAddress&, std::string_view) override {}
-  std::shared_ptr<const client::TlsContext> relay_tls() const override { return {}; }
   bool uses_sasl() const override { return true; }
   void saw_broker(std::int32_t, std::string_view, std::int32_t) override {}
   void topics_changed() override {}
