@@ -51,6 +51,7 @@ stop_kafka
 "$here/lag.sh"
 "$here/console.sh"
 "$here/gateway.sh"
+"$here/gateway.sh" tls
 "$here/cluster.sh"
 
 python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter 'uniform.*homogeneous.*members 10000 --topics 1000'

@@ -6,8 +6,12 @@
 
 #include <cstdint>
 #include <deque>
+#include <memory>
+#include <span>
 #include <stdexcept>
 #include <string>
+
+struct ssl_st;  // OpenSSL's SSL
 
 namespace muster::bench {
 
@@ -26,7 +30,8 @@ Response read_answer(protocol::Bytes body, std::int16_t version) {
 
 class KafkaConnection {
  public:
-  KafkaConnection(const std::string& host, std::uint16_t port);
+  // With `tls`, the server's certificate is not checked, and a write can raise SIGPIPE.
+  KafkaConnection(const std::string& host, std::uint16_t port, bool tls = false);
   ~KafkaConnection();
   KafkaConnection(KafkaConnection&& other) noexcept;
   KafkaConnection(const KafkaConnection&) = delete;
@@ -50,6 +55,10 @@ class KafkaConnection {
     return correlation_;
   }
   void send_all(const protocol::Buffer& bytes);
+  // Blocks for at least one byte, and returns how many it has read.
+  std::size_t read_some(std::span<std::uint8_t> into);
+  // Whether TLS holds bytes that the socket no longer shows.
+  [[nodiscard]] bool has_buffered() const;
   // Blocks for one whole response frame; `body_of` skips its header.
   protocol::Buffer receive();
 
@@ -65,7 +74,10 @@ class KafkaConnection {
   }
 
  private:
+  void read_exactly(std::span<std::uint8_t> into);
+
   int socket_ = -1;
+  std::shared_ptr<ssl_st> tls_;
   std::int32_t correlation_ = 0;
 };
 

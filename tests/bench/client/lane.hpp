@@ -19,7 +19,8 @@ namespace muster::bench {
 
 class Lane {
  public:
-  Lane(const std::string& host, std::uint16_t port) : connection_(host, port), in_(64u << 10) {}
+  Lane(const std::string& host, std::uint16_t port, bool tls = false)
+      : connection_(host, port, tls), in_(64u << 10) {}
 
   KafkaConnection& connection() { return connection_; }
   std::size_t under_way() const { return sent_.size(); }
@@ -33,9 +34,15 @@ class Lane {
   // Reads what there is; take(frame, sent_at) for every whole answer, without its length.
   template <class Take>
   int receive(Take take) {
-    const ssize_t got = ::recv(connection_.socket(), in_.data() + have_, in_.size() - have_, 0);
-    if (got <= 0) throw ConnectionError("the server closed the connection");
-    have_ += static_cast<std::size_t>(got);
+    int answers = read_once(take);
+    while (connection_.has_buffered()) answers += read_once(take);
+    return answers;
+  }
+
+ private:
+  template <class Take>
+  int read_once(Take& take) {
+    have_ += connection_.read_some(std::span(in_).subspan(have_));
     std::size_t at = 0;
     int answers = 0;
     std::size_t size = 0;
@@ -55,7 +62,6 @@ class Lane {
     return answers;
   }
 
- private:
   static std::size_t frame_size(const std::uint8_t* p) {
     return std::size_t{p[0]} << 24 | std::size_t{p[1]} << 16 | std::size_t{p[2]} << 8 | p[3];
   }

@@ -1,12 +1,14 @@
 // Compares three paths to one broker on loopback: direct, through HAProxy and through Muster.
 //
 //   gateway_load BROKER_PORT HAPROXY_PORT HAPROXY_PID MUSTER_PORT MUSTER_PID MEGABYTES CLIENTS
+//   [tls]
 //
 // The paths take turns in short rounds, so that a change in the machine's load affects them alike.
 #include "client/lane.hpp"
 #include "client/setting_up.hpp"
 
 #include <array>
+#include <csignal>
 #include <cstdio>
 #include <ctime>
 #include <exception>
@@ -31,6 +33,7 @@ constexpr std::int16_t fetch_version = 16;
 struct Path {
   std::uint16_t port = 0;
   int pid = 0;  // of the proxy, or 0
+  bool tls = false;
 };
 using Paths = std::array<Path, 3>;  // direct, HAProxy, Muster
 using Figures = std::array<double, 3>;
@@ -74,7 +77,7 @@ struct Exchange {
 // A topic of one partition that starts with 2 MiB in batches of 1 KiB.
 class Topic {
  public:
-  explicit Topic(std::uint16_t port) : control_(loopback, port) {
+  explicit Topic(const Path& path) : control_(loopback, path.port, path.tls) {
     create_topic(control_, name_, 1);
     const protocol::Buffer batch = random_batch(1);
     for (int i = 0; i < 2048; ++i) produce_when_led(control_, name_, 0, batch);
@@ -111,7 +114,7 @@ class Topic {
 void compare_latency(const Paths& paths, const char* what, const Exchange& exchange) {
   std::vector<KafkaConnection> connections;
   connections.reserve(paths.size());
-  for (const Path& path : paths) connections.emplace_back(loopback, path.port);
+  for (const Path& path : paths) connections.emplace_back(loopback, path.port, path.tls);
   std::array<std::vector<double>, 3> samples;
   for (int round = 0; round < 10 * rounds; ++round) {
     for (std::size_t path = 0; path < paths.size(); ++path) {
@@ -150,7 +153,7 @@ double move_bytes(std::vector<Lane>& lanes, const Exchange& exchange, double byt
 }
 
 void compare_cpu(const Paths& paths, bool is_fetch, int kib, double megabytes) {
-  Topic topic(paths[0].port);
+  Topic topic(paths[0]);
   const Exchange exchange = is_fetch ? topic.fetch(kib) : topic.produce(kib);
   std::array<std::vector<Lane>, 3> lanes;
   Figures gb{};
@@ -158,7 +161,9 @@ void compare_cpu(const Paths& paths, bool is_fetch, int kib, double megabytes) {
   Figures cpu{};
   for (int round = 0; round < rounds; ++round) {
     for (std::size_t path = 0; path < paths.size(); ++path) {
-      while (lanes.at(path).size() < 4) lanes.at(path).emplace_back(loopback, paths.at(path).port);
+      while (lanes.at(path).size() < 4) {
+        lanes.at(path).emplace_back(loopback, paths.at(path).port, paths.at(path).tls);
+      }
       const auto start = Clock::now();
       const double before = cpu_ms(paths.at(path).pid);
       gb.at(path) += move_bytes(lanes.at(path), exchange, megabytes * 1e6 / rounds) / 1e9;
@@ -182,7 +187,7 @@ double resident_with_clients(const Path& path, Topic& topic, int clients) {
   std::vector<KafkaConnection> connections;
   connections.reserve(static_cast<std::size_t>(clients));
   for (int i = 0; i < clients; ++i) {
-    produce.run(connections.emplace_back(loopback, path.port));
+    produce.run(connections.emplace_back(loopback, path.port, path.tls));
     fetch.run(connections.back());
   }
   return resident_mb(path.pid);
@@ -193,7 +198,7 @@ double growth_with_slow_readers(const Path& path, const Exchange& fetch) {
   const double before = resident_mb(path.pid);
   std::vector<KafkaConnection> readers;
   while (readers.size() < 10) {
-    readers.emplace_back(loopback, path.port);
+    readers.emplace_back(loopback, path.port, path.tls);
     for (int i = 0; i < 500; ++i) readers.back().send_all(fetch.frame);
   }
   double peak = before;
@@ -206,7 +211,7 @@ double growth_with_slow_readers(const Path& path, const Exchange& fetch) {
 }
 
 void compare(const Paths& paths, double megabytes, int clients) {
-  Topic topic(paths[0].port);
+  Topic topic(paths[0]);
   // This comes first, while the proxies have no freed memory to reuse.
   const double haproxy_growth = growth_with_slow_readers(paths[1], topic.fetch(1024));
   std::printf("memory for 10 slow readers: HAProxy %.1f MB, Muster %.1f MB\n", haproxy_growth,
@@ -226,12 +231,14 @@ void compare(const Paths& paths, double megabytes, int clients) {
 }  // namespace muster::bench
 
 int main(int argc, char** argv) try {
-  if (argc != 8) throw std::runtime_error("expected 7 arguments; run tests/bench/gateway.sh");
+  const bool tls = argc == 9 && std::string_view(argv[8]) == "tls";
+  if (argc != 8 && !tls) throw std::runtime_error("wrong arguments; run tests/bench/gateway.sh");
+  std::signal(SIGPIPE, SIG_IGN);
   const auto port = [argv](int index) {
     return static_cast<std::uint16_t>(std::stoi(argv[index]));
   };
   muster::bench::compare(
-      {{{port(1), 0}, {port(2), std::stoi(argv[3])}, {port(4), std::stoi(argv[5])}}},
+      {{{port(1), 0, tls}, {port(2), std::stoi(argv[3]), tls}, {port(4), std::stoi(argv[5]), tls}}},
       std::stod(argv[6]), std::stoi(argv[7]));
   return 0;
 } catch (const std::exception& failure) {
