@@ -116,7 +116,8 @@ TEST_F(Placeholder, FencesACommitThatEndsWithAnyRetriableErrorOfTheUpstream) {
     const auto id = commit(orders0, 2);
     settle();
     EXPECT_EQ(commit_errors(id), about_the_request.contains(error) ? Errors{error} : unavailable);
-    EXPECT_EQ(group().member == member, about_the_request.contains(error));
+    const bool was_unsent = error == Error::throttling_quota_exceeded;
+    EXPECT_EQ(group().member == member, about_the_request.contains(error) || was_unsent);
   }
 }
 
