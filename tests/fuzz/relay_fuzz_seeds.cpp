@@ -13,6 +13,7 @@
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/messages/read_share_group_state_summary_response.hpp>
 
 namespace muster::protocol::relay_fuzz_seeds {
 
@@ -42,6 +43,7 @@ void write_probes(const std::filesystem::path& folder) {
   };
   write(3, 3, Buffer(7));
   write(6, 3, Buffer(10));
+  write(9, 4, encode_message(ReadShareGroupStateSummaryResponse{{{Uuid{}, {{0, 3}}}}}, 0));
   write(4, 5, Buffer(7));
   write(8, 3, encode_message(OffsetFetchResponse{.groups = {{"name"}}}, 8));
   write(10, 3, encode_message(DescribeConfigsResponse{0, {{0, {}, 32, "name"}}}, 4));

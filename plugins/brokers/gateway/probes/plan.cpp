@@ -22,6 +22,8 @@
 #include <muster/protocol/messages/offset_delete_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/read_share_group_state_summary_request.hpp>
+#include <muster/protocol/messages/read_share_group_state_summary_response.hpp>
 
 namespace muster::gateway::probes {
 
@@ -36,6 +38,7 @@ enum class Plan::Kind : std::uint8_t {
   all_topics,
   topic_create,
   cluster,
+  cluster_action,
   cluster_describe_configs,
 };
 
@@ -51,7 +54,7 @@ using Names = std::vector<std::string_view>;
 constexpr std::string_view invented_name = "muster-probe";
 constexpr std::int8_t broker_config_type = 4, group_config_type = 32;
 
-// Kafka 3.1 has all of these versions.
+// Every upstream that has these APIs has these versions.
 constexpr std::int16_t version_for(std::int16_t api_key) {
   switch (api_key) {
     case protocol::HeartbeatRequest::api_key:
@@ -102,6 +105,9 @@ std::optional<Kind> kind_for(const Question& question, const Facts& facts) {
       return facts.has_topic && facts.has_topic(question.name) ? Kind::all_topics
                                                                : Kind::named_topics;
     case Resource::cluster:
+      // The cluster's bits are empty without DESCRIBE, which this right does not imply.
+      if (operation == Operation::cluster_action && facts.has_group_configs)
+        return Kind::cluster_action;
       return operation == Operation::describe_configs ? Kind::cluster_describe_configs
                                                       : Kind::cluster;
     case Resource::transactional_id:
@@ -173,6 +179,10 @@ Probe probe_for(Kind kind, const Names& names) {
     case Kind::cluster:
       return probe_of(
           protocol::DescribeClusterRequest{.include_cluster_authorized_operations = true});
+    // No topic has the id zero.
+    case Kind::cluster_action:
+      return probe_of(protocol::ReadShareGroupStateSummaryRequest{invented_name,
+                                                                  {{protocol::Uuid{}, {{0, -1}}}}});
     case Kind::cluster_describe_configs: return configs_probe(broker_config_type, {""});
   }
   std::unreachable();
@@ -231,6 +241,14 @@ Results topic_results(protocol::Bytes body, bool lists_all) {
   return results;
 }
 
+Results share_state_result(protocol::Bytes body) {
+  const auto response = decoded<protocol::ReadShareGroupStateSummaryResponse>(body);
+  if (!response || response->results.size() != 1) return {};
+  const auto& partitions = response->results.front().partitions;
+  return partitions.size() == 1 ? Results{.others = {Error{partitions.front().error_code}}}
+                                : Results{};
+}
+
 Results results_in(Kind kind, protocol::Bytes body) {
   using Fetched = protocol::OffsetFetchResponse;
   using Altered = protocol::IncrementalAlterConfigsResponse;
@@ -254,6 +272,7 @@ Results results_in(Kind kind, protocol::Bytes body) {
       if (!response) return {};
       return {.others = {Error{response->error_code}, response->cluster_authorized_operations}};
     }
+    case Kind::cluster_action: return share_state_result(body);
     case Kind::cluster_describe_configs: return {.others = config_results(body).of("")};
   }
   std::unreachable();
@@ -306,6 +325,8 @@ Verdict verdict_of(Kind kind, Operation operation, Result result) {
       return by_code(error, topic_authorization_failed, {topic_already_exists, invalid_partitions});
     case Kind::cluster:
       return error == none ? by_bit(result.operations, operation) : Verdict::unknown;
+    case Kind::cluster_action:
+      return by_coordinator_code(error, cluster_authorization_failed, {unknown_topic_or_partition});
     case Kind::cluster_describe_configs:
       return by_code(error, cluster_authorization_failed, {none});
   }

@@ -39,7 +39,7 @@ struct Probe {
 // What is known of the upstream.
 struct Facts {
   // Without group configs, DESCRIBE on a group stands for DESCRIBE_CONFIGS, and DELETE for
-  // ALTER_CONFIGS.
+  // ALTER_CONFIGS. Such an upstream has no share coordinator to ask about CLUSTER_ACTION either.
   bool has_group_configs = true;
   // Optional. A large set of topics that exist is probed by listing all topics.
   std::function<bool(std::string_view topic)> has_topic{};

@@ -14,6 +14,7 @@
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/offset_delete_response.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/read_share_group_state_summary_response.hpp>
 
 namespace muster::gateway::probes_test {
 
@@ -43,6 +44,8 @@ protocol::Buffer response_to(const client::Call& call, std::string_view name, st
       return body(protocol::DescribeConfigsResponse{0, {{error, {}, 0, name}}});
     case api::incremental_alter_configs:
       return body(protocol::IncrementalAlterConfigsResponse{0, {{error, {}, 0, name}}});
+    case api::read_share_group_state_summary:
+      return body(protocol::ReadShareGroupStateSummaryResponse{{{protocol::Uuid{}, {{0, error}}}}});
     case api::end_txn: return body(protocol::EndTxnResponse{0, error});
     case api::metadata: return body(listing(name, error, all_operations));
     case api::create_topics: return body(protocol::CreateTopicsResponse{0, {{name, {}, error}}});
@@ -69,6 +72,7 @@ std::vector<Row> rows() {
           {{Operation::read, Resource::topic, "n"}, {0, 3, 17}, 29},
           {{Operation::create, Resource::topic, "n"}, {36, 37}, 29},
           {{Operation::describe, Resource::cluster, ""}, {0}, std::nullopt},
+          {{Operation::cluster_action, Resource::cluster, ""}, {3, 14, 15, 16}, 31},
           {{Operation::describe_configs, Resource::cluster, ""}, {0}, 31}};
 }
 
