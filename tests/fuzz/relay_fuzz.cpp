@@ -152,6 +152,13 @@ void read_probe(std::uint8_t operation, std::uint8_t type, Bytes response) {
           protocol::as_text(response).contains("name"));
   plan.read(0, {});
   require(plan.verdicts().at(0) == probes::Verdict::unknown);
+  probes::Plan hidden({{sdk::Operation::read, sdk::Resource::topic, "name"}});
+  const protocol::MetadataResponse refusal{.brokers = {{}}, .topics = {{29, "name"}}};
+  hidden.read(0, protocol::encode_message(refusal, 12));
+  require(hidden.extend());
+  hidden.read(1, response);
+  require(hidden.verdicts().at(0) == probes::Verdict::unknown ||
+          protocol::as_text(response).contains("name"));
   require(!probes::has_group_configs(response) || protocol::as_text(response).contains("muster"));
   require(!probes::confirms_login(response) ||
           protocol::decode<protocol::MetadataResponse>(response, 12));

@@ -44,6 +44,9 @@ void write_probes(const std::filesystem::path& folder) {
   write(3, 3, Buffer(7));
   write(6, 3, Buffer(10));
   write(9, 4, encode_message(ReadShareGroupStateSummaryResponse{{{Uuid{}, {{0, 3}}}}}, 0));
+  write(
+      8, 2,
+      encode_message(FetchResponse{.responses = {{.topic = "name", .partitions = {{0, 3}}}}}, 12));
   write(4, 5, Buffer(7));
   write(8, 3, encode_message(OffsetFetchResponse{.groups = {{"name"}}}, 8));
   write(10, 3, encode_message(DescribeConfigsResponse{0, {{0, {}, 32, "name"}}}, 4));

@@ -17,6 +17,7 @@ struct Inquiry {
   std::move_only_function<void(std::span<const Verdict>)> done;
   bool is_refresh = false;  // no request waits for the verdicts
   std::optional<std::string> client_id{};
+  std::size_t sent = 0;  // of the plan's probes
 };
 
 }  // namespace muster::gateway::probes

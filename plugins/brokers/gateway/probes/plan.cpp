@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
@@ -12,6 +13,8 @@
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/end_txn_request.hpp>
 #include <muster/protocol/messages/end_txn_response.hpp>
+#include <muster/protocol/messages/fetch_request.hpp>
+#include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_request.hpp>
@@ -36,6 +39,7 @@ enum class Plan::Kind : std::uint8_t {
   transaction_write,
   named_topics,
   all_topics,
+  topic_read,
   topic_create,
   cluster,
   cluster_action,
@@ -62,6 +66,7 @@ constexpr std::int16_t version_for(std::int16_t api_key) {
     case protocol::OffsetFetchRequest::api_key: return 8;
     case protocol::IncrementalAlterConfigsRequest::api_key: return 1;
     case protocol::EndTxnRequest::api_key: return 3;
+    case protocol::FetchRequest::api_key:
     case protocol::MetadataRequest::api_key: return 12;
     case protocol::CreateTopicsRequest::api_key: return 7;
     default: return 0;
@@ -171,6 +176,14 @@ Probe probe_for(Kind kind, const Names& names) {
       return probe_of(protocol::EndTxnRequest{names.front(), INT64_MAX});
     case Kind::named_topics: return topics_probe(&names);
     case Kind::all_topics: return topics_probe(nullptr);
+    // A broker that throttles the client's fetches would delay this one, so Metadata comes first.
+    case Kind::topic_read: {
+      protocol::FetchRequest request;
+      for (const std::string_view name : names) {
+        request.topics.push_back({.topic = name, .partitions = {{.partition = INT32_MAX}}});
+      }
+      return probe_of(request);
+    }
     case Kind::topic_create: {
       protocol::CreateTopicsRequest request{.timeout_ms = 5'000, .validate_only = true};
       for (const std::string_view name : names) request.topics.push_back({name, 0, -1});
@@ -241,6 +254,16 @@ Results topic_results(protocol::Bytes body, bool lists_all) {
   return results;
 }
 
+Results fetch_results(protocol::Bytes body) {
+  Results results;
+  const auto response = decoded<protocol::FetchResponse>(body);
+  if (!response || response->error_code != 0) return results;
+  for (const auto& topic : response->responses) {
+    for (const auto& partition : topic.partitions) results.add(topic.topic, partition.error_code);
+  }
+  return results;
+}
+
 Results share_state_result(protocol::Bytes body) {
   const auto response = decoded<protocol::ReadShareGroupStateSummaryResponse>(body);
   if (!response || response->results.size() != 1) return {};
@@ -265,6 +288,7 @@ Results results_in(Kind kind, protocol::Bytes body) {
     case Kind::transaction_write: return single_result<protocol::EndTxnResponse>(body);
     case Kind::named_topics:
     case Kind::all_topics: return topic_results(body, kind == Kind::all_topics);
+    case Kind::topic_read: return fetch_results(body);
     case Kind::topic_create:
       return named_results(body, &Created::topics, &Created::CreatableTopicResult::name);
     case Kind::cluster: {
@@ -321,6 +345,8 @@ Verdict verdict_of(Kind kind, Operation operation, Result result) {
       if (seen != Verdict::allowed || operation == Operation::describe) return seen;
       return by_bit(result.operations, operation);
     }
+    case Kind::topic_read:
+      return by_code(error, topic_authorization_failed, {unknown_topic_or_partition});
     case Kind::topic_create:
       return by_code(error, topic_authorization_failed, {topic_already_exists, invalid_partitions});
     case Kind::cluster:
@@ -381,8 +407,20 @@ void Plan::read(std::size_t probe, protocol::Bytes response) {
   const Results results = results_in(subject.kind, response);
   for (const std::size_t at : subject.questions) {
     const Question& question = questions_[at];
-    verdicts_[at] = verdict_of(subject.kind, question.operation, results.of(question.name));
+    const Result result = results.of(question.name);
+    verdicts_[at] = verdict_of(subject.kind, question.operation, result);
+    const bool is_hidden =
+        (subject.kind == Kind::named_topics || subject.kind == Kind::all_topics) &&
+        result.error == Error::topic_authorization_failed;
+    if (is_hidden && question.operation == Operation::read) hidden_reads_.push_back(at);
   }
+}
+
+bool Plan::extend() {
+  if (hidden_reads_.empty()) return false;
+  for (const std::size_t at : hidden_reads_) verdicts_[at] = Verdict::unknown;
+  add_probes(Kind::topic_read, std::exchange(hidden_reads_, {}));
+  return true;
 }
 
 Probe group_configs_probe() { return configs_probe(group_config_type, {invented_name}); }

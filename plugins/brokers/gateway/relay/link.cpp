@@ -237,12 +237,14 @@ void Link::send_inquiries() {
 
 void Link::send_inquiry(const std::shared_ptr<probes::Inquiry>& inquiry) {
   const std::vector<probes::Probe>& all = inquiry->plan.probes();
-  for (std::size_t at = 0; at < all.size() && state_ != State::ended; ++at) {
+  while (inquiry->sent < all.size() && state_ != State::ended) {
+    const std::size_t at = inquiry->sent++;
     context_.probes_sent.add(1);
     send_probe(all[at], inquiry->client_id, [this, inquiry, at](sdk::Bytes body) {
       probes::Plan& plan = inquiry->plan;
       plan.read(at, body);
       if (at + 1 != plan.probes().size()) return;
+      if (plan.extend()) return inquiries_.push_back(std::move(*inquiry));
       const auto unknown = std::ranges::count(plan.verdicts(), probes::Verdict::unknown);
       context_.unknown_verdicts.add(static_cast<double>(unknown));
       inquiry->done(plan.verdicts());

@@ -8,6 +8,7 @@
 #include <muster/protocol/messages/describe_cluster_response.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/end_txn_response.hpp>
+#include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -167,8 +168,9 @@ TEST(Probes, ARightThatNoProbeShowsIsDenied) {
 
 class RelayedProbes : public RelayFixture {
  protected:
-  void ask() {
-    Plan plan({{Operation::read, Resource::group, "a"}, {Operation::read, Resource::group, "b"}});
+  void ask(std::vector<Question> questions = {{Operation::read, Resource::group, "a"},
+                                              {Operation::read, Resource::group, "b"}}) {
+    Plan plan(std::move(questions));
     relay->ask(sdk::Request(&next), {std::move(plan), [this](std::span<const Verdict> given) {
                                        verdicts.assign(given.begin(), given.end());
                                      }});
@@ -192,6 +194,22 @@ TEST_F(RelayedProbes, OpenTheConnectionAndShareItWithTheClientsRequests) {
   end.respond(end.receive(), protocol::Buffer{0, 0});
   EXPECT_EQ(finished(relayed), Kind::body);
   EXPECT_EQ(verdicts, (Verdicts{Verdict::allowed, Verdict::denied}));
+}
+
+TEST_F(RelayedProbes, AFetchDecidesReadOnATopicThatMayNotBeDescribed) {
+  std::optional<BrokerEnd> end;
+  for (std::int16_t error = -1; error < 140; ++error) {
+    ask({{Operation::read, Resource::topic, "t"}, {Operation::describe, Resource::topic, "t"}});
+    if (!end) end.emplace(host, broker);
+    end->respond(end->receive(), encoded(listing("t", 29, INT32_MIN), 12));
+    const BrokerEnd::Received probe = end->receive();
+    ASSERT_EQ(probe.api_key, api::fetch);
+    const protocol::FetchResponse response{
+        .responses = {{.topic = "t", .partitions = {{INT32_MAX, error}}}}};
+    end->respond(probe, encoded(response, probe.version));
+    const Verdict otherwise = error == 29 ? Verdict::denied : Verdict::unknown;
+    EXPECT_EQ(verdicts, (Verdicts{error == 3 ? Verdict::allowed : otherwise, Verdict::denied}));
+  }
 }
 
 TEST_F(RelayedProbes, GiveNoVerdictIfTheBrokerClosesOrStaysSilent) {
