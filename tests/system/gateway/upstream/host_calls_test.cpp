@@ -229,6 +229,11 @@ TEST_F(HostCalls, TheCommandLineGetsVersionsWhileTheUpstreamIsDown) {
 }
 
 TEST_F(HostCalls, OnlyTheGroupCoordinatorIsLookedUpInAClientsName) {
+  ASSERT_TRUE(eventually([&] {
+    return std::ranges::any_of(gateway.observed().log, [](const std::string& line) {
+      return line.contains("the upstream has no authorizer");
+    });
+  }));
   const HostedGateway::Caller alice{.principal = "User:alice"};
   EXPECT_FALSE(gateway.send(beat, 4, alice).get());
   protocol::FindCoordinatorRequest find{.key = "g"};
