@@ -296,4 +296,10 @@ std::vector<std::uint8_t> Stream::peer_certificate() const {
   return der;
 }
 
+std::string_view Stream::server_name() const {
+  const char* const name =
+      tls_ ? SSL_get_servername(tls_.get(), TLSEXT_NAMETYPE_host_name) : nullptr;
+  return name == nullptr ? "" : name;
+}
+
 }  // namespace muster::client

@@ -64,6 +64,8 @@ class Stream {
   [[nodiscard]] std::optional<std::string> peer_subject() const;
   // That certificate as DER, or nothing.
   [[nodiscard]] std::vector<std::uint8_t> peer_certificate() const;
+  // The host name that the client sent in its handshake (SNI), or an empty string.
+  [[nodiscard]] std::string_view server_name() const;
   [[nodiscard]] bool is_tls() const { return tls_ != nullptr; }
   [[nodiscard]] int descriptor() const { return descriptor_; }
 
