@@ -64,6 +64,8 @@ void ConfigReader::apply_kafka_listeners(const std::string& text, const Origin& 
       listener.uses_sasl = former->uses_sasl;
       listener.tls = former->tls;
       listener.node_ports = former->node_ports;
+      listener.node_hosts = former->node_hosts;
+      listener.proxy_protocol_from = former->proxy_protocol_from;
       for (const std::string_view key : listener_keys) {
         const auto given =
             origins.find(listener_setting(static_cast<std::size_t>(former - before.begin()), key));

@@ -194,7 +194,7 @@ void ConfigReader::read_listener(std::size_t index, const TomlNode& node) {
     const bool is_key = std::ranges::count(keys, key) != 0;
     if (is_key && value.kind == Kind::string) {
       apply_listener(index, key, value.text, value.origin);
-    } else if (key == "node_ports" && is_string_list(value)) {
+    } else if ((key == "node_ports" || key == "proxy_protocol_from") && is_string_list(value)) {
       apply_listener(index, key, join_list(texts_of(value)), value.origin);
     } else if (is_key && value.kind != Kind::table) {
       fail(value.origin,

@@ -239,7 +239,8 @@ void ConfigReader::check_listener_security(std::size_t index) {
   };
   const std::string protocol = listener_text(listener, "security");
   if (!listener.uses_tls) {
-    for (const std::string_view key : {"certificate", "key", "client_ca", "client_auth"}) {
+    for (const std::string_view key :
+         {"certificate", "key", "client_ca", "client_auth", "node_hosts"}) {
       if (listener_text(listener, key) == listener_text({}, key)) continue;
       return complain(key, "has '" + std::string(key) + "', but uses " + protocol +
                                "; set its 'security' to SSL or SASL_SSL");
@@ -252,6 +253,14 @@ void ConfigReader::check_listener_security(std::size_t index) {
     complain("client_auth",
              "asks for client certificates, which needs its 'client_ca', or Kafka's "
              "ssl.truststore.location with ssl.truststore.type=PEM");
+  } else if (!listener.node_hosts.empty() && !listener.node_ports.empty()) {
+    complain(
+        "node_ports",
+        "has 'node_ports', but its 'node_hosts' puts all nodes on one port; remove one of them");
+  } else if (const auto node = node_of_host(listener.node_hosts, listener.advertised.host)) {
+    complain("advertised", "advertises " + listener.advertised.host +
+                               ", which its 'node_hosts' gives to node " + std::to_string(*node) +
+                               "; choose another name for bootstrapping");
   }
 }
 

@@ -2,6 +2,7 @@
 // Owner: host/config. What each setting means: docs/options.md.
 #pragma once
 
+#include "config/ip_range.hpp"
 #include "config/request_limits.hpp"
 
 #include <cstdint>
@@ -80,6 +81,8 @@ struct ListenerConfig {
   bool uses_sasl = false;
   TlsConfig tls = {};
   std::vector<NodePortRange> node_ports = {};
+  std::string node_hosts = {};  // in lower case; empty if each node has its own port
+  std::vector<IpRange> proxy_protocol_from = {};
 
   friend bool operator==(const ListenerConfig&, const ListenerConfig&) = default;
 };

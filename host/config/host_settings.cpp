@@ -260,10 +260,18 @@ constexpr Setting settings[] = {
     {"listener.name", string, 0, 0, "PLAINTEXT",
      "Name of the listener. The default is its security protocol.",
      set_first_listener<listener_key("name")>},
+    {"listener.node_hosts", string, 0, 0, "",
+     "Host name for upstream nodes, as in b{node}.kafka.example.com. If set, all nodes share the "
+     "listener's port, and the name in the TLS handshake selects the node.",
+     set_first_listener<listener_key("node_hosts")>},
     {"listener.node_ports", string, 0, 0, "",
      "Ports for upstream nodes, as in 1001-1010:9101,2000:9200. Any other node gets the listener's "
      "port + 1 + its id.",
      set_first_listener<listener_key("node_ports")>},
+    {"listener.proxy_protocol_from", string, 0, 0, "",
+     "Addresses or ranges of load balancers, as in 10.0.0.7,10.1.0.0/16. Their connections must "
+     "start with a PROXY protocol header, which gives the client's address.",
+     set_first_listener<listener_key("proxy_protocol_from")>},
     {"listener.security", string, 0, 0, "PLAINTEXT",
      "Security protocol of the listener: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.",
      set_first_listener<listener_key("security")>},

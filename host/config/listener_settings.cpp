@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <cassert>
+#include <charconv>
+#include <memory>
 
 namespace muster::host {
 namespace {
@@ -17,6 +19,7 @@ constexpr std::array<std::string_view, 4> security_protocols{"PLAINTEXT", "SSL",
                                                              "SASL_SSL"};
 // In the order of ClientAuth.
 constexpr std::array<std::string_view, 3> client_auth_words{"none", "requested", "required"};
+constexpr std::string_view node_placeholder = "{node}";
 
 std::expected<std::size_t, std::string> index_of_word(std::span<const std::string_view> words,
                                                       const std::string& text) {
@@ -76,6 +79,57 @@ SettingResult set_node_ports(ListenerConfig& listener, const std::string& text) 
   return {};
 }
 
+// Java sends no other name in a TLS handshake, and no client sends an IP address.
+bool is_qualified_host_name(std::string_view name) {
+  constexpr std::size_t longest_name = 253;
+  constexpr std::size_t longest_label = 63;
+  const auto is_allowed = [](char c) { return base::is_letter_or_digit(c) || c == '-'; };
+  if (name.size() > longest_name || !name.contains('.')) return false;
+  for (;;) {
+    const std::string_view label = name.substr(0, name.find('.'));
+    if (label.empty() || label.size() > longest_label || label.starts_with('-') ||
+        label.ends_with('-') || !std::ranges::all_of(label, is_allowed)) {
+      return false;
+    }
+    if (label.size() == name.size()) {
+      return label.find_first_not_of("0123456789") != std::string_view::npos;
+    }
+    name.remove_prefix(label.size() + 1);
+  }
+}
+
+SettingResult set_node_hosts(ListenerConfig& listener, const std::string& text) {
+  std::string pattern = base::lower_case(base::trim(text));
+  const std::size_t at = pattern.find(node_placeholder);
+  const std::string instead =
+      ", as in b{node}.kafka.example.com, but is '" + client::quotable({}, text) + "'";
+  if (!pattern.empty() && (at == std::string::npos || at != pattern.rfind(node_placeholder))) {
+    return std::unexpected("must contain {node} once" + instead);
+  }
+  if (!pattern.empty() && !is_qualified_host_name(host_of_node(pattern, INT32_MAX))) {
+    return std::unexpected(
+        "must be a DNS name of letters, digits, hyphens and at least one dot, without a port" +
+        instead);
+  }
+  listener.node_hosts = std::move(pattern);
+  return {};
+}
+
+SettingResult set_proxy_protocol_from(ListenerConfig& listener, const std::string& text) {
+  listener.proxy_protocol_from.clear();
+  for (const std::string& item : split_list(text)) {
+    const auto range = IpRange::parse(item);
+    if (!range) {
+      return std::unexpected(
+          "must list the IP addresses or ranges of the load balancers, as in 10.0.0.7,10.1.0.0/16, "
+          "but has '" +
+          client::quotable({}, item) + "'");
+    }
+    listener.proxy_protocol_from.push_back(*range);
+  }
+  return {};
+}
+
 SettingResult set_listener_address(ListenerConfig& listener, bool bind, const std::string& text) {
   Address& target = bind ? listener.bind : listener.advertised;
   if (!bind && text.empty()) {
@@ -111,6 +165,27 @@ std::filesystem::path path_of_setting(const SettingValue& value) {
   return value.text.empty() ? std::filesystem::path() : value.folder / expand_home(value.text);
 }
 
+std::string host_of_node(std::string_view node_hosts, std::int32_t node) {
+  return std::string(node_hosts)
+      .replace(node_hosts.find(node_placeholder), node_placeholder.size(), std::to_string(node));
+}
+
+std::optional<std::int32_t> node_of_host(std::string_view node_hosts, std::string_view host) {
+  if (host.ends_with('.')) host.remove_suffix(1);
+  const std::size_t at = node_hosts.find(node_placeholder);
+  if (at == std::string_view::npos) return std::nullopt;
+  const std::size_t fixed = node_hosts.size() - node_placeholder.size();
+  if (host.size() <= fixed) return std::nullopt;
+  const std::string_view id = host.substr(at, host.size() - fixed);
+  std::int32_t node = -1;
+  if (std::from_chars(std::to_address(id.begin()), std::to_address(id.end()), node).ec !=
+          std::errc{} ||
+      node < 0 || !base::same_ignoring_case(host, host_of_node(node_hosts, node))) {
+    return std::nullopt;
+  }
+  return node;
+}
+
 void add_security_of_scheme(ListenerConfig& listener, std::string_view scheme) {
   const std::string name = base::upper_case(scheme);
   const bool sasl = name.starts_with("SASL_");
@@ -126,6 +201,8 @@ SettingResult set_listener(ListenerConfig& listener, std::string_view key,
   if (key == "bind" || key == "advertised")
     return set_listener_address(listener, key == "bind", text);
   if (key == "node_ports") return set_node_ports(listener, text);
+  if (key == "node_hosts") return set_node_hosts(listener, text);
+  if (key == "proxy_protocol_from") return set_proxy_protocol_from(listener, text);
   if (key == "name") {
     if (text.empty()) return std::unexpected("must not be empty");
     listener.name = text;
@@ -156,9 +233,15 @@ std::string listener_text(const ListenerConfig& listener, std::string_view key) 
     return std::string(client_auth_words.at(static_cast<std::size_t>(listener.tls.client_auth)));
   }
   if (const std::filesystem::path* const file = tls_file(listener.tls, key)) return file->string();
-  assert(key == "node_ports");
+  if (key == "node_hosts") return listener.node_hosts;
   std::vector<std::string> ranges;
-  std::ranges::transform(listener.node_ports, std::back_inserter(ranges), node_range_text);
+  if (key == "node_ports") {
+    std::ranges::transform(listener.node_ports, std::back_inserter(ranges), node_range_text);
+  } else {
+    assert(key == "proxy_protocol_from");
+    std::ranges::transform(listener.proxy_protocol_from, std::back_inserter(ranges),
+                           &IpRange::text);
+  }
   return join_list(ranges);
 }
 

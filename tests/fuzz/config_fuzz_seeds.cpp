@@ -18,6 +18,9 @@ int main(int argc, char** argv) {
   std::ofstream(folder / "secured")
       << "[listener]\nsecurity = 'SSL'\ncertificate = 'c'\nclient_ca = 'a'\n"
          "node_ports = ['1-3:9101', '7:9200']\n[admin]\nbind = 'https://:1'\ncertificate = 'c'\n";
+  std::ofstream(folder / "one_port")
+      << "[listener]\nbind = 'SSL://:1'\nadvertised = 'b.x:1'\ncertificate = 'c'\n"
+         "node_hosts = 'b{node}.x'\nproxy_protocol_from = ['10.0.0.0/9', '::ffff:1.2.3.4/127']\n";
   std::ofstream(folder / "secured_properties")
       << "listeners=A://:1,SSL://:2\nlistener.security.protocol.map=A:SASL_SSL\n"
          "ssl.keystore.type=PEM\nssl.keystore.location=k\nlistener.name.a.ssl.client.auth="

@@ -278,13 +278,13 @@ TEST_F(Layers, AServerPropertiesIsReadWithoutItsController) {
   EXPECT_EQ(config.origins.at("host.data_dir").line, 8);
 }
 
-// The keys from `security` on, with file names relative to `folder`.
+// The keys from `security` to `node_ports`, with file names relative to `folder`.
 std::string security_of(ListenerConfig listener, const std::filesystem::path& folder) {
   for (auto* file : {&listener.tls.certificate, &listener.tls.key, &listener.tls.client_ca}) {
     if (file->is_absolute()) *file = "./" / file->lexically_relative(folder);
   }
   std::vector<std::string> texts;
-  for (const std::string_view key : std::span(listener_keys).subspan(3)) {
+  for (const std::string_view key : std::span(listener_keys).subspan(3, 6)) {
     texts.push_back(listener_text(listener, key));
   }
   return join_list(texts);
@@ -324,9 +324,66 @@ TEST_F(Layers, AMistakeInAListenersSecurityIsNamed) {
       {"node_ports = '0-10:65530'", "between 1 and 65535"},
       {"node_ports = '1-3:100,3:200'", "node ids overlap"},
       {"node_ports = '1-3:100,4:102'", "ports overlap"},
+      {"node_hosts = 'b.example.com'", "must contain {node} once"},
+      {"node_hosts = 'b{node}.{node}.example.com'", "must contain {node} once"},
+      {"node_hosts = 'b{node}.example.com:9092'", "without a port"},
+      {"node_hosts = 'b{node}'", "at least one dot"},
+      {"node_hosts = 'b_{node}.example.com'", "must be a DNS name"},
+      {"node_hosts = '10.0.0.{node}'", "must be a DNS name"},
+      {"node_hosts = 'b{node}.example.com'", "has 'node_hosts', but uses PLAINTEXT"},
+      {"bind = 'SSL://:1'\ncertificate = 'a'\nnode_hosts = 'b{node}.x'\nnode_ports = '1:2'",
+       "remove one of them"},
+      {"bind = 'SSL://:1'\ncertificate = 'a'\nnode_hosts = 'b{node}.x'\nadvertised = 'B1.x:1'",
+       "gives to node 1"},
+      {"proxy_protocol_from = 'balancer.example.com'", "but has 'balancer.example.com'"},
+      {"proxy_protocol_from = ['::1', '10.0.0.0/33']", "but has '10.0.0.0/33'"},
+      {"proxy_protocol_from = '10.0.0.0/'", "but has '10.0.0.0/'"},
+      {"proxy_protocol_from = '::ffff:10.0.0.0/8'", "IP addresses or ranges"},
       {"[admin]\nbind = 'https://h:1'", "needs 'admin.certificate'"}};
   for (const auto& [text, remedy] : mistakes) {
     EXPECT_THAT(complaint("[listener]\n" + text), HasSubstr(remedy));
+  }
+}
+
+TEST_F(Layers, NodeHostsAndProxiesOutlastKafkasListeners) {
+  source_.sets = {"listeners=SSL://:1"};
+  const HostConfig config = load(
+      "[listener]\ncertificate = 'a.pem'\nnode_hosts = 'B{node}.Example.com'\n"
+      "proxy_protocol_from = ['10.0.0.7/32', ' 10.1.0.0/16', 'FD00::/8']");
+  EXPECT_EQ(listener_text(config.listeners.at(0), "node_hosts"), "b{node}.example.com");
+  EXPECT_EQ(listener_text(config.listeners.at(0), "proxy_protocol_from"),
+            "10.0.0.7,10.1.0.0/16,fd00::/8");
+}
+
+TEST(NodeHosts, OnlyTheAdvertisedNameOfANodeSelectsIt) {
+  constexpr std::string_view pattern = "b1{node}0.x";
+  for (const std::int32_t node : {0, 7, 1001, INT32_MAX}) {
+    EXPECT_EQ(node_of_host(pattern, host_of_node(pattern, node)), node);
+  }
+  EXPECT_EQ(node_of_host(pattern, "B170.X."), 7);
+  for (const char* other : {"", ".", "b10.x", "b1070.x", "b1-70.x", "b17a0.x", "c170.x", "b170.y",
+                            "a.b170.x", "b121474836480.x"}) {
+    EXPECT_EQ(node_of_host(pattern, other), std::nullopt) << other;
+  }
+}
+
+TEST(IpRanges, ContainTheAddressesOfTheirFamilyAndPrefix) {
+  const std::tuple<const char*, const char*, bool> cases[] = {
+      {"10.0.0.7", "10.0.0.7", true},
+      {"10.0.0.7", "10.0.0.6", false},
+      {"10.16.0.9/12", "10.31.255.1", true},
+      {"10.16.0.9/12", "10.32.0.0", false},
+      {"10.16.0.9/12", "10.15.0.0", false},
+      {"10.0.0.0/8", "::ffff:10.1.2.3", true},
+      {"0.0.0.0/0", "192.0.2.1", true},
+      {"0.0.0.0/0", "::1", false},
+      {"fc00::/7", "fd12::1", true},
+      {"fc00::/7", "fe00::", false},
+      {"::/0", "::1", true},
+      {"::/0", "192.0.2.1", false}};
+  for (const auto& [range, address, is_inside] : cases) {
+    EXPECT_EQ(IpRange::parse(range).value().contains(IpAddress::parse(address).value()), is_inside)
+        << range << " " << address;
   }
 }
 
