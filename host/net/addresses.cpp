@@ -216,6 +216,12 @@ std::vector<std::string> listener_warnings(std::span<const BoundListener> listen
     if (config.uses_sasl && !config.uses_tls && !is_loopback(listener.bound.host)) {
       warn("uses SASL without TLS, so the network can read PLAIN passwords and all data");
     }
+    if (std::ranges::any_of(config.proxy_protocol_from, &IpRange::is_everything) &&
+        !is_loopback(listener.bound.host)) {
+      warn(
+          "accepts a PROXY header from every address, so whoever reaches its port can claim any "
+          "address; list only the load balancers in proxy_protocol_from");
+    }
     const std::string advertises = "advertises " + host_and_port(listener.advertised);
     const bool any_interface = is_wildcard(listener.bound.host);
     if (is_wildcard(config.advertised.host) || (any_interface && config.advertised.host.empty())) {

@@ -52,9 +52,18 @@ void Connection::start() {
 
 asio::awaitable<void> Connection::run() {
   transport_.set_options();
-  if (identity_.role.tls) {
+  if (identity_.is_proxied) {
+    const auto header = co_await transport_.read_proxy_header();
+    take_proxy_header(header);
+  }
+  if (identity_.role.tls && phase_ != Phase::closed) {
     const auto handshake = co_await transport_.shake_hands();
-    if (!guard_.accept(handshake)) shut();
+    if (!handshake && transport_.got_proxy_header()) {
+      guard_.report(ClientFault::proxy_header, untrusted_proxy_header);
+      shut();
+    } else if (!guard_.accept(handshake)) {
+      shut();
+    }
   }
   while (phase_ < Phase::closing) {
     if (!may_read()) {
@@ -87,6 +96,20 @@ asio::awaitable<void> Connection::run() {
   release_frame();
   // In the other phases, flush() shuts the connection once it owes nothing.
   phase_ == Phase::open ? shut() : flush();
+}
+
+void Connection::take_proxy_header(const Transport::Proxied& header) {
+  if (!guard_.accept(header)) return shut();
+  if (header->source) identity_.client_host = "/" + header->source->text();
+  if (const std::string why = shared_->attribute(identity_); !why.empty()) evict(why);
+}
+
+// Such a connection is relayed to any broker, which leads only some of the partitions.
+void Connection::note_missing_node(std::int16_t api_key) {
+  constexpr std::int16_t produce = 0;
+  if (api_key != produce && std::ranges::count(apis_with_records, api_key) == 0) return;
+  if (std::exchange(noted_missing_node_, true)) return;
+  parts_.observer->named_no_node(identity_.role.listener, identity_.client_host);
 }
 
 bool Connection::has_room() const {
@@ -192,7 +215,9 @@ bool Connection::handle_frames() {
   }
   if (!frames_.broken()) return good;
   refuse("invalid frame length");
-  if (!identity_.role.tls && frames_.begins_like_tls()) {
+  if (frames_.begins_like_proxy_header()) {
+    guard_.report(ClientFault::proxy_header, untrusted_proxy_header);
+  } else if (!identity_.role.tls && frames_.begins_like_tls()) {
     guard_.report(ClientFault::handshake,
                   "the client began a TLS handshake, but this listener does not use TLS");
   } else if (guard_.login().is_due()) {
@@ -238,7 +263,8 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   request.body = to_abi(Bytes(split->body));
   request.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
   request.connection = identity_.id;
-  request.node = identity_.role.node;
+  request.node = transport_.node();
+  if (request.node == MUSTER_NO_NODE && identity_.role.node_by_name) note_missing_node(key);
   request.principal = to_abi(guard_.login().principal());
   if (split->header.client_id) request.client_id = to_abi(*split->header.client_id);
   request.client_host = to_abi(std::string_view(identity_.client_host));

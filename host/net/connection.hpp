@@ -1,7 +1,7 @@
 // One client connection: it decides when to read, hands requests on, and writes their responses in
 // request order. Its members do the separate jobs, and call it only through completion handlers.
 //
-// Life cycle: after start() and the TLS handshake, run() reads frames as far as the login, the
+// Life cycle: after start(), a PROXY header and TLS, run() reads frames as far as the login, the
 // broker's order and the limits allow. The connection passes through the values of Phase, never
 // backwards. The shards and the broker hear of its end after its last request has reached them.
 //
@@ -27,6 +27,8 @@ struct ConnectionShared {
   ServerParts parts;
   HostMemory memory{parts.limits.in_flight_bytes};
   std::function<void(std::uint64_t)> ended = {};
+  // Counts a proxied connection for its client's address. Returns why that is refused, or "".
+  std::function<std::string(const ConnectionIdentity&)> attribute = {};
 };
 
 class Connection : public AnswerSink, public std::enable_shared_from_this<Connection> {
@@ -48,6 +50,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   void close();
   void drain();
   void close_if_idle(std::int64_t since_ms);
+  // Call it on the connection's context, where a PROXY header may change it.
   const std::string& client_host() const { return identity_.client_host; }
 
  private:
@@ -65,6 +68,8 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   boost::asio::awaitable<void> sleep(std::chrono::steady_clock::duration longest);
 
   boost::asio::awaitable<void> run();
+  void take_proxy_header(const Transport::Proxied& header);
+  void note_missing_node(std::int16_t api_key);
   // Within the limits of this connection; and of the host.
   bool has_room() const;
   bool may_read() const;
@@ -94,7 +99,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   boost::asio::io_context& context_;
   const std::shared_ptr<ConnectionShared> shared_;
   const ServerParts& parts_ = shared_->parts;
-  const ConnectionIdentity identity_;
+  ConnectionIdentity identity_;  // only a PROXY header changes it
   RequestTally& tally_ = parts_.observer->tally_of(&context_);
   Transport transport_;
   LoginGuard guard_{context_, parts_, identity_};
@@ -115,6 +120,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   FetchDelay fetch_delay_ = FetchDelay::none;
   bool handling_ = false;  // answers are collected for one flush()
   bool owes_end_ = false;  // report_end() waits for the worker
+  bool noted_missing_node_ = false;
   bool waits_for_room_ = false;
   bool asked_host_ = false;   // the host-wide limit will call back
   bool left_frames_ = false;  // the limits left frames unhandled that may be whole

@@ -36,8 +36,7 @@ std::uint64_t connection_capacity(std::uint64_t open_files, const HostConfig& co
 }
 
 std::string ConnectionQuota::add(const std::string& client_host) {
-  const bool local = client_host == local_client_host;
-  const std::uint64_t spare = local ? spare_local_connections : 0;
+  const std::uint64_t spare = client_host == local_client_host ? spare_local_connections : 0;
   if (total_ >= limits_.max_connections + spare) {
     return "max.connections (" + std::to_string(limits_.max_connections) + ") is reached";
   }
@@ -45,11 +44,23 @@ std::string ConnectionQuota::add(const std::string& client_host) {
     return "the open file limit caps max.connections at " + std::to_string(capacity_) +
            "; raise ulimit -n";
   }
-  std::uint32_t& count = by_host_[client_host];
-  if (!local && count >= limits_.max_connections_per_ip) {
-    return "max.connections.per.ip (" + std::to_string(count) + ") is reached";
+  return count(client_host);
+}
+
+std::string ConnectionQuota::attribute(const std::string& client_host) {
+  std::string why = count(client_host);
+  if (why.empty()) remove(std::string(unknown_client_host));
+  return why;
+}
+
+std::string ConnectionQuota::count(const std::string& client_host) {
+  const auto found = by_host_.find(client_host);
+  const std::uint32_t open = found == by_host_.end() ? 0 : found->second;
+  const bool is_address = client_host != local_client_host && client_host != unknown_client_host;
+  if (is_address && open >= limits_.max_connections_per_ip) {
+    return "max.connections.per.ip (" + std::to_string(open) + ") is reached";
   }
-  ++count;
+  ++by_host_[client_host];
   ++total_;
   return {};
 }

@@ -13,6 +13,8 @@ namespace muster::host {
 
 // The client host of connections to the local socket.
 inline constexpr std::string_view local_client_host = "/local";
+// Counts the connections whose PROXY header is awaited. It has no limit per address.
+inline constexpr std::string_view unknown_client_host = "/unknown";
 
 // Raises the soft limit of open files to the hard limit if it can, and returns the limit in force.
 std::uint64_t raise_open_file_limit();
@@ -29,9 +31,13 @@ class ConnectionQuota {
 
   // Counts a connection and returns an empty string, or returns why it is refused.
   [[nodiscard]] std::string add(const std::string& client_host);
+  // The same for a connection that counts as unknown_client_host. If refused, it still does.
+  [[nodiscard]] std::string attribute(const std::string& client_host);
   void remove(const std::string& client_host);
 
  private:
+  [[nodiscard]] std::string count(const std::string& client_host);
+
   LimitsConfig limits_;
   std::uint64_t capacity_;
   std::uint64_t total_ = 0;

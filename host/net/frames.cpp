@@ -1,5 +1,7 @@
 #include "net/frames.hpp"
 
+#include "net/proxy_header.hpp"
+
 #include <algorithm>
 #include <cstring>
 
@@ -41,6 +43,10 @@ bool Frames::begins_like_tls() {
   return buffered() >= 2 && memory()[begin_] == 0x16 && memory()[begin_ + 1] == 0x03;
 }
 
+bool Frames::begins_like_proxy_header() {
+  return has_proxy_signature({memory() + begin_, buffered()});
+}
+
 void Frames::clear() {
   large_ = {};
   begin_ = end_ = wanted_ = 0;
@@ -58,7 +64,11 @@ std::optional<Bytes> Frames::next() {
     return std::nullopt;
   }
   wanted_ = size;
-  if (end_ - begin_ - length_bytes < size) return std::nullopt;
+  if (end_ - begin_ - length_bytes < size) {
+    // Under a high limit, the signature passes for the length of a frame that never arrives.
+    broken_ = begins_like_proxy_header();
+    return std::nullopt;
+  }
   begin_ += length_bytes + size;
   return Bytes(at + length_bytes, size);
 }

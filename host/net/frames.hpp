@@ -35,6 +35,7 @@ class Frames {
   bool broken() const { return broken_; }
   // Whether the claimed length is how a TLS handshake begins.
   bool begins_like_tls();
+  bool begins_like_proxy_header();
   std::size_t buffered() const { return end_ - begin_; }
 
  private:

@@ -29,21 +29,31 @@ class LoginGuard {
   std::uint32_t frame_limit() const {
     return std::min(parts_.limits.max_frame_bytes, login_.is_due() ? login_frame_bytes : ~0U);
   }
-  // Calls `expired` unless the client shakes hands and logs in within limits.login_ms.
+  // Calls `expired` unless the PROXY header, the handshake and the login, as far as they are due,
+  // are complete within limits.login_ms.
   void start(const auto& expired) {
-    if (!who_.role.tls && !login_.is_due()) return;
-    timed_ = who_.role.tls ? Timed::handshake : Timed::login;
+    timed_ = who_.is_proxied ? Timed::proxy_header : due_after_proxy_header();
+    if (timed_ == Timed::nothing) return;
     timer_.expires_after(std::chrono::milliseconds(parts_.limits.login_ms));
     timer_.async_wait([this, expired](const boost::system::error_code&) {
       if (timed_ == Timed::nothing || login_.has_failed()) return;
       if (login_.may_be_complete()) return expired();  // which has it confirmed
-      if (timed_ == Timed::handshake) {
+      if (timed_ == Timed::proxy_header) {
+        report(ClientFault::proxy_header, "the PROXY header did not arrive within limits.login_ms");
+      } else if (timed_ == Timed::handshake) {
         report(ClientFault::handshake, "the client did not complete it within limits.login_ms");
       } else {
         report(ClientFault::request, "the client did not log in within limits.login_ms");
       }
       expired();
     });
+  }
+  [[nodiscard]] bool accept(const Transport::Proxied& header) {
+    if (!header && !header.error().empty()) report(ClientFault::proxy_header, header.error());
+    if (!header) return false;
+    timed_ = due_after_proxy_header();
+    if (timed_ == Timed::nothing) cancel();
+    return true;
   }
   [[nodiscard]] bool accept(const Transport::Handshake& subject) {
     if (!subject && !subject.error().empty()) report(ClientFault::handshake, subject.error());
@@ -110,7 +120,11 @@ class LoginGuard {
   }
 
  private:
-  enum class Timed : std::uint8_t { nothing, handshake, login, failure };
+  enum class Timed : std::uint8_t { nothing, proxy_header, handshake, login, failure };
+
+  Timed due_after_proxy_header() const {
+    return who_.role.tls ? Timed::handshake : login_.is_due() ? Timed::login : Timed::nothing;
+  }
 
   // Kafka's connection.failed.authentication.delay.ms, which slows down a client that retries.
   static constexpr std::chrono::milliseconds failure_delay{100};

@@ -12,7 +12,9 @@
 
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <unordered_map>
+#include <unordered_set>
 
 namespace muster::host {
 namespace {
@@ -42,6 +44,13 @@ std::string client_host_of(asio::ip::address address) {
     address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
   }
   return "/" + address.to_string();
+}
+
+bool is_proxy_of(const PortRole& role, const asio::ip::address& address) {
+  const IpAddress ip = address.is_v4() ? IpAddress::from_bytes(address.to_v4().to_bytes())
+                                       : IpAddress::from_bytes(address.to_v6().to_bytes());
+  return std::ranges::any_of(role.proxies,
+                             [&](const IpRange& range) { return range.contains(ip); });
 }
 
 }  // namespace
@@ -76,6 +85,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   mutable std::mutex mutex;  // guards the members below; the front context runs each Listener
   std::deque<Listener> listeners;
   std::unordered_map<std::uint64_t, std::shared_ptr<Connection>> connections;
+  std::unordered_set<std::uint64_t> unattributed;  // those that count as unknown_client_host
   ConnectionQuota quota{parts.limits, parts.connection_capacity};
   std::uint64_t last_id = 0;
   bool accepting = false;
@@ -88,8 +98,18 @@ Server::Server(ServerParts parts) : impl_(std::make_shared<Impl>(parts)) {
     if (!impl) return;
     const std::lock_guard lock(impl->mutex);
     if (const auto ended = impl->connections.extract(id)) {
-      impl->quota.remove(ended.mapped()->client_host());
+      const bool is_attributed = impl->unattributed.erase(id) == 0;
+      impl->quota.remove(is_attributed ? ended.mapped()->client_host()
+                                       : std::string(unknown_client_host));
     }
+  };
+  impl_->shared->attribute = [weak = std::weak_ptr(impl_)](const ConnectionIdentity& who) {
+    const auto impl = weak.lock();
+    if (!impl) return std::string();
+    const std::lock_guard lock(impl->mutex);
+    std::string why = impl->quota.attribute(who.client_host);
+    if (why.empty()) impl->unattributed.erase(who.id);
+    return why;
   };
 }
 
@@ -179,6 +199,7 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
   identity.role = listener.role;
   const auto peer = tcp_endpoint(remote);
   identity.client_host = peer ? client_host_of(peer->address()) : std::string(local_client_host);
+  identity.is_proxied = peer && is_proxy_of(listener.role, peer->address());
   if (listener.role.adopt) {
     client::Descriptor released(socket.release(error));
     if (!error) listener.role.adopt(std::move(released), identity.client_host);
@@ -188,11 +209,14 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
   {
     const std::lock_guard lock(mutex);
     if (draining) return;
-    if (const std::string why = quota.add(identity.client_host); !why.empty()) {
+    const std::string why =
+        quota.add(identity.is_proxied ? std::string(unknown_client_host) : identity.client_host);
+    if (!why.empty()) {
       parts.observer->closed_by_limit(identity.client_host, why);
       return;
     }
     identity.id = ++last_id;
+    if (identity.is_proxied) unattributed.insert(identity.id);
     connection = std::make_shared<Connection>(context, std::move(socket), shared, identity);
     connections.emplace(identity.id, connection);
   }

@@ -19,6 +19,7 @@
 namespace muster::host {
 
 enum class ClientFault : std::uint8_t {
+  proxy_header,
   handshake,  // of TLS
   login,
   request,  // one that needs a valid login, or no login in time
@@ -49,6 +50,8 @@ class NetObserver {
   virtual void refused_frame(std::string_view why) = 0;
   virtual void logged_in() = 0;
   virtual void refused_client(const RefusedClient& client) = 0;
+  // A client produces or fetches on a shared port, but its handshake named no node.
+  virtual void named_no_node(std::string_view listener, std::string_view client_host) = 0;
 };
 
 struct ServerParts {
@@ -70,6 +73,11 @@ struct PortRole {
   // [any] The context for a new connection. Empty if the port does not use TLS.
   std::function<client::TlsContext()> tls = {};
   bool certificate_names_client = false;
+  // [any] Set if the nodes share the port. Returns the node for the name in a TLS handshake:
+  // MUSTER_NO_NODE for a bootstrap name, and nothing for the name of an unknown node.
+  std::function<std::optional<std::int32_t>(std::string_view)> node_by_name = {};
+  // The addresses that must send a PROXY header. The ranges outlive the server.
+  std::span<const IpRange> proxies = {};
   // If set, it gets each new socket and its remote host, and the server makes no connection of it.
   std::function<void(client::Descriptor, std::string)> adopt = {};
 };
@@ -78,6 +86,7 @@ struct ConnectionIdentity {
   std::uint64_t id = 0;
   PortRole role;
   std::string client_host;  // "/127.0.0.1"
+  bool is_proxied = false;  // `client_host` is the balancer until its header has been read
 };
 
 class Server {

@@ -79,15 +79,46 @@ asio::awaitable<bool> Transport::await_socket(IoStatus status) {
   co_return !error && state_ == State::open;
 }
 
+asio::awaitable<std::size_t> Transport::peek(std::span<std::uint8_t> into) {
+  for (;;) {
+    const bool readable = co_await await_socket(IoStatus::want_read);
+    if (!readable) co_return 0;
+    const ssize_t count = ::recv(socket_.native_handle(), into.data(), into.size(), MSG_PEEK);
+    if (count >= 0) co_return static_cast<std::size_t>(count);
+    if (errno != EAGAIN && errno != EINTR) co_return 0;
+  }
+}
+
+asio::awaitable<Transport::Proxied> Transport::read_proxy_header() {
+  constexpr std::size_t chunk_bytes = 512;
+  std::vector<std::uint8_t> bytes;
+  for (;;) {
+    const std::size_t taken = bytes.size();
+    bytes.resize(taken + chunk_bytes);
+    const std::size_t count = co_await peek(std::span(bytes).subspan(taken));
+    if (count == 0) {
+      // A health check that sends nothing is not a failure.
+      const bool is_cut_short = taken != 0 && state_ == State::open;
+      co_return Proxied(std::unexpect,
+                        is_cut_short ? "the connection ended within its PROXY header" : "");
+    }
+    bytes.resize(taken + count);
+    const auto header = parse_proxy_header(bytes);
+    if (!header) co_return Proxied(std::unexpect, header.error());
+    const std::size_t own = *header ? (*header)->size - taken : count;
+    if (::recv(socket_.native_handle(), &bytes[taken], own, 0) != static_cast<ssize_t>(own)) {
+      co_return Proxied(std::unexpect, "");
+    }
+    if (*header) co_return **header;
+  }
+}
+
 asio::awaitable<Transport::Handshake> Transport::shake_hands() {
   const auto failed = [](std::string why) { return Handshake(std::unexpect, std::move(why)); };
   // A load balancer's probe, which sends nothing, is not a failure.
   std::uint8_t first = 0;
-  for (ssize_t count = -1; count != 1;) {
-    const bool readable = co_await await_socket(IoStatus::want_read);
-    count = readable ? ::recv(socket_.native_handle(), &first, 1, MSG_PEEK) : 0;
-    if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR)) co_return failed("");
-  }
+  const std::size_t count = co_await peek({&first, 1});
+  if (count == 0) co_return failed("");
   if (first != tls_handshake_record) {
     co_return failed(
         "the client sent plaintext, but this listener uses TLS; set its security.protocol to " +
@@ -106,6 +137,11 @@ asio::awaitable<Transport::Handshake> Transport::shake_hands() {
     if (!ready) co_return failed("");
   }
   certificate_ = tls_->peer_certificate();
+  if (role_.node_by_name) {
+    const auto node = role_.node_by_name(tls_->server_name());
+    if (!node) co_return failed("the client named an upstream node that this host does not know");
+    node_ = *node;
+  }
   if (!role_.certificate_names_client) co_return Handshake();
   co_return tls_->peer_subject();
 }
@@ -133,6 +169,13 @@ asio::awaitable<std::size_t> Transport::read_tls(std::span<std::uint8_t> into) {
   co_return io.bytes;
 }
 // NOLINTEND(clang-analyzer-core.NullDereference)
+
+bool Transport::got_proxy_header() {
+  std::array<std::uint8_t, proxy_signature_bytes_max> first{};
+  if (tls_) return false;
+  const std::size_t count = socket_.receive(asio::buffer(first), MSG_PEEK, ignored_);
+  return has_proxy_signature(std::span(first).first(count));
+}
 
 std::size_t Transport::send(const OutBuffer& bytes, std::size_t skip, error_code& error) {
   if (tls_) return send_tls(*tls_, bytes, skip, error);

@@ -57,6 +57,9 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
                                        "Rejected frames that caused a connection to be closed"})),
       logins_(metrics.counter({"muster_logins_total", "SASL logins", "result=succeeded"})),
       failed_logins_(metrics.counter({"muster_logins_total", "SASL logins", "result=failed"})),
+      failed_proxy_headers_(
+          metrics.counter({"muster_proxy_header_failures_total",
+                           "Connections closed for a missing, invalid or untrusted PROXY header"})),
       failed_handshakes_(metrics.counter(
           {"muster_tls_handshake_failures_total", "TLS handshakes of Kafka clients that failed"})),
       unauthenticated_(
@@ -203,6 +206,8 @@ void HostObserver::refused_client(const RefusedClient& client) {
   constexpr std::size_t most_reasons = 1024;
   const auto& [counter, message] = client.fault == ClientFault::handshake
                                        ? std::pair(&failed_handshakes_, "a TLS handshake failed")
+                                   : client.fault == ClientFault::proxy_header
+                                       ? std::pair(&failed_proxy_headers_, "closing a connection")
                                    : client.fault == ClientFault::login
                                        ? std::pair(&failed_logins_, "a login failed")
                                        : std::pair(&unauthenticated_, "closing a connection");
@@ -222,6 +227,14 @@ void HostObserver::refused_client(const RefusedClient& client) {
               {"client", client.client_host},
               {"why", client.why},
               {"times", count}});
+}
+
+void HostObserver::named_no_node(std::string_view listener, std::string_view client_host) {
+  if (!missing_node_log_.allows(SystemClock().monotonic_ms())) return;
+  log_.warn("net",
+            "a client produces or fetches without a node's name in its TLS handshake (SNI), so it "
+            "may reach the wrong broker; it must send the host name that it connects to",
+            {{"listener", listener}, {"client", client_host}});
 }
 
 void HostObserver::refused_frame(std::string_view why) {

@@ -46,6 +46,7 @@ class HostObserver : public Observer, public NetObserver {
   void refused_frame(std::string_view why) override;
   void logged_in() override { logins_.add(); }
   void refused_client(const RefusedClient& client) override;
+  void named_no_node(std::string_view listener, std::string_view client_host) override;
 
  private:
   void count_fault(std::string_view plugin, std::string_view where, std::string_view why);
@@ -61,6 +62,7 @@ class HostObserver : public Observer, public NetObserver {
   Counter& refused_frames_;
   Counter& logins_;
   Counter& failed_logins_;
+  Counter& failed_proxy_headers_;
   Counter& failed_handshakes_;
   Counter& unauthenticated_;
   Histogram& commits_;
@@ -70,6 +72,7 @@ class HostObserver : public Observer, public NetObserver {
   std::mutex update_mutex_;  // guards `process_`, and keeps an older total from replacing a newer
   ProcessMetrics process_;
   base::LogThrottle assignor_log_;
+  base::LogThrottle missing_node_log_{1, 60'000};
   mutable std::mutex mutex_;
   std::map<std::string, PluginFaults, std::less<>> plugin_faults_;  // guarded by mutex_
   std::map<std::string, std::uint64_t, std::less<>> faults_;        // by plugin and slot

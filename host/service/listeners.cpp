@@ -1,6 +1,7 @@
 #include "service/listeners.hpp"
 
 #include "config/host_settings.hpp"
+#include "config/listener_settings.hpp"
 #include "config/local_socket.hpp"
 
 #include <algorithm>
@@ -87,12 +88,15 @@ std::string Listeners::open(ServerParts server, const Broker& broker, const Opti
       return "listener '" + listener.name + "' requires SASL, which the broker '" + broker.name +
              "' does not serve";
     }
+    if (!listener.node_hosts.empty() && !relays_) {
+      warn("listener '" + listener.name + "' has node_hosts, which only a gateway uses");
+    }
     const auto bound = bind(bound_.size(), listener.bind, MUSTER_NO_NODE);
     if (!bound) return bound.error() + std::string(relays_ ? bind_advice : "");
     bound_.push_back({listener, *bound, advertised_address(listener, *bound)});
   }
   for (const std::string& warning : listener_warnings(bound_)) warn(warning);
-  use_credentials(std::move(*credentials));
+  install_credentials(std::move(*credentials));
   warn_of_open_admin(options);
   return {};
 }
@@ -126,6 +130,23 @@ std::vector<std::string> Listeners::changes_in(const Credentials& wanted) const 
 }
 
 void Listeners::use_credentials(Credentials credentials) {
+  install_credentials(std::move(credentials));
+  const std::lock_guard lock(mutex_);
+  for (const auto& [key, port] : nodes_) warn_of_uncovered_node(key.first, key.second);
+}
+
+void Listeners::warn_of_uncovered_node(std::size_t listener, std::int32_t node) {
+  const ListenerConfig& config = bound_[listener].config;
+  if (config.node_hosts.empty()) return;
+  const std::string name = host_of_node(config.node_hosts, node);
+  if (credentials()->listeners[listener]->covers(name)) return;
+  const std::string remedy = "add that name or *" + name.substr(name.find('.'));
+  warn("listener '" + config.name + "' advertises upstream node " + std::to_string(node) + " as " +
+       name + ", which its certificate does not name, so clients that verify host names fail; " +
+       remedy + " to the certificate");
+}
+
+void Listeners::install_credentials(Credentials credentials) {
   for (const std::string& warning : credentials.warnings) warn(warning);
   const auto set_expiry = [&](const std::string& listener, const ServerCertificate& certificate) {
     parts_.metrics
@@ -245,7 +266,21 @@ std::expected<Address, std::string> Listeners::bind(std::size_t listener, const 
     const bool is_copied = !upstream_files_.at(upstream_issuer_option).empty();
     role.certificate_names_client = !config.uses_sasl && (!relays_ || is_copied);
   }
+  if (!config.node_hosts.empty()) {
+    role.node_by_name = [this, listener](std::string_view name) {
+      return node_by_name(listener, name);
+    };
+  }
+  role.proxies = config.proxy_protocol_from;
   return server_->bind(address, std::move(role));
+}
+
+// Only nodes that the broker has named are served, so clients cannot make up node ids.
+std::optional<std::int32_t> Listeners::node_by_name(std::size_t listener, std::string_view name) {
+  const auto node = node_of_host(parts_.config.listeners[listener].node_hosts, name);
+  if (!node) return MUSTER_NO_NODE;
+  const std::lock_guard lock(mutex_);
+  return nodes_.contains({listener, *node}) ? node : std::nullopt;
 }
 
 std::optional<Address> Listeners::node_address(std::string_view listener, std::int32_t node) {
@@ -256,6 +291,10 @@ std::optional<Address> Listeners::node_address(std::string_view listener, std::i
   if (!server_ || found == bound_.end() || node < 0) return std::nullopt;
   const auto index = static_cast<std::size_t>(found - bound_.begin());
   NodePort& port = nodes_[{index, node}];
+  if (!port.advertised && !found->config.node_hosts.empty()) {
+    port.advertised = {host_of_node(found->config.node_hosts, node), found->advertised.port};
+    warn_of_uncovered_node(index, node);
+  }
   if (port.advertised || server_->is_draining()) return port.advertised;
   const std::int64_t now_ms = parts_.clock.monotonic_ms();
   if (now_ms < port.retry_ms) return std::nullopt;

@@ -60,7 +60,7 @@ class Listeners {
   void use_credentials(Credentials credentials);
 
   // [any] The address that clients of `listener` are given for an upstream node. The first call
-  // binds its port. An empty name means the first listener.
+  // binds its port, or makes its name known. An empty `listener` means the first.
   [[nodiscard]] std::optional<Address> node_address(std::string_view listener, std::int32_t node);
 
  private:
@@ -73,6 +73,10 @@ class Listeners {
   std::expected<Address, std::string> bind(std::size_t listener, const Address& address,
                                            std::int32_t node);
   std::expected<Address, std::string> bind_node(std::size_t listener, std::int32_t node);
+  // [any] See PortRole::node_by_name.
+  std::optional<std::int32_t> node_by_name(std::size_t listener, std::string_view name);
+  void warn_of_uncovered_node(std::size_t listener, std::int32_t node);
+  void install_credentials(Credentials credentials);
   void warn_of_open_admin(const Options& options);
   void warn(const std::string& message);
 

@@ -3,6 +3,7 @@
 #   ca          signs all but `stranger`
 #   server      for localhost and 127.0.0.1; server-store.pem holds its key and certificate, as Kafka reads them
 #   wrong-name  a server certificate for another name
+#   wildcard    a server certificate for *.muster.test
 #   alice, bob  client certificates with the subjects CN=alice and CN=bob
 #   other-ca    signs `stranger`, which is for localhost too
 set -euo pipefail
@@ -25,6 +26,7 @@ issue other-ca "Another test CA"
 leaf server localhost ca -addext subjectAltName=DNS:localhost,IP:127.0.0.1
 leaf stranger localhost other-ca -addext subjectAltName=DNS:localhost,IP:127.0.0.1
 leaf wrong-name elsewhere.example ca -addext subjectAltName=DNS:elsewhere.example
+leaf wildcard muster.test ca -addext 'subjectAltName=DNS:*.muster.test'
 leaf alice alice ca
 leaf bob bob ca
 cat server.key server.pem >server-store.pem

@@ -59,4 +59,16 @@ TEST(Addresses, AnAdvertisedNodePortMustBeAPort) {
   EXPECT_FALSE(advertised_node_address(bootstrap, 9094));
 }
 
+TEST(Addresses, TrustingEveryProxyDrawsAWarning) {
+  const auto warnings_for = [](std::string_view range) {
+    ListenerConfig config;
+    config.bind.host = "192.0.2.1";
+    config.proxy_protocol_from = {IpRange::parse(range).value()};
+    return warnings(config);
+  };
+  EXPECT_THAT(warnings_for("10.0.0.0/8"), ::testing::IsEmpty());
+  EXPECT_THAT(warnings_for("0.0.0.0/0"),
+              ::testing::ElementsAre(::testing::HasSubstr("a PROXY header from every address")));
+}
+
 }  // namespace muster::host::addresses_test

@@ -21,6 +21,21 @@ TEST(ConnectionQuota, CountsEachAddressAndLetsTheLocalSocketIntoAFullHost) {
   EXPECT_EQ(quota.add("/local"), "max.connections (2) is reached");
 }
 
+TEST(ConnectionQuota, AProxiedConnectionCountsAtOnceButForItsAddressOnlyAfterItsHeader) {
+  LimitsConfig limits;
+  limits.max_connections = 3;
+  limits.max_connections_per_ip = 1;
+  ConnectionQuota quota(limits, 100);
+  const std::string unknown(unknown_client_host);
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(quota.add(unknown), "");
+  EXPECT_EQ(quota.attribute("/a"), "");
+  EXPECT_EQ(quota.attribute("/a"), "max.connections.per.ip (1) is reached");
+  EXPECT_EQ(quota.add(unknown), "max.connections (3) is reached");
+  quota.remove(unknown);
+  EXPECT_EQ(quota.add("/a"), "max.connections.per.ip (1) is reached");
+  EXPECT_EQ(quota.add("/b"), "");
+}
+
 TEST(ConnectionQuota, CapacityLeavesDescriptorsForStorage) {
   HostConfig config;
   config.threads = 4;

@@ -35,6 +35,7 @@ class QuietObserver : public NetObserver {
   void refused_frame(std::string_view why) override { ADD_FAILURE() << why; }
   void logged_in() override {}
   void refused_client(const RefusedClient&) override {}
+  void named_no_node(std::string_view, std::string_view) override {}
 
  private:
   RequestStats stats_;

@@ -1,4 +1,4 @@
-# Node ports, TLS, logins and the admin token, on a real host with a broker that does as it is told.
+# Node addresses, PROXY headers, TLS, logins and the admin token, on a real host with a broker that does as it is told.
 muster_tests_of(muster embedded gateway memory)
 
 set(folder "${CMAKE_BINARY_DIR}/scripted_broker")
@@ -11,7 +11,7 @@ add_custom_command(TARGET scripted_broker POST_BUILD
   COMMAND muster_sdk_manifest "$<TARGET_FILE:scripted_broker>" "${folder}/plugin.toml"
   BYPRODUCTS "${folder}/plugin.toml" VERBATIM)
 
-foreach(part node_ports login tls admin secrets certificates)
+foreach(part node_ports node_hosts proxy_protocol login tls admin secrets certificates)
   add_test(NAME security.listeners.${part}
     COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py")
   set_tests_properties(security.listeners.${part} PROPERTIES

@@ -1,8 +1,8 @@
 /* A broker that does what each request says, so that tests can drive the host's listeners.
  *
  * SaslAuthenticate v0 carries "grant PRINCIPAL LIFETIME_MS", "more" or anything else to be denied.
- * The body of a Metadata request is "who", "node ID" or "file PATH", and the response is text.
- * The export `relay` relays, `direct` does not, and `open` serves no SASL. */
+ * The body of a Metadata or Fetch request is "who", "from", "node ID" or "file PATH", and the
+ * response is text. The export `relay` relays, `direct` does not, and `open` serves no SASL. */
 #define _POSIX_C_SOURCE 200809L
 
 #include <muster/abi/broker.h>
@@ -14,7 +14,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { metadata = 3, sasl_handshake = 17, sasl_authenticate = 36, text_size = 512 };
+enum { fetch = 1, metadata = 3, sasl_handshake = 17, sasl_authenticate = 36, text_size = 512 };
 
 static muster_str str_of(const char* text) { return (muster_str){text, strlen(text)}; }
 
@@ -104,6 +104,8 @@ static void handle(void* self, const muster_request* request, const muster_answe
     authenticate(body, answer);
   } else if (strncmp(body, "file ", 5) == 0) {
     send_file(body + 5, answer);
+  } else if (strcmp(body, "from") == 0) {
+    respond(answer, request->client_host.data, request->client_host.size);
   } else if (strncmp(body, "node ", 5) == 0) {
     describe_node(self, request->listener, (int32_t)strtol(body + 5, NULL, 10), text);
     respond(answer, text, strlen(text));
@@ -131,7 +133,8 @@ static muster_code check(const muster_host* host, const muster_options* options,
   return MUSTER_OK;
 }
 
-static const muster_api_claim apis[] = {{metadata, 0, 0, 32767, MUSTER_SCOPE_BROKER, 0},
+static const muster_api_claim apis[] = {{fetch, 0, 0, 32767, MUSTER_SCOPE_BROKER, 0},
+                                        {metadata, 0, 0, 32767, MUSTER_SCOPE_BROKER, 0},
                                         {sasl_handshake, 0, 1, 32767, MUSTER_SCOPE_BROKER, 0},
                                         {sasl_authenticate, 0, 2, 2, MUSTER_SCOPE_BROKER, 0}};
 
@@ -143,9 +146,9 @@ static const muster_api_claim apis[] = {{metadata, 0, 0, 32767, MUSTER_SCOPE_BRO
   }
 
 static const muster_export exports[] = {
-    {MUSTER_IFACE_BROKER, "relay", SCRIPTED_BROKER(3, MUSTER_BROKER_RELAYS), NULL, 0, NULL, 0},
-    {MUSTER_IFACE_BROKER, "direct", SCRIPTED_BROKER(3, 0), NULL, 0, NULL, 0},
-    {MUSTER_IFACE_BROKER, "open", SCRIPTED_BROKER(1, 0), NULL, 0, NULL, 0}};
+    {MUSTER_IFACE_BROKER, "relay", SCRIPTED_BROKER(4, MUSTER_BROKER_RELAYS), NULL, 0, NULL, 0},
+    {MUSTER_IFACE_BROKER, "direct", SCRIPTED_BROKER(4, 0), NULL, 0, NULL, 0},
+    {MUSTER_IFACE_BROKER, "open", SCRIPTED_BROKER(2, 0), NULL, 0, NULL, 0}};
 
 MUSTER_EXPORT const muster_plugin* muster_plugin_entry(uint32_t host_abi_major) {
   static const muster_plugin plugin = {
