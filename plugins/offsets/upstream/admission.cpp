@@ -54,6 +54,7 @@ class Admission {
   Immediate check_commit(protocol::OffsetCommitRequest& message, Message upstream,
                          std::int16_t version);
   void add_partition(std::string_view topic, std::int32_t partition);
+  void check_published(std::string_view topic);
   void keep_original() { request_.original.assign(arrival_.body.begin(), arrival_.body.end()); }
 
   Turn& turn_;
@@ -72,6 +73,19 @@ Item only(std::vector<Item> items) {
 void Admission::add_partition(std::string_view topic, std::int32_t partition) {
   request_.partitions.push_back(std::hash<std::string_view>{}(topic) +
                                 static_cast<std::uint32_t>(partition));
+}
+
+// The upstream must know that the group reads a topic before a member uses the topic's offsets.
+void Admission::check_published(std::string_view topic) {
+  const auto group = turn_.state.groups.find(request_.group);
+  if (group == turn_.state.groups.end() || !group->second.placeholder) return;
+  const Topics& published = *group->second.placeholder->topics;
+  // Without topics nothing expires. That can last, so not every commit may cause a search.
+  const bool is_fetch = request_.api_key == protocol::OffsetFetchRequest::api_key;
+  if (published.empty() ? !is_fetch : published.contains(topic)) return;
+  const auto owner = turn_.shard.find_group(request_.group);
+  request_.may_change_topics |=
+      owner && owner->has_facet() && owner->subscribes(request_.group, topic);
 }
 
 // `upstream` gets the accepted partitions. It names no member until it is sent.
@@ -97,6 +111,7 @@ Immediate Admission::check_commit(protocol::OffsetCommitRequest& message, Messag
     return encode_commit_response(draft, request_.api_key, request_.version);
   }
   request_.group = upstream.group_id = message.group_id;
+  for (const auto& topic : upstream.topics) check_published(topic.name);
   request_.needs_placeholder = has_members(turn_.shard, message.group_id);
   request_.draft = encode_message(draft, by_name_version);
   for (const auto& topic : draft.topics) request_.topic_ids.push_back(topic.topic_id);
@@ -173,6 +188,7 @@ Immediate Admission::fetch() {
   for (const auto& [topic, partitions] : wanted) {
     asked.topics->push_back({topic, {}, {partitions.begin(), partitions.end()}});
     for (const std::int32_t partition : partitions) add_partition(topic, partition);
+    check_published(topic);
   }
   return forward(arrival_.is_for_lag ? Action::fetch_for_lag : Action::fetch, upstream,
                  by_name_version);
@@ -180,20 +196,23 @@ Immediate Admission::fetch() {
 
 Immediate Admission::delete_offsets() {
   const auto message = decode<protocol::OffsetDeleteRequest>();
-  // The upstream takes a placeholder to subscribe to every topic.
-  const bool is_in_use = has_members(turn_.shard, message.group_id);
+  const auto owner = turn_.shard.find_group(message.group_id);
+  const bool is_running = has_members(turn_.shard, message.group_id);
   protocol::OffsetDeleteRequest upstream{message.group_id, {}};
   const auto erase = [&](std::string_view topic,
                          std::span<const offsets::PartitionToDelete* const> partitions) {
-    if (is_in_use) return code(protocol::Error::group_subscribed_to_topic);
+    if (is_running && owner->subscribes(message.group_id, topic)) {
+      return code(protocol::Error::group_subscribed_to_topic);
+    }
     upstream.topics.push_back({topic, {}});
     for (const auto* one : partitions) upstream.topics.back().partitions.push_back(*one);
     return undecided;
   };
   const auto draft = offsets::check_offset_delete(caller_, message, true, erase);
   // Even without a partition, only the upstream can tell whether an unowned group exists.
-  if (draft.error_code != 0 || is_in_use) return respond(draft);
+  if (draft.error_code != 0 || (is_running && upstream.topics.empty())) return respond(draft);
   request_.group = message.group_id;
+  request_.may_change_topics = true;
   request_.draft = encode_message(draft, request_.version);
   return forward(Action::delete_offsets, upstream, request_.version);
 }

@@ -13,6 +13,8 @@ namespace {
 constexpr std::ptrdiff_t max_in_flight = 64;
 // Added to the pause after a failure if no request waits.
 constexpr std::int64_t idle_retry_ms = 4500;
+// On average, a tick asks each group's owner about this many topics.
+constexpr std::uint32_t searched_topics_per_tick = 100;
 
 const Group& group_or_blank(const State& state, std::string_view group) {
   static const Group blank;
@@ -62,6 +64,11 @@ GroupTurn::GroupTurn(Turn& turn, std::string_view group, const Group& current)
       placeholder_(turn, group, current.placeholder),
       queue_(current.queue) {}
 
+void GroupTurn::add(const Pending& request) {
+  queue_.push_back({&request});
+  if (request.may_change_topics) placeholder_.review(Search::full);
+}
+
 bool GroupTurn::expire(const Pending& request) {
   if (std::ranges::find(queue_, &request, &Queued::request)->sent) return false;
   turn_.plugin.metrics.expirations.add(1);
@@ -75,7 +82,7 @@ void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
     if (placeholder_.on_reply(call, reply, wants_placeholder())) return;
     // The upstream group has other members, so there is no placeholder left to remove.
     if (placeholder_.progress().refusal != 0 && !wants_placeholder()) return placeholder_.drop();
-    return refuse_unsent(protocol::Error::coordinator_not_available, false);
+    return refuse_unsent(protocol::Error::coordinator_not_available);
   }
   const Pending& request = turn_.state.requests.at(call.request);
   const Completed completed = complete_response(turn_, request, reply, !call.member_id.empty());
@@ -87,16 +94,29 @@ void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
 }
 
 void GroupTurn::advance(bool is_tick) {
-  if (has_members_) refuse_unsent(protocol::Error::non_empty_group, true);
+  if (has_members_) refuse_unsent(protocol::Error::non_empty_group, Action::delete_group);
   const bool any_unsent = !std::ranges::all_of(queue_, &Queued::sent);
   if (!placeholder_.exists() && any_unsent && wants_placeholder()) placeholder_.create();
+  if (is_tick && placeholder_.is(Phase::ready)) review_topics();
   if (placeholder_.is(Phase::stale)) return recover();
+  // The rebalance would make the upstream refuse the commits that are in flight.
+  if (placeholder_.is(Phase::outdated) && std::ranges::none_of(queue_, &Queued::sent)) {
+    placeholder_.join();
+  }
   if (placeholder_.exists() && !placeholder_.is(Phase::ready)) return;
 
   const bool deletion_waits = any_unsent && send_unblocked();
   if (!placeholder_.exists()) return;
   if ((is_tick || deletion_waits) && !wants_placeholder()) return placeholder_.leave();
   if (is_tick && turn_.now_ms >= placeholder_.progress().due_ms) placeholder_.heartbeat();
+}
+
+// Requests reveal new topics at once. The search is for those whose offsets no member asks for.
+void GroupTurn::review_topics() {
+  if (turn_.joins >= max_joins / 2) return;
+  const std::uint64_t period = 1 + turn_.shard.metadata().size() / searched_topics_per_tick;
+  const bool is_due = (turn_.state.ticks + std::hash<std::string_view>{}(group_)) % period == 0;
+  placeholder_.review(is_due ? Search::full : Search::published_only);
 }
 
 bool GroupTurn::wants_placeholder() const {
@@ -124,7 +144,7 @@ bool GroupTurn::send_unblocked() {
   for (Queued& queued : queue_) {
     if (in_flight >= max_in_flight) break;
     if (!queued.sent && !earlier.block(*queued.request)) {
-      if (queued.request->is_deletion() && placeholder_.exists()) return true;
+      if (queued.request->is_deletion() && placeholder_.exists() && !has_members_) return true;
       send(queued);
       ++in_flight;
     }
@@ -139,7 +159,10 @@ void GroupTurn::send(Queued& queued) {
   OpenCall call{Purpose::request, request.group, request.id, {}};
   // No member id fences a deletion, and the group may have members on the shard's next owner. The
   // call waits for this write, which a deposed owner cannot commit.
-  if (request.is_deletion()) store_membership(group_, nullptr, turn_.out);
+  if (request.is_deletion()) {
+    store_membership(group_, placeholder_.exists() ? &placeholder_.membership() : nullptr,
+                     turn_.out);
+  }
   if (request.action != Action::commit || !placeholder_.exists()) {
     return turn_.call_for(request, call, request.api_key, request.upstream_body);
   }
@@ -151,10 +174,10 @@ void GroupTurn::send(Queued& queued) {
                      : as_member<protocol::TxnOffsetCommitRequest>(request, membership));
 }
 
-void GroupTurn::refuse_unsent(protocol::Error error, bool only_deletions) {
+void GroupTurn::refuse_unsent(protocol::Error error, std::optional<Action> only) {
   std::erase_if(queue_, [&](const Queued& queued) {
     const Pending& request = *queued.request;
-    if (queued.sent || (only_deletions && !request.is_deletion())) return false;
+    if (queued.sent || (only && request.action != only)) return false;
     turn_.complete(request, error_response(request, code(error)));
     return true;
   });

@@ -5,6 +5,7 @@
 // If its outcome is unknown, nothing more is sent until its member id is fenced. [shard]
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -22,12 +23,12 @@ class GroupTurn {
   GroupTurn(Turn& turn, std::string_view group);
 
   // `request` is already noted, and outlives this object.
-  void add(const Pending& request) { queue_.push_back({&request}); }
+  void add(const Pending& request);
   // Returns false if the request is in flight, and so has not expired.
   bool expire(const Pending& request);
   void on_reply(const OpenCall& call, const Reply& reply);
 
-  // Sends what may be sent now. On a tick, it also renews or removes an idle placeholder.
+  // Sends what may be sent now. On a tick, it also renews, updates or removes a ready placeholder.
   void advance(bool is_tick = false);
 
  private:
@@ -35,9 +36,10 @@ class GroupTurn {
 
   [[nodiscard]] bool wants_placeholder() const;
   void recover();
+  void review_topics();
   bool send_unblocked();
   void send(Queued& queued);
-  void refuse_unsent(protocol::Error error, bool only_deletions);
+  void refuse_unsent(protocol::Error error, std::optional<Action> only = std::nullopt);
   void remove(const Pending& request);
 
   Turn& turn_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include <muster/protocol/messages/consumer_protocol_assignment.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_request.hpp>
@@ -61,28 +60,38 @@ void PlaceholderDraft::join() {
   // A join replaces the placeholder of whichever host owns the shard now. The call waits for this
   // write, which a deposed owner cannot commit.
   store_membership(group_, &membership(), turn_.out);
+  OpenCall call = open(Purpose::join);
+  if (!is(Phase::outdated)) call.member_id.clear();
   set({Phase::joining, 0, progress().refusal});
+  publish(topics_of(turn_.shard, group_, topics(), Search::full));
   protocol::JoinGroupRequest request;
   request.group_id = group_;
-  OpenCall call = open(Purpose::join);
+  request.member_id = call.member_id;
   call.request = turn_.plugin.session_timeout.attempt();
   request.session_timeout_ms =
       static_cast<std::int32_t>(turn_.plugin.session_timeout.ms(call.request));
   request.rebalance_timeout_ms = rebalance_timeout_ms;
   request.group_instance_id = placeholder_instance;
   request.protocol_type = consumer_type;
-  // The upstream cannot read empty metadata as a subscription, so it expires no topic's offsets.
-  request.protocols.push_back({turn_.plugin.protocol_name, {}});
+  const protocol::Buffer subscription = encode_subscription(topics());
+  request.protocols.push_back({turn_.plugin.protocol_name, subscription});
   turn_.call(call, request, join_version);
   ++turn_.joins;
-  turn_.plugin.metrics.joins.add(1);
+}
+
+void PlaceholderDraft::review(Search search) {
+  if (is(Phase::ready) && topics_of(turn_.shard, group_, topics(), search) != topics()) {
+    set({Phase::outdated});
+  }
 }
 
 void PlaceholderDraft::heartbeat() {
   set({Phase::ready, next_heartbeat_ms()});
   const protocol::HeartbeatRequest request{group_, membership().generation, membership().member_id,
                                            placeholder_instance};
-  turn_.call(open(Purpose::heartbeat), request, heartbeat_version);
+  OpenCall call = open(Purpose::heartbeat);
+  call.request = static_cast<std::uint64_t>(membership().generation);
+  turn_.call(call, request, heartbeat_version);
 }
 
 void PlaceholderDraft::leave() {
@@ -95,21 +104,23 @@ void PlaceholderDraft::leave() {
 }
 
 void PlaceholderDraft::give_up(std::string_view member_id, const sdk::Metric& reason) {
-  if (!is(Phase::ready) || member_id != membership().member_id) return;
+  if (!(is(Phase::ready) || is(Phase::outdated)) || member_id != membership().member_id) return;
   set({Phase::stale});
   reason.add(1);
 }
 
 bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool is_wanted) {
   switch (call.purpose) {
-    case Purpose::join: return on_joined(call.request, reply);
-    case Purpose::sync: return on_synced(reply);
+    case Purpose::join: return on_joined(call, reply);
+    case Purpose::sync:
+    case Purpose::sync_update: return on_synced(call.purpose, reply);
     case Purpose::leave: return on_left(reply, is_wanted);
     default: on_heartbeat(call, reply); return true;
   }
 }
 
-bool PlaceholderDraft::on_joined(std::uint64_t attempt, const Reply& reply) {
+bool PlaceholderDraft::on_joined(const OpenCall& call, const Reply& reply) {
+  const std::uint64_t attempt = call.request;
   const auto joined = reply.decode<protocol::JoinGroupResponse>(join_version);
   if (error_of(joined) == code(Error::inconsistent_group_protocol) &&
       !membership().member_id.empty()) {
@@ -133,10 +144,7 @@ bool PlaceholderDraft::on_joined(std::uint64_t attempt, const Reply& reply) {
   }
   // Nothing is sent with this id until it is durable. A deposed owner of the shard stops here.
   store({std::string{joined->member_id}, joined->generation_id});
-  // Kafka's tools read the assignment of every member of a consumer group.
-  protocol::ConsumerProtocolAssignment nothing;
-  nothing.user_data = sdk::as_bytes(turn_.plugin.protocol_name);
-  const protocol::Buffer assignment = protocol::encode_value(nothing, 0);
+  const protocol::Buffer assignment = encode_assignment(topics(), turn_.plugin.protocol_name);
   protocol::SyncGroupRequest request;
   request.group_id = group_;
   request.generation_id = joined->generation_id;
@@ -145,19 +153,29 @@ bool PlaceholderDraft::on_joined(std::uint64_t attempt, const Reply& reply) {
   request.protocol_type = consumer_type;
   request.protocol_name = turn_.plugin.protocol_name;
   request.assignments.push_back({joined->member_id, assignment});
-  turn_.call(open(Purpose::sync), request, sync_version);
+  turn_.call(open(call.member_id.empty() ? Purpose::sync : Purpose::sync_update), request,
+             sync_version);
   return true;
 }
 
-bool PlaceholderDraft::on_synced(const Reply& reply) {
-  if (error_of(reply.decode<protocol::SyncGroupResponse>(sync_version)) != 0) {
+bool PlaceholderDraft::on_synced(Purpose purpose, const Reply& reply) {
+  const auto synced = reply.decode<protocol::SyncGroupResponse>(sync_version);
+  if (error_of(synced) != 0) {
     set({Phase::stale, turn_.now_ms + retry_ms});
     return false;
   }
   if (progress().refusal != 0) {
     turn_.plugin.host.info("the upstream accepted the placeholder member of group '", group_, "'");
   }
+  // A new member id causes no rebalance, so the upstream may have kept earlier topics.
+  if (Topics kept = decode_assignment(synced->assignment);
+      purpose == Purpose::sync && kept != topics()) {
+    publish(std::move(kept));
+    set({Phase::outdated});
+    return true;
+  }
   set({Phase::ready, next_heartbeat_ms()});
+  review(Search::full);
   return true;
 }
 
@@ -172,6 +190,7 @@ bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
   // If a late join has replaced the member, only another join yields an id to leave with.
   if (is_wanted || error == code(Error::fenced_instance_id)) {
     store({});
+    publish({});
     set({Phase::stale});
     return true;
   }
@@ -184,6 +203,7 @@ bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
 }
 
 void PlaceholderDraft::on_heartbeat(const OpenCall& call, const Reply& reply) {
+  if (!exists() || call.request != static_cast<std::uint64_t>(membership().generation)) return;
   const std::int16_t error = error_of(reply.decode<protocol::HeartbeatResponse>(heartbeat_version));
   if (rejects_member(error)) return give_up(call.member_id, turn_.plugin.metrics.fenced);
   if (error == 0 || !is(Phase::ready)) return;
@@ -212,6 +232,12 @@ void PlaceholderDraft::store(const Membership& membership) {
 void PlaceholderDraft::set(const Progress& progress) {
   value_->progress = progress;
   note_progress(group_, progress, turn_.out);
+}
+
+void PlaceholderDraft::publish(Topics next) {
+  if (next == topics()) return;
+  note_topics(group_, next, turn_.out);
+  value_->topics = std::make_shared<const Topics>(std::move(next));
 }
 
 OpenCall PlaceholderDraft::open(Purpose purpose) const {

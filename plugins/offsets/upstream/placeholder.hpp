@@ -2,6 +2,7 @@
 // calls, and what their replies mean. GroupTurn decides when to make them. [shard]
 //
 //   absent -> stale -> joining -> ready -> leaving -> absent
+//                      joining <- outdated <- ready
 //
 // Any failure leads back to stale. From there, both a join and a leave make the upstream refuse the
 // earlier member id, which fences the commits that may still be on their way.
@@ -10,6 +11,7 @@
 #include <optional>
 #include <string_view>
 
+#include "group_topics.hpp"
 #include "turn.hpp"
 
 namespace muster::upstream_offsets {
@@ -27,7 +29,10 @@ class PlaceholderDraft {
 
   void create();
   void drop();
+  // A stale placeholder gets a new member id. An outdated one keeps its id, and so rebalances.
   void join();
+  // Makes a ready placeholder outdated if the group's topics have changed.
+  void review(Search search);
   void heartbeat();
   void leave();
   // Makes it stale if `member_id` is the current one, and counts that in `reason`.
@@ -38,13 +43,15 @@ class PlaceholderDraft {
   bool on_reply(const OpenCall& call, const Reply& reply, bool is_wanted);
 
  private:
-  bool on_joined(std::uint64_t attempt, const Reply& reply);
-  bool on_synced(const Reply& reply);
+  bool on_joined(const OpenCall& call, const Reply& reply);
+  bool on_synced(Purpose purpose, const Reply& reply);
   bool on_left(const Reply& reply, bool is_wanted);
   void on_heartbeat(const OpenCall& call, const Reply& reply);
   void fail_join(std::int16_t error);
   void store(const Membership& membership);
   void set(const Progress& progress);
+  void publish(Topics next);
+  [[nodiscard]] const Topics& topics() const { return *value_->topics; }
   [[nodiscard]] OpenCall open(Purpose purpose) const;
   [[nodiscard]] std::int64_t next_heartbeat_ms() const;
 

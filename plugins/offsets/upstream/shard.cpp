@@ -139,7 +139,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
     return out.close_connection(request.connection());
   }
   if (!has_room(state_, pending)) {
-    plugin_.metrics.overflows.add(1);
+    note_overflow(out);
     return out.respond(retry_response(pending));
   }
   out.park(pending.id, queue_timeout_ms);
@@ -187,6 +187,7 @@ void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
     return start_sweep(turn);
   }
   if (!state_.groups.empty()) out.timer(tick_timer, tick_ms);
+  note_tick(out);
   advance_groups(turn, true, std::nullopt);
 }
 

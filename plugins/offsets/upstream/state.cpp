@@ -16,7 +16,7 @@ using protocol::Buffer;
 
 constexpr std::int16_t membership_version = 0;
 
-enum class NoteType : std::int8_t { progress, request, call, sweep };
+enum class NoteType : std::int8_t { progress, topics, request, call, sweep, tick, overflow };
 
 // Each of these lists the fields of a note once, for writing and for reading.
 template <class Value, class Of>
@@ -28,8 +28,8 @@ void each_field(Is<OpenCall> auto& of, auto&& visit) {
 }
 void each_field(Is<Pending> auto& of, auto&& visit) {
   visit(of.id, of.action, of.api_key, of.version, of.node, of.group, of.principal, of.client_host,
-        of.needs_placeholder, of.partitions, of.upstream_version, of.upstream_body, of.draft,
-        of.topic_ids, of.original, of.client_id);
+        of.needs_placeholder, of.may_change_topics, of.partitions, of.upstream_version,
+        of.upstream_body, of.draft, of.topic_ids, of.original, of.client_id);
 }
 
 // Notes never leave the process, so their fields are copied as they lie in memory.
@@ -94,6 +94,22 @@ Buffer note_key(NoteType type, const auto& id) {
   return key;
 }
 
+void put_topics(Buffer& out, const Topics& topics) {
+  for (const auto& [name, partitions] : topics) {
+    put_field(out, name);
+    put_field(out, partitions);
+  }
+}
+
+Topics read_topics(sdk::Bytes in) {
+  Topics topics;
+  while (!in.empty()) {
+    auto name = take<std::string>(in);
+    topics.emplace(std::move(name), take<std::uint32_t>(in));
+  }
+  return topics;
+}
+
 void emit_note(const Buffer& key, const auto* value, sdk::Decision& out) {
   if (value == nullptr) return out.erase_note(key);
   Buffer bytes;
@@ -131,6 +147,12 @@ void note_progress(std::string_view group, const Progress& progress, sdk::Decisi
   emit_note(note_key(NoteType::progress, group), &progress, out);
 }
 
+void note_topics(std::string_view group, const Topics& topics, sdk::Decision& out) {
+  Buffer bytes;
+  put_topics(bytes, topics);
+  out.note(note_key(NoteType::topics, group), bytes);
+}
+
 void note_request(std::uint64_t id, const Pending* request, sdk::Decision& out) {
   emit_note(note_key(NoteType::request, id), request, out);
 }
@@ -142,6 +164,10 @@ void note_call(std::uint64_t token, const OpenCall* call, sdk::Decision& out) {
 void note_sweep(std::string_view group, bool wanted, sdk::Decision& out) {
   out.note(note_key(NoteType::sweep, group), wanted ? std::optional{sdk::Bytes{}} : std::nullopt);
 }
+
+void note_tick(sdk::Decision& out) { out.note(note_key(NoteType::tick, 0), sdk::Bytes{}); }
+
+void note_overflow(sdk::Decision& out) { out.note(note_key(NoteType::overflow, 0), sdk::Bytes{}); }
 
 State::~State() {
   for (const auto& [id, group] : groups) count(group.placeholder, -1);
@@ -160,6 +186,12 @@ void State::replay(const sdk::Replayed& replayed) {
       placeholder.progress = read_note<Progress>(replayed.value.value());
       return set_placeholder(group, std::move(placeholder));
     }
+    case NoteType::topics:
+      groups.at(take<std::string>(key)).placeholder.value().topics =
+          std::make_shared<const Topics>(read_topics(replayed.value.value_or(sdk::Bytes{})));
+      return;
+    case NoteType::tick: ++ticks; return;
+    case NoteType::overflow: return metrics_.overflows.add(1);
     case NoteType::sweep:
       if (replayed.value) {
         to_sweep.insert(take<std::string>(key));
@@ -225,7 +257,10 @@ void State::replay_call(std::uint64_t token, std::optional<sdk::Bytes> value) {
   }
   const OpenCall& call = calls[token] = read_note<OpenCall>(*value);
   next_token = std::max(next_token, token + 1);
-  if (call.purpose == Purpose::join) ++joins;
+  if (call.purpose == Purpose::join) {
+    ++joins;
+    metrics_.joins.add(1);
+  }
   if (call.purpose != Purpose::request || !requests.at(call.request).is_queued()) return;
   for (Queued& queued : groups.at(call.group).queue) {
     if (queued.request->id == call.request) queued.sent = true;
@@ -254,6 +289,7 @@ Buffer State::digest(sdk::Digest part) const {
     put_field(out, id);
     if (part == sdk::Digest::noted) {
       put_note(out, group.placeholder->progress);
+      put_topics(out, *group.placeholder->topics);
     } else {
       put_field(out, group.placeholder->membership.member_id);
       put_field(out, group.placeholder->membership.generation);

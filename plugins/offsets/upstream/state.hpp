@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -31,6 +32,7 @@ enum class Phase : std::int8_t {
   stale,    // It must join or leave before anything is sent. Every placeholder loads as stale.
   joining,  // JoinGroup or SyncGroup is in flight.
   ready,
+  outdated,  // Its topics have changed. It rebalances once the calls in flight have ended.
   leaving,
 };
 
@@ -43,9 +45,14 @@ struct Progress {
   friend bool operator==(const Progress&, const Progress&) = default;
 };
 
+// Partition counts by topic name.
+using Topics = std::map<std::string, std::uint32_t, std::less<>>;
+
 struct Placeholder {
   Membership membership;
   Progress progress;
+  // What its latest join told the upstream, or else what the upstream turned out to have. Noted.
+  std::shared_ptr<const Topics> topics = std::make_shared<const Topics>();
 };
 
 enum class Action : std::int8_t {
@@ -71,6 +78,7 @@ struct Pending {
   std::string group, principal, client_host;
   std::string client_id;           // whose quota its call counts against; empty for Muster's
   bool needs_placeholder = false;  // a commit that arrived while the group had members
+  bool may_change_topics = false;  // It suggests that the placeholder's topics are outdated.
   // Hashes of its partitions. A collision only makes a request wait. Empty stands for all.
   std::vector<std::uint64_t> partitions;
   std::int16_t upstream_version = 0;
@@ -87,14 +95,15 @@ struct Pending {
   [[nodiscard]] std::size_t bytes() const;
 };
 
-enum class Purpose : std::int8_t { request, join, sync, heartbeat, leave, sweep };
+enum class Purpose : std::int8_t { request, join, sync, sync_update, heartbeat, leave, sweep };
 
 // A call to the upstream that has no reply yet.
 struct OpenCall {
   Purpose purpose = Purpose::request;
   std::string group;
-  std::uint64_t request = 0;  // its id, or for a join the SessionTimeout's attempt
-  std::string member_id;      // the placeholder's id that it carried, if any
+  // The request's id, a join's attempt of the SessionTimeout, or a heartbeat's generation.
+  std::uint64_t request = 0;
+  std::string member_id;  // the placeholder's id that it carried, if any
 };
 
 struct Queued {
@@ -127,6 +136,7 @@ class State {
   std::size_t request_bytes = 0;
   std::map<std::string, std::size_t, std::less<>> request_bytes_by_client;
   std::size_t joins = 0;  // in flight
+  std::uint64_t ticks = 0;
 
  private:
   void replay_membership(sdk::Bytes key, std::optional<sdk::Bytes> value);
@@ -138,11 +148,15 @@ class State {
   const Metrics& metrics_;
 };
 
-// A null pointer erases the entry. A placeholder's progress is erased with its membership.
+// A null pointer erases the entry. A placeholder's notes are erased with its membership.
 void store_membership(std::string_view group, const Membership* membership, sdk::Decision& out);
 void note_progress(std::string_view group, const Progress& progress, sdk::Decision& out);
+void note_topics(std::string_view group, const Topics& topics, sdk::Decision& out);
 void note_request(std::uint64_t id, const Pending* request, sdk::Decision& out);
 void note_call(std::uint64_t token, const OpenCall* call, sdk::Decision& out);
 void note_sweep(std::string_view group, bool wanted, sdk::Decision& out);
+void note_tick(sdk::Decision& out);
+// Counts a request that found no room. A callback may run twice, so only `replay` counts.
+void note_overflow(sdk::Decision& out);
 
 }  // namespace muster::upstream_offsets
