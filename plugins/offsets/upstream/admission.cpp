@@ -77,9 +77,9 @@ void Admission::add_partition(std::string_view topic, std::int32_t partition) {
 
 // The upstream must know that the group reads a topic before a member uses the topic's offsets.
 void Admission::check_published(std::string_view topic) {
-  const auto group = turn_.state.groups.find(request_.group);
-  if (group == turn_.state.groups.end() || !group->second.placeholder) return;
-  const Topics& published = *group->second.placeholder->topics;
+  const Placeholder* placeholder = turn_.state.find_placeholder(request_.group);
+  if (placeholder == nullptr) return;
+  const Topics& published = *placeholder->topics;
   // Without topics nothing expires. That can last, so not every commit may cause a search.
   const bool is_fetch = request_.api_key == protocol::OffsetFetchRequest::api_key;
   if (published.empty() ? !is_fetch : published.contains(topic)) return;
@@ -225,12 +225,12 @@ Immediate Admission::delete_group() {
   if (!caller_.may(sdk::Operation::remove, sdk::Resource::group, group)) {
     return error_response(request_, code(protocol::Error::group_authorization_failed));
   }
-  // A share group has nothing upstream, where a group of the same name is a different group.
+  // A share group has only its placeholder upstream, where offsets belong to a different group.
   const auto owner = turn_.shard.find_group(group);
-  if (owner && !offsets::keeps_offsets(*owner, group)) {
-    return error_response(request_, owner->has_facet() ? owner->remove(group)
-                                                       : code(protocol::Error::group_id_not_found));
-  }
+  request_.is_local = owner && !offsets::keeps_offsets(*owner, group);
+  const Placeholder* placeholder = turn_.state.find_placeholder(group);
+  if (request_.is_local && (placeholder == nullptr || placeholder->is_refused()))
+    return delete_here(turn_, request_);
   if (has_members(turn_.shard, group)) {
     return error_response(request_, code(protocol::Error::non_empty_group));
   }

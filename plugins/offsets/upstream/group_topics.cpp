@@ -6,6 +6,8 @@
 #include <muster/protocol/messages/consumer_protocol_assignment.hpp>
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 
+#include "turn.hpp"
+
 namespace muster::upstream_offsets {
 
 namespace {
@@ -21,9 +23,9 @@ bool fit_in_a_record(const Topics& topics) {
 
 Topics topics_of(const sdk::ShardHost& shard, std::string_view group, const Topics& published,
                  Search search) {
-  const auto owner = shard.find_group(group);
-  const auto listed = owner && owner->has_facet() ? owner->describe_listed(group) : std::nullopt;
+  const auto listed = listed_here(shard, group);
   if (!listed || listed->state == "Empty") return published;
+  const auto owner = shard.find_group(group);
   // A classic group that cannot read its members' metadata subscribes to every name.
   const bool is_readable = !owner->subscribes(group, "");
   // During its rebalances nothing expires, and some members may be missing.

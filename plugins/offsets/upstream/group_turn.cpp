@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <unordered_set>
+#include <utility>
 
 #include "responses.hpp"
 
@@ -13,6 +14,9 @@ namespace {
 constexpr std::ptrdiff_t max_in_flight = 64;
 // Added to the pause after a failure if no request waits.
 constexpr std::int64_t idle_retry_ms = 4500;
+// How long a placeholder waits for a member that has asked to join, and may have to ask again.
+constexpr std::int64_t reservation_ms = 10'000;
+constexpr std::int64_t confirmed_ms = 50;
 // On average, a tick asks each group's owner about this many topics.
 constexpr std::uint32_t searched_topics_per_tick = 100;
 
@@ -82,7 +86,8 @@ void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
     if (placeholder_.on_reply(call, reply, wants_placeholder())) return;
     // The upstream group has other members, so there is no placeholder left to remove.
     if (placeholder_.progress().refusal != 0 && !wants_placeholder()) return placeholder_.drop();
-    return refuse_unsent(protocol::Error::coordinator_not_available);
+    if (!bypasses_placeholder()) refuse_unsent(protocol::Error::coordinator_not_available);
+    return;
   }
   const Pending& request = turn_.state.requests.at(call.request);
   const Completed completed = complete_response(turn_, request, reply, !call.member_id.empty());
@@ -93,20 +98,38 @@ void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
   if (completed.outcome_unknown) placeholder_.give_up(call.member_id, metrics.unknown_outcomes);
 }
 
+std::int16_t GroupTurn::check_join() {
+  if (!has_members_ && !has_deletion()) {
+    if (!placeholder_.exists()) placeholder_.create();
+    placeholder_.reserve_until(turn_.now_ms + reservation_ms);
+  }
+  advance();
+  constexpr std::int16_t wait = code(protocol::Error::coordinator_load_in_progress);
+  if (!placeholder_.exists()) return wait;
+  if (!has_members_) return placeholder_.progress().rival == Rival::empty_share ? 0 : wait;
+  if (!placeholder_.has_running_rival()) return 0;
+  // Only this error makes a member give up its partitions. Clients retry it without a pause, so a
+  // request is held until the upstream has just confirmed the rival.
+  const bool is_confirmed = turn_.now_ms < placeholder_.progress().due_ms - retry_ms + confirmed_ms;
+  return is_confirmed ? code(protocol::Error::unknown_member_id) : wait;
+}
+
 void GroupTurn::advance(bool is_tick) {
   if (has_members_) refuse_unsent(protocol::Error::non_empty_group, Action::delete_group);
-  const bool any_unsent = !std::ranges::all_of(queue_, &Queued::sent);
-  if (!placeholder_.exists() && any_unsent && wants_placeholder()) placeholder_.create();
+  if (!placeholder_.exists() && needs_placeholder()) placeholder_.create();
+  if (has_members_) placeholder_.reserve_until(0);
   if (is_tick && placeholder_.is(Phase::ready)) review_topics();
-  if (placeholder_.is(Phase::stale)) return recover();
   // The rebalance would make the upstream refuse the commits that are in flight.
   if (placeholder_.is(Phase::outdated) && std::ranges::none_of(queue_, &Queued::sent)) {
     placeholder_.join();
   }
-  if (placeholder_.exists() && !placeholder_.is(Phase::ready)) return;
-
-  const bool deletion_waits = any_unsent && send_unblocked();
-  if (!placeholder_.exists()) return;
+  const bool is_bypassed = bypasses_placeholder();
+  if (is_bypassed) delete_local();
+  const bool may_send = is_bypassed || placeholder_.is(Phase::ready);
+  const bool any_unsent = !std::ranges::all_of(queue_, &Queued::sent);
+  const bool deletion_waits = may_send && any_unsent && send_unblocked();
+  if (placeholder_.is(Phase::stale)) return recover();
+  if (!placeholder_.is(Phase::ready)) return;
   if ((is_tick || deletion_waits) && !wants_placeholder()) return placeholder_.leave();
   if (is_tick && turn_.now_ms >= placeholder_.progress().due_ms) placeholder_.heartbeat();
 }
@@ -119,20 +142,50 @@ void GroupTurn::review_topics() {
   placeholder_.review(is_due ? Search::full : Search::published_only);
 }
 
-bool GroupTurn::wants_placeholder() const {
+bool GroupTurn::needs_placeholder() const {
+  const bool has_id = placeholder_.exists() && !placeholder_.is_refused();
   return has_members_ || std::ranges::any_of(queue_, [&](const Queued& queued) {
            const bool commit_in_flight = queued.sent && queued.request->action == Action::commit;
-           return queued.request->needs_placeholder || (commit_in_flight && placeholder_.exists());
+           return queued.request->needs_placeholder || (commit_in_flight && has_id);
          });
+}
+
+bool GroupTurn::wants_placeholder() const {
+  return needs_placeholder() || (placeholder_.is_reserved() && !has_deletion());
+}
+
+bool GroupTurn::has_deletion() const {
+  return std::ranges::any_of(queue_,
+                             [](const Queued& queued) { return queued.request->is_deletion(); });
+}
+
+// The tools of a group that still runs upstream keep working while a moved member waits.
+bool GroupTurn::bypasses_placeholder() const {
+  return !placeholder_.exists() || (placeholder_.is_refused() && !needs_placeholder());
+}
+
+// A turn does not see its own records, so only the first request may remove the group.
+void GroupTurn::delete_local() {
+  bool is_first = true;
+  std::erase_if(queue_, [&](const Queued& queued) {
+    const Pending& request = *queued.request;
+    if (!request.is_local) return false;
+    turn_.complete(request, std::exchange(is_first, false) ? delete_here(turn_, request)
+                                                           : retry_response(request));
+    return true;
+  });
 }
 
 void GroupTurn::recover() {
   const std::int64_t due_ms = placeholder_.progress().due_ms;
-  const bool is_idle = queue_.empty();
+  const bool holds_members =
+      placeholder_.is_reserved() || (has_members_ && placeholder_.has_running_rival());
+  const bool is_idle = queue_.empty() && !holds_members;
   if (due_ms != 0 && turn_.now_ms < due_ms + (is_idle ? idle_retry_ms : 0)) return;
   if (!wants_placeholder() && !placeholder_.membership().member_id.empty()) {
     return placeholder_.leave();
   }
+  if (placeholder_.has_share_rival()) return placeholder_.describe_share_rival();
   // Half of the joins are kept free for groups with waiting requests.
   if (turn_.joins < (is_idle ? max_joins / 2 : max_joins)) placeholder_.join();
 }
@@ -144,7 +197,7 @@ bool GroupTurn::send_unblocked() {
   for (Queued& queued : queue_) {
     if (in_flight >= max_in_flight) break;
     if (!queued.sent && !earlier.block(*queued.request)) {
-      if (queued.request->is_deletion() && placeholder_.exists() && !has_members_) return true;
+      if (queued.request->is_deletion() && !has_members_ && !bypasses_placeholder()) return true;
       send(queued);
       ++in_flight;
     }
@@ -163,7 +216,7 @@ void GroupTurn::send(Queued& queued) {
     store_membership(group_, placeholder_.exists() ? &placeholder_.membership() : nullptr,
                      turn_.out);
   }
-  if (request.action != Action::commit || !placeholder_.exists()) {
+  if (request.action != Action::commit || !placeholder_.is(Phase::ready)) {
     return turn_.call_for(request, call, request.api_key, request.upstream_body);
   }
   const Membership& membership = placeholder_.membership();

@@ -28,13 +28,22 @@ class GroupTurn {
   bool expire(const Pending& request);
   void on_reply(const OpenCall& call, const Reply& reply);
 
+  // Returns the error for a request of a member, or of a client that wants to become one. It needs
+  // no call of `advance`.
+  std::int16_t check_join();
+
   // Sends what may be sent now. On a tick, it also renews, updates or removes a ready placeholder.
   void advance(bool is_tick = false);
 
  private:
   GroupTurn(Turn& turn, std::string_view group, const Group& current);
 
-  [[nodiscard]] bool wants_placeholder() const;
+  [[nodiscard]] bool needs_placeholder() const;
+  [[nodiscard]] bool wants_placeholder() const;  // also for a member that has yet to join
+  [[nodiscard]] bool has_deletion() const;
+  // True if offset requests go upstream as if there were no placeholder.
+  [[nodiscard]] bool bypasses_placeholder() const;
+  void delete_local();
   void recover();
   void review_topics();
   bool send_unblocked();

@@ -1,15 +1,22 @@
 #include "placeholder.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include <muster/protocol/messages/consumer_group_describe_request.hpp>
+#include <muster/protocol/messages/consumer_group_describe_response.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_request.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/leave_group_request.hpp>
 #include <muster/protocol/messages/leave_group_response.hpp>
+#include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/share_group_describe_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
+
+#include "responses.hpp"
 
 namespace muster::upstream_offsets {
 
@@ -21,15 +28,24 @@ constexpr std::int16_t join_version = 7;
 constexpr std::int16_t sync_version = 5;
 constexpr std::int16_t heartbeat_version = 4;
 constexpr std::int16_t leave_version = 4;
+constexpr std::int16_t consumer_describe_version = 0;
+constexpr std::int16_t share_describe_version = 1;
 constexpr std::string_view consumer_type = "consumer";
 constexpr std::int32_t rebalance_timeout_ms = 30'000;
 constexpr std::int64_t heartbeats_per_session = 5;
-constexpr std::int64_t retry_ms = 500;
 constexpr std::int64_t heartbeat_retry_ms = 5000;
 
 template <class Response>
 std::int16_t error_of(const std::optional<Response>& response) {
   return response ? response->error_code : code(Error::network_exception);
+}
+
+// The group's error, and whether it has members.
+template <class Response>
+std::pair<std::int16_t, bool> described(const Reply& reply, std::int16_t version) {
+  const auto response = reply.decode<Response>(version);
+  if (!response || response->groups.size() != 1) return {code(Error::network_exception), false};
+  return {response->groups.front().error_code, !response->groups.front().members.empty()};
 }
 
 std::string_view remedy(std::int16_t error) {
@@ -51,6 +67,16 @@ void PlaceholderDraft::create() {
   store_membership(group_, &value_->membership, turn_.out);
 }
 
+void PlaceholderDraft::reserve_until(std::int64_t ms) {
+  if (std::exchange(value_->progress.reserved_until_ms, ms) != ms) set(progress());
+}
+
+void PlaceholderDraft::describe_share_rival() {
+  set({Phase::joining, 0, progress().refusal, progress().rival});
+  turn_.call(open(Purpose::describe_share_rival), protocol::ShareGroupDescribeRequest{{group_}},
+             share_describe_version);
+}
+
 void PlaceholderDraft::drop() {
   value_.reset();
   store_membership(group_, nullptr, turn_.out);
@@ -62,7 +88,7 @@ void PlaceholderDraft::join() {
   store_membership(group_, &membership(), turn_.out);
   OpenCall call = open(Purpose::join);
   if (!is(Phase::outdated)) call.member_id.clear();
-  set({Phase::joining, 0, progress().refusal});
+  set({Phase::joining, 0, progress().refusal, progress().rival});
   publish(topics_of(turn_.shard, group_, topics(), Search::full));
   protocol::JoinGroupRequest request;
   request.group_id = group_;
@@ -115,6 +141,10 @@ bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool i
     case Purpose::sync:
     case Purpose::sync_update: return on_synced(call.purpose, reply);
     case Purpose::leave: return on_left(reply, is_wanted);
+    case Purpose::describe_share_rival:
+    case Purpose::describe_consumer_rival: return on_rival_described(call, reply);
+    case Purpose::check_leftover: on_leftover_checked(reply, is_wanted); return true;
+    case Purpose::delete_leftover: finish_leave(is_wanted); return true;
     default: on_heartbeat(call, reply); return true;
   }
 }
@@ -127,6 +157,16 @@ bool PlaceholderDraft::on_joined(const OpenCall& call, const Reply& reply) {
     // Our own member may be in the way, under the name that this state had on another host or
     // deployment. A leave with its id removes that member and no other.
     leave();
+    return true;
+  }
+  if (error_of(joined) == code(Error::inconsistent_group_protocol)) {
+    describe_share_rival();
+    return true;
+  }
+  // This is how a consumer group refuses the placeholder's metadata, but also how any fault looks.
+  if (error_of(joined) == code(Error::unknown_server_error)) {
+    turn_.call(open(Purpose::describe_consumer_rival),
+               protocol::ConsumerGroupDescribeRequest{{group_}}, consumer_describe_version);
     return true;
   }
   const SessionTimeout& timeout = turn_.plugin.session_timeout;
@@ -187,19 +227,60 @@ bool PlaceholderDraft::on_left(const Reply& reply, bool is_wanted) {
     set({Phase::stale, turn_.now_ms + retry_ms});
     return false;
   }
-  // If a late join has replaced the member, only another join yields an id to leave with.
-  if (is_wanted || error == code(Error::fenced_instance_id)) {
-    store({});
-    publish({});
-    set({Phase::stale});
+  // The empty classic group that is left would keep direct members of a share group out.
+  if (error == 0 && !is_wanted && is_share_group(turn_.shard, group_)) {
+    turn_.call_for_offsets(open(Purpose::check_leftover));
     return true;
   }
-  if (error != 0 && !rejects_member(error)) {
+  if (error != 0 && !is_wanted && !rejects_member(error)) {
     turn_.plugin.host.warn("cannot remove the placeholder member of group '", group_,
                            "': ", name(static_cast<Error>(error)), "; its session will time out");
   }
-  drop();
+  // If a late join has replaced the member, only another join yields an id to leave with.
+  finish_leave(is_wanted || error == code(Error::fenced_instance_id));
   return true;
+}
+
+void PlaceholderDraft::on_leftover_checked(const Reply& reply, bool is_wanted) {
+  if (is_wanted || !reply.shows_no_offsets()) return finish_leave(is_wanted);
+  // The call waits for this write, which a deposed owner cannot commit. If the call fails, the
+  // upstream deletes the group when it next looks for expired offsets.
+  store_membership(group_, &membership(), turn_.out);
+  turn_.call(open(Purpose::delete_leftover), protocol::DeleteGroupsRequest{{group_}},
+             delete_version);
+}
+
+void PlaceholderDraft::finish_leave(bool joins_again) {
+  if (!joins_again) return drop();
+  store({});
+  publish({});
+  set({Phase::stale});
+}
+
+bool PlaceholderDraft::on_rival_described(const OpenCall& call, const Reply& reply) {
+  const bool is_share = call.purpose == Purpose::describe_share_rival;
+  const auto [error, is_running] =
+      is_share
+          ? described<protocol::ShareGroupDescribeResponse>(reply, share_describe_version)
+          : described<protocol::ConsumerGroupDescribeResponse>(reply, consumer_describe_version);
+  const std::int16_t refusal = code(Error::inconsistent_group_protocol);
+  if (is_retriable(error)) {
+    fail_join(error);
+  } else if (!is_share) {
+    fail_join(code(Error::unknown_server_error), is_running ? Rival::members : Rival::unknown);
+  } else if (error == 0) {
+    fail_join(refusal, is_running ? Rival::share_members : Rival::empty_share);
+  } else if (has_share_rival()) {
+    set({Phase::stale, 0, refusal});  // The share group is gone, so a join may succeed now.
+    return true;
+  } else {
+    // Beside a share group here, a group of another type there is not the same group.
+    const bool is_other_type =
+        error == code(Error::group_id_not_found) || error == code(Error::unsupported_version);
+    const bool is_rival = is_other_type && !is_share_group(turn_.shard, group_);
+    fail_join(refusal, is_rival ? Rival::members : Rival::unknown);
+  }
+  return false;
 }
 
 void PlaceholderDraft::on_heartbeat(const OpenCall& call, const Reply& reply) {
@@ -210,17 +291,22 @@ void PlaceholderDraft::on_heartbeat(const OpenCall& call, const Reply& reply) {
   set({Phase::ready, std::min(progress().due_ms, turn_.now_ms + heartbeat_retry_ms)});
 }
 
-void PlaceholderDraft::fail_join(std::int16_t error) {
+void PlaceholderDraft::fail_join(std::int16_t error, Rival rival) {
   // Another join of the same instance, such as a late one of ours, fences a join that still waits.
   const bool is_refusal = !is_retriable(error) && error != code(Error::fenced_instance_id) &&
                           error != code(Error::unknown_member_id) &&
                           error != code(Error::rebalance_in_progress);
-  if (is_refusal && error != progress().refusal) {
-    turn_.plugin.host.warn("group '", group_, "' cannot use its offsets, because the upstream ",
+  const bool is_news = error != progress().refusal || rival != progress().rival;
+  if (is_news && rival == Rival::empty_share) {
+    turn_.plugin.host.warn("group '", group_, "' has no placeholder member to keep direct members ",
+                           "out; delete the upstream's empty share group of that name");
+  } else if (is_news && is_refusal) {
+    turn_.plugin.host.warn("group '", group_,
+                           "' cannot start and cannot use its offsets, because the upstream ",
                            "refuses its placeholder member with ", name(static_cast<Error>(error)),
                            "; ", remedy(error));
   }
-  set({Phase::stale, turn_.now_ms + retry_ms, is_refusal ? error : std::int16_t{0}});
+  set({Phase::stale, turn_.now_ms + retry_ms, is_refusal ? error : std::int16_t{0}, rival});
 }
 
 void PlaceholderDraft::store(const Membership& membership) {
@@ -229,7 +315,8 @@ void PlaceholderDraft::store(const Membership& membership) {
   store_membership(group_, &membership, turn_.out);
 }
 
-void PlaceholderDraft::set(const Progress& progress) {
+void PlaceholderDraft::set(Progress progress) {
+  progress.reserved_until_ms = value_->progress.reserved_until_ms;
   value_->progress = progress;
   note_progress(group_, progress, turn_.out);
 }

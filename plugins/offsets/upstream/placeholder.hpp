@@ -5,7 +5,8 @@
 //                      joining <- outdated <- ready
 //
 // Any failure leads back to stale. From there, both a join and a leave make the upstream refuse the
-// earlier member id, which fences the commits that may still be on their way.
+// earlier member id, which fences the commits that may still be on their way. After a refused join,
+// the placeholder finds out what holds the upstream's group: its rival.
 #pragma once
 
 #include <optional>
@@ -16,6 +17,9 @@
 
 namespace muster::upstream_offsets {
 
+// The pause after a failed attempt.
+inline constexpr std::int64_t retry_ms = 500;
+
 class PlaceholderDraft {
  public:
   PlaceholderDraft(Turn& turn, std::string_view group, std::optional<Placeholder> current)
@@ -23,11 +27,23 @@ class PlaceholderDraft {
 
   [[nodiscard]] bool exists() const { return value_.has_value(); }
   [[nodiscard]] bool is(Phase phase) const { return value_ && value_->progress.phase == phase; }
+  [[nodiscard]] bool is_refused() const { return value_ && value_->is_refused(); }
+  [[nodiscard]] bool is_reserved() const {
+    return value_ && turn_.now_ms < progress().reserved_until_ms;
+  }
   // The rest require exists(), except for `create`.
   [[nodiscard]] const Membership& membership() const { return value_->membership; }
   [[nodiscard]] const Progress& progress() const { return value_->progress; }
+  [[nodiscard]] bool has_running_rival() const {
+    return progress().rival == Rival::members || progress().rival == Rival::share_members;
+  }
+  [[nodiscard]] bool has_share_rival() const {
+    return progress().rival == Rival::share_members || progress().rival == Rival::empty_share;
+  }
 
   void create();
+  void reserve_until(std::int64_t ms);
+  void describe_share_rival();
   void drop();
   // A stale placeholder gets a new member id. An outdated one keeps its id, and so rebalances.
   void join();
@@ -46,10 +62,14 @@ class PlaceholderDraft {
   bool on_joined(const OpenCall& call, const Reply& reply);
   bool on_synced(Purpose purpose, const Reply& reply);
   bool on_left(const Reply& reply, bool is_wanted);
+  bool on_rival_described(const OpenCall& call, const Reply& reply);
+  void on_leftover_checked(const Reply& reply, bool is_wanted);
+  void finish_leave(bool joins_again);
   void on_heartbeat(const OpenCall& call, const Reply& reply);
-  void fail_join(std::int16_t error);
+  void fail_join(std::int16_t error, Rival rival = Rival::unknown);
   void store(const Membership& membership);
-  void set(const Progress& progress);
+  // Keeps the reservation.
+  void set(Progress progress);
   void publish(Topics next);
   [[nodiscard]] const Topics& topics() const { return *value_->topics; }
   [[nodiscard]] OpenCall open(Purpose purpose) const;

@@ -284,6 +284,12 @@ protocol::Buffer describe_response(const offsets::Caller& caller, const Pending&
   return encode_message(response, request.version);
 }
 
+protocol::Buffer delete_here(const Turn& turn, const Pending& request) {
+  const auto owner = turn.shard.find_group(request.group);
+  return error_response(request, owner && owner->has_facet() ? owner->remove(request.group)
+                                                             : code(Error::group_id_not_found));
+}
+
 bool lacks_all_topics(const Reply& reply) {
   const auto response = reply.decode<protocol::MetadataResponse>(metadata_version);
   // A topic that is hidden from the service principal never reaches the metadata either.

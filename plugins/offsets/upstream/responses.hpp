@@ -14,7 +14,6 @@ inline constexpr std::int16_t undecided = std::numeric_limits<std::int16_t>::min
 
 // The versions of calls, which every supported upstream has. Drafts of commits and fetches are in
 // `by_name_version` too, with their topic ids beside them.
-inline constexpr std::int16_t by_name_version = 8;
 inline constexpr std::int16_t delete_version = 2;
 inline constexpr std::int16_t describe_version = 5;
 inline constexpr std::int16_t metadata_version = 12;
@@ -35,6 +34,8 @@ protocol::Buffer error_response(const Pending& request, std::int16_t error);
 protocol::Buffer retry_response(const Pending& request);
 protocol::Buffer describe_response(const offsets::Caller& caller, const Pending& request,
                                    offsets::Described group);
+// Deletes a group that keeps no offsets, and so has none upstream. Returns the response.
+protocol::Buffer delete_here(const Turn& turn, const Pending& request);
 // For Action::find_topics: true if the upstream replied, and has none of the topics either.
 bool lacks_all_topics(const Reply& reply);
 

@@ -15,6 +15,7 @@ namespace muster::upstream_offsets {
 namespace {
 
 constexpr std::string_view sweep_timer = "sweep";
+constexpr std::string_view adopt_timer = "adopt";
 // Half of the clients' default request timeout.
 constexpr std::uint32_t queue_timeout_ms = 15'000;
 constexpr std::size_t max_group_requests = 2000;
@@ -48,8 +49,7 @@ void start(Turn& turn, const Pending& request) {
                          request.upstream_body,
                          request.action == Action::list ? request.node : MUSTER_NO_NODE);
   }
-  // The timer runs while any group has a placeholder or a queue.
-  if (turn.state.groups.empty()) turn.out.timer(tick_timer, tick_ms);
+  turn.start_ticks();
   GroupTurn group{turn, request.group};
   group.add(request);
   group.advance();
@@ -66,17 +66,28 @@ void admit_again(Turn& turn, const Pending& first) {
   start(turn, request);
 }
 
-// Groups with waiting requests go first. `done` has already been changed in this turn.
+// Groups with waiting requests or members go first. `done` has already been changed in this turn.
 void advance_groups(Turn& turn, bool is_tick, std::optional<std::string_view> done) {
-  for (const bool has_queue : {true, false}) {
+  for (const bool is_urgent : {true, false}) {
     for (const auto& [id, group] : turn.state.groups) {
       if (!is_tick && turn.joins >= max_joins) return;
-      if (group.queue.empty() == has_queue || !group.placeholder || id == done) continue;
+      if (!group.placeholder || id == done) continue;
+      const bool is_reserved = turn.now_ms < group.placeholder->progress.reserved_until_ms;
+      if ((is_reserved || !group.queue.empty()) != is_urgent) continue;
       if (is_tick || group.placeholder->progress.phase == Phase::stale) {
         GroupTurn{turn, id}.advance(is_tick);
       }
     }
   }
+}
+
+// Earlier releases gave a group its placeholder only with an offset request.
+void adopt_running_groups(Turn& turn) {
+  turn.shard.each_group([&](std::string_view group, const sdk::GroupOwner&) {
+    if (turn.state.groups.contains(group) || !has_members(turn.shard, group)) return;
+    turn.start_ticks();
+    GroupTurn{turn, group}.advance();
+  });
 }
 
 // The upstream expires offsets. Empty groups are deleted here once it has none left for them.
@@ -86,9 +97,7 @@ bool may_sweep(const Turn& turn, std::string_view group, const sdk::GroupOwner& 
 }
 
 void ask_for_offsets(Turn& turn, std::string_view group) {
-  protocol::OffsetFetchRequest request;
-  request.groups.push_back({.group_id = group, .topics = std::nullopt});
-  turn.call({Purpose::sweep, std::string{group}, 0, {}}, request, by_name_version);
+  turn.call_for_offsets({Purpose::sweep, std::string{group}, 0, {}});
 }
 
 void start_sweep(Turn& turn) {
@@ -102,12 +111,8 @@ void start_sweep(Turn& turn) {
 }
 
 void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
-  const auto response = reply.decode<protocol::OffsetFetchResponse>(by_name_version);
-  const bool has_none = response && response->groups.size() == 1 &&
-                        response->groups.front().error_code == 0 &&
-                        response->groups.front().topics.empty();
   const auto owner = turn.shard.find_group(group);
-  if (has_none && owner && may_sweep(turn, group, *owner)) owner->remove(group);
+  if (reply.shows_no_offsets() && owner && may_sweep(turn, group, *owner)) owner->remove(group);
   note_sweep(group, false, turn.out);
   const auto next = turn.state.to_sweep.upper_bound(group);
   if (next != turn.state.to_sweep.end()) ask_for_offsets(turn, *next);
@@ -117,6 +122,7 @@ void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
 
 void Shard::on_loaded(sdk::Decision& out) const {
   if (!state_.groups.empty()) out.timer(tick_timer, 0);
+  out.timer(adopt_timer, 0);
   out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
 }
 
@@ -144,6 +150,15 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
   }
   out.park(pending.id, queue_timeout_ms);
   start(turn, pending);
+}
+
+std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const {
+  if (group.empty()) return 0;  // The group's protocol refuses it.
+  const Placeholder* placeholder = state_.find_placeholder(group);
+  if (placeholder != nullptr && placeholder->progress.phase == Phase::ready) return 0;
+  Turn turn{plugin_, host_, state_, out};
+  turn.start_ticks();
+  return GroupTurn{turn, group}.check_join();
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const {
@@ -182,6 +197,7 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
 
 void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
   Turn turn{plugin_, host_, state_, out};
+  if (key == adopt_timer) return adopt_running_groups(turn);
   if (key == sweep_timer) {
     out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
     return start_sweep(turn);

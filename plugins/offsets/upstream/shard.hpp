@@ -17,6 +17,7 @@ class Shard {
 
   void on_loaded(sdk::Decision& out) const;
   void decide(const sdk::Request& request, sdk::Decision& out) const;
+  std::int16_t check_join(std::string_view group, sdk::Decision& out) const;
   void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const;
   void on_expired(std::uint64_t token, sdk::Decision& out) const;
   void on_timer(std::string_view key, sdk::Decision& out) const;

@@ -22,13 +22,15 @@ enum class NoteType : std::int8_t { progress, topics, request, call, sweep, tick
 template <class Value, class Of>
 concept Is = std::same_as<std::remove_const_t<Value>, Of>;
 
-void each_field(Is<Progress> auto& of, auto&& visit) { visit(of.phase, of.due_ms, of.refusal); }
+void each_field(Is<Progress> auto& of, auto&& visit) {
+  visit(of.phase, of.due_ms, of.refusal, of.rival, of.reserved_until_ms);
+}
 void each_field(Is<OpenCall> auto& of, auto&& visit) {
   visit(of.purpose, of.group, of.request, of.member_id);
 }
 void each_field(Is<Pending> auto& of, auto&& visit) {
   visit(of.id, of.action, of.api_key, of.version, of.node, of.group, of.principal, of.client_host,
-        of.needs_placeholder, of.may_change_topics, of.partitions, of.upstream_version,
+        of.needs_placeholder, of.may_change_topics, of.is_local, of.partitions, of.upstream_version,
         of.upstream_body, of.draft, of.topic_ids, of.original, of.client_id);
 }
 
@@ -203,6 +205,11 @@ void State::replay(const sdk::Replayed& replayed) {
   throw sdk::Failure(MUSTER_CORRUPT, "unknown type of note");
 }
 
+const Placeholder* State::find_placeholder(std::string_view group) const {
+  const auto found = groups.find(group);
+  return found != groups.end() && found->second.placeholder ? &*found->second.placeholder : nullptr;
+}
+
 void State::replay_membership(sdk::Bytes key, std::optional<sdk::Bytes> value) {
   protocol::Reader key_reader{key};
   const bool is_placeholder = key_reader.read_int16() == placeholder_type;
@@ -212,9 +219,7 @@ void State::replay_membership(sdk::Bytes key, std::optional<sdk::Bytes> value) {
   }
   if (!value) return set_placeholder(group, std::nullopt);
   Placeholder placeholder;
-  if (const auto found = groups.find(group); found != groups.end() && found->second.placeholder) {
-    placeholder = *found->second.placeholder;
-  }
+  if (const Placeholder* current = find_placeholder(group)) placeholder = *current;
   protocol::Reader in{*value};
   const std::int16_t version = in.read_int16();
   placeholder.membership.member_id = in.read_string(false);
@@ -279,6 +284,7 @@ void State::count(const std::optional<Placeholder>& placeholder, double by) cons
   if (!placeholder) return;
   const Progress& progress = placeholder->progress;
   if (progress.phase == Phase::ready) return metrics_.ready.add(by);
+  if (progress.rival == Rival::empty_share) return metrics_.watching.add(by);
   (progress.refusal != 0 ? metrics_.blocked : metrics_.waiting).add(by);
 }
 

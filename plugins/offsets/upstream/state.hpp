@@ -36,11 +36,21 @@ enum class Phase : std::int8_t {
   leaving,
 };
 
+// What the upstream's group turned out to be when it refused the placeholder.
+enum class Rival : std::int8_t {
+  unknown,
+  members,
+  share_members,
+  empty_share,  // A share group takes no placeholder even when it is empty.
+};
+
 // The noted part of a placeholder.
 struct Progress {
   Phase phase = Phase::stale;
   std::int64_t due_ms = 0;   // on the monotonic clock: the next heartbeat or attempt
   std::int16_t refusal = 0;  // the error with which the upstream refused the last join
+  Rival rival = Rival::unknown;
+  std::int64_t reserved_until_ms = 0;  // It is wanted until then, for a member that is to join.
 
   friend bool operator==(const Progress&, const Progress&) = default;
 };
@@ -53,6 +63,11 @@ struct Placeholder {
   Progress progress;
   // What its latest join told the upstream, or else what the upstream turned out to have. Noted.
   std::shared_ptr<const Topics> topics = std::make_shared<const Topics>();
+
+  // True if the upstream refuses it, and no commit can carry a member id of its.
+  [[nodiscard]] bool is_refused() const {
+    return progress.refusal != 0 && membership.member_id.empty();
+  }
 };
 
 enum class Action : std::int8_t {
@@ -79,6 +94,7 @@ struct Pending {
   std::string client_id;           // whose quota its call counts against; empty for Muster's
   bool needs_placeholder = false;  // a commit that arrived while the group had members
   bool may_change_topics = false;  // It suggests that the placeholder's topics are outdated.
+  bool is_local = false;           // the deletion of a group without offsets, which makes no call
   // Hashes of its partitions. A collision only makes a request wait. Empty stands for all.
   std::vector<std::uint64_t> partitions;
   std::int16_t upstream_version = 0;
@@ -95,7 +111,19 @@ struct Pending {
   [[nodiscard]] std::size_t bytes() const;
 };
 
-enum class Purpose : std::int8_t { request, join, sync, sync_update, heartbeat, leave, sweep };
+enum class Purpose : std::int8_t {
+  request,
+  join,
+  sync,
+  sync_update,
+  heartbeat,
+  describe_share_rival,
+  describe_consumer_rival,
+  leave,
+  check_leftover,  // the empty classic group that a share group's placeholder leaves behind
+  delete_leftover,
+  sweep,
+};
 
 // A call to the upstream that has no reply yet.
 struct OpenCall {
@@ -126,6 +154,7 @@ class State {
   // Throws sdk::Failure(MUSTER_CORRUPT) for what it cannot read.
   void replay(const sdk::Replayed& replayed);
   [[nodiscard]] protocol::Buffer digest(sdk::Digest part) const;
+  [[nodiscard]] const Placeholder* find_placeholder(std::string_view group) const;
 
   // Only groups that have a placeholder or a queue.
   std::map<std::string, Group, std::less<>> groups;

@@ -9,13 +9,23 @@
 
 namespace muster::upstream_offsets {
 
-// Whether the group needs a placeholder: it has members, and its type keeps offsets.
-inline bool has_members(const sdk::ShardHost& shard, std::string_view group) {
+inline std::optional<sdk::Listed> listed_here(const sdk::ShardHost& shard, std::string_view group) {
   const auto owner = shard.find_group(group);
-  if (!owner || !offsets::keeps_offsets(*owner, group)) return false;
-  const auto listed = owner->describe_listed(group);
+  return owner && owner->has_facet() ? owner->describe_listed(group) : std::nullopt;
+}
+
+inline bool has_members(const sdk::ShardHost& shard, std::string_view group) {
+  const auto listed = listed_here(shard, group);
   return listed && listed->state != "Empty";
 }
+
+inline bool is_share_group(const sdk::ShardHost& shard, std::string_view group) {
+  const auto listed = listed_here(shard, group);
+  return listed && listed->type == "share";
+}
+
+// The version of calls for offsets, which every supported upstream has.
+inline constexpr std::int16_t by_name_version = 8;
 
 // The result of a call: the upstream's response, or the reason why there is none.
 struct Reply {
@@ -27,6 +37,13 @@ struct Reply {
     if (error != 0) return std::nullopt;
     auto decoded = protocol::decode<Response>(body, version);
     return decoded ? std::optional{*std::move(decoded)} : std::nullopt;
+  }
+
+  // For Turn::call_for_offsets.
+  [[nodiscard]] bool shows_no_offsets() const {
+    const auto response = decode<protocol::OffsetFetchResponse>(by_name_version);
+    return response && response->groups.size() == 1 && response->groups.front().error_code == 0 &&
+           response->groups.front().topics.empty();
   }
 };
 
@@ -78,6 +95,18 @@ struct Turn {
   template <class Message>
   void call(const OpenCall& open, const Message& message, std::int16_t version) {
     call(open, Message::api_key, version, encode_message(message, version));
+  }
+
+  // Asks for all offsets of the call's group.
+  void call_for_offsets(const OpenCall& open) {
+    protocol::OffsetFetchRequest request;
+    request.groups.push_back({.group_id = open.group, .topics = std::nullopt});
+    call(open, request, by_name_version);
+  }
+
+  // The timer runs while any group has a placeholder or a queue.
+  void start_ticks() {
+    if (state.groups.empty()) out.timer(tick_timer, tick_ms);
   }
 
   void complete(const Pending& request, sdk::Bytes response) {

@@ -80,6 +80,7 @@ Metrics::Metrics(const sdk::Host& host)
     : ready(placeholders(host, "ready")),
       waiting(placeholders(host, "waiting")),
       blocked(placeholders(host, "blocked")),
+      watching(placeholders(host, "watching")),
       joins(host.counter("muster_upstream_placeholder_joins_total",
                          "JoinGroup requests sent for placeholder members")),
       unknown_outcomes(fences(host, "unknown_outcome")),

@@ -29,7 +29,7 @@ inline constexpr std::int16_t placeholder_type = 0x3050;
 struct Metrics {
   explicit Metrics(const sdk::Host& host);
 
-  sdk::Metric ready, waiting, blocked;  // placeholders by state
+  sdk::Metric ready, waiting, blocked, watching;  // placeholders by state
   sdk::Metric joins;
   sdk::Metric unknown_outcomes, fenced;  // why a ready placeholder joins again
   sdk::Metric requests;
