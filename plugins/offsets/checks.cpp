@@ -43,18 +43,6 @@ Error deletion_refusal(const Caller& caller, std::string_view group, bool may_ex
   return opaque ? Error::non_empty_group : Error::none;
 }
 
-// A bit for each operation that Kafka knows for groups and the caller may do.
-std::int32_t allowed_operations(const Caller& caller, std::string_view group) {
-  using enum sdk::Operation;
-  std::int32_t bits = 0;
-  for (const sdk::Operation operation : {read, remove, describe, describe_configs, alter_configs}) {
-    if (caller.may(operation, sdk::Resource::group, group)) {
-      bits |= 1 << static_cast<std::int32_t>(operation);
-    }
-  }
-  return bits;
-}
-
 // No filter lets all through; a name that nothing has lets nothing through.
 bool matches(const std::vector<std::string>& filter, std::string_view value) {
   return filter.empty() || std::ranges::binary_search(filter, base::lower_case(value));
@@ -148,6 +136,17 @@ protocol::OffsetDeleteResponse check_offset_delete(const Caller& caller,
   response.topics = std::move(refused).merge(
       std::move(results), [](const DeletionResult& topic) { return topic.name; });
   return response;
+}
+
+std::int32_t allowed_operations(const Caller& caller, std::string_view group) {
+  using enum sdk::Operation;
+  std::int32_t bits = 0;
+  for (const sdk::Operation operation : {read, remove, describe, describe_configs, alter_configs}) {
+    if (caller.may(operation, sdk::Resource::group, group)) {
+      bits |= 1 << static_cast<std::int32_t>(operation);
+    }
+  }
+  return bits;
 }
 
 void finish_description(const Caller& caller, bool with_operations, Described& group,

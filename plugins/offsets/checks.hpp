@@ -69,6 +69,9 @@ protocol::OffsetDeleteResponse check_offset_delete(const Caller& caller,
                                                    const protocol::OffsetDeleteRequest& message,
                                                    bool may_exist, const EraseOffsets& erase);
 
+// A bit for each operation that Kafka knows for groups and the caller may do.
+std::int32_t allowed_operations(const Caller& caller, std::string_view group);
+
 using Described = protocol::DescribeGroupsResponse::DescribedGroup;
 // Adds the error that newer versions report for the state Dead, or the authorized operations.
 // The result refers to `message`.

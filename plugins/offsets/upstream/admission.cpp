@@ -30,6 +30,8 @@ class Admission {
   Immediate delete_offsets();
   Immediate delete_group();
   Immediate describe();
+  template <class Message>
+  Immediate describe_unmoved();
   Immediate list();
 
  private:
@@ -254,6 +256,21 @@ Immediate Admission::describe() {
   return describe_response(caller_, request_, dead);
 }
 
+template <class Message>
+Immediate Admission::describe_unmoved() {
+  const auto message = decode<Message>();
+  if constexpr (requires { message.group_ids; }) {
+    request_.group = only(message.group_ids);
+  } else {
+    request_.group = only(message.groups).group_id;
+  }
+  request_.action = Action::describe_unmoved;
+  if (!caller_.may(sdk::Operation::describe, sdk::Resource::group, request_.group)) {
+    return error_response(request_, code(protocol::Error::group_authorization_failed));
+  }
+  return forward(Action::describe_unmoved, message, request_.version);
+}
+
 // Filters apply only after the merge, in which Muster's entry hides that of its placeholder.
 Immediate Admission::list() {
   decode<protocol::ListGroupsRequest>();
@@ -281,6 +298,14 @@ Immediate admit(Turn& turn, const Arrival& arrival, Pending& request) {
     case protocol::OffsetDeleteRequest::api_key: return admission.delete_offsets();
     case protocol::DeleteGroupsRequest::api_key: return admission.delete_group();
     case protocol::DescribeGroupsRequest::api_key: return admission.describe();
+    case protocol::ConsumerGroupDescribeRequest::api_key:
+      return admission.describe_unmoved<protocol::ConsumerGroupDescribeRequest>();
+    case protocol::ShareGroupDescribeRequest::api_key:
+      return admission.describe_unmoved<protocol::ShareGroupDescribeRequest>();
+    case protocol::StreamsGroupDescribeRequest::api_key:
+      return admission.describe_unmoved<protocol::StreamsGroupDescribeRequest>();
+    case protocol::DescribeShareGroupOffsetsRequest::api_key:
+      return admission.describe_unmoved<protocol::DescribeShareGroupOffsetsRequest>();
     case protocol::ListGroupsRequest::api_key: return admission.list();
     default:
       throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "this protocol does not handle this API key");

@@ -9,6 +9,8 @@
 #include <muster/protocol/messages/txn_offset_commit_response.hpp>
 #include <muster/protocol/response_budget.hpp>
 
+#include "unmoved_groups.hpp"
+
 namespace muster::upstream_offsets {
 
 namespace {
@@ -220,6 +222,7 @@ Completed complete_action(Turn& turn, const Pending& request, const Reply& reply
     case Action::delete_offsets: return {complete_offset_delete(turn, request, reply)};
     case Action::delete_group: return {complete_group_delete(turn, request, reply)};
     case Action::describe: return {complete_describe(turn, request, reply)};
+    case Action::describe_unmoved: return {unmoved_response(turn.caller(request), request, reply)};
     case Action::list: return {complete_list(turn, request, reply)};
     case Action::find_topics: break;
   }
@@ -263,6 +266,7 @@ protocol::Buffer error_response(const Pending& request, std::int16_t error) {
     case Action::describe:
       return encode(protocol::DescribeGroupsResponse{
           .groups = {offsets::describe_error(request.group, error)}});
+    case Action::describe_unmoved: return unmoved_error_response(request, error);
     case Action::list: return encode(protocol::ListGroupsResponse{.error_code = error});
     default: return fetch_error_response(request, error);
   }

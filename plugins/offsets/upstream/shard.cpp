@@ -127,6 +127,12 @@ void Shard::on_loaded(sdk::Decision& out) const {
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
+  // No group has the empty id, and the API's own plugin knows what to say about that.
+  const auto* const claim =
+      std::ranges::find(UpstreamOffsets::apis, request.api_key(), &muster_api_claim::key);
+  if (claim != std::end(UpstreamOffsets::apis) && claim->creates == 0 && request.key().empty()) {
+    return out.hand_on();
+  }
   Turn turn{plugin_, host_, state_, out};
   Pending pending;
   pending.id = request.id();

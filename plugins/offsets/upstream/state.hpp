@@ -79,6 +79,7 @@ enum class Action : std::int8_t {
   // These are sent at once.
   fetch_for_lag,
   describe,
+  describe_unmoved,
   list,
   find_topics,  // for a fetch by topic ids that the metadata does not have
 };

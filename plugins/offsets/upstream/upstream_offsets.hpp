@@ -10,8 +10,12 @@
 #include <string>
 #include <string_view>
 
+#include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
 #include <muster/sdk/host.hpp>
 #include <upstream/deployment.hpp>
@@ -37,6 +41,14 @@ struct Metrics {
   sdk::Metric commits;
 };
 
+// Another plugin routes and refuses the API. This one gets the requests for ids that nobody owns.
+template <class Request>
+constexpr muster_api_claim claim_unowned() {
+  muster_api_claim claim = offsets::claim<Request>();
+  claim.creates = 0;
+  return claim;
+}
+
 class UpstreamOffsets : public offsets::OffsetApis {
  public:
   using Shard = upstream_offsets::Shard;
@@ -49,6 +61,10 @@ class UpstreamOffsets : public offsets::OffsetApis {
       offsets::claim<protocol::TxnOffsetCommitRequest>(),
       offsets::claim<protocol::DeleteGroupsRequest>(),
       offsets::claim<protocol::OffsetDeleteRequest>(),
+      claim_unowned<protocol::ConsumerGroupDescribeRequest>(),
+      claim_unowned<protocol::ShareGroupDescribeRequest>(),
+      claim_unowned<protocol::StreamsGroupDescribeRequest>(),
+      claim_unowned<protocol::DescribeShareGroupOffsetsRequest>(),
   };
   static constexpr muster_type_claim types[] = {{placeholder_type, placeholder_type}};
   static constexpr const char* shard_space = "groups";
