@@ -26,8 +26,15 @@ std::string ProtocolSet::add_types(const Protocol& protocol, int index) {
 }
 
 std::string ProtocolSet::add_apis(const Protocol& protocol, std::size_t index) {
+  // A plugin that checks joins but owns no groups speaks for the groups that run elsewhere.
+  const bool is_outsider = offers(protocol.table, &muster_group_protocol_v1::check_join) &&
+                           !offers(protocol.table, &muster_group_protocol_v1::facet);
   for (std::uint32_t i = 0; i < protocol.table->api_count; ++i) {
     const muster_api_claim& claim = protocol.table->apis[i];
+    if (is_outsider && claim.creates == 0 && claim.scope == MUSTER_SCOPE_GROUP) {
+      outsiders_.try_emplace(claim.key, ApiClaimants::Outsider{index, claim});
+      continue;
+    }
     const auto [found, fresh] = apis_.try_emplace(claim.key);
     ApiClaimants& api = found->second;
     const std::string key = "API key " + std::to_string(claim.key);
@@ -49,6 +56,9 @@ std::string ProtocolSet::add_apis(const Protocol& protocol, std::size_t index) {
     }
     api.claims.resize(index + 1, 0);
     api.claims[index] = 1;
+  }
+  for (const auto& [key, outsider] : outsiders_) {
+    if (const auto api = apis_.find(key); api != apis_.end()) api->second.outsider = outsider;
   }
   return {};
 }

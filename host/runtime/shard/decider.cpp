@@ -63,6 +63,9 @@ Decider::Step Decider::route(Life& life, Attempt& attempt) {
   if (owner == GroupDirectory::unknown) {
     return refuse(attempt, Error::group_id_not_found, "the group's protocol is not loaded");
   }
+  if (has_group && owner == GroupDirectory::nobody) {
+    return decide(*life.protocols[api.first_for_unowned(frame.version)], attempt, owner);
+  }
   const bool is_owners = api.claimed_by(owner);
   const std::size_t first = is_owners ? static_cast<std::size_t>(owner) : api.creator;
   return decide(*life.protocols[first], attempt, is_owners ? GroupDirectory::nobody : owner);

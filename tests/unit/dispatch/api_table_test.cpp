@@ -81,6 +81,25 @@ TEST(ApiTable, WhatTheHostAnswersCannotBeClaimed) {
   EXPECT_EQ(apis.add_space(*groups.space), "'a' claims API key 900, which the host handles itself");
 }
 
+TEST(ApiTable, PluginThatChecksJoinsGetsUnownedIdsOnlyOfApisThatOthersServe) {
+  const muster_api_claim claims[] = {{key, 1, 5, 0, MUSTER_SCOPE_GROUP, 0},
+                                     {key + 1, 0, 0, 0, MUSTER_SCOPE_GROUP, 0}};
+  muster_group_protocol_v1 outsider{};
+  outsider.struct_size = sizeof outsider;
+  outsider.apis = claims;
+  outsider.api_count = 2;
+  outsider.check_join = [](auto...) -> muster_code { return MUSTER_OK; };
+  testing::ScriptProtocol creator{{0x4000, key, true}};
+  ProtocolSet protocols;
+  ASSERT_EQ(protocols.add({"outsider", &outsider, nullptr}), "");
+  ASSERT_EQ(protocols.add({"creator", creator.table(), &creator}), "");
+  EXPECT_FALSE(protocols.apis().contains(key + 1));
+  const ApiClaimants& api = protocols.apis().at(key);
+  EXPECT_EQ(api.claim.max, 1);
+  EXPECT_EQ(api.first_for_unowned(0), 1U);
+  EXPECT_EQ(api.first_for_unowned(1), 0U);
+}
+
 TEST(ApiTable, TwoSpacesCannotClaimOneKey) {
   ApiTable apis;
   testing::ScriptProtocol a{{0x4000, key, true}};
