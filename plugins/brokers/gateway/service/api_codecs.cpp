@@ -5,10 +5,14 @@
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
+#include <muster/protocol/messages/consumer_group_describe_request.hpp>
+#include <muster/protocol/messages/consumer_group_describe_response.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
@@ -27,6 +31,10 @@
 #include <muster/protocol/messages/offset_delete_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/share_group_describe_response.hpp>
+#include <muster/protocol/messages/streams_group_describe_request.hpp>
+#include <muster/protocol/messages/streams_group_describe_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
@@ -56,6 +64,10 @@ std::optional<std::string> only_group(protocol::Bytes body, std::int16_t version
     constexpr std::int16_t first_batched = 8;
     if (version < first_batched) groups.push_back(request->group_id);
     for (const auto& group : request->groups) groups.push_back(group.group_id);
+  } else if constexpr (std::same_as<Request, protocol::DescribeShareGroupOffsetsRequest>) {
+    for (const auto& group : request->groups) groups.push_back(group.group_id);
+  } else if constexpr (requires { request->group_ids; }) {
+    groups = request->group_ids;
   } else {
     groups.push_back(request->group_id);
   }
@@ -96,6 +108,19 @@ constexpr ApiCodec group_codec(std::int16_t oldest, std::int16_t newest) {
   return codec;
 }
 
+// For an API that describes a type of group which older upstreams lack.
+template <class Request, class Response>
+constexpr ApiCodec description_codec() {
+  ApiCodec codec = group_codec<Request, Response>(Request::min_version, Request::max_version);
+  codec.unsupported = [](std::string_view group, std::int16_t version) {
+    Response response;
+    response.groups.emplace_back().group_id = group;
+    response.groups.back().error_code = protocol::code(protocol::Error::unsupported_version);
+    return encode_message(response, version);
+  };
+  return codec;
+}
+
 // Each range starts at a version that Kafka 3.1 has. OffsetCommit and OffsetFetch 10 name topics by
 // id, and the version of TxnOffsetCommit selects the transaction protocol, so those stay as they
 // are.
@@ -104,6 +129,13 @@ constexpr ApiCodec api_codecs[] = {
     broker_codec<protocol::FindCoordinatorRequest, protocol::FindCoordinatorResponse>(4, 6),
     broker_codec<protocol::ListGroupsRequest, protocol::ListGroupsResponse>(4, 5),
     broker_codec<protocol::MetadataRequest, protocol::MetadataResponse>(12, 13),
+    description_codec<protocol::ConsumerGroupDescribeRequest,
+                      protocol::ConsumerGroupDescribeResponse>(),
+    description_codec<protocol::DescribeShareGroupOffsetsRequest,
+                      protocol::DescribeShareGroupOffsetsResponse>(),
+    description_codec<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(),
+    description_codec<protocol::StreamsGroupDescribeRequest,
+                      protocol::StreamsGroupDescribeResponse>(),
     group_codec<protocol::DeleteGroupsRequest, protocol::DeleteGroupsResponse>(2, 3),
     group_codec<protocol::DescribeGroupsRequest, protocol::DescribeGroupsResponse>(5, 6),
     group_codec<protocol::HeartbeatRequest, protocol::HeartbeatResponse>(4, 4),

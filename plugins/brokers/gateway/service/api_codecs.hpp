@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include <muster/protocol/types.hpp>
 
@@ -24,6 +25,8 @@ struct ApiCodec {
   // for a request that is malformed or does not name exactly one group.
   std::optional<std::string> (*group)(protocol::Bytes request, std::int16_t version) = nullptr;
   bool (*coordinator_moved)(protocol::Bytes response, std::int16_t version) = nullptr;
+  // If not null, the response that stands for that of an upstream without the API.
+  protocol::Buffer (*unsupported)(std::string_view group, std::int16_t version) = nullptr;
 };
 
 // Null for an API that is passed on as it is, to any broker.

@@ -103,6 +103,10 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     }
     upstream_.routes().call_coordinator(
         *group, upstream_call(), [self = shared_from_this(), group](client::CallResult&& result) {
+          if (!result && result.error().cause == client::Cause::too_old &&
+              self->codec_->unsupported != nullptr) {
+            return self->answer_.body(self->codec_->unsupported(*group, self->version_));
+          }
           self->upstream_.count(result);
           if (result && self->codec_->coordinator_moved(result->body(), result->version)) {
             self->upstream_.routes().coordinator_moved(*group);

@@ -21,6 +21,8 @@
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/produce_request.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/share_group_describe_response.hpp>
 
 #include "fake_cluster.hpp"
 #include "hosted_gateway.hpp"
@@ -106,6 +108,12 @@ TEST_F(HostCalls, ANewerVersionIsTranslatedForTheUpstream) {
       gateway.call<protocol::DeleteGroupsResponse>(protocol::DeleteGroupsRequest{{"g"}}, 3);
   EXPECT_EQ(response.results.at(0).group_id, "g");
   EXPECT_EQ(fake.state().count(api::delete_groups, 1), 1);
+}
+
+TEST_F(HostCalls, AnUpstreamWithoutATypeOfGroupIsNotMistakenForAnOutage) {
+  const auto response = gateway.call<protocol::ShareGroupDescribeResponse>(
+      protocol::ShareGroupDescribeRequest{{"g"}}, 1);
+  EXPECT_EQ(Error{response.groups.at(0).error_code}, Error::unsupported_version);
 }
 
 TEST_F(HostCalls, ARequestForTwoGroupsIsRefused) {
