@@ -1,6 +1,7 @@
 // The upstream-offsets plugin. The input damages clients' requests, the upstream's replies and the
 // stored record. No callback may fail, every parked request must get a response, and the record
 // must either load or be reported as corrupt.
+#include <array>
 #include <cstdlib>
 
 #include "damage.hpp"
@@ -34,10 +35,30 @@ RequestSpec any_request(testing::Choices& choices) {
   }
 }
 
+// Another plugin routes these, so they arrive undamaged.
+RequestSpec any_description(testing::Choices& choices) {
+  RequestSpec specs[] = {
+      in_any_version(protocol::ConsumerGroupDescribeRequest{{"x"}, true}, choices),
+      in_any_version(protocol::ShareGroupDescribeRequest{{"x"}}, choices),
+      in_any_version(protocol::StreamsGroupDescribeRequest{{"x"}}, choices),
+      in_any_version(protocol::DescribeShareGroupOffsetsRequest{{{"x"}}}, choices)};
+  RequestSpec& spec = specs[choices.below(4)];
+  spec.key = "x";
+  return spec;
+}
+
 void run(testing::Choices choices) {
   UpstreamFixture fixture{testing::Door::linked};
   while (!choices.empty()) {
     fixture.owner.state = choices.below(4) == 0 ? "Empty" : "Stable";
+    fixture.owner.subscribed = {choices.below(4) == 0 ? "payments" : "orders"};
+    if (choices.below(4) == 0) {
+      ModelCoordinator::Group& other = fixture.upstream.groups["x"];
+      other.type = std::array{"classic", "consumer", "share", "streams"}[choices.below(4)];
+      other.has_direct_members = choices.below(2) == 0;
+      fixture.may_join("x");
+      fixture.send(any_description(choices));
+    }
     RequestSpec spec = any_request(choices);
     damage(spec.body, choices);
     fixture.try_refuse(spec, code(Error::not_coordinator));

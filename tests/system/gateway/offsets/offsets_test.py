@@ -1,4 +1,4 @@
-"""Offsets through the gateway on a real Kafka cluster: cut-over, the way back, fencing and expiry.
+"""Offsets through the gateway on a real Kafka cluster: cut-over, the way back, fencing, expiry and tools.
 
 The expiry test needs a cluster with offsets.retention.minutes=1 and a short check interval.
 """
@@ -15,13 +15,15 @@ from pathlib import Path
 from typing import Any
 
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
 from support.host import CHECKOUT, Host
 from support.kafka_wire import Connection, Message
 from support.wait import wait_for
 
 UPSTREAM = os.environ['KAFKA_UPSTREAM']
+UPSTREAM_PORT = int(UPSTREAM.rpartition(':')[2])
 LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR, FENCED_INSTANCE_ID = 14, 15, 16, 82
+INCONSISTENT_PROTOCOL, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND, SUBSCRIBED_TO_TOPIC = 23, 25, 69, 86
 
 
 def java(*arguments: str) -> str:
@@ -47,16 +49,20 @@ class Member:
         self.server.socket.settimeout(300)
         self.generation, self.id, self.instance = -1, '', None
 
+    def try_join(self) -> int:
+        response = self.server.call('JoinGroup', {
+            'GroupId': self.group, 'SessionTimeoutMs': 600_000, 'RebalanceTimeoutMs': 60_000,
+            'GroupInstanceId': 'only', 'ProtocolType': 'test', 'Protocols': [{'Name': 'test'}]}, 6)
+        self.generation, self.id = response['GenerationId'], response['MemberId']
+        return int(response['ErrorCode'])
+
     def join(self) -> 'Member':
         def attempt() -> bool:
-            response = self.server.call('JoinGroup', {
-                'GroupId': self.group, 'SessionTimeoutMs': 600_000, 'RebalanceTimeoutMs': 60_000,
-                'GroupInstanceId': 'only', 'ProtocolType': 'test', 'Protocols': [{'Name': 'test'}]}, 6)
-            assert response['ErrorCode'] in (0, LOAD_IN_PROGRESS, NOT_COORDINATOR), response
-            self.generation, self.id = response['GenerationId'], response['MemberId']
-            return response['ErrorCode'] == 0
+            error = self.try_join()
+            assert error in (0, LOAD_IN_PROGRESS, NOT_COORDINATOR), error
+            return error == 0
 
-        wait_for('the join', attempt)
+        wait_for('the join', attempt, 300)
         self.instance = 'only'
         assert self.server.call('SyncGroup', self.identity() | {'GenerationId': self.generation}, 4)['ErrorCode'] == 0
         return self
@@ -80,6 +86,30 @@ class Member:
 
     def leave(self) -> None:
         assert self.server.call('LeaveGroup', {'GroupId': self.group, 'Members': [self.identity()]}, 4)['ErrorCode'] == 0
+
+
+class EpochMember:
+    """A member of a consumer, share or streams group, which sends a heartbeat only when told to."""
+
+    def __init__(self, port: int, kind: str, group: str, topic: str) -> None:
+        self.server, self.api, self.epoch = Connection(f'127.0.0.1:{port}').negotiate(), kind + 'GroupHeartbeat', 0
+        self.identity = {'GroupId': group, 'MemberId': uuid.uuid4().hex}
+        self.first: Message = {'RebalanceTimeoutMs': 60_000, 'SubscribedTopicNames': [topic], 'TopicPartitions': [],
+                               'Topology': {'Subtopologies': [{'SubtopologyId': '0', 'SourceTopics': [topic]}]},
+                               'ActiveTasks': [], 'StandbyTasks': [], 'WarmupTasks': [], 'ProcessId': 'process'}
+
+    def heartbeat(self) -> int:
+        response = self.server.call(self.api, self.identity | ({'MemberEpoch': self.epoch} if self.epoch else self.first))
+        self.epoch = self.epoch if response['ErrorCode'] else response['MemberEpoch']
+        return int(response['ErrorCode'])
+
+    def join(self) -> 'EpochMember':
+        wait_for('the join', lambda: self.heartbeat() == 0)
+        return self
+
+    def leave(self) -> None:
+        self.epoch = -1
+        assert self.heartbeat() == 0
 
 
 class Fixture(unittest.TestCase):
@@ -120,6 +150,24 @@ class Fixture(unittest.TestCase):
 
     def described(self) -> Any:
         return self.upstream.describe_consumer_groups([self.group])[self.group].result()
+
+    def assigned(self) -> set[tuple[str, int]]:
+        return {(one.topic, one.partition) for member in self.described().members for one in member.assignment.topic_partitions}
+
+    def delete_offset(self, port: int, topic: str) -> int:
+        request = {'GroupId': self.group, 'Topics': [{'Name': topic, 'Partitions': [{}]}]}
+        return int(Connection(f'127.0.0.1:{port}').call('OffsetDelete', request, 0)['Topics'][0]['Partitions'][0]['ErrorCode'])
+
+    def former_topic(self, suffix: str) -> str:
+        """Creates a topic, and gives the group an offset for it."""
+        topic = f'{self.topic}-{suffix}'
+        self.upstream.create_topics([NewTopic(topic, 1)])[topic].result()
+        wait_for('the commit', lambda: Member(self.muster.port, self.group, topic).try_commit(1) == 0)
+        return topic
+
+    def topics_with_offsets(self) -> set[str]:
+        found = self.upstream.list_consumer_group_offsets([ConsumerGroupTopicPartitions(self.group)])[self.group].result()
+        return {one.topic for one in found.topic_partitions}
 
     def remove_placeholder(self) -> None:
         """Runs the program that the manual gives."""
@@ -174,6 +222,39 @@ class Offsets(Fixture):
             table = java('org.apache.kafka.tools.consumer.group.ConsumerGroupCommand', '--bootstrap-server', address,
                          '--describe', '--group', self.group)
             self.assertRegex(table, rf'{self.group} +{self.topic} +0 +10 +100 +90 ')
+
+    def test_placeholder_owns_the_partitions_and_protects_only_their_offsets(self) -> None:
+        deleted, deleted_upstream, expiring = (self.former_topic(suffix) for suffix in 'abc')
+        consumer = self.consumer(self.muster.bootstrap)
+        self.read(consumer, 0)
+        self.assertEqual(self.assigned(), {(self.topic, 0)})
+        self.assertEqual(self.delete_offset(self.muster.port, self.topic), SUBSCRIBED_TO_TOPIC)
+        self.assertEqual(self.delete_offset(self.muster.port, deleted), 0)
+        self.assertEqual(self.delete_offset(UPSTREAM_PORT, deleted_upstream), 0)
+        self.assertEqual(self.topics_with_offsets() - {expiring}, {self.topic})
+        self.upstream.create_partitions([NewPartitions(self.topic, 2)])[self.topic].result()
+        wait_for('the new partition', lambda: self.assigned() == {(self.topic, 0), (self.topic, 1)})
+        consumer.poll(0)
+        consumer.commit(offsets=[TopicPartition(expiring, 0, 2)], asynchronous=False)
+        wait_for('a younger offset to expire', lambda: self.topics_with_offsets() == {self.topic}, 120)
+
+    def test_group_without_offsets_runs_on_one_side_only(self) -> None:
+        direct = Member(UPSTREAM_PORT, self.group, self.topic).join()
+        moved = Member(self.muster.port, self.group, self.topic)
+        wait_for('the refusal of the placeholder',
+                 lambda: self.assertNotEqual(moved.try_join(), 0) or self.muster.placeholders('blocked'))
+        direct.leave()
+        moved.join()
+        self.assertEqual(direct.try_join(), INCONSISTENT_PROTOCOL)
+        moved.leave()
+        wait_for('the placeholder to leave', lambda: not self.described().members)
+        direct.join()
+
+    def test_unknown_group_is_not_found_whatever_types_the_upstream_has(self) -> None:
+        server = Connection(self.muster.bootstrap).negotiate()
+        for kind in ('Consumer', 'Share', 'Streams'):
+            [group] = server.call(kind + 'GroupDescribe', {'GroupIds': [self.group]})['Groups']
+            self.assertEqual(group['ErrorCode'], GROUP_ID_NOT_FOUND, kind)
 
     def test_removed_placeholder_returns_with_the_next_commit(self) -> None:
         member = Member(self.muster.port, self.group, self.topic).join()
@@ -246,6 +327,50 @@ class Offsets(Fixture):
 class SinceKafka4(Fixture):
     def test_consumer_group_moves_to_muster_and_back(self) -> None:
         self.cut_over_and_back('consumer')
+
+    def test_each_type_of_group_is_described_before_it_moves_and_waits_for_its_direct_members(self) -> None:
+        for kind in ('Consumer', 'Share', 'Streams'):
+            with self.subTest(kind):
+                group = f'{self.group}-{kind}'
+                direct = EpochMember(UPSTREAM_PORT, kind, group, self.topic).join()
+                moved = EpochMember(self.muster.port, kind, group, self.topic)
+                self.assertEqual([moved.heartbeat(), moved.heartbeat()], [LOAD_IN_PROGRESS] * 2)
+                [described] = moved.server.call(kind + 'GroupDescribe', {'GroupIds': [group]})['Groups']
+                self.assertEqual([member['MemberId'] for member in described['Members']], [direct.identity['MemberId']])
+                direct.leave()
+                moved.join()
+                if kind != 'Share':
+                    self.assertEqual(EpochMember(UPSTREAM_PORT, kind, group, self.topic).heartbeat(), GROUP_ID_NOT_FOUND)
+
+    def test_placeholder_with_topics_stays_out_of_a_consumer_group(self) -> None:
+        moved = EpochMember(self.muster.port, 'Consumer', self.group, self.topic).join()
+        wait_for('the partitions', self.assigned)
+        self.assertEqual(EpochMember(UPSTREAM_PORT, 'Consumer', self.group, self.topic).heartbeat(), GROUP_ID_NOT_FOUND)
+        self.muster.kill()
+        Connection(UPSTREAM).call('LeaveGroup', {'GroupId': self.group, 'Members': [{'GroupInstanceId': 'muster'}]}, 4)
+        direct = EpochMember(UPSTREAM_PORT, 'Consumer', self.group, self.topic).join()
+        self.muster.start()
+        moved.server = Connection(self.muster.bootstrap).negotiate()
+        wait_for('the moved member to yield', lambda: moved.heartbeat() == UNKNOWN_MEMBER_ID)
+        self.assertEqual([member.member_id for member in self.described().members], [direct.identity['MemberId']])
+
+    def test_share_group_yields_until_the_upstream_has_none_and_can_move_back(self) -> None:
+        direct = EpochMember(UPSTREAM_PORT, 'Share', self.group, self.topic).join()
+        server, asked = Connection(self.muster.bootstrap).negotiate(), {'Groups': [{'GroupId': self.group, 'Topics': None}]}
+        wait_for('the share offsets', lambda: direct.heartbeat() == 0
+                 and server.call('DescribeShareGroupOffsets', asked)['Groups'][0]['Topics'])
+        direct.leave()
+        moved = EpochMember(self.muster.port, 'Share', self.group, self.topic).join()
+        self.assertEqual(self.muster.placeholders('watching'), 1)
+        direct = EpochMember(UPSTREAM_PORT, 'Share', self.group, self.topic).join()
+        wait_for('the moved member to yield', lambda: moved.heartbeat() == UNKNOWN_MEMBER_ID)
+        direct.leave()
+        self.upstream.delete_consumer_groups([self.group])[self.group].result()
+        wait_for('the placeholder', lambda: self.muster.placeholders('ready'))
+        self.assertEqual(EpochMember(UPSTREAM_PORT, 'Share', self.group, self.topic).heartbeat(), GROUP_ID_NOT_FOUND)
+        moved.leave()
+        wait_for('the placeholder to leave', lambda: self.muster.placeholders('ready') + self.muster.placeholders('waiting') == 0)
+        self.assertEqual(EpochMember(UPSTREAM_PORT, 'Share', self.group, self.topic).heartbeat(), 0)
 
 
 if __name__ == '__main__':

@@ -395,6 +395,8 @@ class RandomHistory : public UpstreamFixture {
  public:
   explicit RandomHistory(unsigned seed) : random_(seed) {
     upstream.on_commit = [this](const Partition& partition, std::int64_t offset, bool as_member) {
+      const auto& subscription = upstream.groups["g"].subscription;
+      EXPECT_TRUE(!subscription || subscription->contains("orders")) << "its offsets may expire";
       EXPECT_TRUE(as_member);
       EXPECT_GT(offset, landed_[partition]) << "a commit landed twice or out of order";
       EXPECT_GT(offset, sealed_[partition]) << "a commit landed after a later fetch";
@@ -417,6 +419,9 @@ class RandomHistory : public UpstreamFixture {
       pass(below(10) == 0 ? 20'000 : 600);
     } else if (choice < 34) {
       owner.state = below(3) == 0 ? "Empty" : "Stable";
+      owner.subscribed = {"orders"};
+      if (below(2) == 0) owner.subscribed.insert("payments");
+      may_join();
     } else if (choice < 35) {
       restart();
       open_.clear();
@@ -429,7 +434,7 @@ class RandomHistory : public UpstreamFixture {
   void finish() {
     owner.state = "Empty";
     while (!flights.empty()) reply(flights.begin());
-    run_for(20);
+    run_for(30);
     check_responses();
     EXPECT_THAT(open_, IsEmpty());
     EXPECT_THAT(shard.stored, IsEmpty());

@@ -237,7 +237,8 @@ TEST_F(UpstreamRequests, ShareGroupNeverTouchesTheUpstreamGroupOfItsName) {
   EXPECT_EQ(upstream.groups["g"].offsets[orders0], 1);
 }
 
-TEST_F(UpstreamRequests, OffsetDeleteNeedsAnEmptyGroupAndTheRightOnTheTopic) {
+TEST_F(UpstreamRequests, OffsetDeleteNeedsAnUnreadTopicAndTheRightOnIt) {
+  owner.subscribed = {"orders", "payments"};
   make_ready();
   settled(commit(payments0, 2));
   EXPECT_EQ(delete_offsets("g"), Errors(2, Error::group_subscribed_to_topic));
@@ -245,6 +246,17 @@ TEST_F(UpstreamRequests, OffsetDeleteNeedsAnEmptyGroupAndTheRightOnTheTopic) {
   deny(Operation::read, Resource::topic, "payments");
   EXPECT_EQ(delete_offsets("g"), (Errors{Error::topic_authorization_failed, Error::none}));
   EXPECT_THAT(upstream.groups["g"].offsets, ElementsAre(Pair(payments0, 2)));
+}
+
+TEST_F(UpstreamRequests, OffsetsOfADroppedTopicAreDeletedWhileTheGroupRuns) {
+  owner.subscribed = {"orders", "payments"};
+  make_ready();
+  settled(commit(payments0, 2));
+  owner.subscribed = {"orders"};
+  EXPECT_EQ(delete_offsets("g"), (Errors{Error::group_subscribed_to_topic, Error::none}));
+  EXPECT_THAT(upstream.groups["g"].offsets, ElementsAre(Pair(orders0, 1)));
+  EXPECT_EQ(upstream.groups["g"].member, "muster-1");
+  EXPECT_EQ(shard.stored.size(), 1U);
 }
 
 TEST_F(UpstreamRequests, DescribeGroupsAsksTheUpstreamOnlyAboutUnknownIds) {

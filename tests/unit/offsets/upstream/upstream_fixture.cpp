@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include <muster/protocol/messages/consumer_group_describe_response.hpp>
+#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_request.hpp>
@@ -14,6 +17,8 @@
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/offset_delete_response.hpp>
+#include <muster/protocol/messages/share_group_describe_response.hpp>
+#include <muster/protocol/messages/streams_group_describe_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 #include <muster/protocol/messages/txn_offset_commit_response.hpp>
@@ -89,22 +94,89 @@ Buffer ModelCoordinator::commit(const testing::Call& call) {
 
 Buffer ModelCoordinator::join(const testing::Call& call) {
   const auto request = request_of<protocol::JoinGroupRequest>(call);
-  EXPECT_EQ(request.member_id, "");
   EXPECT_EQ(request.group_instance_id, "muster");
   EXPECT_EQ(request.protocol_type, "consumer");
-  EXPECT_THAT(request.protocols.at(0).metadata, ::testing::IsEmpty());
+  const protocol::Bytes metadata = request.protocols.at(0).metadata;
+  EXPECT_FALSE(protocol::decode_value<protocol::ConsumerProtocolSubscription>(metadata))
+      << "a consumer group would admit this member";
   Group& group = groups[std::string{request.group_id}];
   protocol::JoinGroupResponse response;
-  if (group.has_direct_members ||
+  if (group.has_direct_members && group.type == "consumer") {
+    response.error_code = code(Error::unknown_server_error);
+    return reply_to(call, response);
+  }
+  if (group.has_direct_members || group.type == "share" ||
       (!group.member.empty() && group.protocol != request.protocols.at(0).name)) {
     response.error_code = code(Error::inconsistent_group_protocol);
     return reply_to(call, response);
   }
-  if (group.member.empty()) ++group.generation;
-  group.member = "muster-" + std::to_string(++members_);
+  if (!request.member_id.empty()) {
+    response.error_code = code(check(request.group_id, request.member_id, group.generation));
+    if (response.error_code != 0) return reply_to(call, response);
+  }
+  if (group.member.empty() || !request.member_id.empty() || !group.is_synced) {
+    ++group.generation;
+    group.is_synced = false;
+    group.subscription.reset();
+    if (!metadata.empty()) {
+      const auto topics_read =
+          protocol::decode<protocol::ConsumerProtocolSubscription>(metadata.subspan(2), 0)
+              .value()
+              .topics;
+      group.subscription.emplace(topics_read.begin(), topics_read.end());
+    }
+  }
+  if (request.member_id.empty()) group.member = "muster-" + std::to_string(++members_);
   group.protocol = request.protocols.at(0).name;
   response.member_id = group.member;
   response.generation_id = group.generation;
+  return reply_to(call, response);
+}
+
+Buffer ModelCoordinator::sync(const testing::Call& call) {
+  const auto request = request_of<protocol::SyncGroupRequest>(call);
+  const Error error = check(request.group_id, request.member_id, request.generation_id);
+  if (error != Error::none)
+    return reply_to(call, protocol::SyncGroupResponse{.error_code = code(error)});
+  Group& group = groups[std::string{request.group_id}];
+  if (!std::exchange(group.is_synced, true)) {
+    const protocol::Bytes given = request.assignments.at(0).assignment;
+    group.assignment.assign(given.begin(), given.end());
+  }
+  return reply_to(call, protocol::SyncGroupResponse{.assignment = group.assignment});
+}
+
+template <class Response, class Request>
+Buffer ModelCoordinator::describe(const testing::Call& call, std::string_view type) {
+  Response response;
+  auto& out = response.groups.emplace_back();
+  out.group_id = request_of<Request>(call).group_ids.at(0);
+  const auto found = groups.find(out.group_id);
+  if (found == groups.end() || found->second.type != type) {
+    out.error_code =
+        code(has_only_classic_groups ? Error::unsupported_version : Error::group_id_not_found);
+  } else if (found->second.has_direct_members) {
+    if (request_of<Request>(call).include_authorized_operations) out.authorized_operations = 8;
+    auto& member = out.members.emplace_back();
+    if constexpr (requires { out.topology; }) {
+      out.topology.emplace().subtopologies.emplace().push_back(
+          {.source_topics = {"orders"}, .state_changelog_topics = {{"payments"}}});
+    } else {
+      member.assignment.topic_partitions = {{{}, "orders", {0}}, {{}, "payments", {0}}};
+    }
+  }
+  return reply_to(call, response);
+}
+
+Buffer ModelCoordinator::describe_share_offsets(const testing::Call& call) {
+  protocol::DescribeShareGroupOffsetsResponse response;
+  auto& out = response.groups.emplace_back();
+  out.group_id = request_of<protocol::DescribeShareGroupOffsetsRequest>(call).groups.at(0).group_id;
+  if (has_only_classic_groups) {
+    out.error_code = code(Error::unsupported_version);
+  } else {
+    out.topics = {{"orders", topic_id(1), {{0, 7}}}, {"payments", topic_id(2), {{0, 8}}}};
+  }
   return reply_to(call, response);
 }
 
@@ -182,14 +254,21 @@ Buffer ModelCoordinator::administer(const testing::Call& call) {
     return reply_to(call, response);
   }
   const auto request = request_of<protocol::OffsetDeleteRequest>(call);
-  protocol::OffsetDeleteResponse response{.error_code = code(refusal(request.group_id))};
-  if (response.error_code != 0) return reply_to(call, response);
+  protocol::OffsetDeleteResponse response;
+  if (!groups.contains(request.group_id)) {
+    response.error_code = code(Error::group_id_not_found);
+    return reply_to(call, response);
+  }
+  Group& group = groups[std::string{request.group_id}];
   for (const auto& topic : request.topics) {
     response.topics.push_back({topic.name, {}});
+    const bool is_read =
+        refusal(request.group_id) != Error::none &&
+        (!group.subscription || group.subscription->contains(std::string{topic.name}));
     for (const auto& one : topic.partitions) {
-      groups[std::string{request.group_id}].offsets.erase(
-          {std::string{topic.name}, one.partition_index});
-      response.topics.back().partitions.push_back({one.partition_index, 0});
+      if (!is_read) group.offsets.erase({std::string{topic.name}, one.partition_index});
+      response.topics.back().partitions.push_back(
+          {one.partition_index, code(is_read ? Error::group_subscribed_to_topic : Error::none)});
     }
   }
   return reply_to(call, response);
@@ -205,12 +284,17 @@ Buffer ModelCoordinator::serve(const testing::Call& call) {
     case protocol::OffsetFetchRequest::api_key: EXPECT_EQ(call.version, 8); return fetch(call);
     case protocol::JoinGroupRequest::api_key: return join(call);
     case protocol::LeaveGroupRequest::api_key: return leave(call);
-    case protocol::SyncGroupRequest::api_key: {
-      const auto request = request_of<protocol::SyncGroupRequest>(call);
-      const Error error = check(request.group_id, request.member_id, request.generation_id);
-      if (error == Error::none) groups[std::string{request.group_id}].is_synced = true;
-      return reply_to(call, protocol::SyncGroupResponse{.error_code = code(error)});
-    }
+    case protocol::SyncGroupRequest::api_key: return sync(call);
+    case protocol::ConsumerGroupDescribeRequest::api_key:
+      return describe<protocol::ConsumerGroupDescribeResponse,
+                      protocol::ConsumerGroupDescribeRequest>(call, "consumer");
+    case protocol::ShareGroupDescribeRequest::api_key:
+      return describe<protocol::ShareGroupDescribeResponse, protocol::ShareGroupDescribeRequest>(
+          call, "share");
+    case protocol::StreamsGroupDescribeRequest::api_key:
+      return describe<protocol::StreamsGroupDescribeResponse,
+                      protocol::StreamsGroupDescribeRequest>(call, "streams");
+    case protocol::DescribeShareGroupOffsetsRequest::api_key: return describe_share_offsets(call);
     case protocol::HeartbeatRequest::api_key: {
       const auto request = request_of<protocol::HeartbeatRequest>(call);
       const Error error = check(request.group_id, request.member_id, request.generation_id);
@@ -260,7 +344,9 @@ void UpstreamFixture::absorb(const testing::Outcome& outcome) {
 std::uint64_t UpstreamFixture::send(RequestSpec spec) {
   spec.id = asked_.size() + 1;
   asked_[spec.id] = {spec.api_key, spec.version};
-  EXPECT_EQ(route(spec).parts.size(), 1U);
+  if (spec.key.empty()) {
+    EXPECT_EQ(route(spec).parts.size(), 1U);
+  }
   const testing::Outcome outcome = decide(spec);
   absorb(outcome);
   if (outcome.response) responses[spec.id] = *outcome.response;
@@ -306,6 +392,12 @@ std::uint64_t UpstreamFixture::transact(const Partition& partition, std::int64_t
 
 std::uint64_t UpstreamFixture::fetch(const Partition& partition, std::string_view group) {
   return send(spec_of(fetch_request(group, {partition}), 9));
+}
+
+Error UpstreamFixture::may_join(const std::string& group) {
+  std::int16_t error = 0;
+  absorb(check_join(group, error));
+  return static_cast<Error>(error);
 }
 
 Errors UpstreamFixture::commit_errors(std::uint64_t id) {
@@ -385,10 +477,20 @@ void UpstreamFixture::make_ready() {
 }
 
 Apis UpstreamFixture::awaited() const {
-  const std::map<std::int16_t, std::string> names{
-      {3, "metadata"},   {8, "commit"},    {9, "fetch"},   {11, "join"},
-      {12, "heartbeat"}, {13, "leave"},    {14, "sync"},   {15, "describe"},
-      {16, "list"},      {28, "transact"}, {42, "delete"}, {47, "delete offsets"}};
+  const std::map<std::int16_t, std::string> names{{3, "metadata"},
+                                                  {8, "commit"},
+                                                  {9, "fetch"},
+                                                  {11, "join"},
+                                                  {12, "heartbeat"},
+                                                  {13, "leave"},
+                                                  {14, "sync"},
+                                                  {15, "describe"},
+                                                  {16, "list"},
+                                                  {28, "transact"},
+                                                  {42, "delete"},
+                                                  {47, "delete offsets"},
+                                                  {69, "describe consumers"},
+                                                  {77, "describe shares"}};
   Apis apis;
   for (const Flight& flight : flights) {
     if (flight.is_awaited) apis.push_back(names.at(flight.call.api_key));

@@ -12,10 +12,14 @@
 #include <string>
 #include <vector>
 
+#include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/offset_delete_request.hpp>
+#include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
 
 #include "unit/offsets/offsets_rig.hpp"
@@ -42,6 +46,9 @@ class ModelCoordinator {
     std::int32_t generation = 0;
     bool is_synced = false;
     bool has_direct_members = false;
+    std::string type = "classic";  // A group of another type reads orders and payments.
+    Buffer assignment;
+    std::optional<std::set<std::string>> subscription;  // as of the last rebalance, if readable
     std::map<Partition, std::int64_t> offsets;
     std::set<Partition> unstable;
   };
@@ -51,12 +58,17 @@ class ModelCoordinator {
   std::map<std::string, Group, std::less<>> groups;
   std::map<protocol::Uuid, std::string> topics;
   Error commit_error = Error::none;  // for every partition, in place of the commit
+  bool has_only_classic_groups = false;
   std::function<void(const Partition&, std::int64_t offset, bool as_member)> on_commit;
 
  private:
   template <class Response, class Request>
   Buffer commit(const testing::Call& call);
   Buffer join(const testing::Call& call);
+  Buffer sync(const testing::Call& call);
+  template <class Response, class Request>
+  Buffer describe(const testing::Call& call, std::string_view type);
+  Buffer describe_share_offsets(const testing::Call& call);
   Buffer leave(const testing::Call& call);
   Buffer fetch(const testing::Call& call);
   Buffer administer(const testing::Call& call);
@@ -78,12 +90,14 @@ class UpstreamFixture : public testing::ProtocolRig {
   explicit UpstreamFixture(testing::Door door = testing::Door::built);
   ~UpstreamFixture();
 
-  // Each returns the id under which `responses` gets the response.
+  // Each returns the id under which `responses` gets the response. A spec with a key is not routed.
   std::uint64_t send(RequestSpec spec);
   std::uint64_t commit(const Partition& partition, std::int64_t offset,
                        std::string_view group = "g");
   std::uint64_t transact(const Partition& partition, std::int64_t offset, std::int16_t version = 5);
   std::uint64_t fetch(const Partition& partition, std::string_view group = "g");
+
+  Error may_join(const std::string& group = "g");
 
   // Sends the request, and lets all calls complete.
   template <class Response, class Message>
