@@ -153,6 +153,7 @@ TEST_F(Placeholder, OfAnIdleGroupJoinsAgainAfterALoad) {
 }
 
 TEST_F(Placeholder, GroupsWithWaitingRequestsGoFirstAfterALoad) {
+  shard.owners.erase("g");
   for (int i = 100; i < 200; ++i) {
     own(std::to_string(i), owner);
     commit(orders0, i, std::to_string(i));
