@@ -69,6 +69,7 @@ lint_rust() {
       --target-dir build/lint-rust/target -- -D warnings
 }
 
+lint_go() { gofmt -d "$1" | diff /dev/null - && go vet -C "$(dirname "$1")" .; }
 lint_shell() { shellcheck --external-sources --source-path=SCRIPTDIR "$1"; }
 lint_java() { checkstyle -c tests/tidy/checkstyle.xml "$1"; }
 lint_unknown() { echo "add a linter for this language to tests/tidy/lint.sh"; return 1; }
@@ -83,7 +84,8 @@ lint_if_changed() {
     *.java) linter=lint_java settings=$(cat tests/tidy/checkstyle.xml) ;;
     *.rs | *.rs.in) linter=lint_rust ;;
     host/admin/console/* | tests/tidy/eslint.config.mjs) return 0 ;; # These are checked together, below.
-    *.go | *.js | *.mjs | *.ts) linter=lint_unknown ;;
+    *.go) linter=lint_go ;;
+    *.js | *.mjs | *.ts) linter=lint_unknown ;;
     *) return 0 ;;
   esac
   stamp=$cache/passed/$({ declare -f $linter; echo "$settings $1"; cat "$1"; } | sha256sum | cut -c1-64)
@@ -97,7 +99,7 @@ mkdir -p "$cache/passed"
 [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
 "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
 export cache use_cache python_versions=${python_tools[*]}
-export -f lint_c lint_python lint_rust lint_shell lint_java lint_unknown lint_if_changed
+export -f lint_c lint_python lint_rust lint_go lint_shell lint_java lint_unknown lint_if_changed
 status=0
 # shellcheck disable=SC2016  # The inner shell expands $1.
 xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files" || status=1
