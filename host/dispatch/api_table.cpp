@@ -69,6 +69,12 @@ void ApiTable::add_relayed(const muster_api_claim& claim) {
   if (made.built_in == BuiltIn::find_coordinator) made.built_in = BuiltIn::none;
   if (made.built_in == BuiltIn::none && made.protocols == nullptr) made.claim = claim;
   if (made.protocols == nullptr || made.claim.scope == MUSTER_SCOPE_RESOURCE) made.broker = &claim;
+  const protocol::StructLayout* const schema = protocol::request_layout(claim.key);
+  // A protocol that begins at a later version than the schema would leave a gap in the range.
+  if (schema != nullptr && made.claim.min <= schema->versions.first) {
+    const std::int16_t end = made.protocols != nullptr ? made.claim.min : schema->versions.first;
+    made.dropped = {claim.min, static_cast<std::int16_t>(end - 1)};
+  }
 }
 
 std::string ApiTable::add_broker(const Broker& broker) {

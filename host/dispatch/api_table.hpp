@@ -5,6 +5,7 @@
 #include "runtime/space.hpp"
 
 #include <muster/abi/broker.h>
+#include <muster/protocol/layout.hpp>
 
 #include <array>
 #include <map>
@@ -43,7 +44,14 @@ struct ApiEntry {
   Space* space = nullptr;  // of the protocols that claim it
   const ApiClaimants* protocols = nullptr;
   const muster_api_claim* broker = nullptr;
+  // The versions that Kafka 4 has dropped and a relaying broker's upstream may still have. They lie
+  // below `claim` if that is a protocol's.
+  protocol::VersionRange dropped{};
 
+  // The oldest version that a client may send.
+  std::int16_t oldest() const {
+    return dropped.contains(dropped.first) ? dropped.first : claim.min;
+  }
   // Who routes, joins and refuses: a protocol, or the broker.
   bool broker_creates() const {
     return broker != nullptr &&

@@ -55,9 +55,12 @@ std::vector<ApiVersionsResponse::ApiVersion> common_ranges(const ApiVersionsResp
   for (const auto& [key, api] : apis.entries()) {
     if (is_muster_api(key)) continue;
     ApiVersionsResponse::ApiVersion common = range(api.claim);
+    const auto theirs =
+        std::ranges::find(upstream.api_keys, key, &ApiVersionsResponse::ApiVersion::api_key);
+    if (theirs != upstream.api_keys.end()) {
+      common.min_version = std::clamp(theirs->min_version, api.oldest(), api.claim.min);
+    }
     if (reaches_upstream(api)) {
-      const auto theirs =
-          std::ranges::find(upstream.api_keys, key, &ApiVersionsResponse::ApiVersion::api_key);
       if (theirs == upstream.api_keys.end()) continue;
       common.min_version = std::max(common.min_version, theirs->min_version);
       common.max_version = std::min(common.max_version, theirs->max_version);

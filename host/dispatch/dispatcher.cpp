@@ -73,6 +73,9 @@ void Dispatcher::dispatch(const muster_request& request, ReplyTo to, TouchedShar
     to.deliver({AnswerKind::close, {}, {}});
     return;
   }
+  if (api->protocols != nullptr && api->dropped.contains(request.version)) {
+    return serve_dropped(request, std::move(to), touched);
+  }
   for (MirrorHint& hint : mirror_hints_) hint.inspect(request);
   if (!admit(request, to)) return;
   if (api->built_in != BuiltIn::none) return serve_built_in(*api, request, std::move(to));

@@ -131,6 +131,7 @@ class Dispatcher : public Caller {
   const std::string& creator_name(const ApiEntry& api) const;
   // dispatcher_built_in.cpp
   void serve_built_in(const ApiEntry& api, const muster_request& request, ReplyTo to);
+  void serve_dropped(const muster_request& request, ReplyTo to, TouchedShards* touched);
   void describe_hosts(const muster_request& request, ReplyTo to);
   void relay_api_versions(const muster_request& request, ReplyTo to);
   // dispatcher_verdicts.cpp

@@ -3,6 +3,7 @@
 
 #include "dispatch/api_versions.hpp"
 #include "dispatch/find_coordinator.hpp"
+#include "dispatch/old_commit.hpp"
 #include "dispatch/own_protocol.hpp"
 #include "dispatch/sasl.hpp"
 #include "runtime/call_reply.hpp"
@@ -55,6 +56,17 @@ void Dispatcher::serve_built_in(const ApiEntry& api, const muster_request& reque
     case BuiltIn::describe_hosts: return describe_hosts(request, std::move(to));
     case BuiltIn::none: break;
   }
+}
+
+// Of the versions that protocols cannot read, only one concerns the state of a group.
+void Dispatcher::serve_dropped(const muster_request& request, ReplyTo to, TouchedShards* touched) {
+  if (!is_commit_in_version_1(request)) return to_broker(request, std::move(to));
+  const std::optional<Buffer> body = commit_in_version_2(from_abi(request.body));
+  if (!body) return to.deliver({AnswerKind::close, {}, {}});
+  muster_request converted = request;
+  converted.version = 2;
+  converted.body = to_abi(Bytes(*body));
+  dispatch(converted, std::move(to), touched);
 }
 
 void Dispatcher::describe_hosts(const muster_request& request, ReplyTo to) {

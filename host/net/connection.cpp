@@ -205,6 +205,7 @@ bool Connection::handle_frames() {
       break;
     }
     if (count++ == 0) read_us = parts_.clock->monotonic_us();
+    if (api == nullptr) versions_.refused(request, nullptr);
     good = api ? handle_frame(request, *prefix, *api, read_us) : refuse("unknown API key");
   }
   handling_ = false;
@@ -252,8 +253,11 @@ bool Connection::refuse(std::string_view why) const {
 bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const ApiEntry& api,
                               std::int64_t read_us) {
   const auto [key, version, correlation_id] = prefix;
-  const bool is_known = version >= api.claim.min && version <= api.claim.max;
-  if (!is_known && api.built_in != BuiltIn::api_versions) return refuse("unsupported API version");
+  const bool is_known = version >= api.oldest() && version <= api.claim.max;
+  if (!is_known && api.built_in != BuiltIn::api_versions) {
+    versions_.refused(frame, &api);
+    return refuse("unsupported API version");
+  }
   const auto split = protocol::split_request(frame, api.claim.first_flexible);
   if (!split) return refuse(split.error().what);
   muster_request request{};
@@ -284,6 +288,7 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   ReplyTo to{shared_from_this(), slot};
   const auto verdict = guard_.admit(request, to);
   if (verdict != LoginGuard::Verdict::serve) return verdict == LoginGuard::Verdict::answered;
+  versions_.started(split->header, api, slot);
   runner_.run(api, request, std::move(to), [this](bool has_failed) {
     if (has_failed) evict("cannot allocate memory for a request; lower limits.request_bytes");
     if (owes_end_) report_end();
@@ -316,6 +321,7 @@ void Connection::take(std::uint64_t slot, Answer answer) {
   std::optional<Buffer> token;
   if (const ResponseShape* shape = answers_.awaited(slot)) {
     tally_.answered(shape->start, answer);
+    versions_.answered(slot, answer.kind);
     if (shape->in_broker_order) broker_order_.answered();
     if (shape->is_token) {
       token = token_in(answer);

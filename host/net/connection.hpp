@@ -17,6 +17,7 @@
 #include "net/hand_over.hpp"
 #include "net/login_guard.hpp"
 #include "net/response_writer.hpp"
+#include "net/version_report.hpp"
 
 #include <muster/protocol/request_header.hpp>
 
@@ -106,6 +107,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   std::shared_ptr<ClientHandle> handle_;  // null unless the broker asks for its rights
   Frames frames_{guard_.frame_limit()};
   BrokerOrder broker_order_{parts_.broker_relays};
+  VersionReport versions_{*parts_.observer, identity_};
   RequestRunner runner_{context_, parts_};
   Mailbox mailbox_;
   AnswerQueue answers_;

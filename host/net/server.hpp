@@ -33,6 +33,14 @@ struct RefusedClient {
   std::string_view why;
 };
 
+// A connection that is closed because of a request's API or version.
+struct RefusedVersion {
+  std::string_view client_host;
+  std::string_view client_id;
+  std::string_view request;  // the API and version
+  std::string_view why;
+};
+
 class RequestTally;
 
 class NetObserver {
@@ -48,6 +56,7 @@ class NetObserver {
   virtual void closed_by_limit(std::string_view client_host, std::string_view why) = 0;
   virtual void accept_failed(std::string_view why) = 0;
   virtual void refused_frame(std::string_view why) = 0;
+  virtual void refused_version(const RefusedVersion& refused) = 0;
   virtual void logged_in() = 0;
   virtual void refused_client(const RefusedClient& client) = 0;
   // A client produces or fetches on a shared port, but its handshake named no node.

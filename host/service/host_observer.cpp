@@ -237,6 +237,27 @@ void HostObserver::named_no_node(std::string_view listener, std::string_view cli
             {{"listener", listener}, {"client", client_host}});
 }
 
+// As above, for each client id. Clients choose their ids, so the sum is limited as well.
+void HostObserver::refused_version(const RefusedVersion& refused) {
+  constexpr std::size_t most_clients = 1024;
+  const std::int64_t now_ms = SystemClock().monotonic_ms();
+  std::uint64_t count = 0;
+  {
+    const std::lock_guard lock(mutex_);
+    if (version_refusals_.size() >= most_clients) version_refusals_.clear();
+    Refusals& seen =
+        version_refusals_[std::string(refused.request) + "/" + std::string(refused.client_id)];
+    count = ++seen.count;
+    if (!seen.warnings.allows(now_ms) || !version_log_.allows(now_ms)) return;
+  }
+  log_.warn("net", "closing a connection at an unsupported request version",
+            {{"client", refused.client_host},
+             {"client_id", refused.client_id},
+             {"request", refused.request},
+             {"why", refused.why},
+             {"times", count}});
+}
+
 void HostObserver::refused_frame(std::string_view why) {
   refused_frames_.add();
   log_.debug("net", "closing a connection", {{"why", why}});

@@ -44,6 +44,7 @@ class HostObserver : public Observer, public NetObserver {
   void closed_by_limit(std::string_view client_host, std::string_view why) override;
   void accept_failed(std::string_view why) override;
   void refused_frame(std::string_view why) override;
+  void refused_version(const RefusedVersion& refused) override;
   void logged_in() override { logins_.add(); }
   void refused_client(const RefusedClient& client) override;
   void named_no_node(std::string_view listener, std::string_view client_host) override;
@@ -82,7 +83,9 @@ class HostObserver : public Observer, public NetObserver {
     std::uint64_t count = 0;
     base::LogThrottle warnings{1, 10'000};
   };
-  std::map<std::string, Refusals> refusals_;  // by listener and reason; guarded by mutex_
+  std::map<std::string, Refusals> refusals_;          // by listener and reason; guarded by mutex_
+  std::map<std::string, Refusals> version_refusals_;  // by request and client id; guarded by mutex_
+  base::LogThrottle version_log_{20, 10'000};
 };
 
 }  // namespace muster::host

@@ -5,6 +5,7 @@
 #include "relay/addresses.hpp"
 #include "relay/apis.hpp"
 #include "relay/login.hpp"
+#include "relay/responder.hpp"
 #include "relay/response_frames.hpp"
 
 #include <cstdlib>
@@ -44,6 +45,11 @@ void check_hosts(Bytes given, std::int16_t version, const std::optional<Buffer>&
 void rewrite(std::int16_t key, std::int16_t version, Bytes body) {
   const muster_api_claim* const api = relayed_api(key);
   if (api == nullptr || version < api->min || version > api->max) return;
+  if (key == protocol::api::create_topics) {
+    for (const auto& topic : created_topics(version, body)) {
+      require(protocol::as_text(body).contains(topic.first));
+    }
+  }
   const auto map = [](std::int32_t node, std::string_view, std::int32_t) {
     return node % 2 == 0 ? std::optional(sdk::Endpoint{"gateway", 1}) : std::nullopt;
   };

@@ -79,6 +79,9 @@ void write_all(const std::filesystem::path& folder) {
   write_versions(folder, FindCoordinatorResponse{0, 0, {}, 2, "b", 1, {{"g", 2, "b", 1}}});
   write_versions(folder, DescribeQuorumResponse{.nodes = {{1, {{"CONTROLLER", "a", 1}}}}});
   write_versions(folder, DescribeConfigsResponse{0, {{0, {}, 4, "1", {{"listeners", "a:1"}}}}});
+  std::ofstream(folder / "19-1") << "\0\23\1\0\0\0\1\0\1t\0\0\377\377"s;
+  std::ofstream(folder / "32-0") << "\0\40\0\0\0\0\0\0\0\0\1\0\0\377\377\4\0\0\0\0\0\1"s
+                                 << "\0\11listeners\0\3a:1\0\0\0"s;
   std::ofstream(folder / "frames") << "\1\2\0\0\0\0\5abcde\0\0\0\4abcd\0\0\0\6abc"s;
   const std::string plain = step(true, "PLAIN") + step(false, "alice\0alice\0secret"s);
   std::ofstream(folder / "plain") << "\2.." << plain << plain;

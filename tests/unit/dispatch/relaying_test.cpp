@@ -2,6 +2,7 @@
 #include "dispatch/api_versions.hpp"
 #include "dispatch/configs_route.hpp"
 #include "dispatch/dispatcher.hpp"
+#include "dispatch/old_commit.hpp"
 
 #include "support/manual_store.hpp"
 #include "support/manual_world.hpp"
@@ -12,6 +13,7 @@
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/list_config_resources_request.hpp>
+#include <muster/protocol/messages/offset_commit_request.hpp>
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
 
 #include <gmock/gmock.h>
@@ -26,6 +28,7 @@ using ::testing::HasSubstr;
 using ::testing::UnorderedElementsAre;
 
 constexpr std::int16_t produce = 0;
+constexpr std::int16_t offset_commit = 8;
 constexpr std::int16_t find_coordinator = 10;
 constexpr std::int16_t sasl_handshake = 17;
 constexpr std::int16_t api_versions = 18;
@@ -62,6 +65,8 @@ class Relaying : public ::testing::Test {
       return static_cast<Relaying*>(self)->has_acls ? 1 : 0;
     };
     EXPECT_EQ(protocols.add({"a", script.table(), &script}), "");
+    offsets.table()->apis = &commit_claim;
+    EXPECT_EQ(protocols.add({"offsets", offsets.table(), &offsets}), "");
     SpaceContext context = testing::space_context(*this);
     context.store = store.table();
     context.awaits_metadata = true;
@@ -104,6 +109,7 @@ class Relaying : public ::testing::Test {
   }
 
   std::vector<muster_api_claim> claims{{produce, 3, 13, 9, MUSTER_SCOPE_BROKER, 0},
+                                       {offset_commit, 0, 0, 8, MUSTER_SCOPE_BROKER, 0},
                                        {find_coordinator, 0, 6, 3, MUSTER_SCOPE_BROKER, 0},
                                        {sasl_handshake, 0, 1, 32767, MUSTER_SCOPE_BROKER, 0},
                                        {api_versions, 0, 5, 3, MUSTER_SCOPE_BROKER, 0},
@@ -117,6 +123,8 @@ class Relaying : public ::testing::Test {
   std::string_view listener = "PLAINTEXT";
 
   testing::ScriptProtocol script{{0x4000, group_api, true}};
+  testing::ScriptProtocol offsets{{0x4001, offset_commit, true}};
+  muster_api_claim commit_claim{offset_commit, 2, 10, 8, MUSTER_SCOPE_GROUP, 1};
   ProtocolSet protocols;
   testing::ManualStore store;
   testing::ManualClock clock;
@@ -173,8 +181,11 @@ TEST_F(Relaying, VersionsAreIntersectedAndOnlyGroupFeaturesAreOurs) {
     ranges.push_back({api.api_key, api.min_version, api.max_version});
   }
   // The upstream lacks FindCoordinator, SaslHandshake and key 60. The host serves key 36 here.
-  EXPECT_EQ(ranges, (std::vector<std::array<int, 3>>{
-                        {produce, 3, 11}, {api_versions, 0, 4}, {36, 0, 2}, {group_api, 0, 1}}));
+  EXPECT_EQ(ranges, (std::vector<std::array<int, 3>>{{produce, 3, 11},
+                                                     {offset_commit, 2, 10},
+                                                     {api_versions, 0, 4},
+                                                     {36, 0, 2},
+                                                     {group_api, 0, 1}}));
   std::vector<std::string> levels;
   levels.reserve(merged.finalized_features.size());
   for (const auto& feature : merged.finalized_features) {
@@ -183,6 +194,40 @@ TEST_F(Relaying, VersionsAreIntersectedAndOnlyGroupFeaturesAreOurs) {
   EXPECT_THAT(levels, UnorderedElementsAre("metadata.version=21", "group.version=1"));
   EXPECT_EQ(merged.supported_features.size(), 2U);
   EXPECT_EQ(merged.finalized_features_epoch, 99);
+}
+
+TEST_F(Relaying, AProtocolsVersionsBeginWithTheUpstreamsIfThoseAreOlder) {
+  for (const std::int16_t oldest : std::array<std::int16_t, 4>{0, 1, 2, 5}) {
+    ApiVersionsResponse theirs;
+    theirs.api_keys = {{offset_commit, oldest, 9}};
+    upstream = encoded(theirs, 4);
+    const std::string body = ask_versions();
+    const auto merged = protocol::decode<ApiVersionsResponse>(bytes_of(body), 4).value();
+    EXPECT_EQ(merged.api_keys.at(0), (ApiVersionsResponse::ApiVersion{
+                                         offset_commit, std::min<std::int16_t>(oldest, 2), 10}));
+  }
+}
+
+TEST_F(Relaying, OnlyVersion0OfACommitIsRelayed) {
+  announce_no_topics();
+  EXPECT_EQ(ask(offset_commit, 0, "g\nrespond ours"), "relayed");
+  EXPECT_EQ(ask(offset_commit, 1, "malformed"), "(close)");
+  EXPECT_EQ(ask(offset_commit, 2, "g\nrespond ours"), "ours");
+  EXPECT_EQ(relayed.size(), 1U);
+}
+
+TEST(OldCommit, KeepsAllButTheTimestampsAndFailsIfItIsCut) {
+  const auto int64 = [](char low) { return std::string(7, '\0') + low; };
+  using std::string_literals::operator""s;
+  const std::string version_1 = "\0\1g\0\0\0\3\0\1m\0\0\0\1\0\1t\0\0\0\2"s +     //
+                                "\0\0\0\4"s + int64(7) + int64(99) + "\0\1x"s +  //
+                                "\0\0\0\5"s + int64(8) + int64(99) + "\377\377"s;
+  protocol::OffsetCommitRequest expected{"g", 3, "m"};
+  expected.topics = {{"t", {}, {{4, 7, -1, "x"}, {5, 8, -1, std::nullopt}}}};
+  EXPECT_EQ(commit_in_version_2(bytes_of(version_1)), encode_message(expected, 2));
+  for (std::size_t size = 0; size < version_1.size(); ++size) {
+    EXPECT_FALSE(commit_in_version_2(bytes_of(version_1).first(size))) << size;
+  }
 }
 
 TEST_F(Relaying, TheUpstreamsVersionErrorIsPassedOnUnchanged) {

@@ -30,6 +30,7 @@ class AddressRewriter {
   std::optional<Splice> describe_cluster();
   std::optional<Splice> describe_quorum();
   std::optional<Splice> describe_configs();
+  std::optional<Splice> describe_configs_v0();
 
  private:
   static constexpr std::size_t uuid_bytes = 16;
@@ -212,6 +213,7 @@ bool config_holds_addresses(std::string_view name) {
 
 // Marked as sensitive, a hidden value is not taken for an unset one by tools that write it back.
 std::optional<Splice> AddressRewriter::describe_configs() {
+  if (version_ == 0) return describe_configs_v0();
   return whole<protocol::DescribeConfigsResponse>([](auto& response) {
     bool hidden = false;
     for (auto& resource : response.results) {
@@ -225,6 +227,40 @@ std::optional<Splice> AddressRewriter::describe_configs() {
     }
     return hidden;
   });
+}
+
+// The codec has no schema for this version.
+std::optional<Splice> AddressRewriter::describe_configs_v0() {
+  constexpr bool compact = false;
+  Splice splice;
+  {
+    protocol::Writer out(splice.with);
+    std::size_t copied = 0;
+    in_.read_int32();  // ThrottleTimeMs
+    for (std::int32_t results = in_.read_count(compact, 1); results > 0 && in_.ok(); --results) {
+      in_.read_int16();                   // ErrorCode
+      in_.read_nullable_string(compact);  // ErrorMessage
+      const bool of_broker = in_.read_int8() == broker_resource;
+      in_.read_string(compact);  // ResourceName
+      for (std::int32_t configs = in_.read_count(compact, 1); configs > 0 && in_.ok(); --configs) {
+        const std::string_view name = in_.read_string(compact);
+        const std::size_t value_at = in_.offset();
+        const bool has_value = in_.read_nullable_string(compact).has_value();
+        const protocol::Bytes flags = in_.read_raw(2);  // ReadOnly and IsDefault
+        in_.read_bool();                                // IsSensitive
+        if (!in_.ok() || !of_broker || !has_value || !config_holds_addresses(name)) continue;
+        out.write_raw(body_.subspan(copied, value_at - copied));
+        out.write_nullable_string(std::nullopt, compact);
+        out.write_raw(flags);
+        out.write_bool(true);
+        copied = in_.offset();
+      }
+    }
+    if (!in_.ok()) return std::nullopt;
+    if (copied == 0) return Splice{};
+    splice.end = copied;
+  }
+  return splice;
 }
 
 }  // namespace

@@ -1,75 +1,86 @@
-// The APIs that the gateway relays: what a Kafka 4.4 broker offers, except for the group APIs and
-// the share coordinator's. Before adding an API or a version, check its response for addresses.
+// The APIs and versions that the gateway may relay. Clients are offered those that the upstream has
+// too. See docs/decisions/relayed-versions.md.
 #pragma once
 
 #include <muster/abi/request.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include <muster/protocol/apis.hpp>
 
 namespace muster::gateway {
 
-// Key, oldest version, newest version, first flexible version. Ascending by key.
-inline constexpr muster_api_claim relayed_apis[] = {
-    {0, 0, 13, 9, MUSTER_SCOPE_BROKER, 0},          // Produce
-    {1, 4, 18, 12, MUSTER_SCOPE_BROKER, 0},         // Fetch
-    {2, 1, 11, 6, MUSTER_SCOPE_BROKER, 0},          // ListOffsets
-    {3, 0, 13, 9, MUSTER_SCOPE_BROKER, 0},          // Metadata
-    {10, 0, 6, 3, MUSTER_SCOPE_BROKER, 0},          // FindCoordinator
-    {17, 0, 1, INT16_MAX, MUSTER_SCOPE_BROKER, 0},  // SaslHandshake
-    {18, 0, 5, 3, MUSTER_SCOPE_BROKER, 0},          // ApiVersions
-    {19, 2, 7, 5, MUSTER_SCOPE_BROKER, 0},          // CreateTopics
-    {20, 1, 6, 4, MUSTER_SCOPE_BROKER, 0},          // DeleteTopics
-    {21, 0, 2, 2, MUSTER_SCOPE_BROKER, 0},          // DeleteRecords
-    {22, 0, 5, 2, MUSTER_SCOPE_BROKER, 0},          // InitProducerId
-    {23, 2, 4, 4, MUSTER_SCOPE_BROKER, 0},          // OffsetForLeaderEpoch
-    {24, 0, 5, 3, MUSTER_SCOPE_BROKER, 0},          // AddPartitionsToTxn
-    {25, 0, 4, 3, MUSTER_SCOPE_BROKER, 0},          // AddOffsetsToTxn
-    {26, 0, 5, 3, MUSTER_SCOPE_BROKER, 0},          // EndTxn
-    {27, 1, 2, 1, MUSTER_SCOPE_BROKER, 0},          // WriteTxnMarkers
-    {29, 1, 3, 2, MUSTER_SCOPE_BROKER, 0},          // DescribeAcls
-    {30, 1, 3, 2, MUSTER_SCOPE_BROKER, 0},          // CreateAcls
-    {31, 1, 3, 2, MUSTER_SCOPE_BROKER, 0},          // DeleteAcls
-    {32, 1, 4, 4, MUSTER_SCOPE_BROKER, 0},          // DescribeConfigs
-    {33, 0, 2, 2, MUSTER_SCOPE_BROKER, 0},          // AlterConfigs
-    {34, 1, 2, 2, MUSTER_SCOPE_BROKER, 0},          // AlterReplicaLogDirs
-    {35, 1, 5, 2, MUSTER_SCOPE_BROKER, 0},          // DescribeLogDirs
-    {36, 0, 2, 2, MUSTER_SCOPE_BROKER, 0},          // SaslAuthenticate
-    {37, 0, 3, 2, MUSTER_SCOPE_BROKER, 0},          // CreatePartitions
-    {38, 1, 3, 2, MUSTER_SCOPE_BROKER, 0},          // CreateDelegationToken
-    {39, 1, 2, 2, MUSTER_SCOPE_BROKER, 0},          // RenewDelegationToken
-    {40, 1, 2, 2, MUSTER_SCOPE_BROKER, 0},          // ExpireDelegationToken
-    {41, 1, 3, 2, MUSTER_SCOPE_BROKER, 0},          // DescribeDelegationToken
-    {43, 0, 2, 2, MUSTER_SCOPE_BROKER, 0},          // ElectLeaders
-    {44, 0, 1, 1, MUSTER_SCOPE_BROKER, 0},          // IncrementalAlterConfigs
-    {45, 0, 1, 0, MUSTER_SCOPE_BROKER, 0},          // AlterPartitionReassignments
-    {46, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // ListPartitionReassignments
-    {48, 0, 1, 1, MUSTER_SCOPE_BROKER, 0},          // DescribeClientQuotas
-    {49, 0, 1, 1, MUSTER_SCOPE_BROKER, 0},          // AlterClientQuotas
-    {50, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeUserScramCredentials
-    {51, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // AlterUserScramCredentials
-    {55, 0, 2, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeQuorum
-    {57, 0, 2, 0, MUSTER_SCOPE_BROKER, 0},          // UpdateFeatures
-    {60, 0, 2, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeCluster
-    {61, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeProducers
-    {64, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // UnregisterBroker
-    {65, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeTransactions
-    {66, 0, 2, 0, MUSTER_SCOPE_BROKER, 0},          // ListTransactions
-    {71, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // GetTelemetrySubscriptions
-    {72, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // PushTelemetry
-    {74, 0, 1, 0, MUSTER_SCOPE_BROKER, 0},          // ListConfigResources
-    {75, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // DescribeTopicPartitions
-    {80, 0, 1, 0, MUSTER_SCOPE_BROKER, 0},          // AddRaftVoter
-    {81, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // RemoveRaftVoter
-    {94, 0, 0, 0, MUSTER_SCOPE_BROKER, 0},          // UnregisterController
-};
+// The APIs of Kafka 4.4 for clients, ascending by key. `all_apis` lacks those of telemetry, which a
+// broker offers only if it has a receiver.
+inline std::vector<protocol::ApiInfo> known_apis() {
+  std::vector<protocol::ApiInfo> apis{
+      {protocol::api::get_telemetry_subscriptions, "GetTelemetrySubscriptions", 0, 0, 0},
+      {protocol::api::push_telemetry, "PushTelemetry", 0, 0, 0}};
+  apis.insert(apis.end(), protocol::all_apis().begin(), protocol::all_apis().end());
+  std::ranges::sort(apis, {}, &protocol::ApiInfo::key);
+  return apis;
+}
 
-// Returns null if the API is not relayed.
-constexpr const muster_api_claim* relayed_api(std::int16_t key) {
-  const auto* const found = std::ranges::find(relayed_apis, key, &muster_api_claim::key);
-  return found == std::ranges::end(relayed_apis) ? nullptr : found;
+// Whether the API reads or changes what a group coordinator or share coordinator keeps.
+constexpr bool is_group_api(std::int16_t key) {
+  namespace api = protocol::api;
+  const auto within = [key](std::int16_t first, std::int16_t last) {
+    return first <= key && key <= last;
+  };
+  return within(api::offset_commit, api::offset_fetch) ||
+         within(api::join_group, api::list_groups) || key == api::txn_offset_commit ||
+         key == api::delete_groups || key == api::offset_delete ||
+         within(api::consumer_group_heartbeat, api::consumer_group_describe) ||
+         within(api::share_group_heartbeat, api::share_acknowledge) ||
+         within(api::initialize_share_group_state, api::streams_group_topology_description_update);
+}
+
+// Ascending by key. Each range starts at 0, since only the upstream knows its oldest version.
+// The SDK needs a constant size. Before raising it, check the new API for addresses and groups.
+inline const std::array<muster_api_claim, 53> relayed_apis = [] {
+  std::remove_const_t<decltype(relayed_apis)> claims{};
+  std::size_t count = 0;
+  for (const protocol::ApiInfo& api : known_apis()) {
+    // Version 0 of these keeps offsets in ZooKeeper, without a coordinator.
+    const bool has_zookeeper_version =
+        api.key == protocol::api::offset_commit || api.key == protocol::api::offset_fetch;
+    if (is_group_api(api.key) && !has_zookeeper_version) continue;
+    claims.at(count++) = {api.key,
+                          0,
+                          has_zookeeper_version ? std::int16_t{0} : api.max_version,
+                          api.first_flexible_version,
+                          MUSTER_SCOPE_BROKER,
+                          0};
+  }
+  return claims;
+}();
+
+// Returns null if no version of the API is relayed.
+inline const muster_api_claim* relayed_api(std::int16_t key) {
+  const auto* const found = std::ranges::lower_bound(relayed_apis, key, {}, &muster_api_claim::key);
+  return found == relayed_apis.end() || found->key != key ? nullptr : found;
+}
+
+// Lists what an ApiVersions response offers to clients and Muster does not know, or returns an
+// empty string. The gaps between the known keys are the APIs of brokers and controllers.
+template <class ApiVersion>
+std::string unknown_versions(const std::vector<ApiVersion>& offered) {
+  const std::vector<protocol::ApiInfo> known = known_apis();
+  std::string list;
+  const auto add = [&](const std::string& what) { list += (list.empty() ? "" : ", ") + what; };
+  for (const ApiVersion& api : offered) {
+    const auto ours = std::ranges::find(known, api.api_key, &protocol::ApiInfo::key);
+    if (api.api_key > known.back().key) {
+      add("API " + std::to_string(api.api_key));
+    } else if (ours != known.end() && api.max_version > ours->max_version) {
+      add(std::string(ours->name) + " above version " + std::to_string(ours->max_version));
+    }
+  }
+  return list;
 }
 
 constexpr bool is_sasl_api(std::int16_t key) {

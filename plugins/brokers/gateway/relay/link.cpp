@@ -36,6 +36,8 @@ bool gets_response(const client::Call& call, sdk::Bytes body) {
 
 bool only_validates(const client::Call& call, sdk::Bytes body) {
   if (call.api_key != protocol::api::create_topics) return false;
+  // The codec has no schema for version 1, which ends with this flag.
+  if (call.version == 1) return !body.empty() && body.back() != 0;
   const auto request = protocol::decode<protocol::CreateTopicsRequest>(body, call.version);
   return request && request->validate_only;
 }

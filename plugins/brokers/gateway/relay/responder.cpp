@@ -22,6 +22,27 @@ constexpr std::size_t inspected_metadata_bytes_max = std::size_t{16} << 10;
 
 }  // namespace
 
+CreatedTopics created_topics(std::int16_t version, sdk::Bytes body) {
+  using Response = protocol::CreateTopicsResponse;
+  CreatedTopics created;
+  if (const auto response = protocol::decode<Response>(body, version)) {
+    for (const auto& topic : response->topics) {
+      if (topic.error_code == 0) created.emplace_back(topic.name, sdk::Uuid{topic.topic_id.bytes});
+    }
+  }
+  if (version >= Response::min_version) return created;
+  // The codec has no schema for versions 0 and 1.
+  constexpr bool compact = false;
+  protocol::Reader in(body);
+  for (std::int32_t left = in.read_count(compact, 1); left > 0 && in.ok(); --left) {
+    const std::string_view name = in.read_string(compact);
+    const std::int16_t error = in.read_int16();
+    if (version == 1) in.read_nullable_string(compact);  // ErrorMessage
+    if (error == 0 && in.ok()) created.emplace_back(name, sdk::Uuid{});
+  }
+  return created;
+}
+
 void LentResponse::send(std::unique_ptr<LentResponse> lent, sdk::Bytes body, Splice splice,
                         sdk::Answer answer) {
   lent->replacement_ = std::move(splice.with);
@@ -68,15 +89,9 @@ bool Responder::respond(const Relay::Response& response, sdk::Answer answer,
 
 // The response waits until the host knows the topics, so a client can join a group at once.
 void Responder::respond_to_creation(const Relay::Response& response, sdk::Answer answer) {
-  Creation creation{{}, {response.body.begin(), response.body.end()}, std::move(answer)};
-  if (const auto created =
-          protocol::decode<protocol::CreateTopicsResponse>(response.body, response.version)) {
-    for (const auto& topic : created->topics) {
-      if (topic.error_code != 0) continue;
-      creation.topics.emplace_back(topic.name, sdk::Uuid{topic.topic_id.bytes});
-    }
-  }
-  await_topics(std::move(creation));
+  await_topics({created_topics(response.version, response.body),
+                {response.body.begin(), response.body.end()},
+                std::move(answer)});
 }
 
 // Brokers learn of a topic some time after the controller has responded, hence the repetition.

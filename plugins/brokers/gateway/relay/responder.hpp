@@ -37,6 +37,10 @@ class LentResponse {
   std::function<void()> released_;
 };
 
+using CreatedTopics = std::vector<std::pair<std::string, sdk::Uuid>>;
+// The topics without an error in a CreateTopics response. The id is zero in old versions.
+[[nodiscard]] CreatedTopics created_topics(std::int16_t version, sdk::Bytes body);
+
 class Responder {
  public:
   Responder(const sdk::Host& host, Upstream& upstream, std::function<void()> acls_changed)
@@ -49,7 +53,7 @@ class Responder {
 
  private:
   struct Creation {
-    std::vector<std::pair<std::string, sdk::Uuid>> topics;  // the id is zero in old versions
+    CreatedTopics topics;
     protocol::Buffer body;
     sdk::Answer answer;
     int polls = 0;

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <future>
+#include <set>
 
 #include <client/connection.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/api_versions_request.hpp>
+#include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
 #include <muster/protocol/messages/sasl_handshake_response.hpp>
 
+#include "relay/apis.hpp"
 #include "service/rights_check.hpp"
 
 namespace muster::gateway {
@@ -86,9 +89,20 @@ void check_brokers(ServiceClient& upstream, const client::Topology& topology,
                     promise.set_value(std::move(result));
                   });
   }
+  std::set<std::string> reported;
   for (auto& [node, future] : results) {
     const client::CallResult result = future.get();
-    if (!result) findings.damage(sdk::text("upstream broker ", node, ": ", result.error().what));
+    if (!result) {
+      findings.damage(sdk::text("upstream broker ", node, ": ", result.error().what));
+      continue;
+    }
+    const auto offer =
+        protocol::decode<protocol::ApiVersionsResponse>(result->body(), result->version);
+    const std::string unknown = offer ? unknown_versions(offer->api_keys) : "";
+    if (unknown.empty() || !reported.insert(unknown).second) continue;
+    findings.note(sdk::text("upstream broker ", node, " offers requests that Muster does not know ",
+                            "and will not relay: ", unknown,
+                            "; a client that needs them must connect directly"));
   }
 }
 

@@ -33,6 +33,7 @@ class QuietObserver : public NetObserver {
   void closed_by_limit(std::string_view, std::string_view why) override { ADD_FAILURE() << why; }
   void accept_failed(std::string_view why) override { ADD_FAILURE() << why; }
   void refused_frame(std::string_view why) override { ADD_FAILURE() << why; }
+  void refused_version(const RefusedVersion& refused) override { ADD_FAILURE() << refused.why; }
   void logged_in() override {}
   void refused_client(const RefusedClient&) override {}
   void named_no_node(std::string_view, std::string_view) override {}

@@ -31,16 +31,16 @@ class RelayLink : public RelayFixture {
   }
 };
 
-TEST(RelayedApis, MatchKafkasVersionsAndLeaveOutGroupsAndShareState) {
+TEST(RelayedApis, EndAtKafkasVersionsAndLeaveOutGroupsAndShareState) {
   std::vector<std::int16_t> left_out;
   for (const protocol::ApiInfo& info : protocol::all_apis()) {
     const muster_api_claim* const claim = relayed_api(info.key);
-    if (claim == nullptr) {
+    if (claim == nullptr || claim->max < info.min_version) {
       left_out.push_back(info.key);
       continue;
     }
     EXPECT_EQ(std::tuple(claim->min, claim->max, claim->first_flexible),
-              std::tuple(info.min_version, info.max_version, info.first_flexible_version))
+              std::tuple(0, info.max_version, info.first_flexible_version))
         << info.name;
   }
   EXPECT_EQ(left_out,
@@ -49,8 +49,22 @@ TEST(RelayedApis, MatchKafkasVersionsAndLeaveOutGroupsAndShareState) {
   // A broker offers these only if it has a receiver for them.
   const std::array telemetry{api::get_telemetry_subscriptions, api::push_telemetry};
   for (const std::int16_t key : telemetry) EXPECT_NE(relayed_api(key), nullptr);
+  const std::array in_zookeeper{api::offset_commit, api::offset_fetch};
+  for (const std::int16_t key : in_zookeeper) EXPECT_EQ(relayed_api(key)->max, 0);
   EXPECT_EQ(std::size(relayed_apis) + left_out.size(),
-            protocol::all_apis().size() + telemetry.size());
+            protocol::all_apis().size() + telemetry.size() + in_zookeeper.size());
+}
+
+TEST(RelayedApis, NewerVersionsAndApisAreListedButNotThoseBetweenBrokers) {
+  struct Offer {
+    std::int16_t api_key;
+    std::int16_t max_version;
+  };
+  std::vector<Offer> offered{{api::produce, 13}, {4, 7}, {api::push_telemetry, 0}};
+  EXPECT_EQ(unknown_versions(offered), "");
+  offered.insert(offered.end(), {{api::fetch, 19}, {api::join_group, 10}, {10000, 0}});
+  EXPECT_EQ(unknown_versions(offered),
+            "Fetch above version 18, JoinGroup above version 9, API 10000");
 }
 
 TEST_F(RelayLink, AnApiThatIsNotRelayedClosesTheConnection) {

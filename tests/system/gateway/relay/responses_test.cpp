@@ -76,6 +76,25 @@ TEST(RelayedApis, OnlyThoseThatAreRewrittenHaveAnAddressInTheirSchema) {
                              api::describe_quorum, api::describe_cluster}));
 }
 
+bool names_a_group(const protocol::StructLayout& layout) {
+  return std::ranges::any_of(layout.fields, [](const protocol::FieldLayout& field) {
+    return field.name.contains("Group") ||
+           (field.structure != nullptr && names_a_group(*field.structure));
+  });
+}
+
+// AddOffsetsToTxn goes to the transaction coordinator, and the other two are relayed in version 0.
+TEST(RelayedApis, OnlyThoseThatReachNoGroupCoordinatorHaveAGroupInTheirSchema) {
+  std::set<std::int16_t> found;
+  for (const muster_api_claim& claim : relayed_apis) {
+    if (names_a_group(*protocol::request_layout(claim.key)) ||
+        names_a_group(*protocol::response_layout(claim.key))) {
+      found.insert(claim.key);
+    }
+  }
+  EXPECT_EQ(found, (std::set{api::offset_commit, api::offset_fetch, api::add_offsets_to_txn}));
+}
+
 TEST_F(RelayedResponse, MetadataNamesTheGatewayAndKeepsItsTopics) {
   using Node = protocol::MetadataResponse::MetadataResponseBroker;
   for (const std::size_t partitions : {1U, 2000U}) {
@@ -203,6 +222,37 @@ TEST_F(RelayedResponse, BrokerConfigsThatHoldAddressesAreHidden) {
   expect_rewritten(given, expected);
 }
 
+// A response in version 0 for broker 1 and a topic, each with the configs "listeners" and "x".
+Buffer configs_in_version_0(bool hidden) {
+  Buffer body;
+  {
+    protocol::Writer out(body);
+    out.write_int32(0);
+    out.write_int32(2);
+    for (const bool of_broker : {true, false}) {
+      out.write_int16(0);
+      out.write_nullable_string(std::nullopt, false);
+      out.write_int8(of_broker ? 4 : 2);
+      out.write_string("1", false);
+      out.write_int32(2);
+      for (const std::string_view name : {"listeners", "x"}) {
+        const bool hides = hidden && of_broker && name == "listeners";
+        out.write_string(name, false);
+        out.write_nullable_string(hides ? std::nullopt : std::optional("kafka0:1"), false);
+        for (const bool flag : {true, false, hides}) out.write_bool(flag);
+      }
+    }
+  }
+  return body;
+}
+
+TEST_F(RelayedResponse, BrokerConfigsThatHoldAddressesAreHiddenInVersion0) {
+  Buffer given = configs_in_version_0(false);
+  EXPECT_EQ(pass(api::describe_configs, 0, given).body, configs_in_version_0(true));
+  given.pop_back();
+  EXPECT_EQ(pass(api::describe_configs, 0, given).kind, Kind::closed);
+}
+
 TEST_F(RelayedResponse, AResponseThatCannotBeRewrittenNeverReachesTheClient) {
   Buffer cut = encoded(protocol::FetchResponse{.node_endpoints = {{0, "kafka0", 1, {}}}}, 16);
   cut.pop_back();
@@ -225,6 +275,26 @@ TEST_F(RelayedResponse, CreateTopicsWaitsUntilTheHostKnowsTheTopicButNotForEver)
     EXPECT_EQ(std::exchange(upstream.topic_reports, 0), polls);
     EXPECT_EQ(outcome.body, encoded(created, 7));
   }
+}
+
+TEST_F(RelayedResponse, CreateTopicsWaitsInTheVersionsThatKafka4HasDropped) {
+  const Buffer in_version_0{0, 0, 0, 2, 0, 1, 'r', 0, 36, 0, 1, '0', 0, 0};
+  const Buffer in_version_1{0, 0, 0, 2, 0, 1, 'r', 0, 36, 0, 1, '!', 0, 1, '1', 0, 0, 255, 255};
+  for (const std::int16_t version : std::array<std::int16_t, 2>{0, 1}) {
+    const Outcome& outcome = send(api::create_topics, version, Buffer{});
+    respond(version == 0 ? in_version_0 : in_version_1);
+    ASSERT_TRUE(host.run_until([&] { return upstream.later != nullptr; }));
+    host.topics.put(std::to_string(version));
+    std::exchange(upstream.later, nullptr)();
+    EXPECT_EQ(outcome.body, version == 0 ? in_version_0 : in_version_1);
+  }
+}
+
+TEST_F(RelayedResponse, AValidationOfTopicsInVersion1DoesNotWait) {
+  const Buffer request = encoded(protocol::CreateTopicsRequest{.validate_only = true}, 2);
+  const Outcome& outcome = send(api::create_topics, 1, request);
+  respond({0, 0, 0, 1, 0, 1, 't', 0, 0, 255, 255});
+  EXPECT_EQ(finished(outcome), Kind::body);
 }
 
 TEST_F(RelayedResponse, AValidationOfTopicsDoesNotWait) {
