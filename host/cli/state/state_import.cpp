@@ -23,8 +23,8 @@
 namespace muster::host::state {
 namespace {
 
-// Larger commits are hardly faster, and come close to limits that count a store's own overhead.
-constexpr std::uint64_t preferred_batch_bytes = std::uint64_t{1} << 20;
+// Larger commits are hardly faster, and may exceed what a state topic of 1 MiB messages takes.
+constexpr std::uint64_t preferred_batch_bytes = std::uint64_t{512} << 10;
 
 // Identifies a shard's records and their order.
 struct Digest {

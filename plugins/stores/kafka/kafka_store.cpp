@@ -147,6 +147,13 @@ void KafkaStore::commit(const sdk::Batch& batch, sdk::CommitDone done) {
   });
 }
 
+std::uint64_t KafkaStore::batch_limit() const {
+  const std::lock_guard lock(mutex_);
+  std::uint64_t limit = max_batch_bytes;
+  for (const auto& [space_name, space] : open_) limit = std::min(limit, space->batch_limit());
+  return limit;
+}
+
 void KafkaStore::share(const sdk::Peer& own, const sdk::SharingEvents& events) {
   const std::lock_guard lock(mutex_);
   sharing_ = Sharing{to_host(own), events};
@@ -229,8 +236,30 @@ bool KafkaStore::is_intact(const sdk::Findings& findings) {
   return intact;
 }
 
+void KafkaStore::try_start(std::uint32_t shards, const sdk::Findings& findings) {
+  const std::string name = upstream::state_name(cluster_name_, "groups");
+  StateTopic& topic = read_topics_.try_emplace("groups", cluster_, name, nullptr).first->second;
+  const auto usable = await<client::Result<void>>(
+      cluster_, [&](auto done) { topic.rehearse(shards, std::move(done)); });
+  if (usable) {
+    for (const std::string& drawback : topic.drawbacks()) findings.note(drawback);
+  } else {
+    const bool other_count = topic.partitions() != 0 && topic.partitions() != shards;
+    findings.damage(usable.error().what +
+                    (other_count ? "; set offsets.topic.num.partitions" : ""));
+  }
+  const auto topology = await<client::Routes::Refresh>(
+      cluster_, [&](auto done) { routes_.refresh(std::move(done)); });
+  if (!topology) return findings.damage(topology.error().what);
+  const auto joinable = try_joining(cluster_, **topology, {.group = name, .shards = shards});
+  if (!joinable) findings.damage(joinable.error().what);
+}
+
 void KafkaStore::verify(const sdk::Host& host, const sdk::Options& values,
                         const sdk::Findings& findings) {
+  if (const std::int64_t shards = sdk::Int64Option(values, "store.check.shards")(); shards > 0) {
+    return KafkaStore(host, values).try_start(static_cast<std::uint32_t>(shards), findings);
+  }
   KafkaStore(host, values).is_intact(findings);
 }
 

@@ -27,6 +27,11 @@ class KafkaStore {
        sdk::list_option("store.check.discard")
            .internal()
            .doc("Set by `muster plugin check` at its end: the scratch spaces to delete.")
+           .since("0.1.0"),
+       sdk::int_option("store.check.shards")
+           .by_default("0")
+           .internal()
+           .doc("Set by `muster check`: the number of shards with which to try a start.")
            .since("0.1.0")});
 
   // Only tests pass `log`.
@@ -36,6 +41,8 @@ class KafkaStore {
   void open(const sdk::OpenSpace& request);
   void load(const sdk::ShardLife& life, sdk::RecordSink& out);
   void commit(const sdk::Batch& batch, sdk::CommitDone done);
+  // The most bytes of keys and values in one commit that every open space's topic takes.
+  [[nodiscard]] std::uint64_t batch_limit() const;
   // Writes nothing, since every host takes every request.
   void owner(const sdk::ShardId& /*id*/, sdk::BytesSink& /*out*/) const {}
 
@@ -47,6 +54,7 @@ class KafkaStore {
 
   [[nodiscard]] std::string not_ready() const;
   // Checks the settings of the topic of `groups` and reads every shard. Hosts may be running.
+  // With store.check.shards it finds out instead whether a host would start.
   static void verify(const sdk::Host& host, const sdk::Options& values,
                      const sdk::Findings& findings);
   // As `verify`, but fails if there is damage, which this store cannot repair.
@@ -59,6 +67,7 @@ class KafkaStore {
   StateTopic& topic_to_read(std::string_view space, std::uint32_t shards);
   std::expected<StateSnapshot, Loss> read_shard(StateTopic& topic, std::uint32_t shard);
   bool is_intact(const sdk::Findings& findings);
+  void try_start(std::uint32_t shards, const sdk::Findings& findings);
   void discard(const sdk::Strings& spaces);
 
   const sdk::Host host_;

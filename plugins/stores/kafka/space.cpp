@@ -13,8 +13,10 @@ constexpr std::chrono::milliseconds longest_prepare_pause{500};
 constexpr std::chrono::milliseconds refused_login_pause{5'000};
 constexpr std::uint64_t ticks_per_settings_check = 5;
 
-sdk::Failure open_failure(const client::Failure& failure) {
-  if (failure.cause == client::Cause::settings) return {MUSTER_INVALID_ARGUMENT, failure.what};
+// To the host, MUSTER_INVALID_ARGUMENT means that the number of shards is wrong.
+sdk::Failure open_failure(const client::Failure& failure, bool other_count = false) {
+  if (other_count) return {MUSTER_INVALID_ARGUMENT, failure.what};
+  if (failure.cause == client::Cause::settings) return {MUSTER_UNAVAILABLE, failure.what};
   return {MUSTER_UNAVAILABLE, "cannot use the upstream: " + failure.what};
 }
 
@@ -64,10 +66,10 @@ void Space::prepared(const client::Result<void>& result) {
   if (result) {
     host_.info("keeping state in topic=", topic_.name(), " partitions=", topic_.partitions(),
                " replicas=", topic_.replicas());
-    if (topic_.replicas() < 3 && setup_.sharing) {
-      host_.warn("the topic ", topic_.name(),
-                 " has fewer than 3 replicas, so groups stop while one of its brokers is down");
+    if (setup_.sharing) {
+      for (const std::string& drawback : topic_.drawbacks()) host_.warn(drawback);
     }
+    commit_limit_ = commit_limit(topic_.max_write_bytes());
     report_trouble("");
     cluster.every(std::chrono::seconds(1), [this] { tick(); });
     return setup_.sharing ? join() : take_all();
@@ -77,8 +79,10 @@ void Space::prepared(const client::Result<void>& result) {
       std::chrono::ceil<std::chrono::milliseconds>(Partition::Clock::now() - started_at_);
   const bool may_pass =
       cause == client::Cause::unreachable || (!opened_ && cause != client::Cause::settings);
-  if (!may_pass || (!setup_.sharing && waited >= unshared_open_wait))
-    return refuse(open_failure(result.error()));
+  if (!may_pass || (!setup_.sharing && waited >= unshared_open_wait)) {
+    const std::uint32_t found = topic_.partitions();
+    return refuse(open_failure(result.error(), found != 0 && found != setup_.shards));
+  }
   report_trouble(result.error().what);
   cluster.after(cause == client::Cause::unreachable
                     ? std::clamp(waited / 4, shortest_prepare_pause, longest_prepare_pause)
@@ -157,6 +161,7 @@ void Space::tick() {
 // The host goes on serving, since stopping would not keep Kafka from applying the setting.
 void Space::check_settings() {
   topic_.check_settings([this](const client::Result<void>& safe) {
+    commit_limit_ = commit_limit(topic_.max_write_bytes());
     if (ended_ || (!safe && safe.error().cause != client::Cause::settings)) return;
     const std::string unsafe = safe ? "" : safe.error().what;
     if (std::exchange(unsafe_, unsafe) == unsafe) return;

@@ -9,6 +9,7 @@
 // thread.
 #pragma once
 
+#include <atomic>
 #include <mutex>
 
 #include <base/log_throttle.hpp>
@@ -52,6 +53,7 @@ class Space {
   [[nodiscard]] OwnedShards& shards() { return shards_; }
   // Any thread.
   [[nodiscard]] std::uint32_t shard_count() const { return setup_.shards; }
+  [[nodiscard]] std::uint64_t batch_limit() const { return commit_limit_; }
   [[nodiscard]] std::string not_ready() const;
 
  private:
@@ -84,6 +86,7 @@ class Space {
   bool recovery_due_ = false;
   std::string unsafe_;  // the latest complaint about the topic's settings
 
+  std::atomic<std::uint64_t> commit_limit_{max_commit_bytes};
   mutable std::mutex mutex_;  // guards not_ready_
   std::string not_ready_;
 };

@@ -22,6 +22,7 @@ struct Kafka {
   std::int64_t start = 0;
   std::int64_t end = 0;
   std::size_t fetch_bytes = 1 << 20;
+  std::uint64_t max_message_bytes = max_record_batch_bytes;
   Partition::Clock::time_point now{};
   std::multimap<Partition::Clock::time_point, std::move_only_function<void()>> tasks;
 };
@@ -43,6 +44,7 @@ class Connection final : public Partition {
   void fetch(std::int64_t offset, Done<protocol::Bytes> done) override;
   void list_offset(Edge edge, Done<std::int64_t> done) override;
   void delete_records(std::int64_t offset, Done<void> done) override;
+  [[nodiscard]] std::uint64_t max_write_bytes() const override { return kafka_.max_message_bytes; }
   [[nodiscard]] Clock::time_point now() const override { return kafka_.now; }
   void after(Milliseconds delay, std::move_only_function<void()> task) override {
     kafka_.after(delay, std::move(task));

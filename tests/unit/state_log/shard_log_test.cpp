@@ -310,6 +310,36 @@ TEST_F(StateTrim, LargestEntryAndLargestCommitDoNotShareAWrite) {
   EXPECT_THAT(host.writes, ::testing::Each(::testing::Le(max_record_batch_bytes)));
 }
 
+TEST_F(StateTrim, WritesFitATopicWithSmallMessages) {
+  kafka.max_message_bytes = min_record_batch_bytes;
+  const std::string largest(commit_limit(min_record_batch_bytes) - 2, 'x');
+  for (int i = 0; i < 20; ++i) host.begin({{i % 2 == 0 ? "aa" : "bb", largest}});
+  kafka.run_for(1s);
+  EXPECT_EQ(host.codes, std::vector<muster_code>(20, MUSTER_OK));
+  EXPECT_GT(host.trims, 0);
+  EXPECT_THAT(host.writes, ::testing::Each(::testing::Le(min_record_batch_bytes)));
+
+  host.commit({{"cc", std::string(min_record_batch_bytes, 'x')}});
+  EXPECT_EQ(host.codes.back(), MUSTER_INVALID_ARGUMENT);
+  EXPECT_THAT(host.warnings, ElementsAre(HasSubstr("max.message.bytes")));
+  EXPECT_EQ(read_now(kafka).value(), host.acknowledged);
+}
+
+TEST_F(StateTrim, EntryAboveALoweredLimitPostponesTrimsButNotCommits) {
+  host.commit({{"large", std::string(min_record_batch_bytes, 'x')}});
+  kafka.max_message_bytes = min_record_batch_bytes;
+  const Changes filler{{"filler", std::string(100'000, 'x')}};
+  for (int i = 0; i < 20; ++i) host.commit(filler);
+  EXPECT_EQ(host.codes, std::vector<muster_code>(21, MUSTER_OK));
+  EXPECT_EQ(host.trims, 0);
+  EXPECT_THAT(host.warnings, ::testing::Contains(HasSubstr("a trim cannot copy")));
+
+  kafka.max_message_bytes = max_record_batch_bytes;
+  host.commit(filler);
+  EXPECT_EQ(host.trims, 1);
+  EXPECT_EQ(read_now(kafka).value(), host.acknowledged);
+}
+
 TEST_F(StateTrim, RefusedDeleteWarnsOnceAndTheNextOwnerRepeatsIt) {
   host.every_call(Call::delete_records,
                   {.arrival = {}, .error = {{PartitionError::Kind::refused, "not authorized"}}});

@@ -1,8 +1,10 @@
-// Asks the coordinator who is in the hosts' group, without joining it.
+// Asks the upstream about the hosts' group, without joining it.
 #include <algorithm>
 
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/join_group_response.hpp>
 
 #include "hosts/group_format.hpp"
 #include "hosts/group_responses.hpp"
@@ -49,6 +51,34 @@ void list_members(client::Cluster& cluster, client::Routes& routes, std::string 
                         list_members(cluster, routes, *id, left, std::move(done));
                       });
       });
+}
+
+// No member has this id. Every broker is asked, because looking up the coordinator may create
+// __consumer_offsets.
+client::Result<void> try_joining(client::Cluster& cluster, const client::Topology& topology,
+                                 const MembershipConfig& config) {
+  const auto session_ms = static_cast<std::int32_t>(config.session_timeout.count());
+  const protocol::JoinGroupRequest request{.group_id = config.group,
+                                           .session_timeout_ms = session_ms,
+                                           .rebalance_timeout_ms = session_ms,
+                                           .member_id = "0-muster-check",
+                                           .protocol_type = hosts_protocol_type,
+                                           .protocols = {{hosts_protocol_name, {}}}};
+  for (const auto& [node, broker] : topology.brokers) {
+    const auto result = cluster.call_and_wait(node, client::cluster_call(request, 4, 9));
+    const auto response =
+        client::decode_response<protocol::JoinGroupResponse>(result, broker.address.text());
+    if (!response) return std::unexpected(response.error());
+    const protocol::Error error{response->error_code};
+    if (error == protocol::Error::none || error == protocol::Error::unknown_member_id ||
+        protocol::retriable(error)) {
+      continue;
+    }
+    return client::fail(client::Cause::settings,
+                        "cannot join the group '" + config.group +
+                            "': " + explain_group_error(error, config.session_timeout));
+  }
+  return {};
 }
 
 }  // namespace muster::kafka_store

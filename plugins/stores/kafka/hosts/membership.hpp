@@ -70,4 +70,10 @@ using MembersListed = std::move_only_function<void(client::Result<std::vector<st
 void list_members(client::Cluster& cluster, client::Routes& routes, std::string group,
                   std::chrono::milliseconds timeout, MembersListed done);
 
+// Fails if a broker would refuse a host's JoinGroup for its rights or its session timeout. It joins
+// nothing. It blocks, so it must not run on the cluster's thread.
+[[nodiscard]] client::Result<void> try_joining(client::Cluster& cluster,
+                                               const client::Topology& topology,
+                                               const MembershipConfig& config);
+
 }  // namespace muster::kafka_store

@@ -12,8 +12,8 @@
 
 namespace muster::kafka_store {
 
-// The runs of one write may take this many bytes, which leaves room for all headers.
-inline constexpr std::uint64_t max_runs_bytes = max_record_batch_bytes - 1024;
+// The headers of a write take less than this, and its runs may take the rest of the record batch.
+inline constexpr std::uint64_t write_header_room = 1024;
 // An entry in a run of its own takes at most this many bytes beside its key and value.
 inline constexpr std::uint64_t max_entry_overhead = 20;
 

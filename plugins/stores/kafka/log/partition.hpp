@@ -45,6 +45,8 @@ class Partition {
   // DeleteRecords for everything below `offset`.
   virtual void delete_records(std::int64_t offset, Done<void> done) = 0;
 
+  // The largest record batch that `append` takes now, at most max_record_batch_bytes.
+  [[nodiscard]] virtual std::uint64_t max_write_bytes() const = 0;
   [[nodiscard]] virtual Clock::time_point now() const = 0;
   virtual void after(std::chrono::milliseconds delay, std::move_only_function<void()> task) = 0;
 };

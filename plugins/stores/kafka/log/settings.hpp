@@ -10,10 +10,14 @@
 
 namespace muster::kafka_store {
 
-// The most bytes of keys and values in one commit: the store's `max_batch_bytes`.
-inline constexpr std::uint64_t max_commit_bytes = std::uint64_t{16} << 20;
-// No record batch of the log is larger, so the topic's `max.message.bytes` must be at least this.
+// No record batch of the log is larger. A topic's `max.message.bytes` may lower this to the second.
 inline constexpr std::uint64_t max_record_batch_bytes = std::uint64_t{32} << 20;
+inline constexpr std::uint64_t min_record_batch_bytes = std::uint64_t{1} << 20;
+
+// The most bytes of keys and values that are sure to fit a record batch of `write_bytes`.
+constexpr std::uint64_t commit_limit(std::uint64_t write_bytes) { return write_bytes / 2; }
+// The store's `max_batch_bytes`.
+inline constexpr std::uint64_t max_commit_bytes = commit_limit(max_record_batch_bytes);
 
 struct LogSettings {
   std::string claimant{};  // names this host in its claims, for the deposed owner's message

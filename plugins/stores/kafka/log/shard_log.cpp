@@ -39,8 +39,6 @@ EncodedCommit EncodedCommit::of(std::uint64_t sequence, const sdk::Records& reco
     write_run_start(out, sequence, static_cast<std::uint32_t>(records.size()));
     for (const sdk::Record record : records) write_run_entry(out, record.key, record.value);
   }
-  // Only keys of less than two bytes, which the ABI excludes, can cause this.
-  if (bytes.size() > max_runs_bytes) return {.too_large = true};
   return {.bytes = std::move(bytes)};
 }
 
@@ -72,9 +70,10 @@ class ShardLog::Owner final : public LogTask {
     Job job{.committed = std::move(done), .queued = partition->now()};
     if (failed_) {
       job.refusal = MUSTER_UNAVAILABLE;
-    } else if (commit.too_large) {
+    } else if (commit.too_large || commit.bytes.size() > max_runs_bytes()) {
       job.refusal = MUSTER_INVALID_ARGUMENT;
       failed_ = true;
+      if (!commit.too_large) warn_of_size("refused a change", commit.bytes.size());
     } else {
       job.runs = std::move(commit.bytes);
     }
@@ -151,6 +150,16 @@ class ShardLog::Owner final : public LogTask {
     return epoch != 0 && epoch == this->epoch() && !releasing_;
   }
 
+  [[nodiscard]] std::uint64_t max_runs_bytes() const {
+    return partition->max_write_bytes() - write_header_room;
+  }
+
+  void warn_of_size(std::string_view what, std::uint64_t bytes) const {
+    if (!events_.warning) return;
+    events_.warning(sdk::text(what, " of ", bytes, " bytes, since the topic takes writes of ",
+                              partition->max_write_bytes(), " bytes; raise its max.message.bytes"));
+  }
+
   [[nodiscard]] Loss truncated(std::int64_t end) const {
     return {LossCause::corrupt,
             sdk::text("the log continues at offset ", end, ", but had reached offset ", next_,
@@ -208,10 +217,27 @@ class ShardLog::Owner final : public LogTask {
     if (busy_) return;
     const StateMap& map = *state_.map;
     const std::uint64_t rewritten_bytes = map.bytes() + max_entry_overhead * map.size();
-    if (!trim_ && state_.log_bytes > 2 * rewritten_bytes + settings.trim_slack_bytes) {
+    const std::uint64_t allowed = std::max(2 * rewritten_bytes, untrimmed_bytes_);
+    if (!trim_ && state_.log_bytes > allowed + settings.trim_slack_bytes) {
       trim_ = Trim{.floor = next_, .log_bytes_below = state_.log_bytes, .end = map.positions()};
+      untrimmed_bytes_ = 0;
     }
+    if (trim_) give_up_impossible_trim();
     if (trim_ || !queue_.empty()) send();
+  }
+
+  static std::uint64_t rewritten_size(const std::optional<StateEntry>& entry) {
+    return entry ? entry->key.size() + entry->value->size() + max_entry_overhead : 0;
+  }
+
+  // An entry may date from before the topic's limit was lowered. That costs only disk space.
+  void give_up_impossible_trim() {
+    if (trim_->position == trim_->end) return;
+    const std::uint64_t size = rewritten_size(state_.map->at(trim_->position));
+    if (size <= max_runs_bytes()) return;
+    trim_.reset();
+    untrimmed_bytes_ = state_.log_bytes;
+    warn_of_size("the partition keeps growing: a trim cannot copy an entry", size);
   }
 
   Job pop() {
@@ -229,8 +255,9 @@ class ShardLog::Owner final : public LogTask {
       if (write.trim_position == trim_->end) write.floor = trim_->floor;
     }
     for (const Job& job : queue_) {
-      const std::uint64_t limit = write.commits == 0 ? max_runs_bytes : settings.write_bytes;
-      if (!job.needs_write() || runs.size() + job.runs.size() > limit) break;
+      const std::uint64_t limit =
+          write.commits == 0 ? max_runs_bytes() : std::min(max_runs_bytes(), settings.write_bytes);
+      if (!job.needs_write() || (!runs.empty() && runs.size() + job.runs.size() > limit)) break;
       runs.insert(runs.end(), job.runs.begin(), job.runs.end());
       ++write.commits;
     }
@@ -246,10 +273,11 @@ class ShardLog::Owner final : public LogTask {
     protocol::Writer out(runs);
     std::size_t position = trim_->position;
     for (; position < trim_->end && out.position() < settings.trim_step_bytes; ++position) {
-      if (const auto entry = state_.map->at(position)) {
-        write_run_start(out, entry->sequence, 1);
-        write_run_entry(out, entry->key, entry->value);
-      }
+      const auto entry = state_.map->at(position);
+      if (!entry) continue;
+      if (out.position() + rewritten_size(entry) > max_runs_bytes()) break;
+      write_run_start(out, entry->sequence, 1);
+      write_run_entry(out, entry->key, entry->value);
     }
     return position;
   }
@@ -382,6 +410,7 @@ class ShardLog::Owner final : public LogTask {
   LogState state_;
   std::deque<Job> queue_;
   std::optional<Trim> trim_;
+  std::uint64_t untrimmed_bytes_ = 0;  // the log's size when a trim was given up
   std::uint64_t epoch_ = 0;
   std::int64_t next_ = 0;
   int low_ends_ = 0;

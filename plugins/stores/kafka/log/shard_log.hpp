@@ -38,7 +38,8 @@ struct LogEvents {
   std::function<void(std::uint64_t bytes)> wrote{};
   // A trim has raised the floor.
   std::function<void()> trimmed{};
-  // DeleteRecords keeps failing, so the partition grows. Reported once for each floor.
+  // The partition grows because it cannot be trimmed, or a commit exceeds the topic's limit. It
+  // must not call the log.
   std::function<void(std::string_view message)> warning{};
 };
 

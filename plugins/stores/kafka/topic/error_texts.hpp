@@ -18,4 +18,8 @@ inline std::string lack_of(std::string_view rights, std::string_view topic) {
   return sdk::text("the service principal lacks ", rights, " on the topic ", topic);
 }
 
+inline std::unexpected<client::Failure> topic_left_out(std::int16_t api_key) {
+  return std::unexpected(client::unreadable_response(api_key, "a broker"));
+}
+
 }  // namespace muster::kafka_store

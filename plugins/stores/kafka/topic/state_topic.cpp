@@ -29,25 +29,69 @@ void StateTopic::find(std::uint32_t shards, TopicDone done) {
 }
 
 void StateTopic::prepare(std::uint32_t shards, TopicDone done) {
-  refresh([this, shards, done = std::move(done)](client::Result<void> usable) mutable {
-    if (usable && id_.is_zero()) {
-      // A broker learns of a new topic a little after the controller.
-      if (created_)
-        return done(client::fail(client::Cause::unreachable,
-                                 "the brokers do not list the new topic " + name_ + " yet"));
-      return create_topic(
-          cluster_, name_, shards,
-          [this, shards, done = std::move(done)](const client::Result<void>& created) mutable {
-            if (!created) return done(created);
-            created_ = true;
-            prepare(shards, std::move(done));
-          });
-    }
-    if (usable) usable = check_partitions(shards);
-    if (usable) usable = check_rights();
-    if (!usable) return done(usable);
-    check_settings(std::move(done));
+  refresh([this, shards, done = std::move(done)](const client::Result<void>& listed) mutable {
+    if (!listed) return done(listed);
+    if (!id_.is_zero()) return check_existing(shards, std::move(done));
+    // A broker learns of a new topic a little after the controller.
+    if (created_)
+      return done(client::fail(client::Cause::unreachable,
+                               "the brokers do not list the new topic " + name_ + " yet"));
+    create_topic(
+        cluster_, name_, shards, Creation::create,
+        [this, shards, done = std::move(done)](const client::Result<TopicPlan>& plan) mutable {
+          if (!plan) return done(std::unexpected(plan.error()));
+          created_ = true;
+          prepare(shards, std::move(done));
+        });
   });
+}
+
+void StateTopic::rehearse(std::uint32_t shards, TopicDone done) {
+  refresh([this, shards, done = std::move(done)](const client::Result<void>& listed) mutable {
+    if (!listed) return done(listed);
+    if (!id_.is_zero()) return check_existing(shards, std::move(done));
+    create_topic(cluster_, name_, shards, Creation::validate_only,
+                 [this, done = std::move(done)](client::Result<TopicPlan> plan) mutable {
+                   if (!plan) return done(std::unexpected(plan.error()));
+                   replicas_ = plan->replicas;
+                   configs_ = std::move(plan->configs);
+                   done(check_rights());
+                 });
+  });
+}
+
+void StateTopic::check_existing(std::uint32_t shards, TopicDone done) {
+  client::Result<void> usable = check_partitions(shards);
+  if (usable) usable = check_rights();
+  usable ? check_settings(std::move(done)) : done(usable);
+}
+
+void StateTopic::check_settings(TopicDone done) {
+  read_settings(cluster_, name_,
+                [this, done = std::move(done)](client::Result<TopicConfigs> configs) mutable {
+                  if (!configs) return done(std::unexpected(configs.error()));
+                  configs_ = std::move(*configs);
+                  done(judge_settings(name_, configs_, replicas_));
+                });
+}
+
+std::vector<std::string> StateTopic::drawbacks() const {
+  // A classic member with one topic: its ids, its address, its subscription and its assignment.
+  constexpr std::uint64_t member_bytes = 300;
+  std::vector<std::string> found;
+  const std::int64_t in_sync = config_number(configs_, "min.insync.replicas").value_or(1);
+  if (replicas_ != 0 && std::cmp_greater_equal(in_sync, replicas_)) {
+    found.push_back(sdk::text("the topic ", name_, " has replicas=", replicas_,
+                              " and min.insync.replicas=", in_sync,
+                              ", so groups stop while one of its brokers is down"));
+  }
+  if (const std::uint64_t bytes = max_write_bytes(); bytes < max_record_batch_bytes) {
+    found.push_back(sdk::text("the topic ", name_, " takes writes of ", bytes,
+                              " bytes (max.message.bytes), so one change of a group can have ",
+                              commit_limit(bytes), " bytes, which allows groups of roughly ",
+                              commit_limit(bytes) / member_bytes, " members with one topic each"));
+  }
+  return found;
 }
 
 client::Result<void> StateTopic::check_partitions(std::uint32_t shards) const {
@@ -130,6 +174,7 @@ client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& respons
   cluster_.set_brokers(std::move(live));
 
   const auto& topic = response.topics.front();
+  authorized_operations_ = topic.topic_authorized_operations;
   if (topic.error_code != 0 || topic.partitions.empty() || topic.topic_id.is_zero())
     return not_listed(topic.error_code);
   missing_since_.reset();
@@ -140,7 +185,6 @@ client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& respons
         " and is ", topic.topic_id.to_string(),
         "), so the stored groups are gone; restore an export, or restart to begin without them"));
   }
-  authorized_operations_ = topic.topic_authorized_operations;
   leaders_.resize(std::max(leaders_.size(), topic.partitions.size()));
   replicas_ = topic.partitions.front().replica_nodes.size();
   for (const auto& partition : topic.partitions) {

@@ -35,9 +35,10 @@ class StateTopic {
   // For owners. Creates the topic if it does not exist, and checks its partitions, its settings and
   // the service principal's rights. Call it again after a failure without Cause::settings.
   void prepare(std::uint32_t shards, TopicDone done);
-  void check_settings(TopicDone done) {
-    check_topic_settings(cluster_, name_, replicas_, std::move(done));
-  }
+  // As `prepare`, but a topic that does not exist is only validated.
+  void rehearse(std::uint32_t shards, TopicDone done);
+  // Reads the settings again, and fails if they are unsafe.
+  void check_settings(TopicDone done);
   // Looks the leaders up again. Concurrent callers share a request that is sent after their call.
   void refresh(TopicDone done = nullptr);
 
@@ -51,6 +52,9 @@ class StateTopic {
     return static_cast<std::uint32_t>(leaders_.size());
   }
   [[nodiscard]] std::size_t replicas() const { return replicas_; }  // the fewest of any partition
+  // These two are valid after `prepare` or `rehearse` has succeeded.
+  [[nodiscard]] std::uint64_t max_write_bytes() const { return record_batch_limit(configs_); }
+  [[nodiscard]] std::vector<std::string> drawbacks() const;  // of settings that are safe
   [[nodiscard]] Leader leader(std::uint32_t partition) const {
     return replaced_ ? Leader{} : leaders_.at(partition);
   }
@@ -58,6 +62,7 @@ class StateTopic {
  private:
   using Clock = std::chrono::steady_clock;
 
+  void check_existing(std::uint32_t shards, TopicDone done);
   void send_refresh();
   void note_contact(const client::Failure* failure);
   client::Result<void> adopt(const protocol::MetadataResponse& response);
@@ -74,6 +79,7 @@ class StateTopic {
   protocol::Uuid id_{};  // zero until a broker has listed the topic
   std::vector<Leader> leaders_;
   std::size_t replicas_ = 0;
+  TopicConfigs configs_;
   std::int32_t authorized_operations_ = 0;
   std::optional<Clock::time_point> missing_since_;
   std::optional<Clock::time_point> failing_since_;

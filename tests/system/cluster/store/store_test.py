@@ -120,6 +120,14 @@ class StoreTest(ProcessTest):
         self.assertNotEqual(result.returncode, 0, result.stdout)
         return result.stdout
 
+    def assert_obstacle(self, pattern):
+        """Both `check` and `serve` must fail for this reason, and give no advice that belongs to another."""
+        for command in ("check", "serve"):
+            result = self.run_muster(command)
+            self.assertNotEqual(result.returncode, 0, result.stdout)
+            self.assertRegex(result.stdout, pattern)
+            self.assertEqual("set offsets.topic.num.partitions" in result.stdout, "set offsets.topic" in pattern, result.stdout)
+
     def start(self, name="host", ready=True):
         self.host = self.serve(name, "--upstream", self.upstream, settings=self.options)
         if ready:
@@ -178,7 +186,7 @@ class Start(StoreTest):
             "retention.ms": "604800000",
             "retention.bytes": "1000000000",
             "unclean.leader.election.enable": "true",
-            "max.message.bytes": "1048588",
+            "max.message.bytes": "1000012",
             "compression.type": "gzip",
         }
         if len(self.brokers) > 1:
@@ -195,8 +203,19 @@ class Start(StoreTest):
 
     def test_refuses_another_partition_count_and_a_bad_name(self):
         self.create_topic({}, partitions=SHARDS + 1)
-        self.assertIn("has 4 partitions, but this host has 3 shards; set offsets.topic.num.partitions", self.refusal())
+        self.assert_obstacle("has 4 partitions, but this host has 3 shards; set offsets.topic.num.partitions")
         self.assertIn("cluster.name 'a/b' cannot be part of a topic's name", self.refusal({"cluster.name": "a/b"}))
+
+    def test_check_finds_an_unsafe_topic(self):
+        self.create_topic({"retention.ms": "1000"})
+        self.assert_obstacle("with retention.ms=1000, ")
+
+    def test_a_topic_with_small_messages_is_used_and_the_check_says_what_it_allows(self):
+        self.create_topic({"max.message.bytes": str(1 << 20)})
+        result = self.run_muster("check")
+        self.assertEqual(result.returncode, 0, result.stdout)
+        self.assertRegex(result.stdout, r"takes writes of 1048576 bytes \(max.message.bytes\).* groups of roughly \d+ members")
+        self.store_timeout(self.connect(self.start().port), "46000")
 
     def test_check_neither_creates_nor_claims_nor_joins(self):
         result = self.run_muster("check")
@@ -204,6 +223,59 @@ class Start(StoreTest):
         self.assertEqual(self.own_topics(), [])
         for port in self.brokers.values():
             self.assertNotIn(self.topic, [each["GroupId"] for each in self.connect(port).call("ListGroups", {}, 4)["Groups"]])
+
+
+class Policies(StoreTest):
+    """On two brokers with NamedPolicy."""
+
+    def choose(self, rules):
+        self.name += f"-{rules}"
+        self.topic = f"__muster_{self.name}"
+        self.options["cluster.name"] = self.name
+
+    def adapted(self, rules):
+        """Returns the configs of the topic that a host creates and uses."""
+        self.choose(rules)
+        result = self.run_muster("check")
+        self.assertEqual((result.returncode, self.own_topics()), (0, []), result.stdout)
+        client = self.connect(self.start().port)
+        self.store_timeout(client, "46000")
+        self.assertEqual(self.stored_timeout(client), "46000")
+        configs = self.configs(self.admin, TOPIC, self.topic)
+        self.assertIn(f"takes writes of {configs['max.message.bytes']} bytes", result.stdout)
+        return configs
+
+    def test_a_cap_on_messages_is_met_beside_a_setting_that_is_demanded(self):
+        self.assertLessEqual((SAFE | {"max.message.bytes": str(8 << 20)}).items(), self.adapted("eight-explicit").items())
+
+    def test_settings_that_are_forbidden_keep_their_defaults(self):
+        configs = self.adapted("fixedsize-fewconfigs")
+        self.assertLessEqual((SAFE | {"max.message.bytes": "1048588", "message.timestamp.type": "CreateTime"}).items(), configs.items())
+
+    def test_a_policy_that_makes_the_topic_unsafe_is_quoted(self):
+        self.choose("expiring")
+        self.assert_obstacle("retention.ms=-1 gets POLICY_VIOLATION .against the rule expiring.*with retention.ms=604800000, ")
+        self.assertEqual(self.own_topics(), [])
+
+    def test_a_policy_that_accepts_no_attempt_is_quoted(self):
+        self.choose("compacted")
+        self.assert_obstacle("against the rule compacted.; exempt the topic")
+
+    def test_a_limit_on_partitions_is_recognized(self):
+        self.choose("narrow")
+        self.assert_obstacle("not with 3, so lower offsets.topic.num.partitions")
+        self.options["offsets.topic.num.partitions"] = 2
+        self.start()
+
+    def test_a_policy_on_replicas_gets_the_clusters_default(self):
+        self.assertEqual(self.adapted("onereplica-eight")["min.insync.replicas"], "1")
+        self.assertEqual(len(self.metadata([self.topic])["Topics"][0]["Partitions"][0]["ReplicaNodes"]), 1)
+
+
+class Sessions(StoreTest):
+    def test_an_upstream_that_refuses_the_hosts_session_timeout_is_named(self):
+        self.upstream = self.serve("slow", settings={"group.min.session.timeout.ms": 10_000}).bootstrap
+        self.assert_obstacle("group.min.session.timeout.ms and group.max.session.timeout.ms must allow 6000 ms")
 
 
 class Changes(StoreTest):
@@ -367,7 +439,7 @@ class Rights(StoreTest):
         self.grant(CLUSTER, "kafka-cluster", DESCRIBE, DESCRIBE_CONFIGS)
         self.assertIn(lacks % "CREATE, READ, WRITE, DELETE, DESCRIBE_CONFIGS", self.refusal())
         self.grant(TOPIC, self.topic, READ)
-        self.assertIn(lacks % "CREATE", self.refusal())
+        self.assertIn(lacks % "CREATE" + "; grant it, or create the topic with kafka-topics.sh", self.refusal())
         self.grant(TOPIC, self.topic, CREATE)
         self.assertIn(lacks % "WRITE, DELETE, DESCRIBE_CONFIGS", self.refusal())
         self.grant(TOPIC, self.topic, WRITE, DELETE, DESCRIBE_CONFIGS)
