@@ -25,9 +25,21 @@ struct PluginScope {
   std::vector<std::filesystem::path> folders;
 };
 
+// What `muster check` is to try on the upstream.
+struct TrialRequest {
+  std::string command_config;  // a client's properties; without them, only the service principal
+  bool expect_denied = false;
+  std::string group;
+  std::vector<std::string> topics;
+  std::string transactional_id;
+
+  friend bool operator==(const TrialRequest&, const TrialRequest&) = default;
+};
+
 [[nodiscard]] ExitCode serve_command(const ConfigSource& source, const CliHooks& hooks,
                                      const Streams& streams);
-[[nodiscard]] ExitCode check_command(const ConfigSource& source, const Streams& streams);
+[[nodiscard]] ExitCode check_command(const ConfigSource& source, const TrialRequest& request,
+                                     const Streams& streams);
 [[nodiscard]] ExitCode show_command(const ConfigSource& source, bool json, const Streams& streams);
 [[nodiscard]] ExitCode plugins_command(const ConfigSource& source, const Streams& streams);
 [[nodiscard]] ExitCode reload_command(const RemoteScope& scope, bool force, const Streams& streams);

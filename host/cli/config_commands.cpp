@@ -1,6 +1,7 @@
 // serve, check, reload and data.
 #include "cli/commands.hpp"
 
+#include "cli/client/client_trial.hpp"
 #include "cli/config_loading.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/remote_scope.hpp"
@@ -73,15 +74,33 @@ std::expected<LoadedConfig, ExitCode> load_and_compose(const ConfigSource& sourc
   return LoadedConfig{std::move(*config), std::move(*composition)};
 }
 
-ExitCode check_command(const ConfigSource& source, const Streams& streams) {
+ExitCode check_command(const ConfigSource& source, const TrialRequest& request,
+                       const Streams& streams) {
+  if (!request.command_config.empty() && request.group.empty() && !request.expect_denied) {
+    return complain(
+        Failure{"--command-config requires --group or --expect-denied", ExitCode::usage}, streams);
+  }
   auto loaded = load_and_compose(source, streams);
   if (!loaded) return loaded.error();
   const HostConfig& config = loaded->config;
+  Outcome<PreparedTrial> trial;
+  if (request != TrialRequest{}) {
+    if (loaded->composition.options->find(trial_group_option) == nullptr) {
+      return complain(
+          Failure{"only a gateway can try a client or a group; add --upstream", ExitCode::usage},
+          streams);
+    }
+    trial = prepare_trial(config, request);
+    if (!trial) return complain(trial.error(), streams);
+  }
   std::vector<std::string> warnings;
-  const std::string why = rehearse(config, std::move(loaded->composition), warnings);
+  const std::string why =
+      rehearse(config, std::move(loaded->composition), trial->options, warnings);
+  for (std::string& warning : warnings) warning = printable(warning);  // some quote the upstream
   print_warnings(warnings, streams);
   if (!why.empty()) return complain(ConfigErrors{{{{config.source, 0}, why, false}}}, streams);
   streams.out << config.source << ": good\n";
+  if (!trial->success.empty()) streams.out << printable(trial->success) << "\n";
   return ExitCode::ok;
 }
 

@@ -17,6 +17,7 @@ struct HostArguments {
   std::optional<std::string> upstream;
   bool json = false;
   RemoteScope remote;
+  TrialRequest trial;
   std::string state_file;
   bool replace = false;
   bool force = false;
@@ -66,8 +67,25 @@ void add_check(Grammar& grammar, HostArguments& args) {
   CLI::App* check =
       grammar.app().add_subcommand("check", "Find out whether a host would start; changes no data");
   add_source(*check, args);
-  grammar.on(*check,
-             [&args](const Streams& streams) { return check_command(args.source(), streams); });
+  const auto add = [&](const char* flag, auto& value, const char* what, const char* text) {
+    return check->add_option(flag, value, what)
+        ->allow_extra_args(false)
+        ->option_text(text)
+        ->group("Trial options of a gateway");
+  };
+  CLI::Option* client = add("--command-config", args.trial.command_config,
+                            "Try the client that has these Kafka client properties", "FILE");
+  add("--group", args.trial.group, "Try the rights on this group", "GROUP");
+  add("--topic", args.trial.topics, "Try the right to read this topic; repeatable", "TOPIC");
+  add("--transactional-id", args.trial.transactional_id, "Try the right to use this id", "ID");
+  check
+      ->add_flag("--expect-denied", args.trial.expect_denied,
+                 "The client has no rights, and every broker must deny it")
+      ->needs(client)
+      ->group(client->get_group());
+  grammar.on(*check, [&args](const Streams& streams) {
+    return check_command(args.source(), args.trial, streams);
+  });
 }
 
 void add_config(Grammar& grammar, HostArguments& args) {

@@ -1,6 +1,5 @@
 #include "cli/remote_scope.hpp"
 
-#include "cli/client/command_config.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"
 #include "config/host_settings.hpp"
@@ -28,18 +27,14 @@ std::expected<std::vector<client::Address>, std::string> servers_of(const std::s
   return servers;
 }
 
+std::unexpected<Failure> invalid_command_config(std::string what) {
+  return std::unexpected(Failure{std::move(what), ExitCode::configuration});
+}
+
 // Sets the target's settings, and its servers unless --server has.
 Outcome<void> apply_command_config(const std::string& file, Target& target) {
-  const auto invalid = [](std::string what) {
-    return std::unexpected(Failure{std::move(what), ExitCode::configuration});
-  };
-  const std::filesystem::path path = expand_home(file);
-  std::error_code ignored;
-  if (std::filesystem::is_directory(path, ignored)) return invalid(file + ": this is a directory");
-  const auto text = read_text_file(path);
-  if (!text) return invalid(file + ": " + text.error());
-  auto config = parse_command_config(*text, file);
-  if (!config) return invalid(config.error());
+  auto config = read_command_config(file);
+  if (!config) return std::unexpected(config.error());
   target.settings = std::move(config->settings);
   if (!target.servers.empty()) return {};
   if (config->bootstrap_servers.empty()) {
@@ -47,12 +42,24 @@ Outcome<void> apply_command_config(const std::string& file, Target& target) {
         "--command-config requires --server, or bootstrap.servers in the file", ExitCode::usage});
   }
   auto servers = servers_of(config->bootstrap_servers);
-  if (!servers) return invalid(file + ": bootstrap.servers " + servers.error());
+  if (!servers) return invalid_command_config(file + ": bootstrap.servers " + servers.error());
   target.servers = std::move(*servers);
   return {};
 }
 
 }  // namespace
+
+Outcome<CommandConfig> read_command_config(const std::string& file) {
+  const std::filesystem::path path = expand_home(file);
+  if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) {
+    return invalid_command_config(file + ": this is a directory");
+  }
+  const auto text = read_text_file(path);
+  if (!text) return invalid_command_config(file + ": " + text.error());
+  auto config = parse_command_config(*text, file);
+  if (!config) return invalid_command_config(config.error());
+  return std::move(*config);
+}
 
 Outcome<HostConfig> config_of(const RemoteScope& scope) {
   ConfigSource source;

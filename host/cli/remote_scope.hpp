@@ -5,6 +5,7 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/log_offsets.hpp"
+#include "cli/client/command_config.hpp"
 #include "cli/commands.hpp"
 #include "cli/topic_report.hpp"
 
@@ -21,6 +22,7 @@ struct RemoteScope {
   bool json = false;
 };
 
+[[nodiscard]] Outcome<CommandConfig> read_command_config(const std::string& file);
 // The configuration that the command line names, or else the built-in one.
 [[nodiscard]] Outcome<HostConfig> config_of(const RemoteScope& scope);
 // Where to look, from what the command line says.

@@ -216,7 +216,7 @@ std::string Host::Impl::start() {
   if (auto why = assemble(); !why.empty()) return why;
   if (rehearsal != nullptr) {
     const std::string why = start_admin();
-    return why.empty() ? check_broker(*rehearsal, composition, services) : why;
+    return why.empty() ? check_plugins(*rehearsal, composition, services) : why;
   }
 
   if (auto why = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this)); !why.empty())

@@ -31,6 +31,21 @@ const muster_option* outside_reference(const Export& bound, const Options& optio
   return nullptr;
 }
 
+// A store that declares this option takes `verify` as a request to try a start.
+constexpr std::string_view store_trial_option = "store.check.shards";
+
+std::string override_options(Composition& composition, const OptionValues& values) {
+  if (values.empty()) return {};
+  OptionsInput& input = composition.configured.input;
+  for (const auto& [name, text] : values) {
+    input.values.push_back({name, ValueKind::string, text, {}, true, {}});
+  }
+  auto options = Options::build(input);
+  if (!options) return options.error().to_string();
+  composition.options = std::move(*options);
+  return {};
+}
+
 // The built-in plugins have one such option, which is known and can be redirected.
 std::string redirect_log_dir(Composition& composition, const Rehearsal& rehearsal) {
   const Options& options = *composition.options;
@@ -40,26 +55,17 @@ std::string redirect_log_dir(Composition& composition, const Rehearsal& rehearsa
     return std::string(log_dir_option) + " " + folder.string() +
            " cannot be written: " + error.message();
   }
-  OptionsInput input = composition.configured.input;
-  input.values.push_back({std::string(log_dir_option),
-                          ValueKind::string,
-                          (rehearsal.scratch / ".log").string(),
-                          {},
-                          true,
-                          {}});
-  auto redirected = Options::build(input);
-  if (!redirected) return redirected.error().to_string();
-  composition.options = std::move(*redirected);
-  return {};
+  return override_options(composition,
+                          {{std::string(log_dir_option), (rehearsal.scratch / ".log").string()}});
 }
 
 const muster_broker_v1* broker_table(const Registry& registry) {
   return static_cast<const muster_broker_v1*>(registry.bound_broker().table);
 }
 
-struct BrokerFindings {
+struct PluginFindings {
   static void add(void* self, std::int32_t kind, muster_str text) {
-    auto& findings = *static_cast<BrokerFindings*>(self);
+    auto& findings = *static_cast<PluginFindings*>(self);
     if (kind == MUSTER_FINDING_NOTE) {
       findings.warnings.emplace_back(from_abi(text));
     } else {
@@ -107,27 +113,42 @@ std::expected<std::unique_ptr<base::TemporaryDirectory>, std::string> scratch_di
 
 }  // namespace
 
-std::string check_broker(Rehearsal& rehearsal, const Composition& composition, Services& services) {
-  const muster_broker_v1* const table = broker_table(*composition.registry);
-  if (!offers(table, &muster_broker_v1::check)) return {};
-  if (rehearsal.repeats_start && is_relaying(table)) return {};
-  const std::string& name = composition.registry->bound_broker().definition;
-  BrokerFindings findings{rehearsal.warnings, {}};
-  const muster_finding_sink sink{sizeof sink, &findings, BrokerFindings::add};
-  ErrorText error;
-  if (table->check(services.host_for(name), composition.options->table_for(name), &sink,
-                   error.sink()) != MUSTER_OK) {
-    findings.add_error("plugin '" + name + "' failed its check: " + error.text());
+std::string check_plugins(Rehearsal& rehearsal, const Composition& composition,
+                          Services& services) {
+  const Registry& registry = *composition.registry;
+  const muster_broker_v1* const broker = broker_table(registry);
+  if (rehearsal.repeats_start && is_relaying(broker)) return {};
+  PluginFindings findings{rehearsal.warnings, {}};
+  const auto run = [&](auto check, const std::string& name) {
+    const muster_finding_sink sink{sizeof sink, &findings, PluginFindings::add};
+    ErrorText error;
+    if (check(services.host_for(name), composition.options->table_for(name), &sink, error.sink()) !=
+        MUSTER_OK) {
+      findings.add_error("plugin '" + name + "' failed its check: " + error.text());
+    }
+  };
+  if (offers(broker, &muster_broker_v1::check))
+    run(broker->check, registry.bound_broker().definition);
+  // An upstream that fails the broker's check would fail the store's for the same reason.
+  const muster_storage_v1* const store = storage_of(registry, registry.bound_store());
+  if (findings.errors.empty() && rehearsal.tries_store && store != nullptr &&
+      offers(store, &muster_storage_v1::verify)) {
+    run(store->verify, registry.bound_store().definition);
   }
   return findings.errors;
 }
 
-std::string rehearse(const HostConfig& config, Composition composition,
+std::string rehearse(const HostConfig& config, Composition composition, OptionValues trial,
                      std::vector<std::string>& warnings) {
+  const bool tries_store = shared_store_of(*composition.registry) != nullptr &&
+                           composition.options->find(store_trial_option) != nullptr;
+  if (tries_store) trial.emplace(store_trial_option, std::to_string(config.shard_count));
+  if (std::string why = override_options(composition, trial); !why.empty()) return why;
   const auto scratch = scratch_directory();
   if (!scratch) return scratch.error();
   Rehearsal rehearsal;
   rehearsal.scratch = (*scratch)->path();
+  rehearsal.tries_store = tries_store;
   std::string why = rehearse_in(rehearsal, config, std::move(composition));
   std::ranges::move(rehearsal.warnings, std::back_inserter(warnings));
   return why;

@@ -5,6 +5,7 @@
 #include "plugins/registry.hpp"
 
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -16,17 +17,22 @@ struct Rehearsal {
   std::set<std::string> uncreated;  // the bound store or broker, if creating it may touch real data
   std::vector<std::string> warnings;
   bool repeats_start = false;  // a relaying broker is created, as in a start, and not checked
+  bool tries_store = false;    // the shared store can try a start without changing anything
 };
 
 class Services;
 
-// Runs the bound broker's own check. Returns its errors, one per line, or an empty string.
-[[nodiscard]] std::string check_broker(Rehearsal& rehearsal, const Composition& composition,
-                                       Services& services);
+// Runs the bound broker's own check, and then that of a shared store. Returns their errors, one per
+// line, or an empty string.
+[[nodiscard]] std::string check_plugins(Rehearsal& rehearsal, const Composition& composition,
+                                        Services& services);
+
+using OptionValues = std::map<std::string, std::string>;
 
 // Returns why the host would not start, or an empty string. Appends to `warnings` in either case.
+// The plugins get `trial` in place of the configuration's values.
 [[nodiscard]] std::string rehearse(const HostConfig& config, Composition composition,
-                                   std::vector<std::string>& warnings);
+                                   OptionValues trial, std::vector<std::string>& warnings);
 
 // After a failed start: whether the configuration is the cause, as opposed to the stored data or a
 // port or directory that is in use.

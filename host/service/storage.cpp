@@ -3,23 +3,10 @@
 #include "service/instances.hpp"
 #include "service/offline_services.hpp"
 
-#include <muster/abi/storage.h>
-
 #include <ostream>
 
 namespace muster::host {
 namespace {
-
-const muster_storage_v1* storage_of(const Registry& registry, const Export& bound) {
-  for (const Export& found : registry.find_exports(MUSTER_IFACE_STORAGE)) {
-    if (found.definition != bound.definition || found.name != bound.name) continue;
-    const auto* table = static_cast<const muster_storage_v1*>(found.table);
-    if (table != nullptr && offers(table, &muster_storage_v1::extends) &&
-        bound.interface_id == table->extends)
-      return table;
-  }
-  return nullptr;
-}
 
 struct FindingPrinter {
   static void print(void* self, std::int32_t kind, muster_str text) {
@@ -37,6 +24,17 @@ struct FindingPrinter {
 };
 
 }  // namespace
+
+const muster_storage_v1* storage_of(const Registry& registry, const Export& bound) {
+  for (const Export& found : registry.find_exports(MUSTER_IFACE_STORAGE)) {
+    if (found.definition != bound.definition || found.name != bound.name) continue;
+    const auto* table = static_cast<const muster_storage_v1*>(found.table);
+    if (table != nullptr && offers(table, &muster_storage_v1::extends) &&
+        bound.interface_id == table->extends)
+      return table;
+  }
+  return nullptr;
+}
 
 const muster_shared_store_v1* shared_store_of(const Registry& registry) {
   const Export& bound = registry.bound_store();

@@ -4,6 +4,7 @@
 #include "plugins/registry.hpp"
 
 #include <muster/abi/shared_store.h>
+#include <muster/abi/storage.h>
 
 #include <iosfwd>
 #include <string>
@@ -13,6 +14,9 @@ namespace muster::host {
 // Why the instance `self` of a store or broker cannot store data now, or empty. Any thread.
 [[nodiscard]] std::string storage_not_ready(const Registry& registry, const Export& bound,
                                             void* self);
+
+// The muster.storage/1 export that extends the bound store or broker, or null.
+[[nodiscard]] const muster_storage_v1* storage_of(const Registry& registry, const Export& bound);
 
 // The muster.shared_store/1 export of the bound store, or null.
 [[nodiscard]] const muster_shared_store_v1* shared_store_of(const Registry& registry);

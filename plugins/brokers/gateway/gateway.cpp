@@ -328,7 +328,8 @@ std::string Gateway::not_ready() const {
 void Gateway::check_setup(const sdk::Host& host, const sdk::Options& values,
                           const sdk::Findings& findings) {
   try {
-    check_upstream(host, checked_settings(host, values), AclSettings::read(values), findings);
+    check_upstream(host, checked_settings(host, values), AclSettings::read(values),
+                   Trial::read(values), findings);
   } catch (const sdk::Failure& failure) {
     findings.damage(failure.what());
   }

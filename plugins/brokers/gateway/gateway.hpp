@@ -23,6 +23,7 @@
 #include "service/offsets_guard.hpp"
 #include "service/service_client.hpp"
 #include "service/topic_watch.hpp"
+#include "service/trial.hpp"
 #include "settings.hpp"
 
 namespace muster::gateway {
@@ -30,7 +31,7 @@ namespace muster::gateway {
 class Gateway {
  public:
   static constexpr const auto& apis = relayed_apis;
-  static constexpr const auto& options = gateway_options;
+  static constexpr auto options = with_trial_options(gateway_options);
   static constexpr std::uint64_t broker_flags = MUSTER_BROKER_RELAYS;
 
   Gateway(const sdk::Host& host, const sdk::Options& values);

@@ -11,7 +11,9 @@
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
 #include <muster/protocol/messages/sasl_handshake_response.hpp>
 
+#include "acls/authorizer_watch.hpp"
 #include "relay/apis.hpp"
+#include "service/broker_trials.hpp"
 #include "service/rights_check.hpp"
 
 namespace muster::gateway {
@@ -77,9 +79,10 @@ bool share_an_ip_address(const client::Address& one, const client::Address& othe
                                     &client::Endpoint::storage) != first->end();
 }
 
-// All brokers are tried at once, since each may take the whole timeout.
-void check_brokers(ServiceClient& upstream, const client::Topology& topology,
-                   const sdk::Findings& findings) {
+// Returns the topology without the brokers that fail. All are tried at once, since each may take
+// the whole timeout.
+client::Topology check_brokers(ServiceClient& upstream, client::Topology topology,
+                               const sdk::Findings& findings) {
   std::map<std::int32_t, std::future<client::CallResult>> results;
   for (const auto& [node, broker] : topology.brokers) {
     std::promise<client::CallResult> promise;
@@ -94,6 +97,7 @@ void check_brokers(ServiceClient& upstream, const client::Topology& topology,
     const client::CallResult result = future.get();
     if (!result) {
       findings.damage(sdk::text("upstream broker ", node, ": ", result.error().what));
+      topology.brokers.erase(node);
       continue;
     }
     const auto offer =
@@ -104,6 +108,7 @@ void check_brokers(ServiceClient& upstream, const client::Topology& topology,
                             "and will not relay: ", unknown,
                             "; a client that needs them must connect directly"));
   }
+  return topology;
 }
 
 // Names each bootstrap server that does not work. That fails the check only if none does.
@@ -171,7 +176,8 @@ std::optional<std::string> own_address(const sdk::Host& host, const Settings& se
   return std::nullopt;
 }
 
-void check_upstream(const sdk::Host& host, const Settings& settings, AclSettings acl_settings,
+void check_upstream(const sdk::Host& host, const Settings& settings,
+                    const AclSettings& acl_settings, const Trial& trial,
                     const sdk::Findings& findings) {
   ServiceClient upstream(host, settings, {});
   const client::Routes::Refresh contact = first_contact(upstream, settings);
@@ -180,13 +186,23 @@ void check_upstream(const sdk::Host& host, const Settings& settings, AclSettings
   }
   check_bootstrap(settings, contact, findings);
   if (!contact) return;
-  check_brokers(upstream, **contact, findings);
+  const client::Topology reached = check_brokers(upstream, **contact, findings);
   check_node_ports(host, **contact, findings);
-  UpstreamAcls acls(host, std::move(acl_settings), upstream);
-  // It names the missing rights on the cluster.
-  for (const std::string& problem : acls.check()) findings.damage(problem);
+  UpstreamAcls acls(host, acl_settings, upstream);
+  AuthorizerWatch authorizer(host, acl_settings, settings.verdict_lifetime, upstream);
+  // Only the copy needs rights on the cluster, and it names those that are missing.
+  const bool asks = acl_settings.asks;
+  for (const std::string& problem : asks ? authorizer.check() : acls.check()) {
+    findings.damage(problem);
+  }
   if (!acls.doubt().empty()) findings.note(acls.doubt());
-  check_rights(upstream, **contact, findings);
+  try {
+    check_rights(upstream, reached, trial.needs, findings);
+    if (!reached.brokers.empty())
+      try_brokers({upstream, settings, reached, asks ? nullptr : &acls}, trial, findings);
+  } catch (const sdk::Failure& failure) {
+    findings.damage(failure.what());
+  }
   upstream.stop();
 }
 

@@ -8,6 +8,7 @@
 #include <muster/sdk/storage.hpp>
 
 #include "service/service_client.hpp"
+#include "service/trial.hpp"
 
 namespace muster::gateway {
 
@@ -24,8 +25,10 @@ void try_secrets(Upstream& upstream, const Secrets& secrets);
 [[nodiscard]] std::optional<std::string> own_address(const sdk::Host& host,
                                                      const Settings& settings);
 
-// Tries every broker, the nodes' ports, the ACLs and the service principal's rights.
-void check_upstream(const sdk::Host& host, const Settings& settings, AclSettings acl_settings,
+// Tries every broker, the nodes' ports, the ACLs and the service principal's rights, and then
+// what `trial` names.
+void check_upstream(const sdk::Host& host, const Settings& settings,
+                    const AclSettings& acl_settings, const Trial& trial,
                     const sdk::Findings& findings);
 
 }  // namespace muster::gateway
