@@ -7,7 +7,7 @@ install(FILES "${deploy}/completion/muster.zsh" RENAME _muster DESTINATION "${da
 install(FILES "${deploy}/completion/muster.fish" DESTINATION "${data}/fish/vendor_completions.d" COMPONENT host)
 install(DIRECTORY ../../config DESTINATION "${data}/muster" COMPONENT host
   PATTERN deploy EXCLUDE PATTERN monitoring EXCLUDE)
-install(DIRECTORY ../../config/monitoring DESTINATION "${data}/muster" COMPONENT host)
+install(DIRECTORY ../../config/monitoring "${deploy}/helm" DESTINATION "${data}/muster" COMPONENT host)
 install(DIRECTORY ../../docs DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT host)
 install(DIRECTORY ../../host/admin/console/vendor/ DESTINATION "${CMAKE_INSTALL_DOCDIR}/console" COMPONENT host
   FILES_MATCHING PATTERN LICENSE.txt)

@@ -12,3 +12,6 @@ endforeach()
 add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DIR}/config/deploy/muster.toml"
   --set "host.data_dir=${CMAKE_CURRENT_BINARY_DIR}/data")
 set_tests_properties(packaging.service_config PROPERTIES LABELS unit)
+
+add_test(NAME packaging.helm COMMAND env "MUSTER_BUILD=${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/helm/run.sh")
+set_tests_properties(packaging.helm PROPERTIES LABELS "full;cluster" TIMEOUT 1200 SKIP_RETURN_CODE 77)

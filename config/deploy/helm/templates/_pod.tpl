@@ -1,0 +1,142 @@
+{{/* The pod of a host, for both kinds of workload. */}}
+
+{{- define "muster.pod" -}}
+{{- /* Secrets by their directory below /etc/muster. */ -}}
+{{- $secrets := dict -}}
+{{- with .Values.listener.tlsSecret }}{{ $_ := set $secrets "listener" . }}{{ end -}}
+{{- with .Values.listener.clientCaSecret }}{{ $_ := set $secrets "client-ca" . }}{{ end -}}
+{{- with .Values.peer.tlsSecret }}{{ $_ := set $secrets "peer" . }}{{ end -}}
+{{- with .Values.admin.tokenSecret }}{{ $_ := set $secrets "admin" . }}{{ end -}}
+{{- range .Values.secrets }}{{ $_ := set $secrets (printf "secrets/%s" .) . }}{{ end -}}
+metadata:
+  labels:
+    {{- include "muster.labels" . | nindent 4 }}
+  annotations:
+    checksum/config: {{ include "muster.config" . | sha256sum | quote }}
+    {{- if .Values.metrics.annotations }}
+    prometheus.io/scrape: "true"
+    prometheus.io/port: "9644"
+    {{- end }}
+    {{- with .Values.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  automountServiceAccountToken: false
+  # A host takes variables that start with MUSTER_ for its configuration.
+  enableServiceLinks: false
+  # The pause before the stop, and the longest shutdown.
+  terminationGracePeriodSeconds: 35
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 65532
+    runAsGroup: 65532
+    fsGroup: 65532
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile:
+      type: RuntimeDefault
+  {{- with .Values.image.pullSecrets }}
+  imagePullSecrets:
+    {{- range . }}
+    - name: {{ quote . }}
+    {{- end }}
+  {{- end }}
+  {{- range $key, $value := pick .Values "nodeSelector" "tolerations" "affinity" }}
+  {{- with $value }}
+  {{ $key }}:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- end }}
+  {{- if .Values.clusterName }}
+  topologySpreadConstraints:
+    {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+    - topologyKey: {{ . }}
+      maxSkew: 1
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector:
+        matchLabels:
+          {{- include "muster.selector" $ | nindent 10 }}
+    {{- end }}
+  {{- end }}
+  containers:
+    - name: muster
+      image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      args: [serve, /etc/muster/config/muster.toml]
+      env:
+        # The image sets these two, and variables override the file.
+        - name: MUSTER_LISTENER_BIND
+          value: 0.0.0.0:9092
+        - name: MUSTER_LISTENER_ADVERTISED
+          value: {{ include "muster.advertised" . | quote }}
+        {{- if .Values.clusterName }}
+        - name: POD_IP
+          valueFrom:
+            fieldRef:
+              fieldPath: status.podIP
+        - name: MUSTER_PEER_BIND
+          value: 0.0.0.0:9645
+        - name: MUSTER_PEER_ADVERTISED
+          value: $(POD_IP):9645
+        {{- end }}
+      ports:
+        - {name: kafka, containerPort: 9092}
+        - {name: admin, containerPort: 9644}
+        {{- if .Values.clusterName }}
+        - {name: peer, containerPort: 9645}
+        {{- end }}
+      # The admin listener opens only after the stored data, which may take minutes.
+      startupProbe:
+        httpGet: {path: /healthz, port: admin}
+        periodSeconds: 2
+        failureThreshold: 300
+      livenessProbe:
+        httpGet: {path: /healthz, port: admin}
+        periodSeconds: 10
+        timeoutSeconds: 5
+      readinessProbe:
+        httpGet: {path: /readyz, port: admin}
+        periodSeconds: 2
+        timeoutSeconds: 2
+      {{- if .Values.clusterName }}
+      # The Service must stop sending new clients here before the listener closes.
+      lifecycle:
+        preStop:
+          exec:
+            command: [sleep, "5"]
+      {{- end }}
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities:
+          drop: [ALL]
+      resources:
+        {{- toYaml .Values.resources | nindent 8 }}
+      volumeMounts:
+        - {name: config, mountPath: /etc/muster/config, readOnly: true}
+        - {name: data, mountPath: /var/lib/muster}
+        - {name: tmp, mountPath: /tmp}
+        {{- if .Values.assignors.volume }}
+        - {name: assignors, mountPath: /opt/muster/assignors, readOnly: true}
+        {{- end }}
+        {{- range $index, $directory := keys $secrets | sortAlpha }}
+        - {name: secret-{{ $index }}, mountPath: /etc/muster/{{ $directory }}, readOnly: true}
+        {{- end }}
+  volumes:
+    - name: config
+      configMap:
+        name: {{ include "muster.name" . }}
+    - {name: tmp, emptyDir: {}}
+    {{- if .Values.clusterName }}
+    - {name: data, emptyDir: {}}
+    {{- end }}
+    {{- with .Values.assignors.volume }}
+    - name: assignors
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
+    {{- range $index, $directory := keys $secrets | sortAlpha }}
+    - name: secret-{{ $index }}
+      secret:
+        secretName: {{ get $secrets $directory | quote }}
+        defaultMode: 0440
+    {{- end }}
+{{- end -}}
