@@ -13,7 +13,7 @@
 #include <vector>
 
 #include <muster/abi/host.h>
-#include <muster/abi/store.h>
+#include <muster/abi/shared_store.h>
 #include "runtime/assignors/assignor_set.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/mirror.hpp"
@@ -39,6 +39,7 @@ struct SpaceContext {
   std::uint32_t shard_count = 0;
   const ProtocolSet* protocols = nullptr;
   const muster_store_v1* store = nullptr;
+  const muster_shared_store_v1* shared_store = nullptr;  // null unless the store has that export
   void* store_self = nullptr;
   std::string store_name;
   Clock* clock = nullptr;

@@ -318,6 +318,7 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.shard_count = config.shard_count;
   context.protocols = &protocols;
   context.store = instances->store().table;
+  context.shared_store = shared_store_of(*composition.registry);
   context.store_self = instances->store().self;
   context.store_name = composition.registry->bound_store().definition;
   context.clock = &clock;

@@ -1,5 +1,6 @@
 /* The layout of what ABI 0.8 adds, on 64-bit targets. Compiling is the test. */
 #include <muster/abi/broker.h>
+#include <muster/abi/shared_store.h>
 
 #define AT(type, member, bytes) \
   _Static_assert(offsetof(type, member) == (bytes), "place of " #type "." #member)
@@ -16,3 +17,5 @@ AT(muster_request, claimed_principal, 152);
 AT(muster_request, client_certificate, 168);
 AT(muster_decision, call_client_id, 136);
 AT(muster_group_protocol_v1, check_join, 232);
+AT(muster_shared_store_v1, batch_limit, 48);
+AT(muster_shared_store_v1, batch_limit_name, 56);

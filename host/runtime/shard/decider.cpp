@@ -183,11 +183,19 @@ bool Decider::carry_out(ProtocolShard& by, const char* callback) {
 std::optional<std::string> Decider::oversize_batch(const ProtocolShard& by, const char* callback) {
   const SpaceContext& space = shard_.space;
   const std::uint64_t size = by.life.decision.record_bytes;
-  const std::uint64_t most = space.store->max_batch_bytes;
+  std::uint64_t most = space.store->max_batch_bytes;
+  const muster_shared_store_v1* const shared = space.shared_store;
+  const char* limit_name = nullptr;
+  if (size != 0 && shared != nullptr && offers(shared, &muster_shared_store_v1::batch_limit)) {
+    const std::uint64_t now = shared->batch_limit(space.store_self);
+    if (now < most) limit_name = shared->batch_limit_name;
+    most = std::min(most, now);
+  }
   if (most == 0 || size <= most) return std::nullopt;
   std::string why = std::to_string(size) +
                     " bytes of records exceed the store's batch size limit of " +
                     std::to_string(most) + " bytes";
+  if (limit_name != nullptr) why += std::string(", which is ") + limit_name;
   if (oversize_log_.allows(space.clock->monotonic_ms())) {
     space.observer->log(MUSTER_LOG_WARN, "refused a change by " + by.protocol.name + " (" +
                                              callback + ") in shard " +

@@ -22,6 +22,7 @@ namespace muster::kafka_store {
 class KafkaStore {
  public:
   static constexpr std::uint64_t max_batch_bytes = max_commit_bytes;
+  static constexpr const char* batch_limit_name = "half of the state topic's max.message.bytes";
   static constexpr auto options = upstream::access_options_and(
       {upstream::cluster_name_option,
        sdk::list_option("store.check.discard")

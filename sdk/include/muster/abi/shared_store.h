@@ -68,6 +68,10 @@ typedef struct muster_shared_store_v1 {
   /* [control] May be NULL. Reads certificates and secrets from their files again. After a failure
    * the previous ones must stay in use. */
   muster_code (*reload)(void* self, const muster_error_sink* error);
+  /* [any] Since ABI 0.8; may be NULL. The bytes of keys and values that one commit can have now,
+   * where that is less than max_batch_bytes. The host refuses a decision that has more. */
+  uint64_t (*batch_limit)(void* self);
+  const char* batch_limit_name; /* set with batch_limit: what an operator would raise */
 } muster_shared_store_v1;
 
 #ifdef __cplusplus

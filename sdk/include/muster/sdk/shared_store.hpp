@@ -4,6 +4,8 @@
 //   void unreachable(std::string_view id);                                    // [any]
 //   void read(const ShardId&, std::uint32_t shards, RecordSink&);             // [control]
 //   void reload();                                                            // [control] optional
+//   std::uint64_t batch_limit() const;                                        // [any] optional
+//   static constexpr const char* batch_limit_name;                            // with batch_limit
 // and is exported a second time: MUSTER_SHARED_STORE(Class, "name"). The plugin defines
 // MUSTER_PLUGIN_ABI_MINOR as 5 or more, since an older host would not share the store.
 #pragma once
@@ -109,17 +111,33 @@ struct SharedStoreSlots {
       return nullptr;
     }
   }
+
+  static constexpr muster_shared_store_v1 with_batch_limit(muster_shared_store_v1 table) {
+    if constexpr (requires(const Store& store) { store.batch_limit(); }) {
+      table.batch_limit = [](void* self) noexcept {
+        return guarded(
+            Self::complaint(self, "batch_limit"),
+            [&]() -> std::uint64_t { return Self::of(self).batch_limit(); },
+            [](muster_code) -> std::uint64_t { return Store::max_batch_bytes; });
+      };
+      table.batch_limit_name = Store::batch_limit_name;
+    }
+    return table;
+  }
 };
 
 template <class Store>
-inline constexpr muster_shared_store_v1 shared_store_table = {
-    .struct_size = sizeof(muster_shared_store_v1),
-    .share = &SharedStoreSlots<Store>::share,
-    .update = &SharedStoreSlots<Store>::update,
-    .unreachable = &SharedStoreSlots<Store>::unreachable,
-    .read = &SharedStoreSlots<Store>::read,
-    .reload = SharedStoreSlots<Store>::reload(),
-};
+inline constexpr muster_shared_store_v1 shared_store_table =
+    SharedStoreSlots<Store>::with_batch_limit({
+        .struct_size = sizeof(muster_shared_store_v1),
+        .share = &SharedStoreSlots<Store>::share,
+        .update = &SharedStoreSlots<Store>::update,
+        .unreachable = &SharedStoreSlots<Store>::unreachable,
+        .read = &SharedStoreSlots<Store>::read,
+        .reload = SharedStoreSlots<Store>::reload(),
+        .batch_limit = nullptr,
+        .batch_limit_name = nullptr,
+    });
 
 }  // namespace muster::sdk
 

@@ -215,7 +215,12 @@ class Start(StoreTest):
         result = self.run_muster("check")
         self.assertEqual(result.returncode, 0, result.stdout)
         self.assertRegex(result.stdout, r"takes writes of 1048576 bytes \(max.message.bytes\).* groups of roughly \d+ members")
-        self.store_timeout(self.connect(self.start().port), "46000")
+        client = self.connect(self.start().port)
+        self.store_timeout(client, "46000")
+        join = {"GroupId": "large", "MemberId": "m", "RebalanceTimeoutMs": 10_000, "TopicPartitions": [],
+                "SubscribedTopicNames": [f"{number:0200}" for number in range(3_000)]}
+        wait_for("the refusal", lambda: client.call("ConsumerGroupHeartbeat", join, 1)["ErrorCode"] == 42)
+        self.assertIn("half of the state topic's max.message.bytes", self.host.log())
 
     def test_check_neither_creates_nor_claims_nor_joins(self):
         result = self.run_muster("check")
