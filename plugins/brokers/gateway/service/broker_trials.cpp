@@ -198,7 +198,7 @@ class Run {
 
   client::Result<std::vector<Verdict>> ask(client::Connection& connection, const Poll& poll) const {
     probes::Plan plan(poll.questions, facts_);
-    for (std::size_t at = 0; at < plan.probes().size(); ++at) {
+    for (std::size_t at = 0; at < plan.probes().size() || plan.extend(); ++at) {
       const auto response = connection.exchange(plan.probes()[at].call, plan.probes()[at].body);
       if (!response) return std::unexpected(response.error());
       plan.read(at, *response);

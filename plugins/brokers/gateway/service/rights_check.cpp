@@ -149,7 +149,7 @@ namespace muster::gateway {
 
 std::vector<sdk::Verdict> service_verdicts(Upstream& upstream, std::int32_t node,
                                            probes::Plan plan) {
-  for (std::size_t at = 0; at < plan.probes().size(); ++at) {
+  for (std::size_t at = 0; at < plan.probes().size() || plan.extend(); ++at) {
     const auto result = upstream.call_and_wait(node, plan.probes()[at].cluster_call());
     if (!result) rights::give_up(result.error());
     plan.read(at, result->body());
