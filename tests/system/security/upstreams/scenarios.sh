@@ -64,6 +64,7 @@ run_cell() {
   mapfile -t names < <(seq -f "$deployment-%.0f" "$2")
   if [ "$2" = 1 ]; then
     flags+=("${free_ports[@]}" --upstream "$upstream" --data-dir "$work/${names[0]}" --set group.initial.rebalance.delay.ms=0)
+    "$muster" check "${flags[@]}" || fail "muster check"
     launch_host "${names[0]}" "$muster" serve "${flags[@]}"
     wait_for 90 "the host to be ready" is_ready "${names[0]}"
   else
