@@ -173,7 +173,7 @@ void Decider::on_reply(const ShardToken& token, OutgoingCalls::Reply reply, Inqu
     };
     shard_.queue.push(ShardCore::Lane::ordinary, std::move(event), pace);
   });
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow std::move_only_function
 
 bool Decider::carry_out(ProtocolShard& by, const char* callback) {
   return !oversize_batch(by, callback) && has_claimed_records(by, callback) &&
