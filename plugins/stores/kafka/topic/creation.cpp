@@ -91,7 +91,7 @@ class Search : public std::enable_shared_from_this<Search> {
       drafts_ = reduced_drafts(draft);
       reduce();
     });
-  }
+  }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow a stored closure
 
  private:
   struct Addition {
@@ -199,7 +199,7 @@ class Search : public std::enable_shared_from_this<Search> {
       }
       extend();
     });
-  }
+  }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow a stored closure
 
   void finish() {
     std::string dangers;
