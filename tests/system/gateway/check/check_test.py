@@ -145,7 +145,7 @@ class Clients(CheckTest):
         client = ["--command-config", self.write("plain.properties", "")]
         self.assertNotIn("has members", self.check(0, "can use the group 'g'", *client, "--group", "g"))
         self.check(CONFIGURATION, "no authorizer", *client, "--expect-denied")
-        join = {"GroupId": "g", "SessionTimeoutMs": 300_000, "ProtocolType": "p", "Protocols": [{"Name": "p"}]}
+        join = {"GroupId": "g", "SessionTimeoutMs": 300_000, "RebalanceTimeoutMs": 300_000, "ProtocolType": "p", "Protocols": [{"Name": "p"}]}
         wait_for("a coordinator", lambda: broker.connect().call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
         wait_for("the join", lambda: broker.connect().call("JoinGroup", join, 3)["ErrorCode"] == 0)
         self.check(0, "the group 'g' has members on the upstream", *client, "--group", "g")
