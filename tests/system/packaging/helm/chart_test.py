@@ -153,7 +153,7 @@ class Chart(unittest.TestCase):
         (broker,) = self.connect(8443, "bootstrap.kafka.test").log_in_with_plain("alice").call("Metadata", {}, 12)["Brokers"]
         self.assertEqual((broker["Host"], broker["Port"]), ("b1.kafka.test", 8443))
         client = self.connect(8443, broker["Host"]).log_in_with_plain("alice")
-        join = {"GroupId": "g", "SessionTimeoutMs": 300_000, "ProtocolType": "p", "Protocols": [{"Name": "p"}]}
+        join = {"GroupId": "g", "SessionTimeoutMs": 300_000, "RebalanceTimeoutMs": 300_000, "ProtocolType": "p", "Protocols": [{"Name": "p"}]}
         wait_for("the join", lambda: client.call("JoinGroup", join, 3)["ErrorCode"] == 0)
         self.assertEqual(client.call("DescribeGroups", {"Groups": ["g"]}, 5)["Groups"][0]["Members"][0]["ClientHost"], "/192.0.2.7")
         self.assertEqual(self.pods[0].get("admin", "/metrics")[0], 401)
