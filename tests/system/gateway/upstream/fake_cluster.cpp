@@ -55,7 +55,7 @@ struct FakeCluster::Session {
   Request read() const {
     return protocol::decode<Request>(body, version).value();
   }
-  bool send(auto response) {
+  bool send(auto response) {  // NOLINT(performance-unnecessary-value-param): most are changed
     if constexpr (requires { response.throttle_time_ms; }) response.throttle_time_ms = throttle_ms;
     protocol::encode(response, version, out);
     return true;

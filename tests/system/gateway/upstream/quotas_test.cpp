@@ -108,7 +108,7 @@ TEST_F(ClusterQuotas, AThrottleHoldsBackOnlyItsConnectionAndItsIdsCallsOfThatApi
   throttle("noisy", long_throttle_ms);
   EXPECT_EQ(send("noisy").get().value().throttle.count(), long_throttle_ms);
   const int muted = fake.state().seen.back().connection;
-  const auto held = send("noisy");
+  [[maybe_unused]] const auto held = send("noisy");
   EXPECT_EQ(send("quiet").get().value().throttle, 0ms);
   EXPECT_NE(fake.state().seen.back().connection, muted);
   EXPECT_TRUE(send<protocol::ListGroupsRequest>("noisy").get());
