@@ -11,7 +11,7 @@ foreach(version 3.9.1 4.4.0)
   add_test(NAME gateway.scenarios.${version} COMMAND "${tests}/system/gateway/with-kafka.sh" ${version} 3 ${through_muster} all)
   set_tests_properties(gateway.scenarios.${version} PROPERTIES
     LABELS "full;gateway" TIMEOUT 2400 SKIP_RETURN_CODE 77 RUN_SERIAL ON
-    ENVIRONMENT "KIT_TOPOLOGY_DESCRIPTION=required;KIT_GATEWAY=1")
+    ENVIRONMENT "KIT_TOPOLOGY_DESCRIPTION=required")
 endforeach()
 
 add_test(NAME gateway.example COMMAND "${tests}/system/gateway/with-kafka.sh" --secured 3.9.1 1

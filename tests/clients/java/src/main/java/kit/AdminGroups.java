@@ -15,8 +15,6 @@ import org.apache.kafka.common.errors.*;
  * group of each type there is one that has offsets only and one of a protocol type that is no consumer's.
  */
 final class AdminGroups {
-    /** The gateway's placeholder member keeps the upstream from deleting any offset of a live group. */
-    private static final boolean GATEWAY = System.getenv("KIT_GATEWAY") != null;
     private static final Set<AclOperation> OPERATIONS = Set.of(AclOperation.READ, AclOperation.DELETE,
         AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
     private final Admin admin;
@@ -185,11 +183,6 @@ final class AdminGroups {
         var deleted = admin.deleteConsumerGroupOffsets(group, Set.of(p0, other0));
         throwsError(GroupSubscribedToTopicException.class, "delete offsets of a topic that it reads and another's",
             () -> get(deleted.partitionResult(p0)));
-        if (GATEWAY) {
-            throwsError(GroupSubscribedToTopicException.class, "through the gateway, also the other's",
-                () -> get(deleted.partitionResult(other0)));
-            return;
-        }
         get(deleted.partitionResult(other0));
         eq(Map.of(p0, 10L, p1, 10L), Consumers.committed(admin, group), "offsets after deleting the other's");
     }
@@ -210,7 +203,6 @@ final class AdminGroups {
     }
 
     private void offsetsOfEmpty(boolean isClassic, String g) throws Exception {
-        if (GATEWAY) get(admin.deleteConsumerGroupOffsets(g, Set.of(other0)).all());
         eq(Map.of(p0, 10L, p1, 10L), Consumers.committed(admin, g), "committed offsets");
         get(admin.alterConsumerGroupOffsets(g, offsets(3)).all());
         var now = get(admin.listConsumerGroupOffsets(g).partitionsToOffsetAndMetadata());
