@@ -156,7 +156,7 @@ TEST_F(RealSecuredCluster, ASuperUserPassesWithEachMechanism) {
     EXPECT_THAT(secured.check(), IsEmpty()) << mechanism;
   }
   EXPECT_EQ(secured.start(), "");
-  EXPECT_EQ(secured.not_ready(), "");
+  EXPECT_TRUE(eventually([&] { return secured.not_ready().empty(); })) << secured.not_ready();
 }
 
 TEST_F(RealSecuredCluster, AWrongPasswordIsNamedAndNotShown) {
@@ -213,6 +213,10 @@ class RealRights : public RealSecuredCluster {
 TEST_F(RealRights, EachMissingRightIsNamedUntilAllAreGranted) {
   using enum sdk::Operation;
   using sdk::Resource;
+  expect_findings(AllOf(Contains(HasSubstr("lacks READ on groups for every name that was tried")),
+                        Not(Contains(HasSubstr("on the cluster")))));
+  // Only a copy of the ACLs needs rights on the cluster.
+  secured.options.set("upstream.authorization", "acls");
   expect_findings(Contains(AllOf(HasSubstr("error: "), HasSubstr("DESCRIBE on the cluster"))));
   EXPECT_THAT(secured.start(), HasSubstr("DESCRIBE on the cluster"));
   grant(Resource::cluster, "kafka-cluster", describe);
