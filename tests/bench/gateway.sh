@@ -3,12 +3,14 @@
 # Prints figures and ratios, and asserts nothing. Needs haproxy and `./dev build release gateway_load`.
 # The broker is a second Muster, whose latency varies less than a JVM's; BENCH_BROKER_PORT names a one-broker cluster
 # on 127.0.0.1 instead. BENCH_MEGABYTES (500) go through each path in each CPU measurement. BENCH_CLIENTS is 5000.
-# With the argument `tls`, every connection uses TLS, so both proxies terminate and originate it.
+# With the argument `tls`, every connection uses TLS, so both proxies terminate and originate it. BENCH_CLIENTS is then 100,
+# since the clients make their handshakes one after the other.
 set -eu
 [ "${1:-tls}" = tls ] || { echo "usage: gateway.sh [tls]" >&2; exit 2; }
 # shellcheck source=tests/bench/servers.sh
 . "$(dirname "$0")/servers.sh"
-clients=${BENCH_CLIENTS:-5000}
+[ $# = 0 ] && usual_clients=5000 || usual_clients=100
+clients=${BENCH_CLIENTS:-$usual_clients}
 PATH=$PATH:/usr/sbin
 command -v haproxy >/dev/null || { echo "gateway.sh: install haproxy" >&2; exit 1; }
 ulimit -n $((2 * clients + 4000))

@@ -135,6 +135,10 @@ class Host:
             response = connection.getresponse()
             return Response(response.status, response.headers, response.read())
 
+    def metric(self, name: str) -> float:
+        """Returns the sum of the series with this name, whatever their labels."""
+        return sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.http("GET", "/metrics").text, re.MULTILINE)))
+
     def connect(self) -> Connection:
         """Returns a connection for requests that no client library sends. It is closed with the host."""
         return self._cleanup.enter_context(closing(Connection(self.bootstrap))).negotiate()

@@ -4,7 +4,6 @@ import contextlib
 import json
 import math
 import os
-import re
 import struct
 import sys
 import tempfile
@@ -107,8 +106,8 @@ class AskedOnKafka(unittest.TestCase):
         self.assertGreater(len(seen), count // 2)
 
     def test_a_member_costs_two_probes_in_ten_seconds_and_loses_a_right_within_fifteen(self) -> None:
-        def probes() -> int:
-            return int(re.findall(r'^muster_gateway_probes_total (\d+)', self.gateway.http('GET', '/metrics').text, re.M)[0])
+        def probes() -> float:
+            return self.gateway.metric('muster_gateway_probes_total')
 
         def work(seconds: float) -> set[int]:
             end, codes = time.monotonic() + seconds, set()
