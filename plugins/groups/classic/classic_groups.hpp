@@ -12,6 +12,7 @@
 
 #include "bodies.hpp"
 #include "declared_options.hpp"
+#include "departures.hpp"
 #include "settings.hpp"
 #include "shard.hpp"
 
@@ -34,7 +35,7 @@ class ClassicGroups {
       claim<protocol::HeartbeatRequest>(1),      claim<protocol::LeaveGroupRequest>(1),
       claim<protocol::DescribeGroupsRequest>(0),
   };
-  static constexpr muster_type_claim types[] = {{2, 2}};
+  static constexpr muster_type_claim types[] = {{2, 2}, {departure_type, departure_type}};
   static constexpr auto& options = declared_options;
 
   ClassicGroups(const sdk::Host& host, const sdk::Options& values)
@@ -57,6 +58,9 @@ class ClassicGroups {
   void refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
               sdk::BytesSink& out) const {
     classic::refuse(request, {kafka_error, host_, settings_}, out);
+  }
+  void mirror(sdk::Bytes key, std::optional<sdk::Bytes> value, sdk::MirrorSink& out) const {
+    classic::mirror(key, value, out);
   }
 
  private:

@@ -34,6 +34,11 @@ void Draft::erase(std::string_view member_id) {
   roster_.erase(member_id);
 }
 
+void Draft::depart(std::string_view member_id) {
+  departed_.emplace_back(member_id);
+  erase(member_id);
+}
+
 void Draft::change_all(Change change) {
   notes_.emplace_back(ChangeNote{change});
   roster_.change_all(change);
@@ -55,6 +60,7 @@ void Draft::move_to(GroupState state) {
 
 void Draft::store(const Assignments* assignments) {
   record_ = encode_record(value_of(header, roster_, assignments));
+  departed_.clear();
 }
 
 void Draft::store_new_group() {
@@ -93,7 +99,12 @@ void Draft::emit_notes(sdk::Decision& decision) const {
 
 // The record first: replayed, it makes the group what a reload would, and the notes add the rest.
 void Draft::emit(sdk::Decision& decision) {
-  if (record_) decision.record(record_key(group_id), *record_);
+  const Departures& departures = context.state.departures();
+  if (record_) {
+    decision.record(record_key(group_id), *record_);
+    departures.clear(group_id, decision);
+  }
+  for (const std::string& member_id : departed_) departures.add(group_id, member_id, decision);
   emit_notes(decision);
   for (const TimerChange& timer : timers_) {
     timer.after_ms ? decision.timer(timer.key, *timer.after_ms) : decision.cancel(timer.key);

@@ -36,6 +36,8 @@ class Draft {
 
   void put(Member member);
   void erase(std::string_view member_id);
+  // As `erase`, and a reload will not find the member either.
+  void depart(std::string_view member_id);
   void change_all(Change change);
   void set_pending(std::string_view member_id, bool is_pending);
   void move_to(GroupState state);
@@ -73,6 +75,7 @@ class Draft {
   std::size_t pending_count_;
   std::vector<Note> notes_;
   std::optional<protocol::Buffer> record_;
+  std::vector<std::string> departed_;  // since `record_` was made
   std::vector<TimerChange> timers_;
   std::vector<Answer> answers_;
 };

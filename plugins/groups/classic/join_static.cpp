@@ -54,7 +54,7 @@ void JoinGroup::replace(Draft& draft, const Member& departed, std::string member
   take_over(member);
   const bool has_same_topics =
       subscribed_topics(draft.header, member) == subscribed_topics(draft.header, departed);
-  draft.erase(old_id);
+  draft.depart(old_id);
 
   const bool was_stable = draft.header.is(GroupState::stable);
   const Trigger why =

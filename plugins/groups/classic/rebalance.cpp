@@ -172,7 +172,7 @@ void remove_member(Draft& draft, std::string_view member_id) {
     draft.answer(*member->sync, sync_error(Error::unknown_member_id, member->sync->version));
   }
   const std::string id(member_id);
-  draft.erase(id);
+  draft.depart(id);
   elect_if_gone(draft, id);
 }
 

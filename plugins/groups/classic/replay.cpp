@@ -54,7 +54,7 @@ const Group* State::find(std::string_view group) const {
 
 void State::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
   if (replayed.kind == sdk::Kind::note) return replay_note(replayed);
-  replay_record(replayed, directory);
+  if (!departures_.replay(replayed)) replay_record(replayed, directory);
 }
 
 void State::replay_record(const sdk::Replayed& replayed, sdk::Directory& directory) {

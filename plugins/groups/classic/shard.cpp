@@ -43,6 +43,17 @@ void rebalance_if_wanted(Draft& draft) {
   prepare_rebalance(draft, {"conversion", why, {}, why});
 }
 
+void repeat_departures(Draft& draft) {
+  Trigger trigger{"leave", "members had left before the group was loaded"};
+  for (const std::string& member_id : draft.context.state.departures().of(draft.group_id)) {
+    if (draft.roster().find(member_id) == nullptr) continue;
+    trigger.member = member_id;
+    draft.cancel_timer(Timer::session, member_id);
+    remove_member(draft, member_id);
+  }
+  if (!trigger.member.empty()) prepare_rebalance(draft, trigger);
+}
+
 }  // namespace
 
 void Shard::on_loaded(sdk::Decision& decision) const {
@@ -50,12 +61,18 @@ void Shard::on_loaded(sdk::Decision& decision) const {
   for (const auto& [id, group] : state_.groups()) {
     Draft draft(context, id, *group);
     for (const auto& [member_id, member] : group->roster.members()) draft.start_session(member);
-    if (group->roster.members().size() > settings_.max_size) {
+    repeat_departures(draft);
+    if (draft.header.is(GroupState::stable) &&
+        group->roster.members().size() > settings_.max_size) {
       constexpr const char* why = "the group exceeds its maximum size";
       prepare_rebalance(draft, {"config", why, {}, why});
     }
     rebalance_if_wanted(draft);
     draft.emit(decision);
+  }
+  // An older release may have removed the group.
+  for (const auto& [id, members] : state_.departures().all()) {
+    if (state_.find(id) == nullptr) state_.departures().clear(id, decision);
   }
 }
 
@@ -97,7 +114,10 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
 }
 
 void Shard::on_owner(std::string_view id, bool mine, sdk::Decision& decision) const {
-  if (!mine) return finish_handed_over(id, decision);
+  if (!mine) {
+    state_.departures().clear(id, decision);
+    return finish_handed_over(id, decision);
+  }
   const Group& group = existing(id);
   const Context context = this->context();
   Draft draft(context, id, group);
@@ -153,6 +173,7 @@ std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {
   if (group == nullptr) return protocol::code(Error::group_id_not_found);
   if (!group->header.is(GroupState::empty)) return protocol::code(Error::non_empty_group);
   decision.tombstone(record_key(id));
+  state_.departures().clear(id, decision);
   return 0;
 }
 
@@ -198,6 +219,9 @@ void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {
     add(id, HeaderNote{group->header});
     for (const auto& [member_id, member] : group->roster.members()) add(id, MemberNote{member});
     for (const std::string& member_id : group->pending) add(id, PendingNote{member_id, true});
+  }
+  for (const auto& [id, members] : state_.departures().all()) {
+    for (const std::string& member_id : members) add(id, GoneNote{member_id});
   }
   if (part == sdk::Digest::noted) {
     for (const auto& [id, stranded] : state_.handed_over()) {

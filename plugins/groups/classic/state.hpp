@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "departures.hpp"
 #include "group.hpp"
 
 namespace muster::classic {
@@ -27,6 +28,7 @@ class State {
 
   [[nodiscard]] const Groups& groups() const { return groups_; }
   [[nodiscard]] const HandedOver& handed_over() const { return handed_over_; }
+  [[nodiscard]] const Departures& departures() const { return departures_; }
   // NULL: not one of ours.
   [[nodiscard]] const Group* find(std::string_view group) const;
   // What a group is before its first record.
@@ -42,6 +44,7 @@ class State {
 
   Groups groups_;
   HandedOver handed_over_;
+  Departures departures_;
   Group not_yet_;
 };
 

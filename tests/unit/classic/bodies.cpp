@@ -153,6 +153,7 @@ std::string ClassicRig::text_of(const testing::Buffer& body, std::int16_t api_ke
 Lines ClassicRig::stored(const testing::Outcome& outcome) {
   Lines out;
   for (const testing::Write& write : outcome.records()) {
+    if (protocol::record_type(write.key) == 0x3070) continue;  // a member's departure
     const auto key = protocol::decode_key<protocol::GroupMetadataKey>(write.key);
     if (!key) throw std::logic_error("not a key of a classic group");
     std::string line = text(key->group);

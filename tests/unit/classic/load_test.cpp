@@ -26,6 +26,38 @@ TEST_P(ClassicLoad, AStableGroupIsStableAndItsSessionsRestart) {
   EXPECT_EQ(rig.state(), "PreparingRebalance");
 }
 
+TEST_P(ClassicLoad, ALeaveHoldsAndItsRebalanceGoesOn) {
+  rig.stable({by("a"), by("b"), by("c")});
+  EXPECT_EQ(rig.leave({{"a1"}}), "a1 NONE");
+  for (int load = 0; load < 2; ++load) {
+    rig.load_again();
+    EXPECT_EQ(rig.beat({"a1"}), "UNKNOWN_MEMBER_ID");
+    EXPECT_EQ(rig.beat({"b1"}), "REBALANCE_IN_PROGRESS");
+  }
+  rig.leave({{"c1"}});
+  EXPECT_EQ(rig.join(back("b1")), "2 range consumer: b1 leads b1=x");
+  rig.leave({{"b1"}});
+  // The group's record makes those of the earlier departures needless.
+  EXPECT_EQ(std::ranges::count_if(rig.last.records(), [](const auto& one) { return !one.value; }),
+            2);
+}
+
+TEST_P(ClassicLoad, TheLeaveOfAStaticMemberThatRestartedDuringARebalanceHolds) {
+  rig.stable({by("a"), by("b").with_instance("i"), by("c")});
+  rig.leave({{"c1"}});
+  rig.joins_at_once(by("b").with_instance("i"));
+  EXPECT_EQ(rig.leave({{"", "i"}}), "/i NONE");
+  rig.load_again();
+  EXPECT_EQ(rig.join(back("a1")), "2 range consumer: a1 leads a1=x");
+}
+
+TEST_P(ClassicLoad, AnExpiredMemberStaysOut) {
+  rig.stable({by("a"), by("b").with_session(60'000)});
+  rig.pass(10'000);
+  rig.load_again();
+  EXPECT_EQ(rig.join(back("b1")), "2 range consumer: b1 leads b1=x");
+}
+
 TEST_P(ClassicLoad, AnEmptyGroupIsEmpty) {
   rig.stable({by("a")});
   rig.leave({{"a1"}});
@@ -66,18 +98,6 @@ TEST_P(ClassicLoad, MembersOfALaterOneAreInTheirOldGeneration) {
 }
 
 // The record is of the last generation, so who has left since is in it.
-TEST_P(ClassicLoad, AMemberThatLeftInARebalanceThatWasNotFinishedIsMissedWhenItsSessionEnds) {
-  rig.stable({by("a"), by("b")});
-  rig.leave({{"b1"}});
-  rig.load_again();
-  EXPECT_EQ(rig.state(), "Stable");
-  rig.pass(9000);
-  rig.beat({"a1"});
-  rig.pass(1000);
-  EXPECT_EQ(rig.state(), "PreparingRebalance");
-  EXPECT_EQ(rig.join(back("a1")), "2 range consumer: a1 leads a1=x");
-}
-
 TEST_P(ClassicLoad, OfTheProtocolsOnlyTheChosenOneIsKnown) {
   rig.stable({by("a").offering({{"range", "x"}, {"sticky", "y"}})});
   EXPECT_EQ(rig.join(by("b").offering({{"sticky", "y"}})), "MEMBER_ID_REQUIRED b1");

@@ -230,8 +230,10 @@ void MigrationWorld::carry(const testing::Outcome& outcome, bool from_streams) {
   const std::string name = from_streams ? "classic" : "streams";
   if (other.owner_of("g") != name) other.shard.owners.clear();
   for (const testing::Write& write : outcome.writes) {
-    const bool is_classic =
-        write.is_note ? write.emitter == "classic" : testing::type_of(write.key) == 2;
+    constexpr std::int16_t departure_type = 0x3070;
+    const bool is_classic = write.is_note ? write.emitter == "classic"
+                                          : testing::type_of(write.key) == 2 ||
+                                                testing::type_of(write.key) == departure_type;
     if (is_classic != from_streams) continue;
     if (!write.is_note) other.shard.keep(write.key, write.value);
     ASSERT_EQ(other.replay(write.is_note, write.key, write.value), MUSTER_OK);
