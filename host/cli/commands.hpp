@@ -42,7 +42,6 @@ struct TrialRequest {
                                      const Streams& streams);
 [[nodiscard]] ExitCode show_command(const ConfigSource& source, bool json, const Streams& streams);
 [[nodiscard]] ExitCode plugins_command(const ConfigSource& source, const Streams& streams);
-[[nodiscard]] ExitCode reload_command(const RemoteScope& scope, bool force, const Streams& streams);
 [[nodiscard]] ExitCode data_command(const ConfigSource& source, bool repair,
                                     const Streams& streams);
 [[nodiscard]] ExitCode list_command(const PluginScope& scope, const Streams& streams);

@@ -9,9 +9,6 @@
 #include "service/rehearsal.hpp"
 #include "service/storage.hpp"
 
-#include <muster/protocol/messages/reload_request.hpp>
-#include <muster/protocol/messages/reload_response.hpp>
-
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -111,37 +108,6 @@ ExitCode plugins_command(const ConfigSource& source, const Streams& streams) {
     if (!plugin.enabled) continue;
     streams.out << (plugin.path.empty() ? plugin.id : plugin.path.string()) << "\n";
   }
-  return ExitCode::ok;
-}
-
-ExitCode reload_command(const RemoteScope& scope, bool force, const Streams& streams) {
-  auto client = connect(scope);
-  if (!client) return complain(client.error(), streams);
-  protocol::ReloadRequest request;
-  request.force = force;
-  const auto reply = client->ask<protocol::ReloadResponse>(request);
-  if (!reply) return complain(reply.error(), streams);
-  const protocol::ReloadResponse& response = reply->message;
-  if (response.error_code != 0) {
-    streams.err << response.error_message
-                << "\nnot reloaded: the previous configuration stays in force\n";
-    const bool invalid = response.error_code == protocol::code(protocol::Error::invalid_config);
-    return invalid ? ExitCode::configuration : ExitCode::failed;
-  }
-  if (scope.json) {
-    nlohmann::ordered_json report;
-    report["changes"] = response.changes;
-    report["need_restart"] = response.need_restart;
-    report["warnings"] = response.warnings;
-    report["reassigned_groups"] = nullptr;
-    if (response.reassigned_groups >= 0) report["reassigned_groups"] = response.reassigned_groups;
-    print_json(report, streams.out);
-    return ExitCode::ok;
-  }
-  print_warnings({response.warnings.begin(), response.warnings.end()}, streams);
-  for (const auto& change : response.changes) streams.out << change << "\n";
-  for (const auto& name : response.need_restart) streams.out << "needs a restart: " << name << "\n";
-  streams.out << (response.changes.empty() ? "reloaded: nothing to apply\n" : "reloaded\n");
   return ExitCode::ok;
 }
 

@@ -2,6 +2,7 @@
 #include "cli/grammar.hpp"
 
 #include "cli/cluster_status.hpp"
+#include "cli/reload_command.hpp"
 #include "cli/remote_scope.hpp"
 #include "cli/state_commands.hpp"
 #include "config/environment.hpp"
@@ -19,8 +20,9 @@ struct HostArguments {
   RemoteScope remote;
   TrialRequest trial;
   std::string state_file;
-  bool replace = false;
-  bool force = false;
+  state::ImportConsent consent;
+  std::vector<std::uint32_t> shards;
+  ReloadArguments reload;
 
   [[nodiscard]] ConfigSource source() const {
     ConfigSource out;
@@ -108,13 +110,17 @@ void add_reload(Grammar& grammar, HostArguments& args) {
   CLI::App* reload = grammar.app().add_subcommand(
       "reload", "Make a running host reread its configuration and assignors");
   add_remote_options(*reload, args.remote);
-  // The host refuses a reload over TCP, and says so.
-  for (const char* flag : {"--server", "--command-config"})
-    reload->get_option(flag)->description("");
-  reload->add_flag("--force", args.force,
+  reload->add_flag("--force", args.reload.force,
                    "Apply it even if groups lose an assignor that they chose");
+  CLI::Option* all = reload->add_flag(
+      "--all", args.reload.all, "Reload every host of the deployment; --server requires this");
+  reload
+      ->add_option("--token-file", args.reload.token_file,
+                   "File with the admin token; the default is the configuration's admin.token_file")
+      ->option_text("FILE")
+      ->needs(all);
   grammar.on(*reload, [&args](const Streams& streams) {
-    return reload_command(args.remote, args.force, streams);
+    return reload_command(args.remote, args.reload, streams);
   });
 }
 
@@ -147,10 +153,30 @@ void add_state(Grammar& grammar, HostArguments& args) {
              [&args](const Streams& streams) {
                return state_export_command(args.source(), expand_home(args.state_file), streams);
              });
-  CLI::App& load = add("import", "Fill the store from a file; no host may be running");
-  load.add_flag("--replace", args.replace, "Delete the state that the store has");
+  const auto add_shards = [&](CLI::App& command, const char* what) {
+    return command.add_option("--shard", args.shards, what)
+        ->allow_extra_args(false)
+        ->delimiter(',')
+        ->option_text("N,...");
+  };
+  CLI::App& load =
+      add("import", "Fill the store from a file; without --shard, no host may be running");
+  CLI::Option* replace =
+      load.add_flag("--replace", args.consent.replace, "Delete the state that the store has");
+  CLI::Option* partial =
+      load.add_flag("--partial", args.consent.partial, "Accept a file that lacks shards");
+  add_shards(load, "Restore only these damaged shards")->excludes(replace)->excludes(partial);
   grammar.on(load, [&args](const Streams& streams) {
-    return state_import_command(args.source(), expand_home(args.state_file), args.replace, streams);
+    const std::filesystem::path file = expand_home(args.state_file);
+    return args.shards.empty() ? state_import_command(args.source(), file, args.consent, streams)
+                               : state_restore_command(args.source(), file, args.shards, streams);
+  });
+  CLI::App* discard = state->add_subcommand(
+      "discard", "Give up the groups of damaged shards; the hosts may keep running");
+  add_source(*discard, args);
+  add_shards(*discard, "The damaged shards")->required();
+  grammar.on(*discard, [&args](const Streams& streams) {
+    return state_restore_command(args.source(), std::nullopt, args.shards, streams);
   });
 }
 

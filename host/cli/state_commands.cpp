@@ -1,7 +1,8 @@
 #include "cli/state_commands.hpp"
 
 #include "cli/config_loading.hpp"
-#include "cli/state/transfer.hpp"
+#include "cli/state_import.hpp"
+#include "service/state/state_export.hpp"
 
 #include <ctime>
 #include <iomanip>
@@ -26,9 +27,11 @@ ExitCode run_transfer(const ConfigSource& source, const Streams& streams, Run ru
   return ExitCode::failed;
 }
 
-std::string transfer_counts(const state::Transfer& transfer) {
+std::string transfer_counts(const auto& transfer) {
   return std::to_string(transfer.records) + " records in " +
-         std::to_string(transfer.header.shards * transfer.header.spaces.size()) + " shards";
+         std::to_string(transfer.header.shards * transfer.header.spaces.size() -
+                        transfer.header.missing.size()) +
+         " shards";
 }
 
 }  // namespace
@@ -40,7 +43,11 @@ ExitCode state_export_command(const ConfigSource& source, const std::filesystem:
     if (!done) return std::unexpected(done.error());
     const std::string& store = loaded.composition.registry->bound_store().definition;
     streams.out << "exported " << transfer_counts(*done) << " from the store '" << store << "' to "
-                << file.string() << "\n";
+                << done->file.string() << "\n";
+    for (const std::string& gap : done->gaps)
+      streams.err << "warning: the export is incomplete: " << gap << "\n";
+    if (done->file != file)
+      return std::unexpected(file.string() + " is complete, and was not replaced");
     if (done->records == 0) {
       streams.err << "warning: the store is empty; check that this is the host's configuration\n";
     }
@@ -49,9 +56,9 @@ ExitCode state_export_command(const ConfigSource& source, const std::filesystem:
 }
 
 ExitCode state_import_command(const ConfigSource& source, const std::filesystem::path& file,
-                              bool replace, const Streams& streams) {
+                              state::ImportConsent consent, const Streams& streams) {
   return run_transfer(source, streams, [&](const LoadedConfig& loaded) -> state::Result<> {
-    const auto done = state::import_state(loaded.config, loaded.composition, file, replace);
+    const auto done = state::import_state(loaded.config, loaded.composition, file, consent);
     if (!done) return std::unexpected(done.error());
     const std::time_t created = done->header.created_ms / 1000;
     std::tm utc{};
@@ -65,6 +72,26 @@ ExitCode state_import_command(const ConfigSource& source, const std::filesystem:
     }
     return {};
   });
+}
+
+ExitCode state_restore_command(const ConfigSource& source,
+                               const std::optional<std::filesystem::path>& file,
+                               const std::vector<std::uint32_t>& shards, const Streams& streams) {
+  bool is_complete = true;
+  const auto report = [&](std::uint32_t shard, const state::Result<std::size_t>& records) {
+    is_complete = is_complete && records;
+    if (!records) {
+      streams.err << records.error() << "\n";
+    } else if (file) {
+      streams.out << "restored shard " << shard << " with " << *records << " records\n";
+    } else {
+      streams.out << "gave up the groups of shard " << shard << "\n";
+    }
+  };
+  const ExitCode code = run_transfer(source, streams, [&](const LoadedConfig& loaded) {
+    return state::restore_shards(loaded.config, loaded.composition, file, shards, report);
+  });
+  return is_complete ? code : ExitCode::failed;
 }
 
 }  // namespace muster::host

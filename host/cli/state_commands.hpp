@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/commands.hpp"
+#include "cli/state_import.hpp"
 
 namespace muster::host {
 
@@ -9,7 +10,12 @@ namespace muster::host {
                                             const std::filesystem::path& file,
                                             const Streams& streams);
 [[nodiscard]] ExitCode state_import_command(const ConfigSource& source,
-                                            const std::filesystem::path& file, bool replace,
-                                            const Streams& streams);
+                                            const std::filesystem::path& file,
+                                            state::ImportConsent consent, const Streams& streams);
+// Without a file, it gives the shards up.
+[[nodiscard]] ExitCode state_restore_command(const ConfigSource& source,
+                                             const std::optional<std::filesystem::path>& file,
+                                             const std::vector<std::uint32_t>& shards,
+                                             const Streams& streams);
 
 }  // namespace muster::host

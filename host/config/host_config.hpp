@@ -199,6 +199,9 @@ struct HostConfig {
   std::map<std::string, FeatureSetting> features;
   std::vector<ConfiguredValue> options;  // in file order, --set last; the last of a name wins
   std::uint32_t reassignments_per_second = 50;
+  std::filesystem::path backup_dir;  // no backups if empty
+  std::int64_t backup_interval_ms = 3'600'000;
+  std::uint32_t backup_keep = 24;
 
   bool has_defaults = true;  // false: the file stands alone
   // Of the settings that were given. For the keys of listeners, see listener_setting.

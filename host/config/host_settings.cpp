@@ -126,6 +126,11 @@ SettingResult set_data_dir(HostConfig& config, const SettingValue& value) {
   return {};
 }
 
+SettingResult set_backup_dir(HostConfig& config, const SettingValue& value) {
+  config.backup_dir = path_of_setting(value);
+  return {};
+}
+
 SettingResult set_search_path(HostConfig& config, const SettingValue& value) {
   config.plugin_search_path.clear();
   for (const std::string& item : value.items) {
@@ -185,6 +190,14 @@ constexpr Setting settings[] = {
     {"host.assignor_deadline_ms", integer, 1, 3600000, "30000",
      "A worker thread that spends longer than this on one task is abandoned and replaced.",
      set_number<&Config::assignor_deadline_ms>},
+    {"host.backup_dir", string, 0, 0, "",
+     "Directory to which one of several hosts exports the deployment's state. If empty, it makes "
+     "no backups.",
+     set_backup_dir},
+    {"host.backup_interval_ms", integer, 1000, most, "3600000", "Time between two backups.",
+     set_number<&Config::backup_interval_ms>},
+    {"host.backup_keep", integer, 1, 100000, "24", "Number of complete backups that are kept.",
+     set_number<&Config::backup_keep>},
     {"host.callback_deadline_ms", integer, 100, 3600000, "10000",
      "A shard callback that runs longer than this is logged and fails /healthz until it returns.",
      set_number<&Config::callback_deadline_ms>},

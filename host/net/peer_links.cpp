@@ -192,7 +192,7 @@ class PeerLinks::Link : public PeerLink, public std::enable_shared_from_this<Lin
     resolver_.cancel();
     if (!is_dialled_) --links_.accepted_;
     if (const auto handler = std::exchange(handler_, nullptr)) {
-      handler->ended({is_refused, why});
+      handler->ended({is_refused, why, stream_.failure().cause == client::Cause::certificate});
     } else {
       links_.parts_.refused(remote_host_, why);
     }

@@ -86,6 +86,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   std::deque<Listener> listeners;
   std::unordered_map<std::uint64_t, std::shared_ptr<Connection>> connections;
   std::unordered_set<std::uint64_t> unattributed;  // those that count as unknown_client_host
+  std::unordered_set<std::uint64_t> local;         // those of the local socket
   ConnectionQuota quota{parts.limits, parts.connection_capacity};
   std::uint64_t last_id = 0;
   bool accepting = false;
@@ -98,6 +99,7 @@ Server::Server(ServerParts parts) : impl_(std::make_shared<Impl>(parts)) {
     if (!impl) return;
     const std::lock_guard lock(impl->mutex);
     if (const auto ended = impl->connections.extract(id)) {
+      impl->local.erase(id);
       const bool is_attributed = impl->unattributed.erase(id) == 0;
       impl->quota.remove(is_attributed ? ended.mapped()->client_host()
                                        : std::string(unknown_client_host));
@@ -217,6 +219,7 @@ void Server::Impl::admit(const Listener& listener, asio::io_context& context,
     }
     identity.id = ++last_id;
     if (identity.is_proxied) unattributed.insert(identity.id);
+    if (!peer) local.insert(identity.id);
     connection = std::make_shared<Connection>(context, std::move(socket), shared, identity);
     connections.emplace(identity.id, connection);
   }
@@ -280,6 +283,18 @@ void Server::close_connection(std::uint64_t connection) {
     found = at->second;
   }
   found->close();
+}
+
+std::size_t Server::close_clients() {
+  std::vector<std::shared_ptr<Connection>> clients;
+  {
+    const std::lock_guard lock(impl_->mutex);
+    for (const auto& [id, connection] : impl_->connections) {
+      if (!impl_->local.contains(id)) clients.push_back(connection);
+    }
+  }
+  for (const auto& connection : clients) connection->close();
+  return clients.size();
 }
 
 std::uint64_t Server::in_flight_bytes() const { return impl_->shared->memory.unanswered.bytes(); }

@@ -119,6 +119,8 @@ class Server {
   bool is_draining() const;
   std::size_t connections() const;
   void close_connection(std::uint64_t connection);
+  // [any] Closes all connections but those of the local socket, and returns their number.
+  std::size_t close_clients();
   std::uint64_t in_flight_bytes() const;
   std::uint64_t receiving_bytes() const;
   std::uint64_t unsent_bytes() const;

@@ -1,5 +1,4 @@
-// The record that `muster state import` keeps in each shard until the whole import is verified. A
-// host does not load a shard that has it. [pure]
+// The records that `muster state` leaves in a shard. Their values are empty. [pure]
 #pragma once
 
 #include <string_view>
@@ -8,15 +7,18 @@
 
 namespace muster::host {
 
-// Record type 0x3fff with an empty shard key. The value is empty.
+// Record type 0x3fff with an empty shard key. It stays until the whole import is verified, and a
+// host does not load a shard that has it.
 inline constexpr std::string_view import_mark_key{"\x3f\xff\0\0", 4};
+// Type 0x3ffe. It stays for good, and is not exported.
+inline constexpr std::string_view restored_mark_key{"\x3f\xfe\0\0", 4};
 
 inline constexpr std::string_view unfinished_import =
     "an import into this store has not finished; stop all hosts and repeat `muster state import` "
     "with --replace";
 
-inline bool is_import_mark(muster_bytes key) {
-  return std::string_view(reinterpret_cast<const char*>(key.data), key.size) == import_mark_key;
+inline bool is_mark(muster_bytes key, std::string_view mark) {
+  return std::string_view(reinterpret_cast<const char*>(key.data), key.size) == mark;
 }
 
 }  // namespace muster::host

@@ -256,8 +256,10 @@ LoadResult Life::load() {
       life.next_sequence = sequence + 1;
       const muster_record record{key, value};
       const int owner = life.owner_of(key);
-      if (is_import_mark(key)) {
+      if (is_mark(key, import_mark_key)) {
         wrong = unfinished_import;
+      } else if (is_mark(key, restored_mark_key)) {
+        life.was_restored = true;
       } else if (owner < 0) {
         life.keep_unknown(record);
       } else {

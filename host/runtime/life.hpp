@@ -93,6 +93,7 @@ class Life {
   std::uint64_t next_sequence = 1;
   std::uint64_t unknown_records = 0;
   std::set<std::int16_t> unknown_types;
+  bool was_restored = false;
   SnapshotPtr snapshot;
   Decision decision;
   bool deciding = false;  // find_group hands out the owner's decision only then

@@ -50,6 +50,10 @@ void Shard::refuse_for_state(const ShardRequest& request) const {
 
 void Shard::refuse(const PendingRequest& pending, const ApiClaimants& api, Error error,
                    std::string_view why) const {
+  // A protocol may take a load for proof that a member's session is safe.
+  if (error == Error::coordinator_load_in_progress && !has_lease()) {
+    error = Error::coordinator_not_available;
+  }
   const bool is_unavailable = error == Error::not_coordinator ||
                               error == Error::coordinator_not_available ||
                               error == Error::coordinator_load_in_progress;
@@ -172,6 +176,11 @@ void Shard::lost() {
   });
 }
 
+void Shard::leased(std::int64_t until_ms, std::int64_t earlier_until_ms) {
+  deadlines.start_timeouts_from(earlier_until_ms);
+  leased_until_ms = until_ms;
+}
+
 void Shard::drain() {
   queue.push(Lane::urgent, [this] {
     stop_loading(State::draining);
@@ -217,6 +226,7 @@ void Shard::loaded(std::unique_ptr<Life> life, const LoadResult& result) {
     log(MUSTER_LOG_WARN, "keeps " + std::to_string(life_->unknown_records) + " records of types" +
                              (types.empty() ? "" : types + ")") + " that no loaded plugin claims");
   }
+  was_restored_ = life_->was_restored;
   life_->snapshot = space.metadata->current();
   life_->timer_remaining_ms = [this](std::uint32_t plugin, std::string_view key) {
     return deadlines.timer_remaining_ms(plugin, key);

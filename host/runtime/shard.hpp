@@ -31,6 +31,11 @@ class Shard final : private ShardCore {
               std::string_view why) const;
   void gained(std::uint64_t epoch);
   void lost();
+  // As muster_sharing_events::leased, in milliseconds.
+  void leased(std::int64_t until_ms, std::int64_t earlier_until_ms);
+  void set_damaged(bool is_damaged) { is_damaged_ = is_damaged; }
+  bool is_damaged() const { return is_damaged_; }
+  bool was_restored() const { return was_restored_; }  // as muster_restore_v1
   void metadata_changed(std::shared_ptr<const MetadataChange> change);
   void disconnected(std::uint64_t connection);
   void reconfigured(std::string_view group);
@@ -86,6 +91,8 @@ class Shard final : private ShardCore {
 
   std::atomic<State> state_{State::absent};
   std::atomic<std::uint64_t> epoch_{0};
+  std::atomic<bool> is_damaged_{false};
+  std::atomic<bool> was_restored_{false};
   std::unique_ptr<Life> life_;
   std::int64_t reload_after_ms_ = 0;
   // Of resources (group configs), which Kafka keeps apart from its coordinators: its admin clients

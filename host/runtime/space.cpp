@@ -64,6 +64,14 @@ void Space::reconfigured(std::string_view group) {
   for (auto& shard : shards_) shard->reconfigured(group);
 }
 
+Shard* find_shard(std::span<const std::unique_ptr<Space>> spaces, std::string_view space,
+                  std::uint32_t index) {
+  for (const auto& own : spaces) {
+    if (own->context().name == space && index < own->size()) return &own->shard(index);
+  }
+  return nullptr;
+}
+
 template <class Of>
 std::uint32_t Space::sum(Of of) const {
   std::uint32_t sum = 0;

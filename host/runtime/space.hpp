@@ -9,6 +9,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ struct ShardLimits {
   std::int64_t call_timeout_ms = 30000;
   std::int64_t reload_min_ms = 100;
   std::int64_t reload_max_ms = 10000;
+  // A timer that is at least this long may be one that expels a member.
+  std::int64_t shortest_timeout_ms = 6000;
 };
 
 // What the shards of a space share. Everything outlives them.
@@ -100,5 +103,9 @@ class Space {
   // While the first metadata is awaited: the epochs of the shards that were gained.
   std::optional<std::map<std::uint32_t, std::uint64_t>> held_;
 };
+
+// Returns null if there is no such shard.
+[[nodiscard]] Shard* find_shard(std::span<const std::unique_ptr<Space>> spaces,
+                                std::string_view space, std::uint32_t index);
 
 }  // namespace muster::host

@@ -1,8 +1,10 @@
 #include "service/deployment.hpp"
 
 #include "config/rebind.hpp"
+#include "runtime/shard.hpp"
 #include "service/deployment_metrics.hpp"
 #include "service/host_details.hpp"
+#include "service/link_check.hpp"
 #include "service/storage.hpp"
 
 #include <base/ascii.hpp>
@@ -15,6 +17,12 @@ namespace muster::host {
 namespace {
 
 constexpr std::chrono::milliseconds hand_over_step{5};
+// Each new host lacks its links for a moment, which is no cause for a warning or a disconnect.
+constexpr std::int64_t linking_ms = 2000;
+constexpr std::int64_t unlinked_log_interval_ms = 30'000;
+const MetricName turned_away{
+    "muster_clients_turned_away_total",
+    "Connections closed because this host was cut off from the brokers or other hosts"};
 
 std::string new_host_id() {
   std::random_device random;
@@ -47,14 +55,32 @@ Deployment::Deployment(Parts parts)
   rollout_ = {sizeof rollout_, this, [](void* self) -> std::int32_t {
                 return static_cast<Deployment*>(self)->assignors_differ_ ? 1 : 0;
               }};
-  events_ = {sizeof events_, this,
+  events_ = {sizeof events_,
+             this,
              [](void* self, const muster_ownership* table) {
                static_cast<Deployment*>(self)->assigned(*table);
              },
              [](void* self, muster_str why) {
-               auto& own = *static_cast<Deployment*>(self);
-               if (!own.is_refused_.exchange(true)) own.on_refused_(std::string(from_abi(why)));
+               static_cast<Deployment*>(self)->refuse(std::string(from_abi(why)));
+             },
+             [](void* self, muster_str space, std::uint32_t index, std::int64_t until_us,
+                std::int64_t earlier_until_us) {
+               Shard* const shard = find_shard(static_cast<Deployment*>(self)->parts_.spaces,
+                                               from_abi(space), index);
+               if (shard != nullptr) shard->leased(until_us / 1000, earlier_until_us / 1000);
+             },
+             [](void* self, muster_str space, std::uint32_t index, std::int32_t is_damaged) {
+               Shard* const shard = find_shard(static_cast<Deployment*>(self)->parts_.spaces,
+                                               from_abi(space), index);
+               if (shard != nullptr) shard->set_damaged(is_damaged != 0);
+             },
+             [](void* self, muster_str why) {
+               static_cast<Deployment*>(self)->close_clients(from_abi(why));
              }};
+}
+
+void Deployment::refuse(std::string why) {
+  if (!is_refused_.exchange(true)) on_refused_(std::move(why));
 }
 
 std::string Deployment::prepare(const Composition& composition, Instances& instances) {
@@ -74,13 +100,35 @@ std::string Deployment::prepare(const Composition& composition, Instances& insta
   const auto address =
       parts_.listeners.open_peer(options, std::bind_front(&PeerLinks::adopt, &links_));
   if (!address) return address.error();
+  advertised_ = *address;
   address_ = host_and_port(*address);
   return {};
 }
 
-std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::string)> on_refused) {
+std::string Deployment::rehearse(std::vector<std::string>& warnings) const {
+  if (store_ == nullptr) return {};
+  std::vector<RunningHost> running;
+  const auto add = [](void* list, const muster_peer* peer) {
+    if (peer->id.size == 0 || (peer->flags & MUSTER_PEER_LEAVING) != 0) return;
+    static_cast<std::vector<RunningHost>*>(list)->push_back(
+        {std::string(from_abi(peer->id)), std::string(from_abi(peer->address))});
+  };
+  ErrorText error;
+  if (offers(store_, &muster_shared_store_v1::peers) &&
+      store_->peers(store_self_, to_abi(parts_.spaces.front()->context().name), &running, add,
+                    error.sink()) != MUSTER_OK) {
+    warnings.push_back("the links to running hosts were not tried: " + error.text());
+  }
+  return check_links({parts_.config.peer, name_, id_, advertised_,
+                      parts_.listeners.peer_tls(client::TlsRole::client)},
+                     running, warnings);
+}
+
+std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::string)> on_refused,
+                             std::function<void(Bytes, ReplyTo)> reload) {
   if (store_ == nullptr) return {};
   on_refused_ = std::move(on_refused);
+  parts_.metrics.counter(turned_away).add(0);  // or an alert would miss its first increase
   router_.emplace(
       RouterParts{id_,
                   name_,
@@ -90,8 +138,12 @@ std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::str
                   &parts_.observer,
                   [this] { return ++last_connection_; },
                   [this](std::string_view id) { store_->unreachable(store_self_, to_abi(id)); },
-                  {}});
-  ticker_ = base::start_periodic_thread(Router::tick_ms, [this](const auto&) { router_->tick(); });
+                  {},
+                  std::move(reload)});
+  ticker_ = base::start_periodic_thread(Router::tick_ms, [this](const auto&) {
+    router_->tick();
+    if (has_table_) follow_links();
+  });
   parts_.log.info("cluster", "joining the deployment",
                   {{"name", name_}, {"host", id_}, {"peer", address_}});
   const std::lock_guard lock(update_mutex_);
@@ -102,8 +154,11 @@ std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::str
 }
 
 muster_peer Deployment::own_peer() const {
+  std::uint32_t flags = MUSTER_PEER_FOLLOWS_LINKS;
+  if (is_leaving_) flags |= MUSTER_PEER_LEAVING;
+  if (is_unlinked_) flags |= MUSTER_PEER_LEAVING | MUSTER_PEER_UNLINKED;
   return {sizeof(muster_peer),
-          is_leaving_ ? MUSTER_PEER_LEAVING : 0U,
+          flags,
           to_abi(std::string_view(id_)),
           to_abi(std::string_view(address_)),
           to_abi(std::string_view(requirements_)),
@@ -113,18 +168,64 @@ muster_peer Deployment::own_peer() const {
 void Deployment::assigned(const muster_ownership& table) {
   std::vector<std::optional<std::int64_t>> others;
   bool has_successor = false;
+  bool is_unlinked = false;
   for (const muster_peer* peer : std::span(table.peers, table.peer_count)) {
-    if (from_abi(peer->id) == id_) continue;
+    if (from_abi(peer->id) == id_) {
+      is_unlinked = (peer->flags & MUSTER_PEER_UNLINKED) != 0;
+      continue;
+    }
     others.push_back(assignors_hash(from_abi(peer->details)));
     has_successor |= (peer->flags & MUSTER_PEER_LEAVING) == 0;
   }
   has_successor_ = has_successor;
+  // A table without shards for this host must not make it ready.
+  const bool is_sidelined = is_unlinked && !others.empty();
+  if (is_sidelined) is_sidelined_ = true;
   if (table.generation != 0) {
     std::unique_lock lock(mutex_);
     other_assignors_ = std::move(others);
     compare_assignors(std::move(lock));
   }
   router_->assigned(table);
+  is_sidelined_ = is_sidelined;
+  has_table_ = table.generation != 0;
+}
+
+void Deployment::follow_links() {
+  const bool was_unlinked = linkage_.is_unlinked();
+  linkage_.step(router_->peers(), Router::tick_ms);
+  const std::string& problem = linkage_.problem();
+  if (linkage_.is_foreign()) {
+    return refuse("other hosts run with the cluster.name '" + name_ +
+                  "' and refuse this one, since " + problem + "; " +
+                  std::string(other_deployment_advice));
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    link_problem_ = problem;
+  }
+  if (linkage_.is_unlinked() != was_unlinked) {
+    const std::lock_guard lock(update_mutex_);
+    is_unlinked_ = linkage_.is_unlinked();
+    const muster_peer own = own_peer();
+    store_->update(store_self_, &own);
+  }
+  sidelined_ms_ = is_sidelined_ && !problem.empty() ? sidelined_ms_ + Router::tick_ms : 0;
+  if (sidelined_ms_ % unlinked_log_interval_ms == linking_ms) {
+    parts_.log.error("cluster", "this host gets no shards, since " + problem);
+  }
+  was_member_ |= !linkage_.is_unlinked();
+  if (was_member_ && sidelined_ms_ != 0 && sidelined_ms_ % linking_ms == 0) close_clients(problem);
+}
+
+// A load balancer may keep the connections of a host that is not ready.
+void Deployment::close_clients(std::string_view why) {
+  const std::size_t closed = parts_.listeners.close_clients();
+  if (closed == 0) return;
+  parts_.metrics.counter(turned_away).add(closed);
+  if (const std::lock_guard lock(mutex_); !closing_log_.allows(parts_.clock.monotonic_ms())) return;
+  parts_.log.warn("cluster", "closing the clients' connections, so that they use another host",
+                  {{"connections", closed}, {"why", why}});
 }
 
 void Deployment::compare_assignors(std::unique_lock<std::mutex> lock) {
@@ -155,6 +256,11 @@ std::expected<void, std::string> Deployment::reload_store() const {
   ErrorText error;
   if (store_->reload(store_self_, error.sink()) == MUSTER_OK) return {};
   return std::unexpected("the store: " + error.text());
+}
+
+void Deployment::reload_peer(std::string_view id, Bytes body, PeerReloaded done) {
+  if (!router_) return done(std::unexpected("it is not a host of this deployment"));
+  router_->reload_peer(id, body, std::move(done));
 }
 
 void Deployment::hand_over(std::int64_t deadline_ms) {
@@ -188,9 +294,22 @@ void Deployment::stop() {
 }
 
 std::string Deployment::not_ready() const {
+  if (is_sidelined_) {
+    const std::lock_guard lock(mutex_);
+    return link_problem_.empty() ? "this host waits for its shards"
+                                 : "this host gets no shards, since " + link_problem_;
+  }
   std::string why = was_ready_ ? "" : router_->not_ready();
   if (why.empty()) was_ready_ = true;
   return why;
+}
+
+bool Deployment::is_settled() const {
+  return std::ranges::all_of(router_->status().spaces, [](const SpaceStatus& space) {
+    return std::ranges::all_of(space.shards, [](const ShardStatus& shard) {
+      return shard.state == ShardState::active || shard.state == ShardState::damaged;
+    });
+  });
 }
 
 RouterStatus Deployment::lone_status() const {

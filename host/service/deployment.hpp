@@ -10,6 +10,7 @@
 #include "dispatch/cluster/router.hpp"
 #include "net/peer_links.hpp"
 #include "service/instances.hpp"
+#include "service/linkage.hpp"
 #include "service/listeners.hpp"
 
 #include <muster/abi/rollout.h>
@@ -38,13 +39,18 @@ class Deployment {
 
   // Checks the settings and binds the peer listener. Returns why it failed, or "".
   [[nodiscard]] std::string prepare(const Composition& composition, Instances& instances);
+  // After `prepare`, for `muster check`: tries the links to running hosts. Returns as `prepare`.
+  [[nodiscard]] std::string rehearse(std::vector<std::string>& warnings) const;
   // `on_refused` is called once, on any thread, if this host cannot go on. Returns as `prepare`.
   [[nodiscard]] std::string join(Dispatcher& dispatcher,
-                                 std::function<void(std::string why)> on_refused);
+                                 std::function<void(std::string why)> on_refused,
+                                 std::function<void(Bytes, ReplyTo)> reload);
   // [any] Publishes new details. Call it before other assignors are put in force.
   void describe_as(Buffer details);
   // [any] Has the store read its secrets again.
   [[nodiscard]] std::expected<void, std::string> reload_store() const;
+  // [any] As Router::reload_peer.
+  void reload_peer(std::string_view id, Bytes body, PeerReloaded done);
 
   // Waits until other hosts have this one's shards, or there is no other host.
   void hand_over(std::int64_t deadline_ms);
@@ -55,11 +61,14 @@ class Deployment {
   void stop();
 
   // The rest is [any].
+  [[nodiscard]] const std::string& id() const { return id_; }
   [[nodiscard]] bool is_shared() const { return store_ != nullptr; }
   [[nodiscard]] bool assignors_differ() const { return assignors_differ_; }
   // Requires a shared store. A host stays ready while it loads shards that it takes over, or a load
   // balancer would drop all surviving hosts at once.
   [[nodiscard]] std::string not_ready() const;
+  // Requires a shared store. Whether each shard of the deployment is served or known to be damaged.
+  [[nodiscard]] bool is_settled() const;
   void describe(const ReplyTo& to) const;
   void update_metrics() const;
 
@@ -71,6 +80,9 @@ class Deployment {
   RouterStatus lone_status() const;
   void assigned(const muster_ownership& table);
   void compare_assignors(std::unique_lock<std::mutex> lock);
+  void refuse(std::string why);
+  void follow_links();
+  void close_clients(std::string_view why);
   void refused_link(std::string_view remote_host, std::string_view why);
 
   Parts parts_;
@@ -78,6 +90,7 @@ class Deployment {
   void* store_self_ = nullptr;
   std::string name_;
   std::string id_;
+  Address advertised_;
   std::string address_;
   std::string requirements_;
   muster_rollout_v1 rollout_{};
@@ -85,17 +98,26 @@ class Deployment {
   std::function<void(std::string)> on_refused_;
   mutable std::atomic<bool> was_ready_{false};
   std::atomic<bool> is_refused_{false};
+  std::atomic<bool> has_table_{false};
+  std::atomic<bool> is_sidelined_{false};   // the table has other hosts, and this one as unlinked
   std::atomic<bool> has_successor_{false};  // another host that is not leaving
   std::atomic<bool> assignors_differ_{false};
   std::atomic<std::uint64_t> last_connection_{first_remote_connection};
   base::LogThrottle link_log_{1, link_log_interval_ms};
+  // Only the ticker uses these three.
+  Linkage linkage_;
+  bool was_member_ = false;
+  std::int64_t sidelined_ms_ = 0;
 
   // Keeps the calls of the store's `update` in order, which may call `assigned`.
   std::mutex update_mutex_;
   bool is_leaving_ = false;   // guarded by update_mutex_
-  mutable std::mutex mutex_;  // guards the next two; `details_` is written under both mutexes
+  bool is_unlinked_ = true;   // the same
+  mutable std::mutex mutex_;  // guards the next four; `details_` is written under both mutexes
   Buffer details_;
   std::vector<std::optional<std::int64_t>> other_assignors_;
+  std::string link_problem_;
+  base::LogThrottle closing_log_{1, link_log_interval_ms};
 
   PeerLinks links_;
   std::optional<Router> router_;

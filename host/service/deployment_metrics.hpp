@@ -20,6 +20,8 @@ inline void set_deployment_metrics(Metrics& metrics, const RouterStatus& status,
   gauge({"muster_peers_unreachable", "Hosts to which this host has no link"},
         std::ranges::count_if(status.peers,
                               [](const PeerStatus& peer) { return !peer.problem.empty(); }));
+  gauge({"muster_hosts_unlinked", "Hosts that get no shards, because they lack links"},
+        std::ranges::count_if(status.peers, &PeerStatus::is_unlinked));
   for (const SpaceStatus& space : status.spaces) {
     const std::string labels = metric_label("space", space.name);
     gauge({"muster_ownership_generation", "Generation of the ownership table", labels},
@@ -33,6 +35,8 @@ inline void set_deployment_metrics(Metrics& metrics, const RouterStatus& status,
           std::ranges::count_if(space.shards, [](const ShardStatus& shard) {
             return shard.state != ShardState::active;
           }));
+    gauge({"muster_shards_damaged", "Shards that no host can read", labels},
+          std::ranges::count(space.shards, ShardState::damaged, &ShardStatus::state));
   }
 
   total({"muster_forwarded_requests_total", "Requests sent to another host"}, counters.forwarded);

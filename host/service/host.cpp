@@ -17,6 +17,7 @@
 #include "service/rehearsal.hpp"
 #include "service/reloader.hpp"
 #include "service/startup_log.hpp"
+#include "service/state/backups.hpp"
 #include "service/storage.hpp"
 #include "service/watchdog.hpp"
 
@@ -25,7 +26,6 @@
 #include <chrono>
 #include <functional>
 #include <future>
-#include <random>
 #include <thread>
 
 namespace muster::host {
@@ -63,9 +63,18 @@ void set_verdict_metrics(Metrics& metrics, const Verdicts::Counters& counters) {
       .set(static_cast<double>(counters.bytes));
 }
 
-std::string random_process_name() {
-  std::random_device random;
-  return std::to_string(std::uniform_int_distribution<std::uint64_t>()(random));
+// No member's session is shorter than this.
+std::int64_t shortest_session_ms(const Options& options) {
+  std::int64_t shortest = ShardLimits{}.shortest_timeout_ms;
+  for (const OptionInfo& option : options.all()) {
+    const std::string_view name = option.declaration->name;
+    if (option.declaration->scope == MUSTER_OPTION_HOST &&
+        name.ends_with(".min.session.timeout.ms"))
+      shortest = std::min(shortest, options.int64(name));
+  }
+  // Shorter timers pace the protocols' own work.
+  constexpr std::int64_t shortest_delayed_ms = 1000;
+  return std::max(shortest, shortest_delayed_ms);
 }
 
 }  // namespace
@@ -86,7 +95,7 @@ struct Host::Impl {
                   },
                   &data_folder, clock.service(), listener_security(config),
                   std::bind_front(&Impl::node_address, this), io.service(), deployment.rollout(),
-                  calls.service(), &verdicts}),
+                  calls.service(), &verdicts, &restore}),
         composition(std::move(its_composition)) {}
 
   std::string start();
@@ -120,6 +129,12 @@ struct Host::Impl {
   std::unique_ptr<Dispatcher> dispatcher;
   Deployment deployment{{config, log, metrics, clock, observer, pool, listeners, spaces}};
   CallService calls;
+  const muster_restore_v1 restore{
+      sizeof restore, this, [](void* self, muster_str space, std::uint32_t shard) -> std::int32_t {
+        const Shard* const found =
+            find_shard(static_cast<Impl*>(self)->spaces, from_abi(space), shard);
+        return found != nullptr && found->was_restored() ? 1 : 0;
+      }};
   Services services;
   std::atomic<std::uint64_t> request_ids{0};
   Composition composition;
@@ -131,6 +146,7 @@ struct Host::Impl {
   std::unique_ptr<MirrorTopics> mirror;
   std::optional<Watchdog> watchdog;
   std::jthread verdict_ticker;
+  std::optional<state::Backups> backups;
   AdminPlane::Start start_admin_plane = nullptr;
   std::unique_ptr<AdminPlane> admin;
   std::atomic<bool> draining{false};
@@ -188,6 +204,7 @@ bool Host::stop(std::int64_t deadline_ms) {
 // Whatever a configuration alone can get wrong belongs here, so that `muster check` finds it.
 std::string Host::Impl::assemble() {
   if (auto why = port_conflict(config); !why.empty()) return why;
+  if (auto why = state::backup_obstacle(config, *composition.registry); !why.empty()) return why;
   if (auto why = create_plugins(); !why.empty()) return why;
   if (instances->broker().relays() && composition.options->boolean("internal.topics.mirror")) {
     return "internal.topics.mirror cannot be used with an upstream, which owns its internal topics";
@@ -215,11 +232,15 @@ std::string Host::Impl::start() {
   log_startup(log, config, composition);
   if (auto why = assemble(); !why.empty()) return why;
   if (rehearsal != nullptr) {
-    const std::string why = start_admin();
-    return why.empty() ? check_plugins(*rehearsal, composition, services) : why;
+    std::string why = start_admin();
+    if (why.empty()) why = check_plugins(*rehearsal, composition, services);
+    return why.empty() && !rehearsal->repeats_start ? deployment.rehearse(rehearsal->warnings)
+                                                    : why;
   }
 
-  if (auto why = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this)); !why.empty())
+  if (auto why = deployment.join(*dispatcher, std::bind_front(&Impl::fail, this),
+                                 std::bind_front(&Reloader::serve_peer, &*reloader));
+      !why.empty())
     return why;
   metadata.on_change([this](const std::shared_ptr<const MetadataChange>& change) {
     dispatcher->metadata_changed(*change->snapshot);
@@ -248,6 +269,11 @@ std::string Host::Impl::start() {
   if (!broker.relays()) describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
   calls.open(*dispatcher);
   listeners.accept();
+  reloader->watch_credentials();
+  if (!config.backup_dir.empty()) {
+    backups.emplace(state::Backups::Parts{config, composition, log, metrics, clock,
+                                          [this] { return deployment.is_settled(); }});
+  }
   return {};
 }
 
@@ -295,7 +321,7 @@ void Host::Impl::make_dispatcher() {
   dispatcher = std::make_unique<Dispatcher>(DispatcherParts{
       broker, &metadata, &request_ids, api_versions.get(), find_coordinator.get(),
       [this](std::uint64_t connection) { listeners.server().close_connection(connection); },
-      can_ask ? &verdicts : nullptr, broker.asks() ? random_process_name() : ""});
+      can_ask ? &verdicts : nullptr, broker.asks() ? deployment.id() : ""});
   dispatcher->set_limits(config.limits);
   dispatcher->set_executor(pool);
   for (const ListenerConfig& listener : config.listeners) {
@@ -332,6 +358,7 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.limits.uncommitted_bytes = config.limits.shard_uncommitted_bytes;
   context.limits.uncommitted_ms = config.limits.shard_uncommitted_ms;
   context.limits.assignor_deadline_ms = config.assignor_deadline_ms;
+  context.limits.shortest_timeout_ms = shortest_session_ms(*composition.options);
   context.awaits_metadata = instances->broker().relays();
   return *spaces.emplace_back(std::make_unique<Space>(std::move(context)));
 }
@@ -382,6 +409,8 @@ std::string Host::Impl::metrics_text() {
   deployment.update_metrics();
   observer.update_metrics();
   if (dispatcher->verdicts() != nullptr) set_verdict_metrics(metrics, verdicts.counters());
+  metrics.gauge({"muster_ready", "1 while /readyz reports that the host is ready"})
+      .set(not_ready().empty() ? 1 : 0);
   const Server& server = listeners.server();
   metrics.gauge({"muster_in_flight_bytes", "Total bytes of in-flight requests"})
       .set(static_cast<double>(server.in_flight_bytes()));
@@ -426,11 +455,8 @@ std::pair<std::string, std::uint64_t> Host::Impl::shard_owner(std::string_view s
   if (offers(store.table, &muster_store_v1::owner)) {
     store.table->owner(store.self, to_abi(space), shard, elsewhere.sink());
   }
-  std::uint64_t epoch = 0;
-  for (const auto& own : spaces) {
-    if (own->context().name == space && shard < own->size()) epoch = own->shard(shard).epoch();
-  }
-  return {elsewhere.text(), epoch};
+  const Shard* const found = find_shard(spaces, space, shard);
+  return {elsewhere.text(), found != nullptr ? found->epoch() : 0};
 }
 
 void Host::Impl::fail(std::string why) {
@@ -444,6 +470,7 @@ void Host::Impl::fail(std::string why) {
 
 void Host::Impl::stop() {
   admin.reset();
+  backups.reset();
   if (reloader) reloader->stop();
   verdict_ticker = {};
   deployment.stop();

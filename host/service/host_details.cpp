@@ -1,10 +1,13 @@
 // The details are a DescribeHostsResponse with one host, so a later release can add tagged fields.
 #include "service/host_details.hpp"
 
+#include "config/option_value.hpp"
+
 #include <muster/protocol/messages/describe_hosts_response.hpp>
 
 #include <xxhash.h>
 
+#include <algorithm>
 #include <set>
 
 namespace muster::host {
@@ -21,17 +24,38 @@ std::optional<DescribedHosts::Host> read_details(Bytes details) {
   return std::move(response->hosts.front());
 }
 
+// A plugin's name may come from its file's, so only its contents count.
+std::string identity_of(const AssignorInstance& assignor) {
+  return assignor.build == 0 ? assignor.name : assignor.name.substr(assignor.name.find('/'));
+}
+
+// An option may name an assignor as PLUGIN/EXPORT.
+std::string without_plugin_names(const std::string& list, const AssignorList& assignors) {
+  std::string text;
+  for (const std::string& item : split_list(list)) {
+    const auto named = std::ranges::find_if(assignors, [&](const auto& assignor) {
+      return assignor->name == item && assignor->build != 0;
+    });
+    text.append(text.empty() ? "" : ",")
+        .append(named == assignors.end() ? item
+                                         : identity_of(**named) + std::to_string((*named)->build));
+  }
+  return text;
+}
+
 std::int64_t hash_assignors(const AssignorList& assignors, const Options& options) {
   std::set<std::string> lines;  // the order of the plugins in the file does not matter
   for (const auto& assignor : assignors) {
-    lines.insert(assignor->interface_id + " " + assignor->name + " " +
+    lines.insert(assignor->interface_id + " " + identity_of(*assignor) + " " +
                  std::to_string(assignor->build) + " " + assignor->options_fingerprint);
   }
   for (const OptionInfo& option : options.all()) {
     const muster_option& declared = *option.declaration;
     if (declared.names == nullptr && !std::string_view(declared.name).contains(".assignor."))
       continue;
-    lines.insert(std::string(declared.name) + "=" + options.text(option).value_or(""));
+    const std::string text = options.text(option).value_or("");
+    lines.insert(std::string(declared.name) + "=" +
+                 (declared.names == nullptr ? text : without_plugin_names(text, assignors)));
   }
   XXH64_hash_t hash = 0;
   for (const std::string& line : lines) hash = XXH3_64bits_withSeed(line.data(), line.size(), hash);
@@ -84,6 +108,7 @@ Buffer describe_hosts(std::string_view deployment, const RouterStatus& status) {
     host.responded = peer.is_self;
     host.leaving = peer.is_leaving;
     host.problem = peer.problem;
+    host.unlinked = peer.is_unlinked;
   }
   for (const SpaceStatus& space : status.spaces) {
     auto& described = response.spaces.emplace_back();

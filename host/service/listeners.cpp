@@ -255,6 +255,11 @@ void Listeners::close() {
   server.swap(server_);
 }
 
+std::size_t Listeners::close_clients() {
+  const std::lock_guard lock(mutex_);
+  return server_ ? server_->close_clients() : 0;
+}
+
 std::expected<Address, std::string> Listeners::bind(std::size_t listener, const Address& address,
                                                     std::int32_t node) {
   if (parts_.rehearsal_warnings != nullptr) return try_binding(address, *parts_.rehearsal_warnings);

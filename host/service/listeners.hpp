@@ -45,6 +45,8 @@ class Listeners {
   void accept();
   // Destroys the server. The threads of the IoPool must have stopped.
   void close();
+  // [any] As Server::close_clients, also after close().
+  std::size_t close_clients();
 
   // These two are valid between open() and close().
   [[nodiscard]] Server& server() { return *server_; }

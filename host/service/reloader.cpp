@@ -12,6 +12,7 @@
 #include "service/displaced_groups.hpp"
 #include "service/host_details.hpp"
 
+#include <base/threads.hpp>
 #include <client/secret.hpp>
 
 #include <muster/protocol/messages/reload_request.hpp>
@@ -31,12 +32,34 @@ namespace muster::host {
 namespace {
 
 constexpr std::string_view reloads_help = "Reloads of the configuration";
+constexpr std::int64_t credentials_poll_ms = 2000;
 
-void respond_to_reload(const ReplyTo& to, const ReloadResult& result, Error on_failure) {
+std::vector<std::filesystem::path> credential_files(const HostConfig& config,
+                                                    const Options& options) {
+  std::vector<std::filesystem::path> files{config.admin_token_file};
+  const auto add = [&](const TlsConfig& tls) {
+    files.insert(files.end(), {tls.certificate, tls.key, tls.client_ca});
+  };
+  for (const ListenerConfig& listener : config.listeners) add(listener.tls);
+  add(config.admin_tls);
+  add(config.peer.tls);
+  std::vector<const char*> names(upstream_file_options.begin(), upstream_file_options.end());
+  names.push_back("sasl.users.file");
+  for (const char* name : names) {
+    if (options.find(name) != nullptr) files.emplace_back(options.string(name));
+  }
+  std::erase(files, std::filesystem::path());
+  return files;
+}
+
+void respond_to_reload(const ReplyTo& to, const ReloadResult& result, Error on_failure,
+                       std::string_view host = {}) {
   constexpr std::size_t longest_string = 32767;
   const auto fit = [&](std::string_view text) { return text.substr(0, longest_string); };
   protocol::ReloadResponse response;
+  response.host = fit(host);
   if (result) {
+    response.assignors = result->assignors;
     std::ranges::transform(result->changes, std::back_inserter(response.changes), fit);
     std::ranges::transform(result->need_restart, std::back_inserter(response.need_restart), fit);
     std::ranges::transform(result->warnings, std::back_inserter(response.warnings), fit);
@@ -241,16 +264,20 @@ Reloader::Reloader(Parts parts)
           {"muster_reload_last_successful", "0 if the last reload failed, otherwise 1"})),
       restart_needed_(parts_.metrics.gauge(
           {"muster_reload_restart_needed", "Changed settings that only a restart applies"})),
+      renewal_failed_(
+          parts_.metrics.gauge({"muster_credentials_stale",
+                                "1 while changed certificate or secret files cannot be used"})),
       last_applied_(parts_.config),
+      credential_files_(credential_files(parts_.config, *parts_.composition.options)),
       registry_(std::shared_ptr<void>(), parts_.composition.registry.get()) {
   last_successful_.set(1);
 }
 
-void Reloader::reload(ReplyTo to, bool force) {
-  thread_->post(this, [this, force, to = std::move(to)] {
+void Reloader::reload(ReplyTo to, bool force, std::string host) {
+  thread_->post(this, [this, force, to = std::move(to), host = std::move(host)] {
     if (stopped_) {
       return respond_to_reload(to, std::unexpected("the host is shutting down"),
-                               Error::coordinator_not_available);
+                               Error::coordinator_not_available, host);
     }
     ReloadResult result;
     try {
@@ -259,24 +286,91 @@ void Reloader::reload(ReplyTo to, bool force) {
       result = std::unexpected(error.what());
     }
     record(result);
-    respond_to_reload(to, result, Error::invalid_config);
+    respond_to_reload(to, result, Error::invalid_config, host);
   });
 }
 
 void Reloader::serve(const muster_request& request, ReplyTo to) {
+  const Bytes body = from_abi(request.body);
+  const auto asked = protocol::decode<protocol::ReloadRequest>(body, request.version);
+  if (asked && !asked->host.empty()) return serve_named(body, std::move(to), true);
   if (from_abi(request.client_host) == local_client_host) {
-    const auto asked =
-        protocol::decode<protocol::ReloadRequest>(from_abi(request.body), request.version);
     return reload(std::move(to), asked && asked->force);
   }
   respond_to_reload(to,
                     std::unexpected("a reload is accepted only on the host's local socket; use "
-                                    "--data-dir on its machine, or send SIGHUP"),
+                                    "--data-dir on its machine, send SIGHUP, or add --all"),
                     Error::cluster_authorization_failed);
+}
+
+void Reloader::serve_peer(Bytes body, ReplyTo to) { serve_named(body, std::move(to), false); }
+
+// Each host checks the token itself.
+void Reloader::serve_named(Bytes body, ReplyTo to, bool may_pass_on) {
+  const auto asked =
+      protocol::decode<protocol::ReloadRequest>(body, 0).value_or(protocol::ReloadRequest{});
+  std::string host(asked.host);
+  const auto token = parts_.listeners.credentials()->admin_token;
+  if (!token || !token->matches(asked.token)) {
+    return respond_to_reload(
+        to,
+        std::unexpected(token ? "the admin token is wrong"
+                              : "--all requires admin.token_file on every host"),
+        Error::cluster_authorization_failed, host);
+  }
+  if (!may_pass_on || host == parts_.deployment.id())
+    return reload(std::move(to), asked.force, std::move(host));
+  parts_.deployment.reload_peer(host, body, [to = std::move(to), host](const auto& response) {
+    if (response) return to.body(*response);
+    respond_to_reload(to, std::unexpected(response.error()), Error::network_exception, host);
+  });
+}
+
+void Reloader::watch_credentials() {
+  watcher_ = base::start_periodic_thread(credentials_poll_ms, [this](const auto&) {
+    thread_->post(this, [this] {
+      if (!stopped_ && credential_files_.poll()) renew_credentials();
+    });
+  });
+}
+
+std::expected<std::vector<std::string>, std::string> Reloader::switch_credentials(
+    std::vector<std::string>& warnings) {
+  auto credentials = parts_.listeners.read_credentials();
+  if (!credentials) return std::unexpected(credentials.error());
+  std::vector<std::string> changes = parts_.listeners.changes_in(*credentials);
+  {
+    const LogTap tap(changes, warnings);
+    if (auto good = reload_broker(parts_.instances.broker()); !good)
+      return std::unexpected(good.error());
+    if (auto good = parts_.deployment.reload_store(); !good) return std::unexpected(good.error());
+    parts_.listeners.use_credentials(std::move(*credentials));
+  }
+  renewal_failed_.set(0);
+  return changes;
+}
+
+void Reloader::renew_credentials() {
+  std::vector<std::string> logged_warnings;
+  std::expected<std::vector<std::string>, std::string> changes;
+  try {
+    changes = switch_credentials(logged_warnings);
+  } catch (const std::exception& error) {
+    changes = std::unexpected(error.what());
+  }
+  if (!changes) {
+    renewal_failed_.set(1);
+    return parts_.log.error(
+        "host", "cannot use the changed certificates or secrets; the previous ones stay in use",
+        {{"why", changes.error()}});
+  }
+  credential_files_.applied();
+  for (const std::string& change : *changes) parts_.log.info("host", "renewal: " + change);
 }
 
 void Reloader::stop() {
   stopped_ = true;
+  watcher_ = {};
   thread_->finish();
 }
 
@@ -305,23 +399,15 @@ ReloadResult Reloader::attempt(bool force) {
   report_assignors(instances.in_force(), *assignors, report);
   if (auto good = check_choices(parts_, {*assignors, **options}, force, report); !good)
     return std::unexpected(good.error());
-  auto credentials = parts_.listeners.read_credentials();
-  if (!credentials) return std::unexpected(credentials.error());
-  std::vector<std::string> of_files = parts_.listeners.changes_in(*credentials);
-  {
-    const LogTap tap(of_files, report.warnings);
-    if (auto good = reload_broker(parts_.instances.broker()); !good)
-      return std::unexpected(good.error());
-    if (auto good = parts_.deployment.reload_store(); !good) return std::unexpected(good.error());
-    parts_.listeners.use_credentials(std::move(*credentials));
-  }
+  auto of_files = switch_credentials(report.warnings);
+  if (!of_files) return std::unexpected(of_files.error());
 
   parts_.log.set_level(static_cast<Severity>(wanted->log_level));
   parts_.instances.assignors().set_reassignments_per_second(wanted->reassignments_per_second);
   switch_assignors(**plugins, std::move(*assignors), *options, report);
   std::ranges::move(changed_live_settings(last_applied_, *wanted),
                     std::back_inserter(report.changes));
-  std::ranges::move(of_files, std::back_inserter(report.changes));
+  std::ranges::move(*of_files, std::back_inserter(report.changes));
   for (const PluginStatus& status : (*plugins)->statuses()) {
     if (status.state != LoadState::refused) continue;
     report.changes.push_back("skipped optional plugin '" + status.definition + "': " + status.why);
@@ -340,7 +426,9 @@ void Reloader::switch_assignors(const Registry& plugins, AssignorList assignors,
   const bool has_changes =
       !report.changes.empty() || assignors != instances.assignor_instances().in_force();
   const std::uint64_t earlier = instances.assignors().reassignments();
-  parts_.deployment.describe_as(host_details(plugins, assignors, *options));
+  Buffer details = host_details(plugins, assignors, *options);
+  report.assignors = assignors_hash(details).value_or(0);
+  parts_.deployment.describe_as(std::move(details));
   instances.switch_to(std::move(assignors), std::move(options));
   if (!has_changes) return;
   const bool is_complete = reconfigure_shards(parts_.dispatcher);

@@ -14,6 +14,7 @@
 #include <muster/abi/call.h>
 #include <muster/abi/host.h>
 #include <muster/abi/io.h>
+#include <muster/abi/restore.h>
 #include <muster/abi/rollout.h>
 #include <muster/abi/timestamp_age.h>
 
@@ -56,6 +57,7 @@ struct ServiceParts {
   const muster_rollout_v1* rollout = nullptr;
   const muster_call_v1* call = nullptr;
   Verdicts* verdicts = nullptr;
+  const muster_restore_v1* restore = nullptr;
 };
 
 class Services {

@@ -1,5 +1,7 @@
 #include "commit_check.hpp"
 
+#include <muster/sdk/restore.hpp>
+
 #include <algorithm>
 #include <optional>
 
@@ -161,7 +163,9 @@ Error CommitCheck::unowned_error(bool taken) const {
   if (message_.generation_id_or_member_epoch < 0) {
     return taken ? Error::group_id_not_found : Error::none;
   }
-  if (!taken && rules_.has_offsets) return Error::unknown_member_id;
+  if (!taken && (rules_.has_offsets || sdk::was_restored(caller_.host, caller_.shard))) {
+    return Error::unknown_member_id;
+  }
   const bool is_old = !is_transactional() && caller_.version < first_commit_with_group_id_not_found;
   return is_old ? Error::illegal_generation : Error::group_id_not_found;
 }

@@ -1,5 +1,6 @@
 /* The layout of what ABI 0.8 adds, on 64-bit targets. Compiling is the test. */
 #include <muster/abi/broker.h>
+#include <muster/abi/restore.h>
 #include <muster/abi/shared_store.h>
 
 #define AT(type, member, bytes) \
@@ -19,3 +20,9 @@ AT(muster_decision, call_client_id, 136);
 AT(muster_group_protocol_v1, check_join, 232);
 AT(muster_shared_store_v1, batch_limit, 48);
 AT(muster_shared_store_v1, batch_limit_name, 56);
+AT(muster_shared_store_v1, peers, 64);
+AT(muster_shared_store_v1, replace, 72);
+AT(muster_sharing_events, leased, 32);
+AT(muster_sharing_events, damaged, 40);
+AT(muster_sharing_events, cut_off, 48);
+AT(muster_restore_v1, was_restored, 16);

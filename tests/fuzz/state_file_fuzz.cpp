@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "cli/state/state_file.hpp"
+#include "service/state/state_file.hpp"
 
 namespace {
 
@@ -35,7 +35,7 @@ bool is_accepted(const std::string& bytes) {
 
 std::string valid_file() {
   std::ostringstream out;
-  FileWriter writer(out, {1, 2, {"groups", "transactions"}});
+  FileWriter writer(out, {1, 2, {"groups", "transactions"}, {0}});
   for (std::size_t shard = 0; shard < 4; ++shard) {
     for (std::size_t size = 0; size < shard; ++size)
       (void)writer.add("key", std::string(size, 'v'));

@@ -11,8 +11,13 @@ namespace {
 // Whatever state is accepted must survive being written again, as a trim does.
 void replay_fuzzed(protocol::Bytes fetched) {
   Replay replay(0, true);
-  const auto next = visit_batches(fetched, 0, INT64_MAX,
-                                  [&](const LogRecord& record) { return replay.add(record); });
+  const auto next = visit_batches(
+      fetched, 0, INT64_MAX,
+      [&](const LogRecord& record) -> std::expected<void, Loss> {
+        replay.add(record);
+        return {};
+      },
+      [&](const Loss& damage) { replay.add_damage(damage); });
   if (!next) return;
   const auto state = std::move(replay).finish();
   if (!state) return;

@@ -192,7 +192,7 @@ components:
               id: {type: string}
               address: {$ref: "#/components/schemas/Text", description: Of its peer listener.}
               version: {type: string}
-              state: {enum: [up, leaving, unreachable]}
+              state: {enum: [up, leaving, unlinked, unreachable]}
               problem: {$ref: "#/components/schemas/Text", description: Why the responding host cannot reach it.}
               responded: {type: boolean, description: Whether it is the responding host.}
               shards: {type: integer, description: How many it owns.}

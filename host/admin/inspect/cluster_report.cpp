@@ -17,6 +17,7 @@ ClusterReport::ClusterReport(const protocol::DescribeHostsResponse& status) : st
 
 std::string ClusterReport::state(const Host& host) {
   if (!host.problem.empty()) return "unreachable";
+  if (host.unlinked) return "unlinked";
   return host.leaving ? "leaving" : "up";
 }
 

@@ -63,6 +63,13 @@ void AcceptedLink::on_message(RouterLock& lock, LinkMessage& message) {
     if (auto entry = clients_.extract(gone->connection)) {
       remove_client(lock, std::move(entry.mapped()));
     }
+  } else if (const auto* reload = std::get_if<LinkReload>(&message)) {
+    if (!parts().reload)
+      return send(LinkResponse{reload->number, LinkResponse::Kind::unsupported, {}});
+    ++context().owed;
+    lock.afterwards([link = shared_from_this(), reload] {
+      link->parts().reload(reload->body, {link, reload->number});
+    });
   } else if (const auto* given = std::get_if<LinkVerdicts>(&message)) {
     const auto client = clients_.find(given->connection);
     if (client == clients_.end() || !client->second.source) return;

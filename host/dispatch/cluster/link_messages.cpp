@@ -107,6 +107,8 @@ void link_fields(auto& io, Message& message) {
     io(message.connection, message.handle, message.is_refresh, message.questions);
   } else if constexpr (std::is_same_v<Type, LinkVerdicts>) {
     io(message.connection, message.lifetime_ms, message.verdicts);
+  } else if constexpr (std::is_same_v<Type, LinkReload>) {
+    io(message.number, message.body);
   } else if constexpr (std::is_same_v<Type, LinkResponse>) {
     io(message.number, message.kind, message.body);
   } else if constexpr (!std::is_same_v<Type, std::monostate>) {

@@ -41,7 +41,7 @@ struct LinkStatus {
     std::uint64_t epoch = 0;
     bool is_active = false;
   };
-  std::vector<Entry> shards;  // those that have an epoch on the sender
+  std::vector<Entry> shards;  // those that have an epoch on the sender; epoch 0 if damaged
 };
 
 // From the dialling host.
@@ -89,9 +89,16 @@ struct LinkVerdicts {
   Bytes verdicts;
 };
 
+// From the dialling host, which gets a LinkResponse. The body is that of a Reload request.
+struct LinkReload {
+  std::uint64_t number = 0;
+  Bytes body;
+};
+
 // The index is the type byte. `monostate` is a message of an unknown type.
-using LinkMessage = std::variant<std::monostate, LinkHello, LinkStatus, LinkRequest, LinkResponse,
-                                 LinkClientGone, LinkCloseClient, LinkAsk, LinkVerdicts>;
+using LinkMessage =
+    std::variant<std::monostate, LinkHello, LinkStatus, LinkRequest, LinkResponse, LinkClientGone,
+                 LinkCloseClient, LinkAsk, LinkVerdicts, LinkReload>;
 
 [[nodiscard]] Buffer encode_link_message(const LinkMessage& message);
 // Copies each of the answer's shared parts only once. None of them may lie in a file.

@@ -57,7 +57,8 @@ class Peer::DialledLink final : public Link {
   }
 
   void on_end(RouterLock& lock, const LinkEnd& how) override {
-    peer_.link_ended(lock, lane_, {how.is_refused || is_other_process_, how.why}, was_greeted());
+    peer_.link_ended(lock, lane_, {how.is_refused || is_other_process_, how.why, how.is_untrusted},
+                     was_greeted());
   }
 
   Peer& peer_;
@@ -110,8 +111,9 @@ void Peer::take_status(const LinkStatus& status) {
   for (const LinkStatus::Entry& entry : status.shards) {
     const Space* const space = context_->parts.dispatcher->find_space(entry.space);
     if (space == nullptr || entry.shard >= space->size()) continue;
-    reported_[{space, entry.shard}] = {
-        .epoch = entry.epoch, .state = entry.is_active ? ShardState::active : ShardState::loading};
+    const ShardState idle = entry.epoch == 0 ? ShardState::damaged : ShardState::loading;
+    reported_[{space, entry.shard}] = {.epoch = entry.epoch,
+                                       .state = entry.is_active ? ShardState::active : idle};
   }
 }
 
@@ -131,6 +133,7 @@ void Peer::dial(Lane& lane) {
 
 void Peer::link_up(RouterLock& lock, Lane& lane) {
   is_known_alive_ = true;
+  is_untrusted_ = has_ended_ = false;
   lane.back_off_ms = 0;
   lane.problem.clear();
   if (problem().empty()) {
@@ -161,6 +164,7 @@ void Peer::drop_former_users(RouterLock& lock) {
 void Peer::link_ended(RouterLock& lock, Lane& lane, const LinkEnd& how, bool was_up) {
   const RouterParts& parts = context_->parts;
   lane.link.reset();
+  is_untrusted_ = how.is_untrusted;
   lane.problem = how.why.empty() ? "the connection ended" : how.why;
   if (lane.name == LinkLane::groups) reported_.clear();
   if (std::exchange(logged_problem_, lane.problem) != lane.problem) {
@@ -181,6 +185,7 @@ void Peer::link_ended(RouterLock& lock, Lane& lane, const LinkEnd& how, bool was
   const bool is_linked =
       std::ranges::any_of(lanes_, [](const Lane& one) { return one.problem.empty(); });
   if (how.is_refused && !is_linked && std::exchange(is_known_alive_, false) && parts.unreachable) {
+    has_ended_ = true;
     lock.afterwards([&parts, id = id_] { parts.unreachable(id); });
   }
 }
@@ -190,6 +195,11 @@ void Peer::abandon(RouterLock& lock, Lane& lane) {
   for (auto& [number, sent] : std::exchange(lane.in_flight, {})) {
     refuse_routed(lock, std::move(sent.request), Error::not_coordinator,
                   "the link to the host that owns the group's shard has ended");
+  }
+  for (auto& [number, reloaded] : std::exchange(lane.reloads, {})) {
+    lock.afterwards([done = std::move(reloaded)]() mutable {
+      done(std::unexpected("the link to it ended, so the result is unknown"));
+    });
   }
   for (auto& [connection, places] : std::exchange(lane.users, {})) {
     context_->former_users[connection].push_back({id_, lane.name, std::move(places)});
@@ -261,7 +271,23 @@ void Peer::forward(RouterLock& lock, RoutedRequest request, LinkLane lane) {
   ++context_->counters.forwarded;
 }
 
+void Peer::reload(RouterLock& lock, Bytes body, PeerReloaded done) {
+  Lane& lane = lane_of(LinkLane::groups);
+  if (lane.problem.empty() && lane.link->carries_handles()) {
+    lane.reloads.emplace(++last_number_, std::move(done));
+    return lane.link->send(LinkReload{last_number_, body});
+  }
+  lock.afterwards([done = std::move(done), problem = lane.problem]() mutable {
+    done(std::unexpected(problem.empty() ? "its release is too old; run `muster reload` there"
+                                         : "there is no link to it: " + problem));
+  });
+}
+
 void Peer::take_response(RouterLock& lock, Lane& lane, const LinkResponse& response) {
+  if (auto reload = lane.reloads.extract(response.number)) {
+    return lock.afterwards(
+        [done = std::move(reload.mapped()), body = response.body]() mutable { done(body); });
+  }
   auto entry = lane.in_flight.extract(response.number);
   if (!entry) return;  // its client has gone
   RoutedRequest& request = entry.mapped().request;

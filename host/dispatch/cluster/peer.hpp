@@ -29,6 +29,8 @@ class Peer {
   void set_leaving(bool is_leaving) { is_leaving_ = is_leaving; }
   // Why a lane has no link, or empty.
   [[nodiscard]] std::string problem() const;
+  [[nodiscard]] bool is_untrusted() const { return is_untrusted_; }
+  [[nodiscard]] bool has_ended() const { return has_ended_; }
   // What the peer last reported of a shard that it owns. `owner` is left unset.
   [[nodiscard]] ShardStatus status_of(const ShardPlace& place) const;
   void add_to(RouterCounters& counters) const;
@@ -36,6 +38,7 @@ class Peer {
   [[nodiscard]] bool can_take(LinkLane lane) const;
   // Requires `can_take`.
   void forward(RouterLock& lock, RoutedRequest request, LinkLane lane);
+  void reload(RouterLock& lock, Bytes body, PeerReloaded done);
   void client_gone(std::uint64_t connection, LinkLane lane);
   // Disconnects the clients that this peer's shards have taken for gone, if it has a link again and
   // still owns them. Call it when the table has changed.
@@ -60,7 +63,8 @@ class Peer {
     std::string problem = "connecting";
     std::int64_t dial_at_ms = 0;  // the earliest time for the next attempt
     std::int64_t back_off_ms = 0;
-    std::map<std::uint64_t, InFlight> in_flight;  // by number
+    std::map<std::uint64_t, InFlight> in_flight;    // by number
+    std::map<std::uint64_t, PeerReloaded> reloads;  // by number
     // The shards that each client has used, by connection id.
     std::map<std::uint64_t, std::vector<const ShardPlace*>> users;
     bool has_lost_users = false;
@@ -83,7 +87,9 @@ class Peer {
   std::array<Lane, 2> lanes_;
   std::uint64_t last_number_ = 0;
   bool is_leaving_ = false;
+  bool is_untrusted_ = false;    // as of the last attempt to link
   bool is_known_alive_ = false;  // a link has worked, and `unreachable` was not reported since
+  bool has_ended_ = false;       // `unreachable` was reported, and no link has worked since
   std::string logged_problem_;
   base::LogThrottle unsupported_log_;
   std::map<std::pair<const Space*, std::uint32_t>, ShardStatus> reported_;

@@ -28,6 +28,7 @@ struct LinkEnd {
   // The attempt to connect was refused, so no process listens at the address.
   bool is_refused = false;
   std::string why;
+  bool is_untrusted = false;  // one side has refused the other's certificate
 };
 
 // Is called one call at a time, on any thread, and never from within a call to the link or the

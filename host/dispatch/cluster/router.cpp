@@ -27,12 +27,15 @@ OwnershipTable copy_table(const muster_ownership& table, std::string_view own_id
   OwnershipTable copy;
   for (const muster_peer* peer : std::span(table.peers, table.peer_count)) {
     const Bytes details = from_abi(peer->details);
+    const bool is_unlinked = (peer->flags & MUSTER_PEER_UNLINKED) != 0;
     copy.peers.push_back({.id = std::string(from_abi(peer->id)),
                           .address = std::string(from_abi(peer->address)),
                           .details = {details.begin(), details.end()},
                           .is_self = from_abi(peer->id) == own_id,
-                          .is_leaving = (peer->flags & MUSTER_PEER_LEAVING) != 0,
-                          .problem = {}});
+                          .is_leaving = (peer->flags & MUSTER_PEER_LEAVING) != 0 && !is_unlinked,
+                          .problem = {},
+                          .is_unlinked = is_unlinked,
+                          .follows_links = (peer->flags & MUSTER_PEER_FOLLOWS_LINKS) != 0});
   }
   for (const std::int32_t owner : std::span(table.owners, table.shard_count)) {
     const auto index = static_cast<std::uint32_t>(owner);
@@ -44,6 +47,7 @@ OwnershipTable copy_table(const muster_ownership& table, std::string_view own_id
 ShardStatus status_of_place(const ShardPlace& place) {
   if (place.owner != nullptr) return place.owner->status_of(place);
   if (!place.is_here) return {};
+  if (place.shard().is_damaged()) return {.state = ShardState::damaged};
   return {.epoch = place.shard().epoch(),
           .state = place.shard().active() ? ShardState::active : ShardState::loading};
 }
@@ -55,6 +59,7 @@ std::string_view name_of(ShardState state) {
     case ShardState::unowned: return "unowned";
     case ShardState::loading: return "loading";
     case ShardState::active: return "active";
+    case ShardState::damaged: return "damaged";
     case ShardState::unknown: break;
   }
   return "unknown";
@@ -78,6 +83,7 @@ class Router::Impl final : public ShardRouter, public AcceptedLink::Owner {
   // These require the mutex.
   void note_client(const muster_request& request);
   [[nodiscard]] std::map<std::string, PeerStatus> listed_peers() const;
+  [[nodiscard]] std::vector<PeerStatus> linked_peers() const;
   void update_peers(RouterLock& lock);
   void update_routes(Routes::OfSpace& of_space);
   [[nodiscard]] LinkStatus own_status();
@@ -159,7 +165,7 @@ LinkStatus Router::Impl::own_status() {
   for (const Routes::OfSpace& of_space : routes.spaces()) {
     for (const ShardRoute& route : of_space) {
       const std::uint64_t epoch = route.shard().epoch();
-      if (epoch == 0) continue;
+      if (epoch == 0 && !route.shard().is_damaged()) continue;
       status.shards.push_back({route.space_name(), route.index, epoch, route.shard().active()});
     }
   }
@@ -174,6 +180,22 @@ std::map<std::string, PeerStatus> Router::Impl::listed_peers() const {
     }
   }
   return listed;
+}
+
+std::vector<PeerStatus> Router::Impl::linked_peers() const {
+  std::vector<PeerStatus> all;
+  for (auto& [id, listed] : listed_peers()) {
+    if (const auto peer = peers.find(id); peer != peers.end()) {
+      listed.problem = peer->second.problem();
+      listed.is_untrusted = peer->second.is_untrusted();
+      listed.has_ended = peer->second.has_ended();
+    }
+    listed.has_dialled = std::ranges::any_of(accepted, [&from = id](const auto& link) {
+      return link->is_up() && link->peer_id() == from;
+    });
+    all.push_back(std::move(listed));
+  }
+  return all;
 }
 
 void Router::Impl::update_peers(RouterLock& lock) {
@@ -283,14 +305,23 @@ void Router::tick() {
   impl.routes.release_all(lock);
 }
 
+void Router::reload_peer(std::string_view id, Bytes body, PeerReloaded done) {
+  RouterLock lock(*impl_->context);
+  const auto peer = impl_->peers.find(id);
+  if (peer != impl_->peers.end()) return peer->second.reload(lock, body, std::move(done));
+  lock.afterwards([done = std::move(done)]() mutable {
+    done(std::unexpected("it is no longer a host of the deployment"));
+  });
+}
+
+std::vector<PeerStatus> Router::peers() const {
+  const RouterLock lock(*impl_->context);
+  return impl_->linked_peers();
+}
+
 RouterStatus Router::status() const {
   const RouterLock lock(*impl_->context);
-  RouterStatus status;
-  for (auto& [id, listed] : impl_->listed_peers()) {
-    const auto peer = impl_->peers.find(id);
-    if (peer != impl_->peers.end()) listed.problem = peer->second.problem();
-    status.peers.push_back(std::move(listed));
-  }
+  RouterStatus status{impl_->linked_peers(), {}};
   for (const Routes::OfSpace& of_space : impl_->routes.spaces()) {
     const ShardRoute& first = of_space.front();
     const auto table = impl_->tables.find(first.space_name());
@@ -328,8 +359,13 @@ std::string Router::not_ready() const {
       return "this host has not joined the hosts that share '" + space + "'";
     }
     const auto own = std::ranges::count_if(of_space, &ShardRoute::is_here);
-    const auto loading = std::ranges::count_if(
-        of_space, [](const ShardRoute& route) { return route.is_here && !route.shard().active(); });
+    const bool serves_any = std::ranges::any_of(of_space, [](const ShardRoute& route) {
+      return status_of_place(route).state == ShardState::active;
+    });
+    const auto loading = std::ranges::count_if(of_space, [&](const ShardRoute& route) {
+      return route.is_here && !route.shard().active() &&
+             !(serves_any && route.shard().is_damaged());
+    });
     if (loading == 0) continue;
     return std::to_string(loading) + " of this host's " + std::to_string(own) + " shards of '" +
            space + "' are not loaded";

@@ -11,9 +11,11 @@
 
 #include <muster/abi/shared_store.h>
 #include "dispatch/cluster/peer_ports.hpp"
+#include "runtime/answer.hpp"
 #include "runtime/ports.hpp"
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,6 +52,8 @@ struct RouterParts {
   // [any] The process with this id has ended. It may call `assigned`.
   std::function<void(std::string_view id)> unreachable;
   RouterLimits limits;
+  // [any] Serves a Reload request that another host has passed on. The body is borrowed.
+  std::function<void(Bytes body, ReplyTo to)> reload{};
 };
 
 enum class ShardState : std::uint8_t {
@@ -57,6 +61,7 @@ enum class ShardState : std::uint8_t {
   unowned,
   loading,  // also while its owner waits for the store to hand it over
   active,
+  damaged,
 };
 
 // The names of DescribeHostsResponse.
@@ -68,8 +73,16 @@ struct PeerStatus {
   Buffer details;
   bool is_self = false;
   bool is_leaving = false;
-  std::string problem;  // why this host has no link to it, or empty
+  std::string problem;         // why this host has no link to it, or empty
+  bool is_unlinked = false;    // MUSTER_PEER_UNLINKED
+  bool is_untrusted = false;   // the problem is that one side has refused the other's certificate
+  bool has_dialled = false;    // it has a link to this host
+  bool follows_links = false;  // MUSTER_PEER_FOLLOWS_LINKS
+  bool has_ended = false;      // its process, as far as this host can tell
 };
+
+// Gets the body of the other host's response, which is borrowed, or why there is none.
+using PeerReloaded = std::move_only_function<void(std::expected<Bytes, std::string>)>;
 
 struct ShardStatus {
   std::int32_t owner = MUSTER_NO_OWNER;  // an index into RouterStatus::peers
@@ -127,9 +140,14 @@ class Router {
   // Call it every `tick_ms`, one call at a time.
   void tick();
 
+  // Passes the body of a Reload request on to another host.
+  void reload_peer(std::string_view id, Bytes body, PeerReloaded done);
+
   [[nodiscard]] RouterStatus status() const;
+  [[nodiscard]] std::vector<PeerStatus> peers() const;
   [[nodiscard]] RouterCounters counters() const;
   // Empty if every space has a table and the shards that it gives to this host are loaded.
+  // Damaged shards do not count while any shard is served.
   [[nodiscard]] std::string not_ready() const;
   // The number of shards that the tables give to this host.
   [[nodiscard]] std::uint32_t assigned_here() const;

@@ -87,6 +87,9 @@ void Routes::pass_on(RouterLock& lock, Step step, RoutedRequest request) {
     if (place.is_here && place.shard().epoch() != 0) {
       return {Error::coordinator_load_in_progress, "the group's shard is loading"};
     }
+    if (place.is_here && place.shard().is_damaged()) {
+      return {Error::coordinator_not_available, "the group's shard is damaged; see Muster's log"};
+    }
     if (place.is_here) {
       return {Error::coordinator_not_available, "the store has not handed over the group's shard"};
     }

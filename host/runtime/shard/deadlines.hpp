@@ -32,11 +32,16 @@ class Deadlines {
 
   void set_timers(const Decision& decision) {
     const std::int64_t now = space_.clock->monotonic_ms();
+    const std::int64_t delayed = std::max(now, timeouts_from_ms_.load(std::memory_order_relaxed));
     for (const Decision::Timer& timer : decision.timers) {
       const TimerView key{timer.plugin, decision.text(timer.key)};
-      timer.cancel ? timers_.cancel(key) : timers_.arm(key, now + timer.after_ms);
+      const bool may_expel = timer.after_ms >= space_.limits.shortest_timeout_ms;
+      timer.cancel ? timers_.cancel(key)
+                   : timers_.arm(key, (may_expel ? delayed : now) + timer.after_ms);
     }
   }
+  // [any] Until then, an earlier owner may confirm heartbeats.
+  void start_timeouts_from(std::int64_t at_ms) { timeouts_from_ms_ = at_ms; }
   // As muster_shard::timer_remaining_ms.
   std::int64_t timer_remaining_ms(std::uint32_t plugin, std::string_view key) const {
     const std::int64_t at_ms = timers_.deadline_of(TimerView{plugin, key});
@@ -84,6 +89,7 @@ class Deadlines {
   Shard& shard_;
   DueTimes<Timer, TimerLookup, TimerLookup> timers_;
   DueTimes<ShardToken, ShardToken::Hash, std::equal_to<>> tokens_;
+  std::atomic<std::int64_t> timeouts_from_ms_{INT64_MIN};
   std::int64_t reload_at_ = no_deadline;
   std::int64_t wake_asked_ = no_deadline;
 };

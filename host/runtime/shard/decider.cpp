@@ -26,6 +26,10 @@ constexpr std::int64_t longest_join_hold_ms = 2000;
 
 void Decider::attempt(Attempt& attempt) {
   if (held_.queue(attempt)) return;
+  if (!shard_.has_lease()) {
+    refuse(attempt, Error::coordinator_not_available, "this host's lease of the shard has ended");
+    return;
+  }
   if (!attempt.inquiry.failed().empty()) {
     refuse(attempt, Error::coordinator_not_available, no_verdict);
     return;

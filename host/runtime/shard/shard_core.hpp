@@ -46,11 +46,17 @@ class ShardCore {
     return !offers(by.protocol.table, callback) ||
            (by.life.ask(by, callback, name, arguments...) && carry_out(by, name));
   }
+  // [any] Without a lease, another host may have the shard and expel its members.
+  bool has_lease() const {
+    const std::int64_t until_ms = leased_until_ms.load(std::memory_order_relaxed);
+    return until_ms == no_deadline || space.clock->monotonic_ms() < until_ms;
+  }
 
   const SpaceContext& space;
   const std::uint32_t index;
   SerialQueue queue;
   Deadlines deadlines;
+  std::atomic<std::int64_t> leased_until_ms{no_deadline};
 };
 
 }  // namespace muster::host

@@ -1,11 +1,16 @@
 #include "kafka_store.hpp"
 
 #include <future>
+#include <thread>
 
 #include "topic/topic_partition.hpp"
 
 namespace muster::kafka_store {
 namespace {
+
+// In this time, an owner that has the state in memory notices harm to its log and repairs it.
+constexpr std::chrono::seconds owners_repair_time{7};
+constexpr std::chrono::seconds listing_timeout{10};
 
 // Runs `start` on the store's thread, and waits until the callback that it gets has been called.
 template <class Value, class Start>
@@ -97,6 +102,7 @@ void KafkaStore::open(const sdk::OpenSpace& request) {
   }
   LogSettings log = log_settings_;
   log.claimant = sharing_ ? sharing_->own.address : "a muster command";
+  log.leases = log.leases && sharing_;
   Space& space =
       spaces_.emplace_back(host_, cluster_, routes_,
                            SpaceSetup{space_name, upstream::state_name(cluster_name_, space_name),
@@ -175,10 +181,7 @@ void KafkaStore::unreachable(std::string_view id) {
 }
 
 StateTopic& KafkaStore::topic_to_read(std::string_view space, std::uint32_t shards) {
-  StateTopic& topic = read_topics_
-                          .try_emplace(std::string(space), cluster_,
-                                       upstream::state_name(cluster_name_, space), nullptr)
-                          .first->second;
+  StateTopic& topic = unopened_topic(space);
   require(await<client::Result<void>>(cluster_,
                                       [&](auto done) { topic.find(shards, std::move(done)); }));
   return topic;
@@ -200,6 +203,72 @@ void KafkaStore::read(const sdk::ShardId& id, std::uint32_t shards, sdk::RecordS
   if (!state)
     throw sdk::Failure(state.error().code(), unreadable(topic.name(), id.shard, state.error()));
   write_state(*state, out);
+}
+
+StateTopic& KafkaStore::unopened_topic(std::string_view space) {
+  return read_topics_
+      .try_emplace(std::string(space), cluster_, upstream::state_name(cluster_name_, space),
+                   StateTopic::Events{})
+      .first->second;
+}
+
+std::vector<sdk::Peer> KafkaStore::peers(std::string_view space) {
+  // Without the topic there is no host, and looking for their group may create __consumer_offsets.
+  StateTopic& topic = unopened_topic(space);
+  require(
+      await<client::Result<void>>(cluster_, [&](auto done) { topic.refresh(std::move(done)); }));
+  if (!await<bool>(cluster_, [&](auto done) { done(topic.exists()); })) return {};
+  const auto hosts = await<client::Result<std::vector<Host>>>(cluster_, [&](auto done) {
+    list_members(cluster_, routes_, upstream::state_name(cluster_name_, space), listing_timeout,
+                 std::move(done));
+  });
+  if (!hosts) require(std::unexpected(hosts.error()));
+  std::vector<sdk::Peer> found;
+  std::ranges::transform(*hosts, std::back_inserter(found), to_peer);
+  return found;
+}
+
+void KafkaStore::require_damage(StateTopic& topic, std::uint32_t shard) {
+  const auto state = read_shard(topic, shard);
+  if (state) throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "it is not damaged");
+  if (state.error().cause == LossCause::corrupt) return;
+  throw sdk::Failure(state.error().code(), unreadable(topic.name(), shard, state.error()));
+}
+
+void KafkaStore::replace(const sdk::ShardId& id, std::uint32_t shards,
+                         const sdk::Records& records) {
+  StateTopic& topic = topic_to_read(id.space, shards);
+  require(await<client::Result<void>>(cluster_,
+                                      [&](auto done) { topic.check_settings(std::move(done)); }));
+  require_damage(topic, id.shard);
+  if (!std::exchange(has_awaited_owners_, true) && !peers(id.space).empty()) {
+    std::this_thread::sleep_for(owners_repair_time);
+    require_damage(topic, id.shard);
+  }
+  StateCopy copy{.is_backup = true};
+  const auto limit = await<std::uint64_t>(
+      cluster_, [&](auto done) { done(commit_limit(topic.max_write_bytes())); });
+  std::uint64_t sequence = 0;
+  for (const sdk::Record record : records) {
+    if (record.key.size() + record.value.value_or(sdk::Bytes{}).size() > limit) {
+      throw sdk::Failure(MUSTER_INVALID_ARGUMENT, sdk::text("a record exceeds ", batch_limit_name));
+    }
+    copy.state.map->apply({++sequence, record.key, record.value});
+  }
+  LogSettings settings = log_settings_;
+  settings.claimant = unique_claimant("a muster command");
+  std::optional<ShardLog> log;
+  const auto failure = await<std::optional<Loss>>(cluster_, [&](auto done) {
+    const auto finish = [&log, shared = std::make_shared<decltype(done)>(std::move(done))](
+                            const std::optional<Loss>& loss) {
+      log.reset();
+      (*shared)(loss);
+    };
+    log.emplace(open_partition(topic, id.shard), settings,
+                LogEvents{.lost = finish, .repaired = [finish] { finish(std::nullopt); }},
+                std::move(copy));
+  });
+  if (failure) throw sdk::Failure(failure->code(), failure->message);
 }
 
 void KafkaStore::reload() {
@@ -236,17 +305,32 @@ bool KafkaStore::is_intact(const sdk::Findings& findings) {
   return intact;
 }
 
+// A host starts without them, so they are no error.
+void KafkaStore::note_unreadable_shards(StateTopic& topic, std::uint32_t shards,
+                                        const sdk::Findings& findings) {
+  for (std::uint32_t shard = 0; shard < shards; ++shard) {
+    const auto state = read_shard(topic, shard);
+    if (state) continue;
+    const bool is_damage = state.error().code() == MUSTER_CORRUPT;
+    findings.note(unreadable(topic.name(), shard, state.error()) +
+                  (is_damage ? "; unless a running host repairs it, its groups are not served"
+                             : "; the later ones were not tried"));
+    if (!is_damage) return;
+  }
+}
+
 void KafkaStore::try_start(std::uint32_t shards, const sdk::Findings& findings) {
   const std::string name = upstream::state_name(cluster_name_, "groups");
-  StateTopic& topic = read_topics_.try_emplace("groups", cluster_, name, nullptr).first->second;
+  StateTopic& topic = unopened_topic("groups");
   const auto usable = await<client::Result<void>>(
       cluster_, [&](auto done) { topic.rehearse(shards, std::move(done)); });
   if (usable) {
     for (const std::string& drawback : topic.drawbacks()) findings.note(drawback);
+    if (await<bool>(cluster_, [&](auto done) { done(topic.exists()); }))
+      note_unreadable_shards(topic, shards, findings);
   } else {
-    const bool other_count = topic.partitions() != 0 && topic.partitions() != shards;
     findings.damage(usable.error().what +
-                    (other_count ? "; set offsets.topic.num.partitions" : ""));
+                    (topic.has_other_count() ? "; set offsets.topic.num.partitions" : ""));
   }
   const auto topology = await<client::Routes::Refresh>(
       cluster_, [&](auto done) { routes_.refresh(std::move(done)); });
@@ -267,8 +351,8 @@ void KafkaStore::repair(const sdk::Host& host, const sdk::Options& values,
                         const sdk::Findings& findings) {
   if (KafkaStore(host, values).is_intact(findings)) return;
   throw sdk::Failure(MUSTER_CORRUPT,
-                     "Muster does not repair a state topic; correct its settings, or import "
-                     "an export under a new cluster.name");
+                     "this command does not repair a state topic; correct its settings, and use "
+                     "`muster state import --shard` or `muster state discard` for a damaged shard");
 }
 
 void KafkaStore::discard(const sdk::Strings& spaces) {

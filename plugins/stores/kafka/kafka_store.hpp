@@ -52,6 +52,8 @@ class KafkaStore {
   void unreachable(std::string_view id);
   void read(const sdk::ShardId& id, std::uint32_t shards, sdk::RecordSink& out);
   void reload();
+  [[nodiscard]] std::vector<sdk::Peer> peers(std::string_view space);
+  void replace(const sdk::ShardId& id, std::uint32_t shards, const sdk::Records& records);
 
   [[nodiscard]] std::string not_ready() const;
   // Checks the settings of the topic of `groups` and reads every shard. Hosts may be running.
@@ -65,9 +67,13 @@ class KafkaStore {
  private:
   [[nodiscard]] Space& space_of(const sdk::ShardId& id) const;
   [[nodiscard]] std::vector<Space*> open_spaces() const;
+  StateTopic& unopened_topic(std::string_view space);
   StateTopic& topic_to_read(std::string_view space, std::uint32_t shards);
   std::expected<StateSnapshot, Loss> read_shard(StateTopic& topic, std::uint32_t shard);
+  void require_damage(StateTopic& topic, std::uint32_t shard);
   bool is_intact(const sdk::Findings& findings);
+  void note_unreadable_shards(StateTopic& topic, std::uint32_t shards,
+                              const sdk::Findings& findings);
   void try_start(std::uint32_t shards, const sdk::Findings& findings);
   void discard(const sdk::Strings& spaces);
 
@@ -83,6 +89,7 @@ class KafkaStore {
   // changes them.
   std::list<Space> spaces_;
   std::map<std::string, StateTopic, std::less<>> read_topics_;  // by space
+  bool has_awaited_owners_ = false;                             // before the first `replace`
 
   mutable std::mutex mutex_;  // guards the next two
   std::map<std::string, Space*, std::less<>> open_;

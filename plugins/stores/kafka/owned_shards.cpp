@@ -1,6 +1,7 @@
 #include "owned_shards.hpp"
 
 #include <algorithm>
+#include <random>
 
 #include "topic/topic_partition.hpp"
 
@@ -9,12 +10,19 @@ namespace {
 
 constexpr std::chrono::milliseconds first_retake_pause{100};
 constexpr std::chrono::milliseconds longest_retake_pause{2'000};
-// For faults that need an operator. Each attempt appends a claim and may read the whole log.
-constexpr std::chrono::milliseconds fault_retake_pause{10'000};
+// For faults that need an operator. Each attempt may read the whole log.
+constexpr std::chrono::milliseconds fault_retake_pause{5'000};
 constexpr std::chrono::seconds steady_ownership{10};
 constexpr std::int64_t failure_log_pause_ms = 30'000;
+constexpr std::uint64_t ticks_per_start_poll = 3;
+constexpr std::uint64_t ticks_per_scrub = 60;
 
 }  // namespace
+
+std::string unique_claimant(std::string_view who) {
+  std::random_device random;
+  return sdk::text(who, " #", std::uniform_int_distribution<std::uint64_t>()(random));
+}
 
 OwnedShards::OwnedShards(const sdk::Host& host, StateTopic& topic, std::uint32_t count,
                          LogSettings settings, Hooks hooks)
@@ -31,19 +39,60 @@ void OwnedShards::want(std::uint32_t index, bool wanted) {
   ++shard.turn;
   // A shard that is wanted again while it is being released is retaken after its `lost`.
   if (wanted && !shard.log) take(index);
-  if (!wanted && shard.log && !std::exchange(shard.releasing, true)) shard.log->release();
+  if (wanted) return;
+  if (shard.is_at_risk()) {
+    metrics_.abandoned_repairs.add(1);
+    host_.error("shard ", index, " has moved before its log in the topic ", topic_.name(),
+                " was repaired, so its state may be lost; restore a backup if groups are missing");
+  }
+  shard.copy.reset();
+  shard.is_harmed = false;
+  set_damaged(index, false);
+  if (shard.log && !std::exchange(shard.releasing, true)) shard.log->release();
+}
+
+void OwnedShards::renew(Lease::Time at, Lease::Time table_at) {
+  for (std::uint32_t index = 0; index < shards_.size(); ++index) {
+    if (!shards_[index].wanted || !shards_[index].gained) continue;
+    shards_[index].lease.group_confirms(at, table_at);
+    follow_lease(index);
+  }
+}
+
+void OwnedShards::repair_all(std::string_view harm) {
+  for (const Shard& shard : shards_) {
+    if (shard.log) shard.log->repair(harm);
+  }
+}
+
+void OwnedShards::retake_all(const std::string& why) {
+  for (Shard& shard : shards_) {
+    shard.is_harmed = shard.wanted;
+    if (shard.log) shard.log->interrupt({LossCause::claimed, why});
+  }
 }
 
 void OwnedShards::close() {
   for (Shard& shard : shards_) {
-    shard.wanted = shard.gained = false;
+    shard.wanted = shard.gained = shard.is_served = false;
     ++shard.turn;
     shard.log.reset();
   }
 }
 
 void OwnedShards::take(std::uint32_t index) {
-  LogEvents events{
+  Shard& shard = shards_[index];
+  LogSettings settings = settings_;
+  settings.claimant = unique_claimant(settings.claimant);
+  shard.releasing = false;
+  shard.lease = Lease(settings.lease);
+  shard.log = std::make_unique<ShardLog>(open_partition(topic_, index), std::move(settings),
+                                         events_of(index), std::exchange(shard.copy, std::nullopt));
+}
+
+LogEvents OwnedShards::events_of(std::uint32_t index) {
+  const std::string partition = sdk::text("partition ", index, " of the topic ", topic_.name());
+  return {
       .gained = [this, index](std::uint64_t epoch,
                               LogEvents::Duration elapsed) { gained(index, epoch, elapsed); },
       .lost = [this, index](const Loss& loss) { lost(index, loss); },
@@ -51,57 +100,108 @@ void OwnedShards::take(std::uint32_t index) {
       .wrote =
           [this](std::uint64_t bytes) { metrics_.written_bytes.add(static_cast<double>(bytes)); },
       .trimmed = [this] { metrics_.trims.add(1); },
-      .warning =
-          [this, index](std::string_view message) {
-            host_.warn("partition ", index, " of the topic ", topic_.name(), ": ", message);
-          }};
-  shards_[index].releasing = false;
-  shards_[index].log =
-      std::make_unique<ShardLog>(open_partition(topic_, index), settings_, std::move(events));
+      .warning = [this,
+                  partition](std::string_view message) { host_.warn(partition, ": ", message); },
+      .unchallenged = [this, index](Lease::Time at) { shards_[index].lease.log_confirms(at); },
+      .repairing =
+          [this, partition](std::string_view harm) {
+            host_.error("writing ", partition, " again from this host's memory: ", harm);
+          },
+      .repaired =
+          [this, partition] {
+            metrics_.repairs.add(1);
+            host_.info("repaired ", partition);
+          },
+      .confirm = hooks_.confirm};
 }
 
 void OwnedShards::gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Duration elapsed) {
   Shard& shard = shards_[index];
   shard.gained = true;
+  shard.is_harmed = false;
   shard.gained_at = Partition::Clock::now();
+  shard.lease.claimed(shard.gained_at);
   metrics_.takes.observe(elapsed);
   const LogSizes sizes = shard.log->sizes();
   host_.info("took shard=", index, " epoch=", epoch, " keys=", sizes.keys,
              " log_bytes=", sizes.log_bytes,
              " ms=", std::chrono::ceil<std::chrono::milliseconds>(elapsed).count());
-  hooks_.gained(index, epoch);
+  set_damaged(index, false);
+  follow_lease(index);
+}
+
+void OwnedShards::follow_lease(std::uint32_t index) {
+  Shard& shard = shards_[index];
+  // The host's clock is read first, so that a pause between the two readings shortens the lease.
+  const std::int64_t now_us = host_.monotonic_us();
+  const auto now = Partition::Clock::now();
+  const auto to_host_time = [&](Lease::Time time) {
+    return now_us + std::chrono::floor<std::chrono::microseconds>(time - now).count();
+  };
+  const bool is_leased = !settings_.leases || now < shard.lease.end();
+  if (settings_.leases) {
+    const bool is_first_owner = shard.log->epoch() == 1;
+    hooks_.leased(index, to_host_time(shard.lease.end()),
+                  is_first_owner ? 0 : to_host_time(shard.lease.end_of_earlier_leases()));
+  }
+  if (std::exchange(shard.is_served, is_leased) == is_leased) return;
+  if (is_leased) return hooks_.gained(index, shard.log->epoch());
+  metrics_.expired_leases.add(1);
+  host_.warn("closed shard ", index, ": for ", settings_.lease.count(),
+             " ms, neither its log nor the hosts' group has confirmed that this host owns it");
+  hooks_.lost(index);
 }
 
 void OwnedShards::lost(std::uint32_t index, const Loss& loss) {
   Shard& shard = shards_[index];
+  if (shard.wanted) shard.copy = shard.log->take_copy();
   // The log still has to fail its commits with the code of the loss.
   topic_.cluster().post([ended = std::move(shard.log)] {});
   const bool was_gained = std::exchange(shard.gained, false);
   const auto now = Partition::Clock::now();
   if (was_gained && now - shard.gained_at >= steady_ownership) shard.pause = {};
   metrics_.losses[static_cast<std::size_t>(loss.cause)].add(1);
-  if (was_gained) hooks_.lost(index);
+  if (std::exchange(shard.is_served, false)) hooks_.lost(index);
+  if (shard.wanted && loss.cause == LossCause::corrupt) {
+    shard.is_harmed = true;
+    set_damaged(index, !shard.copy);
+  }
+  report_loss(index, loss, was_gained);
+  if (shard.wanted) retake(index, loss.cause);
+}
 
+void OwnedShards::report_loss(std::uint32_t index, const Loss& loss, bool was_gained) {
+  const Shard& shard = shards_[index];
   if (!shard.wanted || loss.cause == LossCause::released) {
     if (was_gained) host_.info("released shard=", index);
-  } else {
-    const std::string fault = sdk::text(was_gained ? "lost shard " : "cannot take shard ", index,
-                                        " in the topic ", topic_.name(), ": ", loss.message);
-    // In an outage every attempt fails, for every shard. A lost shard is always logged.
-    if (was_gained) failure_logs_.erase(loss.cause);
-    auto& throttle = failure_logs_.try_emplace(loss.cause, 1, failure_log_pause_ms).first->second;
-    if (throttle.allows(host_.monotonic_us() / 1000)) {
-      host_.log(loss.cause == LossCause::claimed ? MUSTER_LOG_WARN : MUSTER_LOG_ERROR, fault);
-    }
-    hooks_.failed(sdk::Failure(loss.code(), fault));
+    return;
   }
-  if (shard.wanted) retake(index, loss.cause);
+  std::string fault = sdk::text(was_gained ? "lost shard " : "cannot take shard ", index,
+                                " in the topic ", topic_.name(), ": ", loss.message);
+  if (shard.is_damaged) {
+    fault += sdk::text("; restore it with `muster state import FILE --shard ", index,
+                       "`, or give it up with `muster state discard --shard ", index, "`");
+  }
+  // In an outage every attempt fails, for every shard. A lost or damaged shard is always logged.
+  if (was_gained || shard.is_damaged) failure_logs_.erase(loss.cause);
+  auto& throttle = failure_logs_.try_emplace(loss.cause, 1, failure_log_pause_ms).first->second;
+  if (throttle.allows(host_.monotonic_us() / 1000)) {
+    host_.log(loss.cause == LossCause::claimed ? MUSTER_LOG_WARN : MUSTER_LOG_ERROR, fault);
+  }
+  hooks_.failed(sdk::Failure(loss.code(), fault));
+}
+
+void OwnedShards::set_damaged(std::uint32_t index, bool is_damaged) {
+  if (std::exchange(shards_[index].is_damaged, is_damaged) != is_damaged) {
+    hooks_.damaged(index, is_damaged);
+  }
 }
 
 void OwnedShards::retake(std::uint32_t index, LossCause cause) {
   Shard& shard = shards_[index];
-  const bool may_pass =
-      cause == LossCause::released || cause == LossCause::claimed || cause == LossCause::timeout;
+  if (shard.is_damaged) return await_replacement(index);
+  const bool may_pass = cause == LossCause::released || cause == LossCause::claimed ||
+                        cause == LossCause::timeout || cause == LossCause::corrupt;
   const auto pause = std::exchange(
       shard.pause, std::clamp(shard.pause * 2, first_retake_pause, longest_retake_pause));
   topic_.cluster().after(may_pass ? pause : fault_retake_pause, [this, index, turn = shard.turn] {
@@ -112,27 +212,80 @@ void OwnedShards::retake(std::uint32_t index, LossCause cause) {
   });
 }
 
+// A claim would interrupt the command that replaces the shard.
+void OwnedShards::await_replacement(std::uint32_t index) {
+  topic_.cluster().after(fault_retake_pause, [this, index, turn = shards_[index].turn] {
+    if (shards_[index].turn != turn) return;
+    read_state(open_partition(topic_, index), settings_, [this, index, turn](const auto& state) {
+      if (shards_[index].turn != turn) return;
+      if (state) {
+        shards_[index].is_harmed = false;
+        set_damaged(index, false);
+      }
+      retake(index, LossCause::corrupt);
+    });
+  });
+}
+
 void OwnedShards::tick() {
-  std::map<std::int32_t, std::vector<std::uint32_t>> by_leader;
   LogSizes total;
+  int at_risk = 0;
   for (std::uint32_t index = 0; index < shards_.size(); ++index) {
-    if (!shards_[index].gained) continue;
-    by_leader[topic_.leader(index).node].push_back(index);
-    const LogSizes sizes = shards_[index].log->sizes();
+    const Shard& shard = shards_[index];
+    if (shard.is_at_risk()) ++at_risk;
+    if (!shard.gained) continue;
+    follow_lease(index);
+    const LogSizes sizes = shard.log->sizes();
     total.state_bytes += sizes.state_bytes;
     total.log_bytes += sizes.log_bytes;
   }
+  metrics_.repairing.set(at_risk);
   metrics_.state_bytes.set(static_cast<double>(total.state_bytes));
   metrics_.log_bytes.set(static_cast<double>(total.log_bytes));
+  poll(Partition::Edge::end);
+  if (++ticks_ % ticks_per_start_poll == 0) poll(Partition::Edge::start);
+  if (ticks_ % ticks_per_scrub == 0) scrub();
+}
+
+void OwnedShards::poll(Partition::Edge edge) {
+  std::map<std::int32_t, std::vector<std::uint32_t>> by_leader;
+  for (std::uint32_t index = 0; index < shards_.size(); ++index) {
+    if (shards_[index].gained) by_leader[topic_.leader(index).node].push_back(index);
+  }
   for (const auto& [leader, partitions] : by_leader) {
-    if (!polled_leaders_.insert(leader).second) continue;
-    list_offsets(topic_, partitions, Partition::Edge::end,
-                 [this, node = leader](const std::vector<PartitionOffset>& ends) {
-                   polled_leaders_.erase(node);
-                   for (const auto& [index, end] : ends) {
-                     if (end && shards_[index].log) shards_[index].log->observe_end(*end);
-                   }
-                 });
+    if (!polls_.emplace(leader, edge).second) continue;
+    const auto observe = [this, edge, node = leader, asked = Partition::Clock::now()](
+                             const std::vector<PartitionOffset>& listed) {
+      polls_.erase({node, edge});
+      for (const auto& [index, offset] : listed) {
+        const Shard& shard = shards_[index];
+        if (!offset || !shard.gained || shard.gained_at > asked) continue;
+        if (edge == Partition::Edge::start) {
+          shard.log->observe_start(*offset);
+          continue;
+        }
+        shard.log->observe_end(*offset, Partition::Clock::now() - asked);
+        if (shard.gained) follow_lease(index);
+      }
+    };
+    list_offsets(topic_, partitions, edge, observe);
+  }
+}
+
+// Reads the next owned shard as a successor would. That finds harm which moves neither end of the
+// log, such as compaction.
+void OwnedShards::scrub() {
+  for (std::size_t left = shards_.size(); left > 0; --left) {
+    scrubbed_ = static_cast<std::uint32_t>((scrubbed_ + 1) % shards_.size());
+    if (!shards_[scrubbed_].gained || shards_[scrubbed_].log->is_repairing()) continue;
+    return read_state(
+        open_partition(topic_, scrubbed_), settings_,
+        [this, index = scrubbed_](const auto& state) {
+          const auto& log = shards_[index].log;
+          if (state || state.error().cause != LossCause::corrupt) return;
+          if (log && !log->is_repairing()) log->repair(state.error().message);
+        },
+        shards_[scrubbed_].log->sizes().last_write);
   }
 }
 
@@ -147,6 +300,6 @@ void OwnedShards::load(std::uint32_t shard, std::uint64_t epoch, StateCallback d
   done(std::unexpected(Loss{LossCause::released, "this host does not own the shard"}));
 }
 
-bool OwnedShards::owns_all() const { return std::ranges::all_of(shards_, &Shard::gained); }
+bool OwnedShards::serves_all() const { return std::ranges::all_of(shards_, &Shard::is_served); }
 
 }  // namespace muster::kafka_store

@@ -2,7 +2,11 @@
 //
 // A shard that becomes wanted is claimed at once, in parallel with the others, and one that is no
 // longer wanted is released. After a loss, a wanted shard is claimed again only when `confirm` has
-// called back, so a deposed host cannot keep taking a shard from its owner.
+// called back, so a deposed host cannot keep taking a shard from its owner. Until then the host
+// keeps its copy of the state, which the next take restores if the log has lost it. A shard that is
+// damaged and has no copy is only read, until an operator has replaced it.
+//
+// The host serves a shard while the log is owned and its lease lasts.
 //
 // Only the store's thread may use this, and it must outlive that thread.
 #pragma once
@@ -13,6 +17,7 @@
 #include <base/log_throttle.hpp>
 #include <muster/sdk/store.hpp>
 
+#include "log/lease.hpp"
 #include "log/shard_log.hpp"
 #include "store_metrics.hpp"
 #include "topic/state_topic.hpp"
@@ -22,45 +27,73 @@ namespace muster::kafka_store {
 class OwnedShards {
  public:
   struct Hooks {
+    // A shard whose lease is renewed after its end is gained again, with the same epoch.
     std::function<void(std::uint32_t shard, std::uint64_t epoch)> gained;
     std::function<void(std::uint32_t shard)> lost;  // only after `gained`
     // Reports that a wanted shard was lost or could not be taken.
     std::function<void(const sdk::Failure&)> failed;
     // Runs the task once `want` has been told the current assignment, or never.
     std::function<void(client::Cluster::Task)> confirm;
+    // As muster_sharing_events has them.
+    std::function<void(std::uint32_t shard, std::int64_t until_us, std::int64_t earlier_until_us)>
+        leased;
+    std::function<void(std::uint32_t shard, bool is_damaged)> damaged;
   };
 
   OwnedShards(const sdk::Host& host, StateTopic& topic, std::uint32_t count, LogSettings settings,
               Hooks hooks);
 
   void want(std::uint32_t shard, bool wanted);
+  // The table that `want` was last told had arrived at `table_at`, and was in force at `at`.
+  void renew(Lease::Time at, Lease::Time table_at);
   // Gives up all shards at once, without an event, and fails their unfinished commits.
   void close();
-  // Call it each second. It asks each leader for the ends of the logs, which shows later claims.
+  // Call it each second. It looks for later claims, for harm to the logs and for ended leases.
   void tick();
+  // Writes every owned shard again.
+  void repair_all(std::string_view harm);
+  // Takes every wanted shard again, since the topic is another one.
+  void retake_all(const std::string& why);
 
   void commit(std::uint32_t shard, std::uint64_t epoch, EncodedCommit commit, CommitCallback done);
   void load(std::uint32_t shard, std::uint64_t epoch, StateCallback done);
 
-  [[nodiscard]] bool owns(std::uint32_t shard) const { return shards_[shard].gained; }
-  [[nodiscard]] bool owns_all() const;
+  [[nodiscard]] bool serves(std::uint32_t shard) const { return shards_[shard].is_served; }
+  [[nodiscard]] bool serves_all() const;
   [[nodiscard]] StoreMetrics& metrics() { return metrics_; }
 
  private:
   struct Shard {
     std::unique_ptr<ShardLog> log;
+    std::optional<StateCopy> copy;  // while there is no log
+    Lease lease;
     bool wanted = false;
     bool gained = false;
+    bool is_served = false;  // between the hooks `gained` and `lost`
+    bool is_damaged = false;
+    bool is_harmed = false;  // the log is known to lack what `copy` has
     bool releasing = false;
     std::uint64_t turn = 0;  // rises with each change of `wanted`, which cancels a pending retake
     std::chrono::milliseconds pause{0};  // before the next retake
     Partition::Clock::time_point gained_at{};
+
+    // Whether only this host's memory has the state.
+    [[nodiscard]] bool is_at_risk() const {
+      return (log && log->is_repairing()) || (is_harmed && !is_damaged);
+    }
   };
 
   void take(std::uint32_t index);
+  LogEvents events_of(std::uint32_t index);
   void gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Duration elapsed);
+  void follow_lease(std::uint32_t index);
   void lost(std::uint32_t index, const Loss& loss);
+  void report_loss(std::uint32_t index, const Loss& loss, bool was_gained);
+  void set_damaged(std::uint32_t index, bool is_damaged);
   void retake(std::uint32_t index, LossCause cause);
+  void await_replacement(std::uint32_t index);
+  void poll(Partition::Edge edge);
+  void scrub();
 
   const sdk::Host host_;
   StateTopic& topic_;
@@ -68,8 +101,13 @@ class OwnedShards {
   const Hooks hooks_;
   StoreMetrics metrics_;
   std::vector<Shard> shards_;
-  std::set<std::int32_t> polled_leaders_;  // those with a ListOffsets request in flight
+  std::uint64_t ticks_ = 0;
+  std::uint32_t scrubbed_ = 0;                                // the last shard
+  std::set<std::pair<std::int32_t, Partition::Edge>> polls_;  // ListOffsets in flight, by leader
   std::map<LossCause, base::LogThrottle> failure_logs_;
 };
+
+// Returns a text for a claim that names `who` and that no other claim has.
+[[nodiscard]] std::string unique_claimant(std::string_view who);
 
 }  // namespace muster::kafka_store

@@ -28,22 +28,37 @@ Space::Space(const sdk::Host& host, client::Cluster& cluster, client::Routes& ro
       routes_(routes),
       setup_(std::move(setup)),
       topic_(cluster, setup_.topic,
-             [this](const std::string& why) { refuse({MUSTER_CORRUPT, why}); }),
-      shards_(host, topic_, setup_.shards, setup_.log,
-              {.gained =
-                   [this](std::uint32_t shard, std::uint64_t epoch) {
-                     setup_.events.gained({{setup_.space, shard}, epoch});
-                     if (opened_ && shards_.owns_all()) report_open(std::nullopt);
-                   },
-               .lost = [this](std::uint32_t shard) { setup_.events.lost({setup_.space, shard}); },
-               .failed =
-                   [this](const sdk::Failure& why) {
-                     if (opened_) refuse(why);
-                   },
-               .confirm =
-                   [this](client::Cluster::Task task) {
-                     if (membership_) membership_->confirm(std::move(task));
-                   }}) {}
+             {.other_cluster = [this](const std::string& why) { refuse({MUSTER_CORRUPT, why}); },
+              .deleted = [this](const std::string& why) { topic_deleted(why); }}),
+      shards_(host, topic_, setup_.shards, setup_.log, shard_hooks()) {}
+
+OwnedShards::Hooks Space::shard_hooks() {
+  return {.gained =
+              [this](std::uint32_t shard, std::uint64_t epoch) {
+                setup_.events.gained({{setup_.space, shard}, epoch});
+                if (opened_ && shards_.serves_all()) report_open(std::nullopt);
+              },
+          .lost = [this](std::uint32_t shard) { setup_.events.lost({setup_.space, shard}); },
+          .failed =
+              [this](const sdk::Failure& why) {
+                is_deposed_ |= why.code() == MUSTER_FENCED;
+                if (opened_) refuse(why);
+              },
+          .confirm =
+              [this](client::Cluster::Task task) {
+                if (membership_) membership_->confirm(std::move(task));
+              },
+          .leased =
+              [this](std::uint32_t shard, std::int64_t until_us, std::int64_t earlier_until_us) {
+                if (!setup_.sharing) return;
+                setup_.sharing->events.leased({setup_.space, shard}, until_us, earlier_until_us);
+              },
+          .damaged =
+              [this](std::uint32_t shard, bool is_damaged) {
+                if (setup_.sharing)
+                  setup_.sharing->events.damaged({setup_.space, shard}, is_damaged);
+              }};
+}
 
 void Space::open(Opened done) {
   opened_ = std::move(done);
@@ -80,8 +95,7 @@ void Space::prepared(const client::Result<void>& result) {
   const bool may_pass =
       cause == client::Cause::unreachable || (!opened_ && cause != client::Cause::settings);
   if (!may_pass || (!setup_.sharing && waited >= unshared_open_wait)) {
-    const std::uint32_t found = topic_.partitions();
-    return refuse(open_failure(result.error(), found != 0 && found != setup_.shards));
+    return refuse(open_failure(result.error(), topic_.has_other_count()));
   }
   report_trouble(result.error().what);
   cluster.after(cause == client::Cause::unreachable
@@ -98,7 +112,19 @@ void Space::join() {
       MembershipEvents{
           .assigned = [this](const Table& table) { assigned(table); },
           .refused = [this](const std::string& why) { refuse({MUSTER_INVALID_ARGUMENT, why}); },
-          .trouble = [this](const std::string& why) { report_trouble(why); }});
+          .trouble = [this](const std::string& why) { report_trouble(why); },
+          .confirmed =
+              [this](Partition::Clock::time_point at) {
+                confirmed_at_ = at;
+                is_deposed_ = false;
+                if (!ended_) shards_.renew(at, table_at_);
+              },
+          .removed =
+              [this] {
+                host_.warn(
+                    "the coordinator has removed this host from the hosts' group; it keeps the "
+                    "shards that no other host takes, and joins again");
+              }});
 }
 
 void Space::assigned(const Table& table) {
@@ -107,22 +133,18 @@ void Space::assigned(const Table& table) {
   std::int32_t own = MUSTER_NO_OWNER;
   for (const Host& host : table.hosts) {
     if (host.id == setup_.sharing->own.id) own = static_cast<std::int32_t>(peers.size());
-    peers.push_back({host.id,
-                     host.address,
-                     host.requirements,
-                     {host.details.begin(), host.details.end()},
-                     host.flags});
+    peers.push_back(to_peer(host));
   }
   const auto is_own = [own](std::int32_t owner) {
     return owner != MUSTER_NO_OWNER && owner == own;
   };
   has_table_ = table.generation != 0;
+  table_at_ = Partition::Clock::now();
   if (has_table_) {
     host_.info("the hosts' group has generation=", table.generation, " hosts=", peers.size(),
                " own_shards=", std::ranges::count_if(table.owners, is_own));
   } else {
-    host_.warn(
-        "this host was removed from the hosts' group; it gives up its shards and joins again");
+    host_.warn("the hosts' group does not admit this host; it gives up its shards and joins again");
   }
   setup_.sharing->events.assigned(setup_.space, table.generation, peers, table.owners);
   for (std::uint32_t shard = 0; shard < setup_.shards; ++shard) {
@@ -134,13 +156,13 @@ void Space::assigned(const Table& table) {
 void Space::take_all() {
   list_members(
       topic_.cluster(), routes_, topic_.name(), unshared_open_wait,
-      [this](const client::Result<std::vector<std::string>>& members) {
+      [this](const client::Result<std::vector<Host>>& members) {
         if (ended_) return;
         if (!members) return refuse(open_failure(members.error()));
         if (!members->empty()) {
           std::string names;
-          for (const std::string& member : *members)
-            names += sdk::text(names.empty() ? "" : ", ", member);
+          for (const Host& member : *members)
+            names += sdk::text(names.empty() ? "" : ", ", member.address);
           return refuse(
               {MUSTER_UNAVAILABLE,
                sdk::text("hosts are using the topic ", topic_.name(), " (", names,
@@ -155,7 +177,39 @@ void Space::tick() {
   shards_.tick();
   publish();
   topic_.refresh();  // also shows whether any broker responds
+  if (const std::string why = why_cut_off(); !why.empty() && setup_.sharing && setup_.log.leases) {
+    setup_.sharing->events.cut_off(why);
+  }
+  if (!topic_.exists()) return create_topic_again();
   if (++ticks_ % ticks_per_settings_check == 0) check_settings();
+}
+
+void Space::topic_deleted(const std::string& why) {
+  if (!membership_) return refuse({MUSTER_CORRUPT, why});
+  if (ended_) return;
+  host_.error(why, "; this host will write its shards again from its memory, so do not stop it");
+  shards_.retake_all(why);
+}
+
+// A topic that someone else has made with unsafe settings is used, and the next check reports it.
+void Space::create_topic_again() {
+  if (std::exchange(is_creating_, true)) return;
+  topic_.prepare(setup_.shards, [this](const client::Result<void>& result) {
+    is_creating_ = false;
+    if (result || result.error().cause == client::Cause::unreachable) return;
+    if (!creation_log_.allows(host_.monotonic_us() / 1000)) return;
+    host_.error("cannot use the topic ", topic_.name(), " again: ", result.error().what,
+                "; correct that or delete the topic, and do not stop the hosts");
+  });
+}
+
+// A table that has deposed this host elsewhere is stale, and sends its clients nowhere.
+std::string Space::why_cut_off() const {
+  const bool is_stale =
+      is_deposed_ && membership_ && Partition::Clock::now() - confirmed_at_ > setup_.log.lease;
+  if (!topic_.outage().empty() || !is_stale) return topic_.outage();
+  return "other hosts have taken this host's shards, and it cannot reach the hosts' group " +
+         topic_.name();
 }
 
 // The host goes on serving, since stopping would not keep Kafka from applying the setting.
@@ -166,8 +220,9 @@ void Space::check_settings() {
     const std::string unsafe = safe ? "" : safe.error().what;
     if (std::exchange(unsafe_, unsafe) == unsafe) return;
     shards_.metrics().unsafe_topic.set(safe ? 0 : 1);
-    safe ? host_.info("the settings of the topic ", topic_.name(), " are safe again")
-         : host_.error(unsafe);
+    if (!safe) return host_.error(unsafe);
+    host_.info("the settings of the topic ", topic_.name(), " are safe again");
+    shards_.repair_all("the topic has had unsafe settings");
   });
 }
 
@@ -199,7 +254,7 @@ void Space::refuse(const sdk::Failure& why) {
   trouble_ = why.what();
   publish();
   for (std::uint32_t shard = 0; shard < setup_.shards; ++shard) {
-    if (shards_.owns(shard)) setup_.events.lost({setup_.space, shard});
+    if (shards_.serves(shard)) setup_.events.lost({setup_.space, shard});
   }
   shards_.close();
   if (opened_) return report_open(why);
@@ -225,7 +280,7 @@ void Space::report_trouble(const std::string& why) {
 // A load balancer drops all clients of a host that is not ready, so one shard or one broker is no
 // reason. Nor is a hosts' group without a coordinator, since owners keep serving.
 void Space::publish() {
-  std::string reason = ended_ ? trouble_ : topic_.outage();
+  std::string reason = ended_ ? trouble_ : why_cut_off();
   if (!ended_ && setup_.sharing && !has_table_) {
     reason = sdk::text("this host has not joined the hosts' group ", topic_.name(),
                        trouble_.empty() ? "" : ": ", trouble_);

@@ -1,9 +1,10 @@
 // One open space: its topic, its shards, and who is to own them.
 //
 // A space first prepares its topic. A shared space then joins the hosts' group and follows its
-// tables. It keeps trying while the upstream is down, and reports a fault that only an operator can
-// cure through `refused`. An unshared space checks that the group is empty and takes every shard,
-// once: a later claim means that hosts have started, and it must not depose them.
+// tables. It keeps trying while the upstream is down, creates the topic again if that is deleted,
+// and reports a fault that only an operator can cure through `refused`. An unshared space checks
+// that the group is empty and takes every shard, once: a later claim means that hosts have started,
+// and it must not depose them.
 //
 // Only the store's thread may use it, except where a function says otherwise. It must outlive that
 // thread.
@@ -24,6 +25,14 @@ struct Sharing {
   Host own;
   sdk::SharingEvents events;
 };
+
+inline sdk::Peer to_peer(const Host& host) {
+  return {host.id,
+          host.address,
+          host.requirements,
+          {host.details.begin(), host.details.end()},
+          host.flags};
+}
 
 struct SpaceSetup {
   std::string space;
@@ -64,6 +73,10 @@ class Space {
   void take_all();
   void tick();
   void check_settings();
+  void topic_deleted(const std::string& why);
+  void create_topic_again();
+  [[nodiscard]] std::string why_cut_off() const;
+  [[nodiscard]] OwnedShards::Hooks shard_hooks();
   void report_open(std::optional<sdk::Failure> failure);
   void refuse(const sdk::Failure& why);
   void report_trouble(const std::string& why);
@@ -80,6 +93,11 @@ class Space {
   Partition::Clock::time_point started_at_;
   bool ended_ = false;
   bool has_table_ = false;
+  Partition::Clock::time_point table_at_;
+  Partition::Clock::time_point confirmed_at_;
+  bool is_deposed_ = false;   // in some shard, since the group last confirmed the table
+  bool is_creating_ = false;  // the topic, after its deletion
+  base::LogThrottle creation_log_{1, 30'000};
   std::uint64_t ticks_ = 0;
   std::string trouble_;  // why the topic or the hosts' group cannot be used now
   base::LogThrottle trouble_log_{1, 30'000};

@@ -59,6 +59,14 @@ struct StoreMetrics {
         written_bytes(host.counter("muster_kafka_store_written_bytes_total",
                                    "Bytes written to the state topic")),
         trims(host.counter("muster_kafka_store_trims_total", "Finished trims of a shard's log")),
+        repairs(host.counter("muster_kafka_store_repairs_total",
+                             "Times that a shard was written again, because its log was harmed")),
+        abandoned_repairs(host.counter("muster_kafka_store_repairs_abandoned_total",
+                                       "Shards that moved before their harmed log was repaired")),
+        expired_leases(host.counter("muster_kafka_store_leases_expired_total",
+                                    "Times that a shard was closed, because its lease had ended")),
+        repairing(host.gauge("muster_kafka_store_shards_at_risk",
+                             "Shards whose state is only in this host's memory")),
         state_bytes(host.gauge("muster_kafka_store_state_bytes",
                                "Live keys and values in this host's shards")),
         log_bytes(host.gauge("muster_kafka_store_log_bytes",
@@ -73,8 +81,8 @@ struct StoreMetrics {
   }
 
   Durations commits, takes;
-  sdk::Metric written_bytes, trims;
-  Level state_bytes, log_bytes, unsafe_topic;
+  sdk::Metric written_bytes, trims, repairs, abandoned_repairs, expired_leases;
+  Level repairing, state_bytes, log_bytes, unsafe_topic;
   std::array<sdk::Metric, static_cast<std::size_t>(LossCause::internal) + 1> losses;  // by cause
 };
 

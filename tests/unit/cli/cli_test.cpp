@@ -171,11 +171,9 @@ TEST_F(Cli, EveryCommandThatReadsAConfigurationTakesItWithTheSameFlags) {
   EXPECT_THAT(err(), Not(HasSubstr("hunter2")));
 }
 
-TEST_F(Cli, ReloadAcceptsAServerButDoesNotOfferIt) {
+TEST_F(Cli, ReloadTakesAServerOrADataDirectory) {
   EXPECT_EQ(run({"reload", "--help"}), 0);
-  EXPECT_THAT(out(), AllOf(HasSubstr("--data-dir"), Not(HasSubstr("--server"))));
-  EXPECT_EQ(run({"--complete", "reload", "--s"}), 0);
-  EXPECT_THAT(out(), IsEmpty());
+  EXPECT_THAT(out(), AllOf(HasSubstr("--data-dir"), HasSubstr("--server requires this")));
   EXPECT_EQ(run({"reload", "--server", "9092"}), 2);
   EXPECT_THAT(err(), StartsWith("--server must be HOST:PORT"));
   EXPECT_EQ(run({"reload", "--server", "127.0.0.1:1", "--data-dir", "d"}), 2);

@@ -75,6 +75,42 @@ TEST_F(Forwarding, OnlyTheOwnerServesARequest) {
   EXPECT_EQ(ask(1, "close 77"), "(close)");
 }
 
+TEST_F(Forwarding, AnOwnerServesOnlyUnderItsLease) {
+  y.space->shard(1).leased(clock.now_ms + 1000, 0);
+  EXPECT_EQ(ask(1, "respond ok"), "ok");
+  advance(1000);
+  EXPECT_THAT(ask(1, "respond ok"), HasSubstr("15"));
+  y.space->shard(1).leased(clock.now_ms + 1000, 0);
+  EXPECT_EQ(ask(1, "respond ok"), "ok");
+}
+
+TEST_F(Forwarding, AMembersTimeoutStartsWhenEarlierLeasesHaveEnded) {
+  host::Shard& shard = y.space->shard(1);
+  shard.leased(clock.now_ms + 60'000, clock.now_ms + 12'000);
+  ASSERT_EQ(ask(1, "note on_timer note %1 fired\ntimer delay 3000\ntimer session 6000\nrespond ok"),
+            "ok");
+  const auto state_after = [&](std::int64_t ms) {
+    advance(ms);
+    shard.wake();
+    return state_of_y();
+  };
+  EXPECT_THAT(state_after(3000), HasSubstr("delay=fired"));
+  EXPECT_THAT(state_after(14'950), ::testing::Not(HasSubstr("session=fired")));
+  EXPECT_THAT(state_after(50), HasSubstr("session=fired"));
+}
+
+TEST_F(Forwarding, ADamagedShardIsReportedAndLeavesItsOwnerReady) {
+  y.space->shard(1).lost();
+  EXPECT_THAT(y.router->not_ready(), HasSubstr("not loaded"));
+  y.space->shard(1).set_damaged(true);
+  advance(600);
+  EXPECT_EQ(y.router->not_ready(), "");
+  EXPECT_EQ(x.router->status().spaces.at(0).shards.at(1).state, host::ShardState::damaged);
+  x.space->shard(0).lost();
+  advance(600);
+  EXPECT_THAT(y.router->not_ready(), HasSubstr("not loaded"));
+}
+
 TEST_F(Forwarding, FanOutsAndHostCallsAreForwarded) {
   EXPECT_EQ(response(x.send_body("every respond ok", 1, LinkedHost::group_api)), "ok+ok");
   host::InternalCall call;

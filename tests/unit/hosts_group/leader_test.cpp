@@ -84,17 +84,13 @@ struct Deployment {
     ++generation;
     LeaderDecision decision = decide_generation(members);
     refusals = std::move(decision.refusals);
-    const Table& table = decision.admitted.table;
-    for (const std::string& id : decision.admitted.member_ids) {
-      members.at(id)->standing = Standing::current;
-      members.at(id)->generation = generation;
-      members.at(id)->owned.clear();
-    }
+    Table& table = decision.admitted.table;
+    table.generation = generation;
+    for (const std::string& id : decision.admitted.member_ids) adopt_table(*members.at(id), table);
     Owners owners;
+    owners.reserve(table.owners.size());
     for (const std::int32_t owner : table.owners) {
-      const std::string& id = table.hosts.at(static_cast<std::size_t>(owner)).id;
-      members.at(id)->owned.push_back(static_cast<std::uint32_t>(owners.size()));
-      owners.push_back(id);
+      owners.push_back(owner < 0 ? "" : table.hosts.at(static_cast<std::size_t>(owner)).id);
     }
     return owners;
   }
@@ -182,6 +178,48 @@ TEST(HostsLeader, AHostThatReturnsTakesOnlyItsShareAndPrefersItsEarlierShards) {
   paused.generation = 99;  // from before the group started again
   hosts.members["a"] = paused;
   EXPECT_EQ(hosts.rebalance(), first);
+}
+
+constexpr std::uint32_t unlinked = MUSTER_PEER_LEAVING | MUSTER_PEER_UNLINKED;
+
+TEST(HostsLeader, AHostWithoutLinksGetsNoShardUnlessItIsAlone) {
+  Deployment hosts;
+  for (const char* const id : {"a", "b"}) hosts.add(id).host.flags = unlinked;
+  EXPECT_EQ(hosts.rebalance(), Owners(10, ""));
+  hosts.members.erase("b");
+  EXPECT_EQ(hosts.rebalance(), Owners(10, "a"));
+  hosts.add("c").host.flags = unlinked;
+  for (const std::uint32_t flags : {unlinked, 0U, MUSTER_PEER_LEAVING}) {
+    hosts.members["a"]->host.flags = flags;
+    EXPECT_EQ(hosts.rebalance(), Owners(10, "a")) << flags;
+  }
+  hosts.members["c"]->host.flags = 0;
+  EXPECT_EQ(hosts.rebalance(), Owners(10, "c"));
+}
+
+TEST(HostsLeader, ARollingRestartMovesEachShardAwayAndBack) {
+  for (const auto& [count, shards] : {std::pair{2, 2U}, {3, 12U}, {3, 50U}, {5, 50U}, {7, 50U}}) {
+    SCOPED_TRACE(::testing::Message() << count << " hosts, " << shards << " shards");
+    Deployment hosts{.shards = shards};
+    for (int host = 0; host < count; ++host) hosts.add("old" + std::to_string(host));
+    Owners owners = hosts.rebalance();
+    std::vector<int> moves(shards);
+    const auto rebalance = [&] {
+      const Owners before = std::exchange(owners, hosts.rebalance());
+      for (std::size_t shard = 0; shard < shards; ++shard)
+        moves[shard] += before[shard] != owners[shard] ? 1 : 0;
+    };
+    for (int host = 0; host < count; ++host) {
+      hosts.members.erase("old" + std::to_string(host));
+      rebalance();
+      MemberMetadata& restarted = hosts.add("new" + std::to_string(host));
+      for (const std::uint32_t flags : {unlinked, 0U}) {
+        restarted.host.flags = flags;
+        rebalance();
+      }
+    }
+    EXPECT_LE(std::ranges::max(moves), shards % static_cast<std::uint32_t>(count) == 0 ? 2 : 3);
+  }
 }
 
 TEST(HostsLeader, NewcomersWithOtherRequirementsAreRefusedHoweverManyTheyAre) {

@@ -151,10 +151,13 @@ class HostsGroup : public ::testing::Test {
   }
 
   std::vector<std::string> members() {
-    std::promise<client::Result<std::vector<std::string>>> listed;
+    std::promise<client::Result<std::vector<Host>>> listed;
     list_members(observer.cluster, observer.routes, config.group, patience,
                  [&](auto names) { listed.set_value(std::move(names)); });
-    return listed.get_future().get().value();
+    const std::vector<Host> hosts = listed.get_future().get().value();
+    std::vector<std::string> addresses;
+    std::ranges::transform(hosts, std::back_inserter(addresses), &Host::address);
+    return addresses;
   }
 
   const milliseconds short_session{std::stoi(environment("SESSION_MS"))};
@@ -221,7 +224,7 @@ TEST_F(HostsGroup, AnUnreachableHostIsReplacedWithoutASessionTimeoutOrAHeartbeat
   EXPECT_EQ(std::ranges::count(agree({&a, &b}), "a"), 3);
 }
 
-TEST_F(HostsGroup, AHostThatWasRemovedDropsItsTableAndReturns) {
+TEST_F(HostsGroup, AHostThatWasRemovedKeepsItsTableUntilItHasReturned) {
   Process& a = start("a");
   Process& b = start("b");
   const Owners before = agree({&a, &b});
@@ -232,9 +235,35 @@ TEST_F(HostsGroup, AHostThatWasRemovedDropsItsTableAndReturns) {
   EXPECT_EQ(agree({&a}), Owners(6, "a"));
   resume.set_value();
   EXPECT_EQ(agree({&a, &b}), before);
-  const Table dropped = b.told().tables.at(tables);
-  EXPECT_EQ(owners_of(dropped), Owners(6, ""));
-  EXPECT_EQ(dropped.hosts.at(0).id, "b");
+  const std::vector<Table> all = b.told().tables;
+  for (const Table& table : std::span(all).subspan(tables)) EXPECT_EQ(owners_of(table), before);
+}
+
+TEST_F(HostsGroup, AfterAnOutageTheFirstHostWaitsOneSessionForTheOthers) {
+  config.session_timeout = 2 * short_session;
+  Process& a = start("a");
+  Process& b = start("b");
+  const Owners before = agree({&a, &b});
+  const auto cut_off_both = [&] {
+    for (Process* const each : {&a, &b}) {
+      ASSERT_TRUE(eventually([&] {
+        each->cut_off(true);
+        return !each->told().trouble.empty();
+      }));
+    }
+    ASSERT_TRUE(eventually([&] { return members().empty(); }));
+  };
+  cut_off_both();
+  const std::size_t tables = a.told().tables.size();
+  a.cut_off(false);
+  ASSERT_TRUE(eventually([&] { return a.told().trouble.empty(); }));
+  b.cut_off(false);
+  ASSERT_TRUE(eventually([&] { return a.told().tables.size() > tables; }));
+  EXPECT_EQ(owners_of(a.told().tables.at(tables)), before);
+
+  cut_off_both();
+  a.cut_off(false);
+  EXPECT_EQ(agree({&a}), Owners(6, "a"));
 }
 
 TEST_F(HostsGroup, TablesLastThroughAnOutageAndAreConfirmedOnlyAfterIt) {

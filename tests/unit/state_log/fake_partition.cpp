@@ -33,6 +33,12 @@ void Kafka::delete_records(std::int64_t below) {
   batches.erase(batches.begin(), batches.lower_bound(start));
 }
 
+void Kafka::truncate(std::int64_t new_end) {
+  batches.erase(batches.lower_bound(new_end), batches.end());
+  end = new_end;
+  start = std::min(start, end);
+}
+
 void Kafka::after(Milliseconds delay, std::move_only_function<void()> task) {
   tasks.emplace(now + delay, std::move(task));
 }

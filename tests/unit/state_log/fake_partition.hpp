@@ -14,6 +14,8 @@ struct Kafka {
   // Like Kafka, it returns the first batch whole and may cut the last one off.
   [[nodiscard]] std::expected<protocol::Buffer, PartitionError> fetch(std::int64_t offset) const;
   void delete_records(std::int64_t below);
+  // As after an unclean leader election. With 0, as if the topic had been created again.
+  void truncate(std::int64_t new_end);
 
   void after(Milliseconds delay, std::move_only_function<void()> task);
   void run_for(Milliseconds duration);
@@ -21,6 +23,7 @@ struct Kafka {
   std::map<std::int64_t, protocol::Buffer> batches;  // by last offset
   std::int64_t start = 0;
   std::int64_t end = 0;
+  int claimants = 0;  // lets tests give each claim a text of its own
   std::size_t fetch_bytes = 1 << 20;
   std::uint64_t max_message_bytes = max_record_batch_bytes;
   Partition::Clock::time_point now{};

@@ -2,6 +2,8 @@
 // target, reconciliation. [shard]
 #include "membership/heartbeat.hpp"
 
+#include <muster/sdk/restore.hpp>
+
 #include <common/classic_records.hpp>
 
 #include "expressions/regex.hpp"
@@ -90,6 +92,11 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
 }
 
 std::optional<Refusal> Heartbeat::check_owner(const Group* known) const {
+  if (known == nullptr && message_.member_epoch > join_epoch &&
+      sdk::was_restored(context_.host, context_.shard)) {
+    return Refusal{Error::unknown_member_id,
+                   sdk::text("Group ", message_.group_id, " was restored from a backup.")};
+  }
   if (!request_.owner().empty()) return not_a_consumer_group(message_.group_id);
   if (known != nullptr || message_.member_epoch == join_epoch) return std::nullopt;
   const bool leaves = message_.member_epoch < 0;

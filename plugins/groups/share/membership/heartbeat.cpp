@@ -2,6 +2,8 @@
 // state of partitions. [shard]
 #include "membership/heartbeat.hpp"
 
+#include <muster/sdk/restore.hpp>
+
 #include <common/scheduler.hpp>
 #include <muster/sdk/text.hpp>
 
@@ -54,10 +56,17 @@ std::expected<const Group*, Refusal> Heartbeat::find_group() const {
   const auto not_found = [](std::string message) {
     return std::unexpected(Refusal{Error::group_id_not_found, std::move(message)});
   };
+  const Group* known = context_.state.find(message_.group_id);
+  if (known == nullptr && message_.member_epoch > join_epoch &&
+      sdk::was_restored(context_.host, context_.shard)) {
+    return std::unexpected(
+        Refusal{Error::unknown_member_id,
+                sdk::text("Group ", message_.group_id, " was restored from a backup.")});
+  }
   if (!request_.owner().empty()) {
     return not_found(sdk::text("Group ", message_.group_id, " is not a share group."));
   }
-  if (const Group* known = context_.state.find(message_.group_id)) return known;
+  if (known != nullptr) return known;
   if (message_.member_epoch == join_epoch) return &context_.state.not_yet();
   return not_found(sdk::text(message_.member_epoch == leave_epoch ? "Group " : "Share group ",
                              message_.group_id, " not found."));

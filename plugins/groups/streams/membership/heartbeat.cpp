@@ -2,6 +2,8 @@
 // reconciliation. [shard]
 #include "membership/heartbeat.hpp"
 
+#include <muster/sdk/restore.hpp>
+
 #include "classic/upgrade.hpp"
 #include "membership/check_member.hpp"
 #include "membership/leave.hpp"
@@ -55,6 +57,11 @@ std::optional<Refusal> Heartbeat::refuse_or_decide(sdk::Decision& decision) cons
 
 std::expected<Heartbeat::Basis, Refusal> Heartbeat::find_basis() const {
   if (const Group* known = context_.state.find(message_.group_id)) return Basis{known, {}, {}};
+  if (message_.member_epoch > join_epoch && sdk::was_restored(context_.host, context_.shard)) {
+    return std::unexpected(
+        Refusal{Error::unknown_member_id,
+                sdk::text("Group ", message_.group_id, " was restored from a backup.")});
+  }
   if (request_.owner().empty()) {
     if (joins()) return Basis{&context_.state.not_yet(), {}, {}};
     const std::string_view what = message_.member_epoch < join_epoch ? "Group " : "Streams group ";

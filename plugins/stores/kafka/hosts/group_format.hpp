@@ -29,7 +29,7 @@ struct MemberMetadata {
   // Counts the assignments that the host has received. A coordinator starts a rebalance for a
   // member that joins again only if its metadata has changed.
   std::uint32_t assignments = 0;
-  // The host's last table, and its shards in that table.
+  // The host's last table, and its shards in that table in the order in which it got them.
   std::uint32_t generation = 0;
   std::vector<std::uint32_t> owned{};
 

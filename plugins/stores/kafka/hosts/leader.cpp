@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <ranges>
+#include <set>
 #include <tuple>
 
 #include <muster/abi/shared_store.h>
@@ -123,21 +125,36 @@ class ShardPlacement {
     }
     std::vector<std::size_t> all(hosts_.size());
     std::iota(all.begin(), all.end(), 0);
-    for (std::size_t shard = 0; shard < owners_.size(); ++shard) {
-      if (!spare(shard)) continue;
-      move(shard, std::ranges::max(all, {}, [&](std::size_t host) { return room(host); }));
+    const auto place = [&](std::size_t shard) {
+      if (!spare(shard)) return;
+      const std::size_t host = std::ranges::max(all, {}, [&](std::size_t at) { return room(at); });
+      if (room(host) > 0) move(shard, host);
+    };
+    for (const std::size_t host : all) {
+      for (const std::uint32_t shard : metadata(host).owned | std::views::reverse) place(shard);
     }
+    for (std::size_t shard = 0; shard < owners_.size(); ++shard) place(shard);
     return std::move(owners_);
   }
 
  private:
-  void set_quotas() {
-    const auto leaving = [&](std::size_t host) {
-      return (metadata(host).host.flags & MUSTER_PEER_LEAVING) != 0;
+  // The hosts that serve, or else those that are leaving. If no host has its links yet, the shards
+  // stay where they are, and only a host that is alone gets new ones.
+  [[nodiscard]] std::vector<std::size_t> choose_takers() const {
+    const auto rank = [&](std::size_t host) {
+      const std::uint32_t flags = metadata(host).host.flags;
+      if ((flags & MUSTER_PEER_UNLINKED) == 0) return (flags & MUSTER_PEER_LEAVING) == 0 ? 3 : 2;
+      return counts_[host] > 0 || hosts_.size() == 1 ? 1 : 0;
     };
     std::vector<std::size_t> takers(hosts_.size());
     std::iota(takers.begin(), takers.end(), 0);
-    if (!std::ranges::all_of(takers, leaving)) std::erase_if(takers, leaving);
+    const int best = std::max(1, rank(std::ranges::max(takers, {}, rank)));
+    std::erase_if(takers, [&](std::size_t host) { return rank(host) < best; });
+    return takers;
+  }
+
+  void set_quotas() {
+    std::vector<std::size_t> takers = choose_takers();
     // The remainder goes to the hosts that would otherwise have to give up a shard.
     std::ranges::stable_sort(takers, std::greater{}, [&](std::size_t host) {
       return std::pair(counts_[host], metadata(host).owned.size());
@@ -196,6 +213,17 @@ LeaderDecision decide_generation(
   }
   decision.admitted.table.owners = ShardPlacement(admitted).balance();
   return decision;
+}
+
+void adopt_table(MemberMetadata& member, const Table& table) {
+  member.standing = Standing::current;
+  member.generation = static_cast<std::uint32_t>(table.generation);
+  const auto own = std::ranges::find(table.hosts, member.host.id, &Host::id) - table.hosts.begin();
+  std::erase_if(member.owned, [&](std::uint32_t shard) { return table.owners[shard] != own; });
+  const std::set<std::uint32_t> kept(member.owned.begin(), member.owned.end());
+  for (std::uint32_t shard = 0; shard < table.owners.size(); ++shard) {
+    if (table.owners[shard] == own && !kept.contains(shard)) member.owned.push_back(shard);
+  }
 }
 
 }  // namespace muster::kafka_store

@@ -30,13 +30,14 @@ void list_members(client::Cluster& cluster, client::Routes& routes, std::string 
                                           ? protocol::Error{response->groups[0].error_code}
                                           : protocol::Error::unknown_server_error;
         if (error == protocol::Error::none) {
-          std::vector<std::string> names;
+          std::vector<Host> hosts;
           for (const auto& member : response->groups[0].members) {
             const auto metadata = decode_metadata(member.member_metadata);
-            names.emplace_back(metadata ? metadata->host.address : member.client_host);
+            hosts.push_back(metadata ? metadata->host
+                                     : Host{.address = std::string(member.client_host)});
           }
-          std::ranges::sort(names);
-          return done(std::move(names));
+          std::ranges::sort(hosts, {}, &Host::address);
+          return done(std::move(hosts));
         }
         if (coordinator_is_elsewhere(error)) routes.coordinator_moved(*id);
         const auto left = std::chrono::floor<std::chrono::milliseconds>(

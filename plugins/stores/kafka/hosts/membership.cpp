@@ -88,7 +88,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
   void unreachable(const std::string& id) {
     const auto peer = peers_.extract(id);
     if (!peer) return;
-    remove(peer.mapped(), "another host cannot reach it",
+    remove(peer.mapped().member_id, "another host cannot reach it",
            [this, assignments = own_.assignments](bool gone) {
              if (gone && stable_ && assignments == own_.assignments) join();
            });
@@ -119,6 +119,11 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
 
  private:
   using Step = void (Member::*)();
+  using Clock = std::chrono::steady_clock;
+  struct OtherHost {
+    std::string member_id;
+    bool has_shards = false;
+  };
 
   template <class Response>
   static bool is(const Response& response, protocol::Error error) {
@@ -196,14 +201,15 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
     }
     client::ClusterCall call = member_call(std::move(request), 0, 5, storage);
     wait_for_rebalance(call);
-    send<protocol::SyncGroupResponse>(
-        std::move(call), [this, asked = unconfirmed_.size()](const auto& synced) {
-          if (!failed(synced, &Member::join) && adopt(synced->assignment)) confirmed(asked);
-        });
+    send<protocol::SyncGroupResponse>(std::move(call), [this, asked = unconfirmed_.size(),
+                                                        sent = Clock::now()](const auto& synced) {
+      if (!failed(synced, &Member::join) && accept(synced->assignment)) confirmed(asked, sent);
+    });
   }
 
   // Returns whether the assignment is a table.
-  bool adopt(protocol::Bytes bytes) {
+  bool accept(protocol::Bytes bytes) {
+    pending_.reset();
     ++own_.assignments;
     std::optional<MemberAssignment> assignment = decode_assignment(bytes);
     if (assignment && !assignment->refusal.empty()) {
@@ -226,40 +232,56 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
       return false;
     }
 
-    Table& table = assignment->table;
     conflicts_with_.reset();
     own_.standing = Standing::current;
-    table.generation = own_.generation = static_cast<std::uint32_t>(generation_);
-    own_.owned.clear();
-    peers_.clear();
-    for (std::size_t index = 0; index < table.hosts.size(); ++index) {
-      if (table.hosts[index].id != own_.host.id) {
-        peers_[table.hosts[index].id] = assignment->member_ids[index];
-        continue;
-      }
-      for (std::uint32_t shard = 0; shard < config_.shards; ++shard) {
-        if (std::cmp_equal(table.owners[shard], index)) own_.owned.push_back(shard);
-      }
-    }
+    assignment->table.generation = static_cast<std::uint32_t>(generation_);
+    pending_ = std::move(assignment);
     stable_ = true;
     changed_ ? join() : later(config_.heartbeat_interval, &Member::heartbeat);
-    events_.assigned(table);
     return true;
+  }
+
+  // A coordinator that has been away ends sessions for a fault of its own. The hosts that it has
+  // removed get another session to return, before their shards are taken.
+  [[nodiscard]] bool awaits_removed_hosts(const Table& table) const {
+    return failed_at_ && Clock::now() < *failed_at_ + config_.session_timeout &&
+           std::ranges::any_of(
+               peers_,
+               [&](const auto& peer) {
+                 return peer.second.has_shards &&
+                        std::ranges::count(table.hosts, peer.first, &Host::id) == 0;
+               });
+  }
+
+  void adopt(const MemberAssignment& assignment) {
+    const Table& table = assignment.table;
+    adopt_table(own_, table);
+    peers_.clear();
+    for (std::size_t index = 0; index < table.hosts.size(); ++index) {
+      if (table.hosts[index].id == own_.host.id) continue;
+      peers_[table.hosts[index].id] = {
+          assignment.member_ids[index],
+          std::ranges::count(table.owners, static_cast<std::int32_t>(index)) != 0};
+    }
+    events_.assigned(table);
   }
 
   void heartbeat() {
     send<protocol::HeartbeatResponse>(
         member_call(protocol::HeartbeatRequest{.generation_id = generation_}, 0, 4),
-        [this, asked = unconfirmed_.size()](const auto& response) {
+        [this, asked = unconfirmed_.size(), sent = Clock::now()](const auto& response) {
           if (failed(response, &Member::heartbeat)) return;
           later(config_.heartbeat_interval, &Member::heartbeat);
-          confirmed(asked);
+          confirmed(asked, sent);
         });
   }
 
   // `asked` callbacks were waiting when the request was sent.
-  void confirmed(std::size_t asked) {
+  void confirmed(std::size_t asked, Clock::time_point sent) {
     report("");
+    if (pending_ && awaits_removed_hosts(pending_->table)) return;
+    if (const auto assignment = std::exchange(pending_, std::nullopt)) adopt(*assignment);
+    if (events_.confirmed && !stopped_) events_.confirmed(sent);
     for (; asked > 0 && !stopped_; --asked) {
       client::Cluster::Task done = std::move(unconfirmed_.front());
       unconfirmed_.pop_front();
@@ -282,7 +304,10 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
       member_id_.clear();
       later({}, &Member::join);
       stable_ = false;
-      drop_table();
+      if (own_.standing == Standing::current) {
+        own_.standing = Standing::former;
+        if (events_.removed) events_.removed();
+      }
     } else if (error == rebalance_in_progress || error == illegal_generation) {
       join();
     } else {
@@ -298,6 +323,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
     if (lasting && own_.standing == Standing::newcomer) {
       return refuse("cannot join the group '" + config_.group + "' on the upstream: " + why);
     }
+    failed_at_ = Clock::now();
     later(lasting ? group_fault_pause : group_retry_pause, retry);
     report(why);
   }
@@ -309,7 +335,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
   }
 
   void drop_table() {
-    if (stopped_ || own_.standing != Standing::current) return;
+    if (stopped_ || own_.standing == Standing::newcomer) return;
     own_.standing = Standing::former;
     peers_.clear();
     events_.assigned({0, {own_.host}, std::vector<std::int32_t>(config_.shards, MUSTER_NO_OWNER)});
@@ -350,9 +376,11 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
   bool changed_ = false;    // `update` was called since the last join
   bool asking_for_id_ = false;
   bool stopped_ = false;
-  client::Cluster::Task after_id_;             // of a `leave` that waits for the member id
-  std::map<std::string, std::string> peers_;   // the other hosts' member ids, by host id
-  std::optional<std::string> conflicts_with_;  // of the last assignment, if that was a refusal
+  client::Cluster::Task after_id_;              // of a `leave` that waits for the member id
+  std::map<std::string, OtherHost> peers_;      // of the table in force, by host id
+  std::optional<MemberAssignment> pending_;     // a table that is not in force yet
+  std::optional<Clock::time_point> failed_at_;  // when the coordinator was last found away
+  std::optional<std::string> conflicts_with_;   // of the last assignment, if that was a refusal
   std::deque<client::Cluster::Task> unconfirmed_;
   std::string trouble_;
 };

@@ -2,8 +2,8 @@
 //
 // The member joins, syncs, and then sends heartbeats until the group rebalances. Whichever member
 // leads a generation admits the hosts and assigns the shards, and every admitted host receives the
-// whole table. A table stays in force during a rebalance and while the group has no coordinator.
-// It ends when the next one arrives, or when the coordinator says that this host is not a member.
+// whole table. A table stays in force until the next one, also if the group has no coordinator
+// or has removed this host, since the log fences an owner that has missed a change.
 #pragma once
 
 #include <chrono>
@@ -25,16 +25,21 @@ struct MembershipConfig {
   std::chrono::milliseconds heartbeat_interval{250};
 };
 
-// All three are required. They run on the cluster's thread, and never inside a call of Membership.
+// The first three are required. They run on the cluster's thread, and never inside a call of
+// Membership.
 struct MembershipEvents {
-  // Replaces the table, which always lists this host. A host that finds that it was removed from
-  // the group gets a table of generation 0 without owners, and joins again.
+  // Replaces the table, which always lists this host. A host that the leader no longer admits gets
+  // a table of generation 0 without owners, and joins again.
   std::function<void(const Table&)> assigned;
   // This host cannot take part, and has left the group. No event follows.
   std::function<void(const std::string& why)> refused;
   // For the log: why the group cannot be reached, once for each cause. An empty text reports that
   // it can be reached again.
   std::function<void(const std::string& why)> trouble;
+  // The table of the latest `assigned` was the group's current one at this time.
+  std::function<void(std::chrono::steady_clock::time_point)> confirmed{};
+  // The coordinator has removed this host, which joins again.
+  std::function<void()> removed{};
 };
 
 // Construct, use and destroy it on the cluster's thread; it may also be destroyed after the cluster
@@ -64,9 +69,10 @@ class Membership {
   std::shared_ptr<Member> member_;
 };
 
-// Calls `done` on the cluster's thread with a name for each member of `group`: its peer address if
-// the coordinator tells it, or else the address that it connects from. Any thread may call this.
-using MembersListed = std::move_only_function<void(client::Result<std::vector<std::string>>)>;
+// Calls `done` on the cluster's thread with the members of `group`, ordered by address. If the
+// coordinator does not tell a member's metadata, it has no id, and the address that it connects
+// from. Any thread may call this.
+using MembersListed = std::move_only_function<void(client::Result<std::vector<Host>>)>;
 void list_members(client::Cluster& cluster, client::Routes& routes, std::string group,
                   std::chrono::milliseconds timeout, MembersListed done);
 

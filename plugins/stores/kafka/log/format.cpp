@@ -122,18 +122,28 @@ bool apply_runs(protocol::Bytes runs, StateMap& map) {
 }
 
 std::expected<std::int64_t, Loss> visit_batches(protocol::Bytes fetched, std::int64_t from,
-                                                std::int64_t until, const LogVisitor& visit) {
+                                                std::int64_t until, const LogVisitor& visit,
+                                                const DamageVisitor& skipped) {
   while (from < until) {
     const auto batch = protocol::RecordBatchView::first(fetched);
     if (!batch && batch.error() == protocol::BatchFault::truncated) break;
     if (!batch) return unreadable_batch(from, batch.error());
-    if (const auto valid = batch->validate(); !valid) return unreadable_batch(from, valid.error());
     fetched = fetched.subspan(batch->size());
+    if (const auto valid = batch->validate(); !valid) {
+      auto damage = unreadable_batch(from, valid.error());
+      if (!skipped) return damage;
+      skipped(damage.error());
+      ++from;  // the header's count of offsets cannot be trusted
+      continue;
+    }
     if (batch->next_offset() <= from) continue;
     if (batch->base_offset() > from) {
-      return std::unexpected(
-          Loss{LossCause::corrupt, sdk::text("offsets ", from, " to ", batch->base_offset() - 1,
-                                             " are missing; the topic must never be compacted")});
+      const Loss gap{LossCause::corrupt,
+                     sdk::text("offsets ", from, " to ", batch->base_offset() - 1,
+                               " are missing; the topic must never be compacted")};
+      if (!skipped) return std::unexpected(gap);
+      skipped(gap);
+      if (batch->base_offset() >= until) return until;
     }
     const auto record = parse_state_record(*batch);
     if (!record) return std::unexpected(record.error());

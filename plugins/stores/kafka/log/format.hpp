@@ -44,10 +44,13 @@ struct LogRecord {
 };
 
 using LogVisitor = std::function<std::expected<void, Loss>(const LogRecord&)>;
+using DamageVisitor = std::function<void(const Loss&)>;
 
 // Visits the whole batches of a Fetch response that hold the offsets from `from` to below `until`,
-// and returns the first offset that is still unread. It stops at the visitor's first error.
+// and returns the first offset that is still unread. It stops at the visitor's first error. A gap
+// or a wrong checksum is an error too, unless there is a `skipped` to report it to.
 std::expected<std::int64_t, Loss> visit_batches(protocol::Bytes fetched, std::int64_t from,
-                                                std::int64_t until, const LogVisitor& visit);
+                                                std::int64_t until, const LogVisitor& visit,
+                                                const DamageVisitor& skipped = {});
 
 }  // namespace muster::kafka_store

@@ -70,7 +70,7 @@ void LogTask::scan(Scan range) {
 
 void LogTask::continue_scan(Scan range, std::expected<protocol::Bytes, PartitionError> fetched) {
   if (fetched) {
-    const auto next = visit_batches(*fetched, range.from, range.until, range.visit);
+    const auto next = visit_batches(*fetched, range.from, range.until, range.visit, range.skipped);
     if (!next) return fail(next.error());
     if (std::exchange(range.from, *next) < *next) return scan(std::move(range));
     // A new leader's high watermark may be behind for a moment.
@@ -88,17 +88,22 @@ void LogTask::continue_scan(Scan range, std::expected<protocol::Bytes, Partition
 // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 void LogTask::replay(std::int64_t start, std::int64_t until, std::function<void(Replay&)> done,
-                     std::function<void(std::int64_t)> deleted) {
+                     const std::function<void(std::int64_t)>& deleted) {
   const auto replayed = std::make_shared<Replay>(start, settings.expected_offset_rule);
   scan({.from = start,
         .until = until,
-        .visit =
-            [this, replayed](const LogRecord& record) {
-              note_progress();
-              return replayed->add(record);
+        .visit = [this, replayed](const LogRecord& record) -> std::expected<void, Loss> {
+          note_progress();
+          replayed->add(record);
+          return {};
+        },
+        .skipped = [replayed](const Loss& damage) { replayed->add_damage(damage); },
+        .done =
+            [=, this, done = std::move(done)] {
+              if (replayed->floor() <= start || !replayed->damage()) return done(*replayed);
+              replay(replayed->floor(), until, done, deleted);
             },
-        .done = [replayed, done = std::move(done)] { done(*replayed); },
-        .deleted = std::move(deleted)});
+        .deleted = deleted});
 }
 
 namespace {
@@ -107,8 +112,11 @@ namespace {
 // floor has counted, so the range then includes the write with that floor.
 class StateReader final : public LogTask {
  public:
-  StateReader(std::shared_ptr<Partition> target, LogSettings options, StateCallback done)
-      : LogTask(std::move(target), std::move(options)), done_(std::move(done)) {}
+  StateReader(std::shared_ptr<Partition> target, LogSettings options, StateCallback done,
+              std::int64_t known_write)
+      : LogTask(std::move(target), std::move(options)),
+        done_(std::move(done)),
+        known_write_(known_write) {}
 
   void start() {
     watch();
@@ -134,6 +142,10 @@ class StateReader final : public LogTask {
   void finish(Replay& replayed) {
     auto state = std::move(replayed).finish();
     if (!state) return fail(state.error());
+    if (state->last_write < known_write_) {
+      return fail(
+          {LossCause::corrupt, sdk::text("cannot read the write at offset ", known_write_)});
+    }
     end();
     std::exchange(done_, nullptr)(StateSnapshot(std::move(state->map)));
   }
@@ -143,13 +155,16 @@ class StateReader final : public LogTask {
   }
 
   StateCallback done_;
+  std::int64_t known_write_;
   int attempts_ = 0;
 };
 
 }  // namespace
 
-void read_state(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done) {
-  std::make_shared<StateReader>(std::move(partition), std::move(settings), std::move(done))
+void read_state(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done,
+                std::int64_t known_write) {
+  std::make_shared<StateReader>(std::move(partition), std::move(settings), std::move(done),
+                                known_write)
       ->start();
 }
 

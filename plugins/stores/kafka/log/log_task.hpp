@@ -50,15 +50,17 @@ class LogTask : public std::enable_shared_from_this<LogTask> {
   struct Scan {
     std::int64_t from = 0;
     std::int64_t until = 0;
-    LogVisitor visit{};  // an error fails the task
+    LogVisitor visit{};       // an error fails the task
+    DamageVisitor skipped{};  // as for `visit_batches`
     Step done{};
     std::function<void(std::int64_t start)> deleted{};  // runs instead if the log starts later
   };
   void scan(Scan range);
 
-  // Runs a scan from `start` through a Replay, and hands that to `done` unfinished.
+  // Runs a scan from `start` through a Replay, and hands that to `done` unfinished. Damage below
+  // the floor does not count.
   void replay(std::int64_t start, std::int64_t until, std::function<void(Replay&)> done,
-              std::function<void(std::int64_t start)> deleted);
+              const std::function<void(std::int64_t start)>& deleted);
 
   const std::shared_ptr<Partition> partition;
   const LogSettings settings;

@@ -1,43 +1,93 @@
 #include "log/replay.hpp"
 
+#include <utility>
+
 #include <muster/sdk/text.hpp>
 
 namespace muster::kafka_store {
 
-std::expected<void, Loss> Replay::add(const LogRecord& record) {
+void Replay::add(const LogRecord& record) {
   state_.log_bytes += record.batch_bytes;
-  if (record.kind == LogRecord::Kind::claim) last_claim_ = record.offset;
-  if (record.kind != LogRecord::Kind::write) return {};
+  if (record.kind == LogRecord::Kind::claim) {
+    last_claim_ = record.offset;
+    claimant_ = protocol::as_text(record.body);
+  }
+  if (record.kind != LogRecord::Kind::write) return;
   const WriteHeader& header = record.header;
   if (expected_offset_rule_) {
-    if (header.expected_offset != record.offset) return {};
+    if (header.expected_offset != record.offset) return;
     const bool follows = state_.last_write < 0 ? header.previous < state_.start
                                                : header.previous == state_.last_write;
     if (!follows) {
-      return std::unexpected(
-          Loss{LossCause::corrupt,
-               sdk::text("the write at offset ", record.offset, " follows one at offset ",
-                         header.previous, ", which is not the last readable write before it")});
+      add_damage({LossCause::corrupt,
+                  sdk::text("the write at offset ", record.offset, " follows one at offset ",
+                            header.previous, ", which is not the last readable write before it")});
     }
   }
-  if (header.floor > record.offset || !apply_runs(record.body, *state_.map)) {
-    return std::unexpected(Loss{LossCause::corrupt,
-                                sdk::text("the write at offset ", record.offset, " is malformed")});
+  if (header.floor <= record.offset && apply_runs(record.body, *state_.map)) {
+    if (std::exchange(state_.floor, header.floor) != header.floor)
+      state_.floors.insert(header.floor);
+  } else {
+    add_damage(
+        {LossCause::corrupt, sdk::text("the write at offset ", record.offset, " is malformed")});
   }
-  state_.floor = header.floor;
   state_.last_write = record.offset;
-  return {};
+  if (writer_ == claimant_) return;
+  writer_ = claimant_;
+  if (writer_) state_.writers.insert(*writer_);
+}
+
+void Replay::add_damage(const Loss& damage) {
+  if (!damage_) damage_ = damage;
+}
+
+std::optional<Loss> Replay::damage() const {
+  if (damage_ || !expected_offset_rule_ || state_.start <= state_.floor) return damage_;
+  return Loss{LossCause::corrupt, sdk::text("the log starts at offset ", state_.start,
+                                            ", but the state begins at offset ", state_.floor,
+                                            ": retention or a user has deleted records")};
 }
 
 std::expected<LogState, Loss> Replay::finish() && {
-  if (expected_offset_rule_ && state_.start > state_.floor) {
-    return std::unexpected(Loss{
-        LossCause::corrupt,
-        sdk::text("the log starts at offset ", state_.start, ", but the state begins at offset ",
-                  state_.floor, ": retention or a user has deleted records; import a backup ",
-                  "under a new cluster.name")});
-  }
+  if (auto found = damage()) return std::unexpected(std::move(*found));
   return std::move(state_);
+}
+
+// Offsets alone prove nothing, since Kafka uses them again after it has lost records.
+bool Replay::has_only_writes_of(const StateCopy& copy) const {
+  if (state_.last_write < 0) return true;
+  // Another owner's write needs its claim before it, so one at `next` is the copy's own.
+  if (state_.last_write > copy.next) return false;
+  if (writer_) return copy.state.writers.contains(*writer_);
+  return damage() || copy.state.floors.contains(state_.floor);
+}
+
+std::expected<Resumption, Loss> Replay::resume(const StateCopy* copy) && {
+  const std::optional<Loss> found = damage();
+  if (copy != nullptr && copy->is_backup && !found) {
+    return std::unexpected(Loss{LossCause::refused, "it is not damaged"});
+  }
+  const bool restores = copy != nullptr && (found || state_.last_write < copy->state.last_write) &&
+                        (copy->is_backup || has_only_writes_of(*copy));
+  if (!restores) {
+    if (found) return std::unexpected(*found);
+    return Resumption{std::move(state_)};
+  }
+  Resumption resumed{copy->state};
+  resumed.harm =
+      found ? found->message
+            : sdk::text("the log lacks this host's write at offset ", copy->state.last_write,
+                        ": Kafka has lost records, or the topic was created again");
+  if (!copy->is_backup && state_.start > copy->next) {
+    resumed.harm += sdk::text("; offsets ", copy->next, " to ", state_.start - 1,
+                              " were deleted unread, and any other host's changes there are lost");
+  }
+  resumed.state.start = state_.start;
+  resumed.state.log_bytes = state_.log_bytes;
+  resumed.state.floor = 0;
+  // A write that follows no write marks the log as damaged until the floor has been raised to it.
+  resumed.state.last_write = last_claim_;
+  return resumed;
 }
 
 }  // namespace muster::kafka_store

@@ -1,5 +1,8 @@
-// Rebuilds a shard's state from its log, and notices if a part of the log is missing.
+// Rebuilds a shard's state from its log, notices if a part of the log is missing, and decides
+// whether a copy in memory may take the log's place.
 #pragma once
+
+#include <set>
 
 #include "log/format.hpp"
 
@@ -12,6 +15,21 @@ struct LogState {
   std::int64_t floor = 0;        // of the last write that counted
   std::int64_t last_write = -1;  // the offset of the last write that counted
   std::uint64_t log_bytes = 0;
+  std::set<std::string> writers{};  // the claims of the owners whose writes the map includes
+  std::set<std::int64_t> floors{};  // of those writes
+};
+
+// The state that an owner had when it lost the shard, or that of a backup.
+struct StateCopy {
+  LogState state{};
+  std::int64_t next = 0;   // the offset that the owner's next write expected
+  bool is_backup = false;  // it replaces any damaged log, and no intact one
+};
+
+// The state with which a new owner goes on.
+struct Resumption {
+  LogState state;
+  std::string harm{};  // if not empty, why the state is that of the copy and must be written again
 };
 
 class Replay {
@@ -19,15 +37,27 @@ class Replay {
   Replay(std::int64_t start, bool expected_offset_rule)
       : state_{.start = start}, expected_offset_rule_(expected_offset_rule) {}
 
-  // Takes each record from the start offset on, in order.
-  std::expected<void, Loss> add(const LogRecord& record);
+  // Takes each record from the start offset on, in order. Reading goes on after damage, since the
+  // later records show who has written last.
+  void add(const LogRecord& record);
+  void add_damage(const Loss& damage);
+
   // The offset of the last claim, or -1.
   [[nodiscard]] std::int64_t last_claim() const { return last_claim_; }
+  [[nodiscard]] std::int64_t floor() const { return state_.floor; }
+  [[nodiscard]] std::optional<Loss> damage() const;
   std::expected<LogState, Loss> finish() &&;
+  // For a host whose claim is the last record. `copy` may be null.
+  std::expected<Resumption, Loss> resume(const StateCopy* copy) &&;
 
  private:
+  [[nodiscard]] bool has_only_writes_of(const StateCopy& copy) const;
+
   LogState state_;
   std::int64_t last_claim_ = -1;
+  std::optional<std::string> claimant_;  // of the last claim
+  std::optional<std::string> writer_;    // of the last claim before the last write that counted
+  std::optional<Loss> damage_;
   bool expected_offset_rule_;
 };
 

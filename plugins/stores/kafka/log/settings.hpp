@@ -20,15 +20,19 @@ constexpr std::uint64_t commit_limit(std::uint64_t write_bytes) { return write_b
 inline constexpr std::uint64_t max_commit_bytes = commit_limit(max_record_batch_bytes);
 
 struct LogSettings {
-  std::string claimant{};  // names this host in its claims, for the deposed owner's message
+  std::string claimant{};  // the text of the claim, which no other ShardLog may have used
   std::chrono::milliseconds timeout{20'000};  // without progress
   std::chrono::milliseconds retry_pause{50};  // doubles with each failure, up to ten times this
   std::uint64_t write_bytes = 1 << 20;        // queued commits share a write up to this size
   std::uint64_t trim_slack_bytes = 16 << 20;  // by which the log may exceed twice the state
   std::uint64_t trim_step_bytes = 256 << 10;  // of live entries in each write of a trim
-  // False makes every write count wherever it lies, which loses data. It exists so that tests can
-  // show that their checkers notice, and no option may set it.
-  bool expected_offset_rule = true;
+  // All hosts of a deployment rely on the same value (docs/decisions/leases.md).
+  std::chrono::milliseconds lease{12'000};
+  // Switching these off is unsafe. They exist so that tests can show that their checkers notice,
+  // and no option may set them.
+  bool expected_offset_rule = true;  // false: every write counts wherever it lies
+  bool repairs = true;
+  bool leases = true;
 };
 
 enum class LossCause : std::uint8_t {

@@ -47,8 +47,11 @@ EncodedCommit EncodedCommit::of(std::uint64_t sequence, const sdk::Records& reco
 // One operation on the partition is in flight at a time, apart from DeleteRecords.
 class ShardLog::Owner final : public LogTask {
  public:
-  Owner(std::shared_ptr<Partition> target, LogSettings options, LogEvents events)
-      : LogTask(std::move(target), std::move(options)), events_(std::move(events)) {}
+  Owner(std::shared_ptr<Partition> target, LogSettings options, LogEvents events,
+        std::optional<StateCopy> copy)
+      : LogTask(std::move(target), std::move(options)),
+        events_(std::move(events)),
+        copy_(std::move(copy)) {}
 
   void take() {
     watch();
@@ -91,19 +94,43 @@ class ShardLog::Owner final : public LogTask {
     advance();
   }
 
-  void observe_end(std::int64_t offset) {
-    if (epoch() == 0 || busy_) return;
+  void observe_end(std::int64_t offset, LogEvents::Duration age) {
+    if (epoch() == 0) return;
+    const Time asked = partition->now() - age;
+    if (offset == next_) report_unchallenged(asked);
+    if (busy_) return;
     if (offset < next_) {
       if (++low_ends_ >= low_ends_for_truncation) fail(truncated(offset));
       return;
     }
     busy_ = true;
-    check(offset, [this, offset] {
+    check(offset, [this, offset, asked] {
+      report_unchallenged(asked);
       move_to(offset);
       note_progress();
       resume();
     });
   }
+
+  // A later owner's trim looks the same at first. By the second report, its claim has been read. If
+  // the deletion has passed `next_`, the next write or check ends this log.
+  void observe_start(std::int64_t offset) {
+    if (epoch() == 0) return;
+    const bool is_harmed = offset > (trim_ && is_repairing_ ? trim_->floor : state_.floor);
+    if (!std::exchange(seemed_harmed_, is_harmed) || !is_harmed || offset > next_) return;
+    repair(sdk::text("retention or a user has deleted the records below offset ", offset));
+  }
+
+  // Its writes count only at their expected offsets, so they cannot cover an unread claim.
+  void repair(std::string_view harm) {
+    if (epoch() == 0 || !settings.repairs) return;
+    start_repair(harm);
+    advance();
+  }
+
+  void interrupt(const Loss& loss) { fail(loss); }
+  std::optional<StateCopy> take_copy() { return std::exchange(copy_, std::nullopt); }
+  [[nodiscard]] bool is_repairing() const { return is_repairing_ && !ended(); }
 
   void release() {
     releasing_ = true;
@@ -113,7 +140,7 @@ class ShardLog::Owner final : public LogTask {
   [[nodiscard]] std::uint64_t epoch() const { return ended() ? 0 : epoch_; }
   [[nodiscard]] LogSizes sizes() const {
     if (epoch() == 0) return {};
-    return {state_.map->size(), state_.map->bytes(), state_.log_bytes};
+    return {state_.map->size(), state_.map->bytes(), state_.log_bytes, state_.last_write};
   }
 
  private:
@@ -144,6 +171,7 @@ class ShardLog::Owner final : public LogTask {
     std::size_t trim_position = 0;
     std::int64_t floor = 0;
     std::uint64_t bytes = 0;
+    Time sent{};
   };
 
   [[nodiscard]] bool owned_at(std::uint64_t epoch) const {
@@ -166,31 +194,61 @@ class ShardLog::Owner final : public LogTask {
                       ": Kafka has lost records, or the topic was created again")};
   }
 
-  // Only a later owner deletes records that this one has not yet passed.
+  // The deleted records may have included a claim.
   void fail_as_overtaken() {
-    fail({LossCause::claimed, "another host has claimed the shard and trimmed its log"});
+    fail({LossCause::claimed,
+          "records that this host has not read were deleted, by a later owner or from outside"});
+  }
+
+  void report_unchallenged(Time at) const {
+    if (events_.unchallenged) events_.unchallenged(at);
+  }
+
+  void start_repair(std::string_view harm) {
+    is_repairing_ = must_trim_ = true;
+    seemed_harmed_ = false;
+    if (events_.repairing) events_.repairing(harm);
   }
 
   void read(std::int64_t start, std::int64_t claim, Time began) {
     if (start > claim) return fail_as_overtaken();
     replay(
-        start, claim + 1, [this, claim, began](Replay& replayed) { gain(replayed, claim, began); },
+        start, claim + 1,
+        [this, start, claim, began](Replay& replayed) {
+          choose_state(replayed, start, claim, began);
+        },
         [this, claim, began](std::int64_t later) { read(later, claim, began); });
   }
 
-  void gain(Replay& replayed, std::int64_t claim, Time began) {
+  void choose_state(Replay& replayed, std::int64_t start, std::int64_t claim, Time began) {
     if (replayed.last_claim() != claim) {
       return fail(
-          {LossCause::corrupt, sdk::text("cannot read this host's own claim at offset ", claim,
+          {LossCause::refused, sdk::text("cannot read this host's own claim at offset ", claim,
                                          "; the topic's compression.type must be 'producer'")});
     }
-    auto state = std::move(replayed).finish();
-    if (!state) return fail(state.error());
-    state_ = std::move(*state);
+    auto resumed = std::move(replayed).resume(copy_ && settings.repairs ? &*copy_ : nullptr);
+    if (!resumed) {
+      copy_.reset();
+      return fail(resumed.error());
+    }
+    resumed->state.start = start;
+    const bool needs_consent = !resumed->harm.empty() && events_.confirm;
+    Step go_on = while_running([this, claim, began, with = std::move(*resumed)]() mutable {
+      gain(std::move(with), claim, began);
+    });
+    needs_consent ? events_.confirm(std::move(go_on)) : go_on();
+  }
+
+  void gain(Resumption resumed, std::int64_t claim, Time began) {
+    copy_.reset();
+    state_ = std::move(resumed.state);
+    state_.writers.insert(settings.claimant);
     next_ = claim + 1;
     epoch_ = static_cast<std::uint64_t>(next_);
+    if (!resumed.harm.empty()) start_repair(resumed.harm);
     // The last owner may have stopped between raising the floor and deleting.
     delete_below(state_.floor, 1);
+    report_unchallenged(began);
     if (events_.gained) events_.gained(epoch_, partition->now() - began);
     resume();
   }
@@ -218,7 +276,8 @@ class ShardLog::Owner final : public LogTask {
     const StateMap& map = *state_.map;
     const std::uint64_t rewritten_bytes = map.bytes() + max_entry_overhead * map.size();
     const std::uint64_t allowed = std::max(2 * rewritten_bytes, untrimmed_bytes_);
-    if (!trim_ && state_.log_bytes > allowed + settings.trim_slack_bytes) {
+    if (std::exchange(must_trim_, false) ||
+        (!trim_ && state_.log_bytes > allowed + settings.trim_slack_bytes)) {
       trim_ = Trim{.floor = next_, .log_bytes_below = state_.log_bytes, .end = map.positions()};
       untrimmed_bytes_ = 0;
     }
@@ -248,7 +307,7 @@ class ShardLog::Owner final : public LogTask {
 
   // The map holds only what has counted, so a trim's entries go before the commits of their write.
   void send() {
-    Write write{.floor = state_.floor};
+    Write write{.floor = state_.floor, .sent = partition->now()};
     protocol::Buffer runs;
     if (trim_) {
       write.trim_position = rewrite_entries(runs);
@@ -349,14 +408,18 @@ class ShardLog::Owner final : public LogTask {
     const bool trimmed = write.floor != state_.floor;
     if (trimmed) {
       state_.floor = write.floor;
+      state_.floors.insert(write.floor);
       state_.log_bytes -= trim_->log_bytes_below;
       trim_.reset();
       delete_below(state_.floor, 1);
     } else if (trim_) {
       trim_->position = write.trim_position;
     }
+    const bool repaired = trimmed && !must_trim_ && std::exchange(is_repairing_, false);
 
+    report_unchallenged(write.sent);
     if (events_.wrote) events_.wrote(write.bytes);
+    if (repaired && !ended() && events_.repaired) events_.repaired();
     if (trimmed && !ended() && events_.trimmed) events_.trimmed();
     const Time now = partition->now();
     in_callbacks_ = true;
@@ -390,6 +453,8 @@ class ShardLog::Owner final : public LogTask {
   }
 
   void on_failure(const Loss& loss) override {
+    // An exception may have left half a write in the map.
+    if (epoch_ != 0 && loss.cause != LossCause::internal) copy_ = StateCopy{state_, next_};
     // The event may destroy the log, and the jobs must still get this cause.
     auto jobs = std::exchange(queue_, {});
     if (events_.lost) events_.lost(loss);
@@ -400,6 +465,7 @@ class ShardLog::Owner final : public LogTask {
   // Also frees the map, since a timer keeps this object for a while.
   void fail_queue(const Loss& loss) {
     state_.map.reset();
+    copy_.reset();
     for (Job& job : std::exchange(queue_, {})) {
       if (job.committed) job.committed(loss.code());
       if (job.loaded) job.loaded(std::unexpected(loss));
@@ -407,6 +473,7 @@ class ShardLog::Owner final : public LogTask {
   }
 
   const LogEvents events_;
+  std::optional<StateCopy> copy_;  // before `gained`, and during `lost`
   LogState state_;
   std::deque<Job> queue_;
   std::optional<Trim> trim_;
@@ -418,11 +485,15 @@ class ShardLog::Owner final : public LogTask {
   bool in_callbacks_ = false;
   bool failed_ = false;  // a commit was refused, and no load has followed
   bool releasing_ = false;
+  bool seemed_harmed_ = false;  // at the last report of the start
+  bool must_trim_ = false;      // from the beginning, even if a trim is in progress
+  bool is_repairing_ = false;
 };
 
-ShardLog::ShardLog(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events)
-    : owner_(
-          std::make_shared<Owner>(std::move(partition), std::move(settings), std::move(events))) {
+ShardLog::ShardLog(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events,
+                   std::optional<StateCopy> copy)
+    : owner_(std::make_shared<Owner>(std::move(partition), std::move(settings), std::move(events),
+                                     std::move(copy))) {
   owner_->take();
 }
 
@@ -437,7 +508,17 @@ void ShardLog::load(std::uint64_t epoch, StateCallback done) {
   std::shared_ptr(owner_)->load(epoch, std::move(done));
 }
 
-void ShardLog::observe_end(std::int64_t offset) { std::shared_ptr(owner_)->observe_end(offset); }
+void ShardLog::observe_end(std::int64_t offset, LogEvents::Duration age) {
+  std::shared_ptr(owner_)->observe_end(offset, age);
+}
+
+void ShardLog::observe_start(std::int64_t offset) {
+  std::shared_ptr(owner_)->observe_start(offset);
+}
+void ShardLog::repair(std::string_view harm) { std::shared_ptr(owner_)->repair(harm); }
+void ShardLog::interrupt(const Loss& loss) { std::shared_ptr(owner_)->interrupt(loss); }
+std::optional<StateCopy> ShardLog::take_copy() { return owner_->take_copy(); }
+bool ShardLog::is_repairing() const { return owner_->is_repairing(); }
 void ShardLog::release() { std::shared_ptr(owner_)->release(); }
 std::uint64_t ShardLog::epoch() const { return owner_->epoch(); }
 LogSizes ShardLog::sizes() const { return owner_->sizes(); }

@@ -1,17 +1,16 @@
 // One shard's log in a Kafka partition. docs/state-topic.md describes the format and the protocol.
 //
 // A ShardLog is one attempt to own the shard. It appends a claim, reads the log into memory and
-// reports `gained`. It then commits and trims until it reports `lost`, which is final: to take the
-// shard again, make another ShardLog. It has no thread, socket or clock. Unless a comment says
-// otherwise, calls and callbacks run on the thread of the Partition, and a callback may call or
-// destroy the log.
+// reports `gained`. It then commits, trims and repairs until it reports `lost`, which is final: to
+// take the shard again, make another ShardLog and give it this one's copy of the state. It has no
+// thread, socket or clock. Unless a comment says otherwise, calls and callbacks run on the thread
+// of the Partition, and a callback may call or destroy the log.
 #pragma once
 
 #include <muster/sdk/record.hpp>
 
 #include "log/partition.hpp"
-#include "log/settings.hpp"
-#include "log/state_map.hpp"
+#include "log/replay.hpp"
 
 namespace muster::kafka_store {
 
@@ -41,12 +40,21 @@ struct LogEvents {
   // The partition grows because it cannot be trimmed, or a commit exceeds the topic's limit. It
   // must not call the log.
   std::function<void(std::string_view message)> warning{};
+  // The log had no later claim at this time. It must not call the log.
+  std::function<void(Partition::Clock::time_point)> unchallenged{};
+  // The log no longer holds the state, which is being written again. It must not call the log.
+  std::function<void(std::string_view harm)> repairing{};
+  std::function<void()> repaired{};
+  // Runs the task once the hosts' group has confirmed that this host is to own the shard, or never.
+  // Without it, nobody is asked.
+  std::function<void(std::function<void()>)> confirm{};
 };
 
 struct LogSizes {
   std::uint64_t keys = 0;
   std::uint64_t state_bytes = 0;  // of live keys and values
   std::uint64_t log_bytes = 0;    // of the record batches since the last trim began
+  std::int64_t last_write = -1;
 };
 
 using CommitCallback = std::move_only_function<void(muster_code)>;
@@ -54,8 +62,10 @@ using StateCallback = std::move_only_function<void(std::expected<StateSnapshot, 
 
 class ShardLog {
  public:
-  // Starts to take the shard. No event is reported before the constructor returns.
-  ShardLog(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events);
+  // Starts to take the shard. No event is reported before the constructor returns. `copy` takes
+  // the log's place if the log has lost records and holds no write that the copy lacks.
+  ShardLog(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events,
+           std::optional<StateCopy> copy = std::nullopt);
   // Fails unfinished commits and loads with MUSTER_FENCED, and reports no event.
   ~ShardLog();
   ShardLog(const ShardLog&) = delete;
@@ -72,7 +82,16 @@ class ShardLog {
 
   // Reports the partition's latest offset. The store must call this about once a second: an idle
   // owner learns of a later claim in this way, and times out without it. A stale value is harmless.
-  void observe_end(std::int64_t offset);
+  // It was asked for `age` ago.
+  void observe_end(std::int64_t offset, LogEvents::Duration age = {});
+  // Reports the partition's earliest offset, every few seconds. Deleted state is written again.
+  void observe_start(std::int64_t offset);
+  // Writes the state again, because of `harm` that the caller has found or suspects.
+  void repair(std::string_view harm);
+  // Reports `lost` with this cause, unless the log has ended.
+  void interrupt(const Loss& loss);
+  // Only inside `lost`. Returns the state for the next ShardLog, if it is still of use.
+  [[nodiscard]] std::optional<StateCopy> take_copy();
 
   // Accepts no more commits, finishes those that are queued, and then reports `lost` with the cause
   // `released`, perhaps before this returns. Destroy the log to stop waiting.
@@ -81,6 +100,7 @@ class ShardLog {
   // The epoch between `gained` and `lost`, and otherwise 0.
   [[nodiscard]] std::uint64_t epoch() const;
   [[nodiscard]] LogSizes sizes() const;
+  [[nodiscard]] bool is_repairing() const;
 
  private:
   class Owner;
@@ -88,7 +108,9 @@ class ShardLog {
 };
 
 // Reads the state as of one moment during the call, and writes nothing. `done` runs once, after
-// this returns, unless the partition drops its timers first.
-void read_state(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done);
+// this returns, unless the partition drops its timers first. A log that ends before `known_write`
+// is corrupt.
+void read_state(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done,
+                std::int64_t known_write = -1);
 
 }  // namespace muster::kafka_store

@@ -7,6 +7,7 @@
 #include <muster/sdk/host.hpp>
 
 #include "topic/error_texts.hpp"
+#include "topic/topic_partition.hpp"
 
 namespace muster::kafka_store {
 namespace {
@@ -22,7 +23,7 @@ constexpr std::chrono::seconds outage_delay{5};
 void StateTopic::find(std::uint32_t shards, TopicDone done) {
   refresh([this, shards, done = std::move(done)](const client::Result<void>& listed) mutable {
     if (!listed) return done(listed);
-    if (!id_.is_zero()) return done(check_partitions(shards));
+    if (!id_.is_zero()) return check_partitions(shards, std::move(done));
     done(client::fail(client::Cause::settings,
                       "the upstream has no topic " + name_ + "; check cluster.name"));
   });
@@ -61,9 +62,10 @@ void StateTopic::rehearse(std::uint32_t shards, TopicDone done) {
 }
 
 void StateTopic::check_existing(std::uint32_t shards, TopicDone done) {
-  client::Result<void> usable = check_partitions(shards);
-  if (usable) usable = check_rights();
-  usable ? check_settings(std::move(done)) : done(usable);
+  check_partitions(shards, [this, done = std::move(done)](client::Result<void> usable) mutable {
+    if (usable) usable = check_rights();
+    usable ? check_settings(std::move(done)) : done(usable);
+  });
 }
 
 void StateTopic::check_settings(TopicDone done) {
@@ -94,10 +96,33 @@ std::vector<std::string> StateTopic::drawbacks() const {
   return found;
 }
 
-client::Result<void> StateTopic::check_partitions(std::uint32_t shards) const {
-  if (shards == 0 || shards == partitions()) return {};
+// Each partition of a shard has had a claim, and one that was added later has no record.
+void StateTopic::check_partitions(std::uint32_t shards, TopicDone done) {
+  if (shards == 0) return done({});
+  has_other_count_ = shards > partitions();
+  if (has_other_count_) return done(wrong_count(partitions(), shards));
+  if (shards == partitions()) shards_ = shards;
+  if (shards == shards_) return done({});
+  const auto end_of = [this](std::uint32_t partition, auto then) {
+    open_partition(*this, partition)->list_offset(Partition::Edge::end, std::move(then));
+  };
+  end_of(shards - 1, [=, this, done = std::move(done)](const auto& last) mutable {
+    end_of(shards, [=, this, done = std::move(done)](const auto& added) mutable {
+      if (!last || !added) {
+        return done(
+            client::fail(client::Cause::unreachable, (last ? added : last).error().message));
+      }
+      has_other_count_ = *last == 0 || *added != 0;
+      if (has_other_count_) return done(wrong_count(partitions(), shards));
+      shards_ = shards;
+      done({});
+    });
+  });
+}
+
+client::Result<void> StateTopic::wrong_count(std::size_t found, std::uint32_t shards) const {
   return client::fail(client::Cause::settings,
-                      sdk::text("the topic ", name_, " has ", partitions(),
+                      sdk::text("the topic ", name_, " has ", found,
                                 " partitions, but this host has ", shards, " shards"));
 }
 
@@ -155,16 +180,18 @@ void StateTopic::note_contact(const client::Failure* failure) {
 }
 
 client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& response) {
-  if (replaced_) return client::fail(client::Cause::settings, *replaced_);
+  if (other_cluster_) return client::fail(client::Cause::settings, *other_cluster_);
   if (response.brokers.empty() || response.topics.empty()) {
     return client::fail(client::Cause::unreachable, "the upstream lists no live broker");
   }
   const std::string_view cluster_id = response.cluster_id.value_or("");
   if (!cluster_id_) cluster_id_ = cluster_id;
   if (cluster_id != *cluster_id_) {
-    return replace(sdk::text("the upstream is now cluster ", cluster_id, ", but the topic ", name_,
-                             " is in cluster ", *cluster_id_,
-                             "; check upstream.bootstrap.servers"));
+    other_cluster_ =
+        sdk::text("the upstream is now cluster ", cluster_id, ", but the topic ", name_,
+                  " is in cluster ", *cluster_id_, "; check upstream.bootstrap.servers");
+    if (events_.other_cluster) events_.other_cluster(*other_cluster_);
+    return client::fail(client::Cause::settings, *other_cluster_);
   }
   std::map<std::int32_t, client::Address> live;
   for (const auto& broker : response.brokers) {
@@ -177,14 +204,16 @@ client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& respons
   authorized_operations_ = topic.topic_authorized_operations;
   if (topic.error_code != 0 || topic.partitions.empty() || topic.topic_id.is_zero())
     return not_listed(topic.error_code);
-  missing_since_.reset();
-  if (id_.is_zero()) id_ = topic.topic_id;
-  if (topic.topic_id != id_) {
-    return replace(sdk::text(
-        "the topic ", name_, " was deleted and created again (its id was ", id_.to_string(),
-        " and is ", topic.topic_id.to_string(),
-        "), so the stored groups are gone; restore an export, or restart to begin without them"));
+  if (std::ranges::count(former_ids_, topic.topic_id) != 0) {
+    return client::fail(client::Cause::unreachable, "a broker still lists the deleted topic");
   }
+  missing_since_.reset();
+  if (!id_.is_zero() && topic.topic_id != id_) {
+    forget(sdk::text("the topic ", name_, " was deleted and created again (its id was ",
+                     id_.to_string(), " and is ", topic.topic_id.to_string(), ")"));
+  }
+  if (topic.partitions.size() < shards_) return wrong_count(topic.partitions.size(), shards_);
+  id_ = topic.topic_id;
   leaders_.resize(std::max(leaders_.size(), topic.partitions.size()));
   replicas_ = topic.partitions.front().replica_nodes.size();
   for (const auto& partition : topic.partitions) {
@@ -207,9 +236,8 @@ client::Result<void> StateTopic::not_listed(std::int16_t error_code) {
     if (id_.is_zero()) return {};
     if (!missing_since_) missing_since_ = Clock::now();
     if (Clock::now() - *missing_since_ >= deletion_delay) {
-      return replace(sdk::text("the topic ", name_,
-                               " was deleted, so the stored groups are gone; "
-                               "restore an export, or restart to begin without them"));
+      forget("the topic " + name_ + " was deleted");
+      return {};
     }
   }
   const bool passes = error_code == 0 || protocol::retriable(error);
@@ -218,10 +246,11 @@ client::Result<void> StateTopic::not_listed(std::int16_t error_code) {
       sdk::text("the upstream does not list the topic ", name_, ": ", error_text(error_code)));
 }
 
-client::Result<void> StateTopic::replace(const std::string& why) {
-  replaced_ = why;
-  if (on_replaced_) on_replaced_(why);
-  return client::fail(client::Cause::settings, why);
+void StateTopic::forget(const std::string& why) {
+  former_ids_.push_back(std::exchange(id_, {}));
+  leaders_.clear();
+  created_ = false;
+  if (events_.deleted) events_.deleted(why);
 }
 
 }  // namespace muster::kafka_store

@@ -23,14 +23,19 @@ class StateTopic {
     std::int32_t epoch = -1;
   };
 
-  // `on_replaced` runs once if the topic is deleted, or if its id or the cluster's changes. From
-  // then on no partition has a leader.
-  StateTopic(client::Cluster& cluster, std::string name,
-             std::function<void(const std::string& why)> on_replaced)
-      : cluster_(cluster), name_(std::move(name)), on_replaced_(std::move(on_replaced)) {}
+  // Both are optional.
+  struct Events {
+    // Another cluster has appeared at the upstream's address. No partition has a leader any more.
+    std::function<void(const std::string& why)> other_cluster{};
+    // The topic was deleted. No partition has a leader until a usable topic has its name again.
+    std::function<void(const std::string& why)> deleted{};
+  };
 
-  // For readers. Fails if the topic does not exist, or has another number of partitions than
-  // `shards`, unless that is 0.
+  StateTopic(client::Cluster& cluster, std::string name, Events events)
+      : cluster_(cluster), name_(std::move(name)), events_(std::move(events)) {}
+
+  // For readers. Fails if the topic does not exist, or was made for another number of shards than
+  // `shards`, unless that is 0. Partitions that were added later are ignored.
   void find(std::uint32_t shards, TopicDone done);
   // For owners. Creates the topic if it does not exist, and checks its partitions, its settings and
   // the service principal's rights. Call it again after a failure without Cause::settings.
@@ -46,17 +51,20 @@ class StateTopic {
   [[nodiscard]] const std::string& name() const { return name_; }
   // Why no broker has responded for several seconds, or an empty string.
   [[nodiscard]] const std::string& outage() const { return outage_; }
+  [[nodiscard]] bool exists() const { return !id_.is_zero(); }  // as of the last refresh
   // These are valid after `find` or `prepare` has succeeded.
   [[nodiscard]] const protocol::Uuid& id() const { return id_; }
   [[nodiscard]] std::uint32_t partitions() const {
     return static_cast<std::uint32_t>(leaders_.size());
   }
+  // Whether the topic exists, but was made for another number of shards.
+  [[nodiscard]] bool has_other_count() const { return has_other_count_; }
   [[nodiscard]] std::size_t replicas() const { return replicas_; }  // the fewest of any partition
   // These two are valid after `prepare` or `rehearse` has succeeded.
   [[nodiscard]] std::uint64_t max_write_bytes() const { return record_batch_limit(configs_); }
   [[nodiscard]] std::vector<std::string> drawbacks() const;  // of settings that are safe
   [[nodiscard]] Leader leader(std::uint32_t partition) const {
-    return replaced_ ? Leader{} : leaders_.at(partition);
+    return other_cluster_ || partition >= leaders_.size() ? Leader{} : leaders_[partition];
   }
 
  private:
@@ -67,16 +75,19 @@ class StateTopic {
   void note_contact(const client::Failure* failure);
   client::Result<void> adopt(const protocol::MetadataResponse& response);
   client::Result<void> not_listed(std::int16_t error_code);
-  client::Result<void> replace(const std::string& why);
-  [[nodiscard]] client::Result<void> check_partitions(std::uint32_t shards) const;
+  void forget(const std::string& why);
+  void check_partitions(std::uint32_t shards, TopicDone done);
+  [[nodiscard]] client::Result<void> wrong_count(std::size_t found, std::uint32_t shards) const;
   [[nodiscard]] client::Result<void> check_rights() const;
 
   client::Cluster& cluster_;
   const std::string name_;
-  const std::function<void(const std::string&)> on_replaced_;
+  const Events events_;
 
   std::optional<std::string> cluster_id_;
-  protocol::Uuid id_{};  // zero until a broker has listed the topic
+  protocol::Uuid id_{};  // zero until a broker has listed the topic, and after its deletion
+  std::vector<protocol::Uuid> former_ids_;
+  std::uint32_t shards_ = 0;  // that the topic is known to be for
   std::vector<Leader> leaders_;
   std::size_t replicas_ = 0;
   TopicConfigs configs_;
@@ -84,8 +95,9 @@ class StateTopic {
   std::optional<Clock::time_point> missing_since_;
   std::optional<Clock::time_point> failing_since_;
   std::string outage_;
-  std::optional<std::string> replaced_;
+  std::optional<std::string> other_cluster_;
   bool created_ = false;
+  bool has_other_count_ = false;
 
   std::vector<TopicDone> waiting_;
   bool refresh_wanted_ = false;

@@ -12,6 +12,11 @@ extern "C" {
 #define MUSTER_IFACE_SHARED_STORE "muster.shared_store/1"
 
 #define MUSTER_PEER_LEAVING 1u /* it gets shards only if all hosts are leaving */
+/* Since ABI 0.8, and always set with MUSTER_PEER_LEAVING: the host is not shutting down, but lacks
+ * links to other hosts. It should get shards only if no host is without this flag. */
+#define MUSTER_PEER_UNLINKED 2u
+/* Since ABI 0.8: the host sets MUSTER_PEER_UNLINKED when it should. Stores only pass this on. */
+#define MUSTER_PEER_FOLLOWS_LINKS 4u
 
 /* One host of a deployment. */
 typedef struct muster_peer {
@@ -47,6 +52,17 @@ typedef struct muster_sharing_events {
   void (*assigned)(void* self, const muster_ownership* table);
   /* Reports that this host cannot take part. The host logs `why` and exits with a failure. */
   void (*refused)(void* self, muster_str why);
+  /* Since ABI 0.8, as are the rest. The host serves the shard only until `until_us`, and starts no
+   * member's timeout before `earlier_until_us`, when the leases of earlier owners have ended. Both
+   * are times of muster_clock_v1.monotonic_us. Call it before `gained` and for each renewal, and
+   * report `lost` soon after the lease has ended. Without it, a shard needs no lease. */
+  void (*leased)(void* self, muster_str space, uint32_t shard, int64_t until_us,
+                 int64_t earlier_until_us);
+  /* Whether a shard that the table gives to this host cannot be read by any host. */
+  void (*damaged)(void* self, muster_str space, uint32_t shard, int32_t is_damaged);
+  /* Call it each second while other hosts could serve this one's clients and it cannot. The host
+   * closes its clients' connections. */
+  void (*cut_off)(void* self, muster_str why);
 } muster_sharing_events;
 
 /* `self` is the instance of the extended export. All arguments are borrowed. */
@@ -72,6 +88,17 @@ typedef struct muster_shared_store_v1 {
    * where that is less than max_batch_bytes. The host refuses a decision that has more. */
   uint64_t (*batch_limit)(void* self);
   const char* batch_limit_name; /* set with batch_limit: what an operator would raise */
+  /* [control] Since ABI 0.8; may be NULL. The space is not open in this instance. Visits each host
+   * that shares it now. A host that is still joining may have an empty id. */
+  muster_code (*peers)(void* self, muster_str space, void* arg,
+                       void (*visit)(void* arg, const muster_peer* peer),
+                       const muster_error_sink* error);
+  /* [control] Since ABI 0.8; may be NULL. The space is not open in this instance, but hosts may
+   * share it. Makes these records the whole state of a damaged shard, and fails for any other. An
+   * interrupted call leaves the shard damaged. */
+  muster_code (*replace)(void* self, muster_str space, uint32_t shards, uint32_t shard,
+                         const muster_record* records, uint32_t count,
+                         const muster_error_sink* error);
 } muster_shared_store_v1;
 
 #ifdef __cplusplus

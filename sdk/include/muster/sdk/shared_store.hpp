@@ -6,6 +6,8 @@
 //   void reload();                                                            // [control] optional
 //   std::uint64_t batch_limit() const;                                        // [any] optional
 //   static constexpr const char* batch_limit_name;                            // with batch_limit
+//   std::vector<Peer> peers(std::string_view space);                          // [control] optional
+//   void replace(const ShardId&, std::uint32_t shards, const Records&);       // [control] optional
 // and is exported a second time: MUSTER_SHARED_STORE(Class, "name"). The plugin defines
 // MUSTER_PLUGIN_ABI_MINOR as 5 or more, since an older host would not share the store.
 #pragma once
@@ -41,6 +43,13 @@ inline Peer to_peer(const muster_peer& peer) {
           peer.flags};
 }
 
+// Valid as long as `peer`.
+inline muster_peer to_table(const Peer& peer) {
+  return {sizeof(muster_peer),       peer.flags,
+          to_str(peer.id),           to_str(peer.address),
+          to_str(peer.requirements), to_bytes(peer.details)};
+}
+
 // Valid until the store is destroyed. Any thread may use it, but only one at a time.
 class SharingEvents {
  public:
@@ -53,11 +62,7 @@ class SharingEvents {
     std::vector<const muster_peer*> pointers;
     views.reserve(peers.size());
     pointers.reserve(peers.size());
-    for (const Peer& peer : peers) {
-      pointers.push_back(&views.emplace_back(
-          muster_peer{sizeof(muster_peer), peer.flags, to_str(peer.id), to_str(peer.address),
-                      to_str(peer.requirements), to_bytes(peer.details)}));
-    }
+    for (const Peer& peer : peers) pointers.push_back(&views.emplace_back(to_table(peer)));
     const muster_ownership ownership{sizeof(muster_ownership),
                                      to_str(space),
                                      generation,
@@ -69,6 +74,19 @@ class SharingEvents {
   }
   void refused(std::string_view why) const {
     offered(table_, &muster_sharing_events::refused)(table_->self, to_str(why));
+  }
+  // A host before ABI 0.8 is not told of these three.
+  void leased(const ShardId& id, std::int64_t until_us, std::int64_t earlier_until_us) const {
+    if (!covers(*table_, &muster_sharing_events::leased)) return;
+    table_->leased(table_->self, to_str(id.space), id.shard, until_us, earlier_until_us);
+  }
+  void damaged(const ShardId& id, bool is_damaged) const {
+    if (!covers(*table_, &muster_sharing_events::damaged)) return;
+    table_->damaged(table_->self, to_str(id.space), id.shard, is_damaged ? 1 : 0);
+  }
+  void cut_off(std::string_view why) const {
+    if (covers(*table_, &muster_sharing_events::cut_off))
+      table_->cut_off(table_->self, to_str(why));
   }
 
  private:
@@ -112,6 +130,39 @@ struct SharedStoreSlots {
     }
   }
 
+  static constexpr decltype(muster_shared_store_v1::peers) peers() {
+    if constexpr (requires(Store& store) { store.peers(std::string_view()); }) {
+      return [](void* self, muster_str space, void* arg, void (*visit)(void*, const muster_peer*),
+                const muster_error_sink* error) noexcept {
+        return guarded_code(Complaint{error}, [&] {
+          for (const Peer& peer : Self::of(self).peers(to_view(space))) {
+            const muster_peer table = to_table(peer);
+            visit(arg, &table);
+          }
+        });
+      };
+    } else {
+      return nullptr;
+    }
+  }
+
+  static constexpr decltype(muster_shared_store_v1::replace) replace() {
+    if constexpr (requires(Store& store, const ShardId& id, const Records& records) {
+                    store.replace(id, 0U, records);
+                  }) {
+      return [](void* self, muster_str space, std::uint32_t shards, std::uint32_t shard,
+                const muster_record* records, std::uint32_t count,
+                const muster_error_sink* error) noexcept {
+        return guarded_code(Complaint{error}, [&] {
+          return Self::of(self).replace(ShardId{to_view(space), shard}, shards,
+                                        Records{records, count});
+        });
+      };
+    } else {
+      return nullptr;
+    }
+  }
+
   static constexpr muster_shared_store_v1 with_batch_limit(muster_shared_store_v1 table) {
     if constexpr (requires(const Store& store) { store.batch_limit(); }) {
       table.batch_limit = [](void* self) noexcept {
@@ -137,6 +188,8 @@ inline constexpr muster_shared_store_v1 shared_store_table =
         .reload = SharedStoreSlots<Store>::reload(),
         .batch_limit = nullptr,
         .batch_limit_name = nullptr,
+        .peers = SharedStoreSlots<Store>::peers(),
+        .replace = SharedStoreSlots<Store>::replace(),
     });
 
 }  // namespace muster::sdk

@@ -5,9 +5,9 @@
 #include <sstream>
 #include <thread>
 
-#include "cli/state/state_file.hpp"
 #include "commands/command.hpp"
 #include "served.hpp"
+#include "service/state/state_file.hpp"
 #include "support/contents.hpp"
 #include "support/paths.hpp"
 #include "system/released/state.hpp"
@@ -74,7 +74,7 @@ TEST(StateFile, EveryChangedByteAndEveryTruncationIsDetected) {
     }
   }
   EXPECT_THAT(decode(intact + '\n').error(), HasSubstr("data after the last shard"));
-  EXPECT_THAT(decode(std::string(intact).replace(9, 1, "\2")).error(), HasSubstr("version 2"));
+  EXPECT_THAT(decode(std::string(intact).replace(9, 1, "\3")).error(), HasSubstr("version 3"));
 }
 
 TEST(StateFile, MissingAndSwappedRecordsAreDetected) {

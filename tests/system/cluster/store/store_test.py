@@ -140,12 +140,12 @@ class StoreTest(ProcessTest):
     def metric(self, series):
         return float(re.search(rf"^muster_kafka_store_{re.escape(series)} (\S+)$", self.host.http("GET", "/metrics").text, re.M)[1])
 
-    def store_timeout(self, client, value):
-        wait_for("the config to be stored", lambda: self.alter(client, GROUP_CONFIG, "g", {"consumer.session.timeout.ms": value}) == 0)
+    def store_timeout(self, client, value, group="g"):
+        wait_for("the config to be stored", lambda: self.alter(client, GROUP_CONFIG, group, {"consumer.session.timeout.ms": value}) == 0)
 
-    def stored_timeout(self, client):
-        wait_for("the stored config", lambda: self.configs(client, GROUP_CONFIG, "g"))
-        return self.configs(client, GROUP_CONFIG, "g")["consumer.session.timeout.ms"]
+    def stored_timeout(self, client, group="g"):
+        wait_for("the stored config", lambda: self.configs(client, GROUP_CONFIG, group))
+        return self.configs(client, GROUP_CONFIG, group)["consumer.session.timeout.ms"]
 
 
 class Contract(StoreTest):
@@ -316,20 +316,6 @@ class Changes(StoreTest):
         wait_for("the report to end", lambda: self.metric("topic_unsafe") == 0)
         wait_for("a clean verification", lambda: "kafka: no damage found" in self.run_muster("data", "verify").stdout)
 
-    def test_the_host_stops_if_the_topic_is_created_again(self):
-        host = self.start()
-        self.delete_topic()
-        self.create_topic({})
-        self.assertGreater(host.wait(), 0)
-        self.assertIn("was deleted and created again", host.log())
-
-    def test_the_host_stops_if_the_topic_is_deleted(self):
-        host = self.start()
-        self.delete_topic()
-        self.assertGreater(host.wait(), 0)
-        self.assertIn(f"the topic {self.topic} was deleted, so", host.log())
-        self.assertEqual(self.own_topics(), [])
-
 
 class Outages(StoreTest):
     """These stop their upstream, so each has one of its own."""
@@ -358,15 +344,21 @@ class Outages(StoreTest):
 
     def test_a_host_that_is_cut_off_is_not_ready_until_it_reaches_a_broker(self):
         proxies = self.start_behind_proxies()
+        client = self.connect(self.host.port)
+        self.store_timeout(client, "46000")
         for proxy in proxies:
             proxy.passing.clear()
         wait_for("the host to be unready", lambda: self.readiness().status == 503)
         self.assertIn("no broker responds", self.readiness().text)
+        self.assertEqual(client.socket.recv(1), b"")
+        self.assertGreater(self.host.metric("muster_clients_turned_away_total"), 0)
+        wait_for("the end of the leases", lambda: self.metric("leases_expired_total") == SHARDS)
         # It must not take as long as the shards' own timeout.
         self.assertEqual(self.metric('shards_lost_total{cause="timeout"}'), 0)
         for proxy in proxies:
             proxy.passing.set()
         self.host.await_ready()
+        self.assertEqual(self.stored_timeout(self.connect(self.host.port)), "46000")
 
     def test_a_host_stays_ready_while_one_broker_is_silent(self):
         leader, _ = self.start_behind_proxies()

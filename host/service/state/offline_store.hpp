@@ -1,8 +1,8 @@
 // Calls the store of a configuration, with no host around it. One thread; every call blocks.
 #pragma once
 
-#include "cli/state/state_file.hpp"
 #include "plugins/create.hpp"
+#include "service/state/state_file.hpp"
 
 #include <muster/abi/store.h>
 
@@ -44,7 +44,8 @@ class OfflineStore {
   using Visit = std::function<Result<>(std::string_view key, std::string_view value)>;
 
   // The arguments must outlive this object. The store's own directory comes from `folder`.
-  OfflineStore(const HostConfig& config, const Composition& composition, DataFolder& folder);
+  OfflineStore(const HostConfig& config, const Composition& composition, DataFolder& folder,
+               bool is_silent = false);
   ~OfflineStore();
   OfflineStore(const OfflineStore&) = delete;
   OfflineStore& operator=(const OfflineStore&) = delete;
@@ -56,6 +57,10 @@ class OfflineStore {
   [[nodiscard]] Result<> load(const ShardId& shard, const Visit& visit);
   // Reads a shard of a shared store whose space is not open, and leaves its owner alone.
   [[nodiscard]] Result<> read_shared(const ShardId& shard, const Visit& visit);
+  // Makes these records the state of a damaged shard of a shared store whose space is not open.
+  [[nodiscard]] Result<> replace(const ShardId& shard, const std::vector<Change>& records);
+  // Whether the last `open` or `read_shared` failed because of the stored data.
+  [[nodiscard]] bool found_damage() const { return last_code_ == MUSTER_CORRUPT; }
   // The shard must have been loaded. Returns when the changes are durable.
   [[nodiscard]] Result<> commit(const ShardId& shard, const std::vector<Change>& changes);
 
@@ -77,6 +82,7 @@ class OfflineStore {
   muster_store_events events_;
   std::optional<Instance> instance_;
   std::map<ShardId, Position> loaded_;
+  muster_code last_code_ = MUSTER_OK;
 
   std::mutex mutex_;  // Guards what the store's threads report: the members below.
   std::condition_variable changed_;

@@ -1,4 +1,4 @@
-#include "cli/state/offline_store.hpp"
+#include "service/state/offline_store.hpp"
 
 #include "service/offline_services.hpp"
 #include "service/storage.hpp"
@@ -35,8 +35,18 @@ struct Reading {
   std::uint64_t next_sequence = 0;
 };
 
-LogSettings warnings_only() {
+std::vector<muster_record> records_of(const std::vector<Change>& changes) {
+  std::vector<muster_record> records;
+  records.reserve(changes.size());
+  for (const auto& [key, value] : changes) {
+    records.push_back({bytes_of(key), value ? bytes_of(*value) : muster_bytes{}});
+  }
+  return records;
+}
+
+LogSettings warnings_only(bool is_silent) {
   LogSettings settings;
+  if (is_silent) settings.sink = [](std::string_view) {};
   settings.least = Severity::warn;
   return settings;
 }
@@ -60,12 +70,13 @@ std::vector<std::string> spaces_of(const Registry& registry) {
 }
 
 OfflineStore::OfflineStore(const HostConfig& config, const Composition& composition,
-                           DataFolder& folder)
+                           DataFolder& folder, bool is_silent)
     : config_(config),
       composition_(composition),
       folder_(folder),
       table_(*static_cast<const muster_store_v1*>(composition.registry->bound_store().table)),
-      services_(std::make_unique<OfflineServices>(config.node_id, folder, warnings_only())),
+      services_(
+          std::make_unique<OfflineServices>(config.node_id, folder, warnings_only(is_silent))),
       // A shard that is lost fails its next commit.
       events_{sizeof events_, this, &gained, [](void*, muster_str, std::uint32_t) {}} {}
 
@@ -86,8 +97,9 @@ Result<> OfflineStore::create() {
 Result<> OfflineStore::open(const std::vector<std::string>& spaces) {
   for (const std::string& space : spaces) {
     ErrorText error;
-    if (table_.open(instance_->self, to_abi(space), config_.shard_count, &events_, error.sink()) !=
-        MUSTER_OK) {
+    last_code_ =
+        table_.open(instance_->self, to_abi(space), config_.shard_count, &events_, error.sink());
+    if (last_code_ != MUSTER_OK) {
       return failure("open '" + space + "'", error.text());
     }
   }
@@ -112,20 +124,32 @@ Result<> OfflineStore::load(const ShardId& shard, const Visit& visit) {
 
 Result<> OfflineStore::read_shared(const ShardId& shard, const Visit& visit) {
   Reading reading(visit);
-  if (shared_store_of(*composition_.registry)
-          ->read(instance_->self, to_abi(shard.space), config_.shard_count, shard.index,
-                 &reading.sink, reading.error.sink()) != MUSTER_OK) {
+  last_code_ = shared_store_of(*composition_.registry)
+                   ->read(instance_->self, to_abi(shard.space), config_.shard_count, shard.index,
+                          &reading.sink, reading.error.sink());
+  if (last_code_ != MUSTER_OK) {
     return failure("read " + shard.text(), reading.error.text());
   }
   return reading.result;
 }
 
-Result<> OfflineStore::commit(const ShardId& shard, const std::vector<Change>& changes) {
-  std::vector<muster_record> records;
-  records.reserve(changes.size());
-  for (const auto& [key, value] : changes) {
-    records.push_back({bytes_of(key), value ? bytes_of(*value) : muster_bytes{}});
+Result<> OfflineStore::replace(const ShardId& shard, const std::vector<Change>& records) {
+  const muster_shared_store_v1* const shared = shared_store_of(*composition_.registry);
+  if (shared == nullptr || !offers(shared, &muster_shared_store_v1::replace)) {
+    return failure("replace one shard", "stop the host and use `muster data repair`");
   }
+  const std::vector<muster_record> views = records_of(records);
+  ErrorText error;
+  if (shared->replace(instance_->self, to_abi(shard.space), config_.shard_count, shard.index,
+                      views.data(), static_cast<std::uint32_t>(views.size()),
+                      error.sink()) == MUSTER_OK) {
+    return {};
+  }
+  return failure("replace " + shard.text(), error.text());
+}
+
+Result<> OfflineStore::commit(const ShardId& shard, const std::vector<Change>& changes) {
+  const std::vector<muster_record> records = records_of(changes);
   Position& position = loaded_.at(shard);
   table_.commit(instance_->self, to_abi(shard.space), shard.index, position.epoch,
                 position.next_sequence, records.data(), static_cast<std::uint32_t>(records.size()),

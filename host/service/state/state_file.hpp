@@ -1,5 +1,6 @@
-// Reads and writes the file of `muster state export`, one record at a time. docs/backup.md has the
-// layout. It is a released format: a change needs a new version, and old versions stay readable.
+// Reads and writes the file of `muster state export`, one record at a time. docs/storage-formats.md
+// has the layout. It is a released format: a change needs a new version, and old versions stay
+// readable.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +22,8 @@ struct FileHeader {
   std::int64_t created_ms = 0;
   std::uint32_t shards = 0;  // of each space
   std::vector<std::string> spaces;
+  // The shards that could not be read, by their ascending positions in the file. They are empty.
+  std::vector<std::uint32_t> missing = {};
 
   friend bool operator==(const FileHeader&, const FileHeader&) = default;
 };

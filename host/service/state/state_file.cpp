@@ -1,4 +1,4 @@
-#include "cli/state/state_file.hpp"
+#include "service/state/state_file.hpp"
 
 #include <muster/protocol/crc32c.hpp>
 
@@ -10,7 +10,9 @@
 namespace muster::host::state {
 namespace {
 
-constexpr std::uint64_t format_version = 1;
+constexpr std::uint64_t complete_version = 1;
+// An older release must not take such a file for the whole state.
+constexpr std::uint64_t partial_version = 2;
 constexpr std::size_t min_key_bytes = 2;  // Its record type. A size of 0 ends a shard.
 constexpr std::size_t max_record_bytes = std::size_t{1} << 30;
 
@@ -21,14 +23,16 @@ std::uint32_t extend(std::uint32_t checksum, std::string_view bytes) {
 
 bool is_valid(const FileHeader& header) {
   const std::set<std::string> distinct(header.spaces.begin(), header.spaces.end());
-  return header.shards != 0 && distinct.size() == header.spaces.size() && !distinct.contains("");
+  return header.shards != 0 && distinct.size() == header.spaces.size() && !distinct.contains("") &&
+         std::ranges::adjacent_find(header.missing, std::greater_equal()) == header.missing.end() &&
+         (header.missing.empty() || header.missing.back() / header.shards < header.spaces.size());
 }
 
 }  // namespace
 
 FileWriter::FileWriter(std::ostream& out, const FileHeader& header) : out_(out) {
   put(file_magic);
-  put_number(format_version, 2);
+  put_number(header.missing.empty() ? complete_version : partial_version, 2);
   put_number(static_cast<std::uint64_t>(header.created_ms), 8);
   put_number(header.shards, 4);
   put_number(header.spaces.size(), 1);
@@ -36,6 +40,8 @@ FileWriter::FileWriter(std::ostream& out, const FileHeader& header) : out_(out) 
     put_number(space.size(), 1);
     put(space);
   }
+  if (!header.missing.empty()) put_number(header.missing.size(), 4);
+  for (const std::uint32_t position : header.missing) put_number(position, 4);
   put_checksum();
 }
 
@@ -84,17 +90,22 @@ Result<FileReader> FileReader::open(std::istream& in) {
     return std::unexpected("was not written by `muster state export`");
   }
   const std::uint64_t version = reader.take_number(2);
-  if (reader.error_.empty() && version != format_version) {
+  if (reader.error_.empty() && version != complete_version && version != partial_version) {
     return std::unexpected("has format version " + std::to_string(version) +
-                           ", but this release reads version 1; upgrade Muster");
+                           ", but this release reads versions 1 and 2; upgrade Muster");
   }
   FileHeader& header = reader.header_;
   header.created_ms = static_cast<std::int64_t>(reader.take_number(8));
   header.shards = static_cast<std::uint32_t>(reader.take_number(4));
   header.spaces.resize(reader.take_number(1));
   for (std::string& space : header.spaces) reader.take(space, reader.take_number(1));
+  const std::uint64_t missing = version == partial_version ? reader.take_number(4) : 0;
+  while (header.missing.size() < missing && reader.error_.empty()) {
+    header.missing.push_back(static_cast<std::uint32_t>(reader.take_number(4)));
+  }
   reader.verify_checksum();
-  if (!is_valid(header)) reader.report_damage("an invalid header");
+  if (!is_valid(header) || (version == partial_version && missing == 0))
+    reader.report_damage("an invalid header");
   if (!reader.error_.empty()) return std::unexpected(reader.error_);
   return reader;
 }

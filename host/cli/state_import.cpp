@@ -4,14 +4,14 @@
 // 2. Put a mark in every shard. Hosts and exports refuse a shard that has one.
 // 3. Replace each shard's records with those of the file.
 // 4. Read them back through a new instance of the store, and only then remove the marks.
-#include "cli/state/transfer.hpp"
+#include "cli/state_import.hpp"
 
-#include "cli/state/offline_store.hpp"
 #include "dispatch/configs.hpp"
 #include "dispatch/features.hpp"
 #include "runtime/import_mark.hpp"
 #include "runtime/protocol_set.hpp"
 #include "service/data_folder.hpp"
+#include "service/state/offline_store.hpp"
 #include "service/storage.hpp"
 
 #include <base/temporary_directory.hpp>
@@ -80,6 +80,15 @@ ProtocolSet protocols_of(const Registry& registry, std::string_view space) {
   return protocols;
 }
 
+std::vector<ShardId> missing_shards(const FileHeader& header) {
+  std::vector<ShardId> shards;
+  shards.reserve(header.missing.size());
+  for (const std::uint32_t position : header.missing) {
+    shards.push_back({header.spaces[position / header.shards], position % header.shards});
+  }
+  return shards;
+}
+
 class Import {
  public:
   Import(const HostConfig& config, const Composition& composition, std::filesystem::path file)
@@ -93,7 +102,9 @@ class Import {
   Result<> write(DataFolder& folder, bool replace);
   Result<> confirm(DataFolder& folder);
 
-  Transfer summary;
+  Imported summary;
+  // `verify_file` adds the records of the shards that are listed here.
+  std::map<ShardId, std::vector<Change>> kept;
   bool has_written = false;
 
  private:
@@ -101,6 +112,7 @@ class Import {
   // Calls `visit` for each record of the reader's current shard.
   Result<> read_shard(FileReader& reader, const std::function<Result<>(Record&)>& visit) const;
   Result<> open(OfflineStore& store) const;
+  Result<> mark_damaged_shards(DataFolder& folder);
   Result<> check_empty(OfflineStore& store, bool replace) const;
   Result<> clear(OfflineStore& store, const ShardId& shard) const;
   [[nodiscard]] Batches batches(OfflineStore& store, const ShardId& shard) const {
@@ -174,6 +186,7 @@ Result<> Import::verify_file() {
                                                   static_cast<std::uint8_t>(record.key[1]));
       if (protocols.owner_of_type(type) < 0) ++summary.unclaimed[type];
       digest.add(record.key, record.value);
+      if (kept.contains(shard)) kept[shard].push_back({record.key, record.value});
       return {};
     });
     if (!read) return read;
@@ -194,7 +207,7 @@ Result<> Import::check_empty(OfflineStore& store, bool replace) const {
   bool is_marked = false;
   for (const auto& [shard, digest] : expected_) {
     Result<> loaded = store.load(shard, [&](std::string_view key, std::string_view) {
-      ++records;
+      if (key != restored_mark_key) ++records;
       is_marked |= key == import_mark_key;
       return Result<>();
     });
@@ -219,9 +232,27 @@ Result<> Import::clear(OfflineStore& store, const ShardId& shard) const {
   return result ? deletions.flush() : result;
 }
 
+// A store cannot be opened while it has a damaged shard.
+Result<> Import::mark_damaged_shards(DataFolder& folder) {
+  OfflineStore store(config_, composition_, folder, true);
+  if (Result<> opened = open(store); opened || !store.found_damage()) return opened;
+  for (const auto& [shard, digest] : expected_) {
+    Result<> result = store.read_shared(shard, [](auto, auto) { return Result<>(); });
+    if (!result && store.found_damage()) {
+      result = store.replace(shard, {{std::string(import_mark_key), ""}});
+      has_written |= result.has_value();
+    }
+    if (!result) return result;
+  }
+  return {};
+}
+
 Result<> Import::write(DataFolder& folder, bool replace) {
   auto reader = start_reading();
   if (!reader) return std::unexpected(reader.error());
+  if (replace && shared_store_of(*composition_.registry) != nullptr) {
+    if (Result<> marked = mark_damaged_shards(folder); !marked) return marked;
+  }
   OfflineStore store(config_, composition_, folder);
   if (Result<> opened = open(store); !opened) return opened;
   if (Result<> empty = check_empty(store, replace); !empty) return empty;
@@ -261,7 +292,8 @@ Result<> Import::confirm(DataFolder& folder) {
                            "import into a store that keeps its state");
   }
   for (const auto& [shard, digest] : expected_) {
-    if (Result<> done = store.commit(shard, {{std::string(import_mark_key), std::nullopt}});
+    if (Result<> done = store.commit(shard, {{std::string(import_mark_key), std::nullopt},
+                                             {std::string(restored_mark_key), ""}});
         !done) {
       return done;
     }
@@ -271,10 +303,47 @@ Result<> Import::confirm(DataFolder& folder) {
 
 }  // namespace
 
-Result<Transfer> import_state(const HostConfig& config, const Composition& composition,
-                              const std::filesystem::path& file, bool replace) {
+Result<> restore_shards(
+    const HostConfig& config, const Composition& composition,
+    const std::optional<std::filesystem::path>& file, const std::vector<std::uint32_t>& shards,
+    const std::function<void(std::uint32_t shard, const Result<std::size_t>&)>& report) {
+  Import run(config, composition, file.value_or(""));
+  for (const std::uint32_t shard : shards) {
+    if (shard >= config.shard_count) {
+      return std::unexpected("there is no shard " + std::to_string(shard) +
+                             "; the configuration has " + std::to_string(config.shard_count));
+    }
+    run.kept[{"groups", shard}];
+  }
+  if (Result<> intact = file ? run.verify_file() : Result<>(); !intact) return intact;
+  for (const ShardId& shard : missing_shards(run.summary.header)) {
+    if (run.kept.contains(shard))
+      return std::unexpected(file.value_or("").string() + " lacks " + shard.text());
+  }
+  const base::TemporaryDirectory scratch("muster-import");
+  DataFolder folder(scratch.path());
+  OfflineStore store(config, composition, folder);
+  if (Result<> made = store.create(); !made) return made;
+  for (auto& [shard, records] : run.kept) {
+    const std::size_t count = records.size();
+    records.push_back({std::string(restored_mark_key), ""});
+    const Result<> replaced = store.replace(shard, records);
+    report(shard.index, replaced ? Result<std::size_t>(count) : std::unexpected(replaced.error()));
+  }
+  return {};
+}
+
+Result<Imported> import_state(const HostConfig& config, const Composition& composition,
+                              const std::filesystem::path& file, ImportConsent consent) {
   Import run(config, composition, file);
   if (const Result<> intact = run.verify_file(); !intact) return std::unexpected(intact.error());
+  if (!run.summary.header.missing.empty() && !consent.partial) {
+    std::string names;
+    for (const ShardId& shard : missing_shards(run.summary.header))
+      names += (names.empty() ? "" : ", ") + shard.text();
+    return std::unexpected(file.string() + " lacks " + names +
+                           "; add --partial to begin without those groups");
+  }
 
   // The state markers are not checked, since an import is the remedy that they ask for.
   const std::string& name = composition.registry->bound_store().definition;
@@ -285,7 +354,7 @@ Result<Transfer> import_state(const HostConfig& config, const Composition& compo
   DataFolder folder(uses_own ? config.data_dir : scratch.path());
   if (std::string why = folder.claim(); !why.empty()) return std::unexpected(std::move(why));
 
-  Result<> result = run.write(folder, replace);
+  Result<> result = run.write(folder, consent.replace);
   if (result) result = run.confirm(folder);
   if (!result) {
     return std::unexpected(result.error() +

@@ -1,0 +1,17 @@
+// `muster reload`, for one host or for all hosts of a deployment.
+#pragma once
+
+#include "cli/remote_scope.hpp"
+
+namespace muster::host {
+
+struct ReloadArguments {
+  bool force = false;
+  bool all = false;
+  std::string token_file;
+};
+
+[[nodiscard]] ExitCode reload_command(const RemoteScope& scope, const ReloadArguments& arguments,
+                                      const Streams& streams);
+
+}  // namespace muster::host

@@ -1,0 +1,34 @@
+// The part of `muster check` that finds out whether a host could link with the running ones. It
+// joins nothing and listens nowhere, so it cannot tell whether a firewall lets them in. [control]
+#pragma once
+
+#include "config/host_config.hpp"
+
+#include <client/tls.hpp>
+
+#include <optional>
+#include <span>
+
+namespace muster::host {
+
+struct RunningHost {
+  std::string id;
+  std::string address;
+};
+
+struct LinkCheck {
+  const ListenerConfig& listener;
+  std::string_view deployment;
+  std::string_view id;
+  Address advertised;
+  std::optional<client::TlsContext> tls;
+};
+
+inline constexpr std::string_view other_deployment_advice =
+    "if this host belongs to another deployment, give that one its own cluster.name";
+
+// Returns the errors, one per line, or an empty string.
+[[nodiscard]] std::string check_links(const LinkCheck& own, std::span<const RunningHost> running,
+                                      std::vector<std::string>& warnings);
+
+}  // namespace muster::host

@@ -1,0 +1,44 @@
+// Until when the owner of a shard may confirm heartbeats. docs/decisions/leases.md has the
+// argument. It has no clock: each time is one at which a request was sent whose response has
+// arrived.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+namespace muster::kafka_store {
+
+class Lease {
+ public:
+  using Time = std::chrono::steady_clock::time_point;
+
+  explicit Lease(std::chrono::milliseconds length = {}) : length_(length) {}
+
+  // The log had no later claim at `at`. The first report is for the claim itself.
+  void log_confirms(Time at) {
+    if (!renewed_ || is_confirmed_) renewed_ = std::max(renewed_.value_or(at), at);
+    checked_ = std::max(checked_, at);
+  }
+  // The claim was in the log by `at`.
+  void claimed(Time at) { claimed_ = at; }
+  // The table that arrived at `table_at`, and gives the shard to this host, was in force at `at`.
+  void group_confirms(Time at, Time table_at) {
+    if (!claimed_ || !renewed_) return;
+    is_confirmed_ |= at >= *claimed_;
+    if (is_confirmed_ && checked_ >= table_at) renewed_ = std::max(*renewed_, at);
+  }
+
+  // These two require `claimed`.
+  [[nodiscard]] Time end() const { return renewed_.value_or(Time{}) + length_; }
+  [[nodiscard]] Time end_of_earlier_leases() const { return claimed_.value_or(Time{}) + length_; }
+
+ private:
+  std::chrono::milliseconds length_;
+  std::optional<Time> renewed_;
+  std::optional<Time> claimed_;
+  Time checked_{};
+  bool is_confirmed_ = false;  // by the group, since the claim
+};
+
+}  // namespace muster::kafka_store
