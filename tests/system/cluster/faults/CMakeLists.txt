@@ -9,5 +9,8 @@ function(muster_fault_scenario scenario tier timeout)
 endfunction()
 muster_fault_scenario(short full 1200)
 muster_fault_scenario(unfenced full 600)
+muster_fault_scenario(unleased full 600)
+muster_fault_scenario(unrepaired full 600)
 muster_fault_scenario(rolling full 600)
+muster_fault_scenario(upgrade full 3600)  # its first run builds the earlier release
 muster_fault_scenario(soak soak 3600)

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -72,6 +74,7 @@ public final class Clients {
             case "rest" -> producer.restNextPartition();
             case "audit" -> configs.audit(words.get(1));
             case "await-replicas" -> Topics.awaitAllInSync(direct);
+            case "delete-state" -> deleteState();
             case "finish" -> finish(words.get(1));
             case "ends" -> {
                 return Topics.byNumber(producer.ends());
@@ -114,6 +117,14 @@ public final class Clients {
                 }
             });
         }
+    }
+
+    private void deleteState() throws Exception {
+        Map<TopicPartition, RecordsToDelete> all = new HashMap<>();
+        for (int shard = 0; shard < shards; shard++) {
+            all.put(new TopicPartition(stateTopic, shard), RecordsToDelete.beforeOffset(-1));
+        }
+        get(direct.deleteRecords(all).all());
     }
 
     /** Returns the brokers that coordinate the hosts' group and that lead the shards. */

@@ -29,6 +29,11 @@ def failed_client(events: list[Event]) -> Iterator[str]:
         yield event["what"]
 
 
+def lost_state(events: list[Event]) -> Iterator[str]:
+    for event in of(events, "lost_state"):
+        yield event["what"]
+
+
 def lost_offset(events: list[Event]) -> Iterator[str]:
     # For each group and partition: the acknowledged commits that raised the offset, and the members that may
     # still have a copy of a commit in flight.
@@ -98,6 +103,23 @@ def two_owners(events: list[Event]) -> Iterator[str]:
                                f"at {event['time']:.3f}")
 
 
+def late_heartbeat(events: list[Event]) -> Iterator[str]:
+    # For each group: its members, with the time of their first confirmed heartbeat.
+    members: dict[str, dict[str, float]] = defaultdict(dict)
+    gone: dict[str, float] = {}
+    for event in of(events, "heartbeat", "members"):
+        if event["type"] == "members":
+            for group, listed in event["groups"].items():
+                for member, since in members[group].items():
+                    if member not in listed and event["start"] > since:
+                        gone.setdefault(member, event["time"])
+        elif event["start"] > gone.get(event["member"], math.inf):
+            yield (f"a heartbeat in group {event['group']} was confirmed {event['start'] - gone[event['member']]:.1f} s "
+                   f"after its member was expelled, at {event['time']:.3f}")
+        else:
+            members[event["group"]].setdefault(event["member"], event["time"])
+
+
 def share_records(event: Event) -> Iterator[tuple[str, int]]:
     for partition, offsets in event["records"].items():
         for offset in offsets:
@@ -137,11 +159,11 @@ def deposed_write(events: list[Event]) -> Iterator[str]:
     if not of(events, "end"):
         return
     try:
-        shards = read_state_topic(events)
+        keys = [key for shard in read_state_topic(events).values() for key in shard.state]
     except Corrupt as error:
         yield f"the state topic is corrupt: {error}"
         return
-    stored = {name.decode() for shard in shards.values() for key in shard.state for name in CONFIG_GROUP.findall(key)}
+    stored = {name.decode() for key in keys for name in CONFIG_GROUP.findall(key)}
     visible = {group for event in of(events, "configs") for group in event["present"]}
     for group in sorted(visible - stored):
         yield f"a client has read the config of {group}, which is in no write that counts"
@@ -190,7 +212,8 @@ def rebalance(events: list[Event]) -> Iterator[str]:
 
 
 RULES: list[Callable[[list[Event]], Iterator[str]]] = [
-    failed_client, lost_offset, lost_config, wrong_count, two_owners, redelivered, deposed_write, rebalance, unfinished]
+    failed_client, lost_state, lost_offset, lost_config, wrong_count, two_owners, late_heartbeat, redelivered,
+    deposed_write, rebalance, unfinished]
 
 
 @dataclass(frozen=True)

@@ -103,6 +103,12 @@ class Rules(unittest.TestCase):
                    commit(7, "a", 6))
         self.wrong("two_owners", *replaced, commit(4, "a", 6))
 
+    def test_no_heartbeat_is_confirmed_after_its_member_was_seen_to_be_gone(self) -> None:
+        beats = [at(1, "heartbeat", member="a"), at(3, "heartbeat", member="a")]
+        self.right(*beats, at(2, "members", groups={"consumer": ["a"]}), at(4, "members", groups={"consumer": []}))
+        self.right(*beats, at(2, "members", start=0.5, groups={"consumer": []}))
+        self.wrong("late_heartbeat", *beats, at(2, "members", groups={"consumer": []}))
+
     def test_an_accepted_record_is_not_delivered_again(self) -> None:
         accepted = [share(1, "delivered", "a"), share(2, "accepted", "a")]
         self.wrong("redelivered", *accepted, share(3, "delivered", "b"), share(4, "accepted", "b"))

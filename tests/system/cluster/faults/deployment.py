@@ -11,8 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import support.host
-from history import Failure, History, Progress
+from history import Failure, History, LostState, Progress
 from network import Machine, Router
+from stayers import Stayers
 from support.host import BUILD, CHECKOUT, MUSTER
 from support.wait import TimedOut, wait_for
 
@@ -35,9 +36,8 @@ class Brokers:
         self.addresses = dict(enumerate(self.machine.addresses, 1))
         self.bootstrap = ",".join(f"{address}:{BROKER_PORT + node - 1}" for node, address in self.addresses.items())
 
-    def run(self, *arguments: object) -> None:
-        subprocess.run([*self.machine.inside, CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, arguments)],
-                       check=True, stdout=subprocess.DEVNULL)
+    def run(self, *arguments: object) -> bytes:
+        return subprocess.check_output([*self.machine.inside, CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, arguments)])
 
     def start(self) -> None:
         listener = "PLAINTEXT://10.0.8.1{node}:{port}"
@@ -63,6 +63,10 @@ class Host(support.host.Host):
         super().spawn()
         self.running = True
 
+    def use(self, executable: str | Path) -> None:
+        """It applies from the next start."""
+        self.words[len(self.machine.inside)] = str(executable)
+
     def end(self, signal: int) -> int:
         self.running = False
         self.process.send_signal(signal)
@@ -80,13 +84,20 @@ class Host(support.host.Host):
 
 
 class Deployment:
-    def __init__(self, work: Path, timeouts: Timeouts, fenced: bool) -> None:
+    stayers: Stayers
+
+    def __init__(self, work: Path, timeouts: Timeouts, unsafe_store: str | None, keeps_connections: bool) -> None:
         self.router = Router()
         self.brokers = Brokers()
         self.front = Machine(9)  # of HAProxy and the clients
         self.history = History(work / "history.jsonl")
         self.history.record("begin", utc=time.strftime("%FT%TZ", time.gmtime()))
         self._work, self._timeouts = work, timeouts
+        self._balancer = CHECKOUT / "config/haproxy.cfg"
+        if keeps_connections:
+            text = self._balancer.read_text().replace(" on-marked-down shutdown-sessions", "")
+            (balancer := work / "haproxy.cfg").write_text(text)
+            self._balancer = balancer
         self._progress = Progress(SHARDS)
         self._results: list[Any] = []
         self._others: dict[str, subprocess.Popen[bytes]] = {}
@@ -100,11 +111,12 @@ class Deployment:
                 settings[f"group.{kind}.{bound}heartbeat.interval.ms"] = 400
                 settings[f"group.{kind}.{bound}session.timeout.ms"] = timeouts.session_ms
         config = CHECKOUT / "config/cluster.toml"
-        if not fenced:
-            library = json.dumps(str(BUILD / "bad_plugins/kafka_unfenced/kafka_unfenced.so"))
-            text = f'{config.read_text()}\n[[plugin]]\nname = "unfenced"\npath = {library}\n'
-            (config := work / "unfenced.toml").write_text(text)
-            settings["bind.store"] = "unfenced"
+        if unsafe_store:
+            library = json.dumps(str(BUILD / "bad_plugins/kafka_unsafe/kafka_unsafe.so"))
+            text = f'{config.read_text()}\n[[plugin]]\nname = "unsafe"\npath = {library}\n'
+            (config := work / "unsafe.toml").write_text(text)
+            settings["bind.store"] = f"unsafe/{unsafe_store}"
+        self.newcomer = Host(4, work, config, settings)
         self.hosts = [Host(number, work, config, settings) for number in (1, 2, 3)]
 
     def start(self) -> None:
@@ -118,8 +130,9 @@ class Deployment:
             host.spawn()
         self.await_owners(self.hosts)
         self._start_in_front("haproxy", {f"LB_{host.name.upper()}": host.address for host in self.hosts},
-                             "haproxy", "-db", "-f", CHECKOUT / "config/haproxy.cfg")
+                             "haproxy", "-db", "-f", self._balancer)
         self.ask("start", self._timeouts.session_ms, self._timeouts.request_ms, *(host.address for host in self.hosts))
+        self.stayers = Stayers(self.history, [host.address for host in self.hosts], SHARDS)
         self.await_progress()
 
     def _start_in_front(self, name: str, environment: dict[str, str], *command: object) -> None:
@@ -177,7 +190,9 @@ class Deployment:
         if not status.stdout:
             return [None] * SHARDS
         table = json.loads(status.stdout)
-        by_address = {host.peer_address: host for host in self.hosts}
+        if damaged := [shard["shard"] for shard in table["spaces"][0]["shards"] if shard["state"] == "damaged"]:
+            raise LostState(f"the state of the shards {damaged} is lost")
+        by_address = {host.peer_address: host for host in [*self.hosts, self.newcomer]}
         by_id = {host["id"]: by_address[host["address"]] for host in table["hosts"]}
         return [by_id[shard["owner"]] if shard["state"] == "active" else None for shard in table["spaces"][0]["shards"]]
 

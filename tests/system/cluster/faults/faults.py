@@ -1,5 +1,6 @@
 """The kinds of fault. Each is a context that injects the fault and then ends it."""
 
+import os
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
@@ -81,6 +82,40 @@ def kill_broker(deployment: Deployment, host: Host) -> Iterator[None]:
     deployment.ask("await-replicas")
 
 
+@contextmanager
+def pause_broker(deployment: Deployment, _: Host) -> Iterator[None]:
+    """Pauses the coordinator of the hosts' group for longer than their session."""
+    broker = int(deployment.brokers.run("pid", BROKER_PORT, deployment.ask("leaders")["coordinator"]))
+    os.kill(broker, signal.SIGSTOP)
+    deployment.hold(7.5)
+    os.kill(broker, signal.SIGCONT)
+    yield
+    deployment.ask("await-replicas")
+
+
+@contextmanager
+def delete_records(deployment: Deployment, host: Host) -> Iterator[None]:
+    """Deletes all records of the state topic, and kills a host once the owners have had time to notice."""
+    deployment.ask("delete-state")
+    deployment.hold(8)
+    with kill(deployment, host):
+        deployment.await_owners(others(deployment, host))
+        yield
+
+
+@contextmanager
+def add_unreachable_host(deployment: Deployment, host: Host) -> Iterator[None]:
+    """Starts a fourth host, which a firewall keeps from one of the others."""
+    newcomer = deployment.newcomer
+    deployment.router.cut(newcomer.address, [host.address])
+    newcomer.spawn()
+    deployment.wait(lambda: "gets no shards" not in (why := newcomer.why_unready()) and f"the newcomer says '{why}'")
+    yield
+    deployment.await_owners(deployment.hosts)
+    newcomer.end(signal.SIGTERM)
+    deployment.router.heal()
+
+
 @dataclass(frozen=True)
 class Kind:
     inject: Inject
@@ -91,14 +126,16 @@ class Kind:
 
 
 KINDS = {
-    "kill": Kind(kill, 32, 2),
-    "terminate": Kind(terminate, 14, 1),
-    "pause": Kind(pause, 14, 1),
-    "cut": Kind(cut(peers=True, brokers=True, clients=True), 10, 9),
-    "cut-brokers": Kind(cut(brokers=True), 10, 9),
-    # The host keeps its shards, since it is still in the hosts' group, but only its own clients reach them.
-    "cut-peers": Kind(cut(peers=True), 8, 9, moves_shards=False, survivable=False),
-    # The host stays ready, and its clients cannot reach one broker.
+    "kill": Kind(kill, 24, 2),
+    "terminate": Kind(terminate, 12, 1),
+    "pause": Kind(pause, 12, 1),
+    "cut": Kind(cut(peers=True, brokers=True, clients=True), 8, 9),
+    "cut-brokers": Kind(cut(brokers=True), 8, 9),
+    "cut-peers": Kind(cut(peers=True), 8, 9),
+    # The host's clients cannot reach one broker.
     "depose": Kind(depose, 4, 0, moves_shards=False, survivable=False),
+    "pause-broker": Kind(pause_broker, 4, 0, moves_shards=False),
+    "delete-records": Kind(delete_records, 8, 0),
+    "unreachable-host": Kind(add_unreachable_host, 4, 2, moves_shards=False),
     "kill-broker": Kind(kill_broker, 8, 2, moves_shards=False),
 }

@@ -13,6 +13,10 @@ class Failure(Exception):
     """The deployment has not done what the test demands."""
 
 
+class LostState(Failure):
+    """No host can read a shard."""
+
+
 class History:
     """Follows the file, to which the clients and the test both append."""
 

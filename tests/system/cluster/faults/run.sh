@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs one scenario in namespaces of its own: run.sh BUILD short|soak|unfenced|rolling [--seed N] [--faults KIND,...]
+# Runs one scenario in namespaces of its own: run.sh BUILD SCENARIO [--seed N] [--faults KIND,...]
 # The machine's network is not changed, and every process ends with this one. See README.md.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -24,6 +24,10 @@ fi
 
 # Nothing can be downloaded inside. A cache of its own keeps the brokers' data apart from that of other runs.
 libs=$("$here/../../../peers/kafka/kafka.sh" libs)
+if [ "$2" = upgrade ]; then
+  RELEASED_MUSTER=$("$here/../../released/build.sh" a4d2570)
+  export RELEASED_MUSTER
+fi
 work=$(mktemp -d)
 mkdir "$work/kafka" "$work/tmp"
 ln -s "$libs" "$work/kafka/libs"

@@ -1,6 +1,7 @@
 """The scenarios. Start them with run.sh."""
 
 import argparse
+import os
 import random
 import sys
 import time
@@ -9,24 +10,26 @@ from pathlib import Path
 import checker
 from deployment import SHARDS, Deployment, Host, Timeouts
 from faults import KINDS, others, terminate
-from history import Failure, Progress, longest_pauses
+from history import Failure, LostState, Progress, longest_pauses
+from stayers import shard_of
+from support.host import MUSTER
 
 # With short sessions, a long fault also expels members, and their partitions get new owners.
 SHORT_TIMEOUTS = Timeouts(session_ms=10_000, request_ms=10_000)
 KAFKA_DEFAULTS = Timeouts(session_ms=45_000, request_ms=30_000)
-
-
-def shard_of(group: str) -> int:
-    code = 0
-    for letter in group:
-        code = (code * 31 + ord(letter)) % 2**32
-    return min(code, 2**32 - code) % SHARDS
+# The scenarios with a store that lacks a safeguard, and the rule that each must break.
+UNSAFE = {"unfenced": "lost_config", "unleased": "late_heartbeat", "unrepaired": "lost_state"}
+ROLLING = ("rolling", "upgrade")
 
 
 def choose_victim(deployment: Deployment, rng: random.Random) -> Host:
     """Returns the owner of a workload's group three times out of four, and otherwise any host."""
     group, anyone, aimed = rng.choice(Progress.GROUPS), rng.choice(deployment.hosts), rng.random() < 0.75
-    return aimed and deployment.owners(anyone)[shard_of(group)] or anyone
+    return aimed and deployment.owners(anyone)[shard_of(group, SHARDS)] or anyone
+
+
+def stay_with_owners(deployment: Deployment) -> None:
+    deployment.stayers.stay_with([(owner or deployment.hosts[0]).address for owner in deployment.owners(deployment.hosts[0])])
 
 
 def run_fault(deployment: Deployment, name: str, rng: random.Random, outlast: bool) -> str:
@@ -34,6 +37,7 @@ def run_fault(deployment: Deployment, name: str, rng: random.Random, outlast: bo
     kind, victim = KINDS[name], choose_victim(deployment, rng)
     seconds, survivors = rng.uniform(0, kind.longest_s), others(deployment, victim)
     deployment.ask("rest")
+    stay_with_owners(deployment)
     deployment.history.record("fault", kind=name, victim=victim.name)
     start, notes = time.monotonic(), []
     with kind.inject(deployment, victim):
@@ -74,7 +78,7 @@ def roll(deployment: Deployment) -> None:
     start = time.monotonic()
     for host in deployment.hosts:
         with terminate(deployment, host):
-            pass
+            host.use(MUSTER)
         deployment.wait(host.why_unready)
     deployment.await_owners(deployment.hosts)
     deployment.await_progress()
@@ -91,13 +95,26 @@ def roll(deployment: Deployment) -> None:
 
 def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
     rng = random.Random(arguments.seed)
+    if arguments.scenario == "upgrade":
+        for host in deployment.hosts:
+            host.use(os.environ["RELEASED_MUSTER"])
     deployment.start()
-    if arguments.scenario == "rolling":
+    if arguments.scenario in ROLLING:
         roll(deployment)
+    elif arguments.scenario == "unleased":
+        stay_with_owners(deployment)
+        deployment.hold(3)
+        with KINDS["cut-brokers"].inject(deployment, deployment.hosts[0]):
+            return deployment.hold(20)
+    elif arguments.scenario == "unrepaired":
+        try:
+            run_fault(deployment, "delete-records", rng, False)
+        except LostState as lost:
+            return deployment.history.record("lost_state", what=str(lost))
     elif arguments.scenario == "unfenced":
         # Damaged state may keep the clients from recovering, so the run ends with the fault.
         with KINDS["depose"].inject(deployment, deployment.hosts[0]):
-            return
+            return None
     elif arguments.faults:
         run_faults(deployment, [(name, arguments.scenario == "short") for name in arguments.faults], rng)
     else:
@@ -106,14 +123,18 @@ def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
         rng.shuffle(plan)
         run_faults(deployment, plan, rng)
     deployment.ask("finish", deployment.hosts[0].address)
+    return None
 
 
 def judge(deployment: Deployment, scenario: str) -> None:
+    deployment.history.read()
     violations = checker.report(deployment.history.events)
-    if scenario == "unfenced":
-        if not any(violation.rule == "lost_config" for violation in violations):
-            raise Failure("without fencing, the checker should have found a lost config")
-        print("without fencing the checker finds a lost config, as it must")
+    if scenario not in UNSAFE and not checker.of(deployment.history.events, "heartbeat"):
+        raise Failure("no heartbeat was confirmed, so the leases were not tested")
+    if rule := UNSAFE.get(scenario):
+        if not any(violation.rule == rule for violation in violations):
+            raise Failure(f"the checker should have found a violation of {rule}")
+        print(f"the checker finds a violation of {rule}, as it must")
         return
     if violations:
         raise Failure("the history breaks the rules")
@@ -133,13 +154,14 @@ def kinds(names: str) -> list[str]:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="run.sh BUILD")
     parser.add_argument("work", type=Path, help=argparse.SUPPRESS)
-    parser.add_argument("scenario", choices=["short", "soak", "unfenced", "rolling"])
+    parser.add_argument("scenario", choices=["short", "soak", *UNSAFE, *ROLLING])
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--faults", type=kinds, help="the faults to inject, in place of the scenario's")
     arguments = parser.parse_args()
     print(f"scenario {arguments.scenario}, seed {arguments.seed}, in {arguments.work}")
-    timeouts = KAFKA_DEFAULTS if arguments.scenario == "rolling" else SHORT_TIMEOUTS
-    deployment = Deployment(arguments.work, timeouts, arguments.scenario != "unfenced")
+    timeouts = KAFKA_DEFAULTS if arguments.scenario in ROLLING else SHORT_TIMEOUTS
+    deployment = Deployment(arguments.work, timeouts, arguments.scenario if arguments.scenario in UNSAFE else None,
+                            keeps_connections=arguments.scenario == "soak")
     try:
         try:
             play(deployment, arguments)

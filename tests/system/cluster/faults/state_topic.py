@@ -46,18 +46,19 @@ def entries(runs: bytes) -> list[Entry]:
 
 @dataclass
 class Shard:
-    """One partition, read from offset 0."""
+    """One partition. Its records may have gaps and broken links below the last floor."""
 
-    state: dict[bytes, bytes] = field(default_factory=dict)
     skipped: list[list[Entry]] = field(default_factory=list)  # the writes that do not count
     claims: int = 0
+    _writes: list[tuple[int, list[Entry]]] = field(default_factory=list)
     _end: int = 0
-    _last_write: int = -1
+    _floor: int = 0
+    _damage: tuple[int, str] = (0, "")  # the last, and the lowest floor that leaves it behind
 
     def add(self, offset: int, value: bytes) -> None:
         if offset != self._end:
-            raise Corrupt(f"offset {offset} follows {self._end - 1}")
-        self._end += 1
+            self._damage = (offset, f"offset {offset} follows {self._end - 1}")
+        self._end = offset + 1
         data = io.BytesIO(value)
         magic, version, kind = HEADER.unpack(take(data, HEADER.size))
         # A reader would skip a foreign record, but in this test only Muster writes to the topic.
@@ -70,11 +71,16 @@ class Shard:
         if expected != offset:
             self.skipped.append(entries(data.read()))
             return
-        if previous != self._last_write or floor > offset:
-            raise Corrupt(f"the write at {offset} has floor {floor} and follows {previous}, not {self._last_write}")
-        self._last_write = offset
-        for key, content in entries(data.read()):
-            if content is None:
-                self.state.pop(key, None)
-            else:
-                self.state[key] = content
+        last_write = self._writes[-1][0] if self._writes else -1
+        if previous != last_write or floor > offset:
+            self._damage = (offset + (floor > offset),
+                            f"the write at {offset} has floor {floor} and follows {previous}, not {last_write}")
+        self._floor = floor
+        self._writes.append((offset, entries(data.read())))
+
+    @property
+    def state(self) -> dict[bytes, bytes]:
+        if self._damage[0] > self._floor:
+            raise Corrupt(self._damage[1])
+        last = {key: content for offset, write in self._writes if offset >= self._floor for key, content in write}
+        return {key: content for key, content in last.items() if content is not None}
