@@ -89,6 +89,94 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} shards. Run `muster cluster status`."
 
+      - alert: MusterNotReady
+        expr: muster_ready == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is not ready. /readyz gives the cause."
+
+      - alert: MusterCredentialsStale
+        expr: muster_credentials_stale == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its changed certificate or secret files."
+
+  # See the runbook in docs/cluster.md.
+  - name: muster-deployment
+    rules:
+      - alert: MusterStateTopicUnsafe
+        expr: muster_kafka_store_topic_unsafe == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The state topic has an unsafe setting. The log of {{ $labels.instance }} has the command that corrects it."
+
+      - alert: MusterStateOnlyInMemory
+        expr: muster_kafka_store_shards_at_risk > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Only {{ $labels.instance }} has the state of {{ $value }} shards. Do not stop it."
+
+      - alert: MusterStateRepaired
+        expr: increase(muster_kafka_store_repairs_total[30m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The state topic was harmed, and {{ $labels.instance }} has written its shards again."
+
+      - alert: MusterRepairAbandoned
+        expr: increase(muster_kafka_store_repairs_abandoned_total[30m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A shard has left {{ $labels.instance }} before its log was repaired, so state may be lost."
+
+      - alert: MusterShardsDamaged
+        expr: muster_shards_damaged > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} finds {{ $value }} shards damaged. Restore them or give them up."
+
+      - alert: MusterHostUnlinked
+        expr: muster_hosts_unlinked > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} knows {{ $value }} hosts that get no shards, because they lack links."
+
+      - alert: MusterPeersUnreachable
+        expr: muster_peers_unreachable > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no link to {{ $value }} hosts."
+
+      - alert: MusterLeasesExpired
+        expr: increase(muster_kafka_store_leases_expired_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has closed shards, because the brokers did not confirm that it owns them."
+
+      - alert: MusterClientsTurnedAway
+        expr: increase(muster_clients_turned_away_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} was cut off, and has closed the connections of its clients."
+
+      - alert: MusterAssignorsDiffer
+        expr: muster_assignors_differ == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The assignors of {{ $labels.instance }} differ from those of other hosts, so no stable group moves to a new one."
+
+      - alert: MusterBackupOverdue
+        expr: time() - muster_backup_last_complete_seconds > 2 * muster_backup_interval_seconds
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no recent complete backup."
+
   # These aggregate the instance away, so that an alert continues when its group moves to another host.
   - name: muster-groups
     rules:

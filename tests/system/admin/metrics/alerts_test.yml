@@ -230,3 +230,148 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "The lag that a reports is incomplete or over 10 minutes old."}
+  - name: MusterNotReady
+    interval: 1m
+    input_series:
+      - {series: 'muster_ready{instance="a"}', values: 0x40}
+      - {series: 'muster_ready{instance="b"}', values: 1x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterNotReady
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a is not ready. /readyz gives the cause."}
+  - name: MusterCredentialsStale
+    interval: 1m
+    input_series:
+      - {series: 'muster_credentials_stale{instance="a"}', values: 1x40}
+      - {series: 'muster_credentials_stale{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterCredentialsStale
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a cannot use its changed certificate or secret files."}
+  - name: MusterStateTopicUnsafe
+    interval: 1m
+    input_series:
+      - {series: 'muster_kafka_store_topic_unsafe{instance="a"}', values: 1x40}
+      - {series: 'muster_kafka_store_topic_unsafe{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterStateTopicUnsafe
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "The state topic has an unsafe setting. The log of a has the command that corrects it."}
+  - name: MusterStateOnlyInMemory
+    interval: 1m
+    input_series:
+      - {series: 'muster_kafka_store_shards_at_risk{instance="a"}', values: 2x40}
+      - {series: 'muster_kafka_store_shards_at_risk{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterStateOnlyInMemory
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "Only a has the state of 2 shards. Do not stop it."}
+  - name: MusterStateRepaired
+    interval: 1m
+    input_series:
+      - {series: 'muster_kafka_store_repairs_total{instance="a"}', values: 0x30 2x10}
+      - {series: 'muster_kafka_store_repairs_total{instance="b"}', values: 2x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterStateRepaired
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The state topic was harmed, and a has written its shards again."}
+  - name: MusterShardsDamaged
+    interval: 1m
+    input_series:
+      - {series: 'muster_shards_damaged{instance="a"}', values: 2x40}
+      - {series: 'muster_shards_damaged{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterShardsDamaged
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a finds 2 shards damaged. Restore them or give them up."}
+  - name: MusterHostUnlinked
+    interval: 1m
+    input_series:
+      - {series: 'muster_hosts_unlinked{instance="a"}', values: 2x40}
+      - {series: 'muster_hosts_unlinked{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterHostUnlinked
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a knows 2 hosts that get no shards, because they lack links."}
+  - name: MusterPeersUnreachable
+    interval: 1m
+    input_series:
+      - {series: 'muster_peers_unreachable{instance="a"}', values: 2x40}
+      - {series: 'muster_peers_unreachable{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterPeersUnreachable
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has no link to 2 hosts."}
+  - name: MusterLeasesExpired
+    interval: 1m
+    input_series:
+      - {series: 'muster_kafka_store_leases_expired_total{instance="a"}', values: 0x30 2x10}
+      - {series: 'muster_kafka_store_leases_expired_total{instance="b"}', values: 2x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterLeasesExpired
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has closed shards, because the brokers did not confirm that it owns them."}
+  - name: MusterClientsTurnedAway
+    interval: 1m
+    input_series:
+      - {series: 'muster_clients_turned_away_total{instance="a"}', values: 0x30 2x10}
+      - {series: 'muster_clients_turned_away_total{instance="b"}', values: 2x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterClientsTurnedAway
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a was cut off, and has closed the connections of its clients."}
+  - name: MusterAssignorsDiffer
+    interval: 1m
+    input_series:
+      - {series: 'muster_assignors_differ{instance="a"}', values: 1x40}
+      - {series: 'muster_assignors_differ{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterAssignorsDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The assignors of a differ from those of other hosts, so no stable group moves to a new one."}
+  - name: MusterBackupOverdue
+    interval: 1m
+    input_series:
+      - {series: 'muster_backup_last_complete_seconds{instance="a"}', values: 0x40}
+      - {series: 'muster_backup_last_complete_seconds{instance="b"}', values: 0+60x40}
+      - {series: 'muster_backup_interval_seconds{instance="a"}', values: 300x40}
+      - {series: 'muster_backup_interval_seconds{instance="b"}', values: 300x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has no recent complete backup."}
+  - name: MusterRepairAbandoned
+    interval: 1m
+    input_series:
+      - {series: 'muster_kafka_store_repairs_abandoned_total{instance="a"}', values: 0x30 2x10}
+      - {series: 'muster_kafka_store_repairs_abandoned_total{instance="b"}', values: 2x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterRepairAbandoned
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "A shard has left a before its log was repaired, so state may be lost."}
