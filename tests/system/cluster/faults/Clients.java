@@ -74,6 +74,7 @@ public final class Clients {
             case "rest" -> producer.restNextPartition();
             case "audit" -> configs.audit(words.get(1));
             case "await-replicas" -> Topics.awaitAllInSync(direct);
+            case "rest-configs" -> configs.rest(Boolean.parseBoolean(words.get(1)));
             case "delete-state" -> deleteState();
             case "finish" -> finish(words.get(1));
             case "ends" -> {

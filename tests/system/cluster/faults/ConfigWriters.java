@@ -33,6 +33,7 @@ final class ConfigWriters {
     private final List<Thread> threads = new ArrayList<>();
     private int audited;
     private volatile boolean stopped;
+    private volatile boolean resting;
 
     ConfigWriters(Traffic traffic) {
         this.traffic = traffic;
@@ -48,6 +49,11 @@ final class ConfigWriters {
                 }));
             }
         }
+    }
+
+    /** While the writers rest, a shard that cannot commit still responds, since no response waits for a write. */
+    void rest(boolean rests) {
+        resting = rests;
     }
 
     void finish() throws InterruptedException {
@@ -71,7 +77,7 @@ final class ConfigWriters {
                 do {
                     group = "config-" + serial.incrementAndGet() + "-x";
                 } while (Utils.abs(group.hashCode()) % shards != shard);
-                write(socket, host, group, shard);
+                if (!resting) write(socket, host, group, shard);
                 Thread.sleep(ThreadLocalRandom.current().nextLong(200, 1400));
             }
         } catch (IOException down) {

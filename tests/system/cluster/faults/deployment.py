@@ -28,6 +28,7 @@ PATIENCE_S = 120
 class Timeouts:
     session_ms: int
     request_ms: int
+    verdict_ms: int | None = None
 
 
 class Brokers:
@@ -105,7 +106,7 @@ class Deployment:
                     "listener.advertised": f"{self.front.address}:9092", "offsets.topic.num.partitions": SHARDS,
                     "peer.certificate": work / "tls/server.pem", "peer.key": work / "tls/server.key",
                     "peer.ca": work / "tls/ca.pem", "group.initial.rebalance.delay.ms": 0,
-                    "group.share.min.record.lock.duration.ms": 1000}
+                    "group.share.min.record.lock.duration.ms": 1000, "upstream.verdict.lifetime.ms": timeouts.verdict_ms}
         for kind in ("consumer", "share", "streams"):
             for bound in ("", "min."):
                 settings[f"group.{kind}.{bound}heartbeat.interval.ms"] = 400

@@ -51,6 +51,17 @@ def cut(*, peers: bool = False, brokers: bool = False, clients: bool = False) ->
 
 
 @contextmanager
+def cut_idle(deployment: Deployment, host: Host) -> Iterator[None]:
+    """Cuts off an owner that has nothing to write, until its successors have expelled the members that stay with it."""
+    deployment.ask("rest-configs", True)
+    deployment.hold(2)
+    with cut(brokers=True)(deployment, host):
+        deployment.hold(28)
+        deployment.ask("rest-configs", False)
+        yield
+
+
+@contextmanager
 def depose(deployment: Deployment, _: Host) -> Iterator[None]:
     """Lets an owner write to shards that another host has claimed, without learning of it from the hosts' group.
 
@@ -130,7 +141,8 @@ KINDS = {
     "terminate": Kind(terminate, 12, 1),
     "pause": Kind(pause, 12, 1),
     "cut": Kind(cut(peers=True, brokers=True, clients=True), 8, 9),
-    "cut-brokers": Kind(cut(brokers=True), 8, 9),
+    "cut-brokers": Kind(cut(brokers=True), 6, 9),
+    "cut-idle": Kind(cut_idle, 2, 0),
     "cut-peers": Kind(cut(peers=True), 8, 9),
     # The host's clients cannot reach one broker.
     "depose": Kind(depose, 4, 0, moves_shards=False, survivable=False),

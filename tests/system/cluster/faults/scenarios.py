@@ -14,8 +14,9 @@ from history import Failure, LostState, Progress, longest_pauses
 from stayers import shard_of
 from support.host import MUSTER
 
-# With short sessions, a long fault also expels members, and their partitions get new owners.
-SHORT_TIMEOUTS = Timeouts(session_ms=10_000, request_ms=10_000)
+# With short sessions, a long fault also expels members, and their partitions get new owners. Verdicts on
+# rights last long, or their end would stop a host that is cut off at about the same time as its lease.
+SHORT_TIMEOUTS = Timeouts(session_ms=10_000, request_ms=10_000, verdict_ms=60_000)
 KAFKA_DEFAULTS = Timeouts(session_ms=45_000, request_ms=30_000)
 # The scenarios with a store that lacks a safeguard, and the rule that each must break.
 UNSAFE = {"unfenced": "lost_config", "unleased": "late_heartbeat", "unrepaired": "lost_state"}
@@ -103,9 +104,10 @@ def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
         roll(deployment)
     elif arguments.scenario == "unleased":
         stay_with_owners(deployment)
-        deployment.hold(3)
-        with KINDS["cut-brokers"].inject(deployment, deployment.hosts[0]):
-            return deployment.hold(20)
+        # Only a shard without a workload is sure to be idle.
+        idle = min(set(range(SHARDS)) - {shard_of(group, SHARDS) for group in Progress.GROUPS})
+        with KINDS["cut-idle"].inject(deployment, deployment.owners(deployment.hosts[0])[idle] or deployment.hosts[0]):
+            return None
     elif arguments.scenario == "unrepaired":
         try:
             run_fault(deployment, "delete-records", rng, False)
