@@ -1,4 +1,4 @@
-// serve, check, reload and data.
+// serve, check and data.
 #include "cli/commands.hpp"
 
 #include "cli/client/client_trial.hpp"
@@ -8,8 +8,6 @@
 #include "cli/text_table.hpp"
 #include "service/rehearsal.hpp"
 #include "service/storage.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <ostream>

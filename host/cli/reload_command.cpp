@@ -1,7 +1,6 @@
 #include "cli/reload_command.hpp"
 
 #include "admin/inspect/cluster_report.hpp"
-#include "cli/config_loading.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"
 #include "config/text_file.hpp"
@@ -49,7 +48,7 @@ void print_reload(const protocol::ReloadResponse& response, const std::string& l
     return;
   }
   for (const auto& warning : response.warnings)
-    print_warnings({lead + std::string(warning)}, streams);
+    streams.err << lead << "warning: " << warning << "\n";
   for (const auto& change : response.changes) streams.out << lead << change << "\n";
   for (const auto& name : response.need_restart)
     streams.out << lead << "needs a restart: " << name << "\n";

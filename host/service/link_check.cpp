@@ -96,7 +96,8 @@ std::string check_links(const LinkCheck& own, std::span<const RunningHost> runni
   std::size_t failed = 0;
   for (const RunningHost& host : running) {
     const auto linked = exchange_hellos(own, host);
-    if (linked) continue;
+    // A host that has crashed stays listed for a session, and this one may be its successor.
+    if (linked || host.address == host_and_port(own.advertised)) continue;
     ++failed;
     errors.append(errors.empty() ? "" : "\n")
         .append("cannot link to the running host at " + host.address + ": " + linked.error().what);

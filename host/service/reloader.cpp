@@ -2,7 +2,6 @@
 
 #include "config/host_settings.hpp"
 #include "net/connection_quota.hpp"
-#include "observe/log_tap.hpp"
 #include "plugins/configured_options.hpp"
 #include "plugins/create.hpp"
 #include "plugins/isolation/isolation.hpp"
@@ -32,25 +31,6 @@ namespace muster::host {
 namespace {
 
 constexpr std::string_view reloads_help = "Reloads of the configuration";
-constexpr std::int64_t credentials_poll_ms = 2000;
-
-std::vector<std::filesystem::path> credential_files(const HostConfig& config,
-                                                    const Options& options) {
-  std::vector<std::filesystem::path> files{config.admin_token_file};
-  const auto add = [&](const TlsConfig& tls) {
-    files.insert(files.end(), {tls.certificate, tls.key, tls.client_ca});
-  };
-  for (const ListenerConfig& listener : config.listeners) add(listener.tls);
-  add(config.admin_tls);
-  add(config.peer.tls);
-  std::vector<const char*> names(upstream_file_options.begin(), upstream_file_options.end());
-  names.push_back("sasl.users.file");
-  for (const char* name : names) {
-    if (options.find(name) != nullptr) files.emplace_back(options.string(name));
-  }
-  std::erase(files, std::filesystem::path());
-  return files;
-}
 
 void respond_to_reload(const ReplyTo& to, const ReloadResult& result, Error on_failure,
                        std::string_view host = {}) {
@@ -247,13 +227,6 @@ bool reconfigure_shards(const Dispatcher& dispatcher) {
   });
 }
 
-std::expected<void, std::string> reload_broker(const Broker& broker) {
-  if (!offers(broker.table, &muster_broker_v1::reload)) return {};
-  ErrorText error;
-  if (broker.table->reload(broker.self, error.sink()) == MUSTER_OK) return {};
-  return std::unexpected("plugin '" + broker.name + "': " + error.text());
-}
-
 }  // namespace
 
 Reloader::Reloader(Parts parts)
@@ -264,11 +237,9 @@ Reloader::Reloader(Parts parts)
           {"muster_reload_last_successful", "0 if the last reload failed, otherwise 1"})),
       restart_needed_(parts_.metrics.gauge(
           {"muster_reload_restart_needed", "Changed settings that only a restart applies"})),
-      renewal_failed_(
-          parts_.metrics.gauge({"muster_credentials_stale",
-                                "1 while changed certificate or secret files cannot be used"})),
       last_applied_(parts_.config),
-      credential_files_(credential_files(parts_.config, *parts_.composition.options)),
+      credentials_({parts_.config, *parts_.composition.options, parts_.instances, parts_.listeners,
+                    parts_.deployment, parts_.log, parts_.metrics}),
       registry_(std::shared_ptr<void>(), parts_.composition.registry.get()) {
   last_successful_.set(1);
 }
@@ -327,45 +298,11 @@ void Reloader::serve_named(Bytes body, ReplyTo to, bool may_pass_on) {
 }
 
 void Reloader::watch_credentials() {
-  watcher_ = base::start_periodic_thread(credentials_poll_ms, [this](const auto&) {
+  watcher_ = base::start_periodic_thread(CredentialRenewal::poll_ms, [this](const auto&) {
     thread_->post(this, [this] {
-      if (!stopped_ && credential_files_.poll()) renew_credentials();
+      if (!stopped_) credentials_.poll();
     });
   });
-}
-
-std::expected<std::vector<std::string>, std::string> Reloader::switch_credentials(
-    std::vector<std::string>& warnings) {
-  auto credentials = parts_.listeners.read_credentials();
-  if (!credentials) return std::unexpected(credentials.error());
-  std::vector<std::string> changes = parts_.listeners.changes_in(*credentials);
-  {
-    const LogTap tap(changes, warnings);
-    if (auto good = reload_broker(parts_.instances.broker()); !good)
-      return std::unexpected(good.error());
-    if (auto good = parts_.deployment.reload_store(); !good) return std::unexpected(good.error());
-    parts_.listeners.use_credentials(std::move(*credentials));
-  }
-  renewal_failed_.set(0);
-  return changes;
-}
-
-void Reloader::renew_credentials() {
-  std::vector<std::string> logged_warnings;
-  std::expected<std::vector<std::string>, std::string> changes;
-  try {
-    changes = switch_credentials(logged_warnings);
-  } catch (const std::exception& error) {
-    changes = std::unexpected(error.what());
-  }
-  if (!changes) {
-    renewal_failed_.set(1);
-    return parts_.log.error(
-        "host", "cannot use the changed certificates or secrets; the previous ones stay in use",
-        {{"why", changes.error()}});
-  }
-  credential_files_.applied();
-  for (const std::string& change : *changes) parts_.log.info("host", "renewal: " + change);
 }
 
 void Reloader::stop() {
@@ -399,7 +336,7 @@ ReloadResult Reloader::attempt(bool force) {
   report_assignors(instances.in_force(), *assignors, report);
   if (auto good = check_choices(parts_, {*assignors, **options}, force, report); !good)
     return std::unexpected(good.error());
-  auto of_files = switch_credentials(report.warnings);
+  auto of_files = credentials_.apply(report.warnings);
   if (!of_files) return std::unexpected(of_files.error());
 
   parts_.log.set_level(static_cast<Severity>(wanted->log_level));

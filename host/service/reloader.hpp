@@ -13,8 +13,8 @@
 #include "observe/metrics.hpp"
 #include "runtime/answer.hpp"
 #include "service/control_threads.hpp"
+#include "service/credential_renewal.hpp"
 #include "service/deployment.hpp"
-#include "service/file_watch.hpp"
 #include "service/instances.hpp"
 #include "service/listeners.hpp"
 
@@ -71,10 +71,6 @@ class Reloader {
  private:
   ReloadResult attempt(bool force);
   void serve_named(Bytes body, ReplyTo to, bool may_pass_on);
-  // Returns what has changed.
-  std::expected<std::vector<std::string>, std::string> switch_credentials(
-      std::vector<std::string>& warnings);
-  void renew_credentials();
   void switch_assignors(const Registry& plugins, AssignorList assignors,
                         std::shared_ptr<const Options> options, ReloadReport& report);
   void record(const ReloadResult& result);
@@ -84,9 +80,8 @@ class Reloader {
   Counter& failed_;
   Gauge& last_successful_;
   Gauge& restart_needed_;
-  Gauge& renewal_failed_;
   HostConfig last_applied_;
-  FileWatch credential_files_;
+  CredentialRenewal credentials_;
   std::atomic<bool> stopped_{false};
   std::shared_ptr<ControlThreads> thread_ = std::make_shared<ControlThreads>(1);
   mutable std::mutex mutex_;  // guards registry_

@@ -204,6 +204,8 @@ client::Result<void> StateTopic::adopt(const protocol::MetadataResponse& respons
   authorized_operations_ = topic.topic_authorized_operations;
   if (topic.error_code != 0 || topic.partitions.empty() || topic.topic_id.is_zero())
     return not_listed(topic.error_code);
+  // Without a successor, a topic that is listed again was never deleted.
+  if (!exists()) std::erase(former_ids_, topic.topic_id);
   if (std::ranges::count(former_ids_, topic.topic_id) != 0) {
     return client::fail(client::Cause::unreachable, "a broker still lists the deleted topic");
   }

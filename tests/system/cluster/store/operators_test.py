@@ -229,7 +229,7 @@ class Routine(OperatorTest):
         backups = self.folder / "backups"
         self.options |= {"host.backup_dir": backups, "host.backup_interval_ms": 1000, "host.backup_keep": 2}
         host = self.start_with_state()
-        (backups / "notes.txt").parent.mkdir(exist_ok=True)
+        backups.mkdir(exist_ok=True)
         (backups / "notes.txt").write_text("not Muster's")
         wait_for("four backups", lambda: host.log().count("made a backup") >= 4)
         self.assertAlmostEqual(host.metric("muster_backup_last_complete_seconds"), time.time(), delta=TIMEOUT_S)
