@@ -300,6 +300,11 @@ void OwnedShards::load(std::uint32_t shard, std::uint64_t epoch, StateCallback d
   done(std::unexpected(Loss{LossCause::released, "this host does not own the shard"}));
 }
 
+bool OwnedShards::serves_none_of_its_own() const {
+  return std::ranges::any_of(shards_, &Shard::wanted) &&
+         std::ranges::none_of(shards_, &Shard::is_served);
+}
+
 bool OwnedShards::serves_all() const { return std::ranges::all_of(shards_, &Shard::is_served); }
 
 }  // namespace muster::kafka_store

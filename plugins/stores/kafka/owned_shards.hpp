@@ -60,6 +60,7 @@ class OwnedShards {
 
   [[nodiscard]] bool serves(std::uint32_t shard) const { return shards_[shard].is_served; }
   [[nodiscard]] bool serves_all() const;
+  [[nodiscard]] bool serves_none_of_its_own() const;  // false if it is to own none
   [[nodiscard]] StoreMetrics& metrics() { return metrics_; }
 
  private:

@@ -203,13 +203,12 @@ void Space::create_topic_again() {
   });
 }
 
-// A table that has deposed this host elsewhere is stale, and sends its clients nowhere.
+// A host that has lost its shards and hears nothing from the group cannot tell where they are now.
 std::string Space::why_cut_off() const {
-  const bool is_stale =
-      is_deposed_ && membership_ && Partition::Clock::now() - confirmed_at_ > setup_.log.lease;
+  const bool is_stale = membership_ && Partition::Clock::now() - confirmed_at_ > setup_.log.lease &&
+                        (is_deposed_ || shards_.serves_none_of_its_own());
   if (!topic_.outage().empty() || !is_stale) return topic_.outage();
-  return "other hosts have taken this host's shards, and it cannot reach the hosts' group " +
-         topic_.name();
+  return "this host has lost shards, and cannot reach the hosts' group " + topic_.name();
 }
 
 // The host goes on serving, since stopping would not keep Kafka from applying the setting.

@@ -107,7 +107,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
       remove(std::exchange(member_id_, {}), "the host is shutting down",
              [done = std::move(done)](bool) mutable { done(); });
     }
-  }
+  }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it cannot follow std::move_only_function
 
   void stop() {
     ++turn_;

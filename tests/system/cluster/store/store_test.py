@@ -360,16 +360,13 @@ class Outages(StoreTest):
         self.host.await_ready()
         self.assertEqual(self.stored_timeout(self.connect(self.host.port)), "46000")
 
-    def test_a_host_stays_ready_while_one_broker_is_silent(self):
-        leader, _ = self.start_behind_proxies()
-        leader.passing.clear()
-
-        def has_lost_its_shards():
-            response = self.readiness()
-            self.assertEqual(response.status, 200, response.text)
-            return self.metric('shards_lost_total{cause="timeout"}') >= SHARDS
-
-        wait_for("the loss of the shards", has_lost_its_shards)
+    def test_a_host_that_reaches_only_a_bootstrap_server_lets_its_clients_go(self):
+        advertised, _ = self.start_behind_proxies()
+        client = self.connect(self.host.port)
+        self.store_timeout(client, "46000")
+        advertised.passing.clear()
+        self.assertEqual(client.socket.recv(1), b"")
+        self.assertIn("cannot reach the hosts' group", self.readiness().text)
 
     def test_a_host_that_starts_first_waits_for_the_upstream(self):
         self.stop_broker()
