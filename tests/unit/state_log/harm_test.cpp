@@ -3,6 +3,7 @@
 //
 // State that is only in memory is lost with its host, so the shard neither moves nor is harmed
 // again until the log is whole. Hosts with stale tables and stale copies go on meanwhile.
+// No harm is done while a claim is under way: that can lose state (docs/state-topic.md#limits).
 #include <gtest/gtest.h>
 
 #include <muster/sdk/text.hpp>
@@ -95,6 +96,8 @@ class Siege {
   }
 
   void harm() {
+    const auto is_claiming = [](const Host& host) { return host.log && host.epoch() == 0; };
+    if (std::ranges::any_of(hosts_, is_claiming)) return;
     const auto some_offset =
         kafka_.start + static_cast<std::int64_t>(random_.below(
                            static_cast<std::uint64_t>(kafka_.end - kafka_.start) + 1));
@@ -118,7 +121,8 @@ class Siege {
     if (host.reaches_log && random_.chance(200)) host.log->observe_end(kafka_.end);
     if (!commits || host.epoch() == 0 || !random_.chance(100)) return;
     const std::string key = sdk::text("key", random_.below(1 + random_.below(30)));
-    host.log->commit(host.epoch(), encode(++sequence_, {{key, "value"}}),
+    ++sequence_;
+    host.log->commit(host.epoch(), encode(sequence_, {{key, "value"}}),
                      [this, key, sequence = sequence_](muster_code code) {
                        if (code == MUSTER_OK) acknowledged_[key] = sequence;
                      });
