@@ -1,5 +1,6 @@
 #include "service/state/offline_store.hpp"
 
+#include "runtime/protocol_set.hpp"
 #include "service/offline_services.hpp"
 #include "service/storage.hpp"
 
