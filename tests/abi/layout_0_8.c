@@ -1,5 +1,7 @@
 /* The layout of what ABI 0.8 adds, on 64-bit targets. Compiling is the test. */
+#include <muster/abi/base_assignor.h>
 #include <muster/abi/broker.h>
+#include <muster/abi/loader.h>
 #include <muster/abi/restore.h>
 #include <muster/abi/shared_store.h>
 
@@ -26,3 +28,21 @@ AT(muster_sharing_events, leased, 32);
 AT(muster_sharing_events, damaged, 40);
 AT(muster_sharing_events, cut_off, 48);
 AT(muster_restore_v1, was_restored, 16);
+AT(muster_input_sink, run_settings, 48);
+AT(muster_run_settings, purpose, 4);
+AT(muster_run_settings, keeps_owners, 8);
+AT(muster_run_settings, option_count, 12);
+AT(muster_run_settings, option_names, 16);
+AT(muster_run_settings, option_values, 24);
+AT(muster_partition_assignor_view, now_ms, 184);
+AT(muster_partition_assignor_view, joined_ms, 192);
+AT(muster_partition_assignor_view, tag_first, 200);
+AT(muster_partition_assignor_view, user_data, 232);
+AT(muster_task_assignor_view, now_ms, 368);
+AT(muster_task_assignor_view, joined_ms, 376);
+_Static_assert(sizeof(muster_selection) == 32, "muster_selection is frozen");
+AT(muster_base_assignor_v1, assign_partitions, 16);
+AT(muster_base_assignor_v1, assign_tasks, 24);
+AT(muster_source, path, 8);
+AT(muster_source, interpreter, 88);
+AT(muster_loader_v1, load, 8);

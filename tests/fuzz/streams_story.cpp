@@ -114,8 +114,9 @@ void StreamsStory::take(testing::Outcome outcome, bool may_fail) {
   for (const testing::Call& call : outcome.calls) calls_.push_back(call);
   for (const testing::Offload& task : outcome.offloads) {
     InputSink sink{&runs_, task};
-    const muster_input_sink table_of{sizeof table_of,       &sink,  &InputSink::take_bytes, nullptr,
-                                     &InputSink::take_view, nullptr};
+    const muster_input_sink table_of{
+        sizeof table_of, &sink,  &InputSink::take_bytes, nullptr, &InputSink::take_view,
+        nullptr,         nullptr};
     if (rig_.task_input(task, &table_of) != MUSTER_OK) throw std::logic_error("no input");
   }
 }

@@ -40,6 +40,7 @@ void each_common_array(View& view, std::size_t load_count, Visit& visit) {
   if (view.client_ids != nullptr) visit(view.client_ids, view.member_count);
   if (view.client_hosts != nullptr) visit(view.client_hosts, view.member_count);
   if (view.loads != nullptr) visit(view.loads, load_count);
+  if (view.joined_ms != nullptr) visit(view.joined_ms, view.member_count);
 }
 
 // Everything but current_owner, which a share assignor's view lacks.
@@ -56,6 +57,15 @@ void each_group_array(muster_partition_assignor_view& view, Visit& visit) {
   visit(view.subscription_topics, total_of(view.subscription_first, view.subscription_count));
   visit(view.partition_rack_first, partitions + 1);
   visit(view.partition_racks, total_of(view.partition_rack_first, partitions));
+  if (view.tag_first != nullptr) {
+    visit(view.tag_first, std::size_t{view.member_count} + 1);
+    visit(view.tag_keys, total_of(view.tag_first, view.member_count));
+    visit(view.tag_values, total_of(view.tag_first, view.member_count));
+  }
+  if (view.user_data_first != nullptr) {
+    visit(view.user_data_first, std::size_t{view.member_count} + 1);
+    visit(view.user_data, total_of(view.user_data_first, view.member_count));
+  }
   each_common_array(view, partitions, visit);
 }
 

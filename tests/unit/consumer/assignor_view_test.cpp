@@ -138,7 +138,7 @@ TEST_P(ConsumerGroupAssignorView, RacksAreSortedAndNumbered) {
 
 TEST_P(ConsumerGroupAssignorView, AnUnknownGroupGivesNoInput) {
   const testing::Offload task{"assign nobody", 2, "muster.consumer.partition-assignor/1 uniform"};
-  const muster_input_sink sink{sizeof sink, nullptr, nullptr, nullptr, nullptr, nullptr};
+  const muster_input_sink sink{sizeof sink, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr};
   EXPECT_EQ(rig.task_input(task, &sink), MUSTER_UNAVAILABLE);
   EXPECT_EQ(rig.task_input({"nonsense", 2, "x"}, &sink), MUSTER_INVALID_ARGUMENT);
 }

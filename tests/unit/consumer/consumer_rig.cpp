@@ -135,8 +135,9 @@ void ConsumerRig::take(testing::Outcome outcome) {
     std::optional<Run> run;
     testing::Buffer input;
     InputSink sink{&run, &input, task};
-    const muster_input_sink table_of{sizeof table_of,       &sink,   &InputSink::take_bytes,
-                                     &InputSink::take_view, nullptr, nullptr};
+    const muster_input_sink table_of{
+        sizeof table_of, &sink,  &InputSink::take_bytes, &InputSink::take_view, nullptr,
+        nullptr,         nullptr};
     if (task_input(task, &table_of) != MUSTER_OK || run.has_value() == is_match(task)) {
       throw std::logic_error("the wrong input, or none");
     }

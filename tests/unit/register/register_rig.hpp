@@ -219,7 +219,8 @@ class Rig : public testing::ProtocolRig {
 
   void start(const testing::Offload& task) {
     AssignorRun& started = running.emplace(AssignorRun{task});
-    const muster_input_sink sink{sizeof sink, &started, nullptr, &copy_view, nullptr, nullptr};
+    const muster_input_sink sink{sizeof sink, &started, nullptr, &copy_view,
+                                 nullptr,     nullptr,  nullptr};
     started.withdrawn = task_input(task, &sink) != MUSTER_OK;
   }
 

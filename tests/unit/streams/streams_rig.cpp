@@ -138,8 +138,9 @@ void StreamsRig::take(testing::Outcome outcome) {
   for (const testing::Call& call : last.calls) calls.push_back(call);
   for (const testing::Offload& task : last.offloads) {
     InputSink sink{&runs, task};
-    const muster_input_sink table_of{sizeof table_of,       &sink,  &InputSink::take_bytes, nullptr,
-                                     &InputSink::take_view, nullptr};
+    const muster_input_sink table_of{
+        sizeof table_of, &sink,  &InputSink::take_bytes, nullptr, &InputSink::take_view,
+        nullptr,         nullptr};
     const std::size_t before = runs.size();
     if (task_input(task, &table_of) != MUSTER_OK || runs.size() != before + 1) {
       throw std::logic_error("no input for an assignor");

@@ -1,4 +1,4 @@
-/* What the three assignor interfaces have in common. Everything here was added in ABI 0.3. */
+/* What the three assignor interfaces have in common. It dates from ABI 0.3, unless marked. */
 #ifndef MUSTER_ABI_ASSIGNOR_H
 #define MUSTER_ABI_ASSIGNOR_H
 
@@ -14,6 +14,8 @@ extern "C" {
 #define MUSTER_ASSIGNOR_WANTS_LOADS 1U
 /* The result may leave subscribed partitions without a member. Ignored for task assignors. */
 #define MUSTER_ASSIGNOR_LEAVES_UNASSIGNED 2U
+/* Since ABI 0.8. The assignor also runs periodically, as one whose result depends on time must. */
+#define MUSTER_ASSIGNOR_PERIODIC 4U
 
 /* The load of a partition, or the sum over a task's source partitions. An unknown value is -1.
  * Frozen layout. */
@@ -42,6 +44,25 @@ typedef struct muster_assignor_info {
   /* The declared options that differ from their declared defaults: "a=1; b=x", sorted by name. */
   muster_str options;
 } muster_assignor_info;
+
+/* Since ABI 0.8. What becomes of a run's result. The assignor is not told. */
+#define MUSTER_RUN_REAL 0U
+#define MUSTER_RUN_DRY 1U
+#define MUSTER_RUN_SHADOW 2U
+
+/* Since ABI 0.8. How a group protocol wants one run to be done. */
+typedef struct muster_run_settings {
+  uint32_t struct_size;
+  uint32_t purpose; /* MUSTER_RUN_... */
+  /* 1: a partition or task stays with each member that has it in the view and may still have it.
+   * The assignor's result counts only for the others. */
+  uint32_t keeps_owners;
+  /* Group configs of the assignor that hold for this run alone. The run fails if the assignor does
+   * not declare one of them, or if a value is invalid. */
+  uint32_t option_count;
+  const muster_str* option_names;
+  const muster_str* option_values;
+} muster_run_settings;
 
 /* How the run of an assignor went. */
 typedef struct muster_assignor_outcome {

@@ -154,6 +154,8 @@ typedef struct muster_input_sink {
   void (*partitions)(void* self, const muster_partition_assignor_view* view);
   void (*tasks)(void* self, const muster_task_assignor_view* view);
   void (*shares)(void* self, const muster_share_assignor_view* view);
+  /* Since ABI 0.8. It may be called once beside the view. Without it, a run is a plain real one. */
+  void (*run_settings)(void* self, const muster_run_settings* settings);
 } muster_input_sink;
 
 /* Where a record goes in its mirror topic; not called: nowhere. */

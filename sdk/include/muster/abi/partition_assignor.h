@@ -60,6 +60,19 @@ typedef struct muster_partition_assignor_view {
   const muster_str* client_hosts; /* as Kafka writes them: "/127.0.0.1" */
   /* By partition. The host fills it for MUSTER_ASSIGNOR_WANTS_LOADS; otherwise it is NULL. */
   const muster_load* loads;
+
+  /* Since ABI 0.8. Times are milliseconds since 1970, and 0 if they are unknown. */
+  int64_t now_ms;           /* when the view was made */
+  const int64_t* joined_ms; /* by member, or NULL; a static member keeps it when it restarts */
+  /* The tags that the operator gave to member m, with ascending keys, or NULL if no member has any:
+   * (tag_keys[i], tag_values[i]) for i in tag_first[m] .. [tag_first[m + 1]]. */
+  const uint32_t* tag_first;
+  const muster_str* tag_keys;
+  const muster_str* tag_values;
+  /* The user data in the subscription of classic member m, or NULL if no member has any:
+   * user_data[user_data_first[m]] .. [user_data_first[m + 1]]. */
+  const uint32_t* user_data_first;
+  const uint8_t* user_data;
 } muster_partition_assignor_view;
 
 /* Takes the result: members of `count` partitions from `first` on. What is never named has no

@@ -96,6 +96,10 @@ typedef struct muster_task_assignor_view {
    * source_topics[source_first[s]] .. [source_first[s + 1]]. */
   const uint32_t* source_first;
   const muster_str* source_topics;
+
+  /* Since ABI 0.8. Times are milliseconds since 1970, and 0 if they are unknown. */
+  int64_t now_ms;           /* when the view was made */
+  const int64_t* joined_ms; /* by member, or NULL; a static member keeps it when it restarts */
 } muster_task_assignor_view;
 
 /* Takes the result: members of `count` tasks from `first` on, MUSTER_NONE leaves a task out. Each

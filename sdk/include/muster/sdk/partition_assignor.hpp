@@ -86,6 +86,30 @@ class PartitionView {
     return {all, all == nullptr ? 0 : partition_count()};
   }
 
+  // Milliseconds since 1970, or 0 if the host does not provide them.
+  std::int64_t now_ms() const {
+    return member_or(*table_, &muster_partition_assignor_view::now_ms);
+  }
+  std::int64_t joined_ms(std::uint32_t member) const {
+    const std::int64_t* all = member_or(*table_, &muster_partition_assignor_view::joined_ms);
+    return all == nullptr ? 0 : all[member];
+  }
+  // The value of a tag that the operator gave to the member.
+  std::optional<std::string_view> tag(std::uint32_t member, std::string_view key) const {
+    const std::uint32_t* first = member_or(*table_, &muster_partition_assignor_view::tag_first);
+    if (first == nullptr) return std::nullopt;
+    for (std::uint32_t i = first[member]; i < first[member + 1]; ++i) {
+      if (to_view(table_->tag_keys[i]) == key) return to_view(table_->tag_values[i]);
+    }
+    return std::nullopt;
+  }
+  // The user data in a classic member's subscription; empty for other members.
+  Bytes user_data(std::uint32_t member) const {
+    const auto* first = member_or(*table_, &muster_partition_assignor_view::user_data_first);
+    if (first == nullptr) return {};
+    return {table_->user_data + first[member], first[member + 1] - first[member]};
+  }
+
   const muster_partition_assignor_view* table() const { return table_; }
 
  private:

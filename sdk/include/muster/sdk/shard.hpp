@@ -133,6 +133,12 @@ class InputSink {
   void shares(const muster_share_assignor_view& view) {
     offered(table_, &muster_input_sink::shares)(table_->self, &view);
   }
+  // Returns false if the host is older than ABI 0.8.
+  bool run_settings(const muster_run_settings& settings) {
+    const auto take = member_or(*table_, &muster_input_sink::run_settings);
+    if (take != nullptr) take(table_->self, &settings);
+    return take != nullptr;
+  }
 
  private:
   const muster_input_sink* table_;

@@ -133,6 +133,22 @@ class TaskView {
     return {all, all == nullptr ? 0 : task_count()};
   }
 
+  // Milliseconds since 1970, or 0 if the host does not provide them.
+  std::int64_t now_ms() const { return member_or(*table_, &muster_task_assignor_view::now_ms); }
+  std::int64_t joined_ms(std::uint32_t member) const {
+    const std::int64_t* all = member_or(*table_, &muster_task_assignor_view::joined_ms);
+    return all == nullptr ? 0 : all[member];
+  }
+  // The value of a client tag, or of a tag that the operator gave to the member.
+  std::optional<std::string_view> tag(std::uint32_t member, std::string_view key) const {
+    for (std::uint32_t i = table_->member_tag_first[member];
+         i < table_->member_tag_first[member + 1]; ++i) {
+      if (to_view(table_->tag_keys[table_->member_tag_keys[i]]) != key) continue;
+      return to_view(table_->tag_values[table_->member_tag_values[i]]);
+    }
+    return std::nullopt;
+  }
+
   const muster_task_assignor_view* table() const { return table_; }
 
  private:

@@ -1,0 +1,43 @@
+/* muster.loader/1: makes a plugin of a file that is no shared library, such as a script or a jar.
+ * Since ABI 0.8.
+ *
+ * The name of the export is the suffix of the files that it loads, without the dot. The host finds
+ * loaders on its search path. It loads such a file only in a child process, one file in each. */
+#ifndef MUSTER_ABI_LOADER_H
+#define MUSTER_ABI_LOADER_H
+
+#include <muster/abi/plugin.h>
+#include <muster/abi/types.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+#define MUSTER_IFACE_LOADER "muster.loader/1"
+
+/* Paths are absolute. A key that [[plugin]] does not set is empty. */
+typedef struct muster_source {
+  uint32_t struct_size;
+  muster_str path; /* for messages, and to find the files beside it */
+  /* Read the content here. It never changes, and the loader's own children can open it too. */
+  muster_str copy;
+  muster_str loader_folder; /* where the loader's library is installed */
+  muster_str class_name;    /* the key `class` */
+  muster_str classpath;     /* the key `classpath`, joined with colons */
+  muster_str interpreter;   /* the key `interpreter`: a path, or a name to look for in PATH */
+} muster_source;
+
+typedef struct muster_loader_v1 {
+  uint32_t struct_size;
+  /* [control] Called once in a process. Returns a descriptor that exports only assignors and lives
+   * until the process ends, or NULL with the cause in `error`. It writes to `dependencies` the path
+   * of each further file that belongs to the plugin, followed by a NUL. Their content becomes part
+   * of the plugin's identity. */
+  const muster_plugin* (*load)(const muster_source* source, const muster_bytes_sink* dependencies,
+                               const muster_error_sink* error);
+} muster_loader_v1;
+
+#ifdef __cplusplus
+}
+#endif
+#endif
