@@ -126,10 +126,12 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   const groups::OffloadKey key = groups::parse_offload_key(task.key);
-  const Group& group = existing(key.group);
-  const Context context = this->context();
-  if (key.offload == Offload::regex) return out.bytes(regex_input(context, key.group, group));
-  write_view(key.group, group, context.metadata(), out);
+  if (key.offload != Offload::regex) return ShardCore::task_input(task, out);
+  out.bytes(regex_input(context(), key.group, existing(key.group)));
+}
+
+void Shard::write_view(std::string_view id, const Group& group, sdk::InputSink& out) const {
+  consumer::write_view(id, group, shard_.metadata(), out);
 }
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,

@@ -124,9 +124,8 @@ void Shard::on_disconnect(std::uint64_t connection, sdk::Decision& decision) con
   close_sessions_of(delivery(), connection, decision);
 }
 
-void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
-  const std::string_view id = groups::parse_offload_key(task.key).group;
-  write_view(id, existing(id), shard_.metadata(), out);
+void Shard::write_view(std::string_view id, const Group& group, sdk::InputSink& out) const {
+  share::write_view(id, group, shard_.metadata(), out);
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {

@@ -29,7 +29,6 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void decide(const sdk::Request& request, sdk::Decision& decision) const;
   void on_timer(std::string_view key, sdk::Decision& decision) const;
   void on_expired(std::uint64_t token, sdk::Decision& decision) const;
-  void task_input(const sdk::Task& task, sdk::InputSink& out) const;
   void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const;
   void on_disconnect(std::uint64_t connection, sdk::Decision& decision) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
@@ -55,6 +54,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   // The groups in `stale` look at their topics again, and `deleted` topics lose all their state.
   void refresh(std::set<std::string_view> stale, std::span<const groups::TopicId> deleted,
                sdk::Decision& decision) const;
+  void write_view(std::string_view id, const Group& group, sdk::InputSink& out) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
 
   const Settings& settings_;

@@ -117,10 +117,7 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
   if (draft.times_out(key, reason(key.timer))) remove_members(draft, {key.member});
 }
 
-void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
-  const groups::OffloadKey key = groups::parse_offload_key(task.key);
-  const std::string_view id = key.group;
-  const Group& group = existing(id);
+void Shard::write_view(std::string_view id, const Group& group, sdk::InputSink& out) const {
   const Context context = this->context();
   if (!group.topology) throw sdk::Failure(MUSTER_UNAVAILABLE, "the group has no topology");
   const auto& configured = configured_.of(id, group.topology, context.metadata());

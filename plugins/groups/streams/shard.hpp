@@ -24,7 +24,6 @@ class Shard : public groups::ShardCore<Shard, Draft> {
 
   void on_loaded(sdk::Decision& decision) const;
   void decide(const sdk::Request& request, sdk::Decision& decision) const;
-  void task_input(const sdk::Task& task, sdk::InputSink& out) const;
   void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
                    sdk::Decision& decision) const;
@@ -45,6 +44,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
     return {{host_, shard_, rebalances_}, state_, settings_, configured_};
   }
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
+  void write_view(std::string_view id, const Group& group, sdk::InputSink& out) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
 
   const Settings& settings_;

@@ -5,6 +5,7 @@
 #include <common/digest.hpp>
 #include <common/group_core.hpp>
 #include <common/measurements.hpp>
+#include <common/run_settings.hpp>
 #include <common/scheduler.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/sdk/group_protocol.hpp>
@@ -19,8 +20,8 @@
 
 namespace muster::groups {
 
-// `Shard` derives from this class and provides context() and on_group_timer(). To extend a
-// callback, it declares one of the same name that calls this one.
+// `Shard` derives from this class and provides context(), on_group_timer() and write_view(). To
+// extend a callback, it declares one of the same name that calls this one.
 template <class Shard, class Draft>
 class ShardCore {
  public:
@@ -39,6 +40,11 @@ class ShardCore {
     if (const std::string* id = table().waiting_at(token)) {
       edit(*id, decision, [&](Draft& draft) { draft.answer(token); });
     }
+  }
+  void task_input(const sdk::Task& task, sdk::InputSink& out) const {
+    const OffloadKey key = parse_offload_key(task.key);
+    self().write_view(key.group, existing(key.group), out);
+    out.run_settings(run_settings_of(key));
   }
   void on_task(const sdk::Task& task, const sdk::TaskResult& result,
                sdk::Decision& decision) const {
