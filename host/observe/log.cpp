@@ -105,6 +105,7 @@ LogTap*& tap_of_thread() {
 
 struct Service {
   muster_log_v1 table{};
+  RunFields (*current_run)() = nullptr;
   Log* log = nullptr;
   std::string component;
 };
@@ -114,7 +115,10 @@ void write_slot(void* self, std::int32_t level, muster_str message) {
   const Service& service = *static_cast<Service*>(self);
   const std::string_view text =
       message.data == nullptr ? std::string_view() : std::string_view(message.data, message.size);
-  service.log->write(severity_of(level), service.component, text);
+  const RunFields in = service.current_run == nullptr ? RunFields() : service.current_run();
+  if (in.run.empty()) return service.log->write(severity_of(level), service.component, text);
+  service.log->write(severity_of(level), service.component, text,
+                     {{"group", in.group}, {"run", in.run}});
 }
 
 std::int32_t enabled_slot(void* self, std::int32_t level) {
@@ -179,13 +183,14 @@ void Log::write(Severity severity, std::string_view component, std::string_view 
   }
 }
 
-const muster_log_v1* Log::service_for(std::string_view component) {
+const muster_log_v1* Log::service_for(std::string_view component, RunFields (*current_run)()) {
   const std::lock_guard lock(impl_->mutex);
   auto& service = impl_->services[std::string(component)];
   if (!service) {
     service = std::make_unique<Service>();
     service->log = this;
     service->component = component;
+    service->current_run = current_run;
     service->table = {sizeof(muster_log_v1), service.get(), write_slot, enabled_slot};
   }
   return &service->table;

@@ -37,6 +37,12 @@ struct LogSettings {
   std::function<void(std::string_view line)> sink;
 };
 
+// What a plugin's line says about the run that wrote it. `run` is empty outside a run.
+struct RunFields {
+  std::string_view group;
+  std::string_view run;
+};
+
 class Log {
  public:
   explicit Log(const LogSettings& settings);
@@ -68,7 +74,9 @@ class Log {
   }
 
   // muster.log/1 for one plugin; its definition name is the component. Lives as long as this.
-  [[nodiscard]] const muster_log_v1* service_for(std::string_view component);
+  // `current_run` returns the assignor run that the calling thread is in, if any.
+  [[nodiscard]] const muster_log_v1* service_for(std::string_view component,
+                                                 RunFields (*current_run)() = nullptr);
 
  private:
   struct Impl;

@@ -1,6 +1,8 @@
 // Services without a host behind them.
 #include "plugins/probe_host.hpp"
 
+#include "runtime/assignors/base_assignor.hpp"
+
 #include <chrono>
 #include <random>
 #include <string_view>
@@ -75,6 +77,7 @@ const muster_node_v1 node_service{
 
 const void* find_service(void*, muster_str id) {
   const std::string_view name(id.data, id.size);
+  if (name == MUSTER_SERVICE_BASE_ASSIGNOR) return &base_assignor_service;
   if (name == MUSTER_SERVICE_LOG) return &log_service;
   if (name == MUSTER_SERVICE_CLOCK) return &clock_service;
   if (name == MUSTER_SERVICE_RANDOM) return &random_service;

@@ -1,5 +1,6 @@
 #include "runtime/offload.hpp"
 
+#include "runtime/assignors/view_arrays.hpp"
 #include "runtime/guarded.hpp"
 
 namespace muster::host {
@@ -65,6 +66,16 @@ OffloadJob::Prepared OffloadJob::read_input(void* shard) {
   };
   sink.shares = [](void* self, const muster_share_assignor_view* given) {
     static_cast<OffloadJob*>(self)->view = share_assignor_run(*given);
+  };
+  sink.run_settings = [](void* self, const muster_run_settings* given) {
+    auto& job = *static_cast<OffloadJob*>(self);
+    const muster_run_settings settings = known_part(*given);
+    job.purpose = settings.purpose;
+    job.keeps_owners = settings.keeps_owners != 0;
+    for (std::uint32_t i = 0; i < settings.option_count; ++i) {
+      job.run_options[std::string(from_abi(settings.option_names[i]))] =
+          from_abi(settings.option_values[i]);
+    }
   };
   if (!offers(protocol.table, &muster_group_protocol_v1::task_input)) {
     return refused(OffloadStatus::no_input, "the plugin has no task_input callback");

@@ -30,7 +30,7 @@ struct OffloadRequest {
 enum class OffloadStatus : std::uint8_t {
   done,
   unsettled,  // the inquiry has misses, so the work must be repeated
-  withdrawn,  // task_input no longer wanted it, which is nobody's fault
+  withdrawn,  // task_input no longer wanted it, or asked for bad options: no plugin's fault
   no_input,   // the protocol's fault, even if the job is an assignor's
   not_loaded,
   no_worker,
@@ -92,6 +92,10 @@ class OffloadJob : public Job, public std::enable_shared_from_this<OffloadJob> {
   std::int64_t time_limit_ms;
   Buffer input;
   std::unique_ptr<AssignorRun> view;
+  // From muster_run_settings.
+  std::uint32_t purpose = MUSTER_RUN_REAL;
+  bool keeps_owners = false;
+  RunOptions run_options;
 
  private:
   std::atomic<std::int64_t> since_ms_;

@@ -99,6 +99,7 @@ struct AssignorReport {
   std::string_view fault;  // its kind, or empty after success
   std::string_view why;
   std::int64_t elapsed_us = 0;
+  std::string_view purpose = {};
 };
 
 // [any] Events worth telling. Implementations count and log; none may throw.

@@ -20,22 +20,6 @@ using Validity = std::expected<void, std::string>;
 constexpr std::chrono::seconds validation_deadline{5};
 constexpr int validations_per_assignor = 4;
 
-Validity run_validator(const AssignorInstance& instance, std::string_view group,
-                       const PinnedOptions& proposed) {
-  ErrorText error;
-  muster_code code = MUSTER_OK;
-  proposed.while_pinned([&] {
-    code = guarded(blocking_site(instance.name, "validate_options"), error.sink(), [&] {
-      return assignor_validator(instance.table)(instance.self.get(), to_abi(group), error.sink());
-    });
-  });
-  if (code == MUSTER_OK) return {};
-  const bool failed = instance.isolated && code <= process_died;
-  return std::unexpected(
-      "assignor '" + instance.name + (failed ? "' could not validate" : "' rejects") +
-      " its options: " + (error.text().empty() ? "it gave no reason" : error.text()));
-}
-
 Validity await_validation(const Validation& validation) {
   for (;;) {
     if (const auto result = validation()) return *result;
@@ -61,6 +45,9 @@ std::shared_ptr<AssignorInstance> outline_instance(
   if (!options->empty()) {
     instance->pin_options = [options](std::string_view group) { return options->pin(group); };
   }
+  instance->propose_options = [options](std::string_view group, const RunOptions& values) {
+    return options->propose_for_run(group, values);
+  };
   return instance;
 }
 

@@ -1,5 +1,7 @@
 #include "service/assignor_options.hpp"
 
+#include "config/name_list.hpp"
+#include "config/nearest_name.hpp"
 #include "runtime/bytes.hpp"
 
 #include <algorithm>
@@ -143,6 +145,27 @@ std::shared_ptr<const PinnedOptions> AssignorOptions::pin(std::string_view group
 std::shared_ptr<const PinnedOptions> AssignorOptions::propose(std::string_view group,
                                                               const Overrides& overrides) {
   return std::make_shared<Pin>(shared_from_this(), group, overrides, false);
+}
+
+ProposedOptions AssignorOptions::propose_for_run(std::string_view group, const RunOptions& values) {
+  std::vector<std::string> known;
+  for (const OptionInfo* option : options_) {
+    if (option->declaration->scope == MUSTER_OPTION_GROUP) known.emplace_back(option_name(option));
+  }
+  Overrides kept = stored_.group_overrides(group);
+  for (const auto& [name, value] : values) {
+    if (std::ranges::count(known, name) == 0) {
+      return std::unexpected("'" + name + "' is not one of its group configs, which are: " +
+                             listed(known) + did_you_mean(name, known));
+    }
+    kept.erase(name);
+  }
+  Overrides all = values;
+  all.insert(kept.begin(), kept.end());
+  if (const auto valid = declared_->check_group(all, kept); !valid) {
+    return std::unexpected(valid.error());
+  }
+  return propose(group, all);
 }
 
 std::shared_ptr<const AssignorOptions::Values> AssignorOptions::evaluate(

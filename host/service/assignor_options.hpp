@@ -34,6 +34,8 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
   // Values to validate, which other threads do not see.
   [[nodiscard]] std::shared_ptr<const PinnedOptions> propose(std::string_view group,
                                                              const Overrides& overrides);
+  // As Assignor::propose_options.
+  [[nodiscard]] ProposedOptions propose_for_run(std::string_view group, const RunOptions& values);
 
  private:
   struct Values {

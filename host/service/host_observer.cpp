@@ -131,9 +131,12 @@ void HostObserver::count_fault(std::string_view plugin, std::string_view where,
 
 void HostObserver::assignor_ran(const AssignorReport& run) {
   if (!run.fault.empty() && assignor_log_.allows(SystemClock().monotonic_ms())) {
-    log_.warn(
-        "runtime", "an assignor failed",
-        {{"assignor", run.assignor}, {"group", run.group}, {"kind", run.fault}, {"why", run.why}});
+    log_.warn("runtime", "an assignor failed",
+              {{"assignor", run.assignor},
+               {"group", run.group},
+               {"kind", run.fault},
+               {"run", run.purpose},
+               {"why", run.why}});
   }
   if (run.plugin.empty()) return;  // A client may have chosen the name, so it gets no series.
   std::string labels =

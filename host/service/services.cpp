@@ -1,5 +1,6 @@
 #include "service/services.hpp"
 
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/protocol_set.hpp"
 
@@ -23,6 +24,12 @@ void fill_random(std::uint8_t* out, std::size_t size) {
 
 void write_text(const muster_bytes_sink* sink, std::string_view text) {
   sink->bytes(sink->self, {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+}
+
+RunFields run_fields() {
+  const RunScope* const scope = RunScope::current();
+  if (scope == nullptr) return {};
+  return {scope->group_id(), purpose_name(scope->purpose())};
 }
 
 }  // namespace
@@ -174,6 +181,7 @@ Services::Owner Services::owner(std::string_view space, std::uint32_t shard) con
 }
 
 const void* Services::find(std::string_view id) const {
+  if (id == MUSTER_SERVICE_BASE_ASSIGNOR) return &base_assignor_service;
   if (id == MUSTER_SERVICE_CALL) return parts_.call;
   if (id == MUSTER_SERVICE_CLOCK) return &clock_;
   if (id == MUSTER_SERVICE_HISTORY) return HistoryRecorder::service();
@@ -200,7 +208,7 @@ std::unique_ptr<Services::PluginHost> Services::plugin_host(const std::string& d
 const muster_host* Services::host_for(const std::string& definition,
                                       std::map<std::string, const void*, std::less<>> extra) {
   auto& made = *hosts_.emplace_back(plugin_host(definition));
-  made.log = parts_.log->service_for(definition);
+  made.log = parts_.log->service_for(definition, run_fields);
   made.extra = std::move(extra);
   made.host.struct_size = sizeof made.host;
   made.host.abi_major = MUSTER_ABI_MAJOR;

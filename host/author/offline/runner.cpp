@@ -2,8 +2,11 @@
 
 #include "config/options.hpp"
 #include "observe/valid_text.hpp"
+#include "plugins/create.hpp"
 #include "plugins/isolation/supervised_child.hpp"
+#include "plugins/library.hpp"
 #include "plugins/probe_host.hpp"
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/metadata.hpp"
 
 #include <base/temporary_directory.hpp>
@@ -31,6 +34,45 @@ std::unique_ptr<base::TemporaryDirectory> assignor_folder() {
   } catch (const std::system_error&) {
     return nullptr;
   }
+}
+
+// Returns the input for the options of a plugin that is loaded alone.
+OptionsInput options_input(std::shared_ptr<const muster_plugin> descriptor) {
+  OptionsInput input;
+  input.alone = true;
+  std::vector<const muster_export*> exports;
+  for (const muster_export& one : std::span(descriptor->exports, descriptor->export_count)) {
+    exports.push_back(&one);
+  }
+  input.declarers.push_back({definition_name, std::move(exports), std::move(descriptor)});
+  return input;
+}
+
+// Creates an installed assignor in this process, with its default options.
+FindBase::result_type create_installed(GroupType type, const std::string& name,
+                                       const muster_host& host) {
+  const auto path = find_installed(type, name);
+  if (!path) return std::unexpected(path.error());
+  const auto library = Library::load(*path);
+  if (!library) return std::unexpected(library.error());
+  const muster_plugin& plugin = library->descriptor();
+  auto options = Options::build(options_input({std::shared_ptr<void>(), &plugin}));
+  if (!options) return std::unexpected(options.error().to_string());
+  for (const muster_export& one : std::span(plugin.exports, plugin.export_count)) {
+    if (one.name != name || type_of_interface(one.interface_id) != type) continue;
+    const auto made = create_instance({name, name, one.interface_id, one.table, &one}, host,
+                                      *(*options)->table_for(definition_name));
+    if (!made) return std::unexpected(made.error());
+    auto assignor = std::make_shared<Assignor>();
+    assignor->name = name;
+    assignor->table = one.table;
+    assignor->self.reset(made->self,
+                         [instance = *made, needs = std::shared_ptr(std::move(*options))](void*) {
+                           destroy_instance(instance);
+                         });
+    return assignor;
+  }
+  return std::unexpected(path->string() + " does not export what its manifest says");
 }
 
 }  // namespace
@@ -62,6 +104,12 @@ class Runner::Services {
 
   [[nodiscard]] const muster_host& host() const { return host_; }
 
+  FindBase::result_type find_base(GroupType type, std::string_view name) {
+    const std::string bare(name.substr(name.find('/') + 1));
+    if (!bases_.contains(bare)) bases_.emplace(bare, create_installed(type, bare, host_));
+    return bases_.at(bare);
+  }
+
   void publish(std::span<const muster_topic> topics) {
     const SnapshotPtr before = metadata_.current();
     std::vector<const muster_topic*> subjects;
@@ -85,6 +133,7 @@ class Runner::Services {
   muster_node_v1 node_{};
   std::unique_ptr<base::TemporaryDirectory> folder_ = assignor_folder();
   Metadata metadata_;
+  std::map<std::string, FindBase::result_type> bases_;
 };
 
 std::string to_string(Check check) {
@@ -97,10 +146,7 @@ std::expected<Subject, std::string> Subject::configure(const PluginFile& plugin,
                                                        const OptionTexts& values,
                                                        const std::string& group_id) {
   Subject subject{plugin, &exported};
-  OptionsInput input;
-  input.alone = true;
-  input.declarers.push_back({definition_name, {}, plugin.descriptor});
-  for (const muster_export& one : plugin.exports()) input.declarers[0].exports.push_back(&one);
+  OptionsInput input = options_input(plugin.descriptor);
   const auto declared = plugin.options();
   for (const auto& [name, text] : values) {
     if (!declared.contains(name)) continue;
@@ -172,6 +218,9 @@ std::expected<Returned, Fault> Runner::run(const GroupView& view) {
     return std::unexpected(Fault{Check::completion, ready.error()});
   }
   const auto call = view.new_run((assignor_flags(assignor_) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
+  const RunScope scope(assignor_, *call, MUSTER_RUN_DRY, [this](std::string_view name) {
+    return services_->find_base(subject_.type(), name);
+  });
   ErrorText error;
   const auto start = std::chrono::steady_clock::now();
   const muster_code code = call->assign(assignor_, error.sink());

@@ -48,6 +48,7 @@ enum class Kind : std::uint32_t {
   node_advertised,
   node_owner,
   node_data_folder,
+  base_assignor,
   response,
 };
 

@@ -1,5 +1,6 @@
 #include "plugins/isolation/service_client.hpp"
 
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/metadata.hpp"
 
 #include <muster/abi/timestamp_age.h>
@@ -243,8 +244,25 @@ constexpr muster_node_v1 child_node{
     nullptr,
     nullptr};
 
+std::expected<std::vector<Grant>, std::string> ask_base(bool for_tasks, std::string_view name,
+                                                        const muster_selection& selection) {
+  const auto as_text = [](muster_bytes mask) {
+    return muster_str{reinterpret_cast<const char*>(mask.data), mask.size};
+  };
+  const std::string response = client->link.ask(
+      Kind::base_assignor,
+      encode(for_tasks, name, as_text(selection.members), as_text(selection.units)));
+  Decoder in(response);
+  muster_str fault{};
+  if (!in.read(fault)) return std::unexpected("the host has disconnected");
+  if (fault.data != nullptr) return std::unexpected(std::string(from_abi(fault)));
+  std::vector<Grant> grants;
+  for (Grant grant; in.read(grant.role, grant.unit, grant.member);) grants.push_back(grant);
+  return grants;
+}
+
 // The index of a service is its bit in offered_services.
-constexpr std::array<std::pair<std::string_view, const void*>, 8> child_services{{
+constexpr std::array<std::pair<std::string_view, const void*>, 9> child_services{{
     {MUSTER_SERVICE_LOG, &child_log},
     {MUSTER_SERVICE_CLOCK, &child_clock},
     {MUSTER_SERVICE_RANDOM, &child_random},
@@ -253,6 +271,7 @@ constexpr std::array<std::pair<std::string_view, const void*>, 8> child_services
     {MUSTER_SERVICE_AUTHORIZE, &child_authorize},
     {MUSTER_SERVICE_METADATA, &child_metadata},
     {MUSTER_SERVICE_NODE, &child_node},
+    {MUSTER_SERVICE_BASE_ASSIGNOR, &BaseAssignorService<ask_base>::table},
 }};
 
 const void* find_child_service(void*, muster_str id) {

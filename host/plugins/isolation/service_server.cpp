@@ -1,5 +1,6 @@
 #include "plugins/isolation/service_server.hpp"
 
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/bytes.hpp"
 
 #include <span>
@@ -20,9 +21,32 @@ void put_topic(std::string& out, const muster_topic& topic) {
   for (std::uint32_t p = 0; p <= topic.partition_count; ++p) put(out, offsets[p]);
 }
 
+std::optional<std::string> serve_base_assignor(Decoder in) {
+  bool for_tasks = false;
+  muster_str name{};
+  muster_str members{};
+  muster_str units{};
+  if (!in.read(for_tasks, name, members, units)) return std::nullopt;
+  const auto as_mask = [](muster_str text) {
+    return muster_bytes{reinterpret_cast<const std::uint8_t*>(text.data), text.size};
+  };
+  const auto grants =
+      RunScope::run_base(for_tasks, from_abi(name), {as_mask(members), as_mask(units)});
+  if (!grants) return encode(grants.error());
+  std::string out = encode(muster_str{});
+  for (const Grant& grant : *grants) {
+    put(out, grant.role);
+    put(out, grant.unit);
+    put(out, grant.member);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::optional<std::string> ServiceServer::serve(const Message& call) {
+  // It may take long, and needs nothing that the lock guards.
+  if (call.kind == Kind::base_assignor) return serve_base_assignor(Decoder(call.body));
   const std::lock_guard lock(mutex_);
   if (closed_) return "";
   if (host_ == nullptr) return std::nullopt;

@@ -5,7 +5,9 @@
 #include <muster/abi/assignor.h>
 
 #include <cstdint>
+#include <expected>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -28,6 +30,10 @@ class PinnedOptions {
   virtual void while_pinned(const std::function<void()>& call) const = 0;
 };
 
+// The group configs that hold for one run alone, by name.
+using RunOptions = std::map<std::string, std::string, std::less<>>;
+using ProposedOptions = std::expected<std::shared_ptr<const PinnedOptions>, std::string>;
+
 struct Assignor {
   std::string interface_id;
   std::string name;  // PLUGIN/EXPORT, or EXPORT alone
@@ -40,6 +46,8 @@ struct Assignor {
   bool isolated = false;         // its callbacks then return within two deadlines
   // Callable on any thread. It is empty if the assignor has no options.
   std::function<std::shared_ptr<const PinnedOptions>(std::string_view group)> pin_options;
+  // The same with some values replaced. The error names one that is unknown or invalid.
+  std::function<ProposedOptions(std::string_view group, const RunOptions&)> propose_options;
 };
 
 }  // namespace muster::host

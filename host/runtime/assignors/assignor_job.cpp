@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "runtime/assignors/assignor_set.hpp"
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/assignors/loads.hpp"
 #include "runtime/call_reply.hpp"
-#include "runtime/guarded.hpp"
 
 namespace muster::host {
 namespace {
@@ -56,6 +56,10 @@ OffloadOutcome failed_assign(muster_code code, std::string why) {
   }
 }
 
+OffloadOutcome bad_options(std::string why) {
+  return {OffloadStatus::withdrawn, MUSTER_INVALID_ARGUMENT, std::move(why)};
+}
+
 void send_load_request(const std::weak_ptr<LoadQuery>& query, LoadQuery::Part part,
                        Caller& caller) {
   const auto asking = query.lock();
@@ -84,8 +88,16 @@ class AssignorJob final : public OffloadJob {
     info_ = std::make_unique<AssignorInfo>(*assignor_, options_.get());
     if (assignor_->deadline_ms != 0) time_limit_ms = assignor_->deadline_ms;
     if (assignor_->isolated) time_limit_ms = 2 * time_limit_ms + isolation_grace_ms;
-    if (!prepared || (view && view->interface_id() == kind_.interface_id)) return prepared;
-    return refused(OffloadStatus::no_input, "task_input returned no view for this interface");
+    if (!prepared) return prepared;
+    if (!view || view->interface_id() != kind_.interface_id) {
+      return refused(OffloadStatus::no_input, "task_input returned no view for this interface");
+    }
+    if (run_options.empty()) return {};
+    auto proposed = assignor_->propose_options(group(), run_options);
+    if (!proposed) return std::unexpected(bad_options(proposed.error()));
+    options_ = std::move(*proposed);
+    info_ = std::make_unique<AssignorInfo>(*assignor_, options_.get());
+    return {};
   }
 
   void start() override {
@@ -122,7 +134,8 @@ class AssignorJob final : public OffloadJob {
                        group(),
                        fault,
                        outcome.why,
-                       outcome.elapsed_us};
+                       outcome.elapsed_us,
+                       purpose_name(purpose)};
     if (assignor_) {
       run.plugin = std::string_view(assignor_->name).substr(0, assignor_->name.find('/'));
       run.assignor = from_abi(info_->table()->name);
@@ -156,17 +169,25 @@ class AssignorJob final : public OffloadJob {
                                     std::string(lane().options));
   }
 
+  FindBase::result_type find_base(std::string_view name) const {
+    if (auto base = space.assignors->find(kind_.interface_id, name)) return base;
+    return std::unexpected("no assignor named '" + std::string(name) + "' is loaded for " +
+                           std::string(group_type_of(kind_.interface_id)) + " groups");
+  }
+
   OffloadOutcome execute() override {
+    if (!run_options.empty()) {
+      const auto valid = run_validator(*assignor_, group(), *options_);
+      if (!valid) return bad_options(valid.error());
+    }
     if (query_) loads_ = query_->loads(space.assignors->produce_rates());
     view->set_loads(query_ ? loads_.data() : nullptr);
+    const RunScope scope(*assignor_, *view, purpose,
+                         [this](std::string_view name) { return find_base(name); });
     ErrorText error;
-    muster_code code = MUSTER_INTERNAL;
-    const auto assign = [&] {
-      code = guarded(blocking_site(assignor_->name, "assign"), error.sink(),
-                     [&] { return view->assign(*assignor_, error.sink()); });
-    };
     const std::int64_t start_us = space.clock->monotonic_us();
-    options_ ? options_->while_pinned(assign) : assign();
+    const muster_code code = call_pinned(*assignor_, options_.get(), "assign", error.sink(),
+                                         [&] { return view->assign(*assignor_, error.sink()); });
     const std::int64_t elapsed_us = space.clock->monotonic_us() - start_us;
 
     OffloadOutcome outcome;
@@ -175,6 +196,7 @@ class AssignorJob final : public OffloadJob {
     } else if (auto wrong = view->check()) {
       outcome = {OffloadStatus::invalid_result, MUSTER_INTERNAL, std::move(*wrong)};
     } else {
+      if (keeps_owners) view->keep_owners();
       view->finish(elapsed_us / 1000);
     }
     outcome.elapsed_us = elapsed_us;

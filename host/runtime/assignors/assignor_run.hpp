@@ -19,6 +19,17 @@
 
 namespace muster::host {
 
+class ViewPart;
+
+// One line of a result. A partition's members are all `active`.
+struct Grant {
+  enum class Role : std::uint32_t { active, standby, warmup };
+
+  Role role = Role::active;
+  std::uint32_t unit = 0;  // a partition or task
+  std::uint32_t member = 0;
+};
+
 class AssignorRun {
  public:
   virtual ~AssignorRun() = default;
@@ -26,6 +37,10 @@ class AssignorRun {
   // Whose view it is: no other assignor may see it.
   virtual std::string_view interface_id() const = 0;
   virtual std::string_view group_id() const = 0;
+  virtual std::uint32_t member_count() const = 0;
+  virtual std::uint32_t unit_count() const = 0;
+  // [worker] A new run on a part of this view, or on all of it if `part` is null.
+  virtual std::unique_ptr<AssignorRun> run_on(ViewPart* part) const = 0;
   // Where the view's loads come from, in their order.
   virtual std::vector<LoadSource> load_sources() const = 0;
   // [worker] `loads` may be null, and is not copied.
@@ -34,7 +49,9 @@ class AssignorRun {
   virtual muster_code assign(const Assignor& assignor, const muster_error_sink* error) = 0;
   // [worker] After MUSTER_OK: nothing, or why the result is refused, in one sentence.
   virtual std::optional<std::string> check() = 0;
-  // [worker] After a good check.
+  // [worker] These three follow a good check. For the first, see muster_run_settings.keeps_owners.
+  virtual void keep_owners() = 0;
+  virtual std::vector<Grant> grants() const = 0;
   virtual void finish(std::int64_t elapsed_ms) = 0;
   // As the interface's header lays it out; good as long as the run.
   virtual muster_bytes result() const = 0;

@@ -6,6 +6,7 @@
 
 #include "runtime/assignors/view_arrays.hpp"
 #include "runtime/bytes.hpp"
+#include "runtime/guarded.hpp"
 
 namespace muster::host {
 namespace {
@@ -33,6 +34,30 @@ muster_validate_options assignor_validator(const void* table) {
 
 std::shared_ptr<const PinnedOptions> options_for(const Assignor& assignor, std::string_view group) {
   return assignor.pin_options ? assignor.pin_options(group) : nullptr;
+}
+
+muster_code call_pinned(const Assignor& assignor, const PinnedOptions* options,
+                        const char* callback, const muster_error_sink* error,
+                        const std::function<muster_code()>& call) {
+  muster_code code = MUSTER_INTERNAL;
+  const auto run = [&] { code = guarded(blocking_site(assignor.name, callback), error, call); };
+  options != nullptr ? options->while_pinned(run) : run();
+  return code;
+}
+
+std::expected<void, std::string> run_validator(const Assignor& assignor, std::string_view group,
+                                               const PinnedOptions& proposed) {
+  const muster_validate_options validate = assignor_validator(assignor.table);
+  if (validate == nullptr) return {};
+  ErrorText error;
+  const muster_code code = call_pinned(assignor, &proposed, "validate_options", error.sink(), [&] {
+    return validate(assignor.self.get(), to_abi(group), error.sink());
+  });
+  if (code == MUSTER_OK) return {};
+  const bool failed = assignor.isolated && code <= process_died;
+  return std::unexpected(
+      "assignor '" + assignor.name + (failed ? "' could not validate" : "' rejects") +
+      " its options: " + (error.text().empty() ? "it gave no reason" : error.text()));
 }
 
 AssignorInfo::AssignorInfo(const Assignor& assignor, const PinnedOptions* options)

@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <set>
@@ -21,6 +23,13 @@ std::uint32_t assignor_flags(const Assignor& assignor);
 muster_validate_options assignor_validator(const void* table);
 // Returns null if the assignor has no options.
 std::shared_ptr<const PinnedOptions> options_for(const Assignor& assignor, std::string_view group);
+// [worker] Makes a call into the assignor's `callback` with `options` pinned, which may be null.
+muster_code call_pinned(const Assignor& assignor, const PinnedOptions* options,
+                        const char* callback, const muster_error_sink* error,
+                        const std::function<muster_code()>& call);
+// [worker] Has the assignor validate these options, if it can. The error is one sentence.
+std::expected<void, std::string> run_validator(const Assignor& assignor, std::string_view group,
+                                               const PinnedOptions& proposed);
 
 // A muster_assignor_info that owns its strings, so that it keeps no retired assignor alive.
 class AssignorInfo {

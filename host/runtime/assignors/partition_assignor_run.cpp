@@ -3,6 +3,7 @@
 #include "runtime/assignors/assignor_run.hpp"
 #include "runtime/assignors/partition_view.hpp"
 #include "runtime/assignors/view_copy.hpp"
+#include "runtime/assignors/view_part.hpp"
 
 namespace muster::host {
 namespace {
@@ -14,6 +15,11 @@ class PartitionAssignorRun final : public AssignorRun {
 
   std::string_view interface_id() const override { return MUSTER_IFACE_PARTITION_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(view_.group_id); }
+  std::uint32_t member_count() const override { return view_.member_count; }
+  std::uint32_t unit_count() const override { return view_.topic_first[view_.topic_count]; }
+  std::unique_ptr<AssignorRun> run_on(ViewPart* part) const override {
+    return partition_assignor_run(part == nullptr ? view_ : part->of(view_));
+  }
   std::vector<LoadSource> load_sources() const override { return topic_load_sources(view_); }
   void set_loads(const muster_load* loads) override { view_.loads = loads; }
 
@@ -29,6 +35,24 @@ class PartitionAssignorRun final : public AssignorRun {
     if (!in_range_) return "the assignment contains a partition that does not exist";
     if (twice_) return "a partition was assigned to two members";
     return check_assignment(view_, owner_, leaves_unassigned_);
+  }
+
+  void keep_owners() override {
+    const Subscribers subscribers(view_);
+    for (std::uint32_t t = 0; t < view_.topic_count; ++t) {
+      for (std::uint32_t p = view_.topic_first[t]; p < view_.topic_first[t + 1]; ++p) {
+        const std::uint32_t member = view_.current_owner[p];
+        if (member != MUSTER_NONE && subscribers.subscribes(member, t)) owner_[p] = member;
+      }
+    }
+  }
+
+  std::vector<Grant> grants() const override {
+    std::vector<Grant> all;
+    for (std::uint32_t p = 0; p < owner_.size(); ++p) {
+      if (owner_[p] != MUSTER_NONE) all.push_back({Grant::Role::active, p, owner_[p]});
+    }
+    return all;
   }
 
   void finish(std::int64_t) override { assignment_ = {sizeof assignment_, &view_, owner_.data()}; }

@@ -7,6 +7,7 @@
 #include "runtime/assignors/member_lists.hpp"
 #include "runtime/assignors/partition_view.hpp"
 #include "runtime/assignors/view_copy.hpp"
+#include "runtime/assignors/view_part.hpp"
 
 namespace muster::host {
 namespace {
@@ -28,6 +29,11 @@ class ShareAssignorRun final : public AssignorRun {
 
   std::string_view interface_id() const override { return MUSTER_IFACE_SHARE_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(group_.group_id); }
+  std::uint32_t member_count() const override { return group_.member_count; }
+  std::uint32_t unit_count() const override { return group_.topic_first[group_.topic_count]; }
+  std::unique_ptr<AssignorRun> run_on(ViewPart* part) const override {
+    return share_assignor_run(part == nullptr ? view_ : part->of(view_));
+  }
   std::vector<LoadSource> load_sources() const override { return topic_load_sources(group_); }
   void set_loads(const muster_load* loads) override { group_.loads = loads; }
 
@@ -53,6 +59,32 @@ class ShareAssignorRun final : public AssignorRun {
       }
     }
     return std::nullopt;
+  }
+
+  void keep_owners() override {
+    const Subscribers subscribers(group_);
+    const std::span ends(group_.topic_first + 1, group_.topic_count);
+    std::vector<Share> kept;
+    std::vector<bool> is_owned(unit_count());
+    for (std::uint32_t m = 0; m < group_.member_count; ++m) {
+      for (auto i = view_.current.first[m]; i < view_.current.first[m + 1]; ++i) {
+        const std::uint32_t p = view_.current.partitions[i];
+        const auto t = static_cast<std::uint32_t>(std::ranges::upper_bound(ends, p) - ends.begin());
+        if (view_.assignable[p] == 0 || !subscribers.subscribes(m, t)) continue;
+        kept.push_back({p, m});
+        is_owned[p] = true;
+      }
+    }
+    std::erase_if(shares_, [&](const Share& share) { return is_owned[share.partition]; });
+    shares_.insert(shares_.end(), kept.begin(), kept.end());
+    std::ranges::sort(shares_);
+  }
+
+  std::vector<Grant> grants() const override {
+    std::vector<Grant> all;
+    all.reserve(shares_.size());
+    for (const auto& [p, member] : shares_) all.push_back({Grant::Role::active, p, member});
+    return all;
   }
 
   void finish(std::int64_t) override {

@@ -6,6 +6,7 @@
 #include "runtime/assignors/member_lists.hpp"
 #include "runtime/assignors/task_placement.hpp"
 #include "runtime/assignors/view_copy.hpp"
+#include "runtime/assignors/view_part.hpp"
 
 namespace muster::host {
 namespace {
@@ -17,6 +18,11 @@ class TaskAssignorRun final : public AssignorRun {
 
   std::string_view interface_id() const override { return MUSTER_IFACE_TASK_ASSIGNOR; }
   std::string_view group_id() const override { return from_abi(view_.group_id); }
+  std::uint32_t member_count() const override { return view_.member_count; }
+  std::uint32_t unit_count() const override { return view_.task_first[view_.subtopology_count]; }
+  std::unique_ptr<AssignorRun> run_on(ViewPart* part) const override {
+    return task_assignor_run(part == nullptr ? view_ : part->of(view_));
+  }
   std::vector<LoadSource> load_sources() const override {
     std::vector<LoadSource> sources(view_.subtopology_count);
     for (std::uint32_t s = 0; s < view_.subtopology_count; ++s) {
@@ -36,6 +42,19 @@ class TaskAssignorRun final : public AssignorRun {
   }
 
   std::optional<std::string> check() override { return placement_->check(); }
+
+  void keep_owners() override { placement_->keep_owners(); }
+
+  std::vector<Grant> grants() const override {
+    std::vector<Grant> all;
+    const auto add = [&](Grant::Role role, const std::vector<Replica>& replicas) {
+      for (const auto& [task, member] : replicas) all.push_back({role, task, member});
+    };
+    add(Grant::Role::active, placement_->active_replicas());
+    add(Grant::Role::standby, placement_->standbys());
+    add(Grant::Role::warmup, placement_->warmups());
+    return all;
+  }
 
   void finish(std::int64_t elapsed_ms) override {
     const std::vector<Replica> active = placement_->active_replicas();

@@ -1,6 +1,8 @@
 #include "runtime/assignors/task_placement.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "runtime/bytes.hpp"
 
@@ -142,11 +144,49 @@ bool TaskPlacement::is_runnable(std::uint32_t subtopology) const {
   return false;
 }
 
+std::uint32_t TaskPlacement::subtopology_of(std::uint32_t task) const {
+  const std::span ends(view_.task_first + 1, view_.subtopology_count);
+  return static_cast<std::uint32_t>(std::ranges::upper_bound(ends, task) - ends.begin());
+}
+
+std::vector<Replica> TaskPlacement::runnable(const muster_member_tasks& held) const {
+  std::vector<Replica> replicas;
+  for (std::uint32_t member = 0; member < view_.member_count; ++member) {
+    for (std::uint32_t i = held.first[member]; i < held.first[member + 1]; ++i) {
+      if (runs(member, subtopology_of(held.tasks[i]))) replicas.push_back({held.tasks[i], member});
+    }
+  }
+  return replicas;
+}
+
+void TaskPlacement::keep_owners() {
+  std::vector<Replica> candidates = runnable(view_.standby);
+  candidates.insert(candidates.end(), standbys_.begin(), standbys_.end());
+  // Where an owner has prevailed, the assignor's choice can still be a standby.
+  for (const Replica& chosen : active_replicas()) candidates.push_back(chosen);
+  for (const auto& [task, member] : runnable(view_.active)) active_[task] = member;
+
+  std::set<std::pair<std::uint32_t, std::uint32_t>> taken;  // task and process
+  for (const auto& [task, member] : active_replicas()) {
+    taken.emplace(task, view_.member_processes[member]);
+  }
+  std::vector<std::uint32_t> counts(active_.size());
+  standbys_.clear();
+  warmups_.clear();
+  for (const auto& [task, member] : candidates) {
+    if (view_.stateful[subtopology_of(task)] != 0 && counts[task] < view_.num_standby_replicas &&
+        taken.emplace(task, view_.member_processes[member]).second) {
+      ++counts[task];
+      standbys_.push_back({task, member});
+    }
+  }
+  std::ranges::sort(standbys_);
+}
+
 std::string TaskPlacement::name(std::uint32_t task) const {
-  const std::span first(view_.task_first, std::size_t{view_.subtopology_count} + 1);
-  const auto at = std::ranges::upper_bound(first, task) - 1;
-  return "task " + std::string(from_abi(view_.subtopology_ids[at - first.begin()])) + "_" +
-         std::to_string(task - *at);
+  const std::uint32_t subtopology = subtopology_of(task);
+  return "task " + std::string(from_abi(view_.subtopology_ids[subtopology])) + "_" +
+         std::to_string(task - view_.task_first[subtopology]);
 }
 
 }  // namespace muster::host

@@ -28,6 +28,10 @@ class TaskPlacement {
   // After the run. Nothing: the promises of muster_task_sink hold. Otherwise one sentence.
   std::optional<std::string> check();
 
+  // After a good check. Returns each task to the members that have it in the view. The assignor's
+  // choices fill the places that remain.
+  void keep_owners();
+
   // By task: member, or MUSTER_NONE.
   const std::vector<std::uint32_t>& active() const { return active_; }
   std::vector<Replica> active_replicas() const;
@@ -52,6 +56,9 @@ class TaskPlacement {
   std::optional<std::string> check_holder(std::uint32_t subtopology, const Replica& holder);
   bool runs(std::uint32_t member, std::uint32_t subtopology) const;
   bool is_runnable(std::uint32_t subtopology) const;
+  std::uint32_t subtopology_of(std::uint32_t task) const;
+  // The replicas of `held` that their members can still run.
+  std::vector<Replica> runnable(const muster_member_tasks& held) const;
   // "task 0_1", as Kafka writes it.
   std::string name(std::uint32_t task) const;
 

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/assignors/loads.hpp"
 #include "unit/runtime/runtime_rig.hpp"
 
@@ -103,6 +104,13 @@ class AssignorJob : public ::testing::Test, public RuntimeRig {
       copy->values = std::string(id) + "=" + option;
       return copy;
     };
+    assignor->propose_options = [](std::string_view,
+                                   const host::RunOptions& values) -> host::ProposedOptions {
+      if (!values.contains("x")) return std::unexpected("unknown option");
+      auto copy = std::make_shared<Pinned>();
+      copy->values = "x=" + values.at("x");
+      return copy;
+    };
     assignors.replace({assignor});
     return assignor;
   }
@@ -154,6 +162,38 @@ TEST_F(AssignorJob, ARunKeepsTheAssignorAndOptionsThatItStartedWith) {
   EXPECT_THAT(caller.calls, IsEmpty());
   space->reconfigured("g");
   EXPECT_THAT(events, ElementsAre("mine 1 g=old: ", "mine 2 g=new"));
+}
+
+TEST_F(AssignorJob, ADryRunUsesItsOwnOptionsAndBadOnesAreNoFaultOfTheAssignor) {
+  load("1");
+  table.assign = [](void*, const muster_partition_assignor_view*, const muster_partition_sink*,
+                    const muster_error_sink*) {
+    const host::RunScope& scope = *host::RunScope::current();
+    test->seen += test->pinned + " " + std::string(scope.group_id()) + " " +
+                  std::string(host::purpose_name(scope.purpose()));
+    return muster_code{MUSTER_OK};
+  };
+  table.validate_options = [](void*, muster_str, const muster_error_sink*) -> muster_code {
+    return test->pinned == "x=bad" ? MUSTER_INVALID_ARGUMENT : MUSTER_OK;
+  };
+  for (const auto& set : {std::pair("x", "2"), std::pair("x", "bad"), std::pair("y", "2")}) {
+    give = [&](const muster_input_sink& out) {
+      const muster_str name = to_abi(std::string_view(set.first));
+      const muster_str value = to_abi(std::string_view(set.second));
+      const muster_run_settings settings{sizeof settings, MUSTER_RUN_DRY, 0, 1, &name, &value};
+      out.run_settings(out.self, &settings);
+      out.partitions(out.self, group.build().group);
+    };
+    offload();
+    executor.settle();
+  }
+  EXPECT_EQ(seen, "x=2 g dry");
+  EXPECT_THAT(
+      events,
+      ElementsAre("mine 1 x=2: ",
+                  "mine 1 x=bad: assignor 'plugin/mine' rejects its options: it gave no reason",
+                  "mine 1 g=old: unknown option"));
+  EXPECT_THAT(observer.faults, IsEmpty());
 }
 
 TEST_F(AssignorJob, ARetiredAssignorIsReleasedAndNotFound) {

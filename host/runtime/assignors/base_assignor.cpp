@@ -1,0 +1,101 @@
+#include "runtime/assignors/base_assignor.hpp"
+
+#include <utility>
+
+#include "runtime/assignors/view_part.hpp"
+
+namespace muster::host {
+namespace {
+
+thread_local const RunScope* innermost_run = nullptr;
+
+bool wants_loads(const Assignor& assignor) {
+  return (assignor_flags(assignor) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0;
+}
+
+// Returns false if the mask has the wrong size.
+bool read_mask(muster_bytes mask, std::uint32_t count, Selected& out) {
+  if (mask.data != nullptr && mask.size != count) return false;
+  for (std::uint32_t i = 0; i < count; ++i) {
+    if (mask.data == nullptr || mask.data[i] != 0) out.push_back(i);
+  }
+  return true;
+}
+
+}  // namespace
+
+std::string_view purpose_name(std::uint32_t purpose) {
+  if (purpose == MUSTER_RUN_DRY) return "dry";
+  return purpose == MUSTER_RUN_SHADOW ? "shadow" : "real";
+}
+
+RunScope::RunScope(const Assignor& assignor, const AssignorRun& run, std::uint32_t purpose,
+                   FindBase find)
+    : assignor_(assignor),
+      run_(run),
+      purpose_(purpose),
+      find_(std::move(find)),
+      outer_(std::exchange(innermost_run, this)) {}
+
+RunScope::~RunScope() { innermost_run = outer_; }
+
+const RunScope* RunScope::current() { return innermost_run; }
+
+std::expected<std::shared_ptr<const Assignor>, std::string> RunScope::find_usable(
+    std::string_view name) const {
+  auto base = find_(name);
+  if (!base) return base;
+  const std::string quoted = "assignor '" + std::string(name) + "'";
+  for (const RunScope* scope = this; scope != nullptr; scope = scope->outer_) {
+    if (scope->assignor_.name == (*base)->name) {
+      return std::unexpected(quoted + " cannot start from itself");
+    }
+  }
+  if (wants_loads(**base) && !wants_loads(assignor_)) {
+    return std::unexpected(quoted + " reads lag, so the assignor that starts from it must also " +
+                           "declare that it wants loads");
+  }
+  return base;
+}
+
+std::expected<std::vector<Grant>, std::string> RunScope::run_base(
+    bool for_tasks, std::string_view name, const muster_selection& selection) {
+  const RunScope* const caller = current();
+  if (caller == nullptr) {
+    return std::unexpected("another assignor can be run only during assign, and on its thread");
+  }
+  const AssignorRun& whole = caller->run_;
+  if (for_tasks != (whole.interface_id() == MUSTER_IFACE_TASK_ASSIGNOR)) {
+    return std::unexpected("assign_tasks is for task assignors, and assign_partitions for others");
+  }
+  ViewPart part;
+  if (!read_mask(selection.members, whole.member_count(), part.members) ||
+      !read_mask(selection.units, whole.unit_count(), part.units)) {
+    return std::unexpected("a selection must have one byte for each member, partition or task");
+  }
+  const auto found = caller->find_usable(name);
+  if (!found) return std::unexpected(found.error());
+  const Assignor& base = **found;
+  const bool is_whole =
+      part.members.size() == whole.member_count() && part.units.size() == whole.unit_count();
+  if (part.members.empty()) return {};
+  const auto run = whole.run_on(is_whole ? nullptr : &part);
+  if (part.units.empty()) return {};
+  if (!wants_loads(base)) run->set_loads(nullptr);
+
+  ErrorText error;
+  const RunScope scope(base, *run, caller->purpose_, caller->find_);
+  const auto options = options_for(base, run->group_id());
+  const muster_code code = call_pinned(base, options.get(), "assign", error.sink(),
+                                       [&] { return run->assign(base, error.sink()); });
+  const auto fault = code == MUSTER_OK ? run->check() : error.text();
+  if (fault) return std::unexpected("assignor '" + std::string(name) + "' failed: " + *fault);
+  std::vector<Grant> grants = run->grants();
+  for (Grant& grant : grants) {
+    grant.unit = part.units[grant.unit];
+    grant.member = part.members[grant.member];
+  }
+  return grants;
+}
+
+}  // namespace muster::host
