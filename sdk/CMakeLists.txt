@@ -23,6 +23,7 @@ if(NOT PROJECT_NAME STREQUAL "muster" OR NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 add_subdirectory(base)
+add_subdirectory(java)
 
 # cmake --install BUILD --component sdk: nothing has to be built for it.
 set(package "${CMAKE_INSTALL_DATADIR}/cmake/muster_sdk")

@@ -1,0 +1,183 @@
+package org.muster.assignor.bridge;
+
+import java.lang.reflect.InvocationTargetException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.muster.assignor.ConsumerAssignor;
+import org.muster.assignor.ConsumerGroup;
+import org.muster.assignor.Log;
+import org.muster.assignor.Member;
+import org.muster.assignor.Option;
+import org.muster.assignor.Options;
+import org.muster.assignor.Partition;
+import org.muster.assignor.Topic;
+
+/**
+ * Runs a client-side ConsumerPartitionAssignor. Each run plays a whole classic rebalance: it makes the members'
+ * subscriptions, lets a new instance lead, and repeats that while a cooperative assignor withholds partitions.
+ */
+final class KafkaClientAssignor extends KafkaAssignor implements ConsumerAssignor {
+    static final String INTERFACE = "org.apache.kafka.clients.consumer.ConsumerPartitionAssignor";
+    private static final String STREAMS = "org.apache.kafka.streams.processor.internals.StreamsPartitionAssignor";
+    private static final String COOPERATIVE_STICKY = "org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
+    private static final int MOST_ROUNDS = 100;
+
+    private final KafkaClientApi api = new KafkaClientApi(this);
+    private final boolean writesUserData = !api.subscriptionUserData.getDeclaringClass().getName().equals(INTERFACE);
+    private final boolean readsAssignment = !api.onAssignment.getDeclaringClass().getName().equals(INTERFACE);
+    private final Option<String> userDataOption = Option.of(name() + ".user.data", "auto").oneOf("auto", "sent", "computed")
+        .hostWide().doc("Whether " + type.getSimpleName() + " gets the user data that classic members sent, or computes it on the host.");
+
+    private KafkaClientAssignor(Class<?> type) throws Exception {
+        super(type);
+    }
+
+    static KafkaClientAssignor of(Class<?> type) throws Exception {
+        if (Kafka.isSubtype(type, STREAMS)) {
+            throw new Refusal("StreamsPartitionAssignor cannot run on the server: it needs the application's topology and state, and sends "
+                + "tasks as assignment user data; set group.protocol=streams in the application, and use a streams assignor");
+        }
+        KafkaClientAssignor assignor = new KafkaClientAssignor(type);
+        if (assignor.readsAssignment && !assignor.writesUserData) {
+            Log.warn(type.getName() + ".onAssignment is never called, because the class does not run in the clients");
+        }
+        return assignor;
+    }
+
+    @Override
+    public List<Option<?>> options() {
+        List<Option<?>> options = new ArrayList<>(super.options());
+        if (writesUserData) options.add(userDataOption);
+        return options;
+    }
+
+    /** Tries the class on a group of one, so that what it needs from a client is named before a real group needs it. */
+    @Override
+    public void validate(Options options) {
+        super.validate(options);
+        try {
+            computesUserData(options);
+            if (!readsAssignment) return;
+            ConsumerGroup trial = new ConsumerGroup(new Fields().put("group_id", "trial")
+                .put("member_ids", List.of("trial")).put("topic_names", List.of("trial")).put("topic_ids", new byte[16])
+                .put("topic_first", 0, 1).put("current_owner", -1)
+                .put("member_subscription", 0).put("subscription_first", 0, 1).put("subscription_topics", 0));
+            new Rebalance(trial, options).result();
+        } catch (InvocationTargetException e) {
+            // The class may need configs or members that only real groups have.
+            Log.debug("a trial run of " + type.getName() + " failed: " + e.getCause());
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public Map<Partition, Member> assign(ConsumerGroup group) throws Exception {
+        return group.members().isEmpty() ? Map.of() : new Rebalance(group, group.options()).result();
+    }
+
+    /**
+     * If an instance has no user data before its first assignment, that data only remembers the assignment, and the host
+     * can compute it. Any other data describes the client. CooperativeStickyAssignor's is just the generation.
+     */
+    private boolean computesUserData(Options options) throws Exception {
+        if (!writesUserData) return false;
+        String source = options.get(userDataOption).toLowerCase(Locale.ROOT);
+        if (!source.equals("auto")) return source.equals("computed");
+        if (api.subscriptionUserData.getDeclaringClass().getName().equals(COOPERATIVE_STICKY)) return true;
+        Object fresh = newInstance(configs(options));
+        String finding = "returns data";
+        try {
+            boolean hasData = api.subscriptionUserData.invoke(fresh, Set.of("trial")) instanceof ByteBuffer data && data.limit() > 0;
+            if (!hasData && readsAssignment) return true;
+            if (!hasData) finding = "is overridden to send data";
+        } catch (InvocationTargetException e) {
+            finding = "throws " + e.getCause() + " without data";
+        } finally {
+            close(fresh);
+        }
+        throw new Refusal(type.getName() + ".subscriptionUserData " + finding + " from the client's process, which the server does not have; set "
+            + userDataOption.name() + "=sent if all members use the classic protocol and still send it, set it to computed if the data "
+            + "is the same on the server, or port the class to member tags");
+    }
+
+    private final class Rebalance {
+        private final ConsumerGroup group;
+        private final Map<String, String> configs;
+        private final boolean computesUserData;
+
+        Rebalance(ConsumerGroup group, Options options) throws Exception {
+            this.group = group;
+            computesUserData = computesUserData(options);
+            configs = configs(options);
+            configs.put("group.id", group.id());
+        }
+
+        Map<Partition, Member> result() throws Exception {
+            Object leader = newInstance(configs);
+            try {
+                boolean cooperative = api.isCooperative(leader);
+                Object cluster = api.cluster(group);
+                Map<Partition, Member> before = group.current();
+                // A consumer gives up the topics that it no longer subscribes to before it joins.
+                before.entrySet().removeIf(held -> !group.isHomogeneous()
+                    && Collections.binarySearch(group.subscription(held.getValue()), held.getKey().topic()) < 0);
+                for (int round = 0; round < MOST_ROUNDS; round++) {
+                    Map<Partition, Member> after = read(api.assign(leader, group, cluster, subscriptions(before, cooperative)));
+                    if (!cooperative || after.keySet().containsAll(before.keySet())) return after;
+                    before = after;
+                }
+                throw new Refusal(type.getName() + " still withholds partitions after " + MOST_ROUNDS + " cooperative rounds");
+            } finally {
+                close(leader);
+            }
+        }
+
+        private Map<String, Object> subscriptions(Map<Partition, Member> owners, boolean cooperative) throws Exception {
+            Map<Member, List<Partition>> byMember = new HashMap<>();
+            owners.forEach((partition, member) -> byMember.computeIfAbsent(member, key -> new ArrayList<>()).add(partition));
+            Map<String, Object> subscriptions = new LinkedHashMap<>();
+            for (Member member : group.members()) {
+                List<String> topics = group.subscription(member).stream().map(Topic::name).toList();
+                List<Partition> owned = byMember.getOrDefault(member, List.of());
+                // Under the eager protocol, a consumer revokes everything before it joins.
+                subscriptions.put(member.id(), api.subscription(member, topics, userData(member, topics, owned), cooperative ? owned : List.of()));
+            }
+            return subscriptions;
+        }
+
+        private ByteBuffer userData(Member member, List<String> topics, List<Partition> owned) throws Exception {
+            if (!computesUserData) return member.userData().length == 0 ? null : ByteBuffer.wrap(member.userData());
+            Object client = newInstance(configs);
+            try {
+                if (!owned.isEmpty()) api.notifyAssignment(client, group.id(), member, owned);
+                return (ByteBuffer) api.subscriptionUserData.invoke(client, new HashSet<>(topics));
+            } finally {
+                close(client);
+            }
+        }
+
+        private Map<Partition, Member> read(Map<Member, KafkaClientApi.Assigned> result) {
+            Map<Partition, Member> owners = new LinkedHashMap<>();
+            result.forEach((member, assigned) -> {
+                // Without onAssignment, a client would ignore the data too.
+                if (assigned.hasUserData() && readsAssignment) {
+                    throw new Refusal(type.getName() + " returns assignment user data for its onAssignment, but members get only their "
+                        + "partitions from the server; keep this assignor in the clients, or port it without that data");
+                }
+                for (Partition partition : assigned.partitions()) giveOnce(owners, partition, member);
+            });
+            return owners;
+        }
+    }
+}
