@@ -7,3 +7,5 @@ file(MAKE_DIRECTORY "${CMAKE_BINARY_DIR}/plugins/bridge/python")
 file(CREATE_LINK "${package}" "${CMAKE_BINARY_DIR}/plugins/bridge/python/muster_assignor" SYMBOLIC)
 install(DIRECTORY "${package}" DESTINATION lib/muster/plugins/bridge/python COMPONENT plugins
   PATTERN __pycache__ EXCLUDE)
+install(DIRECTORY "${package}/../examples/" DESTINATION "${CMAKE_INSTALL_DATADIR}/muster_sdk/examples/python"
+  COMPONENT sdk PATTERN __pycache__ EXCLUDE)
