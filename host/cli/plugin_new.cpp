@@ -32,7 +32,7 @@ ExitCode new_project_command(const NewProjectArguments& args, const Streams& str
   }
   streams.out << "Created the " << request.kind << " assignor " << request.name
               << ". Next:\n\n  cd " << request.name << "\n";
-  for (const std::string& command : project_commands(request)) {
+  for (const std::string& command : project_commands(request, *sdk)) {
     streams.out << "  " << command << "\n";
   }
   return ExitCode::ok;
@@ -47,7 +47,7 @@ void add_plugin_new_command(Grammar& grammar) {
   command->add_option("NAME", args.request.name, "Name of the assignor and of its directory")
       ->required();
   command->add_option("--lang", args.request.language, "Language of the project")
-      ->check(CLI::IsMember({"cpp", "c", "rust"}))
+      ->check(CLI::IsMember({"cpp", "c", "rust", "python", "java"}))
       ->capture_default_str();
   command->add_option("--kind", args.request.kind, "Type of group that it assigns")
       ->check(CLI::IsMember({"consumer", "share", "streams"}))

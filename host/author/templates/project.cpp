@@ -31,7 +31,7 @@ TextByName templates_of(const ProjectRequest& request) {
 bool uses_identifier(const std::string& source, const std::string& identifier) {
   std::istringstream lines(source);
   for (std::string line; std::getline(lines, line);) {
-    line.resize(std::min(line.size(), line.find("//")));
+    line.resize(std::min({line.size(), line.find("//"), line.find("# ")}));
     std::ranges::replace_if(
         line, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, ' ');
     if ((" " + line + " ").contains(" " + identifier + " ")) return true;
@@ -41,13 +41,15 @@ bool uses_identifier(const std::string& source, const std::string& identifier) {
 
 std::string library_of(const ProjectRequest& request) {
   const std::string snake = snake_name(request.name);
+  if (request.language == "python") return snake + ".py";
+  if (request.language == "java") return "target/" + request.name + ".jar";
   if (request.language == "rust") return "target/release/lib" + snake + ".so";
   return "build/plugins/" + snake + "/" + snake + ".so";
 }
 
 TextByName placeholders_of(const ProjectRequest& request, const SdkSource& sdk) {
   std::string commands;
-  for (const std::string& command : project_commands(request)) {
+  for (const std::string& command : project_commands(request, sdk)) {
     commands += (commands.empty() ? "" : "\n") + command;
   }
   return {{"NAME", request.name},
@@ -96,7 +98,7 @@ std::expected<void, std::string> check_project(const ProjectRequest& request) {
   if (auto checked = check_project_name(request.name); !checked) return checked;
   const std::string type = camel_name(request.name);
   for (const auto& [path, text] : templates_of(request)) {
-    const bool has_types = path.ends_with("pp") || path.ends_with(".rs");
+    const bool has_types = path.ends_with("pp") || path.ends_with(".rs") || path == "@SNAKE@.py";
     if (has_types && uses_identifier(text, type)) {
       return std::unexpected("'" + request.name + "' would name its type " + type + ", which " +
                              path + " already uses; choose another name");
@@ -105,10 +107,12 @@ std::expected<void, std::string> check_project(const ProjectRequest& request) {
   return {};
 }
 
-std::vector<std::string> project_commands(const ProjectRequest& request) {
+std::vector<std::string> project_commands(const ProjectRequest& request, const SdkSource& sdk) {
   std::vector<std::string> commands{"cmake -B build", "cmake --build build",
                                     "ctest --test-dir build --output-on-failure"};
   if (request.language == "rust") commands = {"cargo build --release", "cargo test"};
+  if (request.language == "python") commands = sdk.python_test_commands;
+  if (request.language == "java") commands = {"mvn package"};
   commands.push_back("muster plugin check " + library_of(request));
   commands.push_back("muster serve --plugin " + library_of(request));
   return commands;

@@ -17,7 +17,7 @@ struct ProjectFile {
 
 struct ProjectRequest {
   std::string name;
-  std::string language;  // cpp, c or rust
+  std::string language;  // cpp, c, rust, python or java
   std::string kind;      // consumer, share or streams
 };
 
@@ -28,7 +28,8 @@ struct ProjectRequest {
 [[nodiscard]] std::expected<void, std::string> check_project(const ProjectRequest& request);
 
 // The commands that build, test and serve the project from its directory.
-[[nodiscard]] std::vector<std::string> project_commands(const ProjectRequest& request);
+[[nodiscard]] std::vector<std::string> project_commands(const ProjectRequest& request,
+                                                        const SdkSource& sdk);
 
 // Writes a checked project into the directory `request.name`, which must be missing or empty.
 [[nodiscard]] std::expected<void, std::string> write_project(const ProjectRequest& request,

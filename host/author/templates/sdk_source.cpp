@@ -18,6 +18,21 @@ std::string quote_escaping(const std::string& text, std::string_view special) {
 std::string cmake_string(const std::string& text) { return quote_escaping(text, "\"\\$"); }
 std::string cargo_string(const std::string& text) { return quote_escaping(text, "\"\\"); }
 
+std::string shell_string(const std::string& text) { return quote_escaping(text, "\"\\$`"); }
+
+// The Python package is part of the bridge plugin, so it needs no muster-sdk.
+std::expected<SdkSource, std::string> python_at_prefix(const std::filesystem::path& prefix) {
+  const std::filesystem::path installed = prefix / "lib/muster/plugins/bridge/python";
+  for (const std::filesystem::path& folder : {installed, prefix / "plugins/bridge/python"}) {
+    std::error_code error;
+    if (!std::filesystem::exists(folder / "muster_assignor", error)) continue;
+    return SdkSource{
+        .python_test_commands = {"PYTHONPATH=" + shell_string(folder) + " python3 -m unittest"}};
+  }
+  return std::unexpected("cannot find the Python package: '" + installed.string() +
+                         "' is missing; pass --sdk PREFIX or --git URL");
+}
+
 // CMake splits a value at a semicolon however it is quoted.
 std::expected<void, std::string> check_quotable(const std::string& text) {
   if (std::ranges::none_of(text, [](unsigned char c) { return c < ' ' || c == ';'; })) return {};
@@ -43,6 +58,7 @@ std::expected<SdkSource, std::string> sdk_at_prefix(std::filesystem::path prefix
   std::error_code error;
   prefix = prefix.empty() ? fs::read_symlink("/proc/self/exe", error).parent_path().parent_path()
                           : fs::weakly_canonical(fs::absolute(prefix, error), error);
+  if (language == "python") return python_at_prefix(prefix);
   const fs::path crate = prefix / "share/muster_sdk/rust";
   const fs::path needed = language == "rust"
                               ? crate / "Cargo.toml"
@@ -74,7 +90,13 @@ std::expected<SdkSource, std::string> sdk_in_git(const std::string& location,
                         cmake_string(revision.empty() ? "HEAD" : revision) +
                         ")\nFetchContent_MakeAvailable(muster)",
       .cargo_keys = "git = " + cargo_string(*url) +
-                    (revision.empty() ? "" : ", rev = " + cargo_string(revision))};
+                    (revision.empty() ? "" : ", rev = " + cargo_string(revision)),
+      .python_test_commands = {
+          "python3 -m venv .venv",
+          ".venv/bin/pip install " +
+              shell_string("git+" + *url + (revision.empty() ? "" : "@" + revision) +
+                           "#subdirectory=sdk/python"),
+          ".venv/bin/python -m unittest"}};
 }
 
 }  // namespace muster::host

@@ -4,12 +4,14 @@
 #include <expected>
 #include <filesystem>
 #include <string>
+#include <vector>
 
 namespace muster::host {
 
 struct SdkSource {
-  std::string cmake_commands;
-  std::string cargo_keys;
+  std::string cmake_commands = {};
+  std::string cargo_keys = {};
+  std::vector<std::string> python_test_commands = {};
 };
 
 // The SDK under `prefix`, which is an installation or a build tree. An empty `prefix` stands for

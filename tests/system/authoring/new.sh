@@ -21,7 +21,9 @@ refused 2 "is a Rust keyword" match --lang rust
 refused 2 "is reserved by CMake" test
 refused 2 "is reserved by Muster" muster-sdk
 refused 2 "would name its type Members" members
-refused 2 "{cpp,c,rust}" mine --lang go
+refused 2 "would name its type None" none --lang python
+refused 1 "cannot find the Python package" mine --lang python --sdk "$work"
+refused 2 "{cpp,c,rust,python,java}" mine --lang go
 refused 2 "{consumer,share,streams}" mine --kind classic
 refused 2 "--rev requires --git" mine --rev v1
 refused 1 "neither a directory nor a URL" mine --git git@example.org:muster.git
