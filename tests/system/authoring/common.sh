@@ -37,3 +37,26 @@ commit_checkout() {
   git -C "$1" add --all
   git -C "$1" -c user.name=test -c user.email=test@example.org commit --quiet --message snapshot
 }
+
+# become_user: changes to an empty home directory, and sets $as_user to the command that runs another in a clean
+# environment, with $user_path as its PATH. In place of root, that command runs it as `nobody`.
+become_user() {
+  mkdir home
+  as_user=()
+  user_path=/usr/local/bin:/usr/bin:/bin
+  if [ "$(id -u)" = 0 ]; then
+    chown nobody: home
+    as_user=(setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups)
+  else
+    user_path=$user_path:$PATH
+  fi
+  as_user+=(env -i "HOME=$work/home" "PATH=$user_path")
+  cd home
+  [ "$("${as_user[@]}" id -u)" != 0 ] || fail "still running as root"
+}
+
+# step COMMAND...: shows the command, and runs it as that user.
+step() {
+  echo "\$ $*"
+  "${as_user[@]}" "$@"
+}

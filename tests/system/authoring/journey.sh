@@ -7,37 +7,22 @@ muster=$(realpath "$1") language=$2 url=${3:-}
 . "$(dirname "$0")/common.sh"
 [ "$language" != rust ] || "$checkout/tests/system/rust/cargo.sh" --version
 
-mkdir home
-as_user=()
-user_path=/usr/local/bin:/usr/bin:/bin
+become_user
 if [ "$language" = rust ]; then
   toolchain=$(rustc --print sysroot)
-  user_path=$toolchain/bin:$user_path
+  # A toolchain in root's home directory is copied to a place that the user can read.
+  if ! "${as_user[@]}" test -x "$toolchain/bin/cargo"; then
+    mkdir "$work/toolchain"
+    cp -al "$toolchain"/{bin,lib} "$work/toolchain" 2>/dev/null || cp -an "$toolchain"/{bin,lib} "$work/toolchain"
+    toolchain=$work/toolchain
+  fi
+  as_user+=("PATH=$toolchain/bin:$user_path")
 fi
 # Git reads another user's repository only if it is told to.
 if [[ $url == file://* ]]; then
-  printf '[safe]\n\tdirectory = "%s"\n' "${url#file://}" "${url#file://}/.git" >home/.gitconfig
+  printf '[safe]\n\tdirectory = "%s"\n' "${url#file://}" "${url#file://}/.git" >.gitconfig
 fi
-if [ "$(id -u)" = 0 ]; then
-  chown -R nobody: home
-  as_user=(setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups)
-  # A toolchain in root's home directory is copied to a place that the user can read.
-  if [ "$language" = rust ] && ! "${as_user[@]}" test -x "$toolchain/bin/cargo"; then
-    mkdir toolchain
-    cp -al "$toolchain"/{bin,lib} toolchain 2>/dev/null || cp -an "$toolchain"/{bin,lib} toolchain
-    user_path=$work/toolchain/bin:$user_path
-  fi
-else
-  user_path=$user_path:$PATH
-fi
-as_user+=(env -i "HOME=$work/home" "PATH=$user_path")
-cd home
-[ "$("${as_user[@]}" id -u)" != 0 ] || fail "still running as root"
 
-step() {
-  echo "\$ $*"
-  "${as_user[@]}" "$@"
-}
 step "$muster" plugin new first-try --lang "$language" ${url:+--git "$url"}
 if [ "$language" = rust ]; then
   step cargo build --release --manifest-path first-try/Cargo.toml

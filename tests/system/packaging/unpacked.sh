@@ -48,4 +48,7 @@ _muster "$prefix/bin/muster"
 for language in cpp c rust; do
   "$here/../authoring/journey.sh" "$prefix/bin/muster" $language
 done
+for language in "$here"/../bridges/*_project.sh; do
+  "$here/../bridges/journey.sh" "$prefix/bin/muster" "$(basename "$language" _project.sh)"
+done
 echo "PASS $format"
