@@ -46,7 +46,13 @@ lint_c() {
 
 lint_python() {
   "$cache/python/bin/ruff" check --quiet --no-cache "$1" || return 1
-  case $1 in *_test.py) ;; *) MYPYPATH=tests "$cache/python/bin/mypy" --strict --cache-dir "$cache/mypy" "$1" ;; esac
+  case $1 in *_test.py) ;; *) MYPYPATH=tests:sdk/python "$cache/python/bin/mypy" --strict --cache-dir "$cache/mypy" "$1" ;; esac
+}
+
+lint_python_template() {
+  local expanded=build/lint-python/${1//[\/@.-]/_}.py
+  mkdir -p build/lint-python
+  sed 's/@CAMEL@/Mine/g' "$1" >"$expanded" && lint_python "$expanded"
 }
 
 # Clippy checks a whole crate, so this finds the file's crate. A template is expanded into one.
@@ -81,6 +87,7 @@ lint_if_changed() {
     *.c | *.cpp | *.h | *.hpp) linter=lint_c settings=$(cat .clang-tidy .clang-format) ;;
     *.sh) linter=lint_shell ;;
     *.py) linter=lint_python settings=$python_versions ;;
+    *.py.in) linter=lint_python_template settings=$python_versions ;;
     *.java) linter=lint_java settings=$(cat tests/tidy/checkstyle.xml) ;;
     *.rs | *.rs.in) linter=lint_rust ;;
     host/admin/console/* | tests/tidy/eslint.config.mjs) return 0 ;; # These are checked together, below.
@@ -99,7 +106,7 @@ mkdir -p "$cache/passed"
 [ -x "$cache/python/bin/pip" ] || python3 -m venv "$cache/python"
 "$cache/python/bin/pip" install --quiet --disable-pip-version-check "${python_tools[@]}"
 export cache use_cache python_versions=${python_tools[*]}
-export -f lint_c lint_python lint_rust lint_go lint_shell lint_java lint_unknown lint_if_changed
+export -f lint_c lint_python lint_python_template lint_rust lint_go lint_shell lint_java lint_unknown lint_if_changed
 status=0
 # shellcheck disable=SC2016  # The inner shell expands $1.
 xargs -d '\n' -P "$(nproc)" -n 1 bash -c 'lint_if_changed "$1"' lint <<<"$files" || status=1
