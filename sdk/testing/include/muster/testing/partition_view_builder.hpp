@@ -26,6 +26,9 @@ struct ViewMember {
   std::map<std::string, std::vector<std::uint32_t>> owns = {};  // topic -> partitions, from before
   std::string client_id = {};
   std::string client_host = {};  // "/127.0.0.1"
+  std::int64_t joined_ms = 0;    // 0: unknown
+  std::map<std::string, std::string> tags = {};
+  std::string user_data = {};
 };
 
 class PartitionViewBuilder {
@@ -49,6 +52,11 @@ class PartitionViewBuilder {
     id_ = std::move(group_id);
     return *this;
   }
+  // Sets the time of the run, which is unknown by default.
+  PartitionViewBuilder& now_ms(std::int64_t time_ms) {
+    now_ms_ = time_ms;
+    return *this;
+  }
   PartitionViewBuilder& member(ViewMember member) {
     if (!members_.emplace(member.id, member).second) throw std::logic_error("duplicate member");
     return *this;
@@ -63,6 +71,7 @@ class PartitionViewBuilder {
     add_racks();
     add_owners();
     fill();
+    add_member_data();
     return view_;
   }
 
@@ -89,7 +98,10 @@ class PartitionViewBuilder {
     std::vector<muster_uuid> topic_ids;
     std::vector<std::uint32_t> topic_first, instance_rank, member_racks, member_subscription,
         subscription_first, subscription_topics, current_owner, partition_rack_first,
-        partition_racks;
+        partition_racks, tag_first, user_data_first;
+    std::vector<std::int64_t> joined_ms;
+    std::vector<muster_str> tag_keys, tag_values;
+    std::vector<std::uint8_t> user_data;
   };
 
   static muster_str text(const std::string& of) { return {of.data(), of.size()}; }
@@ -233,7 +245,30 @@ class PartitionViewBuilder {
     view_.loads = loads_.empty() ? nullptr : arrays_.loads.data();
   }
 
+  void add_member_data() {
+    arrays_.tag_first = arrays_.user_data_first = {0};
+    for (const auto& [id, member] : members_) {
+      arrays_.joined_ms.push_back(member.joined_ms);
+      for (const auto& [key, value] : member.tags) {
+        arrays_.tag_keys.push_back(text(key));
+        arrays_.tag_values.push_back(text(value));
+      }
+      arrays_.tag_first.push_back(count(arrays_.tag_keys));
+      auto& data = arrays_.user_data;
+      data.insert(data.end(), member.user_data.begin(), member.user_data.end());
+      arrays_.user_data_first.push_back(count(data));
+    }
+    view_.now_ms = now_ms_;
+    view_.joined_ms = arrays_.joined_ms.data();
+    if (!arrays_.tag_keys.empty()) view_.tag_first = arrays_.tag_first.data();
+    view_.tag_keys = arrays_.tag_keys.data();
+    view_.tag_values = arrays_.tag_values.data();
+    if (!arrays_.user_data.empty()) view_.user_data_first = arrays_.user_data_first.data();
+    view_.user_data = arrays_.user_data.data();
+  }
+
   std::string id_;
+  std::int64_t now_ms_ = 0;
   std::map<std::string, std::vector<muster_load>> loads_;
   std::vector<Topic> topics_;
   std::map<std::string, ViewMember> members_;

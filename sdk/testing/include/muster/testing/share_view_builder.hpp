@@ -25,6 +25,8 @@ struct ShareMember {
   std::map<std::string, std::vector<std::uint32_t>> owns = {};  // topic -> partitions, from before
   std::string client_id = {};
   std::string client_host = {};  // "/127.0.0.1"
+  std::int64_t joined_ms = 0;    // 0: unknown
+  std::map<std::string, std::string> tags = {};
 };
 
 class ShareViewBuilder {
@@ -46,12 +48,19 @@ class ShareViewBuilder {
     group_.id(std::move(group_id));
     return *this;
   }
+  // Sets the time of the run, which is unknown by default.
+  ShareViewBuilder& now_ms(std::int64_t time_ms) {
+    group_.now_ms(time_ms);
+    return *this;
+  }
   ShareViewBuilder& member(const ShareMember& member) {
     group_.member({.id = member.id,
                    .topics = member.topics,
                    .rack = member.rack,
                    .client_id = member.client_id,
-                   .client_host = member.client_host});
+                   .client_host = member.client_host,
+                   .joined_ms = member.joined_ms,
+                   .tags = member.tags});
     owns_[member.id] = member.owns;
     return *this;
   }

@@ -27,6 +27,7 @@ struct TaskMember {
   std::vector<std::string> cannot_run = {};  // sub-topologies that it does not know
   std::string client_id = {};
   std::string client_host = {};  // "/127.0.0.1"
+  std::int64_t joined_ms = 0;    // 0: unknown
 };
 
 struct TaskConfigs {
@@ -51,6 +52,7 @@ struct TaskViewArrays {
   std::vector<muster_str> client_ids, client_hosts, source_topics;
   std::vector<std::uint32_t> source_first;
   std::vector<muster_load> loads;
+  std::vector<std::int64_t> joined_ms;
 };
 
 }  // namespace muster::testing

@@ -46,6 +46,11 @@ class TaskViewBuilder {
     id_ = std::move(group_id);
     return *this;
   }
+  // Sets the time of the run, which is unknown by default.
+  TaskViewBuilder& now_ms(std::int64_t time_ms) {
+    now_ms_ = time_ms;
+    return *this;
+  }
   TaskViewBuilder& member(TaskMember member) {
     if (member.process.empty()) member.process = member.id;
     const std::string id = member.id;
@@ -75,6 +80,7 @@ class TaskViewBuilder {
     view_.num_warmup_replicas = configs_.num_warmup_replicas;
     view_.acceptable_recovery_lag = configs_.acceptable_recovery_lag;
     view_.group_id = text(id_);
+    view_.now_ms = now_ms_;
     view_.struct_size = sizeof view_;
     return view_;
   }
@@ -159,6 +165,7 @@ class TaskViewBuilder {
       arrays_.member_ids.push_back(text(id));
       arrays_.client_ids.push_back(text(member.client_id));
       arrays_.client_hosts.push_back(text(member.client_host));
+      arrays_.joined_ms.push_back(member.joined_ms);
       arrays_.instance_ids.push_back(dynamic ? muster_str{nullptr, 0} : text(member.instance));
       arrays_.member_racks.push_back(member.rack.empty() ? MUSTER_NONE
                                                          : arrays_.racks.at(member.rack));
@@ -168,6 +175,7 @@ class TaskViewBuilder {
     view_.member_ids = arrays_.member_ids.data();
     view_.client_ids = arrays_.client_ids.data();
     view_.client_hosts = arrays_.client_hosts.data();
+    view_.joined_ms = arrays_.joined_ms.data();
     view_.instance_ids = arrays_.instance_ids.data();
     view_.member_racks = arrays_.member_racks.data();
     view_.member_processes = arrays_.member_processes.data();
@@ -254,6 +262,7 @@ class TaskViewBuilder {
   }
 
   std::string id_;
+  std::int64_t now_ms_ = 0;
   std::map<std::string, std::vector<muster_load>> loads_;
   std::map<std::string, Subtopology> subtopologies_;
   std::map<std::string, TaskMember> members_;
