@@ -84,11 +84,12 @@ class GroupExport {
     Outcome<void> added;
     if (has_tasks) added = add_subtopologies();
     for (const MemberRow& member : live_.members) add_member(member);
-    if (added && is_classic) added = add_classic_racks();
+    if (added && is_classic) added = add_classic_details();
     if (!added) return refusal(added.error().what);
     if (!has_tasks) add_regex_matches();
     add_options();
     add_loads(sample);
+    add_times();
     return std::move(group_);
   }
 
@@ -175,8 +176,8 @@ class GroupExport {
     return at != group_.members.end() && at->id == id ? &*at : nullptr;
   }
 
-  // A classic consumer states its rack in its subscription.
-  Outcome<void> add_classic_racks() {
+  // A classic consumer states its rack and its user data in its subscription.
+  Outcome<void> add_classic_details() {
     protocol::DescribeGroupsRequest request;
     request.groups.emplace_back(group_.id);
     const auto reply = client_.ask<protocol::DescribeGroupsResponse>(request);
@@ -186,8 +187,11 @@ class GroupExport {
         const auto subscription =
             protocol::decode_value<protocol::ConsumerProtocolSubscription>(told.member_metadata);
         offline::Member* member = member_named(told.member_id);
-        if (member == nullptr || !subscription || !subscription->rack_id) continue;
-        if (!subscription->rack_id->empty()) member->rack = *subscription->rack_id;
+        if (member == nullptr || !subscription) continue;
+        if (!subscription->rack_id.value_or("").empty()) member->rack = *subscription->rack_id;
+        if (const auto& data = subscription->user_data) {
+          member->user_data.assign(data->begin(), data->end());
+        }
       }
     }
     if (live_.group.state != "Stable")
@@ -281,6 +285,12 @@ class GroupExport {
       rest.erase(0, value.size() + 2);
       group_.options[name] = value;
     }
+  }
+
+  void add_times() {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    group_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
+    note("the server does not report when the members joined, so the file has no joined_ms");
   }
 
   [[nodiscard]] offline::Names sources_of(const TopicsByName::value_type& topic) const {

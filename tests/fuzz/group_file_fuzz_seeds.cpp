@@ -11,7 +11,7 @@ int main(int argc, char** argv) {
   const std::filesystem::path folder = argv[1];
   std::filesystem::create_directories(folder);
   std::ofstream(folder / "short") << R"([{"topics": {"a": {"partitions": 2, "end_offsets": 5}},
-      "members": 2, "options": {"b": ["c"], "d": 1}, "steps": [{"restart": "m1"}]}])";
+      "members": 2, "options": {"b": ["c"], "d": 1}, "steps": [{"restart": "m1"}, {"wait_ms": 5}]}])";
   using enum offline::GroupType;
   for (const offline::GroupType type : {consumer, share, streams}) {
     const auto groups = offline::varied_groups(type, 1);

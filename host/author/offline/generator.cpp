@@ -1,6 +1,7 @@
 #include "author/offline/generator.hpp"
 
 #include <algorithm>
+#include <array>
 #include <random>
 
 namespace muster::host::offline {
@@ -8,6 +9,7 @@ namespace {
 
 constexpr std::uint32_t varied_count = 160;
 constexpr std::uint32_t regular_count = 30;
+constexpr std::int64_t day_ms = 86'400'000;
 
 std::string topic_name(GroupType type, std::uint32_t number) {
   // Kafka orders sub-topology ids as text, so that "12" comes before "3".
@@ -40,13 +42,38 @@ class Generator {
     return std::move(group_);
   }
 
+  void vary_times_and_member_data(Group& group) {
+    group.now_ms += below(1'000'000'000);
+    const bool has_tags = !has_tasks() && chance(40);
+    const bool has_user_data = type_ == GroupType::consumer && chance(30);
+    const auto add_data = [&](Member& member) {
+      if (has_tags && chance(60)) member.tags["zone"] = one_of("zone", 3);
+      if (has_tags && chance(30)) member.tags["canary"] = "true";
+      // Clients choose these bytes, so they have no format that an assignor can rely on.
+      if (has_user_data && chance(70)) member.user_data.resize(1 + below(12));
+      for (char& byte : member.user_data) byte = static_cast<char>(below(256));
+    };
+    for (Member& member : group.members) {
+      add_data(member);
+      constexpr std::array<std::int64_t, 4> longest_ms{1, 10'000, 600'000, 1'000'000'000};
+      const std::int64_t longest = longest_ms.at(below(longest_ms.size()));
+      if (chance(90)) member.joined_ms = group.now_ms - below(static_cast<std::size_t>(longest));
+      // The clock of the host that admitted the member may have been ahead.
+      if (chance(3)) member.joined_ms = group.now_ms + 500;
+    }
+    for (Step& step : group.steps) {
+      if (step.change == Change::join) add_data(step.member);
+    }
+    if (chance(15)) group.steps.push_back({Change::wait, {}, below(600'000)});
+  }
+
   Group regular() {
     begin("regular");
     add_topics(1 + below(4), 24);
     for (auto& [name, topic] : group_.topics) topic.stateful = has_tasks() && chance(50);
     if (has_tasks()) group_.settings.num_standby_replicas = below(2);
     for (std::uint32_t count = 2 + below(7); count > 0; --count) {
-      group_.members.push_back({new_id()});
+      group_.members.push_back({.id = new_id(), .joined_ms = group_.now_ms - day_ms});
     }
     group_.steps.push_back({Change::rebalance});
     group_.steps.push_back({Change::join, {new_id()}});
@@ -209,6 +236,7 @@ std::vector<Group> varied_groups(GroupType type, std::uint64_t seed) {
   Generator generator(type, seed);
   std::vector<Group> groups(varied_count);
   for (std::uint32_t i = 0; i < varied_count; ++i) groups[i] = generator.varied(i);
+  for (Group& group : groups) generator.vary_times_and_member_data(group);
   return groups;
 }
 

@@ -45,6 +45,10 @@ class Walk {
  private:
   bool take(const Step& step) {
     if (step.change == Change::rebalance) return run_({Change::rebalance}, group_);
+    if (step.change == Change::wait) {
+      group_.now_ms += step.wait_ms;
+      return run_({Change::wait}, group_);
+    }
     if (step.change == Change::join) return join(step.member);
     if (step.change == Change::rolling_restart) {
       return std::ranges::all_of(ids(), [&](const std::string& id) { return restart(id); });
@@ -54,18 +58,24 @@ class Walk {
     if (!has(id)) return refuse("there is no such member; the members are: " + listed(ids()));
     if (step.change == Change::restart) return restart(id);
     remove(id);
-    return run_({Change::leave, id}, group_);
+    return run_later({Change::leave, id});
   }
 
-  bool join(const Member& member) {
+  bool run_later(const Event& event) {
+    group_.now_ms += change_ms;
+    return run_(event, group_);
+  }
+
+  bool join(Member member) {
     if (member.id.empty()) return refuse("a member needs an id");
     if (has(member.id)) return refuse("a member has this id already");
     if (member.instance_id &&
         std::ranges::count(group_.members, member.instance_id, &Member::instance_id) != 0) {
       return refuse("a member has this instance id already");
     }
+    member.joined_ms = member.joined_ms.value_or(group_.now_ms + change_ms);
     group_.members.insert(place_of(member.id), member);
-    return run_({Change::join, member.id}, group_);
+    return run_later({Change::join, member.id});
   }
 
   // A client chooses a new random id at each start, which changes its place among the members.
@@ -77,10 +87,11 @@ class Walk {
     successors_[id] = member.id;
     if (member.instance_id) {
       group_.members.insert(place_of(member.id), member);
-      return run_({Change::restart, id}, group_);
+      return run_later({Change::restart, id});
     }
     member.holds = {};
-    return run_({Change::leave, id}, group_) && join(member);
+    member.joined_ms.reset();
+    return run_later({Change::leave, id}) && join(std::move(member));
   }
 
   Member remove(const std::string& id) {
@@ -105,6 +116,8 @@ class Walk {
     error_ = std::move(why);
     return false;
   }
+
+  static constexpr std::int64_t change_ms = 1000;
 
   Group group_;
   const RunStep& run_;
@@ -152,7 +165,8 @@ std::string hash_digits(std::string_view text, int count) {
 }
 
 std::string to_string(Change change) {
-  constexpr std::array names{"start", "rebalance", "join", "leave", "restart", "rolling-restart"};
+  constexpr std::array names{"start",   "rebalance",       "join", "leave",
+                             "restart", "rolling-restart", "wait"};
   return names.at(static_cast<std::size_t>(change));
 }
 

@@ -72,14 +72,18 @@ struct Member {
   Holdings holds = {};
   TaskOffsets task_offsets = {};
   TaskOffsets task_end_offsets = {};
+  // The default is the time of the step that adds it, and otherwise 0, which means unknown.
+  std::optional<std::int64_t> joined_ms = {};
+  std::string user_data = {};
 };
 
-enum class Change : std::uint8_t { start, rebalance, join, leave, restart, rolling_restart };
+enum class Change : std::uint8_t { start, rebalance, join, leave, restart, rolling_restart, wait };
 [[nodiscard]] std::string to_string(Change change);
 
 struct Step {
   Change change = Change::rebalance;
   Member member = {};  // Only a join uses more than the id.
+  std::int64_t wait_ms = 0;
 };
 
 // The defaults are Kafka's.
@@ -98,6 +102,7 @@ struct Group {
   TaskSettings settings;
   OptionTexts options;
   std::vector<Step> steps;
+  std::int64_t now_ms = 1'700'000'000'000;
 };
 
 // The cause of one run of the assignor.
@@ -110,6 +115,7 @@ struct Event {
 
 // Calls `run` for the group as it is, and after each change that its steps make. `run` gets the
 // members in the order of their ids, may replace what they hold, and returns whether to go on.
+// A member joins, leaves or restarts one second after the previous run.
 // The error describes the first step that is impossible.
 using RunStep = std::function<bool(const Event&, Group&)>;
 [[nodiscard]] std::expected<void, std::string> walk(Group group, const RunStep& run);

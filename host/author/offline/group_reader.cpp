@@ -5,6 +5,8 @@
 
 #include "config/name_list.hpp"
 
+#include <client/sasl.hpp>
+
 #include <algorithm>
 #include <charconv>
 #include <set>
@@ -14,6 +16,8 @@ namespace {
 
 constexpr std::size_t max_racks_per_partition = 32;
 constexpr std::size_t max_name_bytes = 32'767;  // of a string in Kafka's protocol
+// The end of the year 9999. Waits of this length in all steps still do not overflow.
+constexpr std::int64_t max_time_ms = 253'402'300'799'999;
 
 template <class Item>
 std::vector<Item> sorted_set(std::vector<Item> items) {
@@ -45,6 +49,14 @@ std::vector<std::int32_t> read_numbers(const JsonInput& in, std::uint32_t size) 
 
 std::int64_t read_offset(const JsonInput& in) {
   return in.value().is_null() ? -1 : in.integer(-1, INT64_MAX);
+}
+
+std::int64_t read_time(const JsonInput& in) { return in.integer(0, max_time_ms); }
+
+std::string read_base64(const JsonInput& in) {
+  auto bytes = client::from_base64(in.text());
+  if (!bytes) in.expected(R"(Base64 with padding, such as "aGk=")");
+  return std::move(*bytes);
 }
 
 double read_rate(const JsonInput& in) {
@@ -111,7 +123,7 @@ class GroupReader {
       if (!named) type->expected(R"("consumer", "share" or "streams")");
       group_.type = *named;
     }
-    Names keys{"id", "type", topics_key(), "members", "options", "steps"};
+    Names keys{"id", "type", topics_key(), "members", "options", "steps", "now_ms"};
     if (has_tasks()) {
       keys.insert(keys.end(), {"num_standby_replicas", "num_warmup_replicas",
                                "acceptable_recovery_lag", "rack_aware_tags"});
@@ -121,6 +133,7 @@ class GroupReader {
       group_.id = read_name(*id);
       if (group_.id.empty()) id->fail("a group needs an id");
     }
+    if (const auto now = in.find("now_ms")) group_.now_ms = read_time(*now);
     read_topics(in.at(topics_key()));
     read_members(in.at("members"));
     read_settings(in);
@@ -227,12 +240,12 @@ class GroupReader {
   }
 
   [[nodiscard]] Names member_keys() const {
-    Names keys{"id", topics_key(), "assigned", "rack", "client_id", "client_host"};
+    Names keys{"id",        topics_key(),  "assigned",  "rack",
+               "client_id", "client_host", "joined_ms", "tags"};
     if (group_.type != GroupType::share) keys.emplace_back("instance_id");
-    if (group_.type == GroupType::consumer) keys.emplace_back("matched");
+    if (group_.type == GroupType::consumer) keys.insert(keys.end(), {"matched", "user_data"});
     if (has_tasks()) {
-      keys.insert(keys.end(),
-                  {"process", "tags", "standby", "warmup", "task_offsets", "task_end_offsets"});
+      keys.insert(keys.end(), {"process", "standby", "warmup", "task_offsets", "task_end_offsets"});
     }
     return keys;
   }
@@ -256,6 +269,8 @@ class GroupReader {
     if (const auto tags = in.find("tags")) {
       for (const auto& [key, value] : tags->entries()) member.tags[key] = read_name(value);
     }
+    if (const auto joined = in.find("joined_ms")) member.joined_ms = read_time(*joined);
+    if (const auto data = in.find("user_data")) member.user_data = read_base64(*data);
     member.holds = {read_units(in.find("assigned")), read_units(in.find("standby")),
                     read_units(in.find("warmup"))};
     member.task_offsets = read_task_offsets(in.find("task_offsets"));
@@ -322,10 +337,11 @@ class GroupReader {
       if (in.value() == to_string(change)) return {change};
     }
     if (!in.value().is_object() || in.value().size() != 1) {
-      in.expected(R"({"join": MEMBER}, {"leave": ID}, {"restart": ID}, "rolling-restart" or )"
-                  R"("rebalance")");
+      in.expected(R"({"join": MEMBER}, {"leave": ID}, {"restart": ID}, {"wait_ms": N}, )"
+                  R"("rolling-restart" or "rebalance")");
     }
-    in.allow_keys("a step", {"join", "leave", "restart"});
+    in.allow_keys("a step", {"join", "leave", "restart", "wait_ms"});
+    if (const auto time = in.find("wait_ms")) return {Change::wait, {}, read_time(*time)};
     if (const auto id = in.find("leave")) return {Change::leave, {read_name(*id)}};
     if (const auto id = in.find("restart")) return {Change::restart, {read_name(*id)}};
     Step join{Change::join, read_member(in.at("join"))};

@@ -228,6 +228,8 @@ class GroupView::Arrays {
         by_member([](const Member& m) { return abi_text(m.client_id ? *m.client_id : m.id); });
     view.client_hosts = by_member(
         [](const Member& m) { return abi_text(m.client_host ? *m.client_host : local_host); });
+    view.now_ms = group_.now_ms;
+    view.joined_ms = by_member([](const Member& m) { return m.joined_ms.value_or(0); });
   }
 
   void fill_partition_view() {
@@ -259,6 +261,27 @@ class GroupView::Arrays {
     partitions.current_owner = keep(std::move(owners));
     fill_ranks();
     fill_subscriptions();
+    fill_member_data();
+  }
+
+  void fill_member_data() {
+    FlatLists<muster_str> keys;
+    std::vector<muster_str> values;
+    FlatLists<std::uint8_t> data;
+    for (const Member& member : group_.members) {
+      for (const auto& [key, value] : member.tags) {
+        keys.items.push_back(abi_text(key));
+        values.push_back(abi_text(value));
+      }
+      keys.end_list();
+      data.add_list({member.user_data.begin(), member.user_data.end()});
+    }
+    if (!values.empty()) {
+      keep(std::move(keys), partitions.tag_first, partitions.tag_keys);
+      partitions.tag_values = keep(std::move(values));
+    }
+    if (!data.items.empty())
+      keep(std::move(data), partitions.user_data_first, partitions.user_data);
   }
 
   void fill_ranks() {

@@ -1,6 +1,7 @@
 // Writes groups as JSON that is easy to read and to edit.
 #include "author/offline/group_file.hpp"
 
+#include <client/sasl.hpp>
 #include <nlohmann/json.hpp>
 
 namespace muster::host::offline {
@@ -69,7 +70,9 @@ Written written_member(const Member& member, GroupType type) {
   put_given(out, "client_id", member.client_id);
   put_given(out, "client_host", member.client_host);
   put_given(out, "process", member.process);
+  put_given(out, "joined_ms", member.joined_ms);
   put_filled(out, "tags", member.tags);
+  put_filled(out, "user_data", client::to_base64(member.user_data));
   put_given(out, key_of_topics(type), member.topics);
   put_given(out, "matched", member.matched);
   put_filled(out, "assigned", member.holds.assigned);
@@ -81,6 +84,7 @@ Written written_member(const Member& member, GroupType type) {
 }
 
 Written written_step(const Step& step, GroupType type) {
+  if (step.change == Change::wait) return Written{{"wait_ms", step.wait_ms}};
   if (step.member.id.empty()) return to_string(step.change);
   return Written{{to_string(step.change), written_member(step.member, type)}};
 }
@@ -93,6 +97,7 @@ Written written_settings(const Group& group) {
     if (value != usual) out[key] = value;
   };
   put_changed("id", group.id, Group().id);
+  put_changed("now_ms", group.now_ms, Group().now_ms);
   put_changed("num_standby_replicas", settings.num_standby_replicas, defaults.num_standby_replicas);
   put_changed("num_warmup_replicas", settings.num_warmup_replicas, defaults.num_warmup_replicas);
   put_changed("acceptable_recovery_lag", settings.acceptable_recovery_lag,

@@ -80,10 +80,12 @@ class Shrinker {
           &Topic::produce_rates, &Topic::unassignable, &Topic::stateful, &Topic::source_topics);
     reset(&Member::holds, &Member::task_offsets, &Member::task_end_offsets, &Member::matched,
           &Member::topics, &Member::instance_id, &Member::rack, &Member::client_id,
-          &Member::client_host, &Member::process, &Member::tags);
+          &Member::client_host, &Member::process, &Member::tags, &Member::joined_ms,
+          &Member::user_data);
     reset(&TaskSettings::num_standby_replicas, &TaskSettings::num_warmup_replicas,
           &TaskSettings::acceptable_recovery_lag, &TaskSettings::rack_aware_tags);
     attempt([&](Groups& all) { all[index_].id = Group().id; });
+    attempt([&](Groups& all) { all[index_].now_ms = Group().now_ms; });
   }
 
   // Tries to remove ever shorter runs of the elements of the container that `of` selects.

@@ -7,6 +7,7 @@
 
 #include <gmock/gmock.h>
 
+#include <map>
 #include <regex>
 
 namespace muster::commands::assign_test {
@@ -164,6 +165,31 @@ TEST(GroupSteps, ARestartedMemberKeepsItsProcessAndReportsItsState) {
   EXPECT_EQ(last.task_offsets, (offline::TaskOffsets{{{"0", 0}, 0}}));
 }
 
+TEST(GroupSteps, AdvanceTheClockAndOnlyAStaticMemberKeepsItsJoinTime) {
+  const auto read = offline::read_group_file(R"({"topics": {}, "now_ms": 5000, "members":
+      [{"id": "x", "joined_ms": 1}, {"id": "y", "joined_ms": 2, "instance_id": "i"}], "steps":
+      [{"join": "z"}, "rebalance", {"wait_ms": 50}, {"restart": "x"}, {"restart": "y"}]})",
+                                             offline::GroupType::consumer);
+  std::vector<std::int64_t> times;
+  std::map<char, std::int64_t> joined;
+  ASSERT_TRUE(walk(read.value().at(0), [&](const offline::Event&, offline::Group& group) {
+    times.push_back(group.now_ms);
+    for (const auto& member : group.members) joined[member.id.back()] = member.joined_ms.value();
+    return true;
+  }));
+  EXPECT_THAT(times, ::testing::ElementsAre(5000, 6000, 6000, 6050, 7050, 8050, 9050));
+  EXPECT_EQ(joined, (std::map<char, std::int64_t>{{'x', 8050}, {'y', 2}, {'z', 6000}}));
+}
+
+TEST(Assign, PassesTimesTagsAndUserData) {
+  const std::string input = R"({"topics": {"a": 1}, "now_ms": 9, "members":
+      ["x", {"id": "y", "joined_ms": 4, "tags": {"b": "c", "zone": "e"}, "user_data": "aGk="}]})";
+  const Ran ran =
+      assign(input, {"--plugin", testing::bad_plugin_path("flawed"), "--set", "flaw=logs-members"});
+  EXPECT_THAT(ran.err, HasSubstr("at 9: joined 0, zone none, data ''"));
+  EXPECT_THAT(ran.err, HasSubstr("at 9: joined 4, zone e, data 'hi'"));
+}
+
 TEST(GroupFile, ErrorsNameThePlace) {
   const auto with = [](const std::string& members, const std::string& topic = "2") {
     return R"({"topics": {"a": )" + topic + R"(}, "members": )" + members + "}";
@@ -187,6 +213,9 @@ TEST(GroupFile, ErrorsNameThePlace) {
       {with(R"(1, "steps": )" + json(Words(10'000, "rebalance")).dump()), "more than 10000 runs"},
       {with(R"(["x", "x"])"), "members[1]: another member has the id 'x'"},
       {with(R"([{"id": "x", "rak": "e"}])"), "members[0]: unknown key 'rak'"},
+      {with(R"([{"id": "x", "user_data": "hi"}])"), "members[0].user_data: expected Base64"},
+      {with(R"([{"id": "x", "joined_ms": -1}])"), "members[0].joined_ms: expected a whole"},
+      {with(R"(1, "steps": [{"wait_ms": "1s"}])"), "steps[0].wait_ms: expected a whole"},
       {with(R"([{"id": "x", "topics": ["b"]}])"), "members[0].topics: unknown topic 'b'"},
       {with(R"([{"id": "x", "assigned": {"a": [2]}}])"), "members[0].assigned.a[0]: expected"},
       {with(R"([{"id": "x", "assigned": {"a": [1]}}, {"id": "y", "assigned": {"a": [1]}}])"),

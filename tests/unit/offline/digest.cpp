@@ -1,5 +1,5 @@
 // Valid assignors of all three types whose result depends on every part of the view but the current
-// assignment. Two runs agree only if they were given the same group.
+// assignment and the times. Two runs agree only if they were given the same group.
 #include "runtime/assignors/view_arrays.hpp"
 #include "task_fixture.h"
 
@@ -47,6 +47,7 @@ muster_code assign_partitions(void* /*self*/, const muster_partition_assignor_vi
                               const muster_partition_sink* out,
                               const muster_error_sink* /*error*/) {
   muster_partition_assignor_view view = *given;
+  view.joined_ms = nullptr;
   Digest digest;
   muster::host::each_group_array(view, digest);
   scatter(digest, view, nullptr, *out);
@@ -56,6 +57,7 @@ muster_code assign_partitions(void* /*self*/, const muster_partition_assignor_vi
 muster_code assign_shares(void* /*self*/, const muster_share_assignor_view* given,
                           const muster_partition_sink* out, const muster_error_sink* /*error*/) {
   muster_partition_assignor_view view = *given->group;
+  view.joined_ms = nullptr;
   Digest digest;
   muster::host::each_group_array(view, digest);
   scatter(digest, view, given->assignable, *out);
@@ -66,6 +68,7 @@ muster_code assign_tasks(void* /*self*/, const muster_task_assignor_view* given,
                          const muster_task_sink* out, const muster_error_sink* /*error*/) {
   muster_task_assignor_view view = *given;
   view.active = view.standby = view.warmup = {};
+  view.joined_ms = nullptr;
   Digest digest;
   muster::host::each_array(view, digest);
   digest(&view.num_standby_replicas, 1);

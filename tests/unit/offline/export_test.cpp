@@ -198,6 +198,8 @@ TEST_F(Export, AClassicGroupHasItsSubscriptionRackAndAssignment) {
   protocol::ConsumerProtocolSubscription subscription;
   subscription.topics = {"t"};
   subscription.rack_id = "west";
+  const protocol::Buffer user_data{'h', 'i'};
+  subscription.user_data = user_data;
   protocol::Buffer metadata{0, 3};
   protocol::encode(subscription, 3, metadata);
   protocol::JoinGroupRequest join;
@@ -220,6 +222,7 @@ TEST_F(Export, AClassicGroupHasItsSubscriptionRackAndAssignment) {
 
   const json member = exported().json().at("members").at(0);
   EXPECT_EQ(member.at("rack"), "west");
+  EXPECT_EQ(member.at("user_data"), "aGk=");
   EXPECT_EQ(member.at("assigned"), (json{{"t", {2, 5}}}));
   EXPECT_EQ(offline({"--assignor", "range"}).begin()->at("t").size(), 24U);
 }

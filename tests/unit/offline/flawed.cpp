@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include <muster/sdk/instance.hpp>
+#include <muster/sdk/partition_assignor.hpp>
 
 #include <unistd.h>
 
@@ -60,9 +61,21 @@ bool crashes(std::string_view flaw, const Flawed& own, const muster_partition_as
   if (flaw == "static") return view.instance_rank[0] != 0;
   if (flaw == "unknown-load") return has_unknown_load(view);
   if (flaw == "former-subscriber") return has_former_subscriber(view);
+  if (flaw == "newcomer") return view.joined_ms[0] > view.now_ms - 1000;
+  if (flaw == "tagged") return view.tag_first != nullptr;
+  if (flaw == "user-data") return view.user_data_first != nullptr;
   if (flaw == "second-group") return own.groups.size() > 1;
   if (flaw == "large") return partitions > 1000;
   return flaw == "metadata" && lacks_metadata(own, view);
+}
+
+void log_members(const sdk::Host& host, const sdk::PartitionView& view) {
+  for (std::uint32_t m = 0; m < view.member_count(); ++m) {
+    const auto data = view.user_data(m);
+    host.info("at ", view.now_ms(), ": joined ", view.joined_ms(m), ", zone ",
+              view.tag(m, "zone").value_or("none"), ", data '",
+              std::string(data.begin(), data.end()), "'");
+  }
 }
 
 muster_code assign(void* self, const muster_partition_assignor_view* view,
@@ -71,6 +84,7 @@ muster_code assign(void* self, const muster_partition_assignor_view* view,
   const std::string flaw(own.flaw(sdk::to_view(view->group_id)));
   own.groups.emplace(sdk::to_view(view->group_id));
   if (flaw == "logs") own.host.info("assigning");
+  if (flaw == "logs-members") log_members(own.host, sdk::PartitionView(view));
   if (flaw == "exit") std::_Exit(0);
   if (crashes(flaw, own, *view)) std::_Exit(70);
   while (flaw == "hang" && view->member_count > 2) ::pause();
