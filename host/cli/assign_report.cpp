@@ -17,12 +17,25 @@ std::string moves_text(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " move" : " moves");
 }
 
+std::string moves_and_balance_text(const auto& of) {
+  const auto [fewest, most] = of.balance;
+  return moves_text(of.move_count) + ", " + std::to_string(fewest) +
+         (fewest == most ? "" : " to " + std::to_string(most)) + " per member, ";
+}
+
 std::string run_text(const AssignReport::Run& run) {
-  const auto [fewest, most] = run.balance;
-  return moves_text(run.move_count) + ", " + std::to_string(fewest) +
-         (fewest == most ? "" : " to " + std::to_string(most)) + " per member, " +
-         (run.unassigned == 0 ? "" : std::to_string(run.unassigned) + " unassigned, ") +
-         milliseconds_text(run.elapsed_us);
+  std::string text = moves_and_balance_text(run);
+  if (run.unassigned != 0) text += std::to_string(run.unassigned) + " unassigned, ";
+  if (run.coverage.standbys != 0 || run.coverage.standbys_wanted != 0) {
+    text += std::to_string(run.coverage.standbys) + " of " +
+            std::to_string(run.coverage.standbys_wanted) + " standbys, ";
+  }
+  return text + milliseconds_text(run.elapsed_us);
+}
+
+std::string first_step_text(const std::optional<offline::FirstStep>& step) {
+  if (!step) return "the same";
+  return moves_and_balance_text(*step) + std::to_string(step->waiting) + " to warm up";
 }
 
 // Prints one group, with a column for each assignor.
@@ -70,6 +83,14 @@ class GroupTables {
     for (std::size_t i = 0; i < runs; ++i) {
       add_row(table, longest_->runs[i].event.text(), i + 1,
               [i](const AssignReport::Group& group) { return run_text(group.runs[i]); });
+      const auto waits = [&](const AssignReport& report) {
+        const auto& own = report.groups[index_].runs;
+        return i < own.size() && own[i].first_step.has_value();
+      };
+      if (std::ranges::none_of(reports_, waits)) continue;
+      add_row(table, "  at first", i + 1, [i](const AssignReport::Group& group) {
+        return first_step_text(group.runs[i].first_step);
+      });
     }
     if (runs > 1) {
       add_row(table, "total", runs,
@@ -124,6 +145,15 @@ AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks)
                     {"most", run.balance.second},
                     {"unassigned", run.unassigned},
                     {"elapsed_us", run.elapsed_us}});
+    if (!has_tasks) continue;
+    runs.back()["standbys"] = run.coverage.standbys;
+    runs.back()["standbys_wanted"] = run.coverage.standbys_wanted;
+    runs.back()["first_step"] = nullptr;
+    if (!run.first_step) continue;
+    runs.back()["first_step"] = {{"move_count", run.first_step->move_count},
+                                 {"fewest", run.first_step->balance.first},
+                                 {"most", run.first_step->balance.second},
+                                 {"waiting", run.first_step->waiting}};
   }
   AssignJson moves = AssignJson::array();
   for (const offline::Move& move : group.first_moves) {
@@ -166,11 +196,12 @@ void AssignReport::add(const offline::Call& call, const offline::Effect& effect,
                        std::int64_t elapsed_us) {
   Group& group = groups[call.group];
   if (group.runs.empty()) group.first_moves = effect.moves;
-  group.runs.push_back(
-      {call.event, std::ssize(effect.moves), effect.balance(), effect.unassigned, elapsed_us});
+  const offline::Group& input = call.input->group();
+  group.runs.push_back({call.event, std::ssize(effect.moves), effect.balance(), effect.unassigned,
+                        elapsed_us, coverage_of(input, effect), first_step_of(input, effect)});
   group.holdings = effect.holdings;
   group.members.clear();
-  for (const offline::Member& one : call.input->group().members) group.members.push_back(one.id);
+  for (const offline::Member& one : input.members) group.members.push_back(one.id);
 }
 
 std::string milliseconds_text(std::int64_t microseconds) {

@@ -1,6 +1,7 @@
 // What `muster assign` has seen of an assignor, and how it is printed.
 #pragma once
 
+#include "author/offline/coverage.hpp"
 #include "author/offline/trial.hpp"
 
 #include <iosfwd>
@@ -14,6 +15,8 @@ struct AssignReport {
     std::pair<std::int32_t, std::int32_t> balance;  // the fewest and the most per member
     std::int32_t unassigned = 0;
     std::int64_t elapsed_us = 0;
+    offline::Coverage coverage;
+    std::optional<offline::FirstStep> first_step;
   };
   struct Group {
     std::string id;

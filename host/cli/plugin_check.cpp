@@ -61,6 +61,20 @@ std::string percent_text(std::int64_t part, std::int64_t whole) {
   return std::to_string(whole == 0 ? 100 : 100 * part / whole) + "%";
 }
 
+void add_coverage(ExportReport& report, const offline::Coverage& of, offline::GroupType type) {
+  report.lines.emplace_back("unassigned", std::to_string(of.left_out) + " of " +
+                                              std::to_string(of.assignable) + " " +
+                                              units_name(type) + " that a member can take");
+  report.fields["coverage"] = {{"assignable", of.assignable}, {"unassigned", of.left_out}};
+  if (type != offline::GroupType::streams) return;
+  report.lines.emplace_back("standbys", std::to_string(of.standbys) + " placed of " +
+                                            std::to_string(of.standbys_wanted) +
+                                            " asked for; the groups have processes for " +
+                                            std::to_string(of.standbys_possible));
+  report.fields["standbys"] = {
+      {"placed", of.standbys}, {"wanted", of.standbys_wanted}, {"possible", of.standbys_possible}};
+}
+
 void add_measures(ExportReport& report, const offline::Measures& of, offline::GroupType type) {
   const std::string units = units_name(type);
   report.lines = {
@@ -84,6 +98,7 @@ void add_measures(ExportReport& report, const offline::Measures& of, offline::Gr
       {"stickiness",
        {{"held", of.held}, {"kept", of.kept}, {"moves_without_change", of.moves_without_change}}},
       {"time", {{"median_us", of.median_us}, {"large_group_us", of.large_group_us}}}};
+  add_coverage(report, of.coverage, type);
 }
 
 // The name includes a hash of the content, so no file with other content is overwritten. If the

@@ -90,6 +90,7 @@ std::expected<Measures, Reproducer> check_assignor(const Subject& subject, std::
   std::vector<std::int64_t> times;
   const auto measure = [&](const Call& call, const Effect& effect, std::int64_t elapsed_us) {
     if (!effect.after.empty()) times.push_back(elapsed_us);
+    measures.coverage += coverage_of(call.input->group(), effect);
     if (call.group >= first_regular) measure_regular(measures, call.event, effect);
   };
   if (const auto found = run_trial(subject, groups, Repeat::yes, measure)) {

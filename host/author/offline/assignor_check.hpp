@@ -1,11 +1,12 @@
 // The part of `muster plugin check` for one assignor.
 #pragma once
 
+#include "author/offline/coverage.hpp"
 #include "author/offline/trial.hpp"
 
 namespace muster::host::offline {
 
-// All but `groups`, `runs` and the times come from the regular groups.
+// All but `groups`, `runs`, `coverage` and the times come from the regular groups.
 struct Measures {
   std::int64_t groups = 0;
   std::int64_t runs = 0;  // without repetitions
@@ -15,6 +16,7 @@ struct Measures {
   std::int64_t held = 0;  // before a join or leave, by the members that stay
   std::int64_t kept = 0;  // of those, with the same member afterwards
   std::int64_t moves_without_change = 0;
+  Coverage coverage;  // the sum over all runs on small groups
   std::int64_t median_us = 0;
   std::int64_t large_group_us = 0;  // the slower of its runs
 };

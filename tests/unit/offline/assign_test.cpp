@@ -84,6 +84,34 @@ TEST(Assign, StepsOfTheCommandLineFollowThoseOfTheFile) {
   EXPECT_EQ(each(emptied.at("runs"), "move_count"), (json{0, 2, 2, 2, 0, 4}));
 }
 
+TEST(Assign, CountsStandbysAndShowsTheFirstStepApartFromTheResult) {
+  const std::string input = R"({"subtopologies": {"0": {"tasks": 4, "stateful": true}}, "members":
+      [{"id": "x", "assigned": {"0": [0, 1, 2, 3]}}, "y"], "num_standby_replicas": 2})";
+  const Words flags{"--assignor", "sticky", "--join", "z"};
+  const std::string text = assign(input, flags).out;
+  EXPECT_THAT(text, HasSubstr("2 moves, 2 per member, 4 of 8 standbys, "));
+  EXPECT_THAT(text, HasSubstr("at first  0 moves, 0 to 4 per member, 2 to warm up\n"));
+  EXPECT_EQ(each(group_after(input, flags).at("runs"), "standbys"), (json{4, 8}));
+}
+
+TEST(Assign, AMoveWaitsOnlyForStateThatIsMissing) {
+  const auto first_step = [](const std::string& y, const std::string& settings = "") {
+    return group_after("{" + settings + R"("subtopologies": {"0": {"tasks": 2, "stateful": true}},
+        "members": [{"id": "x", "assigned": {"0": [0, 1]}}, {"id": "y", )" +
+                           y + "}]}",
+                       {"--assignor", "sticky"})
+        .at("runs")
+        .at(0)
+        .at("first_step");
+  };
+  const std::string behind = R"("task_offsets": {"0_0": 5, "0_1": 5},
+      "task_end_offsets": {"0_0": 10, "0_1": 10})";
+  EXPECT_EQ(first_step(behind, R"("acceptable_recovery_lag": 4, )").at("waiting"), 1);
+  EXPECT_EQ(first_step(behind, R"("acceptable_recovery_lag": 5, )"), nullptr);
+  EXPECT_EQ(first_step(R"("process": "y")", R"("num_warmup_replicas": 0, )"), nullptr);
+  EXPECT_EQ(first_step(R"("process": "x")"), nullptr);
+}
+
 TEST(Assign, TakesTheTypeFromTheAssignor) {
   const json group =
       group_after(R"({"topics": {"a": {"partitions": 2, "unassignable": [1]}}, "members": 2})",

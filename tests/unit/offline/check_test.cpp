@@ -84,8 +84,19 @@ TEST(PluginCheckSlow, MeasuresTellAssignorsApart) {
 TEST(PluginCheckSlow, ChecksEachExportOfABareLibrary) {
   const json report = check(bad_plugin_path("digest"), {"--json"}).json();
   EXPECT_EQ(report.at("result"), "passed");
-  EXPECT_EQ(report.at("exports").size(), 3U);
+  ASSERT_EQ(report.at("exports").size(), 3U);
+  for (const json& one : report.at("exports")) EXPECT_EQ(one.at("coverage").at("unassigned"), 0);
   EXPECT_EQ(check(bad_plugin_path("flawed"), {"--set", "flaw=metadata"}).code, 0);
+}
+
+TEST(PluginCheckSlow, CountsStandbysAndUnassignedPartitions) {
+  const json none = check(bad_plugin_path("digest"), {"--json"}).json().at("exports").at(2);
+  EXPECT_EQ(none.at("standbys").at("placed"), 0);
+  EXPECT_GT(none.at("standbys").at("possible"), 0);
+  const json sticky = check(plugin_path("sticky"), {"--json"}).json().at("exports").at(0);
+  EXPECT_EQ(sticky.at("standbys").at("placed"), sticky.at("standbys").at("possible"));
+  EXPECT_THAT(check(bad_plugin_path("flawed"), {"--set", "flaw=assigns-nothing"}).out,
+              ::testing::ContainsRegex("unassigned +[1-9][0-9]* of [1-9]"));
 }
 
 TEST(PluginCheck, SaysWhenNothingWasChecked) {

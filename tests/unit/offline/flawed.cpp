@@ -85,6 +85,7 @@ muster_code assign(void* self, const muster_partition_assignor_view* view,
   own.groups.emplace(sdk::to_view(view->group_id));
   if (flaw == "logs") own.host.info("assigning");
   if (flaw == "logs-members") log_members(own.host, sdk::PartitionView(view));
+  if (flaw == "assigns-nothing") return MUSTER_OK;
   if (flaw == "exit") std::_Exit(0);
   if (crashes(flaw, own, *view)) std::_Exit(70);
   while (flaw == "hang" && view->member_count > 2) ::pause();
@@ -105,8 +106,12 @@ muster_code assign(void* self, const muster_partition_assignor_view* view,
 }
 
 const muster_partition_assignor_v1 table{
-    sizeof table, sdk::create_instance<Flawed>, sdk::destroy_instance<Flawed>,
-    assign,       MUSTER_ASSIGNOR_WANTS_LOADS,  nullptr};
+    sizeof table,
+    sdk::create_instance<Flawed>,
+    sdk::destroy_instance<Flawed>,
+    assign,
+    MUSTER_ASSIGNOR_WANTS_LOADS | MUSTER_ASSIGNOR_LEAVES_UNASSIGNED,
+    nullptr};
 const muster_export exports[] = {{MUSTER_IFACE_PARTITION_ASSIGNOR, FIXTURE_NAME, &table, declared,
                                   std::size(declared), nullptr, 0}};
 
