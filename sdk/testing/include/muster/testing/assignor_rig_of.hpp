@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <muster/sdk/types.hpp>
+#include <muster/testing/fake_base_assignor.hpp>
 #include <muster/testing/rig_host.hpp>
 #include <muster/testing/rig_sinks.hpp>
 
@@ -131,15 +132,21 @@ class AssignorRigOf {
   const typename Kind::Table& table() const {
     return *static_cast<const typename Kind::Table*>(export_.table);
   }
+  static const void* get_service(void* self, muster_str id) {
+    const auto& rig = *static_cast<const AssignorRigOf*>(self);
+    if (sdk::to_view(id) == MUSTER_SERVICE_BASE_ASSIGNOR) return rig.base.table();
+    return rig.host.table()->get_service(rig.host.table()->self, id);
+  }
   void* create() {
     ErrorText error;
-    void* self = table().create(host.table(), options.table(), error.table());
+    void* self = table().create(&services_, options.table(), error.table());
     if (self == nullptr) throw std::logic_error("create failed: " + error.text);
     return self;
   }
-  Result run(void* self, const View& given) const {
+  Result run(void* self, const View& given) {
     LoadFilter filter(flags());
     const View view = filter.apply(given);
+    base.set_view(view);
     Result out;
     typename Kind::Collector sink(view, &out);
     if constexpr (requires { sink.allow_unassigned(); }) {
@@ -147,6 +154,7 @@ class AssignorRigOf {
     }
     ErrorText error;
     out.code = table().assign(self, &view, sink.table(), error.table());
+    base.clear_view();
     out.error = error.text;
     if (out.code == MUSTER_OK) {
       sink.check();
@@ -159,10 +167,13 @@ class AssignorRigOf {
   const muster_export& export_;
   FakeMetadata metadata_;
   void* instance_ = nullptr;
+  muster_host services_{sizeof services_, MUSTER_ABI_MAJOR, MUSTER_ABI_MINOR, "rig", this,
+                        &get_service};
 
  public:
   RigHost host{&metadata_};
   RigOptions options;
+  FakeBaseAssignor base;
 };
 
 }  // namespace muster::testing
