@@ -30,8 +30,10 @@ pub const LOG_ERROR: i32 = 3;
 
 pub const ASSIGNOR_WANTS_LOADS: u32 = 1;
 pub const ASSIGNOR_LEAVES_UNASSIGNED: u32 = 2;
+pub const ASSIGNOR_PERIODIC: u32 = 4;
 
 pub const SERVICE_LOG: &CStr = c"muster.log/1";
+pub const SERVICE_BASE_ASSIGNOR: &CStr = c"muster.base-assignor/1";
 pub const IFACE_PARTITION_ASSIGNOR: &CStr = c"muster.consumer.partition-assignor/1";
 pub const IFACE_SHARE_ASSIGNOR: &CStr = c"muster.share.partition-assignor/1";
 pub const IFACE_TASK_ASSIGNOR: &CStr = c"muster.streams.task-assignor/1";
@@ -40,6 +42,12 @@ pub const IFACE_TASK_ASSIGNOR: &CStr = c"muster.streams.task-assignor/1";
 #[derive(Clone, Copy)]
 pub struct Str {
     pub data: *const c_char,
+    pub size: usize,
+}
+
+#[repr(C)]
+pub struct Bytes {
+    pub data: *const u8,
     pub size: usize,
 }
 
@@ -190,6 +198,13 @@ pub struct PartitionView {
     pub client_ids: *const Str,
     pub client_hosts: *const Str,
     pub loads: *const Load,
+    pub now_ms: i64,
+    pub joined_ms: *const i64,
+    pub tag_first: *const u32,
+    pub tag_keys: *const Str,
+    pub tag_values: *const Str,
+    pub user_data_first: *const u32,
+    pub user_data: *const u8,
 }
 
 #[repr(C)]
@@ -268,6 +283,8 @@ pub struct TaskView {
     pub loads: *const Load,
     pub source_first: *const u32,
     pub source_topics: *const Str,
+    pub now_ms: i64,
+    pub joined_ms: *const i64,
 }
 
 #[repr(C)]
@@ -277,4 +294,21 @@ pub struct TaskSink {
     pub active: SinkFunction,
     pub standby: SinkFunction,
     pub warmup: SinkFunction,
+}
+
+#[repr(C)]
+pub struct Selection {
+    pub members: Bytes,
+    pub units: Bytes,
+}
+
+pub type AssignPart<Sink> =
+    unsafe extern "C" fn(*mut c_void, Str, *const Selection, *const Sink, *const ErrorSink) -> i32;
+
+#[repr(C)]
+pub struct BaseAssignor {
+    pub struct_size: u32,
+    pub this: *mut c_void,
+    pub assign_partitions: Option<AssignPart<PartitionSink>>,
+    pub assign_tasks: Option<AssignPart<TaskSink>>,
 }

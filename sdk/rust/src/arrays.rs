@@ -201,6 +201,21 @@ pub struct Member<'a> {
     pub client_id: Option<Cow<'a, str>>,
     /// The client's address as Kafka writes it, `/127.0.0.1`, if the host provides it.
     pub client_host: Option<Cow<'a, str>>,
+    /// When the member joined, in milliseconds since 1970, or 0 if that is unknown. A static member
+    /// keeps it when it restarts.
+    pub joined_ms: i64,
+    /// The user data in the subscription of a classic member of a consumer group. It is empty for
+    /// other members.
+    pub user_data: &'a [u8],
+    pub(crate) tags: Vec<(Cow<'a, str>, Cow<'a, str>)>,
+}
+
+impl<'a> Member<'a> {
+    /// Returns the value of a tag that the operator gave to the member, or of a streams member's
+    /// client tag.
+    pub fn tag(&self, key: &str) -> Option<Cow<'a, str>> {
+        self.tags.iter().find(|(other, _)| other == key).map(|(_, value)| value.clone())
+    }
 }
 
 pub(crate) struct Members<'a> {
@@ -209,9 +224,11 @@ pub(crate) struct Members<'a> {
     pub racks: &'a [u32],
     pub client_ids: Texts<'a>,
     pub client_hosts: Texts<'a>,
+    pub joined_ms: &'a [i64],
 }
 
 impl<'a> Members<'a> {
+    /// The views add tags and user data, which each has in its own form.
     #[track_caller]
     pub fn at(&self, member: usize) -> Member<'a> {
         Member {
@@ -220,6 +237,9 @@ impl<'a> Members<'a> {
             rack: self.racks.get(member).copied().and_then(optional),
             client_id: self.client_ids.get(member),
             client_host: self.client_hosts.get(member),
+            joined_ms: self.joined_ms.get(member).copied().unwrap_or(0),
+            user_data: &[],
+            tags: Vec::new(),
         }
     }
 }
@@ -234,6 +254,7 @@ macro_rules! members_of {
             racks: array($view.member_racks, count),
             client_ids: Texts::new($view.client_ids, count),
             client_hosts: Texts::new($view.client_hosts, count),
+            joined_ms: array($view.joined_ms, count),
         }
     }};
 }

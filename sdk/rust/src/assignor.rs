@@ -23,6 +23,10 @@ pub trait Assignor: Sized + Send + Sync + 'static {
     /// Allows a result that leaves partitions without a member. Task assignors cannot do that.
     const LEAVES_UNASSIGNED: bool = false;
 
+    /// Asks for periodic runs, which an assignor needs if its result depends on the view's
+    /// `now_ms`. The plugin then requires ABI 0.8.
+    const PERIODIC: bool = false;
+
     /// Creates an instance, and may block. An error stops the start-up or refuses the reload.
     /// Option values can change later, so read them in `assign`.
     fn new(host: &Host) -> Result<Self>;

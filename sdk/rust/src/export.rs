@@ -23,7 +23,7 @@ macro_rules! export {
                 ::core::concat!(::core::env!("CARGO_PKG_VERSION"), "\0"),
                 ::core::concat!(::core::env!("CARGO_PKG_LICENSE"), "\0"),
                 &[$($crate::Export::$kind::<$assignor>(::core::concat!($name, "\0"))),+],
-                false $(|| $crate::Export::has_flags::<$assignor>())+,
+                0 $(| $crate::Export::flags::<$assignor>())+,
             );
 
             #[unsafe(no_mangle)]
@@ -85,6 +85,7 @@ unsafe extern "C" fn validate_options<A: Assignor>(
 const fn flags<A: Assignor>() -> u32 {
     (if A::WANTS_LOADS { abi::ASSIGNOR_WANTS_LOADS } else { 0 })
         | (if A::LEAVES_UNASSIGNED { abi::ASSIGNOR_LEAVES_UNASSIGNED } else { 0 })
+        | (if A::PERIODIC { abi::ASSIGNOR_PERIODIC } else { 0 })
 }
 
 const fn c_string(text: &'static str) -> *const c_char {
@@ -161,9 +162,18 @@ kind!(share, share_table, IFACE_SHARE_ASSIGNOR, ShareAssignor, ShareView, Partit
 kind!(streams, streams_table, IFACE_TASK_ASSIGNOR, TaskAssignor, TaskView, TaskSink);
 
 impl Export {
-    /// Hosts before ABI 0.3 ignore flags, so an assignor that sets one needs that version.
-    pub const fn has_flags<A: Assignor>() -> bool {
-        flags::<A>() != 0
+    /// Returns the flags of the assignor's table.
+    pub const fn flags<A: Assignor>() -> u32 {
+        flags::<A>()
+    }
+}
+
+/// A host ignores the flags that it does not know, so a plugin needs the ABI that added its flags.
+const fn abi_minor_for(flags: u32) -> u32 {
+    match flags {
+        0 => 1,
+        _ if flags & abi::ASSIGNOR_PERIODIC == 0 => 3,
+        _ => 8,
     }
 }
 
@@ -180,12 +190,12 @@ impl Descriptor {
         version: &'static str,
         license: &'static str,
         exports: &'static [Export],
-        has_flags: bool,
+        flags: u32,
     ) -> Self {
         Self(abi::Plugin {
             struct_size: size_of::<abi::Plugin>() as u32,
             abi_major: abi::ABI_MAJOR,
-            abi_minor: if has_flags { 3 } else { 1 },
+            abi_minor: abi_minor_for(flags),
             export_count: exports.len() as u32,
             id: c_string(id),
             version: c_string(version),

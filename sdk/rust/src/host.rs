@@ -1,4 +1,4 @@
-//! What the host offers an assignor during a call: option values and the log.
+//! What the host offers an assignor during a call: option values, the log and base assignors.
 
 use crate::abi::{self, Str};
 use crate::arrays::read_sized;
@@ -23,6 +23,7 @@ pub enum Level {
 /// The host's tables, which stay valid from `create` to `destroy`.
 pub(crate) struct Services {
     log: abi::Log,
+    base: abi::BaseAssignor,
     options: abi::Options,
     handles: Vec<(Declaration, i32)>,
 }
@@ -35,12 +36,15 @@ impl Services {
         options: *const abi::Options,
         declared: &[Declaration],
     ) -> Result<Self> {
-        // SAFETY: The tables are valid, and the service of this id is a `Log` or null.
-        let (log, options) = unsafe {
+        // SAFETY: The tables are valid, and each service is of the type for its id, or null.
+        let (log, base, options) = unsafe {
             let host = read_sized(host);
-            let id = Str::of(abi::SERVICE_LOG.to_bytes());
-            let log = host.get_service.map_or(std::ptr::null(), |get| get(host.this, id));
-            (read_sized(log.cast::<abi::Log>()), read_sized(options))
+            let [log, base] = [abi::SERVICE_LOG, abi::SERVICE_BASE_ASSIGNOR].map(|id| {
+                let id = Str::of(id.to_bytes());
+                host.get_service.map_or(std::ptr::null(), |get| get(host.this, id))
+            });
+            let base = read_sized(base.cast::<abi::BaseAssignor>());
+            (read_sized(log.cast::<abi::Log>()), base, read_sized(options))
         };
         let mut handles: Vec<(Declaration, i32)> = Vec::new();
         for option in declared {
@@ -56,7 +60,7 @@ impl Services {
                 _ => return Err(Error::new(format!("the host does not know option {name:?}"))),
             }
         }
-        Ok(Self { log, options, handles })
+        Ok(Self { log, base, options, handles })
     }
 
     pub fn for_group<'a>(&'a self, group: &'a [u8]) -> Host<'a> {
@@ -77,6 +81,11 @@ pub struct Host<'a> {
 }
 
 impl Host<'_> {
+    /// Its functions are `None` if the host lacks the service.
+    pub(crate) fn base_assignor(&self) -> &abi::BaseAssignor {
+        &self.services.base
+    }
+
     /// Returns the id of the call's group, for messages. It is empty in `new`, and while the
     /// host-wide values are validated.
     pub fn group_id(&self) -> Cow<'_, str> {

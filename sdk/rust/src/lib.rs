@@ -50,6 +50,7 @@ compile_error!(
 pub mod abi;
 mod arrays;
 mod assignor;
+mod base;
 mod error;
 mod export;
 mod host;
@@ -62,6 +63,7 @@ pub mod testing;
 pub use abi::{Load, Uuid};
 pub use arrays::{Indexes, Member};
 pub use assignor::{Assignor, PartitionAssignor, ShareAssignor, TaskAssignor};
+pub use base::{Selection, TaskPlan};
 pub use error::{Error, Result};
 pub use host::{Host, Level};
 pub use options::{Declaration, Opt, OptionValue};

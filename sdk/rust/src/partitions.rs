@@ -25,6 +25,9 @@ pub struct GroupView<'a> {
     racks: Texts<'a>,
     partition_racks: Lists<'a>,
     loads: &'a [Load],
+    now_ms: i64,
+    tags: [Lists<'a, abi::Str>; 2],
+    user_data: Lists<'a, u8>,
 }
 
 impl<'a> GroupView<'a> {
@@ -55,8 +58,17 @@ impl<'a> GroupView<'a> {
                 racks: Texts::new(view.racks, view.rack_count as usize),
                 partition_racks: Lists::new(rack_first, partitions.total(), view.partition_racks),
                 loads: array(view.loads, partitions.total()),
+                now_ms: view.now_ms,
+                tags: [view.tag_keys, view.tag_values]
+                    .map(|texts| Lists::new(view.tag_first, members, texts)),
+                user_data: Lists::new(view.user_data_first, members, view.user_data),
             }
         }
+    }
+
+    /// Returns the time of the run in milliseconds since 1970, or 0 if the host does not provide it.
+    pub fn now_ms(&self) -> i64 {
+        self.now_ms
     }
 
     /// Returns the existing topics that a member subscribes to, in Kafka's order of topic ids.
@@ -98,10 +110,15 @@ impl<'a> GroupView<'a> {
         0..self.members.ids.len()
     }
 
-    /// Returns a member's ids and rack.
+    /// Returns a member's ids, rack, join time, tags and user data.
     #[track_caller]
     pub fn member(&self, member: usize) -> Member<'a> {
-        self.members.at(member)
+        let known = self.members.at(member);
+        let [keys, values] = self.tags.map(|texts| texts.at(member));
+        // SAFETY: The caller of `new` guaranteed each string for 'a.
+        let tags =
+            keys.iter().zip(values).map(|(key, value)| unsafe { (key.text(), value.text()) });
+        Member { tags: tags.collect(), user_data: self.user_data.at(member), ..known }
     }
 
     /// Returns a member's place in the order of Kafka's range assignor: static members by instance

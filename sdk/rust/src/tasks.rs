@@ -39,6 +39,7 @@ pub struct TaskView<'a> {
     acceptable_recovery_lag: i64,
     rack_aware_tags: &'a [u32],
     loads: &'a [Load],
+    now_ms: i64,
 }
 
 /// For each member, ascending keys with a value each.
@@ -109,8 +110,14 @@ impl<'a> TaskView<'a> {
                 acceptable_recovery_lag: view.acceptable_recovery_lag,
                 rack_aware_tags: array(view.rack_aware_tags, view.rack_aware_tag_count as usize),
                 loads: array(view.loads, tasks.total()),
+                now_ms: view.now_ms,
             }
         }
+    }
+
+    /// Returns the time of the run in milliseconds since 1970, or 0 if the host does not provide it.
+    pub fn now_ms(&self) -> i64 {
+        self.now_ms
     }
 
     /// Returns the subtopologies.
@@ -166,10 +173,11 @@ impl<'a> TaskView<'a> {
         0..self.members.ids.len()
     }
 
-    /// Returns a member's ids and rack.
+    /// Returns a member's ids, rack, join time and tags.
     #[track_caller]
     pub fn member(&self, member: usize) -> Member<'a> {
-        self.members.at(member)
+        let tags = self.tags(member).map(|(key, value)| (self.tag_key(key), self.tag_value(value)));
+        Member { tags: tags.collect(), ..self.members.at(member) }
     }
 
     /// Tells whether a member can run a subtopology. Some cannot during a topology update.

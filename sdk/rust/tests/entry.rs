@@ -1,8 +1,8 @@
 //! Calls the exported entry point as a host does, including a host of an older ABI.
 
-use muster_sdk::{Assignor, Error, Host, Level, Result, abi};
+use muster_sdk::{Assignor, Error, Host, Level, Result, Selection, abi};
+use muster_sdk::{Descriptor, Export, TaskAssignor, TaskSink, TaskView};
 use muster_sdk::{PartitionAssignor, PartitionSink, PartitionView, ShareAssignor, ShareView};
-use muster_sdk::{TaskAssignor, TaskSink, TaskView};
 use std::ffi::{CStr, c_void};
 use std::mem::{offset_of, zeroed};
 use std::ptr::{self, null};
@@ -36,6 +36,10 @@ impl<const FLAGS: bool> Assignor for Reporter<FLAGS> {
 impl PartitionAssignor for Reporter<false> {
     fn assign(&self, host: &Host, view: &PartitionView, _: &mut PartitionSink) -> Result {
         let (group, member) = (host.group_id(), view.member(0));
+        if member.id == "base" {
+            view.assign_with(host, "uniform", &Selection::all())?;
+        }
+        assert_eq!((member.joined_ms, member.tag("zone"), member.user_data), (0, None, &[][..]));
         Err(Error::new(format!("'{group}' {} {:?}", member.id, member.client_id)))
     }
 }
@@ -77,6 +81,23 @@ fn the_descriptor_lists_every_assignor() {
     }
 }
 
+#[test]
+fn a_periodic_assignor_requires_abi_0_8() {
+    struct Timed;
+    impl Assignor for Timed {
+        const PERIODIC: bool = true;
+
+        fn new(_: &Host) -> Result<Self> {
+            Ok(Self)
+        }
+    }
+    const FLAGS: u32 = Export::flags::<Timed>();
+    static PLUGIN: Descriptor = Descriptor::new("a\0", "1\0", "\0", &[], FLAGS);
+    assert_eq!(FLAGS, abi::ASSIGNOR_PERIODIC);
+    // SAFETY: The descriptor is static.
+    assert_eq!(unsafe { (*PLUGIN.entry(abi::ABI_MAJOR)).abi_minor }, 8);
+}
+
 /// Runs the consumer assignor on a view of `size` bytes that has one member.
 fn report(size: usize, member_id: &[u8]) -> String {
     unsafe extern "C" fn keep(this: *mut c_void, text: abi::Str) {
@@ -115,6 +136,11 @@ fn members_beyond_struct_size_are_not_read() {
     assert_eq!(report(size_of::<abi::PartitionView>(), b"m"), "'group' m Some(\"client\")");
     assert_eq!(report(offset_of!(abi::PartitionView, client_ids), b"m"), "'group' m None");
     assert_eq!(report(offset_of!(abi::PartitionView, group_id), b"m"), "'' m None");
+}
+
+#[test]
+fn a_host_without_base_assignors_is_named() {
+    assert!(report(size_of::<abi::PartitionView>(), b"base").contains("requires plugin ABI 0.8"));
 }
 
 #[test]

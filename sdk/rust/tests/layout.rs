@@ -58,6 +58,7 @@ function!(A);
 function!(A B);
 function!(A B C);
 function!(A B C D);
+function!(A B C D E);
 
 fn type_of<S, T: CType>(_field: fn(S) -> T) -> String {
     T::name()
@@ -94,6 +95,7 @@ type StreamsTable = Table<TaskView, TaskSink>;
 
 structs! {
     Str "muster_str": data size;
+    Bytes "muster_bytes": data size;
     Uuid "muster_uuid": bytes;
     Load "muster_load": committed_offset end_offset produce_rate;
     ErrorSink "muster_error_sink": struct_size this error;
@@ -116,7 +118,7 @@ structs! {
         topic_ids topic_first member_count member_ids instance_ids instance_rank member_racks
         subscription_count member_subscription subscription_first subscription_topics
         current_owner rack_count racks partition_rack_first partition_racks group_id client_ids
-        client_hosts loads;
+        client_hosts loads now_ms joined_ms tag_first tag_keys tag_values user_data_first user_data;
     PartitionSink "muster_partition_sink": struct_size this assign;
     MemberPartitions "muster_member_partitions": first partitions;
     ShareView "muster_share_assignor_view": struct_size group assignable current;
@@ -128,14 +130,17 @@ structs! {
         tag_values member_tag_first member_tag_keys member_tag_values topology_count
         member_topology topology_runs active standby warmup task_offsets task_end_offsets
         num_standby_replicas num_warmup_replicas acceptable_recovery_lag rack_aware_tag_count
-        rack_aware_tags group_id client_ids client_hosts loads source_first source_topics;
+        rack_aware_tags group_id client_ids client_hosts loads source_first source_topics
+        now_ms joined_ms;
     TaskSink "muster_task_sink": struct_size this active standby warmup;
+    Selection "muster_selection": members units;
+    BaseAssignor "muster_base_assignor_v1": struct_size this assign_partitions assign_tasks;
 }
 
 /// Returns the compiler's messages if a fact does not hold.
 fn compile(facts: &[String]) -> Result<(), String> {
     let mut source = String::from("#define SAME __builtin_types_compatible_p\n");
-    for header in ["plugin", "share_assignor", "task_assignor"] {
+    for header in ["plugin", "base_assignor", "share_assignor", "task_assignor"] {
         source += &format!("#include <muster/abi/{header}.h>\n");
     }
     for fact in facts {
@@ -170,8 +175,8 @@ fn constants_match_the_headers() {
     let numbers = facts!("MUSTER_{} == {}": ABI_MAJOR ABI_MINOR NONE OK INVALID_ARGUMENT INTERNAL
         OPTION_BOOL OPTION_INT64 OPTION_FLOAT64 OPTION_STRING OPTION_LIST OPTION_HOST OPTION_GROUP
         OPTION_INTERNAL OPTION_DISTINCT LOG_DEBUG LOG_INFO LOG_WARN LOG_ERROR ASSIGNOR_WANTS_LOADS
-        ASSIGNOR_LEAVES_UNASSIGNED);
-    let strings = facts!("__builtin_strcmp(MUSTER_{}, {:?}) == 0": SERVICE_LOG
+        ASSIGNOR_LEAVES_UNASSIGNED ASSIGNOR_PERIODIC);
+    let strings = facts!("__builtin_strcmp(MUSTER_{}, {:?}) == 0": SERVICE_LOG SERVICE_BASE_ASSIGNOR
         IFACE_PARTITION_ASSIGNOR IFACE_SHARE_ASSIGNOR IFACE_TASK_ASSIGNOR);
     compile(&[&numbers[..], &strings].concat()).unwrap_or_else(|messages| panic!("{messages}"));
 }

@@ -103,6 +103,58 @@ fn a_share_view_has_assignable_and_current_partitions() -> Result {
 }
 
 #[test]
+fn every_view_has_times_and_tags() -> Result {
+    fn check(now_ms: i64, [a, b]: [muster_sdk::Member; 2], user_data: &[u8]) {
+        assert_eq!((now_ms, a.joined_ms, b.joined_ms), (9, 0, 4));
+        assert_eq!([a.tag("zone"), b.tag("zone"), b.tag("other")], [None, Some("e".into()), None]);
+        assert_eq!((a.user_data, b.user_data), (&[][..], user_data));
+    }
+    assignor!(Consumer: PartitionAssignor(_host, view: PartitionView, _out: PartitionSink) {
+        check(view.now_ms(), [view.member(0), view.member(1)], b"hi");
+    });
+    assignor!(Share: ShareAssignor(_host, view: ShareView, _out: PartitionSink) {
+        check(view.now_ms(), [view.member(0), view.member(1)], b"");
+    });
+    assignor!(Streams: TaskAssignor(_host, view: TaskView, _out: TaskSink) {
+        check(view.now_ms(), [view.member(0), view.member(1)], b"");
+    });
+    let b = Member::new("b").joined_ms(4).tag("hall", "h").tag("zone", "e").user_data("hi");
+    let group = Group::new().now_ms(9).member(Member::new("a")).member(b.clone());
+    TestHost::new().assign_consumer::<Consumer>(&group)?;
+    TestHost::new().assign_share::<Share>(&group)?;
+    let group = StreamsGroup::new().now_ms(9).member(Member::new("a")).member(b);
+    TestHost::new().assign_streams::<Streams>(&group).map(drop)
+}
+
+#[test]
+fn a_base_assignor_gets_the_selection() -> Result {
+    assignor!(Consumer: PartitionAssignor(host, view: PartitionView, _out: PartitionSink) {
+        let owners = |selection| view.assign_with(host, "uniform", &selection);
+        assert_eq!(owners(Selection::all())?, [Some(1), Some(0), Some(1)]);
+        assert_eq!(owners(Selection::all().members([0]))?, [None, Some(0), Some(0)]);
+        assert_eq!(owners(Selection::all().members([1]).units([1]))?, [None, Some(1), None]);
+        assert_eq!(owners(Selection::all().members([]))?, [None; 3]);
+        assert_eq!(failure(owners(Selection::all().units([3]))), "the selection contains index 3 of 3");
+    }
+    const LEAVES_UNASSIGNED: bool = true;);
+    assignor!(Share: ShareAssignor(host, view: ShareView, _out: PartitionSink) {
+        assert_eq!(view.assign_with(host, "simple", &Selection::all())?, [vec![1], vec![0], vec![]]);
+    }
+    const LEAVES_UNASSIGNED: bool = true;);
+    assignor!(Streams: TaskAssignor(host, view: TaskView, out: TaskSink) {
+        view.assign_with(host, "sticky", &Selection::all().members([1, 2]))?.write(out);
+    });
+    let host = TestHost::new();
+    host.assign_consumer::<Consumer>(&group())?;
+    host.assign_share::<Share>(&group())?;
+    let tasks = host.assign_streams::<Streams>(&streams_group())?;
+    assert_eq!([tasks.active.counts(), tasks.standby.counts()], [[0, 2, 1], [0, 1, 1]]);
+    assert_eq!(host.base_calls()[3..], ["uniform", "simple", "sticky"]);
+    assert_eq!(failure(host.base_failure("gone").assign_share::<Share>(&group())), "gone");
+    Ok(())
+}
+
+#[test]
 fn a_task_view_has_the_whole_group() -> Result {
     assignor!(Reader: TaskAssignor(_host, view: TaskView, out: TaskSink) {
         assert_eq!(all(view.subtopologies().map(|it| view.subtopology_id(it))), ["10", "2"]);

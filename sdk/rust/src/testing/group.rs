@@ -16,6 +16,7 @@ pub struct Group {
     racks: BTreeMap<Item, BTreeSet<String>>,
     loads: BTreeMap<Item, Load>,
     unassignable: BTreeSet<Item>,
+    now_ms: i64,
 }
 
 impl Group {
@@ -32,6 +33,11 @@ impl Group {
             None => self.topics.push((name.into(), partitions)),
         }
         self
+    }
+
+    /// Sets the time of the run, which is otherwise unknown.
+    pub fn now_ms(self, now_ms: i64) -> Self {
+        Self { now_ms, ..self }
     }
 
     /// Adds a member.
@@ -129,6 +135,10 @@ impl Group {
                 owners[partition as usize] = index;
             }
         }
+        let (tag_first, tag_keys) =
+            arrays.lists(members.iter().map(|it| it.tags.keys().map(Str::of)));
+        let (user_data_first, user_data) =
+            arrays.lists(members.iter().map(|it| it.user_data.clone()));
         abi::PartitionView {
             struct_size: size_of::<abi::PartitionView>() as u32,
             topic_count: topics.len() as u32,
@@ -154,6 +164,13 @@ impl Group {
             client_ids: arrays.texts(members.iter().map(|it| &it.client_id)),
             client_hosts: arrays.texts(members.iter().map(|it| &it.client_host)),
             loads: arrays.loads(flags, &partitions, &self.loads),
+            now_ms: self.now_ms,
+            joined_ms: arrays.of(members.iter().map(|it| it.joined_ms)),
+            tag_first,
+            tag_keys,
+            tag_values: arrays.texts(members.iter().flat_map(|it| it.tags.values())),
+            user_data_first,
+            user_data,
         }
     }
 
@@ -161,6 +178,7 @@ impl Group {
         let (members, numbering) = (&self.members.0, self.partitions());
         let group = abi::PartitionView {
             current_owner: std::ptr::null(),
+            user_data_first: std::ptr::null(),
             instance_ids: arrays.of(members.iter().map(|_| Str::NULL)),
             instance_rank: arrays.of(0..members.len() as u32),
             ..self.consumer_view(arrays, flags)

@@ -1,11 +1,13 @@
 //! The test host, which takes an assignor's C table through its whole life cycle.
 
+use super::base::{FakeBase, Running};
 use super::options::Values;
 use super::view_arrays::Arrays;
 use super::{Assignment, GROUP_ID, Group, StreamsGroup, TaskAssignment};
 use crate::abi::{self, Str};
 use crate::export::{consumer_table, share_table, streams_table};
 use crate::{Declaration, Error, Level, PartitionAssignor, Result, ShareAssignor, TaskAssignor};
+use crate::{PartitionView, ShareView, TaskView};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ffi::c_void;
@@ -13,12 +15,23 @@ use std::ptr;
 
 /// Runs assignors as the host does. Each run creates an instance, validates its options for the
 /// host and for the group `test-group`, calls `assign`, and destroys the instance.
+///
+/// Whatever base assignor the assignor names, this host runs a fake. That does not rebalance, so the
+/// current assignment decides what it returns:
+/// - A selected partition or task stays with its members that are selected and can have it.
+/// - Any other goes to the selected member that can have it and has the fewest.
+/// - Standbys go to the first selected members on other processes.
+///
+/// `muster assign` and `muster plugin check` run the real assignors.
 #[derive(Debug, Default)]
 pub struct TestHost {
     options: BTreeMap<String, String>,
     log: Logged,
+    base_calls: RefCell<Vec<String>>,
+    base_failure: Option<String>,
 }
 
+type Services = (abi::Log, abi::BaseAssignor);
 type Logged = RefCell<Vec<(Level, String)>>;
 /// The (item, member) pairs of a sink, by role.
 type Collected = RefCell<[Vec<(u32, u32)>; 3]>;
@@ -41,11 +54,25 @@ impl TestHost {
         self.log.borrow().clone()
     }
 
+    /// Makes each call of a base assignor fail with this message.
+    #[must_use]
+    pub fn base_failure(self, message: &str) -> Self {
+        Self { base_failure: Some(message.into()), ..self }
+    }
+
+    /// Returns the name in each call of a base assignor so far.
+    pub fn base_calls(&self) -> Vec<String> {
+        self.base_calls.borrow().clone()
+    }
+
     /// Runs a consumer group's assignor and validates the result.
     pub fn assign_consumer<A: PartitionAssignor>(&self, group: &Group) -> Result<Assignment> {
         let (table, arrays) = (consumer_table::<A>(), Arrays::default());
         let view = group.consumer_view(&arrays, table.flags);
-        let [pairs, ..] = self.run(table, A::OPTIONS, &view, partition_sink)?;
+        // SAFETY: The arrays outlive the run.
+        let safe = unsafe { PartitionView::new(&view) };
+        let [pairs, ..] =
+            self.run(table, A::OPTIONS, (&view, Running::Consumer(&safe)), partition_sink)?;
         group.validate(&pairs, false, table.flags)
     }
 
@@ -53,7 +80,10 @@ impl TestHost {
     pub fn assign_share<A: ShareAssignor>(&self, group: &Group) -> Result<Assignment> {
         let (table, arrays) = (share_table::<A>(), Arrays::default());
         let view = group.share_view(&arrays, table.flags);
-        let [pairs, ..] = self.run(table, A::OPTIONS, &view, partition_sink)?;
+        // SAFETY: The arrays outlive the run.
+        let safe = unsafe { ShareView::new(&view) };
+        let [pairs, ..] =
+            self.run(table, A::OPTIONS, (&view, Running::Share(&safe)), partition_sink)?;
         group.validate(&pairs, true, table.flags)
     }
 
@@ -61,7 +91,10 @@ impl TestHost {
     pub fn assign_streams<A: TaskAssignor>(&self, group: &StreamsGroup) -> Result<TaskAssignment> {
         let (table, arrays) = (streams_table::<A>(), Arrays::default());
         let view = group.view(&arrays, table.flags);
-        let [active, standby, warmup] = self.run(table, A::OPTIONS, &view, task_sink)?;
+        // SAFETY: The arrays outlive the run.
+        let safe = unsafe { TaskView::new(&view) };
+        let [active, standby, warmup] =
+            self.run(table, A::OPTIONS, (&view, Running::Streams(&safe)), task_sink)?;
         group.validate([&active, &standby, &warmup])
     }
 
@@ -69,7 +102,7 @@ impl TestHost {
         &self,
         table: &abi::Table<View, Sink>,
         declared: &[Declaration],
-        view: &View,
+        (view, running): (&View, Running),
         sink: fn(&Collected) -> Sink,
     ) -> Result<[Vec<(u32, u32)>; 3]> {
         let values = Values::new(declared, &self.options)?;
@@ -80,12 +113,15 @@ impl TestHost {
             write: Some(write_log),
             enabled: None,
         };
+        let base =
+            FakeBase { running, called: &self.base_calls, failure: self.base_failure.as_deref() };
+        let services: Services = (log, base.table());
         let host = abi::Host {
             struct_size: size_of::<abi::Host>() as u32,
             abi_major: abi::ABI_MAJOR,
             abi_minor: abi::ABI_MINOR,
             version: c"test".as_ptr(),
-            this: this(&log),
+            this: this(&services),
             get_service: Some(get_service),
         };
         let message = RefCell::new(String::new());
@@ -147,9 +183,13 @@ unsafe extern "C" fn collect<const ROLE: usize>(
     collected.borrow_mut()[ROLE].extend((first..=u32::MAX).zip(members.iter().copied()));
 }
 
-unsafe extern "C" fn get_service(log: *mut c_void, id: Str) -> *const c_void {
-    // SAFETY: `id` is valid during the call.
-    if unsafe { id.bytes() } == abi::SERVICE_LOG.to_bytes() { log } else { ptr::null() }
+unsafe extern "C" fn get_service(services: *mut c_void, id: Str) -> *const c_void {
+    // SAFETY: `services` are the run's, and `id` is valid during the call.
+    match unsafe { (&*services.cast::<Services>(), id.bytes()) } {
+        ((log, _), id) if id == abi::SERVICE_LOG.to_bytes() => this(log),
+        ((_, base), id) if id == abi::SERVICE_BASE_ASSIGNOR.to_bytes() => this(base),
+        _ => ptr::null(),
+    }
 }
 
 unsafe extern "C" fn write_log(this: *mut c_void, level: i32, message: Str) {

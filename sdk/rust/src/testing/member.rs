@@ -21,6 +21,8 @@ pub struct Member {
     pub(super) standby: BTreeSet<Item>,
     pub(super) warmup: BTreeSet<Item>,
     pub(super) offsets: BTreeMap<Item, (i64, i64)>,
+    pub(super) joined_ms: i64,
+    pub(super) user_data: Vec<u8>,
 }
 
 fn items(name: &str, numbers: impl IntoIterator<Item = usize>) -> impl Iterator<Item = Item> {
@@ -69,7 +71,17 @@ impl Member {
         self
     }
 
-    /// Sets a client tag of a streams member.
+    /// Sets when the member joined, which is otherwise unknown.
+    pub fn joined_ms(self, joined_ms: i64) -> Self {
+        Self { joined_ms, ..self }
+    }
+
+    /// Sets the user data in the subscription of a consumer group's member.
+    pub fn user_data(self, data: impl Into<Vec<u8>>) -> Self {
+        Self { user_data: data.into(), ..self }
+    }
+
+    /// Sets a tag: one from the operator, or a client tag of a streams member.
     pub fn tag(mut self, key: &str, value: &str) -> Self {
         self.tags.insert(key.into(), value.into());
         self

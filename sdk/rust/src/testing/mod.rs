@@ -6,6 +6,7 @@
 //! the description contradicts itself.
 
 mod assignment;
+mod base;
 mod group;
 mod host;
 mod member;

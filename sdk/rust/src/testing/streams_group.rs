@@ -25,6 +25,7 @@ pub struct StreamsGroup {
     num_warmup_replicas: u32,
     acceptable_recovery_lag: i64,
     rack_aware_tags: Vec<String>,
+    now_ms: i64,
 }
 
 impl Default for StreamsGroup {
@@ -37,6 +38,7 @@ impl Default for StreamsGroup {
             num_warmup_replicas: 2,
             acceptable_recovery_lag: 10_000,
             rack_aware_tags: Vec::new(),
+            now_ms: 0,
         }
     }
 }
@@ -79,6 +81,11 @@ impl StreamsGroup {
         assert!(exists, "there is no task {subtopology}_{partition}; add its subtopology first");
         self.loads.insert((subtopology.into(), partition), load);
         self
+    }
+
+    /// Sets the time of the run, which is otherwise unknown.
+    pub fn now_ms(self, now_ms: i64) -> Self {
+        Self { now_ms, ..self }
     }
 
     /// Adds a member.
@@ -199,6 +206,8 @@ impl StreamsGroup {
             loads: arrays.loads(flags, &numbering, &self.loads),
             source_first,
             source_topics,
+            now_ms: self.now_ms,
+            joined_ms: arrays.of(members.iter().map(|it| it.joined_ms)),
         }
     }
 
