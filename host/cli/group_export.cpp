@@ -89,7 +89,8 @@ class GroupExport {
     if (!has_tasks) add_regex_matches();
     add_options();
     add_loads(sample);
-    add_times();
+    add_time();
+    note_missing_member_data();
     return std::move(group_);
   }
 
@@ -287,10 +288,22 @@ class GroupExport {
     }
   }
 
-  void add_times() {
+  void add_time() {
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     group_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
+  }
+
+  void note_missing_member_data() const {
     note("the server does not report when the members joined, so the file has no joined_ms");
+    const std::string tags_config = to_string(group_.type) + ".member.tags";
+    if (const std::string rules = config(tags_config).value_or(""); !rules.empty()) {
+      note("the file lacks the tags that these rules give to members: " + tags_config + "=" +
+           rules);
+    }
+    if (group_.type == offline::GroupType::consumer &&
+        std::ranges::count(live_.members, std::optional(true), &MemberRow::classic) != 0) {
+      note("the server does not report the user data of classic members in a consumer group");
+    }
   }
 
   [[nodiscard]] offline::Names sources_of(const TopicsByName::value_type& topic) const {
