@@ -5,7 +5,7 @@ add_library(assignor_test_kit STATIC group.cpp assignor.cpp plugin_files.cpp plu
 target_include_directories(assignor_test_kit PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(assignor_test_kit
   PUBLIC muster::sdk_testing range_static uniform_static muster_several_plugins ${CMAKE_DL_LIBS} PRIVATE muster_test_support ZLIB::ZLIB muster_warnings)
-add_dependencies(assignor_test_kit failover lag-aware range uniform weighted)
+add_dependencies(assignor_test_kit failover lag-aware range spread uniform weighted)
 
 add_executable(assignors_test
   outcome.cpp kafka_cases.cpp kafka_cases_test.cpp rack_model.cpp rack_option_test.cpp
@@ -17,6 +17,10 @@ gtest_discover_tests(assignors_test PROPERTIES LABELS unit)
 add_executable(assignor_policies_test policies_test.cpp)
 target_link_libraries(assignor_policies_test PRIVATE assignor_test_kit GTest::gtest_main muster_warnings)
 gtest_discover_tests(assignor_policies_test PROPERTIES LABELS unit)
+
+add_executable(spread_test spread_test.cpp)
+target_link_libraries(spread_test PRIVATE assignor_test_kit GTest::gtest_main muster_warnings)
+gtest_discover_tests(spread_test PROPERTIES LABELS unit)
 
 # The same for task assignors.
 add_library(task_assignor_test_kit STATIC streams_group.cpp task_assignor.cpp)

@@ -93,6 +93,7 @@ void GroupView::add_members(const Group& group) {
                                 ? MUSTER_NONE
                                 : static_cast<std::uint32_t>(rack - rack_names_.begin()));
     member_subscription_.push_back(member.subscription);
+    hosts_.push_back(str(member.host));
   }
   std::vector<std::uint32_t> order(group.members.size());
   std::iota(order.begin(), order.end(), 0u);
@@ -105,6 +106,7 @@ void GroupView::add_members(const Group& group) {
   table_.member_count = static_cast<std::uint32_t>(group.members.size());
   table_.member_ids = member_ids_.data();
   table_.instance_ids = instance_ids_.data();
+  table_.client_hosts = hosts_.data();
   table_.instance_rank = instance_rank_.data();
   table_.member_racks = member_racks_.data();
   table_.member_subscription = member_subscription_.data();

@@ -15,6 +15,7 @@ struct Member {
   std::optional<std::string> instance = {};
   std::optional<std::string> rack = {};
   std::uint32_t subscription = 0;
+  std::string host = {};
 };
 
 // By partition, through all topics: index of the member, or MUSTER_NONE.
@@ -56,7 +57,7 @@ class GroupView {
   void add_subscriptions(const Group& group);
 
   std::vector<std::string> names_, rack_names_;
-  std::vector<muster_str> topic_names_, member_ids_, instance_ids_, racks_;
+  std::vector<muster_str> topic_names_, member_ids_, instance_ids_, hosts_, racks_;
   std::vector<muster_uuid> topic_ids_;
   std::vector<std::uint32_t> topic_first_, instance_rank_, member_racks_, member_subscription_;
   std::vector<std::uint32_t> subscription_first_, subscription_topics_;
