@@ -1,6 +1,6 @@
 #!/bin/bash
 # Muster beside Apache Kafka 4.4.0 in one run: server CPU and latency of steady heartbeats of consumer, share and streams groups, the log,
-# start and memory, share consumers, the assignors `uniform` and `sticky`, and what loading and assigning take within Muster.
+# start and memory, share consumers, the assignors `uniform`, `spread` and `sticky`, and what loading and assigning take within Muster.
 # Prints figures and ratios, asserts nothing. Needs Java 17 and Maven. BENCH_SECONDS (10) measured, after a warm-up that lets the JVM
 # compile (BENCH_WARM, 20). BENCH_HEARTBEATS_ONLY=1: only those; BENCH_PROTOCOLS ("consumer share streams"): of which groups.
 set -eu
@@ -54,7 +54,7 @@ stop_kafka
 "$here/gateway.sh" tls
 "$here/cluster.sh"
 
-python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter 'uniform.*homogeneous.*members 10000 --topics 1000'
+python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter '(uniform|spread).*homogeneous.*members 10000 --topics 1000'
 python3 "$here/assignors/compare.py" "$build/bin/task_assignors_bench" --filter 'sticky'
 "$build/bin/assignors_bench" --benchmark_filter=policy
 "$build/bin/isolation_bench"

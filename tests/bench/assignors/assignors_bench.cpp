@@ -75,6 +75,20 @@ void add_with_racks() {
   }
 }
 
+// compare.py puts these beside Kafka's uniform.
+void add_spread() {
+  for (const char* subscription : {"homogeneous", "heterogeneous"}) {
+    for (const char* scenario : {"initial", "add-member"}) {
+      Shape shape{"spread", subscription, scenario, 10000, 1000};
+      for (const std::uint32_t hosts : {0U, 10U, 1000U}) {
+        shape.hosts = hosts;
+        add(shape);
+      }
+      add({"spread", subscription, scenario, 10000, 1000, 100, 3, 2});
+    }
+  }
+}
+
 // Kafka has none of these assignors, so their names lack the "--assignor" that compare.py selects.
 void add_policies() {
   for (const char* assignor : {"lag-aware", "weighted", "failover"}) {
@@ -107,6 +121,7 @@ void add_all() {
     }
   }
   add_with_racks();
+  add_spread();
   add_policies();
 }
 

@@ -5,7 +5,8 @@ usage: compare.py BENCH [--filter REGEX] [--libs DIR] [--kafka RESULTS.jsonl]
 
 BENCH is the executable assignors_bench or task_assignors_bench. Kafka's side is timed by tests/peers/assignors/run.sh,
 about 20 s a workload; with --kafka its results are kept, and what is there is not timed again.
-Kafka knows no racks: what has racks here stands beside the same workload without them there.
+Kafka ignores hosts and racks: a workload with them stands beside the same one without them there.
+spread stands beside Kafka's uniform.
 Owners are expected to be the same for range; uniform's depend on the order of Java's hash maps.
 Kafka has no rack-aware task assignor: that one is timed by BENCH alone.
 Of task assignors no owners are compared, as the ids are not the same. "Moved" leaves out what a
@@ -42,8 +43,12 @@ def time_kafka(flags, results, libs):
         return {d["flags"]: d for d in map(json.loads, lines)}
 
 
-def without_racks(flags):
-    return flags.split(" --racks ")[0]
+def without_places(flags):
+    return flags.split(" --hosts ")[0].split(" --racks ")[0]
+
+
+def kafka_flags(flags):
+    return without_places(flags).replace("--assignor spread", "--assignor uniform")
 
 
 def first_cells(flags):
@@ -53,8 +58,8 @@ def first_cells(flags):
     if "--standbys" in words:
         return [words["--assignor"] + ", standbys: " + words["--standbys"], words["--scenario"],
                 size]
-    racks = flags[len(without_racks(flags)):].replace("--", "")
-    name = words["--assignor"] + " " + words["--subscription"] + racks
+    places = flags[len(without_places(flags)):].replace("--", "")
+    name = words["--assignor"] + " " + words["--subscription"] + places
     return [name, words["--scenario"], size]
 
 
@@ -78,7 +83,7 @@ def row(flags, runs, kafka):
     if "label" in run:
         same = "yes" if run["label"] == kafka["assignment_fnv1a"] else "no"
     theirs = kafka["cpu_median_ms"]
-    return cells + ["%.3f" % ours, "%.3f" % theirs, "%.0f" % (theirs / ours), moves(run, kafka),
+    return cells + ["%.3f" % ours, "%.3f" % theirs, "%.1f" % (theirs / ours), moves(run, kafka),
                     same]
 
 
@@ -92,12 +97,12 @@ def main():
     muster = time_muster(given.bench, given.filter)
     with tempfile.TemporaryDirectory() as folder:
         results = given.kafka or os.path.join(folder, "kafka.jsonl")
-        kafka = time_kafka({without_racks(flags) for flags in muster}, results, given.libs)
+        kafka = time_kafka({kafka_flags(flags) for flags in muster}, results, given.libs)
     head = ["assignor", "scenario", "members x partitions", "Muster ms", "Kafka ms",
             "Kafka / Muster", "moved (Muster, Kafka)", "same owners"]
     print("| %s |\n|%s" % (" | ".join(head), "---|" * len(head)))
     for flags, runs in muster.items():
-        print("| %s |" % " | ".join(row(flags, runs, kafka[without_racks(flags)])))
+        print("| %s |" % " | ".join(row(flags, runs, kafka[kafka_flags(flags)])))
 
 
 if __name__ == "__main__":

@@ -139,6 +139,10 @@ Group gather(const Shape& shape, const Cast& cast, std::vector<std::uint32_t> nu
     }
     const auto subscription = static_cast<std::uint32_t>(group.subscriptions.size() - 1);
     group.members.push_back({.id = cast.member_ids[m], .subscription = subscription});
+    if (shape.hosts > 0) {
+      group.members.back().host =
+          "/10.0." + std::to_string(Random(golden * (m + 1)).below(shape.hosts));
+    }
     if (shape.racks > 0) group.members.back().rack = rack_name(cast.member_racks[m]);
   }
   group.racks = cast.racks;
@@ -182,6 +186,7 @@ std::string Shape::flags() const {
                      " --scenario " + scenario + " --members " + std::to_string(members) +
                      " --topics " + std::to_string(topics) + " --partitions " +
                      std::to_string(partitions);
+  if (hosts > 0) text += " --hosts " + std::to_string(hosts);
   if (racks == 0) return text;
   text += " --racks " + std::to_string(racks) + " --replicas " + std::to_string(replicas);
   return co_partitioned ? text : text + " --each-topic-alone";

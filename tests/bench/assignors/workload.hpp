@@ -12,7 +12,7 @@
 namespace muster::assignors {
 
 struct Shape {
-  std::string assignor;      // range or uniform
+  std::string assignor;      // its name
   std::string subscription;  // homogeneous or heterogeneous
   std::string scenario;      // initial, add-member, remove-member or steady
   std::uint32_t members = 0;
@@ -23,8 +23,9 @@ struct Shape {
   std::uint32_t racks = 0;
   std::uint32_t replicas = 0;
   bool co_partitioned = true;  // range with racks
+  std::uint32_t hosts = 0;     // members are placed on so many at random; 0: all are on one
 
-  // As run.sh takes them; what is about racks comes last, as Kafka has none of it.
+  // As run.sh takes them; what is about hosts and racks comes last, as Kafka has none of it.
   std::string flags() const;
   Settings settings() const;
 };
