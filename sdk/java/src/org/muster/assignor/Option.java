@@ -6,7 +6,8 @@ import java.util.function.Function;
 import org.muster.assignor.bridge.Fields;
 
 /**
- * An immutable declaration of an option. It is a group config unless it is {@link #hostWide}.
+ * An immutable declaration of an option. Unless it is {@link #hostWide}, it is a group config, and the host option
+ * {@code group.NAME} sets its default for all groups.
  *
  * <pre>{@code
  * static final Option<Long> PERCENT = Option.of("canary.percent", 10).range(0L, 100L).doc("The canaries' share.");
@@ -87,7 +88,13 @@ public final class Option<T> {
     }
 
     /** Internal to Muster. */
-    public Fields declaration() {
+    public List<Fields> declarations() {
+        if (declaration.number("scope") == 0) return List.of(declaration());
+        String hostName = "group." + name;
+        return List.of(declaration().put("name", hostName).put("scope", 0), declaration().put("default_of", hostName));
+    }
+
+    private Fields declaration() {
         return new Fields(declaration);
     }
 

@@ -62,7 +62,7 @@ record Export(String kind, Assignor assignor) {
             };
         }
         Fields fields = new Fields().put("kind", kind).put("name", name).put("flags", flags).put("validates", validates() ? 1 : 0);
-        for (Option<?> option : assignor.options()) fields.add("option", option.declaration());
+        for (Option<?> option : assignor.options()) option.declarations().forEach(declared -> fields.add("option", declared));
         return fields;
     }
 
