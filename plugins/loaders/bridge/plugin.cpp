@@ -42,12 +42,16 @@ RuntimeCommand java_command(const std::string& folder) {
   const std::string jar = folder + "/muster-assignor.jar";
   if (::access(jar.c_str(), R_OK) != 0) {
     throw sdk::Failure(MUSTER_UNAVAILABLE,
-                       jar + " is missing; install a JDK and build Muster again");
+                       "this Muster was built without Java support: " + jar +
+                           " is missing; install JDK 17 or later, and build Muster again");
   }
   const char* const home = std::getenv("JAVA_HOME");  // NOLINT(concurrency-mt-unsafe): never set
+  // A fixed young generation keeps garbage from growing the process. The heap has no bound of its
+  // own, so that a leak meets the host's memory limit.
   return {"Java",
           home == nullptr || *home == '\0' ? "java" : std::string(home) + "/bin/java",
-          {"-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms16m", "-cp", jar,
+          {"-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1", "-Xmn32m", "-Xms48m",
+           "-XX:MaxRAMPercentage=100", "-XX:+ExitOnOutOfMemoryError", "-cp", jar,
            "org.muster.assignor.bridge.Main"}};
 }
 
