@@ -24,6 +24,9 @@ ExitCode new_project_command(const NewProjectArguments& args, const Streams& str
   if (const auto checked = check_project(request); !checked) {
     return refuse(checked.error(), ExitCode::usage);
   }
+  if (request.language == "java" && !args.git_url.empty()) {
+    return refuse("a Java project builds against an installed Muster; omit --git", ExitCode::usage);
+  }
   const auto sdk = args.git_url.empty() ? sdk_at_prefix(args.sdk_prefix, request.language)
                                         : sdk_in_git(args.git_url, args.revision);
   if (!sdk) return refuse(sdk.error(), ExitCode::failed);

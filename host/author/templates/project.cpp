@@ -60,6 +60,7 @@ TextByName placeholders_of(const ProjectRequest& request, const SdkSource& sdk) 
           {"OPTION", "group." + request.kind + ".assignors"},
           {"CMAKE_SDK", sdk.cmake_commands},
           {"CARGO_SDK", sdk.cargo_keys},
+          {"MUSTER_JAR", sdk.jar_in_xml},
           {"LIBRARY", library_of(request)},
           {"COMMANDS", commands}};
 }
@@ -98,7 +99,8 @@ std::expected<void, std::string> check_project(const ProjectRequest& request) {
   if (auto checked = check_project_name(request.name); !checked) return checked;
   const std::string type = camel_name(request.name);
   for (const auto& [path, text] : templates_of(request)) {
-    const bool has_types = path.ends_with("pp") || path.ends_with(".rs") || path == "@SNAKE@.py";
+    const bool has_types = path.ends_with("pp") || path.ends_with(".rs") || path == "@SNAKE@.py" ||
+                           path.ends_with(".java");
     if (has_types && uses_identifier(text, type)) {
       return std::unexpected("'" + request.name + "' would name its type " + type + ", which " +
                              path + " already uses; choose another name");

@@ -33,6 +33,24 @@ std::expected<SdkSource, std::string> python_at_prefix(const std::filesystem::pa
                          "' is missing; pass --sdk PREFIX or --git URL");
 }
 
+// So is the Java API.
+std::expected<SdkSource, std::string> java_at_prefix(const std::filesystem::path& prefix) {
+  const std::filesystem::path installed = prefix / "lib/muster/plugins/bridge/muster-assignor.jar";
+  for (const auto& jar : {installed, prefix / "plugins/bridge/muster-assignor.jar"}) {
+    std::error_code error;
+    if (!std::filesystem::exists(jar, error)) continue;
+    std::string xml;
+    for (const char c : jar.string()) {
+      xml += std::string_view("&<>").contains(c) ? "&#" + std::to_string(int{c}) + ";"
+                                                 : std::string(1, c);
+    }
+    return SdkSource{.jar_in_xml = xml};
+  }
+  return std::unexpected(
+      "cannot find the Java API: '" + installed.string() +
+      "' is missing; build Muster with a JDK (./dev build), or pass --sdk PREFIX");
+}
+
 // CMake splits a value at a semicolon however it is quoted.
 std::expected<void, std::string> check_quotable(const std::string& text) {
   if (std::ranges::none_of(text, [](unsigned char c) { return c < ' ' || c == ';'; })) return {};
@@ -59,6 +77,7 @@ std::expected<SdkSource, std::string> sdk_at_prefix(std::filesystem::path prefix
   prefix = prefix.empty() ? fs::read_symlink("/proc/self/exe", error).parent_path().parent_path()
                           : fs::weakly_canonical(fs::absolute(prefix, error), error);
   if (language == "python") return python_at_prefix(prefix);
+  if (language == "java") return java_at_prefix(prefix);
   const fs::path crate = prefix / "share/muster_sdk/rust";
   const fs::path needed = language == "rust"
                               ? crate / "Cargo.toml"

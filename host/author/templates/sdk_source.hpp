@@ -12,6 +12,7 @@ struct SdkSource {
   std::string cmake_commands = {};
   std::string cargo_keys = {};
   std::vector<std::string> python_test_commands = {};
+  std::string jar_in_xml = {};
 };
 
 // The SDK under `prefix`, which is an installation or a build tree. An empty `prefix` stands for

@@ -23,6 +23,9 @@ refused 2 "is reserved by Muster" muster-sdk
 refused 2 "would name its type Members" members
 refused 2 "would name its type None" none --lang python
 refused 1 "cannot find the Python package" mine --lang python --sdk "$work"
+refused 2 "would name its type Member" member --lang java
+refused 1 "cannot find the Java API" mine --lang java --sdk "$work"
+refused 2 "omit --git" mine --lang java --git "$work"
 refused 2 "{cpp,c,rust,python,java}" mine --lang go
 refused 2 "{consumer,share,streams}" mine --kind classic
 refused 2 "--rev requires --git" mine --rev v1

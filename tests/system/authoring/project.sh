@@ -13,6 +13,6 @@ export CFLAGS=$warnings CXXFLAGS=$warnings RUSTFLAGS="-D warnings" CTEST_NO_TEST
 muster plugin new my-first_2 --lang "$2" --kind "$3" >next
 ! grep -rE '@[A-Z_]+@' my-first_2 || fail "a placeholder is left"
 sed -n '/muster serve/!s/^  //p' next | bash -ex 2>&1 | tee log
-grep -qE '100% tests passed|^Ran [1-9]|test result: ok. [1-9]' log || fail "the project ran no test"
+grep -qE '100% tests passed|^Ran [1-9]|Tests run: [1-9]|test result: ok. [1-9]' log || fail "the project ran no test"
 has_text log "spread at most 1 in 100% of runs"
 has_text log "; 0 move when nothing changes"
