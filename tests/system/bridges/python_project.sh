@@ -3,4 +3,4 @@
 plugin_of() { echo "$1/${1//-/_}.py"; }
 build_project() { :; }
 # Makes the assignor give everything to the member whose client id starts with client0.
-edit_project() { sed -i 's/m.client_id not in self.drained/m.client_id.startswith("client0")/' "$(plugin_of "$1")"; }
+edit_project() { sed -i 's/m.tags.get("drain") != "true"/m.client_id.startswith("client0")/' "$(plugin_of "$1")"; }
