@@ -119,7 +119,8 @@ class AssignCommand {
   Outcome<void> add_plugin(const std::string& word, const std::string& assignor) {
     const auto library = look_up_plugin(word);
     if (!library) return assign_failure(ExitCode::plugin, library.error());
-    auto plugin = offline::PluginFile::open(*library);
+    auto plugin = offline::PluginFile::open(
+        *library, plugins_.empty() ? options_.loader_keys : options_.against_keys);
     if (!plugin) return assign_failure(ExitCode::plugin, plugin.error());
     plugins_.push_back(std::move(*plugin));
     names_.push_back(assignor);

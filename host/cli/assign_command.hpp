@@ -11,6 +11,8 @@ struct AssignOptions {
   std::string input;
   std::string assignor;
   std::string against;
+  LoaderKeys loader_keys;
+  LoaderKeys against_keys;
   std::vector<std::string> sets;     // NAME=VALUE
   std::vector<offline::Step> steps;  // after those of the file
   std::uint32_t deadline_ms = 30'000;

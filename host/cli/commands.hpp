@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/cli.hpp"
+#include "config/host_config.hpp"
 
 #include <filesystem>
 #include <iosfwd>
@@ -23,6 +24,7 @@ struct Streams {
 struct PluginScope {
   std::optional<std::filesystem::path> config;
   std::vector<std::filesystem::path> folders;
+  LoaderKeys loader_keys;  // of the plugin to describe
 };
 
 // What `muster check` is to try on the upstream.

@@ -25,11 +25,17 @@ ExitCode complain(const ConfigErrors& errors, const Streams& streams) {
 std::expected<HostConfig, ConfigErrors> load_with_named_plugins(ConfigSource source) {
   auto config = load_config(source);
   const auto words = source.plugins;
-  for (std::filesystem::path& plugin : source.plugins) {
+  if (!words.empty()) source.loader_keys.resize(words.size());
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    std::filesystem::path& plugin = source.plugins[i];
     const auto library = look_up_plugin(plugin, config.value_or(HostConfig{}));
     if (!library && !config) return config;
     if (!library) {
       return std::unexpected(ConfigErrors{{{{"--plugin", 0}, library.error(), true}}});
+    }
+    // Several tables may name one jar, and the class tells them apart.
+    if (std::string& name = source.loader_keys[i].class_name; config && name.empty()) {
+      name = configured_keys(plugin, *config).class_name;
     }
     plugin = *library;
   }

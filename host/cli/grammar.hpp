@@ -2,10 +2,13 @@
 #pragma once
 
 #include "cli/commands.hpp"
+#include "config/host_config.hpp"
 
 #include <CLI/CLI.hpp>
 
+#include <functional>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -52,6 +55,11 @@ inline constexpr const char* config_flags = "--config,--config-file";
 // for the same `file`; giving them different values is an error.
 CLI::Option* add_config_file(CLI::App& command, const char* names, std::string& file,
                              const char* description);
+
+// Adds --class, --classpath and --interpreter. Each goes to the keys that `keys` returns when the
+// parser reaches the flag.
+void add_loader_flags(CLI::App& command, const std::function<LoaderKeys&()>& keys,
+                      const std::string& heading = "For a script or jar");
 
 // Adds the flags that select a running host, and --json.
 void add_remote_options(CLI::App& command, RemoteScope& remote,

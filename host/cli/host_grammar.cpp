@@ -7,6 +7,8 @@
 #include "cli/state_commands.hpp"
 #include "config/environment.hpp"
 
+#include <algorithm>
+
 namespace muster::host {
 namespace {
 
@@ -14,6 +16,7 @@ struct HostArguments {
   std::string config;
   std::vector<std::string> sets;
   std::vector<std::string> plugins;
+  std::vector<LoaderKeys> loader_keys;
   std::string data_dir;
   std::optional<std::string> upstream;
   bool json = false;
@@ -29,6 +32,7 @@ struct HostArguments {
     if (!config.empty()) out.file = expand_home(config);
     out.sets = sets;
     out.plugins.assign(plugins.begin(), plugins.end());
+    out.loader_keys = loader_keys;
     out.environment = muster_variables();
     if (!data_dir.empty()) out.sets.push_back("host.data_dir=" + data_dir);
     if (upstream) out.sets.push_back("upstream.bootstrap.servers=" + *upstream);
@@ -43,18 +47,24 @@ void add_source(CLI::App& command, HostArguments& args) {
   command.add_option("--set", args.sets, "Override a setting or an option; can be repeated")
       ->allow_extra_args(false)
       ->option_text("NAME=VALUE");
-  command
-      .add_option(
-          "--plugin", args.plugins,
-          "Use the assignors and group protocols of this plugin (name, id or path); repeatable")
-      ->allow_extra_args(false)
-      ->option_text("PLUGIN");
+  const CLI::Option* plugin =
+      command
+          .add_option(
+              "--plugin", args.plugins,
+              "Use the assignors and group protocols of this plugin (name, id or path); repeatable")
+          ->allow_extra_args(false)
+          ->option_text("PLUGIN");
   command.add_option("--data-dir", args.data_dir, "Short for --set host.data_dir=FOLDER")
       ->option_text("FOLDER");
   command
       .add_option("--upstream", args.upstream,
                   "Coordinate for this Kafka cluster instead of the embedded broker")
       ->option_text("HOST:PORT,...");
+  const auto latest_keys = [&args, plugin]() -> LoaderKeys& {
+    args.loader_keys.resize(std::max<std::size_t>(plugin->count(), 1));
+    return args.loader_keys.back();
+  };
+  add_loader_flags(command, latest_keys, "For the script or jar of the preceding --plugin");
 }
 
 void add_serve(Grammar& grammar, HostArguments& args, const CliHooks& hooks) {

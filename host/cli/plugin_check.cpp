@@ -180,6 +180,10 @@ class PluginCheck {
       return;
     }
     std::string command = "muster assign --plugin " + shell_word(plugin_.path);
+    const LoaderKeys& keys = options_.loader_keys;
+    if (!keys.class_name.empty()) command += " --class " + shell_word(keys.class_name);
+    for (const auto& entry : keys.classpath) command += " --classpath " + shell_word(entry);
+    if (!keys.interpreter.empty()) command += " --interpreter " + shell_word(keys.interpreter);
     if (plugin_.exports().size() > 1) command += " --assignor " + shell_word(report.name);
     command += " --input " + shell_word(*file);
     for (const std::string& set : options_.sets) command += " --set " + shell_word(set);
@@ -239,7 +243,7 @@ ExitCode check_library(const PluginCheckOptions& options, CheckJson& json, const
   const auto library = look_up_plugin(options.library);
   if (!library) return refuse(library.error(), ExitCode::plugin);
   json["library"] = library->string();
-  const auto plugin = offline::PluginFile::open(*library);
+  const auto plugin = offline::PluginFile::open(*library, options.loader_keys);
   if (!plugin) return refuse(plugin.error(), ExitCode::plugin);
   json["id"] = plugin->descriptor->id;
   json["version"] = plugin->descriptor->version;

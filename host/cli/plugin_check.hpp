@@ -11,6 +11,7 @@ namespace muster::host {
 
 struct PluginCheckOptions {
   std::string library;
+  LoaderKeys loader_keys;
   std::vector<std::string> sets;  // NAME=VALUE
   std::uint64_t seed = 1;
   std::uint32_t deadline_ms = 3000;

@@ -38,8 +38,19 @@ std::expected<Manifest, ExitCode> scoped_plugin(const PluginScope& scope, const 
     if (manifest.id == word) return std::move(manifest);
   }
   const auto library = look_up_plugin(word, *config);
-  auto manifest = library ? inspect_library(*library, registry_environment(*config))
-                          : std::unexpected(library.error());
+  const RegistryEnvironment environment = registry_environment(*config);
+  for (const PluginDefinition& plugin : config->plugins) {
+    if (library || !needs_loader(plugin.path)) continue;
+    auto manifest = inspect_library(plugin.path, environment, plugin.loader_keys);
+    if (manifest && (manifest->id == word ||
+                     std::ranges::count(manifest->exports, word, &ManifestExport::name) != 0)) {
+      return std::move(*manifest);
+    }
+  }
+  const LoaderKeys keys =
+      scope.loader_keys == LoaderKeys() ? configured_keys(word, *config) : scope.loader_keys;
+  auto manifest =
+      library ? inspect_library(*library, environment, keys) : std::unexpected(library.error());
   if (manifest) return std::move(*manifest);
   streams.err << manifest.error() << "\n";
   return std::unexpected(ExitCode::failed);
@@ -152,12 +163,16 @@ ExitCode probe_command(const std::string& word, bool here, const Streams& stream
   const auto manifest = inspect_library(*library, environment);
   if (!manifest) return refused(manifest.error());
   const fs::path& file = manifest->library;
-  const auto survived = probe_in_child({environment.executable, file, environment.probe_patience});
-  if (!survived) return refused(survived.error());
-  const auto loaded = Library::load(file);
-  if (!loaded) return refused(loaded.error());
-  const auto honest = compare(*manifest, loaded->descriptor());
-  if (!honest) return refused(honest.error());
+  // A child has just loaded a script or jar, and it never runs elsewhere.
+  if (!needs_loader(file)) {
+    const auto survived =
+        probe_in_child({environment.executable, file, environment.probe_patience});
+    if (!survived) return refused(survived.error());
+    const auto loaded = Library::load(file);
+    if (!loaded) return refused(loaded.error());
+    const auto honest = compare(*manifest, loaded->descriptor());
+    if (!honest) return refused(honest.error());
+  }
   streams.out << library->string() << ": good: " << manifest->id << " " << manifest->version << ", "
               << exports_text(*manifest) << "\n";
   return ExitCode::ok;

@@ -5,6 +5,9 @@
 #include "cli/plugin_check.hpp"
 #include "config/environment.hpp"
 
+#include <functional>
+#include <ranges>
+
 namespace muster::host {
 namespace {
 
@@ -12,12 +15,14 @@ struct PluginArguments {
   std::string plugin_config;
   std::vector<std::string> folders;
   std::string plugin;
+  LoaderKeys loader_keys;
   bool here = false;
 
   [[nodiscard]] PluginScope scope() const {
     PluginScope out;
     if (!plugin_config.empty()) out.config = expand_home(plugin_config);
     out.folders.assign(folders.begin(), folders.end());
+    out.loader_keys = loader_keys;
     return out;
   }
 };
@@ -54,7 +59,7 @@ void add_deadline(CLI::App& command, std::uint32_t& deadline_ms, const std::stri
 void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
   auto& options = grammar.arguments<PluginCheckOptions>();
   CLI::App* check =
-      plugin.add_subcommand("check", "Check a library's assignors and stores against the contract");
+      plugin.add_subcommand("check", "Check a plugin's assignors and stores against the contract");
   add_plugin_argument(*check, options.library);
   check->add_option("--seed", options.seed, "Selects the generated inputs (default: 1)")
       ->check(CLI::Range(std::int64_t{0}, INT64_MAX))
@@ -65,6 +70,7 @@ void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
                    "Directory for the input on which an assignor fails (default: the current one)")
       ->option_text("FOLDER");
   add_run_options(*check, options.sets, options.json);
+  add_loader_flags(*check, [&options]() -> LoaderKeys& { return options.loader_keys; });
   grammar.on(*check,
              [&options](const Streams& streams) { return plugin_check_command(options, streams); });
 }
@@ -76,12 +82,13 @@ void add_assign(Grammar& grammar) {
   const auto add = [&](const char* flag, std::string& value, const char* text, const char* what) {
     return assign->add_option(flag, value, what)->option_text(text);
   };
-  add("--plugin", options.library, "PLUGIN", "Name, id or path of the plugin with the assignor");
+  const CLI::Option* plugin = add("--plugin", options.library, "PLUGIN",
+                                  "Name, id or path of the plugin with the assignor");
   add("--input", options.input, "FILE", "The group as JSON, or - for standard input")->required();
   add("--assignor", options.assignor, "NAME",
       "One of the plugin's assignors; without --plugin, an installed one or a plugin");
-  add("--against", options.against, "NAME",
-      "Installed assignor, or a plugin, to show side by side");
+  const CLI::Option* against = add("--against", options.against, "NAME",
+                                   "Installed assignor, or a plugin, to show side by side");
 
   // The steps keep the order of the command line.
   const auto add_step = [&](offline::Change change, const char* what) {
@@ -108,14 +115,41 @@ void add_assign(Grammar& grammar) {
                    "Repeat every run, also in new instances, and fail if a result differs");
   add_deadline(*assign, options.deadline_ms, "Time for one run");
   add_run_options(*assign, options.sets, options.json);
+  const auto latest_keys = [&options, assign, plugin, against]() -> LoaderKeys& {
+    for (const CLI::Option* seen : std::views::reverse(assign->parse_order())) {
+      if (seen == plugin) break;
+      if (seen == against && needs_loader(against->results().back())) return options.against_keys;
+    }
+    return options.loader_keys;
+  };
+  add_loader_flags(*assign, latest_keys,
+                   "For the script or jar of the preceding --plugin or --against");
   grammar.on(*assign,
              [&options](const Streams& streams) { return assign_command(options, streams); });
 }
 
 }  // namespace
 
+void add_loader_flags(CLI::App& command, const std::function<LoaderKeys&()>& keys,
+                      const std::string& heading) {
+  const auto add = [&](const char* flag, const char* text, const char* what,
+                       const std::function<void(const std::string&)>& take) {
+    command.add_option_function<std::string>(flag, take, what)
+        ->trigger_on_parse()
+        ->option_text(text)
+        ->group(heading);
+  };
+  add("--class", "CLASS", "The assignor's class",
+      [keys](const std::string& name) { keys().class_name = name; });
+  add("--classpath", "PATH:...", "Further jars, or 'FOLDER/*'; can be repeated",
+      [keys](const std::string& entries) { keys().add_classpath(entries); });
+  add("--interpreter", "PROGRAM", "The python or java to run it with",
+      [keys](const std::string& program) { keys().set_interpreter(program); });
+}
+
 void add_plugin_commands(Grammar& grammar) {
   auto& args = grammar.arguments<PluginArguments>();
+  const auto keys = [&args]() -> LoaderKeys& { return args.loader_keys; };
   CLI::App* plugin = grammar.app().add_subcommand("plugin", "Inspect and test plugins");
   plugin->require_subcommand(1);
   CLI::App* list =
@@ -127,6 +161,7 @@ void add_plugin_commands(Grammar& grammar) {
   CLI::App* describe = plugin->add_subcommand("describe", "Show a plugin's version and exports");
   add_plugin_argument(*describe, args.plugin);
   add_scope(*describe, args);
+  add_loader_flags(*describe, keys);
   grammar.on(*describe, [&args](const Streams& streams) {
     return describe_command(args.scope(), args.plugin, streams);
   });
@@ -134,6 +169,7 @@ void add_plugin_commands(Grammar& grammar) {
   CLI::App* options = plugin->add_subcommand("options", "List a plugin's options");
   add_plugin_argument(*options, args.plugin);
   add_scope(*options, args);
+  add_loader_flags(*options, keys);
   grammar.on(*options, [&args](const Streams& streams) {
     return options_command(args.scope(), args.plugin, streams);
   });

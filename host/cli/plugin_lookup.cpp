@@ -34,7 +34,7 @@ ScannedManifests available_plugins(const HostConfig& config) {
   const RegistryEnvironment environment = registry_environment(config);
   ScannedManifests found = scan(environment.search_path);
   for (const PluginDefinition& plugin : config.plugins) {
-    if (plugin.path.empty()) continue;
+    if (plugin.path.empty() || needs_loader(plugin.path)) continue;
     if (auto manifest = inspect_library(plugin.path, environment)) {
       found.manifests.push_back(std::move(*manifest));
     } else {
@@ -82,6 +82,14 @@ std::expected<std::filesystem::path, std::string> look_up_plugin(const std::stri
   std::error_code ignored;
   if (word.ends_with(".so") || std::filesystem::exists(word, ignored)) return word;
   return std::unexpected(unknown_plugin(word, manifests, std::move(configured)));
+}
+
+LoaderKeys configured_keys(const std::string& word, const HostConfig& config) {
+  const auto found = std::ranges::find_if(config.plugins, [&](const PluginDefinition& plugin) {
+    std::error_code ignored;
+    return plugin.name == word || std::filesystem::equivalent(plugin.path, word, ignored);
+  });
+  return found == config.plugins.end() ? LoaderKeys() : found->loader_keys;
 }
 
 }  // namespace muster::host

@@ -10,7 +10,8 @@
 
 namespace muster::host {
 
-// The plugins on the search path of `config`, and then those that it gives by path.
+// The plugins on the search path of `config`, and then those that it gives by path. Scripts
+// and jars are left out, because to describe one takes a start of its runtime.
 [[nodiscard]] ScannedManifests available_plugins(const HostConfig& config);
 
 // Returns the library, or its directory. The first of these that matches wins: a path, an id, a
@@ -18,5 +19,8 @@ namespace muster::host {
 // need not exist. The error lists the candidates. No thread remains when it returns.
 [[nodiscard]] std::expected<std::filesystem::path, std::string> look_up_plugin(
     const std::string& word, const HostConfig& config = {});
+
+// The keys that `config` has for the script or jar of this name or path.
+[[nodiscard]] LoaderKeys configured_keys(const std::string& word, const HostConfig& config);
 
 }  // namespace muster::host

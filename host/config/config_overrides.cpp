@@ -70,7 +70,12 @@ void ConfigReader::read_environment(const std::vector<std::string>& variables) {
 void ConfigReader::read_command_line(const ConfigSource& source) {
   for (const std::string& assignment : source.sets) set(assignment);
   apply_kafka_settings();
-  for (const std::filesystem::path& library : source.plugins) add_library(library);
+  std::vector<LoaderKeys> keys = source.loader_keys;
+  if (keys.size() > source.plugins.size()) {
+    fail({}, "--class, --classpath and --interpreter require --plugin");
+  }
+  keys.resize(source.plugins.size());
+  for (std::size_t i = 0; i < keys.size(); ++i) add_library(source.plugins[i], keys[i]);
 }
 
 void ConfigReader::set(const std::string& assignment) {

@@ -4,13 +4,17 @@
 #include "config/nearest_name.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
+#include <fstream>
+#include <ranges>
 
 namespace muster::host {
 namespace {
 
-const std::vector<std::string> plugin_keys{"deadline_ms", "enabled", "id",       "isolation",
-                                           "memory_mb",   "name",    "optional", "path"};
+const std::vector<std::string> plugin_keys{"class", "classpath",   "deadline_ms", "enabled",
+                                           "id",    "interpreter", "isolation",   "memory_mb",
+                                           "name",  "optional",    "path"};
 
 // "mine" for libmine.so, mine/mine.so and org.example.mine.
 std::string derived_name(const PluginDefinition& plugin) {
@@ -20,7 +24,9 @@ std::string derived_name(const PluginDefinition& plugin) {
         plugin.path.has_filename() ? plugin.path : plugin.path.parent_path();
     name = path.filename().string();
     name = name.substr(0, name.find('.'));
-    if (name.starts_with("lib") && name != path.parent_path().filename()) name.erase(0, 3);
+    if (name.starts_with("lib") && name != path.parent_path().filename() && !needs_loader(path)) {
+      name.erase(0, 3);
+    }
   }
   std::ranges::replace_if(
       name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-'; }, '_');
@@ -28,6 +34,30 @@ std::string derived_name(const PluginDefinition& plugin) {
 }
 
 }  // namespace
+
+void LoaderKeys::add_classpath(std::string_view entries, const std::filesystem::path& folder) {
+  for (const auto entry : std::views::split(entries, ':')) {
+    if (entry.empty()) continue;
+    classpath.push_back(folder / expand_home(std::string(entry.begin(), entry.end())));
+  }
+}
+
+void LoaderKeys::set_interpreter(const std::string& program, const std::filesystem::path& folder) {
+  interpreter = program;
+  if (program.contains('/')) interpreter = (folder.empty() ? "." : folder) / expand_home(program);
+}
+
+bool needs_loader(const std::filesystem::path& path) {
+  std::error_code ignored;
+  if (!path.has_extension() || path.extension() == ".so" ||
+      path.filename().string().contains(".so.") || is_directory(path, ignored)) {
+    return false;
+  }
+  constexpr std::array elf_magic{'\x7f', 'E', 'L', 'F'};
+  std::array<char, elf_magic.size()> start{};
+  if (is_regular_file(path, ignored)) std::ifstream(path).read(start.data(), start.size());
+  return start != elf_magic;
+}
 
 void ConfigReader::read_plugins(const TomlNode& node) {
   if (node.kind != TomlNode::Kind::array) {
@@ -71,12 +101,21 @@ void ConfigReader::read_plugin_key(PluginDefinition& plugin, std::string_view ke
   if (key == "enabled" || key == "optional") {
     if (!node.as_boolean()) return wrong("a boolean");
     (key == "enabled" ? plugin.enabled : plugin.optional) = *node.as_boolean();
-  } else if (key == "name" || key == "id" || key == "path") {
+  } else if (key == "name" || key == "id" || key == "path" || key == "class" ||
+             key == "interpreter") {
     if (node.kind != TomlNode::Kind::string) return wrong("a string");
     if (node.text.empty()) return fail(node.origin, quoted + " must not be empty");
     if (key == "name") plugin.name = node.text;
     if (key == "id") plugin.id = node.text;
     if (key == "path") plugin.path = (folder_ / expand_home(node.text)).lexically_normal();
+    if (key == "class") plugin.loader_keys.class_name = node.text;
+    if (key == "interpreter") plugin.loader_keys.set_interpreter(node.text, folder_);
+  } else if (key == "classpath") {
+    if (node.kind == TomlNode::Kind::string) {
+      return plugin.loader_keys.add_classpath(node.text, folder_);
+    }
+    if (node.kind != TomlNode::Kind::array) return wrong("a string or a list of strings");
+    for (const TomlNode& item : node.items) read_plugin_key(plugin, key, item);
   } else if (key == "isolation") {
     if (node.kind != TomlNode::Kind::string) return wrong("a string");
     if (node.text != "process" && node.text != "none") {
@@ -97,18 +136,22 @@ void ConfigReader::read_plugin_key(PluginDefinition& plugin, std::string_view ke
   }
 }
 
-void ConfigReader::add_library(const std::filesystem::path& library) {
+void ConfigReader::add_library(const std::filesystem::path& library, const LoaderKeys& keys) {
   const Origin origin{"--plugin " + library.string(), 0};
   if (library.empty()) return fail(origin, "must name a plugin library");
   const std::filesystem::path path = expand_home(library.string());
   auto plugin = std::ranges::find_if(config_.plugins, [&](const PluginDefinition& other) {
     std::error_code ignored;
-    return std::filesystem::equivalent(other.path, path, ignored);
+    return std::filesystem::equivalent(other.path, path, ignored) &&
+           (keys.class_name.empty() || keys.class_name == other.loader_keys.class_name);
   });
   if (plugin == config_.plugins.end()) {
     plugin = config_.plugins.insert(plugin, {"", "", path.lexically_normal(), true, false, origin});
     plugin->named = false;
   }
+  if (!keys.class_name.empty()) plugin->loader_keys.class_name = keys.class_name;
+  if (!keys.classpath.empty()) plugin->loader_keys.classpath = keys.classpath;
+  if (!keys.interpreter.empty()) plugin->loader_keys.interpreter = keys.interpreter;
   plugin->enabled = plugin->binds_groups = plugin->preferred = true;
 }
 

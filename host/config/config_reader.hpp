@@ -47,7 +47,7 @@ class ConfigReader {
   void read_plugins(const TomlNode& node);
   void read_plugin(const TomlNode& node);
   void read_plugin_key(PluginDefinition& plugin, std::string_view key, const TomlNode& node);
-  void add_library(const std::filesystem::path& library);
+  void add_library(const std::filesystem::path& library, const LoaderKeys& keys);
   void name_plugins();
 
   void set(const std::string& assignment);

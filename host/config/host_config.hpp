@@ -116,6 +116,22 @@ struct AssignorSettings {
   friend bool operator==(const AssignorSettings&, const AssignorSettings&) = default;
 };
 
+// The keys of a [[plugin]] that go to the loader of a script or jar.
+struct LoaderKeys {
+  std::string class_name;
+  std::vector<std::filesystem::path> classpath;  // an entry may end in "/*"
+  std::filesystem::path interpreter;             // a name without a slash is looked for in PATH
+
+  // Both take a relative path to start at `folder`. `entries` are separated by colons.
+  void add_classpath(std::string_view entries, const std::filesystem::path& folder = {});
+  void set_interpreter(const std::string& program, const std::filesystem::path& folder = {});
+
+  friend bool operator==(const LoaderKeys&, const LoaderKeys&) = default;
+};
+
+// Whether the path is for a loader: it has a suffix, and is neither a directory nor a library.
+[[nodiscard]] bool needs_loader(const std::filesystem::path& path);
+
 // One [[plugin]]: where a plugin comes from. What it is used for stands in [bind] and [options].
 struct PluginDefinition {
   std::string name;
@@ -128,6 +144,7 @@ struct PluginDefinition {
   bool named = true;          // false: the name is derived from the id or path
   bool binds_groups = false;  // its group protocols are bound in addition to bind.groups
   bool preferred = false;     // from --plugin: its assignors become the defaults
+  LoaderKeys loader_keys = {};
 };
 
 struct BoundName {
@@ -167,6 +184,7 @@ struct ConfigSource {
   std::vector<std::string> sets;              // NAME=VALUE
   std::vector<std::filesystem::path> plugins = {};  // --plugin
   std::vector<std::string> environment = {};        // MUSTER_NAME=VALUE
+  std::vector<LoaderKeys> loader_keys = {};         // for the first of `plugins`, in their order
 };
 
 // Setting it makes the host one of several.

@@ -33,6 +33,7 @@ struct OptionDeclarer {
   std::string definition;  // [[plugin]] name; unique
   std::vector<const muster_export*> exports;
   std::shared_ptr<const void> owner = nullptr;  // keeps the exports alive, if they are not static
+  std::vector<const muster_export*> qualified = {};  // those that only DEFINITION/EXPORT names
 };
 
 struct OptionsInput {

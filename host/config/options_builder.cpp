@@ -67,7 +67,8 @@ void OptionsBuilder::collect_declarations() {
   for (const OptionDeclarer& declarer : input_.declarers) {
     impl_->declaration_owners.push_back(declarer.owner);
     for (const muster_export* exported : declarer.exports) {
-      impl_->exports.add(exported->interface_id, declarer.definition, exported->name);
+      impl_->exports.add(exported->interface_id, declarer.definition, exported->name,
+                         std::ranges::count(declarer.qualified, exported) != 0);
       for (std::uint32_t i = 0; i < exported->option_count; ++i) {
         declare(declarer.definition, exported->options[i]);
       }

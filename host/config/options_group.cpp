@@ -38,8 +38,12 @@ bool is_same_export(std::string_view a, std::string_view b) {
 }  // namespace
 
 void ExportNames::add(std::string_view interface_id, std::string_view definition,
-                      std::string_view name) {
-  names_[std::string(interface_id)][std::string(name)].emplace_back(definition);
+                      std::string_view name, bool is_qualified) {
+  if (is_qualified) {
+    qualified_.emplace(interface_id, std::string(definition) + "/" + std::string(name));
+  } else {
+    names_[std::string(interface_id)][std::string(name)].emplace_back(definition);
+  }
 }
 
 std::expected<std::string, std::string> ExportNames::resolve(std::string_view interface_id,
@@ -65,6 +69,12 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
       }
     }
   }
+  std::string further;
+  for (const auto& [id, qualified] : qualified_) {
+    if (id != interface_id) continue;
+    if (qualified == wanted) return qualified;
+    further += ", " + qualified;
+  }
   std::string valid;
   if (of_interface != names_.end()) {
     for (const auto& [known, definitions] : of_interface->second) {
@@ -72,7 +82,7 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
     }
   }
   return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
-                         std::string(interface_id) + valid);
+                         std::string(interface_id) + valid + further);
 }
 
 std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& state,

@@ -42,7 +42,8 @@ struct OptionState {
 // Which exports are loaded, for options whose values name one.
 class ExportNames {
  public:
-  void add(std::string_view interface_id, std::string_view definition, std::string_view name);
+  void add(std::string_view interface_id, std::string_view definition, std::string_view name,
+           bool is_qualified);
   // The name as the host looks it up; the error is a reason. A name that several plugins export is
   // an error, unless it `was_stored` earlier: it then means the first of them.
   [[nodiscard]] std::expected<std::string, std::string> resolve(std::string_view interface_id,
@@ -53,6 +54,8 @@ class ExportNames {
   // interface -> export name -> definitions that export it
   std::map<std::string, std::map<std::string, std::vector<std::string>, std::less<>>, std::less<>>
       names_;
+  // interface -> the exports that have no bare name, as DEFINITION/EXPORT
+  std::multimap<std::string, std::string> qualified_;
 };
 
 struct Options::Impl {

@@ -117,7 +117,10 @@ class OptionResolver {
   void prefer_assignors(const muster_option& option) {
     const std::vector<Export> exports = registry_.find_exports(option.names);
     const auto unique_name = [&](const Export& exported) {
-      const bool shared = std::ranges::count(exports, exported.name, &Export::name) > 1;
+      const bool shared = std::ranges::any_of(exports, [&](const Export& other) {
+        return other.name == exported.name && other.declaration != exported.declaration &&
+               !registry_.is_qualified(*other.declaration);
+      });
       return shared ? exported.definition + "/" + exported.name : exported.name;
     };
     std::vector<std::string> list;
@@ -132,7 +135,8 @@ class OptionResolver {
     const char* standard = option.default_value == nullptr ? "" : option.default_value;
     for (const std::string& name : split_list(standard)) {
       const auto at = std::ranges::find_if(exports, [&](const Export& exported) {
-        return exported.name == name && preferred_plugin(exported) == nullptr;
+        return exported.name == name && preferred_plugin(exported) == nullptr &&
+               !registry_.is_qualified(*exported.declaration);
       });
       if (at != exports.end()) list.push_back(unique_name(*at));
     }

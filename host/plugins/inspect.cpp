@@ -6,6 +6,7 @@
 
 #include <array>
 #include <span>
+#include <utility>
 
 namespace muster::host {
 namespace {
@@ -85,7 +86,16 @@ std::expected<Manifest, std::string> ask_library(const std::filesystem::path& li
 }  // namespace
 
 std::expected<Manifest, std::string> inspect_library(const std::filesystem::path& path,
-                                                     const RegistryEnvironment& environment) {
+                                                     const RegistryEnvironment& environment,
+                                                     const LoaderKeys& keys) {
+  if (needs_loader(path)) {
+    const auto inspected = inspect_source(path, keys, environment);
+    if (!inspected) return std::unexpected(inspected.error());
+    return manifest_of(*inspected->descriptor, inspected->source->request.path);
+  }
+  if (const auto good = refuse_loader_keys(keys); !good) {
+    return std::unexpected(path.string() + ": " + good.error());
+  }
   namespace fs = std::filesystem;
   std::error_code ignored;
   if (!fs::exists(path, ignored)) return std::unexpected(path.string() + " does not exist");
@@ -103,6 +113,37 @@ std::expected<Manifest, std::string> inspect_library(const std::filesystem::path
   if (library_in(folder) == library) return beside;
   auto own = ask_library(library, environment);
   return own && beside && beside->id == own->id ? beside : own;
+}
+
+std::expected<InspectedSource, std::string> inspect_source(const std::filesystem::path& path,
+                                                           const LoaderKeys& keys,
+                                                           const RegistryEnvironment& environment,
+                                                           std::int64_t memory_mb) {
+  auto found = Source::find(path, keys, environment.search_path);
+  if (!found) return std::unexpected(found.error());
+  const auto source = std::make_shared<Source>(std::move(*found));
+  if (!environment.can_isolate) {
+    return std::unexpected(path.string() + " needs a child process, which this host cannot start");
+  }
+  ProcessSettings settings;
+  settings.library = source->loader->path();
+  settings.source = source;
+  settings.memory_mb = memory_mb;
+  const auto descriptor = describe_isolated(settings, &source->request.dependencies);
+  if (!descriptor) {
+    const std::string& why = descriptor.error();
+    return std::unexpected(why.starts_with(source->request.path) ? why
+                                                                 : path.string() + ": " + why);
+  }
+  return InspectedSource{source, *descriptor};
+}
+
+std::expected<void, std::string> refuse_loader_keys(const LoaderKeys& keys) {
+  if (keys == LoaderKeys()) return {};
+  const std::string key = !keys.class_name.empty()  ? "class"
+                          : !keys.classpath.empty() ? "classpath"
+                                                    : "interpreter";
+  return std::unexpected("'" + key + "' applies only to a script or jar, and this is a library");
 }
 
 std::expected<void, std::string> probe_once(const PrivateCopy& copy,

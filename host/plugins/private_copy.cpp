@@ -89,14 +89,9 @@ std::expected<std::shared_ptr<const PrivateCopy>, std::string> PrivateCopy::of(
     return std::unexpected(original.string() +
                            ": the library is truncated; it may still be being written");
   }
-  std::shared_ptr<PrivateCopy> copy(new PrivateCopy);
-  copy->original_ = original;
-  copy->hash_ = *hash;
-  try {
-    copy->store(image);
-  } catch (const std::system_error& error) {
-    return std::unexpected(original.string() + ": cannot make a private copy: " + error.what());
-  }
+  const auto held = holding(image, original, *hash);
+  if (!held) return std::unexpected(held.error());
+  const std::shared_ptr<PrivateCopy>& copy = *held;
   const auto levels = parent_levels_used(image);
   if (!levels) return copy;
   // Without a mirror, only a library that really has a dependency in $ORIGIN fails to load.
@@ -111,6 +106,27 @@ std::expected<std::shared_ptr<const PrivateCopy>, std::string> PrivateCopy::of(
       copy->mirror_lock_ = {};
       copy->mirror_error_ = error.what();
     }
+  }
+  return copy;
+}
+
+std::expected<std::shared_ptr<const PrivateCopy>, std::string> PrivateCopy::of_source(
+    const fs::path& original) {
+  std::string image;
+  const auto hash = content_hash(original, [&](std::string_view block) { image += block; });
+  if (!hash) return std::unexpected(hash.error());
+  return holding(image, original, *hash);
+}
+
+std::expected<std::shared_ptr<PrivateCopy>, std::string> PrivateCopy::holding(
+    const std::string& image, const fs::path& original, std::uint64_t hash) {
+  std::shared_ptr<PrivateCopy> copy(new PrivateCopy);
+  copy->original_ = original;
+  copy->hash_ = hash;
+  try {
+    copy->store(image);
+  } catch (const std::system_error& error) {
+    return std::unexpected(original.string() + ": cannot make a private copy: " + error.what());
   }
   return copy;
 }

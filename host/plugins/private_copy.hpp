@@ -21,6 +21,9 @@ class PrivateCopy {
  public:
   [[nodiscard]] static std::expected<std::shared_ptr<const PrivateCopy>, std::string> of(
       const std::filesystem::path& original);
+  // For a script or jar, which is copied whole and never mirrored.
+  [[nodiscard]] static std::expected<std::shared_ptr<const PrivateCopy>, std::string> of_source(
+      const std::filesystem::path& original);
 
   // What to load. No other copy of this process ever has the same path.
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
@@ -35,6 +38,8 @@ class PrivateCopy {
 
  private:
   PrivateCopy() = default;
+  static std::expected<std::shared_ptr<PrivateCopy>, std::string> holding(
+      const std::string& image, const std::filesystem::path& original, std::uint64_t hash);
   // Both throw std::system_error.
   void store(const std::string& image);
   void mirror(const std::filesystem::path& folder, int parent_levels);

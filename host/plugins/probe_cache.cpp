@@ -45,7 +45,9 @@ std::expected<std::uint64_t, std::string> content_hash(
     const std::filesystem::path& file, const std::function<void(std::string_view)>& each_block) {
   std::ifstream in(file, std::ios::binary);
   if (!in) {
-    return std::unexpected(file.string() + ": cannot read the library: " + std::strerror(errno));
+    const std::string why = std::strerror(errno);
+    return std::unexpected(file.string() + ": cannot read the " +
+                           (file.extension() == ".so" ? "library: " : "file: ") + why);
   }
   // Block by block: every start does this for every plugin.
   const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> state(XXH3_createState(),

@@ -52,6 +52,18 @@ std::vector<Export> Registry::find_exports(std::string_view interface_id) const 
   return out;
 }
 
+bool Registry::is_qualified(const muster_export& exported) const {
+  bool has_loader = false;
+  bool is_taken = false;
+  for (const RegistryEntry& entry : impl_->entries) {
+    for (const Export& other : impl_->exports_of(entry, exported.interface_id)) {
+      has_loader |= other.declaration == &exported && entry.status.has_loader;
+      is_taken |= other.name == exported.name && entry.status.built_in();
+    }
+  }
+  return has_loader && is_taken;
+}
+
 const std::vector<Export>& Registry::bound_groups() const { return impl_->groups; }
 const Export& Registry::bound_store() const { return impl_->store; }
 const Export& Registry::bound_broker() const { return impl_->broker; }
@@ -64,7 +76,10 @@ std::vector<OptionDeclarer> Registry::option_declarers() const {
     if (!entry.descriptor) continue;
     OptionDeclarer& declarer =
         out.emplace_back(OptionDeclarer{entry.status.definition, {}, entry.descriptor});
-    for (const muster_export& exported : entry.exports()) declarer.exports.push_back(&exported);
+    for (const muster_export& exported : entry.exports()) {
+      declarer.exports.push_back(&exported);
+      if (is_qualified(exported)) declarer.qualified.push_back(&exported);
+    }
   }
   return out;
 }

@@ -22,6 +22,8 @@
 
 namespace muster::host {
 
+struct Source;
+
 enum class LoadState { loaded, disabled, refused };
 [[nodiscard]] std::string_view to_string(LoadState state);
 
@@ -47,8 +49,9 @@ struct PluginStatus {
   std::vector<std::string> exports;  // "INTERFACE NAME"
   bool isolated = false;             // its assignors run in child processes
   AssignorSettings assignors;
+  bool has_loader = false;  // it is a script or jar
 
-  [[nodiscard]] bool built_in() const { return id.starts_with("org.muster."); }
+  [[nodiscard]] bool built_in() const { return !has_loader && id.starts_with("org.muster."); }
 };
 
 struct RegistryEntry {
@@ -57,6 +60,7 @@ struct RegistryEntry {
   std::shared_ptr<const muster_plugin> descriptor;  // null unless it is loaded
   std::shared_ptr<const PrivateCopy> copy;          // null once nothing needs it
   bool preferred = false;                           // see PluginDefinition
+  std::shared_ptr<const Source> source;  // of a script or jar; `copy` is then that of its loader
 
   [[nodiscard]] std::span<const muster_export> exports() const;
 };
@@ -97,6 +101,9 @@ class Registry {
 
   // In the order of the definitions, then of the exports.
   [[nodiscard]] std::vector<Export> find_exports(std::string_view interface_id) const;
+
+  // Whether only DEFINITION/EXPORT names the export: a script or jar leaves a built-in its name.
+  [[nodiscard]] bool is_qualified(const muster_export& exported) const;
 
   // What [bind] names, in its order; optional plugins that are not there are left out.
   [[nodiscard]] const std::vector<Export>& bound_groups() const;

@@ -93,6 +93,8 @@ class RegistryLoader {
   // `before` is the loaded plugin of that name in the running host, if there is one.
   Verdict load(const PluginDefinition& definition, const RegistryEntry* before,
                RegistryEntry& entry) {
+    if (needs_loader(definition.path)) return load_source(definition, before, entry);
+    if (Verdict good = refuse_loader_keys(definition.loader_keys); !good) return good;
     PluginStatus& status = entry.status;
     auto manifest = find(definition);
     if (!manifest) return std::unexpected(manifest.error());
@@ -125,11 +127,54 @@ class RegistryLoader {
     }
     entry.descriptor = std::move(*descriptor);
     if (status.isolated || (*copy)->is_mirrored()) entry.copy = unchanged ? before->copy : *copy;
-    for (const muster_export& exported : entry.exports()) {
-      status.exports.push_back(exported.interface_id + std::string(" ") + exported.name);
-    }
-    status.state = LoadState::loaded;
+    mark_loaded(entry);
     return {};
+  }
+
+  // A reload also loads what has not changed, to find out whether its runtime still starts.
+  Verdict load_source(const PluginDefinition& definition, const RegistryEntry* before,
+                      RegistryEntry& entry) {
+    PluginStatus& status = entry.status;
+    status.has_loader = status.isolated = true;
+    status.file = definition.path;
+    status.assignors = definition.assignors;
+    if (std::exchange(status.assignors.isolation, std::nullopt) == Isolation::none) {
+      return std::unexpected(
+          "isolation = \"none\" does not apply to a script or jar, which always runs in a child "
+          "process");
+    }
+    const auto found = inspect_source(definition.path, definition.loader_keys, environment_,
+                                      status.assignors.memory_mb);
+    if (!found) return std::unexpected(found.error());
+    const muster_plugin& plugin = *found->descriptor;
+    if (!definition.id.empty() && definition.id != plugin.id) {
+      return std::unexpected(definition.path.string() + " declares id '" + plugin.id + "', not '" +
+                             definition.id + "'");
+    }
+    if (is_permanent(before)) {
+      defer_loading({}, before, entry);
+      return {};
+    }
+    status.file = found->source->request.path;
+    status.id = plugin.id;
+    status.version = plugin.version;
+    status.license = plugin.license;
+    status.content_hash = found->source->identity();
+    const bool unchanged = before != nullptr && before->source &&
+                           before->status.content_hash == status.content_hash &&
+                           before->source->difference(*found->source).empty();
+    entry.descriptor = unchanged ? before->descriptor : found->descriptor;
+    entry.source = unchanged ? before->source : found->source;
+    entry.copy = entry.source->loader;
+    mark_loaded(entry);
+    return {};
+  }
+
+  static void mark_loaded(RegistryEntry& entry) {
+    for (const muster_export& exported : entry.exports()) {
+      entry.status.exports.push_back(exported.interface_id + std::string(" ") + exported.name);
+    }
+    entry.status.state = LoadState::loaded;
   }
 
   Verdict choose_isolation(const PluginDefinition& definition, const Manifest& manifest,
@@ -189,7 +234,8 @@ class RegistryLoader {
   void replace_namesakes() {
     for (auto plugin = definitions_.begin(); plugin != definitions_.end();) {
       auto replaced = definitions_.end();
-      if (!plugin->named && plugin->enabled && !plugin->path.empty()) {
+      if (!plugin->named && plugin->enabled && !plugin->path.empty() &&
+          !needs_loader(plugin->path)) {
         const auto manifest = find(*plugin);
         replaced = std::ranges::find_if(definitions_, [&](const PluginDefinition& other) {
           return manifest && other.path.empty() && other.id == manifest->id;

@@ -3,6 +3,7 @@
 
 #include <muster/abi/broker.h>
 #include <muster/abi/group_protocol.h>
+#include <muster/abi/loader.h>
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/shared_store.h>
@@ -64,6 +65,7 @@ constexpr Slot facet_slots[] = {MUSTER_SLOT(muster_group_facet_v1, describe_list
                                 MUSTER_SLOT(muster_group_facet_v1, remove),
                                 MUSTER_SLOT(muster_group_facet_v1, expires),
                                 MUSTER_SLOT(muster_group_facet_v1, export_group)};
+constexpr Slot loader_slots[] = {MUSTER_SLOT(muster_loader_v1, load)};
 #undef MUSTER_SLOT
 
 // Slots at the tail may be missing in a table that was built against an older header.
@@ -159,7 +161,8 @@ Verdict check_store(const muster_store_v1& table) {
 bool is_known_interface(const char* interface_id) {
   for (const std::string_view known :
        {MUSTER_IFACE_GROUP_PROTOCOL, MUSTER_IFACE_BROKER, MUSTER_IFACE_PARTITION_ASSIGNOR,
-        MUSTER_IFACE_SHARE_ASSIGNOR, MUSTER_IFACE_STORE, MUSTER_IFACE_TASK_ASSIGNOR}) {
+        MUSTER_IFACE_SHARE_ASSIGNOR, MUSTER_IFACE_STORE, MUSTER_IFACE_TASK_ASSIGNOR,
+        MUSTER_IFACE_LOADER}) {
     if (known == interface_id) return true;
   }
   return false;
@@ -179,6 +182,7 @@ Verdict check_table(const muster_export& exported) {
   if (id == MUSTER_IFACE_STORE) {
     return check_store(*static_cast<const muster_store_v1*>(exported.table));
   }
+  if (id == MUSTER_IFACE_LOADER) return check_slots(exported.table, loader_slots);
   if (id == MUSTER_IFACE_SHARE_ASSIGNOR) return check_slots(exported.table, share_assignor_slots);
   if (id == MUSTER_IFACE_TASK_ASSIGNOR) return check_slots(exported.table, task_assignor_slots);
   return check_slots(exported.table, partition_assignor_slots);

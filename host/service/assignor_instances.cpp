@@ -64,7 +64,14 @@ std::shared_ptr<const AssignorInstance> find_namesake(const AssignorList& list,
 std::string difference(const AssignorInstance& a, const AssignorInstance& b) {
   std::string all;
   const auto add = [&](const char* what) { all.append(all.empty() ? "" : ", ").append(what); };
-  if (a.plugin.status.content_hash != b.plugin.status.content_hash) add("library");
+  if (a.plugin.status.content_hash != b.plugin.status.content_hash) {
+    add(b.plugin.source ? "code" : "library");
+  }
+  if (a.plugin.source && b.plugin.source) {
+    const std::string other = a.plugin.source->difference(*b.plugin.source);
+    if (!other.empty()) add(other.c_str());
+  }
+  if (a.is_qualified != b.is_qualified) add("name");
   if (a.isolated != b.isolated) add("isolation");
   if (a.plugin.status.assignors != b.plugin.status.assignors) add("limits");
   if (a.options_fingerprint != b.options_fingerprint) add("options");
@@ -91,6 +98,7 @@ std::expected<AssignorList, std::string> AssignorInstances::prepare(
       const auto instance = outline_instance(
           plugin, exported,
           std::make_shared<AssignorOptions>(options, stored_, plugin.status.definition, exported));
+      instance->is_qualified = registry.is_qualified(exported);
       const auto before = find_namesake(running, *instance);
       if (before && difference(*before, *instance).empty()) {
         list.push_back(before);
@@ -115,6 +123,7 @@ Validity AssignorInstances::create(AssignorInstance& instance, const muster_expo
   if (instance.isolated) {
     ProcessSettings settings;
     settings.library = instance.plugin.copy->path();
+    settings.source = instance.plugin.source;
     settings.keep_alive = std::make_shared<decltype(needs)>(needs);
     settings.deadline = std::chrono::milliseconds(instance.deadline_ms != 0 ? instance.deadline_ms
                                                                             : default_deadline_ms_);

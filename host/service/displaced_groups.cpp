@@ -29,7 +29,8 @@ const AssignorInstance* assignor_named(const AssignorOffer& offer, const muster_
                                        const std::string& name) {
   const auto at = std::ranges::find_if(offer.assignors, [&](const auto& assignor) {
     return assignor->interface_id == option.names &&
-           (assignor->name == name || bare_name(assignor->name) == name);
+           (assignor->name == name ||
+            (!assignor->is_qualified && bare_name(assignor->name) == name));
   });
   return at == offer.assignors.end() ? nullptr : at->get();
 }

@@ -9,9 +9,16 @@
 
 namespace muster::host::offline {
 
-std::expected<PluginFile, std::string> PluginFile::open(const std::filesystem::path& path) {
+std::expected<PluginFile, std::string> PluginFile::open(const std::filesystem::path& path,
+                                                        const LoaderKeys& keys) {
   const RegistryEnvironment environment = registry_environment({});
-  const auto manifest = inspect_library(path, environment);
+  if (needs_loader(path)) {
+    const auto found = inspect_source(path, keys, environment);
+    isolation::await_children();
+    if (!found) return std::unexpected(found.error());
+    return PluginFile{path, found->source->loader, found->descriptor, found->source};
+  }
+  const auto manifest = inspect_library(path, environment, keys);
   if (!manifest) return std::unexpected(manifest.error());
   const auto copy = PrivateCopy::of(manifest->library);
   if (!copy) return std::unexpected(copy.error());

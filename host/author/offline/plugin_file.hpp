@@ -1,8 +1,9 @@
-// A plugin library that is described and run only in child processes.
+// A plugin that is described and run only in child processes.
 #pragma once
 
 #include "author/offline/group.hpp"
 #include "plugins/private_copy.hpp"
+#include "plugins/source.hpp"
 
 #include <muster/abi/plugin.h>
 
@@ -13,10 +14,10 @@
 namespace muster::host::offline {
 
 struct PluginFile {
-  // Refuses what the host would refuse. `path` is the library, or the folder that holds it. The
-  // error names the file. No thread remains when it returns.
+  // Refuses what the host would refuse. `path` is a script, a jar, a library or the folder that
+  // holds one. The error names the file. No thread remains when it returns.
   [[nodiscard]] static std::expected<PluginFile, std::string> open(
-      const std::filesystem::path& path);
+      const std::filesystem::path& path, const LoaderKeys& keys = {});
 
   [[nodiscard]] std::span<const muster_export> exports() const {
     return {descriptor->exports, descriptor->export_count};
@@ -27,6 +28,7 @@ struct PluginFile {
   std::filesystem::path path;
   std::shared_ptr<const PrivateCopy> copy;
   std::shared_ptr<const muster_plugin> descriptor;
+  std::shared_ptr<const Source> source = nullptr;  // if it is set, `copy` is that of its loader
 };
 
 // The library on the default search path that exports this assignor. The error lists those that

@@ -184,6 +184,7 @@ std::expected<void, std::string> Runner::prepare(const std::string& group_id) {
   if (assignor_.self) return {};
   ProcessSettings settings;
   settings.library = subject_.plugin.copy->path();
+  settings.source = subject_.plugin.source;
   settings.deadline = subject_.deadline;
   auto made = create_isolated(settings, *subject_.exported, services_->host(),
                               *subject_.options->table_for(definition_name));

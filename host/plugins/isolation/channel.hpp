@@ -22,11 +22,13 @@ inline constexpr int command_fd = 3;     // commands, and service calls made by 
 inline constexpr int background_fd = 4;  // service calls made by the plugin's own threads
 inline constexpr int view_fd = 5;        // shared memory for the view
 inline constexpr int library_fd = 6;     // only if the library is a memory file
+inline constexpr int source_fd = 7;      // only if the library is to load a script or jar
+inline constexpr int crash_fd = 8;       // a memory file for the backtrace of a crash
 
 enum class Kind : std::uint32_t {
   // Commands of the host. The child ends each with `done`.
-  describe,  // library -> the descriptor
-  create,    // library, interface id, export name, host version, offered services
+  describe,  // library, source -> dependencies, the descriptor
+  create,    // library, source, interface id, export name, host version, offered services
   map,       // size of the shared memory -> its address in the child
   assign,
   validate,  // group

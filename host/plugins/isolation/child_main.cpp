@@ -78,11 +78,17 @@ class CommandLoop {
 
   muster_code load(Kind kind, Decoder& in) {
     muster_str file{};
-    in.read(file);
-    const auto plugin = Library::descriptor_in(from_abi(file));
+    bool has_source = false;
+    in.read(file, has_source);
+    auto plugin = Library::descriptor_in(from_abi(file));
+    Dependencies dependencies;
+    if (LoadRequest request; plugin && has_source && decode_request(in, request)) {
+      plugin = run_loader(**plugin, request, std::to_string(source_fd),
+                          kind == Kind::describe ? &dependencies : nullptr);
+    }
     if (!plugin) return refuse(plugin.error());
     if (kind == Kind::create) return create(**plugin, in);
-    value_ = encode_descriptor(**plugin);
+    value_ = encode_dependencies(dependencies) + encode(encode_descriptor(**plugin));
     return MUSTER_OK;
   }
 
@@ -157,7 +163,9 @@ void prepare_process() {
   ::prctl(PR_SET_NAME, "muster-assignor");
   // A signal that is sent by process name, or to a whole service, is meant for the host.
   for (const int number : {SIGHUP, SIGINT, SIGTERM, SIGPIPE}) std::signal(number, SIG_IGN);
-  for (const int fd : {command_fd, background_fd, view_fd}) ::fcntl(fd, F_SETFD, FD_CLOEXEC);
+  for (const int fd : {command_fd, background_fd, view_fd, source_fd, crash_fd}) {
+    ::fcntl(fd, F_SETFD, FD_CLOEXEC);
+  }
   // If the machine runs out of memory, the kernel is to kill this process before the host.
   std::ofstream("/proc/self/oom_score_adj") << 1000;
 }

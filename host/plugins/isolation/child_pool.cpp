@@ -34,7 +34,7 @@ std::optional<Fault> BackOff::refusal(SteadyClock::time_point now) const {
 
 std::expected<void, Fault> ChildPool::open() {
   // The child enforces the start deadline itself, and names it in the fault.
-  auto child = acquire(2 * spec_.settings.start_deadline);
+  auto child = acquire(2 * spec_.settings.time_to_start());
   if (!child) return std::unexpected(child.error());
   release(std::move(*child));
   return {};

@@ -6,6 +6,7 @@
 #include "runtime/bytes.hpp"
 
 #include <system_error>
+#include <utility>
 
 namespace muster::host {
 namespace isolation {
@@ -82,7 +83,7 @@ const void* make_proxy_table(std::optional<AssignorTable>& storage, std::string_
 CallResult fetch_descriptor(const ProcessSettings& settings) {
   const ChildSpec spec{settings, {}, settings.library.filename(), nullptr, nullptr};
   try {
-    return SupervisedChild(spec, [] {}).await_start(settings.start_deadline).value();
+    return SupervisedChild(spec, [] {}).await_start(settings.time_to_start()).value();
   } catch (const std::system_error& error) {
     return std::unexpected(Fault{process_unavailable, error.what()});
   }
@@ -96,12 +97,18 @@ bool is_assignor_interface(std::string_view interface_id) {
 }
 
 std::expected<std::shared_ptr<const muster_plugin>, std::string> describe_isolated(
-    const ProcessSettings& settings) {
+    const ProcessSettings& settings, Dependencies* dependencies) {
   const auto result = isolation::fetch_descriptor(settings);
   if (!result) return std::unexpected("cannot read the descriptor: " + result.error().text);
   if (result->code != MUSTER_OK) return std::unexpected(result->text);
-  const auto copy = isolation::decode_descriptor(result->text);
+  isolation::Decoder in(result->text);
+  Dependencies found;
+  muster_str descriptor{};
+  const auto copy = isolation::decode_dependencies(in, found) && in.read(descriptor)
+                        ? isolation::decode_descriptor(std::string(from_abi(descriptor)))
+                        : nullptr;
   if (!copy) return std::unexpected("the assignor process sent a malformed descriptor");
+  if (dependencies != nullptr) *dependencies = std::move(found);
   for (std::size_t i = 0; i < copy->exports.size(); ++i) {
     copy->exports[i].table = isolation::make_proxy_table(
         copy->parts[i].table, copy->exports[i].interface_id, copy->parts[i].capabilities);

@@ -4,6 +4,8 @@
 // callbacks forward to a child. They also return the process_... codes of assignors/assignor.hpp.
 #pragma once
 
+#include "plugins/source.hpp"
+
 #include <muster/abi/host.h>
 #include <muster/abi/plugin.h>
 
@@ -22,13 +24,22 @@ struct ProcessSettings {
   std::filesystem::path executable = "/proc/self/exe";
   // Every new child loads this file. For /proc/self/fd/N, it inherits that descriptor.
   std::filesystem::path library;
+  // If it is set, `library` is its loader.
+  std::shared_ptr<const Source> source;
   // Held as long as the assignor: the owner of the library's copy, or of the options table.
   std::shared_ptr<const void> keep_alive;
   // For one callback. A call that has to start a child first waits at most as long for that.
   std::chrono::milliseconds deadline{10000};
   // For loading the library and `create`.
   std::chrono::milliseconds start_deadline{10000};
+  // The same for a script or jar, whose runtime has to start as well.
+  std::chrono::milliseconds source_start_deadline{30000};
+  // For the child and the processes that it starts together.
   std::int64_t memory_mb = 1024;
+
+  [[nodiscard]] std::chrono::milliseconds time_to_start() const {
+    return source ? source_start_deadline : start_deadline;
+  }
 };
 
 [[nodiscard]] bool is_assignor_interface(std::string_view interface_id);
@@ -36,8 +47,9 @@ struct ProcessSettings {
 // [control] Loads and checks the library in a child, and returns a copy of its descriptor. The
 // table of an assignor is a proxy with the same flags, which has validate_options if the original
 // does, and whose `create` fails. Other tables are NULL. The error does not name the library.
+// `dependencies` gets those of `settings.source`.
 [[nodiscard]] std::expected<std::shared_ptr<const muster_plugin>, std::string> describe_isolated(
-    const ProcessSettings& settings);
+    const ProcessSettings& settings, Dependencies* dependencies = nullptr);
 
 struct IsolatedAssignor {
   const void* table = nullptr;  // lives as long as `self`

@@ -1,6 +1,7 @@
 #include "plugins/isolation/payloads.hpp"
 
 #include "runtime/assignors/view_arrays.hpp"
+#include "runtime/bytes.hpp"
 
 #include <algorithm>
 #include <span>
@@ -117,6 +118,40 @@ std::shared_ptr<Descriptor> decode_descriptor(std::string bytes) {
   plugin.struct_size = sizeof plugin;
   plugin.exports = copy->exports.data();
   return copy;
+}
+
+std::string encode_dependencies(const Dependencies& dependencies) {
+  std::string out = encode(dependencies.size());
+  for (const auto& [path, hash] : dependencies) out += encode(path, hash);
+  return out;
+}
+
+std::string encode_request(const LoadRequest& request) {
+  return encode(request.path, request.loader_folder, request.class_name, request.classpath,
+                request.interpreter) +
+         encode_dependencies(request.dependencies);
+}
+
+bool decode_dependencies(Decoder& in, Dependencies& out) {
+  std::size_t count = 0;
+  if (!in.read(count)) return false;
+  for (; count > 0; --count) {
+    muster_str path{};
+    std::uint64_t hash = 0;
+    if (!in.read(path, hash)) return false;
+    out.emplace(from_abi(path), hash);
+  }
+  return true;
+}
+
+bool decode_request(Decoder& in, LoadRequest& out) {
+  for (std::string* const field :
+       {&out.path, &out.loader_folder, &out.class_name, &out.classpath, &out.interpreter}) {
+    muster_str text{};
+    if (!in.read(text)) return false;
+    *field = from_abi(text);
+  }
+  return decode_dependencies(in, out.dependencies);
 }
 
 void ResultWriter::begin_call(std::uint32_t role, std::uint32_t first) {

@@ -1,7 +1,9 @@
-// The two large things that a child sends: a plugin's descriptor and an assignor's results.
+// The large things that travel: a loader's request, a plugin's descriptor and an assignor's
+// results.
 #pragma once
 
 #include "plugins/isolation/channel.hpp"
+#include "plugins/source.hpp"
 
 #include <muster/abi/plugin.h>
 #include <muster/abi/share_assignor.h>
@@ -48,6 +50,12 @@ struct Descriptor {
 std::string encode_descriptor(const muster_plugin& plugin);
 // Returns null if the bytes are malformed.
 std::shared_ptr<Descriptor> decode_descriptor(std::string bytes);
+
+std::string encode_dependencies(const Dependencies& dependencies);
+std::string encode_request(const LoadRequest& request);
+// Both return false if the bytes are malformed.
+bool decode_dependencies(Decoder& in, Dependencies& out);
+bool decode_request(Decoder& in, LoadRequest& out);
 
 // Records sink calls in the child and sends them in batches. A batch is a sequence of 32-bit words:
 // role, first, count, members. Calls for adjacent partitions are merged.

@@ -5,6 +5,8 @@
 #include "runtime/assignors/assignor.hpp"
 #include "runtime/bytes.hpp"
 
+#include <base/subprocess.hpp>
+
 #include <sys/socket.h>
 
 #include <atomic>
@@ -120,18 +122,20 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on
   supervisor_ = std::make_shared<Supervisor>(spec, std::move(background));
 
   std::vector fds{child_commands.get(), child_background.get(), view_.fd()};
+  fds.resize(crash_fd - command_fd + 1, base::null_device);
   std::string library = settings_.library;
   if (const std::string own_files = "/proc/self/fd/"; library.starts_with(own_files)) {
-    fds.push_back(std::stoi(settings_.library.filename()));
+    fds[library_fd - command_fd] = std::stoi(settings_.library.filename());
     library = own_files + std::to_string(library_fd);
   }
-  std::string first = encode(library);
+  std::string first = encode(library, settings_.source != nullptr);
+  if (settings_.source) {
+    fds[source_fd - command_fd] = std::stoi(settings_.source->file->path().filename());
+    first += encode_request(settings_.source->request);
+  }
   if (spec.host != nullptr) {
     first += encode(spec.interface_id, spec.name, spec.host->version, offered_services(*spec.host));
   }
-  // It fits into the socket's buffer. Otherwise await_start reports the failure.
-  (void)commands_.send(spec.host == nullptr ? Kind::describe : Kind::create, first,
-                       {busy_tick, [](bool) { return false; }});
 
   std::promise<void> spawned;
   std::future<void> outcome = spawned.get_future();
@@ -149,6 +153,9 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on
     --unreaped_children;
   }).detach();
   outcome.get();
+  // Only a long list of dependencies has to wait for the child. await_start reports a failure.
+  (void)commands_.send(spec.host == nullptr ? Kind::describe : Kind::create, first,
+                       patience_until(SteadyClock::now() + settings_.time_to_start()));
 }
 
 SupervisedChild::~SupervisedChild() { supervisor_->disconnect(); }
@@ -157,9 +164,9 @@ std::optional<CallResult> SupervisedChild::await_start(std::chrono::milliseconds
   const auto begin = SteadyClock::now();
   auto result = await_done(begin + limit, nullptr);
   start_waited_ += SteadyClock::now() - begin;
-  if (!result && start_waited_ >= settings_.start_deadline) {
+  if (!result && start_waited_ >= settings_.time_to_start()) {
     return std::unexpected(
-        supervisor_->process().kill(missed_deadline("start", settings_.start_deadline)));
+        supervisor_->process().kill(missed_deadline("start", settings_.time_to_start())));
   }
   started_ = result.has_value();
   initial_memory_bytes_ = supervisor_->process().memory_bytes();

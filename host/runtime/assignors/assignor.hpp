@@ -36,7 +36,8 @@ using ProposedOptions = std::expected<std::shared_ptr<const PinnedOptions>, std:
 
 struct Assignor {
   std::string interface_id;
-  std::string name;  // PLUGIN/EXPORT, or EXPORT alone
+  std::string name;           // PLUGIN/EXPORT, or EXPORT alone
+  bool is_qualified = false;  // EXPORT alone means another assignor, and does not identify this one
   const void* table = nullptr;
   // What the table's `create` returned. The last owner destroys it, which does not block.
   std::shared_ptr<void> self;

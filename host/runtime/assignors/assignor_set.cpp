@@ -11,7 +11,10 @@
 namespace muster::host {
 namespace {
 
-std::string_view export_name(std::string_view name) { return name.substr(name.find('/') + 1); }
+std::string_view shortest_name(const Assignor& assignor) {
+  const std::string_view name = assignor.name;
+  return assignor.is_qualified ? name : name.substr(name.find('/') + 1);
+}
 
 // The three assignor tables have one layout and differ only in the type of `assign`.
 muster_partition_assignor_v1 common_part(const void* table) {
@@ -61,7 +64,7 @@ std::expected<void, std::string> run_validator(const Assignor& assignor, std::st
 }
 
 AssignorInfo::AssignorInfo(const Assignor& assignor, const PinnedOptions* options)
-    : name_(export_name(assignor.name)),
+    : name_(shortest_name(assignor)),
       version_(assignor.version),
       options_(options == nullptr ? std::string() : options->text()),
       table_{sizeof table_,    assignor_flags(assignor), to_abi(name_),
@@ -91,7 +94,7 @@ std::shared_ptr<const Assignor> AssignorSet::find(std::string_view interface_id,
   const std::lock_guard lock(mutex_);
   for (const auto& assignor : assignors_) {
     if (assignor->interface_id != interface_id) continue;
-    if (assignor->name == name || export_name(assignor->name) == name) return assignor;
+    if (assignor->name == name || shortest_name(*assignor) == name) return assignor;
   }
   return nullptr;
 }
