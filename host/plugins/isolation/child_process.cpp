@@ -5,14 +5,9 @@
 
 #include <base/subprocess.hpp>
 
-#include <fcntl.h>
 #include <unistd.h>
 
-#include <array>
-#include <cerrno>
-#include <cinttypes>
 #include <csignal>
-#include <cstdio>
 #include <system_error>
 #include <thread>
 
@@ -28,12 +23,12 @@ void ChildProcess::spawn(const std::filesystem::path& executable, const std::str
                             .arguments = {"muster-assignor", isolated_child_flag, name.c_str()},
                             .descriptors = std::move(descriptors),
                             .own_session = true});
-
-  const std::string statm = "/proc/" + std::to_string(pid_) + "/statm";
-  statm_ = base::Descriptor(::open(statm.c_str(), O_RDONLY | O_CLOEXEC));
-  if (statm_.get() < 0) {
-    const std::string why = std::generic_category().message(errno);
-    kill({process_unavailable, "cannot open " + statm + ": " + why});
+  try {
+    group_.emplace(pid_);
+  } catch (const std::system_error& error) {
+    kill({process_unavailable, error.what()});
+    base::reap_child(pid_);
+    throw;
   }
 }
 
@@ -68,17 +63,6 @@ Fault ChildProcess::await_end() {
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
   }
   return kill({process_died, "the assignor process closed its connection to the host"});
-}
-
-std::int64_t ChildProcess::memory_bytes() const {
-  std::array<char, 256> text{};
-  std::int64_t resident = 0;
-  std::int64_t shared = 0;
-  if (::pread(statm_.get(), text.data(), text.size() - 1, 0) <= 0 ||
-      std::sscanf(text.data(), "%*s %" SCNd64 " %" SCNd64, &resident, &shared) != 2) {
-    return 0;
-  }
-  return (resident - shared) * ::sysconf(_SC_PAGESIZE);
 }
 
 }  // namespace muster::host::isolation

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "plugins/isolation/channel.hpp"
+#include "plugins/isolation/process_group.hpp"
 
 #include <sys/types.h>
 
@@ -37,15 +38,13 @@ class ChildProcess {
   // For a process whose channel has closed. Kills it unless it ends within a second.
   Fault await_end();
 
-  // Resident anonymous memory. Unlike RLIMIT_AS and RLIMIT_DATA, it ignores the address space that
-  // allocators, language runtimes and sanitizers only reserve.
-  [[nodiscard]] std::int64_t memory_bytes() const;
+  [[nodiscard]] ProcessGroup& group() { return *group_; }
 
  private:
   Fault end(Fault cause);
 
   pid_t pid_ = -1;
-  base::Descriptor statm_;
+  std::optional<ProcessGroup> group_;
   std::mutex mutex_;            // Guards cause_.
   std::optional<Fault> cause_;  // Once it is set, pid_ may belong to another process.
 };

@@ -85,7 +85,7 @@ class SupervisedChild::Supervisor {
 
   // Returns false if it has killed the process.
   bool enforce_memory_limit() {
-    if (process_.memory_bytes() / bytes_per_mb < memory_mb_) return true;
+    if (process_.group().memory_bytes() / bytes_per_mb < memory_mb_) return true;
     process_.kill({process_out_of_memory, "the assignor process exceeded its memory limit of " +
                                               std::to_string(memory_mb_) + " MB and was killed"});
     return false;
@@ -169,7 +169,12 @@ std::optional<CallResult> SupervisedChild::await_start(std::chrono::milliseconds
         supervisor_->process().kill(missed_deadline("start", settings_.time_to_start())));
   }
   started_ = result.has_value();
-  initial_memory_bytes_ = supervisor_->process().memory_bytes();
+  if (!started_) return result;
+  ProcessGroup& group = supervisor_->process().group();
+  group.forget_members();
+  initial_memory_bytes_ = group.memory_bytes();
+  // A runtime that cannot even start within the limit is to fail here, and not in its first run.
+  if (*result && !supervisor_->enforce_memory_limit()) return std::unexpected(*ended());
   return result;
 }
 
@@ -193,7 +198,7 @@ CallResult SupervisedChild::validate(muster_str group) {
 std::optional<Fault> SupervisedChild::ended() const { return supervisor_->process().ended(); }
 
 bool SupervisedChild::is_bloated() const {
-  const std::int64_t now = supervisor_->process().memory_bytes();
+  const std::int64_t now = supervisor_->process().group().memory_bytes();
   return (2 * now - initial_memory_bytes_) / bytes_per_mb >= settings_.memory_mb;
 }
 
