@@ -69,20 +69,24 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
       }
     }
   }
-  std::string further;
-  for (const auto& [id, qualified] : qualified_) {
-    if (id != interface_id) continue;
-    if (qualified == wanted) return qualified;
-    further += ", " + qualified;
-  }
+  if (is_qualified(interface_id, wanted)) return std::string(wanted);
   std::string valid;
   if (of_interface != names_.end()) {
     for (const auto& [known, definitions] : of_interface->second) {
       valid += (valid.empty() ? "; the valid names are " : ", ") + known;
     }
   }
+  for (const auto& [id, qualified] : qualified_) {
+    if (id == interface_id) valid += ", " + qualified;
+  }
   return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
-                         std::string(interface_id) + valid + further);
+                         std::string(interface_id) + valid);
+}
+
+bool ExportNames::is_qualified(std::string_view interface_id, std::string_view name) const {
+  return std::ranges::any_of(qualified_, [&](const auto& entry) {
+    return entry.first == interface_id && entry.second == name;
+  });
 }
 
 std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& state,
@@ -190,7 +194,11 @@ class GroupCheck {
     if (option.default_of < 0 || declared.type != MUSTER_OPTION_STRING) return {};
     const OptionState& from = state(option.default_of);
     if (from.declaration->type != MUSTER_OPTION_LIST) return {};
+    const auto is_qualified = [&](const std::string& name) {
+      return declared.names != nullptr && options_.exports.is_qualified(declared.names, name);
+    };
     const bool is_offered = std::ranges::any_of(from.value.items, [&](const std::string& item) {
+      if (is_qualified(item) || is_qualified(value.text)) return item == value.text;
       return is_same_export(item, value.text);
     });
     if (is_offered) return {};

@@ -49,6 +49,8 @@ class ExportNames {
   [[nodiscard]] std::expected<std::string, std::string> resolve(std::string_view interface_id,
                                                                 std::string_view name,
                                                                 bool was_stored) const;
+  // Whether `name` is DEFINITION/EXPORT for an export that has no bare name.
+  [[nodiscard]] bool is_qualified(std::string_view interface_id, std::string_view name) const;
 
  private:
   // interface -> export name -> definitions that export it

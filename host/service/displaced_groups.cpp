@@ -51,6 +51,11 @@ const AssignorInstance* selected_assignor(const AssignorOffer& offer, const must
                                           const std::string& name) {
   if (option.scope == MUSTER_OPTION_HOST) {
     const auto listed = listed_assignors(offer, option, option.name);
+    const AssignorInstance* const exact = assignor_named(offer, option, name);
+    if (exact != nullptr && std::ranges::count(listed, exact) != 0 &&
+        std::ranges::any_of(listed, &AssignorInstance::is_qualified)) {
+      return exact;
+    }
     const auto at = std::ranges::find_if(
         listed, [&](const AssignorInstance* entry) { return bare_name(entry->name) == name; });
     return at == listed.end() ? nullptr : *at;

@@ -97,7 +97,9 @@ bool Settings::has_assignment_configs(std::string_view group,
 }
 
 std::string_view Settings::listed_assignor(std::string_view chosen) const {
-  for (const std::string_view name : assignors()) {
+  const std::vector<std::string_view> listed = assignors();
+  if (const auto exact = std::ranges::find(listed, chosen); exact != listed.end()) return *exact;
+  for (const std::string_view name : listed) {
     if (is_same_assignor(chosen, name)) return name;
   }
   return {};

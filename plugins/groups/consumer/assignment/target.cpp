@@ -70,10 +70,14 @@ std::string_view preferred_assignor(const Context& context, std::string_view id,
   const std::int32_t for_range =
       group.range_members() - (from.prefers_range() ? 1 : 0) + (to.prefers_range() ? 1 : 0);
   const bool range_counts = for_range > 0 && follows_range_preference(context, id);
+  const auto configured = std::ssize(listed);
   if (range_counts) listed.emplace_back("range");  // an earlier entry for it gets the votes
   std::vector<std::int32_t> votes(listed.size());
   const auto vote = [&](std::string_view name, std::int32_t count) {
-    const auto found = std::ranges::find_if(listed, [&](auto entry) { return means(name, entry); });
+    auto found = std::ranges::find(listed, name);
+    if (found - listed.begin() >= configured) {
+      found = std::ranges::find_if(listed, [&](auto entry) { return means(name, entry); });
+    }
     if (found != listed.end()) votes[static_cast<std::size_t>(found - listed.begin())] += count;
   };
   for (const auto& [name, members] : group.server_assignors()) vote(name, members);
