@@ -7,6 +7,7 @@
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
+#include "plugins/backtrace.hpp"
 
 #include <algorithm>
 #include <array>
@@ -115,12 +116,18 @@ class AssignCommand {
     return reports;
   }
 
+  // Of the assignor that the report with this index is about.
+  [[nodiscard]] const offline::PluginFile& plugin(std::size_t index) const {
+    return plugins_[index];
+  }
+
  private:
   Outcome<void> add_plugin(const std::string& word, const std::string& assignor) {
     const auto library = look_up_plugin(word);
     if (!library) return assign_failure(ExitCode::plugin, library.error());
-    auto plugin = offline::PluginFile::open(
-        *library, plugins_.empty() ? options_.loader_keys : options_.against_keys);
+    auto plugin = plugins_.empty()
+                      ? open_plugin(*library, options_.loader_keys, options_.in_process)
+                      : offline::PluginFile::open(*library, options_.against_keys);
     if (!plugin) return assign_failure(ExitCode::plugin, plugin.error());
     plugins_.push_back(std::move(*plugin));
     names_.push_back(assignor);
@@ -209,7 +216,8 @@ class AssignCommand {
 }  // namespace
 
 ExitCode assign_command(const AssignOptions& options, const Streams& streams) {
-  const auto reports = AssignCommand(options, streams).run();
+  AssignCommand command(options, streams);
+  const auto reports = command.run();
   if (!reports) {
     streams.err << reports.error().what << "\n";
     return reports.error().code;
@@ -218,13 +226,18 @@ ExitCode assign_command(const AssignOptions& options, const Streams& streams) {
                : print_assign_text(*reports, streams.out);
   streams.out.flush();
   ExitCode code = ExitCode::ok;
-  for (const AssignReport& report : *reports) {
+  for (std::size_t i = 0; i < reports->size(); ++i) {
+    const AssignReport& report = (*reports)[i];
     if (!report.failure) continue;
     const auto& [fault, call] = *report.failure;
     streams.err << printable("assignor '" + report.title + "' failed the " +
                              to_string(fault.check) + " check at '" + call.event.text() +
-                             "' of group '" + call.input->group().id + "': " + fault.text)
-                << "\n";
+                             "' of group '" + call.input->group().id + "': " + fault.text);
+    if (fault.crash_record) {
+      streams.err << backtrace_suffix(*fault.crash_record, command.plugin(i).copy->path()) << "\n"
+                  << debugging_advice;
+    }
+    streams.err << "\n";
     code = ExitCode::failed;
   }
   return code;

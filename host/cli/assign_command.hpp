@@ -17,6 +17,7 @@ struct AssignOptions {
   std::vector<offline::Step> steps;  // after those of the file
   std::uint32_t deadline_ms = 30'000;
   bool repeat = false;
+  bool in_process = false;  // only the first assignor
   bool json = false;
 };
 

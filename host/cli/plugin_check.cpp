@@ -8,6 +8,7 @@
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
 #include "observe/valid_text.hpp"
+#include "plugins/backtrace.hpp"
 
 #include <muster/abi/store.h>
 #include <nlohmann/json.hpp>
@@ -172,6 +173,14 @@ class PluginCheck {
     const auto file =
         save_input(offline::write_group_file(found.groups), report.name, options_.failure_dir);
     report.fields = {{"input", nullptr}, {"reproduce", nullptr}, {"recurs", found.recurs}};
+    if (const auto& record = found.fault.crash_record) {
+      const auto lines = backtrace_lines(*record, plugin_.copy->path());
+      for (const std::string& line : lines) {
+        report.lines.emplace_back(&line == lines.data() ? "backtrace" : "", line);
+      }
+      report.fields["backtrace"] = lines;
+      report.lines.emplace_back("note", debugging_advice);
+    }
     if (!found.recurs) {
       report.lines.emplace_back("note", "the failure did not recur, so the input is not shrunk");
     }
@@ -243,7 +252,7 @@ ExitCode check_library(const PluginCheckOptions& options, CheckJson& json, const
   const auto library = look_up_plugin(options.library);
   if (!library) return refuse(library.error(), ExitCode::plugin);
   json["library"] = library->string();
-  const auto plugin = offline::PluginFile::open(*library, options.loader_keys);
+  const auto plugin = open_plugin(*library, options.loader_keys, options.in_process);
   if (!plugin) return refuse(plugin.error(), ExitCode::plugin);
   json["id"] = plugin->descriptor->id;
   json["version"] = plugin->descriptor->version;

@@ -16,6 +16,7 @@ struct PluginCheckOptions {
   std::uint64_t seed = 1;
   std::uint32_t deadline_ms = 3000;
   std::string failure_dir;
+  bool in_process = false;
   bool json = false;
 };
 

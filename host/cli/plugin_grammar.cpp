@@ -56,6 +56,13 @@ void add_deadline(CLI::App& command, std::uint32_t& deadline_ms, const std::stri
       ->option_text("N");
 }
 
+void add_in_process(CLI::App& command, bool& in_process) {
+  command
+      .add_flag("--in-process", in_process,
+                "Run the assignor in this process and without a deadline, for a debugger")
+      ->excludes("--deadline-ms");
+}
+
 void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
   auto& options = grammar.arguments<PluginCheckOptions>();
   CLI::App* check =
@@ -65,6 +72,7 @@ void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
       ->check(CLI::Range(std::int64_t{0}, INT64_MAX))
       ->option_text("N");
   add_deadline(*check, options.deadline_ms, "Time for one call of the plugin");
+  add_in_process(*check, options.in_process);
   check
       ->add_option("--failure-dir", options.failure_dir,
                    "Directory for the input on which an assignor fails (default: the current one)")
@@ -114,6 +122,7 @@ void add_assign(Grammar& grammar) {
   assign->add_flag("--repeat", options.repeat,
                    "Repeat every run, also in new instances, and fail if a result differs");
   add_deadline(*assign, options.deadline_ms, "Time for one run");
+  add_in_process(*assign, options.in_process);
   add_run_options(*assign, options.sets, options.json);
   const auto latest_keys = [&options, assign, plugin, against]() -> LoaderKeys& {
     for (const CLI::Option* seen : std::views::reverse(assign->parse_order())) {

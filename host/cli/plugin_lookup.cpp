@@ -4,6 +4,7 @@
 #include "config/nearest_name.hpp"
 #include "plugins/inspect.hpp"
 #include "plugins/isolation/supervised_child.hpp"
+#include "service/crash_report.hpp"
 
 #include <algorithm>
 #include <set>
@@ -82,6 +83,14 @@ std::expected<std::filesystem::path, std::string> look_up_plugin(const std::stri
   std::error_code ignored;
   if (word.ends_with(".so") || std::filesystem::exists(word, ignored)) return word;
   return std::unexpected(unknown_plugin(word, manifests, std::move(configured)));
+}
+
+std::expected<offline::PluginFile, std::string> open_plugin(const std::filesystem::path& path,
+                                                            const LoaderKeys& keys,
+                                                            bool in_process) {
+  if (!in_process) return offline::PluginFile::open(path, keys);
+  report_fatal_signals();
+  return offline::PluginFile::open_in_process(path, keys);
 }
 
 LoaderKeys configured_keys(const std::string& word, const HostConfig& config) {

@@ -1,6 +1,7 @@
-// Finds the plugin that a word of the command line stands for.
+// Finds and opens the plugin that a word of the command line stands for.
 #pragma once
 
+#include "author/offline/plugin_file.hpp"
 #include "config/host_config.hpp"
 #include "plugins/manifest.hpp"
 
@@ -19,6 +20,12 @@ namespace muster::host {
 // need not exist. The error lists the candidates. No thread remains when it returns.
 [[nodiscard]] std::expected<std::filesystem::path, std::string> look_up_plugin(
     const std::string& word, const HostConfig& config = {});
+
+// For the commands that have the flag --in-process.
+[[nodiscard]] std::expected<offline::PluginFile, std::string> open_plugin(
+    const std::filesystem::path& path, const LoaderKeys& keys, bool in_process);
+inline constexpr const char* debugging_advice =
+    "to run the assignor under a debugger, add --in-process";
 
 // The keys that `config` has for the script or jar of this name or path.
 [[nodiscard]] LoaderKeys configured_keys(const std::string& word, const HostConfig& config);

@@ -2,6 +2,7 @@
 #include "plugins/probe.hpp"
 
 #include "config/options.hpp"
+#include "plugins/backtrace.hpp"
 #include "plugins/create.hpp"
 #include "plugins/library.hpp"
 #include "plugins/probe_host.hpp"
@@ -60,6 +61,7 @@ int probe_here(const std::filesystem::path& library) {
   (void)::setrlimit(RLIMIT_CORE, &no_core);
   // What hangs here must not outlive a host that was ended meanwhile.
   (void)::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  record_crash_in(probe_crash_fd);
   say("entry");
   const auto loaded = Library::load(library);
   if (!loaded) {

@@ -12,6 +12,9 @@
 
 namespace muster::host {
 
+// The probe's descriptor for the backtrace of a crash.
+inline constexpr int probe_crash_fd = 4;
+
 // The child's side: loads the library, creates what does no I/O when created (group protocols and
 // assignors), and says on standard output how far it came. Returns the exit code.
 [[nodiscard]] int probe_here(const std::filesystem::path& library);
@@ -22,7 +25,8 @@ struct ProbeRequest {
   std::chrono::milliseconds patience{2000};  // from the moment the library is touched
 };
 
-// The parent's side. The error is one sentence that names the library.
+// The parent's side. The error is one sentence that names the library, and after a crash a
+// backtrace.
 [[nodiscard]] std::expected<void, std::string> probe_in_child(const ProbeRequest& request);
 
 // Libraries that have passed, by content: a file of hashes that survives restarts.

@@ -1,6 +1,7 @@
 // probe_in_child: starts the child, waits, and puts what happened into a sentence.
 #include "plugins/probe.hpp"
 
+#include "plugins/backtrace.hpp"
 #include "plugins/private_copy.hpp"
 
 #include <base/descriptor.hpp>
@@ -34,6 +35,7 @@ constexpr const char* passed_library = "/proc/self/fd/3";
 struct Child {
   pid_t pid = -1;
   base::Descriptor output;
+  CrashFile crash;
 };
 
 std::expected<Child, std::string> spawn(const ProbeRequest& request) {
@@ -50,12 +52,15 @@ std::expected<Child, std::string> spawn(const ProbeRequest& request) {
   const bool passed =
       request.library.string().starts_with("/proc/self/fd/") &&
       std::from_chars(name.data(), name.data() + name.size(), file).ec == std::errc();
-  if (passed) descriptors.push_back(file);
+  descriptors.push_back(passed ? file : base::null_device);
   const char* const library = passed ? passed_library : request.library.c_str();
   try {
+    CrashFile crash;
+    static_assert(probe_crash_fd == 4);
+    descriptors.push_back(crash.fd());
     const pid_t pid = base::spawn_child(
         {program, {program.c_str(), "plugin", "probe", "--here", library}, std::move(descriptors)});
-    return Child{pid, std::move(output)};
+    return Child{pid, std::move(output), std::move(crash)};
   } catch (const std::system_error& error) {
     return std::unexpected(std::string("cannot probe: ") + error.what());
   }
@@ -162,7 +167,9 @@ std::expected<void, std::string> probe_in_child(const ProbeRequest& request) {
         replace_path(progress.message, passed_library, request.library.string()));
   }
   if (progress.stage == "passed" && end->signal == 0 && end->status == 0) return {};
-  return std::unexpected(library + how_it_ended(progress, *end));
+  std::string backtrace = backtrace_suffix(child->crash.record(), request.library);
+  if (!backtrace.empty()) backtrace += "\nto debug it, run `muster plugin check` with --in-process";
+  return std::unexpected(library + how_it_ended(progress, *end) + backtrace);
 }
 
 }  // namespace muster::host

@@ -4,6 +4,7 @@
 #include "config/nearest_name.hpp"
 #include "plugins/inspect.hpp"
 #include "plugins/isolation/supervised_child.hpp"
+#include "plugins/library.hpp"
 
 #include <algorithm>
 
@@ -37,6 +38,35 @@ std::expected<PluginFile, std::string> PluginFile::open(const std::filesystem::p
   std::error_code ignored;
   return PluginFile{is_directory(path, ignored) ? path / manifest->library.filename() : path, *copy,
                     *descriptor};
+}
+
+std::expected<PluginFile, std::string> PluginFile::open_in_process(
+    const std::filesystem::path& path, const LoaderKeys& keys) {
+  PluginFile file{path, nullptr, nullptr, nullptr, true};
+  std::error_code ignored;
+  std::filesystem::path library = std::filesystem::absolute(path, ignored);
+  if (needs_loader(path)) {
+    const auto source = Source::find(path, keys, registry_environment({}).search_path);
+    if (!source) return std::unexpected(source.error());
+    file.source = std::make_shared<Source>(*source);
+    library = source->loader->original();
+  } else if (const auto good = refuse_loader_keys(keys); !good) {
+    return std::unexpected(path.string() + ": " + good.error());
+  } else if (is_directory(path, ignored)) {
+    const auto manifest = inspect_library(path, registry_environment({}));
+    if (!manifest) return std::unexpected(manifest.error());
+    library = manifest->library;
+    file.path /= library.filename();
+  }
+  // A debugger finds the debug information only in the original.
+  auto descriptor = Library::descriptor_in(library);
+  if (descriptor && file.source) {
+    descriptor = run_loader(**descriptor, file.source->request, file.source->file->path());
+  }
+  if (!descriptor) return std::unexpected(path.string() + ": " + descriptor.error());
+  // It needs no owner, because the library stays mapped.
+  file.descriptor = {std::shared_ptr<void>(), *descriptor};
+  return file;
 }
 
 std::map<std::string, const muster_option*> PluginFile::options() const {

@@ -1,4 +1,4 @@
-// A plugin that is described and run only in child processes.
+// A plugin that is described and run in child processes, or for a debugger in this one.
 #pragma once
 
 #include "author/offline/group.hpp"
@@ -18,6 +18,9 @@ struct PluginFile {
   // holds one. The error names the file. No thread remains when it returns.
   [[nodiscard]] static std::expected<PluginFile, std::string> open(
       const std::filesystem::path& path, const LoaderKeys& keys = {});
+  // The same without any child. A process can load only one script or jar.
+  [[nodiscard]] static std::expected<PluginFile, std::string> open_in_process(
+      const std::filesystem::path& path, const LoaderKeys& keys);
 
   [[nodiscard]] std::span<const muster_export> exports() const {
     return {descriptor->exports, descriptor->export_count};
@@ -29,6 +32,7 @@ struct PluginFile {
   std::shared_ptr<const PrivateCopy> copy;
   std::shared_ptr<const muster_plugin> descriptor;
   std::shared_ptr<const Source> source = nullptr;  // if it is set, `copy` is that of its loader
+  bool in_process = false;
 };
 
 // The library on the default search path that exports this assignor. The error lists those that

@@ -2,6 +2,7 @@
 
 #include "config/options.hpp"
 #include "observe/valid_text.hpp"
+#include "plugins/backtrace.hpp"
 #include "plugins/create.hpp"
 #include "plugins/isolation/supervised_child.hpp"
 #include "plugins/library.hpp"
@@ -182,12 +183,21 @@ std::expected<void, std::string> Runner::prepare(const std::string& group_id) {
     subject_.options->set_group(group_id, name, value);
   }
   if (assignor_.self) return {};
+  const muster_options& options = *subject_.options->table_for(definition_name);
+  if (const muster_export& own = *subject_.exported; subject_.plugin.in_process) {
+    const auto made = create_instance({own.name, own.name, own.interface_id, own.table, &own},
+                                      services_->host(), options);
+    if (!made) return std::unexpected(made.error());
+    assignor_.table = own.table;
+    assignor_.self.reset(made->self, [instance = *made](void*) { destroy_instance(instance); });
+    return {};
+  }
   ProcessSettings settings;
+  settings.on_crash = [this](const std::string& record) { crash_record_ = record; };
   settings.library = subject_.plugin.copy->path();
   settings.source = subject_.plugin.source;
   settings.deadline = subject_.deadline;
-  auto made = create_isolated(settings, *subject_.exported, services_->host(),
-                              *subject_.options->table_for(definition_name));
+  auto made = create_isolated(settings, *subject_.exported, services_->host(), options);
   if (!made) return std::unexpected("the assignor could not be created: " + made.error());
   assignor_.table = made->table;
   assignor_.self = std::move(made->self);
@@ -206,7 +216,8 @@ std::expected<void, std::string> Runner::validate_options(const std::string& gro
     return std::unexpected(
         "assignor '" + std::string(subject_.exported->name) +
         (code <= process_died ? "' could not validate" : "' rejects") +
-        " its options: " + (error.text().empty() ? "it gave no reason" : error.text()));
+        " its options: " + (error.text().empty() ? "it gave no reason" : error.text()) +
+        (crash_record_ ? backtrace_suffix(*crash_record_, subject_.plugin.copy->path()) : ""));
   }
   return {};
 }
@@ -216,7 +227,7 @@ std::expected<Returned, Fault> Runner::run(const GroupView& view) {
   if (view.group().members.empty()) return Returned();
   services_->publish(view.metadata());
   if (const auto ready = prepare(view.group().id); !ready) {
-    return std::unexpected(Fault{Check::completion, ready.error()});
+    return std::unexpected(Fault{Check::completion, ready.error(), false, crash_record_});
   }
   const auto call = view.new_run((assignor_flags(assignor_) & MUSTER_ASSIGNOR_WANTS_LOADS) != 0);
   const RunScope scope(assignor_, *call, MUSTER_RUN_DRY, [this](std::string_view name) {
@@ -231,7 +242,8 @@ std::expected<Returned, Fault> Runner::run(const GroupView& view) {
     if (code > process_died || code < process_unavailable) {
       text.insert(0, "assign returned code " + std::to_string(code) + ": ");
     }
-    return std::unexpected(Fault{Check::completion, text, code == process_timed_out});
+    return std::unexpected(
+        Fault{Check::completion, text, code == process_timed_out, crash_record_});
   }
   if (auto wrong = call->check()) return std::unexpected(Fault{Check::validity, std::move(*wrong)});
   call->finish(0);

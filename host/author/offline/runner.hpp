@@ -1,10 +1,12 @@
-// Runs an assignor in a child process, and has the host's own checks judge each result.
+// Runs an assignor in a child process or in this one, and has the host's own checks judge each
+// result.
 #pragma once
 
 #include "author/offline/group_view.hpp"
 #include "author/offline/plugin_file.hpp"
 
 #include <chrono>
+#include <optional>
 
 namespace muster::host {
 class Options;
@@ -20,6 +22,7 @@ struct Fault {
   Check check = Check::completion;
   std::string text;
   bool timed_out = false;
+  std::optional<std::string> crash_record = {};  // for backtrace_lines, if the process died
 };
 
 // An assignor with its options.
@@ -65,6 +68,7 @@ class Runner {
 
   const Subject& subject_;
   std::unique_ptr<Services> services_;
+  std::optional<std::string> crash_record_;
   Assignor assignor_;
 };
 

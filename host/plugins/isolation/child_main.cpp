@@ -1,4 +1,5 @@
 // The main loop of a child: it executes the host's commands, one at a time.
+#include "plugins/backtrace.hpp"
 #include "plugins/isolation/isolation.hpp"
 #include "plugins/isolation/payloads.hpp"
 #include "plugins/isolation/service_client.hpp"
@@ -80,6 +81,8 @@ class CommandLoop {
     muster_str file{};
     bool has_source = false;
     in.read(file, has_source);
+    // The stack of a loader says nothing about its script.
+    if (!has_source) record_crash_in(crash_fd);
     auto plugin = Library::descriptor_in(from_abi(file));
     Dependencies dependencies;
     if (LoadRequest request; plugin && has_source && decode_request(in, request)) {

@@ -1,9 +1,11 @@
 #include "plugins/isolation/child_pool.hpp"
 
+#include "plugins/backtrace.hpp"
 #include "runtime/assignors/assignor.hpp"
 
 #include <algorithm>
 #include <cassert>
+#include <utility>
 
 namespace muster::host::isolation {
 namespace {
@@ -43,6 +45,7 @@ std::expected<void, Fault> ChildPool::open() {
 void ChildPool::close() {
   const std::lock_guard lock(mutex_);
   assert(busy_ == 0);
+  is_closed_ = true;
   idle_.clear();
   spec_.settings.keep_alive.reset();
 }
@@ -107,8 +110,11 @@ std::optional<Fault> ChildPool::advance_start(std::unique_lock<std::mutex>& lock
   std::optional<CallResult> waited;
   try {
     if (!child) {
-      child = std::make_unique<SupervisedChild>(spec_, [weak = weak_from_this()] {
-        if (const auto pool = weak.lock()) pool->tick();
+      child = std::make_unique<SupervisedChild>(spec_, [weak = weak_from_this()](const Fault* end) {
+        const auto pool = weak.lock();
+        if (!pool) return;
+        pool->tick();
+        if (end != nullptr) pool->log_backtrace(*end);
       });
     }
     waited = child->await_start(wait_for_busy_child);
@@ -127,6 +133,7 @@ std::optional<Fault> ChildPool::advance_start(std::unique_lock<std::mutex>& lock
     return std::nullopt;
   }
   Fault fault{process_unavailable, created ? created->text : created.error().text};
+  if (!created) fault.crash_record = created.error().crash_record;
   if (fault.text.empty()) fault.text = "the plugin gave no error message";
   starts_.record(fault, SteadyClock::now());
   return fault;
@@ -152,6 +159,18 @@ void ChildPool::tick() {
   const auto expired = SteadyClock::now() - retention;
   while (idle_.size() > 1 && idle_.front().since < expired) idle_.erase(idle_.begin());
   std::erase_if(groups_, [&](const auto& group) { return group.second.until() < expired; });
+}
+
+// Many groups may crash in one place, and each retries, so a repetition is left out.
+void ChildPool::log_backtrace(const Fault& end) {
+  if (end.crash_record.empty() || spec_.settings.on_crash) return;
+  std::unique_lock lock(mutex_);
+  if (std::exchange(logged_crash_, end.crash_record) == end.crash_record) return;
+  lock.unlock();
+  const auto lines = backtrace_lines(end.crash_record, spec_.settings.library);
+  lock.lock();
+  if (is_closed_) return;
+  for (const std::string& line : lines) warn("backtrace of the assignor process: " + line);
 }
 
 void ChildPool::drop_ended() {

@@ -59,6 +59,7 @@ class ChildPool : public std::enable_shared_from_this<ChildPool> {
   Child take_idle();
   void release(Child child);
   void tick();
+  void log_backtrace(const Fault& end);
   void drop_ended();
   void warn(const std::string& text) const;
 
@@ -67,6 +68,8 @@ class ChildPool : public std::enable_shared_from_this<ChildPool> {
   std::mutex mutex_;             // Guards the members below.
   std::vector<IdleChild> idle_;  // starting children first, the next to be used last
   int busy_ = 0;
+  bool is_closed_ = false;
+  std::string logged_crash_;
   BackOff starts_;
   std::map<std::string, BackOff> groups_;
 };

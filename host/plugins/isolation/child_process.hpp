@@ -1,6 +1,7 @@
 // A child as the operating system sees it: its start, its memory and its end.
 #pragma once
 
+#include "plugins/backtrace.hpp"
 #include "plugins/isolation/channel.hpp"
 #include "plugins/isolation/process_group.hpp"
 
@@ -19,13 +20,14 @@ using SteadyClock = std::chrono::steady_clock;
 struct Fault {
   muster_code code;  // one of the process_... codes
   std::string text;
+  std::string crash_record = {};  // for backtrace_lines
 };
 
 // After `spawn`, any thread may use it. The first cause of the process's end is the one reported.
 class ChildProcess {
  public:
-  // `fds` become command_fd and those that follow it. The kernel kills the child when the calling
-  // thread ends, so that thread also calls `reap`. Throws std::system_error.
+  // `fds` become command_fd and those that follow it, up to crash_fd. The kernel kills the child
+  // when the calling thread ends, so that thread also calls `reap`. Throws std::system_error.
   void spawn(const std::filesystem::path& executable, const std::string& name,
              const std::vector<int>& fds);
   // Waits as `await_end` does, and releases the process id.
@@ -44,6 +46,7 @@ class ChildProcess {
   Fault end(Fault cause);
 
   pid_t pid_ = -1;
+  CrashFile crash_;
   std::optional<ProcessGroup> group_;
   std::mutex mutex_;            // Guards cause_.
   std::optional<Fault> cause_;  // Once it is set, pid_ may belong to another process.

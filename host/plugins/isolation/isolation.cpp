@@ -1,5 +1,6 @@
 #include "plugins/isolation/isolation.hpp"
 
+#include "plugins/backtrace.hpp"
 #include "plugins/isolation/child_pool.hpp"
 #include "runtime/assignors/assignor.hpp"
 #include "runtime/assignors/view_arrays.hpp"
@@ -29,11 +30,15 @@ struct Proxy {
 
   const muster_options* options = nullptr;
   std::vector<std::int32_t> option_handles;
+  decltype(ProcessSettings::on_crash) on_crash;
   std::shared_ptr<ChildPool> pool;
   std::optional<AssignorTable> table;
 };
 
-muster_code report(const CallResult& result, const muster_error_sink* error) {
+muster_code report(const Proxy& proxy, const CallResult& result, const muster_error_sink* error) {
+  if (!result && result.error().code == process_died && proxy.on_crash) {
+    proxy.on_crash(result.error().crash_record);
+  }
   const std::string_view text = result ? result->text : result.error().text;
   if (!text.empty()) error->error(error->self, to_abi(text));
   if (!result) return result.error().code;
@@ -50,13 +55,14 @@ muster_code proxy_assign(void* self, const View* view, const Sink* out,
   ResultReader results(*out);
   const auto call = [&](SupervisedChild& child) { return child.assign(view, results); };
   const Proxy& proxy = *static_cast<Proxy*>(self);
-  return report(proxy.pool->run_for(proxy.back_off_key(group_of(*view)), call), error);
+  return report(proxy, proxy.pool->run_for(proxy.back_off_key(group_of(*view)), call), error);
 }
 
 // A group's back-off must not keep the operator from correcting its options.
 muster_code proxy_validate(void* self, muster_str group, const muster_error_sink* error) {
   const auto call = [&](SupervisedChild& child) { return child.validate(group); };
-  return report(static_cast<Proxy*>(self)->pool->run(call), error);
+  const Proxy& proxy = *static_cast<Proxy*>(self);
+  return report(proxy, proxy.pool->run(call), error);
 }
 
 void* refuse_create(const muster_host*, const muster_options*, const muster_error_sink* error) {
@@ -83,7 +89,7 @@ const void* make_proxy_table(std::optional<AssignorTable>& storage, std::string_
 CallResult fetch_descriptor(const ProcessSettings& settings) {
   const ChildSpec spec{settings, {}, settings.library.filename(), nullptr, nullptr};
   try {
-    return SupervisedChild(spec, [] {}).await_start(settings.time_to_start()).value();
+    return SupervisedChild(spec, [](const Fault*) {}).await_start(settings.time_to_start()).value();
   } catch (const std::system_error& error) {
     return std::unexpected(Fault{process_unavailable, error.what()});
   }
@@ -99,7 +105,10 @@ bool is_assignor_interface(std::string_view interface_id) {
 std::expected<std::shared_ptr<const muster_plugin>, std::string> describe_isolated(
     const ProcessSettings& settings, Dependencies* dependencies) {
   const auto result = isolation::fetch_descriptor(settings);
-  if (!result) return std::unexpected("cannot read the descriptor: " + result.error().text);
+  if (!result) {
+    return std::unexpected("cannot read the descriptor: " + result.error().text +
+                           backtrace_suffix(result.error().crash_record, settings.library));
+  }
   if (result->code != MUSTER_OK) return std::unexpected(result->text);
   isolation::Decoder in(result->text);
   Dependencies found;
@@ -125,14 +134,21 @@ std::expected<IsolatedAssignor, std::string> create_isolated(const ProcessSettin
                                                         isolation::capabilities_of(exported));
   if (table == nullptr) return std::unexpected("only assignors can run in a separate process");
   proxy->options = &options;
+  proxy->on_crash = settings.on_crash;
   for (const muster_option& option : std::span(exported.options, exported.option_count)) {
     const std::int32_t handle = options.find(options.self, to_abi(std::string_view(option.name)));
     if (handle >= 0 && option.scope == MUSTER_OPTION_GROUP) proxy->option_handles.push_back(handle);
   }
   proxy->pool = std::make_shared<isolation::ChildPool>(
       isolation::ChildSpec{settings, exported.interface_id, exported.name, &host, &options});
-  if (const auto opened = proxy->pool->open(); !opened) return std::unexpected(opened.error().text);
-  return IsolatedAssignor{table, proxy};
+  const auto opened = proxy->pool->open();
+  if (opened) return IsolatedAssignor{table, proxy};
+  const isolation::Fault& fault = opened.error();
+  if (!settings.on_crash) {
+    return std::unexpected(fault.text + backtrace_suffix(fault.crash_record, settings.library));
+  }
+  if (!fault.crash_record.empty()) settings.on_crash(fault.crash_record);
+  return std::unexpected(fault.text);
 }
 
 }  // namespace muster::host

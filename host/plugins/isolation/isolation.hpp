@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <expected>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -36,6 +37,9 @@ struct ProcessSettings {
   std::chrono::milliseconds source_start_deadline{30000};
   // For the child and the processes that it starts together.
   std::int64_t memory_mb = 1024;
+  // Gets the record for backtrace_lines on the calling thread, before a callback or `create`
+  // reports that its process died. Without it, the backtrace is logged.
+  std::function<void(const std::string& crash_record)> on_crash;
 
   [[nodiscard]] std::chrono::milliseconds time_to_start() const {
     return source ? source_start_deadline : start_deadline;
@@ -59,7 +63,7 @@ struct IsolatedAssignor {
 // [control] Starts the first child and creates the assignor in it. `exported` comes from
 // describe_isolated or from a mapped library, and is only read during the call. `host` and
 // `options` must outlive `self`. What a callback reads from `options`, also in `create`, is read on
-// the calling thread. The error is the bare cause.
+// the calling thread. The error is the cause, with the backtrace of a crash.
 [[nodiscard]] std::expected<IsolatedAssignor, std::string> create_isolated(
     const ProcessSettings& settings, const muster_export& exported, const muster_host& host,
     const muster_options& options);

@@ -56,12 +56,12 @@ class SupervisedChild::Supervisor {
   ChildProcess& process() { return process_; }
 
   // Runs on the thread that has spawned the process, until that is reaped.
-  void run(const std::function<void()>& on_tick) {
+  void run(const OnTick& on_tick) {
     auto next_tick = SteadyClock::now();
     const auto keep_waiting = [&](bool) {
       if (SteadyClock::now() < next_tick) return true;
       next_tick = SteadyClock::now() + idle_tick;
-      on_tick();
+      on_tick(nullptr);
       return enforce_memory_limit() && !process_.ended();
     };
     const Patience patience{idle_tick, keep_waiting};
@@ -70,9 +70,9 @@ class SupervisedChild::Supervisor {
       const auto call = background_.receive(patience);
       served = call ? serve(background_, *call, patience) : std::unexpected(call.error());
     }
-    fail(served.error());
+    const Fault end = fail(served.error()).error();
     process_.reap();
-    on_tick();
+    on_tick(&end);
   }
 
   std::expected<void, ChannelError> serve(Channel& channel, const Message& call,
@@ -112,8 +112,7 @@ class SupervisedChild::Supervisor {
   std::int64_t memory_mb_;
 };
 
-SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on_tick)
-    : settings_(spec.settings) {
+SupervisedChild::SupervisedChild(const ChildSpec& spec, OnTick on_tick) : settings_(spec.settings) {
   // The end of the host kills its children, which may not have finished `destroy` yet.
   [[maybe_unused]] static const int registered = std::atexit(await_children);
   auto [commands, child_commands] = socket_pair();
@@ -122,7 +121,7 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, std::function<void()> on
   supervisor_ = std::make_shared<Supervisor>(spec, std::move(background));
 
   std::vector fds{child_commands.get(), child_background.get(), view_.fd()};
-  fds.resize(crash_fd - command_fd + 1, base::null_device);
+  fds.resize(crash_fd - command_fd, base::null_device);
   std::string library = settings_.library;
   if (const std::string own_files = "/proc/self/fd/"; library.starts_with(own_files)) {
     fds[library_fd - command_fd] = std::stoi(settings_.library.filename());

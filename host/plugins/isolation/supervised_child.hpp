@@ -32,12 +32,15 @@ struct ChildSpec {
 // Waits up to a second until all children, and with them their supervisor threads, have ended.
 void await_children();
 
+// `end` is null while the process runs.
+using OnTick = std::function<void(const Fault* end)>;
+
 // Failing system calls throw std::system_error. After a Fault, the process is dead.
 class SupervisedChild {
  public:
   // Spawns the process. `spec` must outlive this object. The supervisor thread calls `on_tick`
   // periodically and when the process has ended, possibly after this object's destruction.
-  SupervisedChild(const ChildSpec& spec, std::function<void()> on_tick);
+  SupervisedChild(const ChildSpec& spec, OnTick on_tick);
   SupervisedChild(const SupervisedChild&) = delete;
   SupervisedChild& operator=(const SupervisedChild&) = delete;
   ~SupervisedChild();
