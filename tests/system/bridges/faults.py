@@ -39,6 +39,7 @@ class Consumer:
     def __init__(self, connection: Connection, group: str) -> None:
         self.connection, self.group, self.epoch = connection, group, 0
         self.partitions: list[int] = []
+        wait_for("a coordinator", lambda: connection.call("FindCoordinator", {"Key": group}, 3)["ErrorCode"] == 0)
 
     def heartbeat(self) -> list[int]:
         response = self.connection.call("ConsumerGroupHeartbeat", {
