@@ -2,7 +2,6 @@ package org.muster.assignor.bridge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,10 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Properties;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -123,15 +122,12 @@ final class Jar {
         return paths;
     }
 
-    /** The version from the manifest, or else from the properties of the one Maven project in the jar. */
-    String version() throws IOException {
+    /** The version from the manifest, or else from the file's name, as in {@code mine-1.2.0.jar}. */
+    String version() {
         List<String> stated = attribute("Implementation-Version");
         if (!stated.isEmpty()) return String.join(" ", stated);
-        List<String> projects = file.stream().map(JarEntry::getName)
-            .filter(name -> name.startsWith("META-INF/maven/") && name.endsWith("/pom.properties")).toList();
-        Properties properties = new Properties();
-        if (projects.size() == 1) properties.load(new ByteArrayInputStream(read(projects.get(0))));
-        return Optional.ofNullable(properties.getProperty("version")).filter(text -> !text.isEmpty()).orElse("0.0.0");
+        Matcher named = Pattern.compile("-(\\d+\\.\\d[\\w.-]*)\\.jar$").matcher(path.getFileName().toString());
+        return named.find() ? named.group(1) : "0.0.0";
     }
 
     private Refusal corrupt(IOException cause) {

@@ -28,7 +28,7 @@ final class KafkaClientAssignor extends KafkaAssignor implements ConsumerAssigno
     static final String INTERFACE = "org.apache.kafka.clients.consumer.ConsumerPartitionAssignor";
     private static final String STREAMS = "org.apache.kafka.streams.processor.internals.StreamsPartitionAssignor";
     private static final String COOPERATIVE_STICKY = "org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
-    private static final int MOST_ROUNDS = 100;
+    private static final int MOST_ROUNDS = 10;
 
     private final KafkaClientApi api = new KafkaClientApi(this);
     private final boolean writesUserData = !api.subscriptionUserData.getDeclaringClass().getName().equals(INTERFACE);
@@ -83,7 +83,7 @@ final class KafkaClientAssignor extends KafkaAssignor implements ConsumerAssigno
 
     @Override
     public Map<Partition, Member> assign(ConsumerGroup group) throws Exception {
-        return group.members().isEmpty() ? Map.of() : new Rebalance(group, group.options()).result();
+        return group.topics().isEmpty() ? Map.of() : new Rebalance(group, group.options()).result();
     }
 
     /**
@@ -132,12 +132,17 @@ final class KafkaClientAssignor extends KafkaAssignor implements ConsumerAssigno
                 // A consumer gives up the topics that it no longer subscribes to before it joins.
                 before.entrySet().removeIf(held -> !group.isHomogeneous()
                     && Collections.binarySearch(group.subscription(held.getValue()), held.getKey().topic()) < 0);
-                for (int round = 0; round < MOST_ROUNDS; round++) {
+                for (int round = 1; ; round++) {
                     Map<Partition, Member> after = read(api.assign(leader, group, cluster, subscriptions(before, cooperative)));
                     if (!cooperative || after.keySet().containsAll(before.keySet())) return after;
+                    if (round == MOST_ROUNDS) {
+                        // For some groups, CooperativeStickyAssignor never settles.
+                        Log.debug("partitions that are withheld in cooperative round " + round + " stay with their owners");
+                        before.forEach(after::putIfAbsent);
+                        return after;
+                    }
                     before = after;
                 }
-                throw new Refusal(type.getName() + " still withholds partitions after " + MOST_ROUNDS + " cooperative rounds");
             } finally {
                 close(leader);
             }
@@ -149,6 +154,8 @@ final class KafkaClientAssignor extends KafkaAssignor implements ConsumerAssigno
             Map<String, Object> subscriptions = new LinkedHashMap<>();
             for (Member member : group.members()) {
                 List<String> topics = group.subscription(member).stream().map(Topic::name).toList();
+                // Kafka's sticky assignors mistake such a member for a subscriber of everything.
+                if (topics.isEmpty()) continue;
                 List<Partition> owned = byMember.getOrDefault(member, List.of());
                 // Under the eager protocol, a consumer revokes everything before it joins.
                 subscriptions.put(member.id(), api.subscription(member, topics, userData(member, topics, owned), cooperative ? owned : List.of()));
