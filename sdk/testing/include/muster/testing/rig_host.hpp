@@ -76,30 +76,33 @@ class RigOptions {
     return std::stod(text_of(self, option, group));
   }
   static muster_str string(void* self, std::int32_t option, muster_str group) {
-    return to_str(text_of(self, option, group));
+    return to_str(of(self).kept(text_of(self, option, group)).first);
   }
   static std::uint32_t list(void* self, std::int32_t option, muster_str group,
                             const muster_str** items) {
-    of(self).list_text_ = text_of(self, option, group);
-    std::string_view rest = of(self).list_text_;
-    of(self).list_.clear();
-    while (!rest.empty()) {
+    const std::vector<muster_str>& all = of(self).kept(text_of(self, option, group)).second;
+    *items = all.data();
+    return static_cast<std::uint32_t>(all.size());
+  }
+  // A value and its items, which stay valid when the plugin reads another option.
+  const std::pair<const std::string, std::vector<muster_str>>& kept(const std::string& value) {
+    const auto [entry, is_new] = kept_.try_emplace(value);
+    std::string_view rest = entry->first;
+    while (is_new && !rest.empty()) {
       const std::size_t comma = rest.find(',');
       std::string_view item = rest.substr(0, comma);
       rest = comma == rest.npos ? std::string_view{} : rest.substr(comma + 1);
       while (item.starts_with(' ')) item.remove_prefix(1);
       while (item.ends_with(' ')) item.remove_suffix(1);
-      of(self).list_.push_back(to_str(item));
+      entry->second.push_back(to_str(item));
     }
-    *items = of(self).list_.data();
-    return static_cast<std::uint32_t>(of(self).list_.size());
+    return *entry;
   }
 
   std::vector<muster_option> options_;
   std::map<std::pair<std::string, std::string>, std::string> values_;
   std::string scratch_;
-  std::string list_text_;
-  std::vector<muster_str> list_;
+  std::map<std::string, std::vector<muster_str>> kept_;
   muster_options table_{sizeof table_, this, &find, &boolean, &int64, &float64, &string, &list};
 };
 
