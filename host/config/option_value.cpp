@@ -110,8 +110,30 @@ bool respell_as(const std::string& word, std::string& text) {
   return true;
 }
 
+// A form such as <key>=<value> has names in angle brackets, with one separator between them. Text
+// is split at the last occurrence of each separator, into parts that are not blank and have no `=`.
+bool has_form(std::string_view form, std::string_view text) {
+  const auto is_part = [](std::string_view part) {
+    return !base::trim(part).empty() && !part.contains('=');
+  };
+  for (std::size_t name = form.rfind('<'); name > 1; name = form.rfind('<', name - 1)) {
+    const std::size_t separator = text.rfind(form[name - 1]);
+    if (separator == std::string_view::npos || !is_part(text.substr(separator + 1))) return false;
+    text = text.substr(0, separator);
+  }
+  return is_part(text);
+}
+
 std::expected<void, std::string> check_one_of(const muster_option& option, OptionValue& value) {
   if (option.one_of == nullptr) return {};
+  if (const std::string_view form = option.one_of;
+      option.type == MUSTER_OPTION_LIST && form.starts_with('<') && form.contains(">=<")) {
+    for (const std::string& item : value.items) {
+      if (has_form(form, item)) continue;
+      return std::unexpected("Entry '" + item + "' must have the form " + option.one_of);
+    }
+    return {};
+  }
   const std::vector<std::string> legal = split_list(option.one_of);
   const auto respell = [&](std::string& text) {
     return std::ranges::any_of(legal,

@@ -95,5 +95,17 @@ TEST(OptionValue, LegalWordsAreComparedWithoutCaseAndSpelledAsDeclared) {
   EXPECT_EQ(parse_option(option, "both").error(), "String must be one of: disabled, bidirectional");
 }
 
+TEST(OptionValue, TheEntriesOfAListMustHaveItsForm) {
+  auto option = host_option("x", MUSTER_OPTION_LIST, nullptr);
+  option.one_of = "<pattern>:<key>=<value>";
+
+  EXPECT_TRUE(parse_option(option, ""));
+  EXPECT_EQ(parse_option(option, "a*:k=v, /::1 : k = b:c")->items.size(), 2U);
+  for (const std::string entry : {"a", "a=v", "a:k", ":k=v", "a: =v", "a:k=", "a:k=v b:k=w"}) {
+    EXPECT_EQ(parse_option(option, "z:k=v," + entry).error(),
+              "Entry '" + entry + "' must have the form <pattern>:<key>=<value>");
+  }
+}
+
 }  // namespace
 }  // namespace muster::host
