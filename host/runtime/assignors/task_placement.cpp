@@ -173,6 +173,13 @@ void TaskPlacement::keep_owners() {
   std::vector<std::uint32_t> counts(active_.size());
   standbys_.clear();
   warmups_.clear();
+  for (const auto& [task, member] : runnable(view_.warmup)) {
+    if (view_.stateful[subtopology_of(task)] != 0 && warmups_.size() < view_.num_warmup_replicas &&
+        taken.emplace(task, view_.member_processes[member]).second) {
+      warmups_.push_back({task, member});
+    }
+  }
+  std::ranges::sort(warmups_);
   for (const auto& [task, member] : candidates) {
     if (view_.stateful[subtopology_of(task)] != 0 && counts[task] < view_.num_standby_replicas &&
         taken.emplace(task, view_.member_processes[member]).second) {
