@@ -34,8 +34,7 @@ AssignorChoice::AssignorChoice(const CallbackContext& context, const GroupSettin
 
 void AssignorChoice::add(std::string_view name) {
   if (const auto* info = context_.shard.find_assignor(settings_.type().kind_of(name), group_)) {
-    candidates_.push_back(
-        {name, to_provenance(*info), true, (info->flags & MUSTER_ASSIGNOR_WANTS_LOADS) != 0});
+    candidates_.push_back({name, to_provenance(*info), true, info->flags});
   } else {
     // This build number makes the identity change when the assignor is loaded.
     candidates_.push_back({name, {std::string(name), {}, UINT64_MAX, {}}});
@@ -63,6 +62,10 @@ const AssignorChoice::Candidate* AssignorChoice::usable() const {
   return nullptr;
 }
 
+bool AssignorChoice::keeps_target() const {
+  return !fault_of(wanted()).empty() && settings_.keeps_target_on_failure(group_);
+}
+
 void AssignorChoice::succeeded(const Provenance& assignor) {
   if (assignor != state_.wanted) return;
   if (!fault_of(wanted()).empty()) {
@@ -87,7 +90,8 @@ void AssignorChoice::failed(const Provenance& assignor, std::string_view fault) 
   const Candidate* fallback = usable();
   if (!is_new || fallback == nullptr || fallback == &wanted()) return;
   context_.host.warn("using a fallback assignor group=", group_, " assignor=", assignor.name,
-                     " fallback=", fallback->identity.name, ": ", fault);
+                     " fallback=", fallback->identity.name,
+                     keeps_target() ? " on_failure=keep" : "", ": ", fault);
   context_.host
       .counter("muster_assignor_fallbacks_total", "Times a group left this assignor for a fallback",
                assignor_labels(settings_.type(), assignor.name))

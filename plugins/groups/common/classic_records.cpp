@@ -47,6 +47,9 @@ ExportedGroup::ExportedGroup(std::string_view group_id, const sdk::GroupOwner& o
     }
   });
   value = decode_exported<protocol::GroupMetadataValue>(group_);
+  for (const auto& member : value.members) {
+    if (member.assignment.empty()) newcomers_.insert(member.member_id);
+  }
 }
 
 ClassicMemberMetadata ExportedGroup::classic_of(std::string_view member_id) const {

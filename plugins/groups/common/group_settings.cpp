@@ -31,7 +31,9 @@ GroupSettings::GroupSettings(const sdk::Options& options, const GroupType& type)
       assignors_(options, sdk::text("group.", type.name, ".assignors")),
       assignor_(options, sdk::text(type.name, ".assignor.name")),
       shadow_(options, sdk::text(type.name, ".assignor.shadow")),
-      period_(options, sdk::text(type.name, ".assignor.period.ms")) {
+      period_(options, sdk::text(type.name, ".assignor.period.ms")),
+      on_failure_(options, sdk::text(type.name, ".assignor.on.failure")),
+      member_tags_(options, sdk::text(type.name, ".member.tags")) {
   const sdk::Strings listed = assignors_();
   require(listed.begin() != listed.end(),
           sdk::text("group.", type.name, ".assignors must name an assignor"));

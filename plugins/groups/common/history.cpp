@@ -8,10 +8,10 @@
 namespace muster::groups {
 namespace {
 
-constexpr std::string_view cause_names[] = {"other",           "join",     "leave",    "timeout",
-                                            "member-change",   "metadata", "config",   "warmup",
-                                            "assignor-change", "fallback", "recovery", "load",
-                                            "operator"};
+constexpr std::string_view cause_names[] = {"other",           "join",      "leave",    "timeout",
+                                            "member-change",   "metadata",  "config",   "warmup",
+                                            "assignor-change", "fallback",  "recovery", "load",
+                                            "periodic",        "user-data", "operator"};
 static_assert(std::size(cause_names) == static_cast<std::size_t>(Cause::operator_request) + 1);
 
 std::string_view timeout_detail(const Trigger& trigger) {

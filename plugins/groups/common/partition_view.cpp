@@ -107,7 +107,21 @@ void PartitionViewBuilder::add_racks() {
   for (const std::string_view rack : rack_numbers_.sorted()) racks_.push_back(sdk::to_str(rack));
 }
 
-muster_partition_assignor_view PartitionViewBuilder::finish(std::string_view group_id) {
+void PartitionViewBuilder::add_tags(const MemberTags& tags) {
+  for (std::size_t member = 0; member < member_ids_.size(); ++member) {
+    for (const auto& [key, value] :
+         tags.of({sdk::to_view(instance_ids_[member]), sdk::to_view(client_ids_[member]),
+                  sdk::to_view(client_hosts_[member])})) {
+      tag_keys_.push_back(sdk::to_str(key));
+      tag_values_.push_back(sdk::to_str(value));
+    }
+    tag_first_.push_back(static_cast<std::uint32_t>(tag_keys_.size()));
+  }
+}
+
+muster_partition_assignor_view PartitionViewBuilder::finish(std::string_view group_id,
+                                                            std::int64_t now_ms,
+                                                            const MemberTags& tags) {
   // Kafka treats names beside a regular expression as heterogeneous, even if all members have the
   // same. The view says so by a second subscription.
   const Subscription& last = last_subscription_;
@@ -116,6 +130,7 @@ muster_partition_assignor_view PartitionViewBuilder::finish(std::string_view gro
   }
   add_ranks();
   add_racks();
+  if (!tags.empty()) add_tags(tags);
   muster_partition_assignor_view view{};
   const auto count = [](const auto& of) { return static_cast<std::uint32_t>(of.size()); };
   view.struct_size = sizeof view;
@@ -139,6 +154,13 @@ muster_partition_assignor_view PartitionViewBuilder::finish(std::string_view gro
   view.group_id = sdk::to_str(group_id);
   view.client_ids = client_ids_.data();
   view.client_hosts = client_hosts_.data();
+  view.now_ms = now_ms;
+  view.joined_ms = joined_ms_.data();
+  if (!tag_keys_.empty()) {
+    view.tag_first = tag_first_.data();
+    view.tag_keys = tag_keys_.data();
+    view.tag_values = tag_values_.data();
+  }
   return view;
 }
 

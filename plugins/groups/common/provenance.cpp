@@ -1,5 +1,6 @@
 #include <common/provenance.hpp>
 
+#include <common/tagged_fields.hpp>
 #include <muster/protocol/reader.hpp>
 #include <muster/protocol/writer.hpp>
 #include <muster/sdk/failure.hpp>
@@ -13,6 +14,7 @@ namespace muster::groups {
 namespace {
 
 constexpr std::uint32_t provenance_tag = 32700;
+constexpr std::uint32_t member_tags_tag = 0;  // within that field
 // The version and the assignment epoch precede the tagged fields.
 constexpr std::size_t tag_count_offset = 6;
 
@@ -31,12 +33,13 @@ void append_provenance(const Provenance& provenance, protocol::Buffer& value) {
     out.write_string(provenance.version, true);
     out.write_int64(static_cast<std::int64_t>(provenance.build));
     out.write_bytes(sdk::as_bytes(provenance.options), true);  // may be too long for a string
-    out.write_uvarint(0);                                      // tagged fields
+    out.write_uvarint(provenance.member_tags == 0 ? 0 : 1);    // tagged fields
+    if (provenance.member_tags != 0) {
+      out.write_tag(member_tags_tag, sizeof provenance.member_tags);
+      out.write_int64(static_cast<std::int64_t>(provenance.member_tags));
+    }
   }
-  ++value.at(tag_count_offset);
-  protocol::Writer out(value);
-  out.write_tag(provenance_tag, field.size());
-  out.write_raw(field);
+  append_tagged_field(value, tag_count_offset, provenance_tag, field);
 }
 
 std::optional<Provenance> read_provenance(protocol::Bytes value) {
@@ -49,7 +52,10 @@ std::optional<Provenance> read_provenance(protocol::Bytes value) {
     out->version = in.read_string(true);
     out->build = static_cast<std::uint64_t>(in.read_int64());
     out->options = sdk::as_text(in.read_bytes(true));
-    in.skip_tagged_fields();
+    in.read_tagged_fields([&](std::uint32_t inner) {
+      if (inner == member_tags_tag) out->member_tags = static_cast<std::uint64_t>(in.read_int64());
+      return inner == member_tags_tag;
+    });
     return true;
   });
   if (!in.ok()) throw sdk::Failure(MUSTER_CORRUPT, "malformed assignor in a target assignment");

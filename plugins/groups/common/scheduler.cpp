@@ -2,6 +2,7 @@
 
 #include <common/comparison.hpp>
 #include <common/history.hpp>
+#include <common/member_tags.hpp>
 #include <common/run_lost.hpp>
 #include <muster/sdk/rollout.hpp>
 
@@ -17,6 +18,8 @@ namespace {
 
 // Between a run that brought nothing and the next trial.
 constexpr std::int64_t retry_pause_ms = 1'000;
+// Between two checks whether all members have rejoined with their user data.
+constexpr std::int64_t rejoin_pause_ms = 200;
 
 // Returns whether a run was in flight.
 bool abandon(RunInFlight& run) {
@@ -83,6 +86,7 @@ void Scheduler::start(Offload kind, std::string_view assignor) {
   RunInFlight& run = kind == Offload::assign ? schedule_.assignment : schedule_.trial;
   run.epoch = draft_.epoch();
   run.since_ms = context_.monotonic_ms();
+  run.member_tags = member_tags_hash();
   draft_.offload(kind, settings_.type().kind_of(assignor), run.id);
 }
 
@@ -98,8 +102,10 @@ void Scheduler::start_assignment() {
     schedule_.assignment.trigger = std::exchange(schedule_.pending, {});
   }
   schedule_.wants_recheck = false;
+  schedule_.new_user_data.clear();
   has_abandoned_assignment_ = false;
   const auto* usable = choice().usable();
+  schedule_.assignment.keeps_owners = usable != nullptr && choice().keeps_target();
   const std::string_view assignor = usable == nullptr ? wanted : usable->name;
   start(Offload::assign, assignor);
   run_shadow(assignor);
@@ -113,12 +119,26 @@ void Scheduler::run_shadow(std::string_view used) {
 
 // Static members often return on another host, and should then keep their partitions. So a new host
 // counts only if the assignor has options set, which could name hosts.
-void Scheduler::recheck(std::string_view member, bool has_new_client_id) {
+bool Scheduler::may_read_client(bool has_new_client_id) const {
   const auto& assignor = state_.made_by;
-  if (!assignor || is_kafka_assignor(*assignor) || schedule_.pending.cause != Cause::other) return;
-  if (!has_new_client_id && assignor->options.empty()) return;
+  return assignor && !is_kafka_assignor(*assignor) &&
+         (has_new_client_id || !assignor->options.empty());
+}
+
+void Scheduler::recheck(std::string_view member) {
+  if (schedule_.pending.cause != Cause::other) return;
   draft_.explain(Cause::member_change, member);
   schedule_.wants_recheck = true;
+  draft_.start_timer(Timer::review, {}, 0);
+}
+
+// Some clients send other user data with every JoinGroup. So the rejoins for a target that user
+// data caused start no further run, or the group would never settle.
+void Scheduler::on_user_data(std::string_view member, bool was_asked) {
+  if (!context_.shard.describes_assignors()) return;
+  const bool is_built_in = state_.made_by && state_.made_by->build == 0;  // none reads user data
+  if (is_built_in || (was_asked && schedule_.last_cause == Cause::user_data)) return;
+  schedule_.new_user_data = member;
   draft_.start_timer(Timer::review, {}, 0);
 }
 
@@ -171,6 +191,10 @@ bool Scheduler::awaits_rollout() const {
          sdk::assignors_differ(context_.host);
 }
 
+std::uint64_t Scheduler::member_tags_hash() const {
+  return hash_of_member_tags(settings_.member_tags(draft_.group_id));
+}
+
 std::optional<Scheduler::Plan> Scheduler::plan() {
   const auto* usable = choice().usable();
   if (is_running(schedule_.trial)) return std::nullopt;
@@ -187,12 +211,19 @@ std::optional<Scheduler::Plan> Scheduler::plan() {
 }
 
 std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candidate& usable) {
+  if (choice().keeps_target()) {
+    schedule_.swap_at_ms = 0;
+    return std::nullopt;
+  }
   // A group that waits for its first target has nothing to swap.
   const bool swaps = state_.made_by ? *state_.made_by != usable.identity : !is_behind();
-  if (swaps && !awaits_rollout()) {
+  const bool has_new_tags =
+      !swaps && !is_behind() && state_.made_by->member_tags != member_tags_hash();
+  if (has_new_tags || (swaps && !awaits_rollout())) {
     if (schedule_.swap_at_ms == 0) {
       schedule_.swap_at_ms = context_.monotonic_ms() + context_.shard.reserve_reassignment();
     }
+    if (has_new_tags) return Plan{schedule_.swap_at_ms, usable.name, Cause::config};
     const bool is_wanted = &usable == &choice().wanted();
     return Plan{schedule_.swap_at_ms, usable.name,
                 is_wanted ? Cause::assignor_change : Cause::fallback};
@@ -202,10 +233,16 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
     schedule_.wanted_change = WantedChange::none;
   if (is_behind()) return std::nullopt;
   if (schedule_.wants_recheck) return Plan{0, usable.name, Cause::member_change};
+  if (swaps) return std::nullopt;  // a run would apply the swap that is being held back
+  if (!schedule_.new_user_data.empty()) {
+    return Plan{schedule_.user_data_at_ms, usable.name, Cause::user_data};
+  }
   const std::int64_t period_ms = settings_.assignor_period_ms(draft_.group_id);
-  // A periodic run would apply the swap that is being held back.
-  if (swaps || !usable.wants_loads || period_ms == 0) return std::nullopt;
-  return Plan{schedule_.period_start_ms + period_ms, usable.name, Cause::load};
+  const bool is_periodic = (usable.flags & MUSTER_ASSIGNOR_PERIODIC) != 0;
+  const bool wants_loads = (usable.flags & MUSTER_ASSIGNOR_WANTS_LOADS) != 0;
+  if (period_ms == 0 || !(is_periodic || wants_loads)) return std::nullopt;
+  return Plan{schedule_.period_start_ms + period_ms, usable.name,
+              is_periodic ? Cause::periodic : Cause::load};
 }
 
 void Scheduler::carry_out(const Plan& due) {
@@ -216,9 +253,15 @@ void Scheduler::carry_out(const Plan& due) {
       schedule_.wants_recheck = false;
       schedule_.trial.trigger = std::exchange(schedule_.pending, {});
       break;
+    case Cause::user_data:
+      schedule_.user_data_at_ms = context_.monotonic_ms() + rejoin_pause_ms;
+      if (!draft_.is_reconciled()) return;  // other members have yet to bring theirs
+      schedule_.trial.trigger.member = std::exchange(schedule_.new_user_data, {});
+      break;
     case Cause::load:
+    case Cause::periodic:
       schedule_.period_start_ms = context_.monotonic_ms();
-      if (!draft_.is_reconciled()) return;  // the loads do not reflect the last moves yet
+      if (!draft_.is_reconciled()) return;  // the last moves are not complete yet
       break;
     default:
       if (is_behind()) return start_assignment();
@@ -262,7 +305,7 @@ void Scheduler::on_assignment(const sdk::Task& task, const sdk::TaskResult& resu
   } else if (fit == Fit::usable && epoch > state_.assignment_epoch) {
     if (const auto assignor = finished_assignor(context_)) choice().succeeded(*assignor);
     draft_.write_targets(result);
-    store(epoch, result, run.trigger);
+    store(epoch, result, run);
     if (is_last) run.trigger = {};
   }
   draft_.release_waiting(is_last ? INT32_MAX : epoch);
@@ -285,25 +328,44 @@ bool Scheduler::offer(std::int32_t epoch, const sdk::TaskResult& result, const T
       !draft_.is_assignable() || draft_.fit(epoch, result) != Fit::usable) {
     return false;
   }
+  // The tags at the start of an operator's run are unknown, so new ones still cause a trial.
+  const bool is_forced = trigger.cause == Cause::operator_request;
+  const std::uint64_t stored_tags = state_.made_by ? state_.made_by->member_tags : 0;
+  const RunInFlight run{.trigger = trigger,
+                        .member_tags = is_forced ? stored_tags : schedule_.trial.member_tags};
   draft_.write_targets(result);
   if (!is_behind()) {
-    const bool is_news = draft_.has_new_targets() || state_.made_by != assignor;
-    if (!is_news && trigger.cause != Cause::operator_request) return true;
+    if (!is_forced && !draft_.has_new_targets() && state_.made_by == assignor) {
+      state_.made_by->member_tags = run.member_tags;
+      if (run.member_tags != stored_tags) draft_.write_target_metadata();
+      return true;
+    }
     draft_.bump_epoch();
     context_.rebalances.add(1);
   } else if (!schedule_.wants_recheck) {
     schedule_.pending = {};
   }
-  store(draft_.epoch(), result, trigger);
+  store(draft_.epoch(), result, run);
   draft_.release_waiting(draft_.epoch());
   return true;
 }
 
-void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger) {
+void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const RunInFlight& run) {
+  const Trigger& trigger = run.trigger;
   state_.assignment_epoch = epoch;
   state_.assignment_timestamp_ms = context_.now_ms();
   state_.made_by = finished_assignor(context_);
+  if (state_.made_by) {
+    state_.made_by->member_tags = run.member_tags;
+    // This makes it a swap if the same assignor is later allowed to place everything.
+    if (run.keeps_owners) {
+      std::string& options = state_.made_by->options;
+      options += sdk::text(options.empty() ? "" : "; ", settings_.type().name,
+                           ".assignor.on.failure=keep");
+    }
+  }
   draft_.write_target_metadata();
+  schedule_.last_cause = trigger.cause;
   schedule_.failed_at_ms = 0;
   schedule_.period_start_ms = context_.monotonic_ms();
   if (!state_.made_by) return;

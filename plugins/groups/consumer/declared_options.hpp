@@ -85,6 +85,8 @@ inline constexpr muster_option declared_options[] = {
         .doc("How often regular expression subscriptions are resolved again.")
         .since(since_first),
     groups::period_option("group.consumer.assignor.period.ms"),
+    groups::on_failure_option("group.consumer.assignor.on.failure"),
+    groups::member_tags_option("group.consumer.member.tags"),
     sdk::bool_option("group.consumer.assignor.offload.enable")
         .internal()
         .by_default("true")
@@ -135,6 +137,12 @@ inline constexpr muster_option declared_options[] = {
     groups::period_option("consumer.assignor.period.ms")
         .per_group()
         .default_of("group.consumer.assignor.period.ms"),
+    groups::on_failure_option("consumer.assignor.on.failure")
+        .per_group()
+        .default_of("group.consumer.assignor.on.failure"),
+    groups::member_tags_option("consumer.member.tags")
+        .per_group()
+        .default_of("group.consumer.member.tags"),
     sdk::bool_option("consumer.assignor.offload.enable")
         .per_group()
         .internal()

@@ -1,5 +1,6 @@
 // Records and notes into memory: the only writer. Live records come in any order on load. [shard]
 #include <common/replayed.hpp>
+#include <common/tagged_fields.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/records/consumer_group_current_member_assignment_value.hpp>
 #include <muster/protocol/records/consumer_group_member_metadata_value.hpp>
@@ -31,8 +32,9 @@ void check_partitions(const Entries& partitions) {
   }
 }
 
-MemberMetadata to_metadata(const MemberValue& value) {
+MemberMetadata to_metadata(const MemberValue& value, protocol::Bytes bytes) {
   MemberMetadata metadata;
+  metadata.joined_ms = groups::read_join_time(value, bytes);
   metadata.instance_id = groups::owned(value.instance_id);
   metadata.rack_id = groups::owned(value.rack_id);
   metadata.client_id = value.client_id;
@@ -95,7 +97,7 @@ void State::replay_record(std::int16_t type, const sdk::Replayed& in, sdk::Direc
       const auto key = key_of<RecordTypes::MemberKey>(in);
       const auto value = value_of<MemberValue>(in);
       return own(key.group_id, directory)
-          .put_metadata(key.member_id, to_metadata(value), value.subscribed_topic_names);
+          .put_metadata(key.member_id, to_metadata(value, *in.value), value.subscribed_topic_names);
     }
     case RecordTypes::TargetKey::record_type: {
       const auto key = key_of<RecordTypes::TargetKey>(in);

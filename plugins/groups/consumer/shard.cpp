@@ -130,8 +130,9 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   out.bytes(regex_input(context(), key.group, existing(key.group)));
 }
 
-void Shard::write_view(std::string_view id, const Group& group, sdk::InputSink& out) const {
-  consumer::write_view(id, group, shard_.metadata(), out);
+void Shard::write_view(const groups::OffloadKey& key, const Group& group,
+                       sdk::InputSink& out) const {
+  consumer::write_view(context(), key.group, group, out);
 }
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,

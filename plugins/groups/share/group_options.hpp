@@ -40,6 +40,12 @@ inline constexpr muster_option group_options[] = {
     groups::period_option("share.assignor.period.ms")
         .per_group()
         .default_of("group.share.assignor.period.ms"),
+    groups::on_failure_option("share.assignor.on.failure")
+        .per_group()
+        .default_of("group.share.assignor.on.failure"),
+    groups::member_tags_option("share.member.tags")
+        .per_group()
+        .default_of("group.share.member.tags"),
     sdk::bool_option("share.assignor.offload.enable")
         .per_group()
         .internal()

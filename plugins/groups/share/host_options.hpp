@@ -74,6 +74,8 @@ inline constexpr muster_option host_options[] = {
         .doc("Assignors for share groups; the first is the default and the others are fallbacks.")
         .since(since_first),
     groups::period_option("group.share.assignor.period.ms"),
+    groups::on_failure_option("group.share.assignor.on.failure"),
+    groups::member_tags_option("group.share.member.tags"),
     sdk::bool_option("group.share.assignor.offload.enable")
         .internal()
         .by_default("true")

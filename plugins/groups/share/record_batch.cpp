@@ -1,6 +1,7 @@
 // Records in Kafka's formats, version 0 each. [shard]
 #include "record_batch.hpp"
 
+#include <common/tagged_fields.hpp>
 #include <muster/protocol/records/share_group_current_member_assignment_value.hpp>
 #include <muster/protocol/records/share_group_member_metadata_value.hpp>
 #include <muster/protocol/records/share_group_metadata_value.hpp>
@@ -8,6 +9,7 @@
 #include <muster/protocol/records/share_group_target_assignment_member_value.hpp>
 
 #include <bit>
+#include <utility>
 
 namespace muster::share {
 namespace {
@@ -33,7 +35,10 @@ protocol::ShareGroupMemberMetadataValue to_value(const MemberMetadata& metadata)
 }  // namespace
 
 void RecordBatch::member_metadata(std::string_view member, const MemberMetadata& metadata) {
-  put(MemberKey{group_, member}, to_value(metadata));
+  const auto value = to_value(metadata);
+  protocol::Buffer bytes = protocol::encode_value(value);
+  groups::append_join_time(metadata.joined_ms, value, bytes);
+  add({protocol::encode_key(MemberKey{group_, member}), std::move(bytes)});
 }
 
 void RecordBatch::group_epoch(std::int32_t epoch, std::uint64_t metadata_hash) {

@@ -1,5 +1,6 @@
 // Records and notes into memory: the only writer. Live records come in any order on load. [shard]
 #include <common/replayed.hpp>
+#include <common/tagged_fields.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/records/share_group_current_member_assignment_value.hpp>
 #include <muster/protocol/records/share_group_member_metadata_value.hpp>
@@ -33,8 +34,9 @@ groups::Partitions to_partitions(const std::vector<Grouped>& topics) {
   return out;
 }
 
-MemberMetadata to_metadata(const MemberValue& value) {
+MemberMetadata to_metadata(const MemberValue& value, protocol::Bytes bytes) {
   MemberMetadata metadata;
+  metadata.joined_ms = groups::read_join_time(value, bytes);
   metadata.rack_id = groups::owned(value.rack_id);
   metadata.client_id = value.client_id;
   metadata.client_host = value.client_host;
@@ -66,7 +68,7 @@ void State::replay_record(std::int16_t type, const sdk::Replayed& in, sdk::Direc
       const auto key = key_of<RecordTypes::MemberKey>(in);
       const auto value = value_of<MemberValue>(in);
       return own(key.group_id, directory)
-          .put_metadata(key.member_id, to_metadata(value), value.subscribed_topic_names);
+          .put_metadata(key.member_id, to_metadata(value, *in.value), value.subscribed_topic_names);
     }
     case RecordTypes::TargetKey::record_type: {
       const auto key = key_of<RecordTypes::TargetKey>(in);

@@ -124,8 +124,9 @@ void Shard::on_disconnect(std::uint64_t connection, sdk::Decision& decision) con
   close_sessions_of(delivery(), connection, decision);
 }
 
-void Shard::write_view(std::string_view id, const Group& group, sdk::InputSink& out) const {
-  share::write_view(id, group, shard_.metadata(), out);
+void Shard::write_view(const groups::OffloadKey& key, const Group& group,
+                       sdk::InputSink& out) const {
+  share::write_view(context(), key.group, group, out);
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {

@@ -54,7 +54,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   // The groups in `stale` look at their topics again, and `deleted` topics lose all their state.
   void refresh(std::set<std::string_view> stale, std::span<const groups::TopicId> deleted,
                sdk::Decision& decision) const;
-  void write_view(std::string_view id, const Group& group, sdk::InputSink& out) const;
+  void write_view(const groups::OffloadKey& key, const Group& group, sdk::InputSink& out) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
 
   const Settings& settings_;

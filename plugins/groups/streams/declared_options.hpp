@@ -123,6 +123,8 @@ inline constexpr muster_option declared_options[] = {
         .doc("Minimum task offset interval that a group config may set.")
         .since(since_first),
     groups::period_option("group.streams.assignor.period.ms"),
+    groups::on_failure_option("group.streams.assignor.on.failure"),
+    groups::member_tags_option("group.streams.member.tags"),
     sdk::bool_option("group.streams.assignor.offload.enable")
         .internal()
         .by_default("true")
@@ -215,6 +217,12 @@ inline constexpr muster_option declared_options[] = {
     groups::period_option("streams.assignor.period.ms")
         .per_group()
         .default_of("group.streams.assignor.period.ms"),
+    groups::on_failure_option("streams.assignor.on.failure")
+        .per_group()
+        .default_of("group.streams.assignor.on.failure"),
+    groups::member_tags_option("streams.member.tags")
+        .per_group()
+        .default_of("group.streams.member.tags"),
     sdk::int_option("streams.num.warmup.replicas")
         .per_group()
         .default_of("group.streams.num.warmup.replicas")

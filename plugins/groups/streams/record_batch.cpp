@@ -1,6 +1,7 @@
 // Records in Kafka's formats. [shard]
 #include "record_batch.hpp"
 
+#include <common/tagged_fields.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/records/streams_group_current_member_assignment_value.hpp>
 #include <muster/protocol/records/streams_group_member_metadata_value.hpp>
@@ -63,10 +64,7 @@ void append_classic(const groups::ClassicMemberMetadata& classic, protocol::Buff
       out.write_bytes(one.metadata, true);
     }
   }
-  ++value.back();
-  protocol::Writer out(value);
-  out.write_tag(classic_member_tag, field.size());
-  out.write_raw(field);
+  groups::append_tagged_field(value, value.size() - 1, classic_member_tag, field);
 }
 
 GroupValue to_value(const GroupMetadata& metadata) {
@@ -86,9 +84,11 @@ GroupValue to_value(const GroupMetadata& metadata) {
 }  // namespace
 
 void RecordBatch::member_metadata(std::string_view member, const MemberMetadata& metadata) {
-  protocol::Buffer value = protocol::encode_value(to_value(metadata));
-  if (metadata.classic) append_classic(*metadata.classic, value);
-  add({protocol::encode_key(MemberKey{group_, member}), std::move(value)});
+  const auto value = to_value(metadata);
+  protocol::Buffer bytes = protocol::encode_value(value);
+  if (metadata.classic) append_classic(*metadata.classic, bytes);
+  groups::append_join_time(metadata.joined_ms, value, bytes);
+  add({protocol::encode_key(MemberKey{group_, member}), std::move(bytes)});
 }
 
 void RecordBatch::topology(const Topology& topology) {

@@ -1,5 +1,6 @@
 // Records into memory: the only writer. Live records come in any order on load. [shard]
 #include <common/replayed.hpp>
+#include <common/tagged_fields.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/records/streams_group_current_member_assignment_value.hpp>
 #include <muster/protocol/records/streams_group_member_metadata_value.hpp>
@@ -29,8 +30,7 @@ constexpr std::int16_t partition_metadata_type = 18;
 std::optional<groups::ClassicMemberMetadata> read_classic(const MemberValue& value,
                                                           protocol::Bytes bytes) {
   std::optional<groups::ClassicMemberMetadata> out;
-  // The encoding of `value` ends with the count of its tagged fields, which is one byte.
-  const std::size_t tags_at = sizeof(std::int16_t) + value.size(0) - 1;
+  const std::size_t tags_at = groups::member_tag_count_offset(value);
   if (bytes.size() <= tags_at + 1) return out;
   protocol::Reader in(bytes.subspan(tags_at));
   in.read_tagged_fields([&](std::uint32_t tag) {
@@ -50,6 +50,7 @@ std::optional<groups::ClassicMemberMetadata> read_classic(const MemberValue& val
 MemberMetadata to_metadata(const MemberValue& value, protocol::Bytes bytes) {
   MemberMetadata metadata;
   metadata.classic = read_classic(value, bytes);
+  metadata.joined_ms = groups::read_join_time(value, bytes);
   metadata.instance_id = groups::owned(value.instance_id);
   metadata.rack_id = groups::owned(value.rack_id);
   metadata.client_id = value.client_id;

@@ -1,8 +1,10 @@
 // What the admin API shows of a streams group. [shard]
 #include <common/blockers.hpp>
+#include <common/member_tags.hpp>
 #include <common/scheduler.hpp>
 #include <muster/protocol/errors.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <utility>
@@ -78,7 +80,14 @@ std::vector<Status> group_statuses(Draft& draft, const std::optional<Status>& to
     out.push_back(shutdown_application(group.notes.shutdown_requested_by));
   }
   auto tags = draft.context.settings.rack_aware_tags(draft.group_id);
-  std::erase_if(tags, [&](std::string_view tag) { return group.all_have_tag(tag); });
+  const groups::MemberTags given(draft.context.settings.member_tags(draft.group_id));
+  std::erase_if(tags, [&](std::string_view tag) {
+    return group.all_have_tag(tag) || std::ranges::all_of(group.members(), [&](const auto& entry) {
+             const auto& metadata = entry.second.metadata;
+             return metadata && (metadata->client_tags.contains(tag) ||
+                                 given.of_member(*metadata).contains(tag));
+           });
+  });
   if (auto status = missing_client_tags(tags, {})) out.push_back(*std::move(status));
   return out;
 }

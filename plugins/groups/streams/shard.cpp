@@ -117,14 +117,17 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
   if (draft.times_out(key, reason(key.timer))) remove_members(draft, {key.member});
 }
 
-void Shard::write_view(std::string_view id, const Group& group, sdk::InputSink& out) const {
+void Shard::write_view(const groups::OffloadKey& key, const Group& group,
+                       sdk::InputSink& out) const {
   const Context context = this->context();
   if (!group.topology) throw sdk::Failure(MUSTER_UNAVAILABLE, "the group has no topology");
-  const auto& configured = configured_.of(id, group.topology, context.metadata());
+  const auto& configured = configured_.of(key.group, group.topology, context.metadata());
   if (!configured || !configured->is_ready()) {
     throw sdk::Failure(MUSTER_UNAVAILABLE, "the group's topology is no longer ready");
   }
-  out.tasks(GroupTaskView({id, group, *configured, settings_}).table());
+  out.tasks(GroupTaskView({key.group, group, *configured, settings_, context.now_ms(),
+                           groups::keeps_owners(key, group.schedule)})
+                .table());
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {

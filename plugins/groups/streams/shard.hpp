@@ -44,7 +44,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
     return {{host_, shard_, rebalances_}, state_, settings_, configured_};
   }
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
-  void write_view(std::string_view id, const Group& group, sdk::InputSink& out) const;
+  void write_view(const groups::OffloadKey& key, const Group& group, sdk::InputSink& out) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);
 
   const Settings& settings_;

@@ -13,7 +13,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-constexpr std::array<muster_option, 9> declared_options{
+constexpr std::array<muster_option, 11> declared_options{
     sdk::int_option("group.t.max.size").by_default("9"),
     sdk::int_option("assignor.wait.ms").by_default("0"),
     sdk::int_option("t.session.timeout.ms").by_default("1"),
@@ -22,7 +22,9 @@ constexpr std::array<muster_option, 9> declared_options{
     sdk::list_option("group.t.assignors").by_default("new"),
     sdk::string_option("t.assignor.name").per_group(),
     shadow_option("t.assignor.shadow", "kind"),
-    period_option("t.assignor.period.ms")};
+    period_option("t.assignor.period.ms"),
+    on_failure_option("t.assignor.on.failure"),
+    member_tags_option("t.member.tags").per_group()};
 
 class Group : public DraftCore {
  public:
@@ -177,6 +179,33 @@ TEST_F(RollOut, AGroupWhoseAssignorIsMissingKeepsItsTargetAndFallsBackForANewEpo
   ++epoch;
   callback([](Scheduler& scheduler) { EXPECT_TRUE(scheduler.request()); });
   EXPECT_THAT(runs(), ElementsAre("new"));
+}
+
+// The group's target was made by the third-party assignor "new", which it still wants.
+class NewUserData : public RollOut {
+ protected:
+  NewUserData() {
+    assignors["new"].build = 7;
+    state.made_by = Provenance{"new", "", 7, ""};
+    load();
+  }
+  std::vector<std::string> runs_after_rejoin(bool was_asked) {
+    callback([&](Scheduler& scheduler) { scheduler.on_user_data("m", was_asked); });
+    return runs();
+  }
+};
+
+TEST_F(NewUserData, StartsARun) { EXPECT_THAT(runs_after_rejoin(true), ElementsAre("new")); }
+
+TEST_F(NewUserData, StartsNoRunIfItOnlyFollowsTheResultOfSuchARun) {
+  state.schedule.last_cause = Cause::user_data;
+  EXPECT_THAT(runs_after_rejoin(true), IsEmpty());
+  EXPECT_THAT(runs_after_rejoin(false), ElementsAre("new"));
+}
+
+TEST_F(NewUserData, StartsNoRunOfABuiltInAssignor) {
+  assignors["new"].build = state.made_by->build = 0;
+  EXPECT_THAT(runs_after_rejoin(false), IsEmpty());
 }
 
 }  // namespace

@@ -38,9 +38,12 @@ void MemberPatterns::refuse(std::string_view entry, std::string_view problem) co
 }
 
 std::uint32_t MemberPatterns::find(const sdk::PartitionView& view, std::uint32_t member) const {
-  const std::string_view instance = view.instance_id(member).value_or("");
-  const std::string_view client = view.client_id(member);
-  const std::string_view host = view.client_host(member);
+  return find(
+      {view.instance_id(member).value_or(""), view.client_id(member), view.client_host(member)});
+}
+
+std::uint32_t MemberPatterns::find(const MemberNames& member) const {
+  const auto& [instance, client, host] = member;
   for (const std::string_view name : {instance, client, host}) {
     if (const auto found = indexes_.find(name); found != indexes_.end()) return found->second;
   }

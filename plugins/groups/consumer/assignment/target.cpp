@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "classic/co_partitioning.hpp"
+#include "classic/embedded_protocol.hpp"
 
 namespace muster::consumer {
 namespace {
@@ -38,9 +39,8 @@ struct ByMember {
 };
 
 template <class Use>
-auto with_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
-               const Use& use) {
-  groups::PartitionViewBuilder builder(group.subscribed_topics(), metadata);
+auto with_view(const Context& context, std::string_view id, const Group& group, const Use& use) {
+  groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata());
   std::vector<std::uint32_t> owners(builder.partition_count(), MUSTER_NONE);
   std::vector<std::uint32_t> owned;
   std::uint32_t index = 0;
@@ -57,7 +57,8 @@ auto with_view(std::string_view id, const Group& group, const sdk::Metadata& met
     for (const std::uint32_t partition : owned) owners[partition] = index;
     ++index;
   }
-  muster_partition_assignor_view view = builder.finish(id);
+  muster_partition_assignor_view view =
+      builder.finish(id, context.now_ms(), groups::MemberTags(context.settings.member_tags(id)));
   view.current_owner = owners.data();
   return use(view);
 }
@@ -92,10 +93,22 @@ std::string_view wanted_assignor(const Context& context, std::string_view id, co
   return configured.empty() ? preferred_assignor(context, id, group) : configured;
 }
 
-void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+void write_view(const Context& context, std::string_view id, const Group& group,
                 sdk::InputSink& out) {
-  with_view(id, group, metadata,
-            [&](const muster_partition_assignor_view& view) { out.partitions(view); });
+  std::vector<std::uint32_t> first{0};
+  std::vector<std::uint8_t> user_data;
+  for (const auto& [member_id, member] : group.members()) {
+    const protocol::Bytes own = user_data_of(member.metadata.classic);
+    user_data.insert(user_data.end(), own.begin(), own.end());
+    first.push_back(static_cast<std::uint32_t>(user_data.size()));
+  }
+  with_view(context, id, group, [&](muster_partition_assignor_view view) {
+    if (!user_data.empty()) {
+      view.user_data_first = first.data();
+      view.user_data = user_data.data();
+    }
+    out.partitions(view);
+  });
 }
 
 std::string_view Draft::wanted_assignor() const {
@@ -110,11 +123,10 @@ std::string Draft::warning(const sdk::TaskResult* result) const {
   }
   // An older target has gaps where the group has changed since.
   if (group.assignment_epoch < group.epoch || group.notes.refresh_wanted) return {};
-  return with_view(group_id, group, context.metadata(),
-                   [](const muster_partition_assignor_view& table) {
-                     const sdk::PartitionView view(&table);
-                     return split_pairs_warning(view, view.current_owner());
-                   });
+  return with_view(context, group_id, group, [](const muster_partition_assignor_view& table) {
+    const sdk::PartitionView view(&table);
+    return split_pairs_warning(view, view.current_owner());
+  });
 }
 
 groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {

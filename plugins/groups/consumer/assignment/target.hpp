@@ -22,7 +22,7 @@ std::string_view preferred_assignor(const Context& context, std::string_view id,
 std::string_view wanted_assignor(const Context& context, std::string_view id, const Group& group);
 
 // Gives `out` the view of the group that its assignor gets.
-void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+void write_view(const Context& context, std::string_view id, const Group& group,
                 sdk::InputSink& out);
 
 }  // namespace muster::consumer

@@ -141,8 +141,9 @@ std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string mem
   const bool is_new = message_.member_id.empty();
   const auto subject = find_subject(group, message_, std::move(member_id), is_new);
   if (!subject) return to_join_refusal(subject.error());
-  const auto after = updated(subject->member.metadata);
+  auto after = updated(subject->member.metadata);
   if (!after) return JoinRefusal{Error::inconsistent_group_protocol, {}};
+  if (subject->is_new_to(group)) after->joined_ms = context_.now_ms();
   const std::string* holder =
       message_.group_instance_id ? group.static_member(*message_.group_instance_id) : nullptr;
   // The classic size limit still applies to a group that must be able to become classic again.

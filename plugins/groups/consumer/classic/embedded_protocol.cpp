@@ -9,6 +9,12 @@ using Subscription = protocol::ConsumerProtocolSubscription;
 
 }  // namespace
 
+protocol::Bytes user_data_of(const std::optional<groups::ClassicMemberMetadata>& member) {
+  if (!member) return {};
+  const auto subscription = read_subscription_leniently(member->first_protocol().metadata);
+  return subscription ? subscription->user_data.value_or(protocol::Bytes()) : protocol::Bytes();
+}
+
 protocol::Buffer write_subscription(const groups::TopicNames& topics) {
   Subscription subscription;
   subscription.topics.assign(topics.begin(), topics.end());

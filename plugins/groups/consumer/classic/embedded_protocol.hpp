@@ -22,6 +22,9 @@ using groups::read_assignment;
 using groups::read_subscription;
 using groups::read_subscription_leniently;
 
+// The user data in the subscription for the member's preferred protocol, as a view into `member`.
+protocol::Bytes user_data_of(const std::optional<groups::ClassicMemberMetadata>& member);
+
 protocol::Buffer write_subscription(const groups::TopicNames& topics);
 
 // In the version of the member's own metadata, so that it can read it. Topics that no longer exist

@@ -54,7 +54,7 @@ class Upgrade {
         ignores_user_data_(is_lenient_ && is_sticky_assignor(value.protocol.value_or(""))) {}
 
   // Takes the member over, or returns why the group cannot be.
-  Obstacle add(const ClassicMember& member, ClassicMemberMetadata classic) {
+  Obstacle add(const ClassicMember& member, ClassicMemberMetadata classic, std::int64_t joined_ms) {
     // Before the first generation no protocol is chosen, and none of them is in the record.
     protocol::Bytes subscribed = member.subscription;
     if (subscribed.empty()) subscribed = classic.first_protocol().metadata;
@@ -74,6 +74,7 @@ class Upgrade {
     metadata.client_host = member.client_host;
     metadata.rebalance_timeout_ms = member.rebalance_timeout;
     metadata.classic = std::move(classic);
+    metadata.joined_ms = joined_ms;
     group_.put_metadata(member.member_id, std::move(metadata), subscription->topics);
 
     for (const TopicPartition& at : assigned) {
@@ -190,7 +191,8 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context
   auto upgraded = std::make_unique<Upgraded>(group_id);
   Upgrade conversion(context, upgraded->group, value, Delivery::unknown);
   for (const ClassicMember& member : value.members) {
-    const Obstacle why = conversion.add(member, exported.classic_of(member.member_id));
+    const Obstacle why = conversion.add(member, exported.classic_of(member.member_id),
+                                        exported.joined_ms(member.member_id, context.now_ms()));
     if (why != Obstacle::none) return refused(reason_for(why));
   }
   conversion.finish();
@@ -232,7 +234,8 @@ std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignm
       return refused("member ", member.member_id, " prefers the assignor '", preferred,
                      "', which may need user data.");
     }
-    const Obstacle why = conversion.add(member, std::move(classic));
+    const Obstacle why = conversion.add(member, std::move(classic),
+                                        exported.joined_ms(member.member_id, context.now_ms()));
     if (why == Obstacle::user_data) {
       return refused("'", selected, "' puts user data into assignments.");
     }

@@ -186,7 +186,8 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
 
   const auto subject = find_subject(context_, group, message_);
   if (!subject) return subject.error();
-  const MemberMetadata after = updated(subject->member.metadata);
+  MemberMetadata after = updated(subject->member.metadata);
+  if (subject->is_new_to(group)) after.joined_ms = context_.now_ms();
 
   Draft draft(context_, message_.group_id, group);
   if (auto retry = ask_for_list(draft, *subject, message_)) {

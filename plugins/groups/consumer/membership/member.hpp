@@ -37,6 +37,7 @@ struct MemberMetadata {
   std::int32_t rebalance_timeout_ms = -1;
   std::optional<std::string> server_assignor;
   std::optional<ClassicMemberMetadata> classic;
+  std::int64_t joined_ms = 0;  // 0 if it is unknown
 
   [[nodiscard]] const TopicNames& names() const {
     static const TopicNames none;
@@ -55,7 +56,8 @@ struct MemberMetadata {
     return a.instance_id == b.instance_id && a.rack_id == b.rack_id && a.client_id == b.client_id &&
            a.client_host == b.client_host && a.names() == b.names() &&
            a.topic_regex == b.topic_regex && a.rebalance_timeout_ms == b.rebalance_timeout_ms &&
-           a.server_assignor == b.server_assignor && a.classic == b.classic;
+           a.server_assignor == b.server_assignor && a.classic == b.classic &&
+           a.joined_ms == b.joined_ms;
   }
 };
 

@@ -7,6 +7,7 @@
 
 #include "assignment/advance.hpp"
 #include "assignment/target.hpp"
+#include "classic/embedded_protocol.hpp"
 #include "classic/server_assignment.hpp"
 
 namespace muster::consumer {
@@ -68,13 +69,20 @@ std::expected<Updated, Refusal> update_member(Draft& draft, const MemberUpdate& 
       names_changed || *regexes == RegexUpdate::changed_and_resolved || assignor_changed;
   if (bump || group.notes.refresh_wanted) refresh(draft, before, after, bump);
   const std::string_view id = update.subject.id;
-  const bool is_new = update.subject.replaces == nullptr && group.find_member(id) == nullptr;
+  const bool is_new = update.subject.is_new_to(group);
   if (bump) {
     draft.explain(is_new ? Cause::join : Cause::member_change, id);
   } else if (draft.epoch() != group.epoch) {
     draft.explain(Cause::metadata);
   } else if (!is_new) {
-    groups::Scheduler(draft).on_member_updated(id, before, after);
+    groups::Scheduler scheduler(draft);
+    scheduler.on_member_updated(id, before, after);
+    if (!std::ranges::equal(user_data_of(before.classic), user_data_of(after.classic))) {
+      const Subject& subject = update.subject;
+      scheduler.on_user_data(id,
+                             subject.replaces == nullptr &&
+                                 !subject.member.current.is_reconciled_to(group.assignment_epoch));
+    }
   }
   return out;
 }

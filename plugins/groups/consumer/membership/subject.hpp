@@ -18,6 +18,10 @@ struct Subject {
   std::string id;
   Member member;  // before the heartbeat; of a replaced static member: its copy, at epoch 0
   const std::string* replaces = nullptr;  // the departed member, perhaps of the same id
+
+  [[nodiscard]] bool is_new_to(const Group& group) const {
+    return replaces == nullptr && group.find_member(id) == nullptr;
+  }
 };
 
 // Kafka's checks of group size, member id, instance id and epoch, in Kafka's order.

@@ -187,7 +187,8 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   if (renew_steady(group, member, decision)) return std::nullopt;
 
   const std::string_view id = message_.member_id;
-  const MemberMetadata after = updated(member.metadata);
+  MemberMetadata after = updated(member.metadata);
+  if (group.find_member(id) == nullptr) after.joined_ms = context_.now_ms();
   Draft draft(context_, message_.group_id, group);
   const bool group_changed = update_group(draft, member.metadata, after);
   draft.start_session(id);

@@ -21,6 +21,7 @@ struct MemberMetadata {
   std::string client_id;
   std::string client_host;
   groups::SharedTopicNames topic_names;  // NULL: none
+  std::int64_t joined_ms = 0;            // 0 if it is unknown
 
   [[nodiscard]] const groups::TopicNames& names() const {
     static const groups::TopicNames none;
@@ -29,7 +30,7 @@ struct MemberMetadata {
 
   friend bool operator==(const MemberMetadata& a, const MemberMetadata& b) {
     return a.rack_id == b.rack_id && a.client_id == b.client_id && a.client_host == b.client_host &&
-           a.names() == b.names();
+           a.names() == b.names() && a.joined_ms == b.joined_ms;
   }
 };
 

@@ -8,9 +8,9 @@
 
 namespace muster::share {
 
-void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+void write_view(const Context& context, std::string_view id, const Group& group,
                 sdk::InputSink& out) {
-  groups::PartitionViewBuilder builder(group.subscribed_topics(), metadata);
+  groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata());
   std::vector<std::uint32_t> first{0};
   std::vector<std::uint32_t> current;
   for (const auto& [member_id, member] : group.members()) {
@@ -22,7 +22,8 @@ void write_view(std::string_view id, const Group& group, const sdk::Metadata& me
   builder.number(initialized_partitions(group), initialized);
   std::vector<std::uint8_t> assignable(builder.partition_count());
   for (const std::uint32_t partition : initialized) assignable[partition] = 1;
-  const muster_partition_assignor_view view = builder.finish(id);
+  const muster_partition_assignor_view view =
+      builder.finish(id, context.now_ms(), groups::MemberTags(context.settings.member_tags(id)));
   out.shares({sizeof(muster_share_assignor_view),
               &view,
               assignable.data(),

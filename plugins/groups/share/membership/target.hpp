@@ -10,7 +10,7 @@
 namespace muster::share {
 
 // Gives `out` the view of the group that its assignor gets.
-void write_view(std::string_view id, const Group& group, const sdk::Metadata& metadata,
+void write_view(const Context& context, std::string_view id, const Group& group,
                 sdk::InputSink& out);
 
 }  // namespace muster::share

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <common/member_order.hpp>
+#include <common/member_tags.hpp>
 
 #include "assignment/reconcile.hpp"
 #include "membership/check_member.hpp"
@@ -151,7 +152,12 @@ void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Stat
   const std::string& requested_by = draft.notes.shutdown_requested_by;
   if (!requested_by.empty()) statuses.push_back(shutdown_application(requested_by));
   if (of.version < 1) return;
-  const auto wanted = draft.context.settings.rack_aware_tags(draft.group_id);
+  const Settings& settings = draft.context.settings;
+  auto wanted = settings.rack_aware_tags(draft.group_id);
+  if (wanted.empty()) return;
+  const groups::Tags given =
+      groups::MemberTags(settings.member_tags(draft.group_id)).of_member(of.metadata);
+  std::erase_if(wanted, [&](std::string_view tag) { return given.contains(tag); });
   if (auto status = missing_client_tags(wanted, of.metadata.client_tags)) {
     statuses.push_back(std::move(*status));
   }

@@ -1,6 +1,7 @@
 // The dense view of a group. [shard]
 #include "assignment/task_view.hpp"
 
+#include <common/member_tags.hpp>
 #include <muster/sdk/types.hpp>
 
 #include <algorithm>
@@ -69,6 +70,7 @@ void GroupTaskView::add_members() {
     member_ids_.push_back(sdk::to_str(id));
     client_ids_.push_back(sdk::to_str(metadata.client_id));
     client_hosts_.push_back(sdk::to_str(metadata.client_host));
+    joined_ms_.push_back(metadata.joined_ms);
     instance_ids_.push_back(metadata.instance_id ? sdk::to_str(*metadata.instance_id)
                                                  : muster_str{nullptr, 0});
     member_racks_.push_back(metadata.rack_id ? racks.at(*metadata.rack_id) : MUSTER_NONE);
@@ -81,16 +83,22 @@ void GroupTaskView::add_tags() {
   Numbers keys;
   Numbers values;
   for (const std::string_view tag : wanted) keys.emplace(tag, 0);
+  const groups::MemberTags given(source_.settings.member_tags(source_.id));
+  std::vector<groups::Tags> by_member;
+  by_member.reserve(member_ids_.size());
   for (const auto& [id, member] : source_.group.members()) {
-    for (const auto& [key, value] : metadata_of(member).client_tags) {
+    const MemberMetadata& metadata = metadata_of(member);
+    groups::Tags& tags = by_member.emplace_back(given.of_member(metadata));
+    tags.insert(metadata.client_tags.begin(), metadata.client_tags.end());  // the operator's win
+    for (const auto& [key, value] : tags) {
       keys.emplace(key, 0);
       values.emplace(value, 0);
     }
   }
   tag_keys_ = number(keys);
   tag_values_ = number(values);
-  for (const auto& [id, member] : source_.group.members()) {
-    for (const auto& [key, value] : metadata_of(member).client_tags) {
+  for (const groups::Tags& tags : by_member) {
+    for (const auto& [key, value] : tags) {
       member_tag_keys_.push_back(keys.at(key));
       member_tag_values_.push_back(values.at(value));
     }
@@ -165,10 +173,17 @@ void GroupTaskView::append_offsets(const std::vector<TaskOffset>& offsets, TaskL
 }
 
 void GroupTaskView::add_tasks() {
+  const auto append_roles = [&](const auto& tasks) {
+    append(tasks.active, active_);
+    append(tasks.standby, standby_);
+    append(tasks.warmup, warmup_);
+  };
   for (const auto& [id, member] : source_.group.members()) {
-    append(member.current.assigned.active, active_);
-    append(member.current.assigned.standby, standby_);
-    append(member.current.assigned.warmup, warmup_);
+    if (source_.shows_target) {
+      append_roles(source_.group.target_of(id));
+    } else {
+      append_roles(member.current.assigned);
+    }
     append_offsets(member.offsets.current, offsets_);
     append_offsets(member.offsets.end, end_offsets_);
   }
@@ -223,6 +238,8 @@ void GroupTaskView::fill_table() {
   table_.client_hosts = client_hosts_.data();
   table_.source_first = source_first_.data();
   table_.source_topics = source_topics_.data();
+  table_.now_ms = source_.now_ms;
+  table_.joined_ms = joined_ms_.data();
 }
 
 }  // namespace muster::streams

@@ -22,6 +22,9 @@ class GroupTaskView {
     const Group& group;
     const ConfiguredTopology& topology;
     const Settings& settings;
+    std::int64_t now_ms = 0;
+    // The members' tasks are those of the target, which a run that keeps owners must not undo.
+    bool shows_target = false;
   };
 
   // What the source names must outlive the view.
@@ -61,6 +64,7 @@ class GroupTaskView {
   Indexes source_first_{0};
   std::vector<muster_str> source_topics_;
   std::vector<muster_str> member_ids_, instance_ids_, client_ids_, client_hosts_;
+  std::vector<std::int64_t> joined_ms_;
   Indexes member_racks_, member_processes_;
   std::vector<muster_str> racks_, process_ids_, tag_keys_, tag_values_;
   Indexes member_tag_first_{0}, member_tag_keys_, member_tag_values_, rack_aware_tags_;

@@ -67,7 +67,7 @@ class ClassicJoin {
     }
     const auto subject = find_joining(*subscribed);
     if (!subject) return std::unexpected(subject.error());
-    complete_metadata(subject->metadata, subscribed->metadata);
+    complete_metadata(*subject, subscribed->metadata);
     return admit(*subject, *subscribed, decision);
   }
 
@@ -96,7 +96,9 @@ class ClassicJoin {
     return subject;
   }
 
-  void complete_metadata(const MemberMetadata& before, MemberMetadata& after) const {
+  void complete_metadata(const Subject& subject, MemberMetadata& after) const {
+    const MemberMetadata& before = subject.metadata;
+    after.joined_ms = subject.is_new ? context_.now_ms() : before.joined_ms;
     const std::int32_t timeout_ms = groups::rebalance_timeout_of(message_, request_.version());
     after.rebalance_timeout_ms = timeout_ms == -1 ? message_.session_timeout_ms : timeout_ms;
     after.instance_id = before.instance_id;

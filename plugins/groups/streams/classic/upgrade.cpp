@@ -53,6 +53,7 @@ class Conversion {
     metadata.client_id = member.client_id;
     metadata.client_host = member.client_host;
     metadata.rebalance_timeout_ms = member.rebalance_timeout;
+    metadata.joined_ms = exported_.joined_ms(member.member_id, context_.now_ms());
     group_.put_metadata(member.member_id, std::move(metadata));
     group_.put_offsets(member.member_id,
                        {std::move(subscribed->offsets), {}, context_.monotonic_ms()});

@@ -148,7 +148,8 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   }
   if (basis->emptied) draft.take_over(*basis->emptied);
   if (basis->upgraded) write_upgraded(draft);
-  const MemberMetadata after = updated(subject->metadata, message_, request_);
+  MemberMetadata after = updated(subject->metadata, message_, request_);
+  if (subject->is_new) after.joined_ms = context_.now_ms();
   const MemberUpdate update{*subject, after, message_};
   const auto group = update_group(draft, update);
   if (!group) {

@@ -39,6 +39,7 @@ struct MemberMetadata {
   std::optional<UserEndpoint> user_endpoint;
   ClientTags client_tags;
   std::optional<groups::ClassicMemberMetadata> classic;  // set if it uses the classic protocol
+  std::int64_t joined_ms = 0;                            // 0 if it is unknown
 
   friend bool operator==(const MemberMetadata&, const MemberMetadata&) = default;
 };

@@ -16,6 +16,7 @@ const memberCauses = new Map([
   ["leave", "left"],
   ["timeout", "timed out"],
   ["member-change", "changed its subscription or metadata"],
+  ["user-data", "changed its user data"],
   ["warmup", "caught up on a warm-up task"],
 ]);
 const groupCauses = new Map([
@@ -25,6 +26,7 @@ const groupCauses = new Map([
   ["fallback", "The assignor failed, and a fallback took over"],
   ["recovery", "The assignor recovered"],
   ["load", "The load shifted"],
+  ["periodic", "A periodic run changed the target"],
   ["operator", "An operator asked for it"],
   ["other", "The cause is not known"],
 ]);

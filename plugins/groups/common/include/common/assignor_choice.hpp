@@ -18,7 +18,7 @@ class AssignorChoice {
     std::string_view name;  // as configured
     Provenance identity;
     bool is_loaded = false;
-    bool wants_loads = false;
+    std::uint32_t flags = 0;  // MUSTER_ASSIGNOR_...
   };
 
   // Resets `state` if the wanted assignor is no longer the one that it describes.
@@ -29,6 +29,8 @@ class AssignorChoice {
   [[nodiscard]] const Candidate& wanted() const { return candidates_.front(); }
   // Null if every candidate has failed.
   [[nodiscard]] const Candidate* usable() const;
+  // Whether the wanted assignor has failed, and a fallback may place only what has no owner.
+  [[nodiscard]] bool keeps_target() const;
   // Empty unless the candidate has failed.
   [[nodiscard]] std::string_view fault_of(const Candidate& candidate) const;
 

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,12 +29,18 @@ class ExportedGroup {
 
   protocol::GroupMetadataValue value;  // holds views into this object
 
+  // A classic group keeps no join times. But a member that it has never given an assignment has
+  // joined in the current rebalance, so that one gets `now_ms`, and the others 0.
+  [[nodiscard]] std::int64_t joined_ms(std::string_view member_id, std::int64_t now_ms) const {
+    return newcomers_.contains(member_id) ? now_ms : 0;
+  }
   // What the record leaves out of a member.
   [[nodiscard]] ClassicMemberMetadata classic_of(std::string_view member_id) const;
 
  private:
   protocol::Buffer group_;
   std::map<std::string, protocol::Buffer, std::less<>> members_;
+  std::set<std::string_view> newcomers_;
 };
 
 // A member of the classic group that a downgrade creates. It holds views into the group's state.

@@ -60,6 +60,14 @@ class GroupSettings {
   [[nodiscard]] std::int64_t assignor_period_ms(std::string_view group) const {
     return period_(group);
   }
+  // Whether the fallback for a failing assignor may place only what has no owner.
+  [[nodiscard]] bool keeps_target_on_failure(std::string_view group) const {
+    return on_failure_(group) == "keep";
+  }
+  // The entries for MemberTags.
+  [[nodiscard]] sdk::Strings member_tags(std::string_view group) const {
+    return member_tags_(group);
+  }
 
  private:
   GroupType type_;
@@ -72,6 +80,8 @@ class GroupSettings {
   sdk::StringOption assignor_;
   sdk::StringOption shadow_;
   sdk::Int64Option period_;
+  sdk::StringOption on_failure_;
+  sdk::ListOption member_tags_;
 };
 
 // Declarations of the options above that Kafka does not have.
@@ -88,7 +98,23 @@ constexpr sdk::DeclaredOption period_option(const char* name) {
   return sdk::int_option(name)
       .by_default("10000")
       .range("0", "2147483647")
-      .doc("Time between runs of an assignor that uses lag or load; 0 disables these runs.")
+      .doc("Time between runs of an assignor that uses lag, load or time; 0 disables these runs.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption on_failure_option(const char* name) {
+  return sdk::string_option(name)
+      .by_default("fallback")
+      .one_of("fallback,keep")
+      .doc(
+          "Whether the fallback for a failing assignor reassigns the group, or keeps the target "
+          "and places only what has no owner.")
+      .since("0.1.0");
+}
+constexpr sdk::DeclaredOption member_tags_option(const char* name) {
+  return sdk::list_option(name)
+      .by_default("")
+      .one_of("<pattern>:<key>=<value>")
+      .doc("Tags for assignors to read, given to members by instance id, client id or host.")
       .since("0.1.0");
 }
 

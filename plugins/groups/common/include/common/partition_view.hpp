@@ -3,6 +3,7 @@
 #pragma once
 
 #include <muster/abi/partition_assignor.h>
+#include <common/member_tags.hpp>
 #include <common/rack_numbers.hpp>
 #include <common/subscriptions.hpp>
 #include <common/topic_partitions.hpp>
@@ -41,19 +42,22 @@ class PartitionViewBuilder {
     member_racks_.push_back(metadata.rack_id ? rack_numbers_.of(*metadata.rack_id) : MUSTER_NONE);
     client_ids_.push_back(sdk::to_str(metadata.client_id));
     client_hosts_.push_back(sdk::to_str(metadata.client_host));
+    joined_ms_.push_back(metadata.joined_ms);
     add_subscription(subscription);
   }
   [[nodiscard]] std::uint32_t partition_count() const { return topic_first_.back(); }
   // Appends the numbers of those partitions that the view has.
   void number(const Partitions& partitions, Indexes& out) const;
   // Call it once. The view points into the builder and has no `current_owner`.
-  muster_partition_assignor_view finish(std::string_view group_id);
+  muster_partition_assignor_view finish(std::string_view group_id, std::int64_t now_ms,
+                                        const MemberTags& tags);
 
  private:
   void add_subscription(const Subscription& subscription);
   void append_topics(const Subscription& subscription);
   void add_ranks();
   void add_racks();
+  void add_tags(const MemberTags& tags);
 
   std::vector<sdk::Topic> topics_;
   std::vector<TopicId> ids_;
@@ -63,9 +67,10 @@ class PartitionViewBuilder {
   Subscription last_subscription_;
   RackNumbers rack_numbers_;
   std::vector<muster_str> topic_names_, member_ids_, instance_ids_, racks_;
-  std::vector<muster_str> client_ids_, client_hosts_;
+  std::vector<muster_str> client_ids_, client_hosts_, tag_keys_, tag_values_;
+  std::vector<std::int64_t> joined_ms_;
   Indexes topic_first_, instance_rank_, member_racks_, partition_rack_first_, partition_racks_;
-  Indexes member_subscription_, subscription_first_{0}, subscription_topics_;
+  Indexes member_subscription_, subscription_first_{0}, subscription_topics_, tag_first_{0};
 };
 
 // The partitions that have these ascending numbers in a PartitionView or ShareView.

@@ -17,11 +17,13 @@ struct Provenance {
   std::string version;
   std::uint64_t build = 0;
   std::string options;
+  std::uint64_t member_tags = 0;  // of a target: the hash of the tags that its run was given
 
   static auto fields(auto& self) {
-    return std::tie(self.name, self.version, self.build, self.options);
+    return std::tie(self.name, self.version, self.build, self.options, self.member_tags);
   }
-  // The version does not count, so that an upgrade of Muster reassigns no group.
+  // The version does not count, so that an upgrade of Muster reassigns no group. Nor do
+  // the tags, whose change causes a new epoch only if it changes the result.
   friend bool operator==(const Provenance& a, const Provenance& b) {
     return a.name == b.name && a.build == b.build && a.options == b.options;
   }

@@ -3,14 +3,20 @@
 
 #include <muster/abi/assignor.h>
 #include <common/keys.hpp>
+#include <common/schedule.hpp>
 
 namespace muster::groups {
 
-inline muster_run_settings run_settings_of(const OffloadKey& key) {
+inline bool keeps_owners(const OffloadKey& key, const Schedule& schedule) {
+  return key.offload == Offload::assign && schedule.assignment.keeps_owners;
+}
+
+inline muster_run_settings run_settings_of(const OffloadKey& key, const Schedule& schedule) {
   muster_run_settings run{};
   run.struct_size = sizeof run;
   if (key.offload == Offload::preview) run.purpose = MUSTER_RUN_DRY;
   if (key.offload == Offload::shadow) run.purpose = MUSTER_RUN_SHADOW;
+  run.keeps_owners = keeps_owners(key, schedule) ? 1 : 0;
   return run;
 }
 

@@ -27,6 +27,8 @@ enum class Cause : std::uint8_t {
   fallback,
   recovery,
   load,
+  periodic,
+  user_data,
   operator_request,
 };
 
@@ -69,9 +71,12 @@ struct RunInFlight {
   std::int32_t epoch = 0;  // the group epoch of the newest run, or 0 if there is none
   std::int64_t since_ms = 0;
   Trigger trigger;
+  std::uint64_t member_tags = 0;  // the hash of the group's tags at its start
+  bool keeps_owners = false;      // it is a fallback that places only what has no owner
 
   static auto fields(auto& self) {
-    return std::tie(self.id, self.epoch, self.since_ms, self.trigger);
+    return std::tie(self.id, self.epoch, self.since_ms, self.trigger, self.member_tags,
+                    self.keeps_owners);
   }
   friend bool operator==(const RunInFlight&, const RunInFlight&) = default;
 };
@@ -94,10 +99,14 @@ struct Schedule {
   std::int64_t swap_at_ms = 0;    // reserved within the host's rate of reassignments
   std::int64_t period_start_ms = 0;
   WantedChange wanted_change = WantedChange::none;
+  std::string new_user_data;         // the id of a member whose user data no run has seen
+  std::int64_t user_data_at_ms = 0;  // the earliest time for that run
+  Cause last_cause = Cause::other;   // of the target
 
   static auto fields(auto& self) {
     return std::tie(self.assignment, self.trial, self.fallback, self.pending, self.wants_recheck,
-                    self.failed_at_ms, self.swap_at_ms, self.period_start_ms, self.wanted_change);
+                    self.failed_at_ms, self.swap_at_ms, self.period_start_ms, self.wanted_change,
+                    self.new_user_data, self.user_data_at_ms, self.last_cause);
   }
   friend bool operator==(const Schedule&, const Schedule&) = default;
 };

@@ -3,6 +3,7 @@
 
 #include <common/assignor_choice.hpp>
 #include <common/draft_core.hpp>
+#include <common/member_tags.hpp>
 
 #include <cstdint>
 #include <optional>
@@ -13,9 +14,10 @@ namespace muster::groups {
 // The scheduler starts two kinds of runs:
 // - An assignment catches up with a group epoch that is ahead of the target. Heartbeats request it
 //   and may wait for it. If it fails, the fallback runs at once.
-// - A trial runs in the background: after the assignor has changed, periodically for an assignor
-//   that uses loads, and to probe one that has failed. Its result is stored together with a new
-//   epoch, so a trial that fails or is overtaken by another epoch disturbs no member.
+// - A trial runs in the background: after the assignor or its inputs have changed, periodically for
+// an assignor
+//   that uses loads or time, and to probe one that has failed. Its result is stored together with a
+//   new epoch, so a trial that fails or is overtaken by another epoch disturbs no member.
 // After each event, review() derives the next trial from the state and sets the group's one timer.
 // While the hosts of a deployment have different assignors, only a group's own configs cause a
 // swap. A host that does not describe assignors gets assignments only, and no fallback.
@@ -38,8 +40,14 @@ class Scheduler {
   template <class Metadata>
   void on_member_updated(std::string_view member, const Metadata& before, const Metadata& after) {
     const bool has_new_id = before.client_id != after.client_id;
-    if (has_new_id || before.client_host != after.client_host) recheck(member, has_new_id);
+    if (!has_new_id && before.client_host == after.client_host) return;
+    const MemberTags tags(settings_.member_tags(draft_.group_id));
+    if (tags.of_member(before) != tags.of_member(after) || may_read_client(has_new_id)) {
+      recheck(member);
+    }
   }
+  // A classic member has rejoined with other user data. `was_asked`: it did so for a rebalance.
+  void on_user_data(std::string_view member, bool was_asked);
 
   void on_loaded();
   void on_reconfigured(bool is_group_config);
@@ -64,16 +72,18 @@ class Scheduler {
   [[nodiscard]] bool is_behind() const { return state_.assignment_epoch < draft_.epoch(); }
   [[nodiscard]] bool is_running(const RunInFlight& run) const;
   [[nodiscard]] bool awaits_rollout() const;
+  [[nodiscard]] std::uint64_t member_tags_hash() const;
   std::optional<Plan> plan();
   std::optional<Plan> plan_for(const AssignorChoice::Candidate& usable);
   void carry_out(const Plan& due);
   void start(Offload kind, std::string_view assignor);
   void start_assignment();
-  void recheck(std::string_view member, bool has_new_client_id);
+  [[nodiscard]] bool may_read_client(bool has_new_client_id) const;
+  void recheck(std::string_view member);
   void on_assignment(const sdk::Task& task, const sdk::TaskResult& result);
   // Returns false if the host withdrew the task or does not say why it failed.
   bool note_failure();
-  void store(std::int32_t epoch, const sdk::TaskResult& result, const Trigger& trigger);
+  void store(std::int32_t epoch, const sdk::TaskResult& result, const RunInFlight& run);
 
   DraftCore& draft_;
   const CallbackContext& context_;

@@ -43,8 +43,9 @@ class ShardCore {
   }
   void task_input(const sdk::Task& task, sdk::InputSink& out) const {
     const OffloadKey key = parse_offload_key(task.key);
-    self().write_view(key.group, existing(key.group), out);
-    out.run_settings(run_settings_of(key));
+    const auto& group = existing(key.group);
+    self().write_view(key, group, out);
+    out.run_settings(run_settings_of(key, group.schedule));
   }
   void on_task(const sdk::Task& task, const sdk::TaskResult& result,
                sdk::Decision& decision) const {

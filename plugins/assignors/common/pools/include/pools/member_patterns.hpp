@@ -11,6 +11,12 @@
 
 namespace muster::pools {
 
+struct MemberNames {
+  std::string_view instance_id;  // empty for a dynamic member
+  std::string_view client_id;
+  std::string_view host;
+};
+
 // In a pattern, `*` matches any text. Only a pattern that starts with `/` can match a host.
 class MemberPatterns {
  public:
@@ -24,6 +30,7 @@ class MemberPatterns {
 
   // Returns the index of the member's pattern, or MUSTER_NONE. An exact instance id, client id or
   // host wins, in that order. Otherwise the first matching pattern does.
+  std::uint32_t find(const MemberNames& member) const;
   std::uint32_t find(const sdk::PartitionView& view, std::uint32_t member) const;
 
  private:
