@@ -1,5 +1,6 @@
 package org.muster.assignor.bridge;
 
+import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -21,7 +22,7 @@ final class ClassFinder {
     }
 
     /** Returns the class {@code configured}, or if that is empty, those that the jar names itself. */
-    List<Class<?>> find(String configured) {
+    List<Class<?>> find(String configured) throws IOException {
         Set<String> names = new LinkedHashSet<>(configured.isEmpty() ? jar.attribute(MANIFEST_ATTRIBUTE) : List.of(configured));
         if (names.isEmpty()) {
             for (String service : Export.INTERFACES) names.addAll(jar.providers(service));
@@ -30,7 +31,22 @@ final class ClassFinder {
             throw new Refusal("the jar does not name its assignor; set class in [[plugin]], pass --class, or add "
                 + MANIFEST_ATTRIBUTE + " to the manifest" + candidates());
         }
-        return names.stream().<Class<?>>map(this::load).toList();
+        List<Class<?>> classes = new ArrayList<>();
+        for (String name : names) {
+            try {
+                classes.add(load(name));
+            } catch (ClassNotFoundException e) {
+                throw new Refusal(missingDependency(e.getMessage()));
+            } catch (NoClassDefFoundError e) {
+                if (e.getCause() == null) throw e;
+                throw new Refusal(missingDependency(e.getCause().getMessage()));
+            } catch (UnsupportedClassVersionError e) {
+                throw new Refusal(e.getMessage());
+            } catch (ClassFormatError e) {
+                throw new Refusal("class " + name + ", or one that it uses, is corrupt: " + e.getMessage());
+            }
+        }
+        return classes;
     }
 
     static String missingDependency(String className) {
@@ -50,18 +66,14 @@ final class ClassFinder {
         return "the assignor needs class " + name + ", which is missing; add " + remedy + " to classpath";
     }
 
-    private Class<?> load(String name) {
+    private Class<?> load(String name) throws ClassNotFoundException, IOException {
         Class<?> type;
         try {
             type = Class.forName(name, false, loader);
         } catch (ClassNotFoundException e) {
             throw new Refusal("class " + name + " is neither in the jar nor on its classpath" + candidates());
-        } catch (NoClassDefFoundError e) {
-            if (e.getCause() == null) throw e;
-            throw new Refusal(missingDependency(e.getCause().getMessage()));
-        } catch (ClassFormatError e) {
-            throw new Refusal(e instanceof UnsupportedClassVersionError ? e.getMessage() : "class " + name + " is corrupt: " + e.getMessage());
         }
+        KafkaClientAssignor.refuseStreams(type);
         if (!isAssignor(type)) throw new Refusal("class " + name + " implements no assignor interface" + candidates());
         if (!isInstantiable(type)) throw new Refusal("class " + name + " must be public and not abstract" + candidates());
         try {
@@ -69,6 +81,7 @@ final class ClassFinder {
         } catch (NoSuchMethodException e) {
             throw new Refusal("class " + name + " needs a public constructor without parameters");
         }
+        References.load(type);
         return type;
     }
 

@@ -40,11 +40,14 @@ final class KafkaClientAssignor extends KafkaAssignor implements ConsumerAssigno
         super(type);
     }
 
-    static KafkaClientAssignor of(Class<?> type) throws Exception {
+    static void refuseStreams(Class<?> type) {
         if (Kafka.isSubtype(type, STREAMS)) {
             throw new Refusal("StreamsPartitionAssignor cannot run on the server: it needs the application's topology and state, and sends "
                 + "tasks as assignment user data; set group.protocol=streams in the application, and use a streams assignor");
         }
+    }
+
+    static KafkaClientAssignor of(Class<?> type) throws Exception {
         KafkaClientAssignor assignor = new KafkaClientAssignor(type);
         if (assignor.readsAssignment && !assignor.writesUserData) {
             Log.warn(type.getName() + ".onAssignment is never called, because the class does not run in the clients");
