@@ -20,7 +20,7 @@ done
 refused 2 "is a Rust keyword" match --lang rust
 refused 2 "is reserved by CMake" test
 refused 2 "is reserved by Muster" muster-sdk
-refused 2 "would name its type Members" members
+refused 2 "would name its type Host" host
 refused 2 "would name its type None" none --lang python
 refused 1 "cannot find the Python package" mine --lang python --sdk "$work"
 refused 2 "would name its type Member" member --lang java

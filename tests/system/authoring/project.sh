@@ -16,3 +16,31 @@ sed -n '/muster serve/!s/^  //p' next | bash -ex 2>&1 | tee log
 grep -qE '100% tests passed|^Ran [1-9]|Tests run: [1-9]|test result: ok. [1-9]' log || fail "the project ran no test"
 has_text log "spread at most 1 in 100% of runs"
 has_text log "; 0 move when nothing changes"
+
+case $2 in c | cpp | rust) ;; *) exit 0 ;; esac  # The other templates have another policy.
+
+# On top of the real stock assignor, a draining member gets only what the others cannot take.
+library=my-first_2/$(sed -n 's/^  muster plugin check //p' next)
+if [ "$3" = streams ]; then
+  grep -qE 'standbys +([1-9][0-9]*) placed .* processes for \1$' log || fail "standbys are missing"
+  topics='"subtopologies": {"t": {"tasks": 2, "stateful": true}, "u": 1}' some='"subtopologies": ["t"]'
+else
+  topics='"topics": {"t": 2, "u": 1}' some='"topics": ["t"]'
+fi
+echo "{\"type\": \"$3\", $topics, \"members\": [{\"id\": \"a\", $some}," \
+  '{"id": "b", "tags": {"drain": "true"}}]}' >group.json
+muster assign --plugin "$library" --input group.json --json | tr -d ' \n' >assigned
+has_text assigned '"id":"a","assigned":{"t":[0,1]}'
+has_text assigned '"id":"b","assigned":{"u":[0]}'
+
+# The project's own test notices a broken assignor.
+cd my-first_2
+if [ "$2" = rust ]; then
+  sed -i 's/tag("drain")/tag("other")/' src/lib.rs
+  cargo test >broken 2>&1 || true
+  has_text broken "test result: FAILED"
+else
+  sed -i 's/"drain"/"other"/' "assignor.$2"
+  cmake --build build >/dev/null
+  ! ctest --test-dir build >/dev/null 2>&1 || fail "the project's test passes without the rule"
+fi
