@@ -124,7 +124,7 @@ class Bridge:
         trace.stack[:] = [frame for frame in trace.stack
                           if not frame.filename.startswith((PACKAGE + os.sep, "<frozen importlib"))]
         places = [(frame.filename, frame.lineno) for frame in trace.stack]
-        text = str(error) if isinstance(error, UsageError) else trace_summary(error)
+        text = summary(error)
         if isinstance(error, SyntaxError) and error.filename:
             places.append((error.filename, error.lineno))
         if isinstance(error, ModuleNotFoundError):
@@ -137,10 +137,11 @@ class Bridge:
         return " ".join(text.split())[:1000]
 
 
-def trace_summary(error: BaseException) -> str:
-    if isinstance(error, SyntaxError):
-        return f"{type(error).__name__}: {error.msg}"
-    return traceback.format_exception_only(type(error), error)[0]
+def summary(error: BaseException) -> str:
+    if isinstance(error, UsageError):
+        return str(error)
+    message = error.msg if isinstance(error, SyntaxError) else str(error)
+    return f"{type(error).__name__}: {message}" if message else type(error).__name__
 
 
 def break_at_terminal(*_: object, **__: object) -> None:
@@ -163,3 +164,4 @@ def main() -> None:
     bridge = Bridge(connection)
     while True:
         connection.send(encode(type="done") + bridge.serve(connection.receive()))
+        gc.collect()  # A group's objects form cycles. Freeing them now spares a later run the pause.
