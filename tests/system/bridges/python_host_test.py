@@ -1,0 +1,82 @@
+"""A host with a Python assignor that misbehaves, is edited, or is broken."""
+import unittest
+
+from support.wait import wait_for
+from system.bridges import faults
+
+FAULTY = """
+import os, time
+from muster_assignor import ConsumerAssignor, IntOption
+
+class Faulty(ConsumerAssignor):
+    leaves_unassigned = True
+    shift = IntOption("faulty.shift", 0, min=0)
+
+    def validate(self):
+        if self.shift == 13:
+            raise ValueError("faulty.shift is unlucky")
+
+    def assign(self, group):
+        print("assigning", group.id)
+        kept = []
+        while group.id == "leaks":
+            kept.append(b"x" * 5_000_000)
+            time.sleep(0.01)
+        while group.id == "hangs":
+            time.sleep(1)
+        if group.id == "exits":
+            os._exit(3)
+        if group.id == "throws":
+            raise RuntimeError("on purpose")
+        from policy.choice import PARTITION
+        return {group.partitions[PARTITION + self.shift]: group.members[0]}
+"""
+
+
+class PythonHost(faults.Faults):
+    trace_text = 'faulty.py", line 24, in assign'
+
+    def write_faulty(self):
+        (self.work / "policy").mkdir()
+        self.module, self.script = self.work / "policy/choice.py", self.work / "faulty.py"
+        self.module.write_text("PARTITION = 0\n")
+        self.script.write_text(FAULTY)
+        return self.script
+
+    def reload(self, host):
+        return self.muster("reload", "--data-dir", host.data_dir)
+
+    def test_an_edited_module_takes_effect_at_the_reload(self):
+        with self.serving(self.write_faulty()) as host:
+            self.join(host, "first", [0])
+            self.module.write_text("PARTITION = 1\n")
+            self.join(host, "second", [0])
+            self.assertEqual(self.reload(host).returncode, 0)
+            wait_for("the reassignment", lambda: self.muster("group", "history", "first", "--server", host.bootstrap).stdout,
+                     until=lambda history: "assignor-change" in history)
+            self.join(host, "third", [1])
+
+    def test_a_broken_script_is_named_at_check_and_reload_and_the_old_one_serves_on(self):
+        with self.serving(self.write_faulty()) as host:
+            for text, message in (("x = 1\ndef f(:\n", "faulty.py:2: SyntaxError"),
+                                  ("import no_such_module\n", "faulty.py:1: ModuleNotFoundError: No module named 'no_such_module'")):
+                self.script.write_text(text)
+                for refused in self.muster("check", "muster.toml"), self.reload(host):
+                    self.assertNotEqual(refused.returncode, 0)
+                    self.assertIn(message, refused.stdout)
+            self.join(host, "after", [0])
+
+    def test_a_group_config_overrides_the_host_option_and_is_validated(self):
+        with self.serving(self.write_faulty()) as host:
+            config = self.work / "muster.toml"
+            config.write_text(config.read_text().replace("[options]\n", "[options]\ngroup.faulty.shift = 1\n"))
+            self.assertEqual(self.reload(host).returncode, 0)
+            configure = ("group", "config", "own", "--server", host.bootstrap, "--set")
+            self.assertIn("faulty.shift is unlucky", self.muster(*configure, "faulty.shift=13").stdout)
+            self.assertEqual(self.muster(*configure, "faulty.shift=2").returncode, 0)
+            self.join(host, "own", [2])
+            self.join(host, "other", [1])
+
+
+if __name__ == "__main__":
+    unittest.main()
