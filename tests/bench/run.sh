@@ -58,4 +58,5 @@ python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter '(uni
 python3 "$here/assignors/compare.py" "$build/bin/task_assignors_bench" --filter 'sticky'
 "$build/bin/assignors_bench" --benchmark_filter=policy
 "$build/bin/isolation_bench"
+"$here/bridges.sh"
 "$here/streams.sh"
