@@ -1,5 +1,5 @@
 # Assignors in Python and Java. Both languages share journey.sh and faults.py.
-muster_tests_of(muster bridge)
+muster_tests_of(muster bridge muster_assignor_jar)
 set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 
 # bridge_test(NAME LABELS COMMAND...)
@@ -16,6 +16,12 @@ bridge_test(python.examples "full;sdk" env -C "${PROJECT_SOURCE_DIR}/sdk/python/
   python3 -B -m unittest examples_test)
 bridge_test(python.venv "full;sdk" "${here}/python_venv.sh" "$<TARGET_FILE:muster>")
 bridge_test(python.journey "full;sdk" "${here}/installed_journey.sh" "${CMAKE_BINARY_DIR}" python)
+bridge_test(java.jars sdk ${muster_python} "${here}/java_jars_test.py")
+bridge_test(java.faults "full;sdk" ${muster_python} "${here}/java_host_test.py")
+bridge_test(java.kafka "full;sdk" ${muster_python} "${here}/java_kafka_test.py")
+bridge_test(java.journey "full;sdk" "${here}/installed_journey.sh" "${CMAKE_BINARY_DIR}" java)
 foreach(kind consumer share streams)
-  bridge_test(python.project.${kind} "full;sdk" "${here}/../authoring/project.sh" "$<TARGET_FILE:muster>" python ${kind})
+  foreach(language python java)
+    bridge_test(${language}.project.${kind} "full;sdk" "${here}/../authoring/project.sh" "$<TARGET_FILE:muster>" ${language} ${kind})
+  endforeach()
 endforeach()
