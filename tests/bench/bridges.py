@@ -1,4 +1,4 @@
-"""Times dry runs of isolated assignors on one large group: bridges.py WORK NAME=PLUGIN... Start it with bridges.sh."""
+"""Times dry runs of isolated assignors on one large group: bridges.py WORK NAME[/ASSIGNOR]=PLUGIN... Start it with bridges.sh."""
 import os
 import re
 import shutil
@@ -59,12 +59,13 @@ def measure(work: Path, name: str, plugin: Path, assignor: str) -> tuple[float, 
 def main(work: Path, plugins: list[str]) -> None:
     native = Path(shutil.copy(BUILD / "plugins/uniform/uniform.so", work))
     rows = {"native": measure(work, "uniform", native, "uniform")}
-    for name, _, path in (plugin.partition("=") for plugin in plugins):
-        rows[name] = measure(work, name, Path(path), name)
+    for names, _, path in (plugin.partition("=") for plugin in plugins):
+        name, _, assignor = names.partition("/")
+        rows[name] = measure(work, name, Path(path), assignor or name)
     print(f"{MEMBERS} members and {MEMBERS * len(TOPICS)} partitions, {RUNS} runs after as many to warm up")
     base = rows["native"][1]
     for name, (first, median, slowest, memory) in rows.items():
-        print(f"{name:10} median {median:6.2f} ms ({median - base:+.2f} ms, {median / base:.1f} times native), "
+        print(f"{name:12} median {median:6.2f} ms ({median - base:+.2f} ms, {median / base:.1f} times native), "
               f"slowest {slowest:.1f} ms, first {first:.0f} ms, peak resident {memory:.0f} MB")
 
 
