@@ -6,6 +6,7 @@ import gc
 import logging
 import os
 import re
+import signal
 import sys
 import threading
 import traceback
@@ -158,6 +159,9 @@ def break_at_terminal(*_: object, **__: object) -> None:
 def main() -> None:
     connection = Connection()
     faulthandler.enable()
+    # SIGTERM is meant for the host. The script's own processes must obey it, because multiprocessing ends them with it.
+    signal.signal(signal.SIGTERM, lambda *_: None)
+    os.register_at_fork(after_in_child=lambda: signal.signal(signal.SIGTERM, signal.SIG_DFL))
     sys.breakpointhook = break_at_terminal
     # The host applies its own log level.
     logging.basicConfig(level=logging.DEBUG, format="%(message)s", handlers=[HostLog(connection)])

@@ -88,6 +88,10 @@ class Package(unittest.TestCase):
         script = self.script("Consumer", "return {group.partitions[0]: random.Random(1).choice(group.members)}", name="random")
         self.assertEqual(Group(script, topics={"t": 1}, members=["a"]).assign().counts, {"a": 1})
 
+    def test_a_script_can_end_its_own_processes(self):
+        self.assertEqual(self.seen("Consumer", "self.end()", "def end(self): import subprocess; child = subprocess.Popen(['sleep', '50']);"
+                                   " child.terminate(); return child.wait()", topics={"t": 1}, members=["a"]), -15)
+
     def test_a_mistake_is_told_with_its_remedy(self):
         for kind, statement, message in (
                 ("Consumer", "pass", "must be a dict from partitions to members, but is None"),
