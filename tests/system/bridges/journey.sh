@@ -27,7 +27,7 @@ edit_and_reload() {
   step "$muster" reload --data-dir data
 }
 # The clients run this program once they have all read.
-{ echo '#!/bin/bash -e'; declare -p as_user checkout kinds muster work; declare -f; echo edit_and_reload; } >"$work/edit"
+{ echo '#!/bin/bash -e'; declare -p as_user checkout kinds muster work "${!jvm_@}"; declare -f; echo edit_and_reload; } >"$work/edit"
 chmod +x "$work/edit"
 KIT_EDIT=$work/edit KIT_TIMEOUT=400 "$checkout/tests/clients/kit.sh" "${host_address[host]}" edited-assignor ||
   { status=$?; show_logs; exit $status; }
