@@ -98,6 +98,10 @@ std::error_code write_project_file(const std::filesystem::path& path, const std:
 std::expected<void, std::string> check_project(const ProjectRequest& request) {
   if (auto checked = check_project_name(request.name); !checked) return checked;
   const std::string type = camel_name(request.name);
+  if (request.language == "python" && type == "None") {
+    return std::unexpected(
+        "'none' would name its type None, a Python keyword; choose another name");
+  }
   for (const auto& [path, text] : templates_of(request)) {
     const bool has_types = path.ends_with("pp") || path.ends_with(".rs") || path == "@SNAKE@.py" ||
                            path.ends_with(".java");
