@@ -26,6 +26,7 @@ inline constexpr muster_option declared_options[] = {
         .doc("Maximum number of members in a classic group."),
     groups::assignor_classic_enable,
     groups::consumer_assignor_name,
+    groups::consumer_assignor_shadow,
 };
 
 }  // namespace muster::classic

@@ -8,6 +8,7 @@ Settings::Settings(const sdk::Options& options)
       initial_rebalance_delay_ms(static_cast<std::int32_t>(
           sdk::Int64Option(options, "group.initial.rebalance.delay.ms")())),
       max_size(static_cast<std::size_t>(sdk::Int64Option(options, "group.max.size")())),
-      server_assigns(options) {}
+      server_assigns(options),
+      shadow_assignor(options, groups::consumer_assignor_shadow.name) {}
 
 }  // namespace muster::classic

@@ -20,6 +20,7 @@ struct Settings {
   std::int32_t initial_rebalance_delay_ms;
   std::size_t max_size;
   groups::ServerAssignmentOption server_assigns;
+  sdk::StringOption shadow_assignor;
 };
 
 }  // namespace muster::classic

@@ -1,5 +1,8 @@
 #include "sync.hpp"
 
+#include <muster/protocol/codec.hpp>
+#include <muster/protocol/messages/rebalance_group_request.hpp>
+
 #include <map>
 #include <utility>
 
@@ -89,6 +92,16 @@ void sync(Draft& draft, const SyncGroupRequest& message) {
   note_sync(draft, std::move(member));
 }
 
+// The consumer protocol runs it. The group does not wait for the response.
+void start_shadow(std::string_view group, std::uint64_t token, sdk::Decision& decision) {
+  protocol::RebalanceGroupRequest request;
+  request.group_id = group;
+  request.dry_run = true;
+  request.shadow = true;
+  const protocol::Buffer body = encode_message(request, 0);
+  decision.call({token, true, protocol::RebalanceGroupRequest::api_key, 0, body});
+}
+
 }  // namespace
 
 std::optional<protocol::Buffer> check_sync(const SyncGroupRequest& message,
@@ -118,13 +131,17 @@ void sync_group(const Context& context, const sdk::Request& request,
   Draft draft(context, request, message.group_id, *group);
   // The consumer protocol may take the group over before any member sees the leader's assignment.
   // If it declines, the request comes back with the owner set.
-  if (request.owner().empty() && completes_rebalance(draft, message) &&
-      context.settings.server_assigns(message.group_id)) {
+  const bool completes = completes_rebalance(draft, message);
+  if (request.owner().empty() && completes && context.settings.server_assigns(message.group_id)) {
     return decision.hand_on();
   }
   sync(draft, message);
   record_if_settled(draft);
   draft.emit(decision);
+  if (completes && draft.header.is_consumers() &&
+      !context.settings.shadow_assignor(message.group_id).empty()) {
+    start_shadow(message.group_id, request.id(), decision);
+  }
 }
 
 }  // namespace muster::classic

@@ -7,19 +7,25 @@
 #include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/rebalance_group_response.hpp>
 
+#include <charconv>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace muster::groups {
 namespace {
 
+using protocol::DescribeAssignorRequest;
 using protocol::DescribeAssignorResponse;
 using protocol::Error;
 using protocol::RebalanceGroupRequest;
 using protocol::RebalanceGroupResponse;
 
 constexpr std::size_t max_listed_moves = 10'000;
+constexpr std::size_t max_described_groups = 1'000;
 // A rebalance is repeated if the group changes during the run. The upper half of the task's epoch
 // counts the repetitions.
 constexpr std::uint64_t max_repetitions = 4;
@@ -38,12 +44,17 @@ protocol::Buffer error_body(const Refusal& refusal) {
   return body_of(response);
 }
 
-RebalanceGroupResponse to_response(const Comparison& comparison) {
+RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep& first) {
   RebalanceGroupResponse out;
   out.unassigned = comparison.unassigned;
   out.move_count = static_cast<std::int32_t>(comparison.moves.size());
+  out.standbys_missing = comparison.standbys_missing;
+  out.held_back = first.held_back;
+  out.warmups = first.warmups;
   for (const Comparison::Member& one : comparison.members) {
-    out.members.push_back({one.id, one.client_id, one.before, one.after});
+    const std::int32_t meanwhile = first.held_back == 0 ? 0 : first.active[out.members.size()];
+    out.members.push_back({one.id, one.client_id, one.before, one.after, one.standbys_before,
+                           one.standbys_after, meanwhile});
   }
   std::size_t topic = 0;
   for (const auto& [unit, from, to] : comparison.moves) {
@@ -66,12 +77,56 @@ Refusal not_assignable(std::string_view group) {
 std::string_view group_of_assignor_request(const sdk::Request& request) {
   return request.api_key() == RebalanceGroupRequest::api_key
              ? parse<RebalanceGroupRequest>(request).group_id
-             : parse<protocol::DescribeAssignorRequest>(request).group_id;
+             : parse<DescribeAssignorRequest>(request).group_id;
+}
+
+void route_assignor_request(const sdk::Request& request, sdk::RouteSink& out) {
+  if (request.api_key() == RebalanceGroupRequest::api_key) {
+    return out.key(group_of_assignor_request(request));
+  }
+  const auto message = parse<DescribeAssignorRequest>(request);
+  if (message.group_ids.empty()) return out.key(message.group_id);
+  if (message.group_ids.size() > max_described_groups) {
+    throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "the request names more than 1000 groups");
+  }
+  DescribeAssignorRequest part;
+  part.brief = true;
+  for (const std::string_view id : message.group_ids) {
+    part.group_id = id;
+    out.part(sdk::Scope::group, id, body_of(part));
+  }
+}
+
+void join_assignor_responses(sdk::Parts parts, sdk::BytesSink& out) {
+  DescribeAssignorResponse joined;
+  for (const sdk::Bytes part : parts) joined.groups.push_back({protocol::Bytes(part)});
+  out.write(sdk::Bytes(body_of(joined)));
 }
 
 protocol::Buffer refuse_assignor_request(std::int16_t api_key, const Refusal& refusal) {
   return api_key == RebalanceGroupRequest::api_key ? error_body<RebalanceGroupResponse>(refusal)
                                                    : error_body<DescribeAssignorResponse>(refusal);
+}
+
+void DryRunOptions::write(muster_run_settings run, sdk::InputSink& out) const {
+  std::vector<muster_str> names;
+  std::vector<muster_str> values;
+  for (const auto& [name, value] : of_assignor) {
+    names.push_back(sdk::to_str(name));
+    values.push_back(sdk::to_str(value));
+  }
+  run.option_count = static_cast<std::uint32_t>(names.size());
+  run.option_names = names.data();
+  run.option_values = values.data();
+  if (!out.run_settings(run) && !names.empty()) {
+    throw sdk::Failure(MUSTER_UNAVAILABLE, "options for one run require plugin ABI 0.8");
+  }
+}
+
+const DryRunOptions& PreviewMemory::options_of(const OffloadKey& key) const {
+  static const DryRunOptions none;
+  const auto found = key.offload == Offload::preview ? dry_runs.find(key.id) : dry_runs.end();
+  return found == dry_runs.end() ? none : found->second;
 }
 
 void AssignorRequests::decide(const sdk::Request& request) {
@@ -80,7 +135,7 @@ void AssignorRequests::decide(const sdk::Request& request) {
   }
 }
 
-std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
+std::optional<Refusal> AssignorRequests::check_rights(const sdk::Request& request) const {
   const std::string_view group = group_of_assignor_request(request);
   const bool rebalances = request.api_key() == RebalanceGroupRequest::api_key;
   const sdk::Principal who{request.principal(), request.client_host()};
@@ -91,6 +146,12 @@ std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
   if (!may(sdk::Operation::describe) || (rebalances && !may(sdk::Operation::alter_configs))) {
     return Refusal{Error::group_authorization_failed, "Group authorization failed."};
   }
+  return std::nullopt;
+}
+
+std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
+  if (auto refusal = check_rights(request)) return refusal;
+  const std::string_view group = group_of_assignor_request(request);
   if (draft_ == nullptr) {
     const std::string_view why = request.owner().empty()
                                      ? " not found."
@@ -98,35 +159,64 @@ std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
                                        "consumers, set the group config consumer.assignor.name.";
     return Refusal{Error::group_id_not_found, sdk::text("Group ", group, why)};
   }
-  if (!rebalances) {
-    describe();
-    return std::nullopt;
-  }
-  if (!draft_->may_describe_topics(who)) {
-    return Refusal{Error::topic_authorization_failed,
-                   "A rebalance requires the right DESCRIBE on every topic of the group."};
-  }
-  return rebalance(request);
+  if (request.api_key() == RebalanceGroupRequest::api_key) return rebalance(request);
+  describe(group, parse<DescribeAssignorRequest>(request).brief);
+  return std::nullopt;
 }
 
-void AssignorRequests::describe() {
-  Scheduler scheduler(*draft_);
+void AssignorRequests::describe(std::string_view group, bool is_brief) {
   DescribeAssignorResponse response;
+  response.shadow.name = settings_.shadow_assignor(group);
+  memory_.measurements.describe_shadow(group, response.shadow);
+  if (draft_ == nullptr) return decision_.respond(body_of(response));
+  Scheduler scheduler(*draft_);
   if (const auto& made_by = scheduler.made_by()) {
     response.name = made_by->name;
     response.plugin_version = made_by->version;
     response.options = made_by->options;
   }
   const AssignorChoice& choice = scheduler.choice();
-  response.wanted = short_name(choice.wanted().name);
+  const std::string_view wanted = choice.wanted().name;
+  response.wanted = short_name(wanted);
+  if (wanted != response.wanted) response.wanted_plugin = wanted.substr(0, wanted.rfind('/'));
   response.fault = choice.fault_of(choice.wanted());
-  const std::string warning = draft_->warning(nullptr);
+  const std::string warning = is_brief ? std::string() : draft_->warning(nullptr);
   response.warning = warning;
   decision_.respond(body_of(response));
 }
 
+// The host checks the options of the assignor when it runs.
+std::optional<Refusal> AssignorRequests::keep_options(const RebalanceGroupRequest& message,
+                                                      std::uint64_t token) {
+  if (message.options.empty()) return std::nullopt;
+  if (!message.dry_run) return Refusal{Error::invalid_request, "Only a dry run takes options."};
+  DryRunOptions options;
+  for (const auto& [name, value] : message.options) {
+    ++options.count;
+    if (type_.assignor_interface != MUSTER_IFACE_TASK_ASSIGNOR ||
+        name != "streams.num.standby.replicas") {
+      options.of_assignor.emplace_back(name, value);
+      continue;
+    }
+    std::uint16_t replicas = 0;
+    const auto [end, error] = std::from_chars(value.begin(), value.end(), replicas);
+    if (error != std::errc() || end != value.end()) {
+      return Refusal{Error::invalid_config, sdk::text(name, " must be a number from 0 to 65535.")};
+    }
+    options.standby_replicas = replicas;
+  }
+  memory_.dry_runs[token] = std::move(options);
+  return std::nullopt;
+}
+
 std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) {
+  if (!draft_->may_describe_topics({request.principal(), request.client_host()})) {
+    return Refusal{Error::topic_authorization_failed,
+                   "A rebalance requires the right DESCRIBE on every topic of the group."};
+  }
   const auto message = parse<RebalanceGroupRequest>(request);
+  // Its sender took the group for a classic one. The Scheduler runs the shadow of any other.
+  if (message.shadow) return Refusal{Error::invalid_request, "The group is not a classic one."};
   const auto identify = [&](std::string_view name) -> std::optional<Provenance> {
     const auto* info = context_.shard.find_assignor(type_.kind_of(name), message.group_id);
     return info == nullptr ? std::nullopt : std::optional(to_provenance(*info));
@@ -149,14 +239,18 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
                              "', set the group config ", type_.name, ".assignor.name.")};
   }
   if (!draft_->is_assignable()) return not_assignable(message.group_id);
-  draft_->offload(message.dry_run ? Offload::preview : Offload::rebalance, type_.kind_of(name),
-                  request.id());
+  if (auto refusal = keep_options(message, request.id())) return refusal;
+  const OffloadKey key{message.dry_run ? Offload::preview : Offload::rebalance, message.group_id,
+                       request.id()};
+  decision_.offload(to_text(key), static_cast<std::uint32_t>(draft_->epoch()), type_.kind_of(name));
   decision_.park(request.id(), run_lost_after_ms);
   return std::nullopt;
 }
 
 void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
-                                 const sdk::TaskResult& result) {
+                                 const sdk::TaskResult& result, std::string_view obstacle) {
+  const std::int32_t option_count = memory_.options_of(key).count;
+  memory_.dry_runs.erase(key.id);
   const auto refuse = [&](const Refusal& refusal) {
     decision_.complete(key.id, error_body<RebalanceGroupResponse>(refusal));
   };
@@ -183,7 +277,9 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
       return decision_.offload(task.key, repetition << repetition_shift | epoch, task.kind);
     }
   }
-  RebalanceGroupResponse response = to_response(compare(type_, result));
+  RebalanceGroupResponse response = to_response(compare(type_, result), draft_->first_step(result));
+  response.option_count = option_count;
+  response.obstacle = obstacle;
   response.assignor = assignor;
   response.epoch = draft_->epoch();
   response.elapsed_us = outcome->elapsed_us;

@@ -31,14 +31,44 @@ Comparison with_moves(Comparison out, Owners before, Owners after) {
   return out;
 }
 
+std::uint32_t processes_that_run(const sdk::TaskView& view, std::uint32_t subtopology) {
+  if (view.all_run_all()) return view.process_count();
+  std::vector<bool> runs(view.process_count());
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    if (view.runs(member, subtopology)) runs[view.member_processes()[member]] = true;
+  }
+  return static_cast<std::uint32_t>(std::count(runs.begin(), runs.end(), true));
+}
+
+Comparison with_standbys(Comparison out, const sdk::TaskAssignment& result) {
+  const sdk::TaskView& view = result.input();
+  std::vector<std::uint32_t> copies(view.task_count());
+  for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+    out.members[member].standbys_before = static_cast<std::int32_t>(view.standby(member).size());
+    out.members[member].standbys_after = static_cast<std::int32_t>(result.standby(member).size());
+    for (const std::uint32_t task : result.standby(member)) ++copies[task];
+  }
+  out.standbys_missing = 0;
+  for (std::uint32_t part = 0; part < view.subtopology_count(); ++part) {
+    if (!view.is_stateful(part) || view.num_standby_replicas() == 0) continue;
+    const std::uint32_t wanted =
+        std::min(view.num_standby_replicas(), std::max(processes_that_run(view, part), 1U) - 1);
+    for (std::uint32_t task = view.task_first()[part]; task < view.task_first()[part + 1]; ++task) {
+      out.standbys_missing += static_cast<std::int32_t>(wanted - std::min(wanted, copies[task]));
+    }
+  }
+  return out;
+}
+
 Comparison compare_tasks(const sdk::TaskAssignment& result) {
   const sdk::TaskView& view = result.input();
   std::vector<std::uint32_t> before(view.task_count(), MUSTER_NONE);
   for (std::uint32_t member = 0; member < view.member_count(); ++member) {
     for (const std::uint32_t task : view.active(member)) before[task] = member;
   }
-  return with_moves(without_moves(view, view.subtopology_ids(), view.task_first()), before,
-                    result.active_member());
+  Comparison out = with_moves(without_moves(view, view.subtopology_ids(), view.task_first()),
+                              before, result.active_member());
+  return with_standbys(std::move(out), result);
 }
 
 // A partition can have several members. One that loses it and one that gains it make one move.

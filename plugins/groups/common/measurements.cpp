@@ -8,21 +8,36 @@
 #include <string_view>
 
 namespace muster::groups {
-namespace {
 
-std::int32_t spread_of(const Comparison& comparison) {
-  if (comparison.members.empty()) return 0;
+void Measurements::measure(const Comparison& comparison, Run& run) {
+  run.moved = static_cast<std::int32_t>(std::ranges::count_if(
+      comparison.moves, [](const auto& move) { return move.from != MUSTER_NONE; }));
+  run.unassigned = comparison.unassigned;
+  run.standbys_missing = comparison.standbys_missing;
+  for (const Comparison::Member& member : comparison.members) run.standbys += member.standbys_after;
+  if (comparison.members.empty()) return;
   const auto [fewest, most] =
       std::ranges::minmax_element(comparison.members, {}, &Comparison::Member::after);
-  return most->after - fewest->after;
+  run.spread = most->after - fewest->after;
 }
 
-}  // namespace
+std::string Measurements::shortfalls_text(const Run& run) {
+  std::string text;
+  if (run.unassigned > 0) text += sdk::text(", ", run.unassigned, " unassigned");
+  if (run.standbys_missing > 0) text += sdk::text(", ", run.standbys_missing, " standbys missing");
+  if (run.held_back > 0) text += sdk::text(", ", run.held_back, " moves wait for warm-ups");
+  return text;
+}
 
 void Measurements::take(const CallbackContext& context, const GroupSettings& settings,
-                        const sdk::Task& task, const sdk::TaskResult& result) {
+                        const DraftCore& draft, const sdk::Task& task,
+                        const sdk::TaskResult& result) {
   const OffloadKey key = parse_offload_key(task.key);
   if (settings.shadow_assignor(key.group).empty()) return forget(key.group);
+  const muster_assignor_outcome* outcome = context.shard.assignor_outcome();
+  const std::string_view fault =
+      outcome == nullptr ? "unknown cause" : sdk::to_view(outcome->fault);
+  if (!result.ok() && fault.empty()) return;  // the run was withdrawn
   const GroupType& type = settings.type();
   const std::string_view assignor = assignor_of(task.kind);
   const bool is_shadow = key.offload == Offload::shadow;
@@ -32,29 +47,46 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
     context.host.counter(sdk::text("muster_", type.name, "_assignments", suffix), help, labels)
         .add(static_cast<double>(by));
   };
-  std::optional<Run>& run = last_[std::string(key.group)][is_shadow ? 1 : 0];
-  run = Run{std::string(assignor), task.epoch, !result.ok()};
+  Run& run = last_[std::string(key.group)][is_shadow ? 1 : 0].emplace(
+      Run{std::string(assignor), task.epoch});
   count("", "Assignor runs for groups that have a shadow assignor.", 1);
   if (!result.ok()) {
+    run.fault = fault;
     return count("_failed", "Failed assignor runs for groups that have a shadow assignor.", 1);
   }
-  const Comparison comparison = compare(type, result);
-  const std::int64_t moved = std::ranges::count_if(
-      comparison.moves, [](const auto& move) { return move.from != MUSTER_NONE; });
-  const std::int32_t spread = spread_of(comparison);
+  measure(compare(type, result), run);
+  run.held_back = draft.first_step(result).held_back;
   const bool has_tasks = type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR;
-  const std::string_view units = has_tasks ? "tasks" : "partitions";
-  std::int64_t ms = has_tasks ? result.tasks().elapsed_ms() : 0;
-  if (const auto* outcome = context.shard.assignor_outcome()) ms = outcome->elapsed_us / 1000;
-  count(sdk::text("_moved_", units), "Moves between members in the measured assignments.", moved);
+  run.units = has_tasks ? "tasks" : "partitions";
+  if (has_tasks) run.ms = result.tasks().elapsed_ms();
+  if (outcome != nullptr) run.ms = outcome->elapsed_us / 1000;
+  count(sdk::text("_moved_", run.units), "Moves between members in the measured assignments.",
+        run.moved);
   count("_spread",
         "Difference between the most and the fewest partitions or active tasks per member, summed "
         "over the measured assignments.",
-        spread);
-  count("_ms", "Total time spent computing the measured assignments.", ms);
-  run = Run{std::string(assignor), task.epoch, false, units, moved, spread, ms};
+        run.spread);
+  count("_ms", "Total time spent computing the measured assignments.", run.ms);
   context.host.info("group ", key.group, ": epoch ", task.epoch, " by '", assignor, "' (", role,
-                    "): moves ", moved, ' ', units, ", spread ", spread, ", ", ms, " ms");
+                    "): moves ", run.moved, ' ', run.units, ", spread ", run.spread, ", ", run.ms,
+                    " ms", shortfalls_text(run));
+}
+
+void Measurements::describe_shadow(std::string_view group,
+                                   protocol::DescribeAssignorResponse::ShadowRun& out) const {
+  const auto found = last_.find(group);
+  if (found == last_.end()) return;
+  const std::optional<Run>& run = found->second[1];
+  if (!run || run->assignor != out.name) return;
+  out.epoch = static_cast<std::int32_t>(run->epoch);
+  out.fault = run->fault;
+  out.moves = run->moved;
+  out.spread = run->spread;
+  out.unassigned = run->unassigned;
+  out.standbys = run->standbys;
+  out.standbys_missing = run->standbys_missing;
+  out.held_back = run->held_back;
+  out.elapsed_ms = run->ms;
 }
 
 void Measurements::write(std::string_view group, sdk::JsonWriter& json) const {
@@ -63,10 +95,14 @@ void Measurements::write(std::string_view group, sdk::JsonWriter& json) const {
   const auto add = [&](std::string_view role, const std::optional<Run>& run) {
     if (!run) return;
     json.key(role).begin_object().field("name", run->assignor).field("epoch", run->epoch);
-    json.field("failed", run->has_failed);
-    if (!run->has_failed) {
+    json.field("failed", !run->fault.empty());
+    if (run->fault.empty()) {
       json.field(sdk::text("moved_", run->units), run->moved);
-      json.field("spread", run->spread).field("ms", run->ms);
+      json.field("spread", run->spread).field("ms", run->ms).field("unassigned", run->unassigned);
+    }
+    if (run->standbys_missing >= 0) {
+      json.field("standbys", run->standbys).field("standbys_missing", run->standbys_missing);
+      json.field("held_back", run->held_back);
     }
     json.end_object();
   };

@@ -37,9 +37,7 @@ protocol::Buffer refuse_heartbeat(const sdk::Request& request, const ConsumerGro
 }  // namespace
 
 void ConsumerGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
-  if (groups::is_assignor_request(request)) {
-    return out.key(groups::group_of_assignor_request(request));
-  }
+  if (groups::is_assignor_request(request)) return groups::route_assignor_request(request, out);
   if (groups::is_classic_request(request))
     return out.key(groups::group_of_classic_request(request));
   switch (request.api_key()) {
@@ -52,6 +50,7 @@ void ConsumerGroups::route(const sdk::Request& request, sdk::RouteSink& out) con
 
 void ConsumerGroups::join(const sdk::Request& request, sdk::Parts parts,
                           sdk::BytesSink& out) const {
+  if (groups::is_assignor_request(request)) return groups::join_assignor_responses(parts, out);
   groups::join_descriptions<DescribeResponse>(request, parts, out);
 }
 

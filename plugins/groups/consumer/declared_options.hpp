@@ -133,7 +133,7 @@ inline constexpr muster_option declared_options[] = {
         .range("0", int_max)
         .doc("Minimum time between two assignments of the group; 0 disables the delay.")
         .since(since_first),
-    groups::shadow_option("consumer.assignor.shadow", MUSTER_IFACE_PARTITION_ASSIGNOR),
+    groups::consumer_assignor_shadow,
     groups::period_option("consumer.assignor.period.ms")
         .per_group()
         .default_of("group.consumer.assignor.period.ms"),

@@ -20,7 +20,7 @@ std::uint64_t Draft::hash_after(const SubscriptionChange& change) const {
 }
 
 bool Draft::is_assignable() const {
-  return GroupDraft::is_assignable() && !awaits_downgrade(context, group_id, group);
+  return GroupDraft::is_assignable() && (is_of_copy || !awaits_downgrade(context, group_id, group));
 }
 
 void Draft::cancel_timers(std::string_view member) {

@@ -22,6 +22,8 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
 
   // The members' choice of assignor, if this decision changes a vote.
   std::string_view voted_assignor;
+  // The group is a copy of a classic one, for a preview. Such a draft is never emitted.
+  bool is_of_copy = false;
 
   [[nodiscard]] std::int32_t epoch() const override { return epoch_; }
   [[nodiscard]] std::uint64_t metadata_hash() const { return metadata_hash_; }

@@ -53,7 +53,7 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   };
   sdk::Report report(group.members().size(), group.epoch, group.assignment_epoch);
   groups::report_blockers(report, shard_, id, groups::find_unreconciled(group, fill));
-  measurements.write(id, report.json());
+  previews.measurements.write(id, report.json());
   report.write(out);
 }
 

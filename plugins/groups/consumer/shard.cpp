@@ -49,6 +49,7 @@ void Shard::on_loaded(sdk::Decision& decision) const {
 void Shard::on_reconfigured(std::string_view group, sdk::Decision& decision) const {
   ShardCore::on_reconfigured(group, decision);
   schedule_conversions(context(), group, decision);
+  if (!group.empty()) classic_previews_.start_shadow(context(), group, decision);
 }
 
 void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
@@ -58,13 +59,16 @@ void Shard::on_timer(std::string_view text, sdk::Decision& decision) const {
 }
 
 void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision) const {
-  if (!mine) return measurements.forget(group);
+  if (!mine) return previews.measurements.forget(group);
   arm_timers(group, existing(group), decision);
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
-  if (groups::is_assignor_request(request)) return decide_assignor_request(request, decision);
   const Context context = this->context();
+  if (groups::is_assignor_request(request)) {
+    if (classic_previews_.decide(context, request, decision)) return;
+    return decide_assignor_request(request, decision);
+  }
   switch (request.api_key()) {
     case HeartbeatRequest::api_key: {
       const auto message = groups::parse<HeartbeatRequest>(request);
@@ -126,6 +130,7 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
 
 void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
   const groups::OffloadKey key = groups::parse_offload_key(task.key);
+  if (const Group* copy = classic_previews_.group_of(task)) return write_input(key, *copy, out);
   if (key.offload != Offload::regex) return ShardCore::task_input(task, out);
   out.bytes(regex_input(context(), key.group, existing(key.group)));
 }
@@ -138,6 +143,7 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
                     sdk::Decision& decision) const {
   const groups::OffloadKey key = groups::parse_offload_key(task.key);
+  if (classic_previews_.on_task(context(), task, result, decision)) return;
   if (key.offload != Offload::regex) return ShardCore::on_task(task, result, decision);
   edit(key.group, decision, [&](Draft& draft) { on_matches(result, draft); });
 }

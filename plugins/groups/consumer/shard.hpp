@@ -9,6 +9,7 @@
 #include <span>
 #include <string_view>
 
+#include "classic/previews.hpp"
 #include "context.hpp"
 #include "draft.hpp"
 #include "membership/heartbeat.hpp"
@@ -58,6 +59,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   const sdk::Metric& rebalances_;
   sdk::ShardHost shard_;
   State state_;
+  mutable ClassicPreviews classic_previews_{previews};
   // Room for the next answer, so that steady heartbeats allocate nothing; no state.
   mutable protocol::Buffer body_;
 };

@@ -61,9 +61,7 @@ void route_to_group(const sdk::Request& request, sdk::RouteSink& out) {
 }  // namespace
 
 void ShareGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
-  if (groups::is_assignor_request(request)) {
-    return out.key(groups::group_of_assignor_request(request));
-  }
+  if (groups::is_assignor_request(request)) return groups::route_assignor_request(request, out);
   if (is_state_request(request.api_key())) return route_state_request(request, out);
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
@@ -75,6 +73,7 @@ void ShareGroups::route(const sdk::Request& request, sdk::RouteSink& out) const 
 }
 
 void ShareGroups::join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
+  if (groups::is_assignor_request(request)) return groups::join_assignor_responses(parts, out);
   if (request.api_key() == DescribeOffsetsRequest::api_key) {
     return join_offsets_descriptions(request, parts, out);
   }

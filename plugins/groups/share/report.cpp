@@ -54,7 +54,7 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
       settings_.has_dead_letters() && !topic.empty()) {
     json.field("dead_letter_topic", topic);
   }
-  measurements.write(id, json);
+  previews.measurements.write(id, json);
   report.write(out);
 }
 

@@ -43,9 +43,7 @@ protocol::Buffer refuse_update(const sdk::Request& request, const StreamsGroups&
 }  // namespace
 
 void StreamsGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
-  if (groups::is_assignor_request(request)) {
-    return out.key(groups::group_of_assignor_request(request));
-  }
+  if (groups::is_assignor_request(request)) return groups::route_assignor_request(request, out);
   if (groups::is_classic_request(request))
     return out.key(groups::group_of_classic_request(request));
   switch (request.api_key()) {
@@ -57,6 +55,7 @@ void StreamsGroups::route(const sdk::Request& request, sdk::RouteSink& out) cons
 }
 
 void StreamsGroups::join(const sdk::Request& request, sdk::Parts parts, sdk::BytesSink& out) const {
+  if (groups::is_assignor_request(request)) return groups::join_assignor_responses(parts, out);
   groups::join_descriptions<DescribeResponse>(request, parts, out);
 }
 

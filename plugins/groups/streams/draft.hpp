@@ -63,6 +63,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
     return !context.settings.listed_assignor(assignor).empty();
   }
   [[nodiscard]] bool is_assignable() const override;
+  [[nodiscard]] groups::FirstStep first_step(const sdk::TaskResult& result) const override;
 
  private:
   void bump_epoch() override { bump(); }

@@ -124,7 +124,7 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   groups::report_blockers(report, shard_, id, groups::find_unreconciled(group, fill_unreconciled),
                           find_warming_up(group));
   report_statuses(report.json(), context(), id, group);
-  measurements.write(id, report.json());
+  previews.measurements.write(id, report.json());
   report.write(out);
 }
 

@@ -55,7 +55,7 @@ void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision)
     arm_timers(group, existing(group), decision);
   } else {
     configured_.forget(group);
-    measurements.forget(group);
+    previews.measurements.forget(group);
   }
 }
 
@@ -125,9 +125,13 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
   if (!configured || !configured->is_ready()) {
     throw sdk::Failure(MUSTER_UNAVAILABLE, "the group's topology is no longer ready");
   }
-  out.tasks(GroupTaskView({key.group, group, *configured, settings_, context.now_ms(),
-                           groups::keeps_owners(key, group.schedule)})
-                .table());
+  const GroupTaskView view({key.group, group, *configured, settings_, context.now_ms(),
+                            groups::keeps_owners(key, group.schedule)});
+  muster_task_assignor_view table = view.table();
+  if (const auto replicas = previews.options_of(key).standby_replicas) {
+    table.num_standby_replicas = *replicas;
+  }
+  out.tasks(table);
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {

@@ -367,14 +367,16 @@ TEST_P(StreamsGroupAssignment, TheLastRunsOfAssignorAndShadowAreReportedWithThei
   rig.finish();
   EXPECT_THAT(rig.report(), ::testing::EndsWith(
                                 R"(,"assignors":{"used":{"name":"sticky","epoch":2,"failed":false,)"
-                                R"("moved_tasks":0,"spread":0,"ms":0}}})"));
+                                R"("moved_tasks":0,"spread":0,"ms":0,"unassigned":0,)"
+                                R"("standbys":0,"standbys_missing":0,"held_back":0}}})"));
   rig.finish();
   ASSERT_FALSE(rig.send(joins("m2", stateless)));
   rig.finish();
   rig.fail();
   EXPECT_THAT(rig.report(), ::testing::EndsWith(
                                 R"(,"assignors":{"used":{"name":"sticky","epoch":3,"failed":false,)"
-                                R"("moved_tasks":1,"spread":1,"ms":0},)"
+                                R"("moved_tasks":1,"spread":1,"ms":0,"unassigned":0,)"
+                                R"("standbys":0,"standbys_missing":0,"held_back":0},)"
                                 R"("shadow":{"name":"rack-aware","epoch":3,"failed":true}}})"));
 }
 

@@ -39,6 +39,7 @@ enum class Delivery {
   unknown,    // the group may be anywhere in a rebalance
   delivered,  // the group is stable, so they are newer than what members reported as owned
   withheld,   // the leader has only proposed them, so members own what they reported
+  copied,     // the group is stable and stays as it is, so its assignments may hold anything
 };
 
 // The conversion of one group, member by member.
@@ -51,7 +52,8 @@ class Upgrade {
         generation_(value.generation),
         delivery_(delivery),
         is_lenient_(delivery != Delivery::unknown),
-        ignores_user_data_(is_lenient_ && is_sticky_assignor(value.protocol.value_or(""))) {}
+        ignores_user_data_(delivery == Delivery::copied ||
+                           (is_lenient_ && is_sticky_assignor(value.protocol.value_or("")))) {}
 
   // Takes the member over, or returns why the group cannot be.
   Obstacle add(const ClassicMember& member, ClassicMemberMetadata classic, std::int64_t joined_ms) {
@@ -77,6 +79,9 @@ class Upgrade {
     metadata.joined_ms = joined_ms;
     group_.put_metadata(member.member_id, std::move(metadata), subscription->topics);
 
+    if (delivery_ == Delivery::copied) {
+      std::erase_if(assigned, [&](const TopicPartition& at) { return targeted_.contains(at); });
+    }
     for (const TopicPartition& at : assigned) {
       if (!targeted_.insert(at).second) return Obstacle::shared_partition;
     }
@@ -84,7 +89,9 @@ class Upgrade {
     group_.put_target(member.member_id, assigned);
     member_ids_.push_back(member.member_id);
     const std::int32_t owned_generation =
-        delivery_ == Delivery::delivered ? -1 : subscription->generation_id;
+        delivery_ == Delivery::delivered || delivery_ == Delivery::copied
+            ? -1
+            : subscription->generation_id;
     claimants_.push_back({std::move(assigned), owned_by(*subscription), owned_generation});
     return Obstacle::none;
   }
@@ -243,6 +250,20 @@ std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignm
   }
   conversion.finish();
   return upgraded;
+}
+
+std::expected<std::unique_ptr<Upgraded>, std::string> copy_classic_group(
+    const Context& context, std::string_view group_id) {
+  const groups::ExportedGroup exported(group_id, context.shard.find_group(group_id).value());
+  auto copy = std::make_unique<Upgraded>(group_id);
+  Upgrade conversion(context, copy->group, exported.value, Delivery::copied);
+  for (const ClassicMember& member : exported.value.members) {
+    const Obstacle why = conversion.add(member, exported.classic_of(member.member_id),
+                                        exported.joined_ms(member.member_id, context.now_ms()));
+    if (why != Obstacle::none) return std::unexpected(std::string(reason_for(why)));
+  }
+  conversion.finish();
+  return copy;
 }
 
 }  // namespace muster::consumer

@@ -35,4 +35,8 @@ std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignm
     const Context& context, std::string_view group_id,
     const protocol::SyncGroupRequest* leader_sync);
 
+// Copies a stable classic group for a preview, even if it needs its client-side assignor.
+std::expected<std::unique_ptr<Upgraded>, std::string> copy_classic_group(const Context& context,
+                                                                         std::string_view group_id);
+
 }  // namespace muster::consumer

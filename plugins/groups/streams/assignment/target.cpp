@@ -98,6 +98,25 @@ groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) co
   return groups::Fit::usable;
 }
 
+groups::FirstStep Draft::first_step(const sdk::TaskResult& result) const {
+  const sdk::TaskAssignment tasks = result.tasks();
+  std::vector<std::string_view> ids(tasks.input().member_count());
+  for (std::uint32_t member = 0; member < ids.size(); ++member) {
+    ids[member] = recipient(tasks.input(), member);
+  }
+  Draft discarded(context, group_id, group);
+  groups::FirstStep step;
+  for (const TaskNumbers& of : hold_back(discarded, tasks, ids)) {
+    const std::size_t member = step.active.size();
+    step.active.push_back(static_cast<std::int32_t>(of.active.size()));
+    step.warmups += static_cast<std::int32_t>(of.warmup.size());
+    for (const std::uint32_t task : of.active) {
+      if (tasks.active_member()[task] != member) ++step.held_back;
+    }
+  }
+  return step;
+}
+
 void Draft::write_targets(const sdk::TaskResult& result) {
   const sdk::TaskAssignment tasks = result.tasks();
   const sdk::TaskView& view = tasks.input();

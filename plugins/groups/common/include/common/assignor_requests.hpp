@@ -3,13 +3,18 @@
 #pragma once
 
 #include <common/draft_core.hpp>
+#include <common/measurements.hpp>
 #include <common/refusal.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/rebalance_group_request.hpp>
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace muster::groups {
 
@@ -24,28 +29,64 @@ inline bool is_assignor_request(const sdk::Request& request) {
 }
 // [any] Throws Failure(MUSTER_INVALID_ARGUMENT) for a malformed body.
 std::string_view group_of_assignor_request(const sdk::Request& request);
+// [any] A DescribeAssignor request for several groups has a part for each.
+void route_assignor_request(const sdk::Request& request, sdk::RouteSink& out);
+void join_assignor_responses(sdk::Parts parts, sdk::BytesSink& out);
 // [any] Returns the response body.
 protocol::Buffer refuse_assignor_request(std::int16_t api_key, const Refusal& refusal);
 
+// The group configs that hold for one dry run.
+struct DryRunOptions {
+  std::vector<std::pair<std::string, std::string>> of_assignor;
+  std::optional<std::uint32_t> standby_replicas;
+  std::int32_t count = 0;  // in the request
+
+  // Adds them to `run`, and gives that to the host. Throws if the host cannot take them.
+  void write(muster_run_settings run, sdk::InputSink& out) const;
+};
+
+// [shard] What a shard remembers of previews. No group depends on it, so it is not state.
+struct PreviewMemory {
+  Measurements measurements;
+  std::map<std::uint64_t, DryRunOptions> dry_runs;  // those in flight with options, by token
+
+  [[nodiscard]] const DryRunOptions& options_of(const OffloadKey& key) const;
+};
+
 // [shard] A RebalanceGroup request is parked while its assignor runs. The offload's key holds the
-// token, so no state is needed.
+// token.
 class AssignorRequests {
  public:
   // `draft` is null if this type has no such group.
-  AssignorRequests(const CallbackContext& context, const GroupType& type, DraftCore* draft,
-                   sdk::Decision& decision)
-      : context_(context), type_(type), draft_(draft), decision_(decision) {}
+  AssignorRequests(const CallbackContext& context, const GroupSettings& settings,
+                   PreviewMemory& memory, DraftCore* draft, sdk::Decision& decision)
+      : context_(context),
+        settings_(settings),
+        type_(settings.type()),
+        memory_(memory),
+        draft_(draft),
+        decision_(decision) {}
 
   void decide(const sdk::Request& request);
-  void on_result(const OffloadKey& key, const sdk::Task& task, const sdk::TaskResult& result);
+  // `obstacle` says why the result could not be applied.
+  void on_result(const OffloadKey& key, const sdk::Task& task, const sdk::TaskResult& result,
+                 std::string_view obstacle = {});
+
+  // The steps of decide(), for a group that another protocol owns.
+  [[nodiscard]] std::optional<Refusal> check_rights(const sdk::Request& request) const;
+  void describe(std::string_view group, bool is_brief);
+  // Requires a draft.
+  std::optional<Refusal> rebalance(const sdk::Request& request);
 
  private:
   std::optional<Refusal> serve(const sdk::Request& request);
-  std::optional<Refusal> rebalance(const sdk::Request& request);
-  void describe();
+  std::optional<Refusal> keep_options(const protocol::RebalanceGroupRequest& message,
+                                      std::uint64_t token);
 
   const CallbackContext& context_;
+  const GroupSettings& settings_;
   const GroupType& type_;
+  PreviewMemory& memory_;
   DraftCore* draft_;
   sdk::Decision& decision_;
 };

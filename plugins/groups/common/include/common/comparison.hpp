@@ -25,6 +25,8 @@ struct Comparison {
     std::string_view client_id;
     std::int32_t before = 0;  // units
     std::int32_t after = 0;
+    std::int32_t standbys_before = 0;
+    std::int32_t standbys_after = 0;
   };
 
   std::vector<Move> moves;  // ascending by unit
@@ -32,6 +34,9 @@ struct Comparison {
   std::int32_t unassigned = 0;
   std::span<const muster_str> topics;         // or sub-topologies
   std::span<const std::uint32_t> first_unit;  // by topic
+  // Standbys that are configured and for which there is a process, but that the result lacks. It is
+  // -1 for a group without tasks.
+  std::int32_t standbys_missing = -1;
 };
 
 // The result must be a successful one of an assignor of this type.

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace muster::groups {
 
@@ -34,6 +35,13 @@ enum class Fit : std::uint8_t {
   usable,
   obsolete,  // it has tasks that no longer exist
   foreign,   // it belongs to a deleted group of the same name
+};
+
+// The target that a result becomes while some of its moves wait for warm-ups.
+struct FirstStep {
+  std::int32_t held_back = 0;  // moves; 0 if the result is reached in one step
+  std::int32_t warmups = 0;
+  std::vector<std::int32_t> active;  // the number of tasks, by member of the view
 };
 
 class DraftCore {
@@ -71,6 +79,8 @@ class DraftCore {
   [[nodiscard]] virtual bool may_select(std::string_view /*assignor*/) const { return true; }
   // What the operator should know about `result`, or about the target if that is null.
   [[nodiscard]] virtual std::string warning(const sdk::TaskResult* /*result*/) const { return {}; }
+  // It changes nothing. The result must be a successful one.
+  [[nodiscard]] virtual FirstStep first_step(const sdk::TaskResult& /*result*/) const { return {}; }
   // Whether the group, as replayed, has all that an assignor needs.
   [[nodiscard]] virtual bool is_assignable() const = 0;
   // Whether `who` may describe every topic that an assignment of this group can name.

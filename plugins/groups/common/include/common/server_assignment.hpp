@@ -1,8 +1,9 @@
-// The options that turn on server-side assignment for classic members. The classic and consumer
-// plugins both declare them. Any thread.
+// The options that turn on or preview server-side assignment for classic members. The classic and
+// consumer plugins both declare them. Any thread.
 #pragma once
 
 #include <muster/abi/partition_assignor.h>
+#include <common/group_settings.hpp>
 #include <muster/sdk/options.hpp>
 
 #include <string_view>
@@ -14,6 +15,9 @@ inline constexpr muster_option consumer_assignor_name =
         .per_group()
         .names(MUSTER_IFACE_PARTITION_ASSIGNOR)
         .doc("Assignor of the group, whatever its members prefer; applies to classic members too.");
+
+inline constexpr muster_option consumer_assignor_shadow =
+    shadow_option("consumer.assignor.shadow", MUSTER_IFACE_PARTITION_ASSIGNOR);
 
 inline constexpr muster_option assignor_classic_enable =
     sdk::bool_option("group.consumer.assignor.classic.enable")

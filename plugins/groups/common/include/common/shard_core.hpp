@@ -43,9 +43,7 @@ class ShardCore {
   }
   void task_input(const sdk::Task& task, sdk::InputSink& out) const {
     const OffloadKey key = parse_offload_key(task.key);
-    const auto& group = existing(key.group);
-    self().write_view(key, group, out);
-    out.run_settings(run_settings_of(key, group.schedule));
+    write_input(key, existing(key.group), out);
   }
   void on_task(const sdk::Task& task, const sdk::TaskResult& result,
                sdk::Decision& decision) const {
@@ -58,7 +56,7 @@ class ShardCore {
     edit(key.group, decision, [&](Draft& draft) {
       if (key.offload != Offload::shadow) Scheduler(draft).on_result(key, task, result);
       if (key.offload != Offload::trial || !draft.records.entries().empty()) {
-        measurements.take(draft.context, draft.context.settings, task, result);
+        previews.measurements.take(draft.context, draft.context.settings, draft, task, result);
       }
     });
   }
@@ -77,7 +75,8 @@ class ShardCore {
     edit(id, decision, [&](Draft& draft) {
       Scheduler scheduler(draft);
       scheduler.on_reconfigured(true);
-      if (draft.context.settings.shadow_assignor(id).empty()) return measurements.forget(id);
+      if (draft.context.settings.shadow_assignor(id).empty())
+        return previews.measurements.forget(id);
       if (draft.is_assignable()) scheduler.run_shadow(draft.wanted_assignor());
     });
   }
@@ -94,13 +93,17 @@ class ShardCore {
   }
 
  protected:
+  void write_input(const OffloadKey& key, const auto& group, sdk::InputSink& out) const {
+    self().write_view(key, group, out);
+    previews.options_of(key).write(run_settings_of(key, group.schedule), out);
+  }
   // Calls remove(Draft&) if the group is empty. Returns Kafka's error code.
   std::int16_t remove_if_empty(std::string_view id, sdk::Decision& decision,
                                const auto& remove) const {
     const auto* group = table().find(id);
     if (group == nullptr) return protocol::code(protocol::Error::group_id_not_found);
     if (!group->members().empty()) return protocol::code(protocol::Error::non_empty_group);
-    measurements.forget(id);
+    previews.measurements.forget(id);
     edit(id, decision, remove);
     return 0;
   }
@@ -149,7 +152,7 @@ class ShardCore {
     }
   }
 
-  mutable Measurements measurements;
+  mutable PreviewMemory previews;
 
  private:
   void record_if_settled(std::string_view id) const {
@@ -172,7 +175,7 @@ class ShardCore {
     const auto context = self().context();
     std::optional<Draft> draft;
     if (const auto* group = context.state.find(id)) draft.emplace(context, id, *group);
-    use(AssignorRequests(context, context.settings.type(), draft ? &*draft : nullptr, decision));
+    use(AssignorRequests(context, context.settings, previews, draft ? &*draft : nullptr, decision));
     if (draft) draft->emit(decision);
   }
   [[nodiscard]] const Shard& self() const { return static_cast<const Shard&>(*this); }

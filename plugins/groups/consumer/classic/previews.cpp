@@ -1,0 +1,132 @@
+#include "classic/previews.hpp"
+
+#include <common/parse.hpp>
+#include <muster/sdk/text.hpp>
+
+#include <utility>
+
+#include "classic/embedded_protocol.hpp"
+#include "draft.hpp"
+
+namespace muster::consumer {
+namespace {
+
+// Nothing unless the id is that of a classic consumer group.
+std::optional<std::string> state_if_classic(const Context& context, std::string_view id) {
+  if (context.state.find(id) != nullptr) return std::nullopt;
+  const auto owner = context.shard.find_group(id);
+  auto listed = owner && owner->has_facet() ? owner->describe_listed(id) : std::nullopt;
+  if (!listed || listed->type != "classic" || listed->protocol_type != consumer_protocol_type) {
+    return std::nullopt;
+  }
+  return std::move(listed->state);
+}
+
+}  // namespace
+
+std::expected<ClassicPreviews::Copy, Refusal> ClassicPreviews::copy_of(const Context& context,
+                                                                       std::string_view id,
+                                                                       std::string_view state) {
+  using protocol::Error;
+  if (state == "Empty") {
+    return std::unexpected(
+        Refusal{Error::invalid_request, sdk::text("Group ", id, " has no members.")});
+  }
+  if (state != "Stable") {
+    return std::unexpected(
+        Refusal{Error::rebalance_in_progress,
+                sdk::text("Classic group ", id, " is rebalancing; try again once it is stable.")});
+  }
+  auto converted = upgrade_for_server_assignment(context, id, nullptr);
+  if (converted) return Copy{std::move(*converted)};
+  auto copied = copy_classic_group(context, id);
+  if (copied) return Copy{std::move(*copied), std::move(converted.error())};
+  return std::unexpected(Refusal{
+      Error::invalid_request, sdk::text("Group ", id, " cannot be previewed: ", copied.error())});
+}
+
+bool ClassicPreviews::decide(const Context& context, const sdk::Request& request,
+                             sdk::Decision& decision) {
+  using protocol::RebalanceGroupRequest;
+  const std::string_view id = groups::group_of_assignor_request(request);
+  const auto state = state_if_classic(context, id);
+  if (!state) return false;
+  const bool describes = request.api_key() != RebalanceGroupRequest::api_key;
+  if (describes ? !groups::parse<protocol::DescribeAssignorRequest>(request).brief
+                : !groups::parse<RebalanceGroupRequest>(request).dry_run) {
+    return false;
+  }
+  groups::AssignorRequests requests(context, context.settings, memory_, nullptr, decision);
+  std::optional<Refusal> refusal = requests.check_rights(request);
+  if (!refusal) {
+    if (describes) {
+      requests.describe(id, /*is_brief=*/true);
+    } else if (groups::parse<RebalanceGroupRequest>(request).shadow) {
+      start_shadow(context, id, decision);
+      refusal = Refusal{protocol::Error::none, std::nullopt};  // the response is empty
+    } else {
+      refusal = start_dry_run(context, request, *state, decision);
+    }
+  }
+  if (refusal) decision.respond(groups::refuse_assignor_request(request.api_key(), *refusal));
+  return true;
+}
+
+std::optional<Refusal> ClassicPreviews::start_dry_run(const Context& context,
+                                                      const sdk::Request& request,
+                                                      std::string_view state,
+                                                      sdk::Decision& decision) {
+  const std::string_view id = groups::group_of_assignor_request(request);
+  auto copy = copy_of(context, id, state);
+  if (!copy) return std::move(copy.error());
+  Draft draft(context, id, copy->upgraded->group);
+  draft.is_of_copy = true;
+  groups::AssignorRequests requests(context, context.settings, memory_, &draft, decision);
+  if (auto refusal = requests.rebalance(request)) return refusal;
+  copies_[groups::to_text(groups::OffloadKey{Offload::preview, id, request.id()})] =
+      std::move(*copy);
+  return std::nullopt;
+}
+
+void ClassicPreviews::start_shadow(const Context& context, std::string_view id,
+                                   sdk::Decision& decision) {
+  const std::string_view shadow = context.settings.shadow_assignor(id);
+  if (shadow.empty()) return memory_.measurements.forget(id);
+  const auto state = state_if_classic(context, id);
+  if (state != "Stable") return;
+  auto copy = copy_of(context, id, *state);
+  if (!copy) return context.host.warn(copy.error().message.value_or(""));
+  // The id keeps these runs apart from those after a conversion.
+  const std::string key = groups::to_text(groups::OffloadKey{Offload::shadow, id, 1});
+  copy->kind = context.settings.type().kind_of(shadow);
+  decision.offload(key, static_cast<std::uint32_t>(copy->upgraded->group.epoch), copy->kind);
+  copies_[key] = std::move(*copy);
+}
+
+const Group* ClassicPreviews::group_of(const sdk::Task& task) const {
+  const auto found = copies_.find(task.key);
+  return found == copies_.end() ? nullptr : &found->second.upgraded->group;
+}
+
+bool ClassicPreviews::on_task(const Context& context, const sdk::Task& task,
+                              const sdk::TaskResult& result, sdk::Decision& decision) {
+  const auto found = copies_.find(task.key);
+  const groups::OffloadKey key = groups::parse_offload_key(task.key);
+  if (found == copies_.end()) return key.offload == Offload::shadow && key.id != 0;
+  const Copy& copy = found->second;
+  const Group& group = copy.upgraded->group;
+  Draft draft(context, key.group, group);
+  draft.is_of_copy = true;
+  if (key.offload == Offload::preview) {
+    groups::AssignorRequests(context, context.settings, memory_, &draft, decision)
+        .on_result(key, task, result, copy.obstacle);
+  } else {
+    memory_.measurements.take(context, context.settings, draft, task, result);
+    // A newer run is queued, and needs the copy.
+    if (std::cmp_not_equal(task.epoch, group.epoch) || task.kind != copy.kind) return true;
+  }
+  copies_.erase(found);
+  return true;
+}
+
+}  // namespace muster::consumer
