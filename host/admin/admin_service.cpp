@@ -93,14 +93,16 @@ class AdminService final : public AdminPlane {
 
 AdminHandlers AdminService::make_handlers() {
   AdminHandlers handlers{parts_.not_ready, {}, parts_.unhealthy};
+  const GroupSurveys surveys =
+      add_list_routes(handlers.routes, context_, lister_, parts_.config.admin_lag_groups);
   add_api_routes(handlers.routes, context_,
                  {.version = MUSTER_VERSION,
                   .mode = deployment_mode(parts_),
                   .accepts_changes = !parts_.config.admin_token_file.empty(),
                   .not_ready = parts_.not_ready,
-                  .plugins = [this] { return plugin_health(parts_); }});
-  handlers.metrics_text = [this, lag = add_list_routes(handlers.routes, context_, lister_,
-                                                       parts_.config.admin_lag_groups)] {
+                  .plugins = [this] { return plugin_health(parts_); },
+                  .assignors = surveys.assignors});
+  handlers.metrics_text = [this, lag = surveys.lag_metrics] {
     return lag() + parts_.metrics_text();
   };
   const Listeners& listeners = parts_.listeners;

@@ -1,6 +1,7 @@
 #include "cli/cluster_status.hpp"
 
 #include "admin/inspect/cluster_report.hpp"
+#include "admin/inspect/group_reading.hpp"
 #include "cli/remote_scope.hpp"
 #include "cli/text_table.hpp"
 
@@ -9,6 +10,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+#include <cstdint>
 #include <ostream>
 
 namespace muster::host {
@@ -18,7 +21,7 @@ class ClusterText : public ClusterReport {
  public:
   using ClusterReport::ClusterReport;
 
-  void print_text(std::ostream& out) const;
+  void print_text(const AssignorCensus& census, std::ostream& out) const;
 
  private:
   static std::string label(const Host& host) {
@@ -95,21 +98,63 @@ void ClusterText::print_shards(std::ostream& out) const {
   table.print(out);
 }
 
-void ClusterText::print_text(std::ostream& out) const {
+void print_assignor_problems(const AssignorCensus& census, std::ostream& out) {
+  for (const AssignorUse& use : census.uses) {
+    if (!use.fault.empty()) out << "problem     " << printable(use.problem()) << "\n";
+  }
+  if (!census.incomplete.empty()) {
+    out << "assignors   not known for all groups: " << printable(census.incomplete) << "\n";
+  }
+}
+
+void print_assignor_uses(const AssignorCensus& census, std::ostream& out) {
+  if (census.uses.empty()) return;
+  TextTable table({{"ASSIGNOR"},
+                   {"TYPE"},
+                   {"GROUPS", Align::right},
+                   {"FAILING", Align::right},
+                   {"FALLBACKS", Align::right},
+                   {"AS A SHADOW"}});
+  for (const AssignorUse& use : census.uses) {
+    std::string shadow = std::to_string(use.shadow_results) + " of " + std::to_string(use.shadows) +
+                         " groups have a result, " + std::to_string(use.shadow_failing) +
+                         " failed: moves " + std::to_string(use.shadow_moves) + ", " +
+                         std::to_string(use.shadow_unassigned) + " unassigned";
+    if (use.type == "streams") {
+      shadow += ", " + std::to_string(use.shadow_standbys_missing) + " standbys missing";
+    }
+    table.add({use.name, use.type, std::to_string(use.groups), std::to_string(use.failing),
+               std::to_string(use.fallbacks), use.shadows == 0 ? "-" : shadow});
+  }
+  table.print(out << "\n");
+}
+
+// A host that has just become silent must not hold up the status for long.
+AssignorCensus quick_census(RemoteScope scope) {
+  constexpr std::uint32_t most_seconds = 3;
+  scope.timeout_s = std::min(scope.timeout_s, most_seconds);
+  auto client = connect(scope);
+  const auto groups = client ? read_groups(*client, {}) : std::unexpected(client.error());
+  return groups ? take_census(*client, *groups) : AssignorCensus{{}, {}, 0, groups.error().what};
+}
+
+void ClusterText::print_text(const AssignorCensus& census, std::ostream& out) const {
   print_summary(out);
+  print_assignor_problems(census, out);
   print_hosts(out);
   print_properties("DIFFERENCE", "VALUE", differences(), out);
   print_properties("PLUGIN", "VERSION", plugins(), out);
+  print_assignor_uses(census, out);
   print_shards(out);
 }
 
 }  // namespace
 
 void print_cluster_status(const protocol::DescribeHostsResponse& status, bool json,
-                          std::ostream& out) {
+                          std::ostream& out, const AssignorCensus& census) {
   const ClusterText report(status);
-  if (!json) return report.print_text(out);
-  print_json(report.json(), out);
+  if (!json) return report.print_text(census, out);
+  print_json(report.json(census), out);
 }
 
 ExitCode cluster_status_command(const RemoteScope& scope, const Streams& streams) {
@@ -127,7 +172,8 @@ ExitCode cluster_status_command(const RemoteScope& scope, const Streams& streams
   if (status.error_code != 0) {
     return complain(kafka_failure(what, status.error_code, status.error_message), streams);
   }
-  print_cluster_status(status, scope.json, streams.out);
+  const AssignorCensus census = ClusterReport(status).census([&] { return quick_census(scope); });
+  print_cluster_status(status, scope.json, streams.out, census);
   return ExitCode::ok;
 }
 

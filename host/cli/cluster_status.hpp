@@ -1,6 +1,7 @@
-// `muster cluster status`: the hosts of a deployment, their plugins and their shards.
+// `muster cluster status`: the hosts of a deployment, their plugins, assignors and shards.
 #pragma once
 
+#include "admin/inspect/assignor_census.hpp"
 #include "cli/commands.hpp"
 
 namespace muster::protocol {
@@ -12,6 +13,6 @@ namespace muster::host {
 [[nodiscard]] ExitCode cluster_status_command(const RemoteScope& scope, const Streams& streams);
 
 void print_cluster_status(const protocol::DescribeHostsResponse& status, bool json,
-                          std::ostream& out);
+                          std::ostream& out, const AssignorCensus& census = {});
 
 }  // namespace muster::host

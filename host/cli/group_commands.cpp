@@ -1,9 +1,11 @@
 #include "cli/group_commands.hpp"
 
+#include "admin/inspect/assignor_census.hpp"
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_reading.hpp"
 #include "cli/group_filter.hpp"
+#include "cli/group_fleet.hpp"
 #include "cli/group_report.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
@@ -90,7 +92,7 @@ void warn_of_new_assignment(Client& client, const std::string& id, const ConfigC
 // does not, it stays, so that the host lists its assignors.
 Outcome<std::string> assignor_meant_by(const std::string& word, Client& client,
                                        const GroupRow& group, const RemoteScope& scope) {
-  const ConfigChanges selection{{group.type + ".assignor.name=" + word}, {}};
+  const ConfigChanges selection{{group.assignor_type() + ".assignor.name=" + word}, {}};
   if (word.empty() || alter_group_configs(client, group.id, selection, /*validate_only=*/true)) {
     return word;
   }
@@ -123,7 +125,12 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
   }
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);
-  print(*groups, form_of(scope), streams.out);
+  const AssignorCensus census = take_census(*client, *groups);
+  print(*groups, census, form_of(scope), streams.out);
+  if (!census.incomplete.empty()) {
+    streams.err << "note: failing assignors and shadows may be missing: "
+                << printable(census.incomplete) << "\n";
+  }
   return ExitCode::ok;
 }
 
@@ -189,10 +196,37 @@ ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id
   if (!group) return complain(group.error(), streams);
   const auto assignor = assignor_meant_by(options.assignor, *client, *group, scope);
   if (!assignor) return complain(assignor.error(), streams);
-  const auto report = rebalance_group(*client, *group, {*assignor, options.dry_run});
+  if (const auto valid = check_preview_options(*client, id, options.set); !valid) {
+    return complain(valid.error(), streams);
+  }
+  const auto report = rebalance_group(*client, *group, {*assignor, options.dry_run, options.set});
   if (!report) return complain(report.error(), streams);
   print(*report, form_of(scope), streams.out);
   return ExitCode::ok;
+}
+
+ExitCode group_preview_all_command(const RemoteScope& scope, const GroupFilter& filter,
+                                   RebalanceOptions options, const Streams& streams) {
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  if (const auto unknown = unknown_filter_name(*client, filter)) {
+    return complain({*unknown, ExitCode::usage}, streams);
+  }
+  const auto groups = read_groups(*client, filter);
+  if (!groups) return complain(groups.error(), streams);
+  if (!groups->empty()) {
+    auto assignor = assignor_meant_by(options.assignor, *client, groups->front(), scope);
+    if (!assignor) return complain(assignor.error(), streams);
+    options.assignor = std::move(*assignor);
+  }
+  const auto fleet = preview_fleet(*client, *groups, options);
+  if (!fleet) return complain(fleet.error(), streams);
+  print(*fleet, form_of(scope), streams.out);
+  if (fleet->failed.empty()) return ExitCode::ok;
+  const std::size_t count = fleet->failed.size();
+  return complain(
+      {std::to_string(count) + (count == 1 ? " group" : " groups") + " could not be previewed"},
+      streams);
 }
 
 }  // namespace muster::host

@@ -27,5 +27,8 @@ struct GroupConfigOptions {
 [[nodiscard]] ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id,
                                                const RebalanceOptions& options,
                                                const Streams& streams);
+[[nodiscard]] ExitCode group_preview_all_command(const RemoteScope& scope,
+                                                 const GroupFilter& filter,
+                                                 RebalanceOptions options, const Streams& streams);
 
 }  // namespace muster::host

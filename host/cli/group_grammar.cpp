@@ -13,6 +13,7 @@ struct GroupArguments {
   RemoteScope remote;
   std::string id;
   bool with_moves = false;
+  bool all = false;
   GroupFilter filter;
   GroupConfigOptions group_config;
   RebalanceOptions rebalance;
@@ -53,15 +54,33 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
   RebalanceOptions& options = args.rebalance;
   CLI::App* rebalance =
       group.add_subcommand("rebalance", "Reassign a group now and show the moves and balance");
-  rebalance->add_option("ID", args.id)->required()->option_text(" ");
+  CLI::Option* id = rebalance->add_option("ID", args.id)->option_text(" ");
   rebalance
       ->add_option(
           "--assignor", options.assignor,
           "Switch to this assignor, or to that of this plugin, by setting TYPE.assignor.name")
       ->option_text("NAME");
-  rebalance->add_flag("--dry-run", options.dry_run, "Show the result, but change nothing");
+  CLI::Option* dry_run =
+      rebalance->add_flag("--dry-run", options.dry_run, "Show the result, but change nothing");
+  rebalance
+      ->add_option(
+          "--set", options.set,
+          "With --dry-run: try an option of the assignor without storing it; can be repeated")
+      ->allow_extra_args(false)
+      ->needs(dry_run)
+      ->option_text("NAME=VALUE");
+  CLI::Option* all = rebalance->add_flag("--all", args.all, "Preview every group, in place of ID")
+                         ->needs(dry_run)
+                         ->excludes(id);
+  rebalance->add_option("--type", args.filter.types, "With --all: only groups of these types")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->needs(all)
+      ->option_text("TYPE,...");
   add_remote_options(*rebalance, args.remote);
-  grammar.on(*rebalance, [&args, &options](const Streams& streams) {
+  grammar.on(*rebalance, [&args, &options, id](const Streams& streams) {
+    if (args.all) return group_preview_all_command(args.remote, args.filter, options, streams);
+    if (id->count() == 0) return complain({"ID or --all is required", ExitCode::usage}, streams);
     return group_rebalance_command(args.remote, args.id, options, streams);
   });
 }

@@ -117,6 +117,35 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
   table.print(out);
 }
 
+std::string shadow_text(const ShadowResult& shadow) {
+  if (!shadow.epoch) return shadow.name + ": no result yet";
+  std::string text = shadow.name + " at epoch " + std::to_string(*shadow.epoch);
+  if (!shadow.fault.empty()) return text + " failed: " + shadow.fault;
+  text += ": moves " + std::to_string(shadow.moves) + ", spread " + std::to_string(shadow.spread) +
+          ", " + std::to_string(shadow.unassigned) + " unassigned";
+  if (shadow.standbys_missing) {
+    text += ", standbys " + std::to_string(shadow.standbys) + " (" +
+            std::to_string(*shadow.standbys_missing) + " missing)";
+  }
+  if (shadow.held_back > 0) {
+    text += "; " + std::to_string(shadow.held_back) + " of the moves would wait for warm-ups";
+  }
+  return text;
+}
+
+// What a list says of a group whose assignor fails or has a shadow; empty for any other.
+std::string assignor_note(const AssignorStatus* status) {
+  if (status == nullptr) return {};
+  std::string text;
+  if (status->is_fallback()) text = "fallback " + status->name + " for ";
+  if (!status->fault.empty()) {
+    text += status->wanted + (status->is_fallback() ? ": " : " fails: ") + status->fault;
+  }
+  if (status->shadow)
+    text += (text.empty() ? "shadow " : "; shadow ") + shadow_text(*status->shadow);
+  return text;
+}
+
 void print_assignor(const GroupDescription& description, std::ostream& out) {
   const auto line = [&](const char* label, const std::string& text) {
     if (!text.empty()) out << label << printable(text) << "\n";
@@ -132,27 +161,45 @@ void print_assignor(const GroupDescription& description, std::ostream& out) {
   } else if (!in_use) {
     line("next      ", status.wanted);
   }
+  if (status.shadow) line("shadow    ", shadow_text(*status.shadow));
   line("warning   ", status.warning);
 }
 
-void print_balance(const RebalanceReport& report, std::ostream& out) {
+void print_figures(const RebalanceReport& report, std::ostream& out) {
   using Member = RebalanceReport::Member;
-  if (report.members.empty()) return;
-  const auto range = [&](std::int32_t Member::* count) {
-    const auto [least, most] = std::ranges::minmax(report.members, {}, count);
-    return std::to_string(least.*count) +
-           (least.*count == most.*count ? "" : " to " + std::to_string(most.*count));
-  };
-  out << "balance   " << range(&Member::after) << " per member (before: " << range(&Member::before)
-      << ")";
-  if (report.unassigned > 0) out << ", " << report.unassigned << " unassigned";
-  out << "\n\n";
-  TextTable table({{"MEMBER"}, {"CLIENT"}, {"BEFORE", Align::right}, {"AFTER", Align::right}});
-  for (const Member& member : report.members) {
-    table.add({member.id, or_dash(member.client_id), std::to_string(member.before),
-               std::to_string(member.after)});
+  const bool has_tasks = report.group.type == "streams";
+  out << "balance   " << range_text(report, &Member::after)
+      << " per member (before: " << range_text(report, &Member::before) << ")\ncoverage  "
+      << report.unassigned << " unassigned " << (has_tasks ? "task" : "partition")
+      << (report.unassigned == 1 ? "\n" : "s\n");
+  if (report.standbys_missing) {
+    out << "standbys  " << report.sum(&Member::standbys_after)
+        << " (before: " << report.sum(&Member::standbys_before) << "), " << *report.standbys_missing
+        << " missing\n";
+  } else if (has_tasks) {
+    out << "standbys  unknown: the group's host is too old to count them\n";
   }
-  table.print(out);
+  if (report.held_back == 0) return;
+  out << "warm-up   the figures above are final; " << report.held_back << " of the moves "
+      << (report.dry_run ? "would wait" : "wait") << " for tasks to warm up\n"
+      << "at first  moves " << report.first_moves() << ", warm-ups " << report.warmups << ", "
+      << range_text(report, &Member::first_step) << " per member\n";
+}
+
+void print_member_counts(const RebalanceReport& report, std::ostream& out) {
+  std::vector<Column> columns{{"MEMBER"}, {"CLIENT"}, {"BEFORE", Align::right}};
+  if (report.held_back > 0) columns.push_back({"AT FIRST", Align::right});
+  columns.push_back({"AFTER", Align::right});
+  if (report.standbys_missing) columns.push_back({"STANDBYS", Align::right});
+  TextTable table(std::move(columns));
+  for (const RebalanceReport::Member& member : report.members) {
+    std::vector cells{member.id, or_dash(member.client_id), std::to_string(member.before)};
+    if (report.held_back > 0) cells.push_back(std::to_string(member.first_step));
+    cells.push_back(std::to_string(member.after));
+    if (report.standbys_missing) cells.push_back(std::to_string(member.standbys_after));
+    table.add(std::move(cells));
+  }
+  table.print(out << "\n");
 }
 
 void print_moves(const RebalanceReport& report, std::ostream& out) {
@@ -185,18 +232,42 @@ std::string tasks_text(const TaskRows& tasks) {
   return or_dash(text);
 }
 
-void print(const std::vector<GroupRow>& groups, Form form, std::ostream& out) {
+std::string range_text(const RebalanceReport& report,
+                       std::int32_t RebalanceReport::Member::* count) {
+  const auto [least, most] = report.range(count);
+  return std::to_string(least) + (least == most ? "" : " to " + std::to_string(most));
+}
+
+void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
+           std::ostream& out) {
   if (form == Form::json) {
-    print_json(groups, out);
+    Json all = groups;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      const AssignorStatus* status = census.find(groups[i].id);
+      if (status == nullptr) continue;
+      if (status->shadow) all[i]["assignor_shadow"] = shadow_json(status->shadow);
+      if (status->fault.empty()) continue;
+      all[i]["assignor"] = json_or_null(status->name);
+      all[i]["assignor_wanted"] = status->wanted;
+      all[i]["assignor_fault"] = status->fault;
+    }
+    print_json(all, out);
     return;
   }
   if (groups.empty()) {
     out << "no groups\n";
     return;
   }
-  TextTable table({{"GROUP"}, {"TYPE"}, {"STATE"}, {"PROTOCOL"}});
+  const bool has_notes = std::ranges::any_of(
+      census.groups, [](const auto& entry) { return !assignor_note(&entry.second).empty(); });
+  std::vector<Column> columns{{"GROUP"}, {"TYPE"}, {"STATE"}, {"PROTOCOL"}};
+  if (has_notes) columns.push_back({"ASSIGNOR"});
+  TextTable table(std::move(columns));
   for (const GroupRow& group : groups) {
-    table.add({group.id, or_dash(group.type), or_dash(group.state), or_dash(group.protocol_type)});
+    std::vector cells{group.id, or_dash(group.type), or_dash(group.state),
+                      or_dash(group.protocol_type)};
+    if (has_notes) cells.push_back(or_dash(assignor_note(census.find(group.id))));
+    table.add(std::move(cells));
   }
   table.print(out);
 }
@@ -214,6 +285,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out) {
     json["assignor_wanted"] = json_or_null(status.wanted);
     json["assignor_fault"] = json_or_null(status.fault);
     json["assignor_warning"] = json_or_null(status.warning);
+    json["assignor_shadow"] = shadow_json(status.shadow);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
     print_json(json, out);
@@ -264,10 +336,17 @@ void print(const RebalanceReport& report, Form form, std::ostream& out) {
     out << "set the group config " << printable(report.config_set) << "\n";
   }
   out << "group     " << printable(report.group.id) << "\nepoch     " << report.epoch
-      << "\nassignor  " << printable(report.assignor) << "\nmoves     " << report.move_count
+      << "\nassignor  " << printable(report.assignor) << "\n";
+  for (const std::string& option : report.options) out << "option    " << printable(option) << "\n";
+  out << "moves     " << report.move_count
       << (report.predicted ? " (from the dry run before the change)\n" : "\n");
   if (!report.warning.empty()) out << "warning   " << printable(report.warning) << "\n";
-  print_balance(report, out);
+  if (!report.obstacle.empty()) {
+    out << "warning   the group would keep its client-side assignor: " << printable(report.obstacle)
+        << "\n";
+  }
+  print_figures(report, out);
+  print_member_counts(report, out);
   print_moves(report, out);
 }
 

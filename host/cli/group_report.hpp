@@ -1,6 +1,7 @@
 // Prints what is known about groups of any type, for people or as JSON. Owner: host/cli. Pure.
 #pragma once
 
+#include "admin/inspect/assignor_census.hpp"
 #include "cli/topic_report.hpp"
 
 namespace muster::host {
@@ -11,8 +12,12 @@ namespace muster::host {
 [[nodiscard]] std::string tasks_text(const TaskRows& tasks);
 // Prints one row for each pair of members.
 void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks, std::ostream& out);
+// "4" or "3 to 5"
+[[nodiscard]] std::string range_text(const RebalanceReport& report,
+                                     std::int32_t RebalanceReport::Member::* count);
 
-void print(const std::vector<GroupRow>& groups, Form form, std::ostream& out);
+void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
+           std::ostream& out);
 void print(const GroupDescription& description, Form form, std::ostream& out);
 void print(const GroupConfigs& group, Form form, std::ostream& out);
 void print(const RebalanceReport& report, Form form, std::ostream& out);

@@ -13,8 +13,10 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <deque>
 #include <limits>
 #include <memory>
+#include <mutex>
 #include <utility>
 
 namespace muster::host {
@@ -223,7 +225,9 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
   GroupDescription description;
   description.group = {id, found->type, found->protocol_type, found->state};
   read_assignor(client, description);
-  if (const auto& status = description.assignor_status) {
+  const auto& status = description.assignor_status;
+  json["shadow"] = status ? shadow_json(status->shadow) : Json();
+  if (status && !status->wanted.empty()) {
     json["assignor"] = {
         {"name", json_or_null(status->name)},       {"version", json_or_null(status->version)},
         {"options", json_or_null(status->options)}, {"wanted", json_or_null(status->wanted)},
@@ -241,12 +245,40 @@ AdminResponse rebalance_failure(const Failure& failure) {
     case protocol::Error::unsupported_assignor:
       return error_response(HttpStatus::bad_request,
                             "query parameter 'assignor' is invalid: " + failure.what);
+    case protocol::Error::rebalance_in_progress:
     case protocol::Error::invalid_request:       // the group has no members
     case protocol::Error::unknown_server_error:  // the assignor failed
       return error_response(HttpStatus::conflict, failure.what);
     default: return failure_response(failure);
   }
 }
+
+// The readings of lag that recent dry runs were measured with. Threads: [any].
+class LagReadings {
+ public:
+  // Returns the group's reading of the time `read_ms`. If that is gone, it keeps and returns
+  // `fresh`.
+  std::shared_ptr<const GroupView> reuse(std::int64_t read_ms,
+                                         const std::shared_ptr<const GroupView>& fresh) {
+    constexpr std::int64_t lifetime_ms = 120'000;
+    const std::lock_guard lock(mutex_);
+    std::erase_if(kept_,
+                  [&](const auto& one) { return fresh->read_ms - one->read_ms > lifetime_ms; });
+    for (const std::int64_t wanted_ms : {read_ms, fresh->read_ms}) {
+      for (const auto& one : kept_) {
+        if (one->read_ms == wanted_ms && one->description.group.id == fresh->description.group.id) {
+          return one;
+        }
+      }
+    }
+    if (kept_.size() == kept_readings) kept_.pop_front();
+    return kept_.emplace_back(fresh);
+  }
+
+ private:
+  std::mutex mutex_;  // guards kept_
+  std::deque<std::shared_ptr<const GroupView>> kept_;
+};
 
 // Threads: [any].
 class Groups {
@@ -275,7 +307,8 @@ class Groups {
     return view;
   }
 
-  AdminResponse rebalance(const std::string& id, const RebalanceOptions& options) {
+  AdminResponse rebalance(const std::string& id, const RebalanceOptions& options,
+                          std::int64_t lag_read_ms) {
     // A change must not go by the type that the group had in an old reading.
     if (!options.dry_run) views_.forget(id);
     const auto before = view(id);
@@ -288,7 +321,9 @@ class Groups {
     }
     if (!report) return rebalance_failure(report.error());
     Json json = *report;
-    const std::vector<LagShift> shifts = lag_shifts(**before, *report);
+    const auto lags = options.dry_run ? lag_readings_.reuse(lag_read_ms, *before) : *before;
+    json["lag_read_ms"] = lags->read_ms;
+    const std::vector<LagShift> shifts = lag_shifts(**before, *lags, *report);
     for (std::size_t i = 0; i < shifts.size(); ++i) {
       Json& member = json["members"][i];
       member["lag_before"] = json_or_null(shifts[i].before);
@@ -301,6 +336,7 @@ class Groups {
   const ApiContext& context_;
   PacedByKey<Summary> summaries_{kept_readings};
   PacedByKey<GroupView> views_{kept_readings};
+  LagReadings lag_readings_;
 };
 
 std::vector<QueryParameter> paging(std::string default_sort) {
@@ -319,7 +355,8 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
   };
   const auto rebalancing = [&](bool dry_run) {
     return [groups, dry_run](const AdminRequest& request) {
-      return groups->rebalance(request.id, {request.query.text("assignor"), dry_run});
+      return groups->rebalance(request.id, {request.query.text("assignor"), dry_run},
+                               dry_run ? request.query.integer("lag_read_ms") : 0);
     };
   };
   const auto summary = [groups](const AdminRequest& request) {
@@ -333,7 +370,9 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
               .handler = from_view(offsets_page)});
   routes.add({.path = path + "/topology", .handler = from_view(topology_page)});
   routes.add({.path = path + "/dry-run",
-              .parameters = {text_parameter("assignor")},
+              .parameters = {text_parameter("assignor"),
+                             integer_parameter("lag_read_ms", 0, 0,
+                                               std::numeric_limits<std::int64_t>::max())},
               .handler = rebalancing(/*dry_run=*/true)});
   routes.add({.method = HttpMethod::post,
               .path = path + "/rebalance",

@@ -178,12 +178,13 @@ Outcome<GroupView> read_group_view(Client& client, const std::string& id, std::i
   return view;
 }
 
-std::vector<LagShift> lag_shifts(const GroupView& view, const RebalanceReport& report) {
+std::vector<LagShift> lag_shifts(const GroupView& view, const GroupView& lags,
+                                 const RebalanceReport& report) {
   std::map<std::string, std::set<GroupView::Unit>> targets;
   std::vector<LagShift> shifts;
   for (const auto& member : report.members) {
     const auto& target = targets[member.id] = group_view::target_of(view, member.id);
-    shifts.push_back({group_view::lag_of_target(view, target, member.before), std::nullopt});
+    shifts.push_back({group_view::lag_of_target(lags, target, member.before), std::nullopt});
   }
   if (std::ssize(report.moves) != report.move_count) return shifts;
   for (const auto& move : report.moves) {
@@ -192,7 +193,7 @@ std::vector<LagShift> lag_shifts(const GroupView& view, const RebalanceReport& r
   }
   for (std::size_t i = 0; i < shifts.size(); ++i) {
     const auto& member = report.members[i];
-    shifts[i].after = group_view::lag_of_target(view, targets[member.id], member.after);
+    shifts[i].after = group_view::lag_of_target(lags, targets[member.id], member.after);
   }
   return shifts;
 }

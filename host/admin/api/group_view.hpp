@@ -57,8 +57,9 @@ struct LagShift {
 };
 
 // Returns one entry for each member of `report`. A lag is unknown if the view does not agree with
-// the report, because the group has changed between the two.
-[[nodiscard]] std::vector<LagShift> lag_shifts(const GroupView& view,
+// the report, because the group has changed between the two. `view` gives the members' targets,
+// and `lags`, which may be an older reading, the lag of each unit.
+[[nodiscard]] std::vector<LagShift> lag_shifts(const GroupView& view, const GroupView& lags,
                                                const RebalanceReport& report);
 
 }  // namespace muster::host

@@ -1,5 +1,6 @@
 #include "admin/api/host_routes.hpp"
 
+#include "admin/inspect/assignor_census.hpp"
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/cluster_report.hpp"
 #include "admin/inspect/group_json.hpp"
@@ -17,7 +18,14 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-AdminResponse hosts(const ApiContext& context) {
+// Only the totals, so that a request does not copy every group.
+AssignorCensus census_of(const HostFacts& host) {
+  if (!host.assignors) return {};
+  const auto whole = host.assignors();
+  return {{}, whole->uses, whole->asked, whole->incomplete};
+}
+
+AdminResponse hosts(const ApiContext& context, const HostFacts& host) {
   const auto reply =
       context.client().ask<protocol::DescribeHostsResponse>(protocol::DescribeHostsRequest{});
   if (!reply) return failure_response(reply.error());
@@ -26,32 +34,14 @@ AdminResponse hosts(const ApiContext& context) {
     return failure_response(
         kafka_failure("cannot describe the hosts", status.error_code, status.error_message));
   }
-  return json_response(ClusterReport(status).json());
+  const ClusterReport report(status);
+  return json_response(report.json(report.census([&] { return census_of(host); })));
 }
 
-AdminResponse plugins(const std::vector<PluginHealth>& all) {
-  Json list = Json::array();
-  for (const PluginHealth& health : all) {
-    const PluginStatus& status = health.status;
-    Json plugin{{"name", status.definition},
-                {"id", status.id},
-                {"version", status.version},
-                {"license", status.license},
-                {"state", to_string(status.state)}};
-    if (!status.why.empty()) plugin["why"] = status.why;
-    plugin["optional"] = status.optional;
-    plugin["file"] = status.file.string();
-    plugin["exports"] = status.exports;
-    plugin["isolation"] = status.isolated ? "process" : "none";
-    plugin["faults"] = health.faults;
-    if (health.faults != 0) {
-      plugin["last_fault"] = {{"at_ms", health.last_fault_ms}, {"why", health.last_fault}};
-    }
-    plugin["problem"] = json_or_null(health.problem);
-    list.push_back(std::move(plugin));
-  }
-  return json_response(list);
-}
+constexpr std::pair<std::string_view, const char*> assignor_interfaces[] = {
+    {"consumer", MUSTER_IFACE_PARTITION_ASSIGNOR},
+    {"share", MUSTER_IFACE_SHARE_ASSIGNOR},
+    {"streams", MUSTER_IFACE_TASK_ASSIGNOR}};
 
 // The assignors of one interface, by the name that selects each.
 std::map<std::string, const PluginStatus*> assignors_of(const std::vector<PluginHealth>& all,
@@ -70,11 +60,58 @@ std::map<std::string, const PluginStatus*> assignors_of(const std::vector<Plugin
   return found;
 }
 
+// Has an entry for each loaded plugin with an assignor, even if no group uses it.
+std::map<const PluginStatus*, std::vector<AssignorUse>> uses_by_plugin(
+    const std::vector<PluginHealth>& all, const AssignorCensus& census) {
+  std::map<const PluginStatus*, std::vector<AssignorUse>> uses;
+  for (const auto& [type, interface_id] : assignor_interfaces) {
+    for (const auto& [name, plugin] : assignors_of(all, interface_id)) {
+      std::vector<AssignorUse>& own = uses[plugin];
+      for (const AssignorUse& use : census.uses) {
+        const bool selects_it = use.name == name || use.name == plugin->definition + "/" + name;
+        if (use.type == type && selects_it) own.push_back(use);
+      }
+    }
+  }
+  return uses;
+}
+
+AdminResponse plugins(const std::vector<PluginHealth>& all, const AssignorCensus& census) {
+  const auto uses = uses_by_plugin(all, census);
+  Json list = Json::array();
+  for (const PluginHealth& health : all) {
+    const PluginStatus& status = health.status;
+    Json plugin{{"name", status.definition},
+                {"id", status.id},
+                {"version", status.version},
+                {"license", status.license},
+                {"state", to_string(status.state)}};
+    if (!status.why.empty()) plugin["why"] = status.why;
+    plugin["optional"] = status.optional;
+    plugin["file"] = status.file.string();
+    plugin["exports"] = status.exports;
+    plugin["isolation"] = status.isolated ? "process" : "none";
+    plugin["faults"] = health.faults;
+    if (health.faults != 0) {
+      plugin["last_fault"] = {{"at_ms", health.last_fault_ms}, {"why", health.last_fault}};
+    }
+    std::string problem = health.problem;
+    if (const auto own = uses.find(&status); own != uses.end()) {
+      plugin["assignors"] = own->second;
+      plugin["assignors_incomplete"] = json_or_null(census.incomplete);
+      for (const AssignorUse& use : own->second) {
+        if (problem.empty()) problem = use.problem();
+      }
+    }
+    plugin["problem"] = json_or_null(problem);
+    list.push_back(std::move(plugin));
+  }
+  return json_response(list);
+}
+
 AdminResponse assignors(const std::vector<PluginHealth>& all, const std::string& wanted_type) {
   Json list = Json::array();
-  for (const auto& [type, interface_id] : {std::pair("consumer", MUSTER_IFACE_PARTITION_ASSIGNOR),
-                                           std::pair("share", MUSTER_IFACE_SHARE_ASSIGNOR),
-                                           std::pair("streams", MUSTER_IFACE_TASK_ASSIGNOR)}) {
+  for (const auto& [type, interface_id] : assignor_interfaces) {
     if (!wanted_type.empty() && wanted_type != type) continue;
     for (const auto& [name, plugin] : assignors_of(all, interface_id)) {
       list.push_back({{"name", name},
@@ -103,11 +140,12 @@ void add_host_routes(AdminRoutes& routes, const ApiContext& context, const HostF
               .handler = [&context, host, started_ms = context.wall_ms()](const AdminRequest&) {
                 return host_routes::status(context, host, started_ms);
               }});
-  routes.add({.path = "/api/v1/hosts",
-              .handler = [&context](const AdminRequest&) { return host_routes::hosts(context); }});
+  routes.add({.path = "/api/v1/hosts", .handler = [&context, host](const AdminRequest&) {
+                return host_routes::hosts(context, host);
+              }});
   routes.add(
       {.path = "/api/v1/plugins", .ignores_query = true, .handler = [host](const AdminRequest&) {
-         return host_routes::plugins(host.plugins());
+         return host_routes::plugins(host.plugins(), host_routes::census_of(host));
        }});
   routes.add({.path = "/api/v1/assignors",
               .parameters = {text_parameter("type")},

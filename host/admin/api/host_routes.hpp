@@ -4,7 +4,11 @@
 #include "admin/api/context.hpp"
 #include "plugins/registry.hpp"
 
+#include <memory>
+
 namespace muster::host {
+
+struct AssignorCensus;
 
 struct PluginHealth {
   PluginStatus status;
@@ -22,6 +26,7 @@ struct HostFacts {
   std::function<std::string()> not_ready;
   // In the order of the configuration.
   std::function<std::vector<PluginHealth>()> plugins;
+  std::function<std::shared_ptr<const AssignorCensus>()> assignors = {};  // optional
 };
 
 void add_host_routes(AdminRoutes& routes, const ApiContext& context, const HostFacts& host);

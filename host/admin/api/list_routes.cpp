@@ -1,5 +1,6 @@
 #include "admin/api/list_routes.hpp"
 
+#include "admin/api/assignor_survey.hpp"
 #include "admin/api/survey.hpp"
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/group_json.hpp"
@@ -15,12 +16,17 @@ constexpr std::size_t most_kept_pages = 16;
 // A page's figures are left out from this time on, so that a silent upstream costs one timeout.
 constexpr std::chrono::seconds page_patience{5};
 
+bool has_failing_assignor(const AssignorStatus& status) {
+  return !status.fault.empty() || (status.shadow && !status.shadow->fault.empty());
+}
+
 class GroupQuery {
  public:
   explicit GroupQuery(const Query& query)
       : search_(query.text("search")),
         type_(query.text("type")),
         state_(query.text("state")),
+        assignor_(query.text("assignor")),
         by_lag_(query.text("sort") == "lag"),
         offset_(query.size("offset")),
         limit_(query.size("limit")) {}
@@ -29,17 +35,18 @@ class GroupQuery {
   // Equal for equal queries only.
   [[nodiscard]] std::string key() const {
     return encode_key(search_) + "/" + encode_key(type_) + "/" + encode_key(state_) + "/" +
-           std::to_string(offset_) + "/" + std::to_string(limit_) + (by_lag_ ? "/lag" : "");
+           assignor_ + "/" + std::to_string(offset_) + "/" + std::to_string(limit_) +
+           (by_lag_ ? "/lag" : "");
   }
 
   // Returns the page, and sets how many groups pass the filters. `surveyed` may be null.
   std::vector<GroupFigures> select(const GroupListing& listing, const SurveyedLags* surveyed,
-                                   std::size_t& matched) const {
+                                   const AssignorCensus& census, std::size_t& matched) const {
     // The negated lag and the place in the listing, which is in the order of the ids.
     std::vector<std::pair<std::int64_t, const ListedGroup*>> rows;
     std::size_t next = 0;
     for (const ListedGroup& group : listing.groups) {
-      if (!passes(group)) continue;
+      if (!passes(group) || !passes(census, group.id)) continue;
       rows.emplace_back(surveyed != nullptr ? -surveyed_lag(*surveyed, group.id, next) : 0, &group);
     }
     matched = rows.size();
@@ -74,9 +81,17 @@ class GroupQuery {
            base::contains_ignoring_case(group.id, search_);
   }
 
+  [[nodiscard]] bool passes(const AssignorCensus& census, const std::string& id) const {
+    if (assignor_ == "any") return true;
+    const AssignorStatus* status = census.find(id);
+    if (status == nullptr) return false;
+    return assignor_ == "shadow" ? status->shadow.has_value() : has_failing_assignor(*status);
+  }
+
   std::string search_;
   std::string type_;
   std::string state_;
+  std::string assignor_;
   bool by_lag_;
   std::size_t offset_;
   std::size_t limit_;
@@ -92,7 +107,8 @@ nlohmann::ordered_json group_counts_json(const GroupListing& listing) {
   return all;
 }
 
-nlohmann::ordered_json listed_groups_json(const std::vector<GroupFigures>& page) {
+nlohmann::ordered_json listed_groups_json(const std::vector<GroupFigures>& page,
+                                          const AssignorCensus& census) {
   auto all = nlohmann::ordered_json::array();
   for (const GroupFigures& figures : page) {
     const ListedGroup& group = *figures.group;
@@ -102,9 +118,29 @@ nlohmann::ordered_json listed_groups_json(const std::vector<GroupFigures>& page)
                    {"protocol_type", group.kind->protocol_type},
                    {"state", group.kind->state},
                    {"members", json_or_null(figures.members)},
-                   {"lag", json_or_null(figures.lag)}});
+                   {"lag", json_or_null(figures.lag)},
+                   {"assignor", nullptr},
+                   {"shadow", nullptr}});
+    const AssignorStatus* status = census.find(group.id);
+    if (status == nullptr) continue;
+    all.back()["shadow"] = shadow_json(status->shadow);
+    if (status->wanted.empty()) continue;
+    all.back()["assignor"] = {{"name", json_or_null(status->name)},
+                              {"wanted", status->wanted},
+                              {"fault", json_or_null(status->fault)}};
   }
   return all;
+}
+
+nlohmann::ordered_json assignor_counts_json(const AssignorCensus& census) {
+  std::size_t failing = 0;
+  std::size_t shadows = 0;
+  for (const auto& [id, status] : census.groups) {
+    if (has_failing_assignor(status)) ++failing;
+    if (status.shadow) ++shadows;
+  }
+  return {
+      {"failing", failing}, {"shadow", shadows}, {"incomplete", json_or_null(census.incomplete)}};
 }
 
 class GroupListRoute {
@@ -112,19 +148,22 @@ class GroupListRoute {
   GroupListRoute(const ApiContext& context, ShardLister& lister, std::size_t lag_groups)
       : context_(context),
         catalog_(context, lister),
-        survey_(context, lister, catalog_, lag_groups) {}
+        survey_(context, lister, catalog_, lag_groups),
+        assignors_(context, catalog_) {}
 
   AdminResponse respond(const GroupQuery& query) {
     const auto listing = catalog_.get(ListScope::all_shards);
     if (!listing) return failure_response(listing.error());
     const auto surveyed = query.by_lag() ? survey_.all_lags() : nullptr;
+    const auto census = assignors_.get(*listing);
     const auto page = pages_.get(query.key(), [&]() -> Outcome<Page> {
-      return read_page(query, **listing, surveyed.get());
+      return read_page(query, **listing, surveyed.get(), *census);
     });
     return page ? (*page)->response : failure_response(page.error());
   }
 
   std::string metrics_text() { return survey_.metrics_text(); }
+  std::shared_ptr<const AssignorCensus> assignors() { return assignors_.get(); }
 
  private:
   struct Page {
@@ -134,11 +173,11 @@ class GroupListRoute {
     [[nodiscard]] std::size_t items() const { return work; }
   };
 
-  Page read_page(const GroupQuery& query, const GroupListing& listing,
-                 const SurveyedLags* surveyed) {
+  Page read_page(const GroupQuery& query, const GroupListing& listing, const SurveyedLags* surveyed,
+                 const AssignorCensus& census) {
     constexpr std::size_t filtered_groups_per_item = 100;
     std::size_t matched = 0;
-    std::vector<GroupFigures> page = query.select(listing, surveyed, matched);
+    std::vector<GroupFigures> page = query.select(listing, surveyed, census, matched);
     BatchResult result{listing.groups.size() / filtered_groups_per_item, listing.incomplete};
     Client client = context_.client();
     const auto until = Pace::Clock::now() + page_patience;
@@ -159,7 +198,8 @@ class GroupListRoute {
     return {json_response({{"total", listing.groups.size()},
                            {"matched", matched},
                            {"counts", group_counts_json(listing)},
-                           {"groups", listed_groups_json(page)},
+                           {"assignors", assignor_counts_json(census)},
+                           {"groups", listed_groups_json(page, census)},
                            {"listed_ms", listing.wall_ms},
                            {"lag_surveyed_ms", json_or_null(surveyed_ms)},
                            {"incomplete", json_or_null(result.problem)}}),
@@ -169,22 +209,25 @@ class GroupListRoute {
   const ApiContext& context_;
   GroupCatalog catalog_;
   LagSurvey survey_;
+  AssignorSurvey assignors_;
   PacedByKey<Page> pages_{most_kept_pages, {.longest_wait = std::chrono::seconds(10)}};
 };
 
 }  // namespace
 
-std::function<std::string()> add_list_routes(AdminRoutes& routes, const ApiContext& context,
-                                             ShardLister& lister, std::size_t lag_groups) {
+GroupSurveys add_list_routes(AdminRoutes& routes, const ApiContext& context, ShardLister& lister,
+                             std::size_t lag_groups) {
   const auto route = std::make_shared<GroupListRoute>(context, lister, lag_groups);
-  routes.add({.path = "/api/v1/groups",
-              .parameters = {text_parameter("search"), text_parameter("type"),
-                             text_parameter("state"), choice_parameter("sort", {"id", "lag"}),
-                             offset_parameter(), limit_parameter()},
-              .handler = [route](const AdminRequest& request) {
-                return route->respond(GroupQuery(request.query));
-              }});
-  return [route] { return route->metrics_text(); };
+  routes.add(
+      {.path = "/api/v1/groups",
+       .parameters = {text_parameter("search"), text_parameter("type"), text_parameter("state"),
+                      choice_parameter("assignor", {"any", "failing", "shadow"}),
+                      choice_parameter("sort", {"id", "lag"}), offset_parameter(),
+                      limit_parameter()},
+       .handler = [route](const AdminRequest& request) {
+         return route->respond(GroupQuery(request.query));
+       }});
+  return {[route] { return route->metrics_text(); }, [route] { return route->assignors(); }};
 }
 
 }  // namespace muster::host

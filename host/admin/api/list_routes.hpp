@@ -1,17 +1,23 @@
-// The route /api/v1/groups, and the lag metrics, which share its list of groups.
+// The route /api/v1/groups, and the surveys that share its list of groups.
 #pragma once
 
 #include "admin/api/context.hpp"
 
+#include <memory>
+
 namespace muster::host {
 
 class ShardLister;
+struct AssignorCensus;
 
-// Returns the function that gives the lag metrics in the Prometheus text format. `context` and
-// `lister` outlive it and the route. `lag_groups` is admin.lag_groups.
-[[nodiscard]] std::function<std::string()> add_list_routes(AdminRoutes& routes,
-                                                           const ApiContext& context,
-                                                           ShardLister& lister,
-                                                           std::size_t lag_groups);
+// What other routes get from the list of groups.
+struct GroupSurveys {
+  std::function<std::string()> lag_metrics;  // in the Prometheus text format
+  std::function<std::shared_ptr<const AssignorCensus>()> assignors;
+};
+
+// `context` and `lister` outlive the result and the route. `lag_groups` is admin.lag_groups.
+[[nodiscard]] GroupSurveys add_list_routes(AdminRoutes& routes, const ApiContext& context,
+                                           ShardLister& lister, std::size_t lag_groups);
 
 }  // namespace muster::host

@@ -65,6 +65,10 @@ paths:
         - {name: search, in: query, description: Part of the id; ASCII case is ignored., schema: {type: string}}
         - {name: type, in: query, schema: {type: string}}
         - {name: state, in: query, schema: {type: string}}
+        - name: assignor
+          in: query
+          description: "`failing` keeps the groups whose assignor or shadow fails, and `shadow` those that have a shadow."
+          schema: {enum: [any, failing, shadow], default: any}
         - {name: sort, in: query, description: "`lag` puts the largest first.", schema: {enum: [id, lag], default: id}}
         - $ref: "#/components/parameters/offset"
         - $ref: "#/components/parameters/limit"
@@ -119,8 +123,15 @@ paths:
   /api/v1/groups/{key}/dry-run:
     parameters: [{$ref: "#/components/parameters/key"}]
     get:
-      summary: What an assignor would do with the group now. Nothing changes.
-      parameters: [{$ref: "#/components/parameters/assignor"}]
+      summary: What an assignor would do with the group now. Nothing changes. A classic consumer group must be stable.
+      parameters:
+        - $ref: "#/components/parameters/assignor"
+        - name: lag_read_ms
+          in: query
+          description: >-
+            That of an earlier dry run of the group on this host, to measure both with the same reading of lag. The
+            host keeps its last 8 readings for 2 minutes, and otherwise takes a new one.
+          schema: {type: integer, minimum: 0, maximum: 9223372036854775807, default: 0}
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Rebalance"}}}}
         default: {$ref: "#/components/responses/Error"}
@@ -180,8 +191,10 @@ components:
         accepts_changes: {type: boolean, description: Whether admin.token_file is set.}
     Hosts:
       type: object
-      required: [name, hosts, differences, spaces]
+      required: [name, hosts, differences, spaces, assignors, assignors_incomplete]
       properties:
+        assignors: {type: array, items: {$ref: "#/components/schemas/AssignorUse"}, description: Those that groups use.}
+        assignors_incomplete: {$ref: "#/components/schemas/Text", description: Why `assignors` misses groups.}
         name: {$ref: "#/components/schemas/Text", description: The deployment's name. Null if the host has a store of its own.}
         hosts:
           type: array
@@ -241,14 +254,60 @@ components:
         isolation: {enum: [none, process]}
         faults: {type: integer, description: Failed callbacks and assignor runs since the start.}
         last_fault: {type: object, required: [at_ms, why], properties: {at_ms: {type: integer}, why: {type: string}}}
-        problem: {$ref: "#/components/schemas/Text", description: "What is wrong now, such as a store that cannot write."}
+        problem: {$ref: "#/components/schemas/Text", description: "What is wrong now, such as a store that cannot write or an assignor that fails."}
+        assignors:
+          type: array
+          description: Only a loaded plugin with assignors has it. It lists those of them that groups use.
+          items: {$ref: "#/components/schemas/AssignorUse"}
+        assignors_incomplete: {$ref: "#/components/schemas/Text", description: Why `assignors` and `problem` miss groups.}
+    AssignorUse:
+      type: object
+      description: How the groups with members, on all hosts, use an assignor.
+      required: [name, type, groups, failing, fallbacks, shadow, problem]
+      properties:
+        name: {type: string}
+        type: {type: string}
+        groups: {type: integer, description: Groups that are to use it.}
+        failing: {type: integer, description: Those for which it fails.}
+        fallbacks: {type: integer, description: Those that a fallback serves.}
+        shadow:
+          type: object
+          description: The groups that have it as their shadow, and the sums over those with a result.
+          required: [groups, failing, results, moves, unassigned, standbys_missing]
+          properties:
+            groups: {type: integer}
+            failing: {type: integer}
+            results: {type: integer}
+            moves: {type: integer}
+            unassigned: {type: integer}
+            standbys_missing: {type: integer}
+        problem: {$ref: "#/components/schemas/Text", description: "Its failures, with the cause in one group."}
+    Shadow:
+      type: [object, "null"]
+      description: The last run of the group's shadow assignor. Null if it has none.
+      required: [name, epoch, fault, result]
+      properties:
+        name: {type: string}
+        epoch: {$ref: "#/components/schemas/Number", description: Null if it has not run since the shard was loaded.}
+        fault: {$ref: "#/components/schemas/Text"}
+        result:
+          type: [object, "null"]
+          required: [moves, spread, unassigned, standbys, standbys_missing, held_back, ms]
+          properties:
+            moves: {type: integer}
+            spread: {type: integer}
+            unassigned: {type: integer}
+            standbys: {$ref: "#/components/schemas/Number", description: Null unless the group has tasks.}
+            standbys_missing: {$ref: "#/components/schemas/Number"}
+            held_back: {type: integer, description: Moves that would wait for warm-ups.}
+            ms: {type: integer}
     Assignor:
       type: object
       required: [name, type, plugin, version]
       properties: {name: {type: string}, type: {type: string}, plugin: {type: string}, version: {type: string}}
     GroupList:
       type: object
-      required: [total, matched, counts, groups, listed_ms, lag_surveyed_ms, incomplete]
+      required: [total, matched, counts, assignors, groups, listed_ms, lag_surveyed_ms, incomplete]
       properties:
         total: {type: integer}
         matched: {type: integer, description: Groups that pass the filters.}
@@ -259,11 +318,19 @@ components:
             type: object
             required: [type, state, count]
             properties: {type: {type: string}, state: {type: string}, count: {type: integer}}
+        assignors:
+          type: object
+          description: How many of all groups pass each value of the parameter `assignor`.
+          required: [failing, shadow, incomplete]
+          properties:
+            failing: {type: integer}
+            shadow: {type: integer}
+            incomplete: {$ref: "#/components/schemas/Text", description: Why the assignors of some groups are not known.}
         groups:
           type: array
           items:
             type: object
-            required: [id, key, type, protocol_type, state, members, lag]
+            required: [id, key, type, protocol_type, state, members, lag, assignor, shadow]
             properties:
               id: {type: string}
               key: {type: string}
@@ -272,6 +339,12 @@ components:
               state: {type: string}
               members: {$ref: "#/components/schemas/Number"}
               lag: {$ref: "#/components/schemas/Number"}
+              assignor:
+                type: [object, "null"]
+                description: Null if the group has no members or is not assigned on the server. With a `fault`, another `name` than `wanted` is a fallback.
+                required: [name, wanted, fault]
+                properties: {name: {$ref: "#/components/schemas/Text"}, wanted: {type: string}, fault: {$ref: "#/components/schemas/Text"}}
+              shadow: {$ref: "#/components/schemas/Shadow"}
         listed_ms: {type: integer, description: When the groups were listed.}
         lag_surveyed_ms:
           $ref: "#/components/schemas/Number"
@@ -279,7 +352,7 @@ components:
         incomplete: {$ref: "#/components/schemas/Text", description: "Why groups or figures are missing, such as a shard that is loading."}
     Group:
       type: object
-      required: [group, key, plugin, type, protocol_type, state, shard, assignor]
+      required: [group, key, plugin, type, protocol_type, state, shard, assignor, shadow]
       properties:
         group: {type: string}
         key: {type: string}
@@ -299,6 +372,7 @@ components:
             wanted: {$ref: "#/components/schemas/Text"}
             warning: {$ref: "#/components/schemas/Text"}
             fault: {$ref: "#/components/schemas/Text"}
+        shadow: {$ref: "#/components/schemas/Shadow"}
         report: {anyOf: [{$ref: "#/components/schemas/Report"}, {type: [string, "null"]}]}
     Report:
       type: object
@@ -375,6 +449,10 @@ components:
         moved_tasks: {type: integer}
         spread: {type: integer, description: The most minus the fewest partitions or active tasks per member.}
         ms: {type: integer}
+        unassigned: {type: integer}
+        standbys: {type: integer}
+        standbys_missing: {type: integer}
+        held_back: {type: integer, description: Moves that wait for warm-ups.}
     MemberList:
       type: object
       required: [total, matched, read_ms, lag, max_lag, lag_unknown, members, unowned_count, unowned]
@@ -481,13 +559,33 @@ components:
         to: {$ref: "#/components/schemas/Text"}
     Rebalance:
       type: object
-      required: [id, type, assignor, dry_run, predicted, config_set, warning, epoch, elapsed_us, unassigned, move_count, members, moves]
+      description: The final result. If it takes warm-ups to get there, `first_step` describes the first target.
+      required: [id, type, assignor, dry_run, predicted, config_set, warning, epoch, elapsed_us, unassigned, move_count, members, moves,
+                 options, obstacle, standbys, first_step, lag_read_ms]
       properties:
         id: {type: string}
         type: {type: string}
         assignor: {type: string}
         dry_run: {type: boolean}
-        predicted: {type: boolean}
+        predicted: {type: boolean, description: Whether the figures are those of a dry run.}
+        options: {type: array, items: {type: string}, description: "Empty here; `muster group rebalance --set` fills it."}
+        obstacle: {$ref: "#/components/schemas/Text", description: Why a classic group would keep its client-side assignor.}
+        lag_read_ms: {type: integer, description: When the lag in `members` was read.}
+        standbys:
+          type: [object, "null"]
+          description: Null unless the group has tasks and its host counts standbys.
+          required: [before, after, missing]
+          properties:
+            before: {type: integer}
+            after: {type: integer}
+            missing: {type: integer, description: "Configured ones for which there is a process, but that the result lacks."}
+        first_step:
+          type: [object, "null"]
+          required: [move_count, warmups, held_back]
+          properties:
+            move_count: {type: integer}
+            warmups: {type: integer}
+            held_back: {type: integer, description: Moves that wait for warm-ups.}
         config_set: {$ref: "#/components/schemas/Text"}
         warning: {$ref: "#/components/schemas/Text"}
         epoch: {type: integer}
@@ -504,6 +602,9 @@ components:
               client_id: {type: string}
               before: {type: integer, description: Partitions or active tasks.}
               after: {type: integer}
+              first_step: {type: integer, description: Its active tasks in the first step.}
+              standbys_before: {type: integer}
+              standbys_after: {type: integer}
               lag_before: {$ref: "#/components/schemas/Number"}
               lag_after: {$ref: "#/components/schemas/Number", description: Null also if `moves` is incomplete.}
         moves: {type: array, items: {$ref: "#/components/schemas/Move"}, description: "The first 10,000."}

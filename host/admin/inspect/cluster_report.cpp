@@ -73,12 +73,22 @@ std::vector<ClusterReport::Property> ClusterReport::differences() const {
   return properties;
 }
 
-nlohmann::ordered_json ClusterReport::json() const {
+AssignorCensus ClusterReport::census(const std::function<AssignorCensus()>& take) const {
+  const auto is_active = [](const Shard& shard) { return shard.state == "active"; };
+  if (!status_.spaces.empty() && std::ranges::all_of(status_.spaces.front().shards, is_active)) {
+    return take();
+  }
+  return {{}, {}, 0, "some shards are not active"};
+}
+
+nlohmann::ordered_json ClusterReport::json(const AssignorCensus& census) const {
   using Json = nlohmann::ordered_json;
   Json report{{"name", json_or_null(std::string(status_.name))},
               {"hosts", Json::array()},
               {"differences", Json::array()},
-              {"spaces", Json::array()}};
+              {"spaces", Json::array()},
+              {"assignors", census.uses},
+              {"assignors_incomplete", json_or_null(census.incomplete)}};
   for (const Host* host : hosts_) {
     Json plugins = Json::array();
     for (const auto& plugin : host->plugins) {

@@ -1,10 +1,13 @@
 // The hosts of a deployment and what they differ in, for `muster cluster status` and /api/v1/hosts.
 #pragma once
 
+#include "admin/inspect/assignor_census.hpp"
+
 #include <muster/protocol/messages/describe_hosts_response.hpp>
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -16,7 +19,9 @@ class ClusterReport {
   // `status` outlives the report.
   explicit ClusterReport(const protocol::DescribeHostsResponse& status);
 
-  [[nodiscard]] nlohmann::ordered_json json() const;
+  [[nodiscard]] nlohmann::ordered_json json(const AssignorCensus& census) const;
+  // Calls `take`, unless that would wait for a shard that is not active.
+  [[nodiscard]] AssignorCensus census(const std::function<AssignorCensus()>& take) const;
 
  protected:
   using Host = protocol::DescribeHostsResponse::Host;

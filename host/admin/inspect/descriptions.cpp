@@ -1,9 +1,20 @@
 #include "admin/inspect/descriptions.hpp"
 
 #include <algorithm>
+#include <set>
+#include <tuple>
 #include <utility>
 
 namespace muster::host {
+namespace {
+
+std::int32_t count_of(const PartitionsByTopic& units) {
+  std::size_t count = 0;
+  for (const auto& [name, numbers] : units) count += numbers.size();
+  return static_cast<std::int32_t>(count);
+}
+
+}  // namespace
 
 const PartitionsByTopic* MemberRow::active_target() const {
   if (target_tasks) return &target_tasks->active;
@@ -18,14 +29,49 @@ std::vector<std::string> SubtopologyRow::inputs() const {
   return all;
 }
 
+std::int32_t RebalanceReport::sum(std::int32_t Member::* count) const {
+  std::int32_t all = 0;
+  for (const Member& member : members) all += member.*count;
+  return all;
+}
+
+std::pair<std::int32_t, std::int32_t> RebalanceReport::range(std::int32_t Member::* count) const {
+  if (members.empty()) return {};
+  const auto [least, most] = std::ranges::minmax_element(members, {}, count);
+  return {(*least).*count, (*most).*count};
+}
+
+bool RebalanceReport::observe_first_step(const GroupDescription& after) {
+  std::set<std::tuple<std::string_view, std::int32_t, std::string_view>> placed;
+  std::map<std::string_view, std::int32_t> active;
+  warmups = held_back = 0;
+  for (const MemberRow& row : after.members) {
+    if (!row.target_tasks) continue;
+    warmups += count_of(row.target_tasks->warmup);
+    active[row.id] = count_of(row.target_tasks->active);
+    for (const auto& [name, numbers] : row.target_tasks->active) {
+      for (const std::int32_t number : numbers) placed.emplace(name, number, row.id);
+    }
+  }
+  if (warmups == 0) return false;
+  for (const Move& move : moves) {
+    if (!move.to.empty() && !placed.contains({move.topic, move.partition, move.to})) ++held_back;
+  }
+  for (Member& member : members) member.first_step = active[member.id];
+  return held_back > 0;
+}
+
 void RebalanceReport::compare(const GroupDescription& before, const GroupDescription& after) {
   std::map<std::string, Member> by_id;
   std::map<std::pair<std::string, std::int32_t>, Move> by_partition;
   const auto add = [&](const MemberRow& row, std::int32_t Member::* count,
-                       std::string Move::* owner) {
+                       std::int32_t Member::* standbys, std::string Move::* owner) {
     Member& member = by_id.try_emplace(row.id, Member{row.id, row.client_id}).first->second;
-    if (row.active_target() == nullptr) return;
-    for (const auto& [topic, numbers] : *row.active_target()) {
+    // A member of a classic group has no target apart from its assignment.
+    const PartitionsByTopic& units =
+        row.active_target() != nullptr ? *row.active_target() : row.active();
+    if (row.target_tasks) member.*standbys = count_of(row.target_tasks->standby);
+    for (const auto& [topic, numbers] : units) {
       for (const std::int32_t number : numbers) {
         const auto at =
             by_partition.try_emplace({topic, number}, Move{topic, number, {}, {}}).first;
@@ -34,8 +80,12 @@ void RebalanceReport::compare(const GroupDescription& before, const GroupDescrip
       }
     }
   };
-  for (const MemberRow& row : before.members) add(row, &Member::before, &Move::from);
-  for (const MemberRow& row : after.members) add(row, &Member::after, &Move::to);
+  for (const MemberRow& row : before.members) {
+    add(row, &Member::before, &Member::standbys_before, &Move::from);
+  }
+  for (const MemberRow& row : after.members) {
+    add(row, &Member::after, &Member::standbys_after, &Move::to);
+  }
   members.clear();
   for (auto& [id, member] : by_id) members.push_back(std::move(member));
   moves.clear();

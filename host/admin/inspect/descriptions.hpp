@@ -4,6 +4,7 @@
 #include "admin/inspect/failure.hpp"
 #include "runtime/lag.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <expected>
 #include <map>
@@ -28,6 +29,11 @@ struct GroupRow {
   std::string type;           // "consumer", ...; empty if the host is too old to say
   std::string protocol_type;  // of the classic protocol
   std::string state;
+
+  // The type whose assignors can run for it: that of a classic consumer group is "consumer".
+  [[nodiscard]] std::string assignor_type() const {
+    return type == "classic" && protocol_type == "consumer" ? protocol_type : type;
+  }
 };
 
 using PartitionsByTopic = std::map<std::string, std::vector<std::int32_t>>;
@@ -108,14 +114,34 @@ struct OffsetRow {
   }
 };
 
+// The last run of a group's shadow assignor. The figures need an epoch and no fault.
+struct ShadowResult {
+  std::string name;
+  std::optional<std::int32_t> epoch;  // none if it has not run
+  std::string fault;
+  std::int32_t moves = 0;
+  std::int32_t spread = 0;
+  std::int32_t unassigned = 0;
+  std::int32_t standbys = 0;
+  std::optional<std::int32_t> standbys_missing;  // none if the group has no tasks
+  std::int32_t held_back = 0;
+  std::int64_t elapsed_ms = 0;
+};
+
 // A DescribeAssignor response. A field that is unknown or does not apply is empty.
 struct AssignorStatus {
   std::string name;  // of the assignor that made the target
   std::string version;
   std::string options;
-  std::string wanted;   // the assignor that the group is to use
-  std::string fault;    // why `wanted` last failed
-  std::string warning;  // about the target
+  std::string wanted;              // the assignor that the group is to use
+  std::string fault;               // why `wanted` last failed
+  std::string warning;             // about the target
+  std::string wanted_plugin = {};  // if `wanted` was selected as PLUGIN/EXPORT
+  std::optional<ShadowResult> shadow = {};
+
+  [[nodiscard]] bool is_fallback() const {
+    return !fault.empty() && !name.empty() && name != wanted;
+  }
 };
 
 struct GroupDescription {
@@ -138,13 +164,17 @@ struct GroupConfigs {
   std::vector<ConfigRow> configs;
 };
 
-// The effect of a rebalance on the target. In a streams group, it counts active tasks.
+// The effect of a rebalance on the target. In a streams group, it counts active tasks, and gives
+// the final result even if some moves wait for warm-ups.
 struct RebalanceReport {
   struct Member {
     std::string id;
     std::string client_id;
     std::int32_t before = 0;
     std::int32_t after = 0;
+    std::int32_t standbys_before = 0;
+    std::int32_t standbys_after = 0;
+    std::int32_t first_step = 0;  // its active tasks while moves are held back
   };
   struct Move {
     std::string topic;  // or sub-topology
@@ -158,14 +188,26 @@ struct RebalanceReport {
   bool dry_run = false;
   bool predicted = false;  // the rebalance took place, but the moves are those of its dry run
   std::string config_set;  // NAME=VALUE, if the command changed a group config
+  std::vector<std::string> options;  // NAME=VALUE, of a dry run
   std::string warning;
+  std::string obstacle;  // why a classic group cannot follow a server-side assignor
   std::int32_t epoch = 0;
   std::int64_t elapsed_us = 0;
   std::int32_t unassigned = 0;
   std::int32_t move_count = 0;  // can exceed the size of `moves`
   std::vector<Member> members;
   std::vector<Move> moves;
+  std::optional<std::int32_t> standbys_missing;  // none if standbys are not counted
+  std::int32_t held_back = 0;                    // moves that wait for warm-ups
+  std::int32_t warmups = 0;                      // of the first step
 
+  [[nodiscard]] std::int32_t sum(std::int32_t Member::* count) const;
+  [[nodiscard]] std::int32_t first_moves() const { return std::max(move_count - held_back, 0); }
+  // The least and the most that a member has.
+  [[nodiscard]] std::pair<std::int32_t, std::int32_t> range(std::int32_t Member::* count) const;
+  // Takes the first step from the targets after a rebalance that this report predicted. Returns
+  // false, and leaves no first step, if no move waits for a warm-up.
+  bool observe_first_step(const GroupDescription& after);
   // Replaces the members and moves with the difference between two descriptions' targets.
   void compare(const GroupDescription& before, const GroupDescription& after);
 };

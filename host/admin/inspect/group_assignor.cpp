@@ -1,5 +1,6 @@
 #include "admin/inspect/group_assignor.hpp"
 
+#include "admin/inspect/assignor_census.hpp"
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_reading.hpp"
 
@@ -26,15 +27,15 @@ std::string cannot_rebalance(const GroupRow& group) {
 // Kafka logs an error and closes the connection when it gets an unknown API key. A group protocol
 // that serves Muster's requests is therefore recognised by a config that only it declares.
 Outcome<void> check_assignor_apis(Client& client, const GroupRow& group) {
-  if (group.type == "classic") {
-    return std::unexpected(
-        Failure{cannot_rebalance(group) +
-                ": a classic group assigns on the client; to have Muster assign "
-                "for it, set consumer.assignor.name with `muster group config`"});
+  if (group.assignor_type() == "classic") {
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   ": a classic group assigns on the client, and this one has no "
+                                   "members that use the protocol 'consumer'"});
   }
   const auto configs = describe_configs(client, ConfigResource::group, group.id);
   if (!configs) return std::unexpected(configs.error());
-  if (std::ranges::count(*configs, group.type + ".assignor.period.ms", &ConfigRow::name) == 0) {
+  if (std::ranges::count(*configs, group.assignor_type() + ".assignor.period.ms",
+                         &ConfigRow::name) == 0) {
     return std::unexpected(Failure{cannot_rebalance(group) +
                                    ": the server does not support this for groups of type '" +
                                    group.type + "'"});
@@ -56,42 +57,26 @@ Outcome<Reply<Response>> ask_checked(Client& client, const Request& request,
 Outcome<AssignorStatus> assignor_status(Client& client, const GroupRow& group) {
   protocol::DescribeAssignorRequest request;
   request.group_id = group.id;
+  request.brief = group.type == "classic";
   const auto reply = ask_checked<protocol::DescribeAssignorResponse>(
       client, request, "cannot describe the assignor of group '" + group.id + "'");
   if (!reply) return std::unexpected(reply.error());
-  const auto& status = reply->message;
-  return AssignorStatus{std::string(status.name),    std::string(status.plugin_version),
-                        std::string(status.options), std::string(status.wanted),
-                        std::string(status.fault),   std::string(status.warning)};
+  return assignor_status_in(reply->message);
 }
 
 // A group protocol cannot list the loaded assignors, but the host does when it rejects a config
 // that names an unknown one. Returns its message in parentheses, if it does reject it.
 std::string config_objection(Client& client, const GroupRow& group, const std::string& assignor) {
   if (assignor.empty()) return {};
-  const auto tried =
-      alter_group_configs(client, group.id, {{group.type + ".assignor.name=" + assignor}, {}},
-                          /*validate_only=*/true);
+  const auto tried = alter_group_configs(
+      client, group.id, {{group.assignor_type() + ".assignor.name=" + assignor}, {}},
+      /*validate_only=*/true);
   if (tried || tried.error().kafka_error != code_of(Error::invalid_config)) return {};
   return " (" + tried.error().kafka_message + ")";
 }
 
-Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group,
-                                           const RebalanceOptions& options) {
-  protocol::RebalanceGroupRequest request;
-  request.group_id = group.id;
-  request.assignor = options.assignor;
-  request.dry_run = options.dry_run;
-  const auto reply =
-      ask_checked<protocol::RebalanceGroupResponse>(client, request, cannot_rebalance(group));
-  if (!reply) {
-    Failure failure = reply.error();
-    if (failure.code == ExitCode::failed) {
-      failure.what += config_objection(client, group, options.assignor);
-    }
-    return std::unexpected(std::move(failure));
-  }
-  const auto& result = reply->message;
+RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const GroupRow& group,
+                          const RebalanceOptions& options) {
   RebalanceReport report;
   report.group = group;
   report.assignor = result.assignor;
@@ -100,10 +85,16 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
   report.elapsed_us = result.elapsed_us;
   report.unassigned = result.unassigned;
   report.move_count = result.move_count;
+  report.options = options.set;
   report.warning = result.warning;
+  report.obstacle = result.obstacle;
+  if (result.standbys_missing >= 0) report.standbys_missing = result.standbys_missing;
+  report.held_back = result.held_back;
+  report.warmups = result.warmups;
   for (const auto& member : result.members) {
     report.members.push_back({std::string(member.member_id), std::string(member.client_id),
-                              member.before, member.after});
+                              member.before, member.after, member.standbys_before,
+                              member.standbys_after, member.first_step});
   }
   const auto member_id = [&](std::int32_t index) {
     const auto at = static_cast<std::size_t>(index);
@@ -114,6 +105,35 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
         {std::string(move.topic), move.partition, member_id(move.from), member_id(move.to)});
   }
   return report;
+}
+
+Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group,
+                                           const RebalanceOptions& options) {
+  protocol::RebalanceGroupRequest request;
+  request.group_id = group.id;
+  request.assignor = options.assignor;
+  request.dry_run = options.dry_run;
+  for (const std::string_view setting : options.set) {
+    const std::size_t sign = setting.find('=');
+    request.options.push_back({setting.substr(0, sign), setting.substr(sign + 1)});
+  }
+  const auto reply =
+      ask_checked<protocol::RebalanceGroupResponse>(client, request, cannot_rebalance(group));
+  if (!reply) {
+    Failure failure = reply.error();
+    if (failure.kafka_error == code_of(Error::unsupported_assignor)) {
+      failure.what += config_objection(client, group, options.assignor);
+    } else if (failure.kafka_error == code_of(Error::group_id_not_found) && options.dry_run &&
+               group.type == "classic") {
+      failure.what += " (an older host cannot preview classic groups)";
+    }
+    return std::unexpected(std::move(failure));
+  }
+  if (reply->message.option_count != std::ssize(options.set)) {
+    return std::unexpected(Failure{"cannot preview options for group '" + group.id +
+                                   "': its host ignores them; upgrade Muster"});
+  }
+  return report_in(reply->message, group, options);
 }
 
 Outcome<GroupDescription> read_targets(Client& client, const GroupRow& group) {
@@ -135,6 +155,12 @@ Outcome<void> await_swap(Client& client, const GroupRow& group, const std::strin
     std::this_thread::sleep_for(swap_poll_interval);
   } while (std::chrono::steady_clock::now() < until);
   const auto forced = request_rebalance(client, group, {});
+  if (!forced && group.type == "classic" &&
+      forced.error().kafka_error == code_of(Error::group_id_not_found)) {
+    return std::unexpected(
+        Failure{"its clients still assign; `muster group describe` shows when "
+                "the group has been converted"});
+  }
   if (!forced) return std::unexpected(forced.error());
   if (forced->assignor == assignor) return {};
   return std::unexpected(Failure{"the group uses the fallback '" + forced->assignor +
@@ -147,12 +173,13 @@ Outcome<RebalanceReport> observe_swap(Client& client, const GroupDescription& be
   if (const auto swapped = await_swap(client, before.group, report.assignor); !swapped) {
     return std::unexpected(swapped.error());
   }
-  const auto after = read_targets(client, before.group);
+  report.group.type = before.group.assignor_type();
+  const auto after = read_targets(client, report.group);
   if (!after) return std::unexpected(after.error());
   report.dry_run = false;
   report.epoch = after->assignment_epoch.value_or(report.epoch);
-  // ShareGroupDescribe does not report targets.
-  report.predicted = before.group.type == "share";
+  // ShareGroupDescribe does not report targets, and those of tasks may be only a first step.
+  report.predicted = before.group.type == "share" || report.observe_first_step(*after);
   if (!report.predicted) report.compare(before, *after);
   return report;
 }
@@ -161,12 +188,16 @@ Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
                                        const std::string& assignor) {
   auto plan = request_rebalance(client, group, {assignor, true});
   if (!plan) return plan;
+  if (!plan->obstacle.empty()) {
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   ": it keeps its client-side assignor: " + plan->obstacle});
+  }
   const auto current = assignor_status(client, group);
   if (!current) return std::unexpected(current.error());
   const auto before = read_targets(client, group);
   if (!before) return std::unexpected(before.error());
 
-  const std::string setting = group.type + ".assignor.name=" + assignor;
+  const std::string setting = group.assignor_type() + ".assignor.name=" + assignor;
   if (const auto set = alter_group_configs(client, group.id, {{setting}, {}}); !set) {
     return std::unexpected(set.error());
   }
@@ -199,7 +230,8 @@ std::string warning_after_swap(Client& client, const std::string& id) {
     description.group = *group;
     read_assignor(client, description);
     const auto& status = description.assignor_status;
-    if (status && (status->name == status->wanted || !status->fault.empty())) {
+    if (status && !status->wanted.empty() &&
+        (status->name == status->wanted || !status->fault.empty())) {
       return status->warning;
     }
     std::this_thread::sleep_for(swap_poll_interval);
@@ -207,10 +239,26 @@ std::string warning_after_swap(Client& client, const std::string& id) {
   return {};
 }
 
+Outcome<void> check_preview_options(Client& client, const std::string& id,
+                                    const std::vector<std::string>& set) {
+  if (set.empty()) return {};
+  const ConfigChanges changes{set, {}};
+  if (auto valid = check_changes(id, changes); !valid) return valid;
+  auto tried = alter_group_configs(client, id, changes, /*validate_only=*/true);
+  if (tried || tried.error().kafka_error == 0) return tried;
+  return std::unexpected(kafka_failure("cannot preview these options", tried.error().kafka_error,
+                                       tried.error().kafka_message));
+}
+
 Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
                                          const RebalanceOptions& options) {
   if (const auto supported = check_assignor_apis(client, group); !supported) {
     return std::unexpected(supported.error());
+  }
+  if (group.type == "classic" && !options.dry_run && options.assignor.empty()) {
+    return std::unexpected(Failure{cannot_rebalance(group) +
+                                   ": a classic group assigns on the client; to have Muster assign "
+                                   "for it, name an assignor"});
   }
   if (options.dry_run || options.assignor.empty()) return request_rebalance(client, group, options);
   return swap_assignor(client, group, options.assignor);

@@ -62,6 +62,11 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
                        {"client_id", member.client_id},
                        {"before", member.before},
                        {"after", member.after}});
+    if (report.standbys_missing) {
+      members.back()["standbys_before"] = member.standbys_before;
+      members.back()["standbys_after"] = member.standbys_after;
+    }
+    if (report.held_back > 0) members.back()["first_step"] = member.first_step;
   }
   ordered_json moves = ordered_json::array();
   for (const auto& move : report.moves) {
@@ -82,7 +87,39 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
           {"unassigned", report.unassigned},
           {"move_count", report.move_count},
           {"members", std::move(members)},
-          {"moves", std::move(moves)}};
+          {"moves", std::move(moves)},
+          {"options", report.options},
+          {"obstacle", json_or_null(report.obstacle)},
+          {"standbys", nullptr},
+          {"first_step", nullptr}};
+  if (report.standbys_missing) {
+    json["standbys"] = {{"before", report.sum(&RebalanceReport::Member::standbys_before)},
+                        {"after", report.sum(&RebalanceReport::Member::standbys_after)},
+                        {"missing", *report.standbys_missing}};
+  }
+  if (report.held_back > 0) {
+    json["first_step"] = {{"move_count", report.first_moves()},
+                          {"warmups", report.warmups},
+                          {"held_back", report.held_back}};
+  }
+}
+
+ordered_json shadow_json(const std::optional<ShadowResult>& shadow) {
+  if (!shadow) return nullptr;
+  ordered_json json{{"name", shadow->name},
+                    {"epoch", json_or_null(shadow->epoch)},
+                    {"fault", json_or_null(shadow->fault)},
+                    {"result", nullptr}};
+  if (!shadow->epoch || !shadow->fault.empty()) return json;
+  json["result"] = {
+      {"moves", shadow->moves},
+      {"spread", shadow->spread},
+      {"unassigned", shadow->unassigned},
+      {"standbys", shadow->standbys_missing ? ordered_json(shadow->standbys) : ordered_json()},
+      {"standbys_missing", json_or_null(shadow->standbys_missing)},
+      {"held_back", shadow->held_back},
+      {"ms", shadow->elapsed_ms}};
+  return json;
 }
 
 }  // namespace muster::host

@@ -19,4 +19,7 @@ void to_json(nlohmann::ordered_json& json, const MemberRow& member);
 void to_json(nlohmann::ordered_json& json, const OffsetRow& row);
 void to_json(nlohmann::ordered_json& json, const RebalanceReport& report);
 
+// Null without a shadow assignor.
+[[nodiscard]] nlohmann::ordered_json shadow_json(const std::optional<ShadowResult>& shadow);
+
 }  // namespace muster::host

@@ -70,6 +70,16 @@ class Modes(unittest.TestCase):
             for group in groups:
                 self.assertEqual(host.get(group_path(group, "dry-run"), assignor="failover")["move_count"], 2)
 
+        hosts[0].set_group_config("classic", "consumer.assignor.shadow", "failover")
+        for host in hosts:
+            [row] = wait_for("the shadow's result", lambda host=host: [
+                each for each in host.get("/api/v1/groups", assignor="shadow")["groups"] if each["shadow"]["result"]])
+            self.assertEqual(row["id"], "classic")
+            self.assertRegex(host.command("group", "list").stdout, "classic .* shadow failover at epoch")
+            self.assertRegex(host.command("cluster", "status").stdout, r"\nuniform +consumer +4 +0 +0 ")
+            fleet = host.command("group", "rebalance", "--all", "--assignor", "failover", "--dry-run")
+            self.assertIn("5 previewed (4 with moves), 0 failed, 2 skipped", fleet.stdout)
+
         for host, assignor in zip(hosts, ["failover", "range", "uniform"]):
             for group in groups:
                 host.post(group_path(group, "rebalance"), assignor=assignor)

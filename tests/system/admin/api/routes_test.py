@@ -107,7 +107,7 @@ class ConsumerGroups(RouteTest):
         own = host.get(group_path("swapped", "dry-run"))
         self.assertEqual((own["assignor"], own["move_count"]), ("uniform", 0))
         # The assignor failover gives a whole topic to one member.
-        plan = host.get(group_path("swapped", "dry-run"), assignor="failover")
+        plan = host.get(group_path("swapped", "dry-run"), assignor="failover", lag_read_ms=own["lag_read_ms"])
         self.assertEqual((plan["dry_run"], plan["move_count"]), (True, 2))
         self.assertEqual({each["id"]: each["lag_before"] for each in plan["members"]},
                          {each["id"]: each["lag"] for each in before})
@@ -175,7 +175,7 @@ class OtherGroups(RouteTest):
         [member] = members("classic")["members"]
         self.assertEqual((member["assigned"], member["target"], member["lag"]), ({"orders": [0, 1, 2, 3]}, None, 34))
         self.assertIsNone(host.get(group_path("classic"))["assignor"])
-        self.assert_error(group_path("classic", "dry-run"), 409, "consumer.assignor.name")
+        self.assert_error(group_path("classic", "rebalance"), 409, "name an assignor", "POST")
 
     def test_a_classic_group_of_another_protocol_has_members_without_partitions(self):
         checked(host.connect().call("JoinGroup", {
@@ -343,7 +343,8 @@ class Contract(RouteTest):
         self.assertEqual({each["type"] for each in host.get("/api/v1/assignors", type="share")}, {"share"})
         start_group("listed", 1)
         [row] = wait_for("the list", lambda: host.get(
-            "/api/v1/groups", search="LISTED", type="consumer", state="Stable", sort="id", offset=0)["groups"])
+            "/api/v1/groups", search="LISTED", type="consumer", state="Stable", assignor="any", sort="id",
+            offset=0)["groups"])
         self.assertEqual((row["members"], row["lag"]), (1, members("listed")["lag"]))
         self.assertEqual(host.get(group_path("listed", "history"))["rebalances"][-1]["cause"], "join")
 

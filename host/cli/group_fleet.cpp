@@ -1,0 +1,217 @@
+#include "cli/group_fleet.hpp"
+
+#include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_json.hpp"
+#include "cli/group_report.hpp"
+#include "cli/text_table.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <ostream>
+#include <set>
+#include <utility>
+
+namespace muster::host {
+namespace group_fleet {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using Member = RebalanceReport::Member;
+
+// The group types that can run the assignor. A shadow may be any assignor that is loaded, so the
+// host's verdict on that config tells.
+Outcome<std::set<std::string>> types_of(Client& client, const std::string& id,
+                                        const std::string& assignor) {
+  std::set<std::string> types;
+  std::string objections;
+  for (const char* type : {"consumer", "share", "streams"}) {
+    const ConfigChanges shadow{{std::string(type) + ".assignor.shadow=" + assignor}, {}};
+    if (auto valid = check_changes(id, shadow); !valid) return std::unexpected(valid.error());
+    const auto tried =
+        assignor.empty() ? Outcome<void>() : alter_group_configs(client, id, shadow, true);
+    if (tried || tried.error().kafka_error != code_of(Error::invalid_config)) {
+      types.insert(type);
+    } else if (objections.empty()) {
+      objections = tried.error().kafka_message;
+    }
+  }
+  if (!types.empty()) return types;
+  return std::unexpected(Failure{"no assignor '" + assignor +
+                                 "' is loaded for any type of group (" + objections + ")"});
+}
+
+std::string why_skipped(const GroupRow& group, const std::set<std::string>& types) {
+  if (group.state == "Empty") return "no members";
+  if (types.contains(group.assignor_type())) return {};
+  if (group.assignor_type() == "classic") return "classic, but not consumers";
+  return "no such assignor for " + group.assignor_type() + " groups";
+}
+
+struct Totals {
+  std::int64_t changed = 0;  // groups with moves
+  std::int64_t moves = 0;
+  std::int64_t unassigned = 0;
+  std::int64_t standbys = 0;
+  std::int64_t standbys_missing = 0;
+  std::int64_t held_back = 0;
+  bool has_tasks = false;
+};
+
+Totals totals_of(const FleetPreview& fleet) {
+  Totals totals;
+  for (const RebalanceReport& report : fleet.previewed) {
+    if (report.move_count > 0) ++totals.changed;
+    totals.moves += report.move_count;
+    totals.unassigned += report.unassigned;
+    totals.standbys += report.sum(&Member::standbys_after);
+    totals.standbys_missing += report.standbys_missing.value_or(0);
+    totals.held_back += report.held_back;
+    totals.has_tasks = totals.has_tasks || report.group.type == "streams";
+  }
+  return totals;
+}
+
+Json json_of(const FleetPreview& fleet) {
+  const auto rows = [](const std::vector<FleetPreview::LeftOut>& groups) {
+    Json all = Json::array();
+    for (const auto& [group, why] : groups) {
+      all.push_back({{"id", group.id}, {"type", group.type}, {"why", why}});
+    }
+    return all;
+  };
+  Json groups = fleet.previewed;
+  for (Json& group : groups) group.erase("moves");
+  const Totals totals = totals_of(fleet);
+  return {{"assignor", json_or_null(fleet.options.assignor)},
+          {"options", fleet.options.set},
+          {"groups", std::move(groups)},
+          {"failed", rows(fleet.failed)},
+          {"skipped", rows(fleet.skipped)},
+          {"totals",
+           {{"previewed", fleet.previewed.size()},
+            {"changed", totals.changed},
+            {"failed", fleet.failed.size()},
+            {"skipped", fleet.skipped.size()},
+            {"move_count", totals.moves},
+            {"unassigned", totals.unassigned},
+            {"standbys", totals.standbys},
+            {"standbys_missing", totals.standbys_missing},
+            {"held_back", totals.held_back}}}};
+}
+
+std::string note_of(const RebalanceReport& report) {
+  std::string note;
+  const auto add = [&](const std::string& part) { note += (note.empty() ? "" : "; ") + part; };
+  if (report.held_back > 0)
+    add(std::to_string(report.held_back) + " of the moves would wait for warm-ups");
+  if (!report.obstacle.empty()) add("it would keep its client-side assignor: " + report.obstacle);
+  if (!report.warning.empty()) add(report.warning);
+  return or_dash(note);
+}
+
+std::string standbys_of(const RebalanceReport& report) {
+  if (!report.standbys_missing) return report.group.type == "streams" ? "unknown" : "-";
+  return std::to_string(report.sum(&Member::standbys_after)) + " (" +
+         std::to_string(*report.standbys_missing) + " missing)";
+}
+
+void print_previews(const FleetPreview& fleet, bool has_tasks, std::ostream& out) {
+  if (fleet.previewed.empty()) return;
+  std::vector<Column> columns{{"GROUP"},
+                              {"TYPE"},
+                              {"ASSIGNOR"},
+                              {"MEMBERS", Align::right},
+                              {"MOVES", Align::right},
+                              {"BEFORE"},
+                              {"AFTER"},
+                              {"UNASSIGNED", Align::right}};
+  if (has_tasks) columns.push_back({"STANDBYS"});
+  columns.push_back({"NOTE"});
+  TextTable table(std::move(columns));
+  for (const RebalanceReport& report : fleet.previewed) {
+    std::vector cells{report.group.id,
+                      report.group.type,
+                      report.assignor,
+                      std::to_string(report.members.size()),
+                      std::to_string(report.move_count),
+                      range_text(report, &Member::before),
+                      range_text(report, &Member::after),
+                      std::to_string(report.unassigned)};
+    if (has_tasks) cells.push_back(standbys_of(report));
+    cells.push_back(note_of(report));
+    table.add(std::move(cells));
+  }
+  table.print(out << "\n");
+}
+
+void print_text(const FleetPreview& fleet, std::ostream& out) {
+  const Totals totals = totals_of(fleet);
+  out << "dry run: nothing was changed\n";
+  for (const std::string& option : fleet.options.set)
+    out << "option    " << printable(option) << "\n";
+  print_previews(fleet, totals.has_tasks, out);
+  if (!fleet.failed.empty()) {
+    TextTable table({{"NOT PREVIEWED"}, {"TYPE"}, {"CAUSE"}});
+    for (const auto& [group, why] : fleet.failed) table.add({group.id, or_dash(group.type), why});
+    table.print(out << "\n");
+  }
+  out << "\ngroups    " << fleet.previewed.size() << " previewed (" << totals.changed
+      << " with moves), " << fleet.failed.size() << " failed, " << fleet.skipped.size()
+      << " skipped\n";
+  std::map<std::string, std::size_t> reasons;
+  for (const auto& [group, why] : fleet.skipped) ++reasons[why];
+  for (const auto& [why, count] : reasons)
+    out << "skipped   " << count << ": " << printable(why) << "\n";
+  out << "moves     " << totals.moves;
+  if (totals.held_back > 0) out << ", of which " << totals.held_back << " would wait for warm-ups";
+  out << "\ncoverage  " << totals.unassigned << " unassigned\n";
+  if (totals.has_tasks) {
+    out << "standbys  " << totals.standbys << ", " << totals.standbys_missing << " missing\n";
+  }
+}
+
+}  // namespace
+}  // namespace group_fleet
+
+Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>& groups,
+                                    const RebalanceOptions& options) {
+  // Configs are checked alike for every group id, but the user has rights only on some.
+  const auto named =
+      std::ranges::find_if(groups, [](const GroupRow& one) { return !one.id.empty(); });
+  const std::string id = named == groups.end() ? "any" : named->id;
+  const auto types = group_fleet::types_of(client, id, options.assignor);
+  if (!types) return std::unexpected(types.error());
+  if (auto valid = check_preview_options(client, id, options.set); !valid) {
+    return std::unexpected(valid.error());
+  }
+  FleetPreview fleet{options, {}, {}, {}};
+  Outcome<void> connected;
+  for (const GroupRow& group : groups) {
+    if (std::string why = group_fleet::why_skipped(group, *types); !why.empty()) {
+      fleet.skipped.push_back({group, std::move(why)});
+    } else if (!connected) {
+      fleet.failed.push_back({group, connected.error().what});
+    } else if (auto report = rebalance_group(client, group, options)) {
+      report->moves = std::vector<RebalanceReport::Move>();
+      fleet.previewed.push_back(std::move(*report));
+    } else {
+      const Failure& failure = report.error();
+      fleet.failed.push_back(
+          {group, failure.kafka_message.empty() ? failure.what : failure.kafka_message});
+      // After a timeout, the late response would be taken for that of the next group.
+      if (failure.code == ExitCode::unreachable) connected = client.reconnect();
+    }
+  }
+  return fleet;
+}
+
+void print(const FleetPreview& fleet, Form form, std::ostream& out) {
+  if (form == Form::json) return print_json(group_fleet::json_of(fleet), out);
+  group_fleet::print_text(fleet, out);
+}
+
+}  // namespace muster::host

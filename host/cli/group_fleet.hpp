@@ -1,0 +1,32 @@
+// `muster group rebalance --all --dry-run`: the dry runs of many groups, and their totals.
+#pragma once
+
+#include "admin/inspect/group_assignor.hpp"
+#include "cli/topic_report.hpp"
+
+#include <iosfwd>
+#include <string>
+#include <vector>
+
+namespace muster::host {
+
+struct FleetPreview {
+  struct LeftOut {
+    GroupRow group;
+    std::string why;
+  };
+
+  RebalanceOptions options;
+  std::vector<RebalanceReport> previewed;  // without their lists of moves
+  std::vector<LeftOut> failed;
+  std::vector<LeftOut> skipped;  // they have no members, or the assignor is not for their type
+};
+
+// Runs one group after the other. Fails only if the assignor or an option is wrong for every group.
+[[nodiscard]] Outcome<FleetPreview> preview_fleet(Client& client,
+                                                  const std::vector<GroupRow>& groups,
+                                                  const RebalanceOptions& options);
+
+void print(const FleetPreview& fleet, Form form, std::ostream& out);
+
+}  // namespace muster::host
