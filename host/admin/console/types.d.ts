@@ -48,6 +48,31 @@ export interface Plugin {
   faults: number;
   last_fault?: { at_ms: number; why: string };
   problem: Text;
+  assignors?: AssignorUse[];
+  assignors_incomplete?: Text;
+}
+
+export interface AssignorUse {
+  name: string;
+  type: string;
+  groups: number;
+  failing: number;
+  fallbacks: number;
+  shadow: Record<"groups" | "failing" | "results" | "moves" | "unassigned" | "standbys_missing", number>;
+}
+
+export interface Shadow {
+  name: string;
+  epoch: Count;
+  fault: Text;
+  result: {
+    moves: number;
+    spread: number;
+    unassigned: number;
+    standbys: Count;
+    standbys_missing: Count;
+    held_back: number;
+  } | null;
 }
 
 export interface Assignor { name: string; type: string; plugin: string; version: string }
@@ -56,7 +81,18 @@ export interface Page { total: number; matched: number }
 
 export interface GroupList extends Page {
   counts: { type: string; state: string; count: number }[];
-  groups: { id: string; key: string; type: string; protocol_type: string; state: string; members: Count; lag: Count }[];
+  assignors: { failing: number; shadow: number; incomplete: Text };
+  groups: {
+    id: string;
+    key: string;
+    type: string;
+    protocol_type: string;
+    state: string;
+    members: Count;
+    lag: Count;
+    assignor: { name: Text; wanted: string; fault: Text } | null;
+    shadow: Shadow | null;
+  }[];
   listed_ms: number;
   lag_surveyed_ms: Count;
   incomplete: Text;
@@ -105,6 +141,7 @@ export interface Group {
   state: string;
   shard: number;
   assignor: { name: Text; version: Text; options: Text; wanted: Text; fault: Text; warning: Text } | null;
+  shadow: Shadow | null;
   report?: Report | Text;
 }
 
@@ -184,6 +221,10 @@ export interface Rebalance {
   elapsed_us: number;
   unassigned: number;
   move_count: number;
+  obstacle: Text;
+  lag_read_ms: number;
+  standbys: { before: number; after: number; missing: number } | null;
+  first_step: { move_count: number; warmups: number; held_back: number } | null;
   members: { id: string; client_id: string; before: number; after: number; lag_before?: Count; lag_after?: Count }[];
   moves: Move[];
 }

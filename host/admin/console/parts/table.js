@@ -57,7 +57,8 @@ export function paged({ total, matched }, { limit, noun, none }, rows) {
   const last = Math.ceil(matched / limit);
   if (total === 0) return none;
   if (matched === 0) {
-    return empty(`No ${noun} match`, html`<a href=${linkWith({ search: "", type: "", state: "" })}>Show all</a>`);
+    const unfiltered = linkWith({ search: "", type: "", state: "", assignor: "" });
+    return empty(`No ${noun} match`, html`<a href=${unfiltered}>Show all</a>`);
   }
   if (page > last) return empty(`There is no page ${number(page)}`, html`<a href=${linkWith({})}>Go to the first</a>`);
 

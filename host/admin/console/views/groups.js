@@ -2,8 +2,9 @@
 import { largest, number, sentence, sum, time } from "../format.js";
 import { html } from "../libraries.js";
 import { watch } from "../live.js";
-import { empty, heading, loaded, name, notice, panel, stateBadge, tiles } from "../parts/basics.js";
+import { badge, empty, heading, loaded, name, notice, panel, stateBadge, tiles } from "../parts/basics.js";
 import { lagFigure, lagLegend } from "../parts/lag.js";
+import { shadowText } from "../parts/shadow.js";
 import { filter, listQuery, paged, searchBox, sortOrder, table } from "../parts/table.js";
 import { link, parameter } from "../route.js";
 
@@ -25,7 +26,7 @@ const countFilter = (counts, field) => filter(field, `Filter by ${field}`, [
 ]);
 
 /** @param {GroupList} list */
-function summary({ total, counts }) {
+function summary({ total, counts, assignors }) {
   /** @param {RegExp} state */
   const inState = (state) => sum(counts.filter((row) => state.test(row.state)).map(({ count }) => count));
   return tiles([
@@ -34,7 +35,26 @@ function summary({ total, counts }) {
     ["Rebalancing", number(inState(/rebalance|assigning|reconciling/i))],
     ["Not ready", number(inState(/^not_?ready$/i))],
     ["Empty", number(inState(/^empty$/i))],
+    ["Assignor fails", number(assignors.failing), assignors.incomplete && "or more"],
   ]);
+}
+
+/** @param {GroupList | null | undefined} list */
+const assignorFilter = (list) => filter("assignor", "Filter by assignor", [
+  ["", "All assignors"],
+  ["failing", `failing (${number(list?.assignors.failing)})`],
+  ["shadow", `with a shadow (${number(list?.assignors.shadow)})`],
+]);
+
+/** A failing assignor and a shadow's result. @param {GroupList["groups"][0]} group */
+function assignorNotes({ assignor, shadow }) {
+  const fallback = assignor?.name !== assignor?.wanted && assignor?.name;
+  return html`
+    ${assignor?.fault && html`<p class="muted" title=${assignor.fault}>
+      ${badge("bad", fallback ? "fallback" : "failing")} ${fallback && html`${name(fallback)} assigns, because `}
+      ${name(assignor.wanted)} fails</p>`}
+    ${shadow && html`<p class="muted">
+      ${badge(shadow.fault ? "bad" : "idle", "shadow")} ${name(shadow.name)} ${shadowText(shadow)}</p>`}`;
 }
 
 /** @param {GroupList} list */
@@ -45,7 +65,7 @@ function groupTable({ groups }) {
       <a data-row href=${link(`groups/${key}`)}>${name(id)}</a>` },
     { title: "Type", cell: ({ type, protocol_type: protocol }) => html`
       ${type}${protocol && protocol !== type && html` <span class="muted">${name(protocol)}</span>`}` },
-    { title: "State", cell: ({ state }) => stateBadge(state) },
+    { title: "State", cell: (group) => html`${stateBadge(group.state)}${assignorNotes(group)}` },
     { title: "Members", kind: "number", cell: ({ members }) => number(members) },
     { title: "Lag", kind: "number", sort: "lag", cell: ({ lag }) => lagFigure(lag) },
     { title: "", kind: "tight wide-only", cell: ({ lag }) => html`
@@ -59,6 +79,8 @@ function groupList(list) {
     : empty("There are no groups yet", "A group appears here when a client joins it or commits an offset.");
   return html`
     ${list.incomplete && notice("busy", html`<strong>This list is incomplete.</strong> ${sentence(list.incomplete)}`)}
+    ${!list.incomplete && list.assignors.incomplete && notice("busy", html`
+      <strong>Failing assignors may be missing.</strong> ${sentence(list.assignors.incomplete)}`)}
     ${sortOrder() === "lag" && list.lag_surveyed_ms == null && list.total > 0 &&
       notice("busy", "The host is still measuring the lag of all groups, so this order is not final.")}
     ${paged(list, { limit, noun: "groups", none }, () => groupTable(list))}`;
@@ -66,10 +88,12 @@ function groupList(list) {
 
 export function groupsView() {
   /** @type {import("../live.js").Reading<GroupList>} */
-  const reading = watch("groups", { ...listQuery(limit), type: parameter("type"), state: parameter("state") });
+  const reading = watch("groups",
+    { ...listQuery(limit), type: parameter("type"), state: parameter("state"), assignor: parameter("assignor") });
   const list = reading.data;
   const counts = list?.counts ?? [];
-  const tools = [searchBox("Search groups"), countFilter(counts, "type"), countFilter(counts, "state")];
+  const tools = [searchBox("Search groups"), countFilter(counts, "type"), countFilter(counts, "state"),
+    assignorFilter(list)];
   const surveyed = sortOrder() === "lag" && list?.lag_surveyed_ms;
   const note = list && list.total > 0 && html`
     ${lagLegend()}

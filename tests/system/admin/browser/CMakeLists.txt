@@ -1,4 +1,5 @@
 # The console in headless Chromium.
 muster_admin_test(browser.tour tour_test.py)
 muster_admin_test(browser.states states_test.py LABELS full console)
+muster_admin_test(browser.previews previews_test.py LABELS full console)
 muster_admin_test(browser.java_groups java_groups_test.py LABELS full console)

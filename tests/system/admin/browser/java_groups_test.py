@@ -56,8 +56,7 @@ def classic_stuck_and_empty_groups(console: Console) -> None:
     expect(console.panel("Latest rebalances")).to_contain_text("joined")
     console.rows("Assignment").first.get_by_role("button").click()
     console.check_view("classic")
-    console.link("Assignors").click()
-    expect(console.panel(ASSIGNORS)).to_contain_text("A classic group is assigned by its leader")
+    compare_assignors(console, "classic")
 
     console.open(f"groups/{GROUPS['stuck']}")
     expect(console.rows("What holds the rebalance back").locator("td")).to_contain_text(

@@ -1,12 +1,13 @@
 // Applying an assignor: a new dry run, a confirmation, the request and its outcome.
 import { queryText, request } from "../../api.js";
-import { count, sentence } from "../../format.js";
+import { count, number, sentence } from "../../format.js";
 import { html } from "../../libraries.js";
 import { refresh } from "../../live.js";
 import { button, name, notice } from "../../parts/basics.js";
 import { dialog } from "../../parts/dialog.js";
 import { link } from "../../route.js";
 import { redraw } from "../../state.js";
+import { assignorType } from "./context.js";
 import { assignorTimeoutMs, dryRun } from "./dry_runs.js";
 
 /** @import {Context} from "./context.js" */
@@ -39,6 +40,15 @@ async function apply({ group }, change) {
   refresh();
 }
 
+/** @param {import("../../types.js").Rebalance} result @param {string} unit */
+function forecast({ move_count: moves, unassigned, standbys, first_step: first, obstacle }, unit) {
+  if (obstacle) return notice("bad", `The group would keep its client-side assignor: ${obstacle}`);
+  return notice(unassigned > 0 || standbys?.missing ? "bad" : "idle", `A dry run moves ${count(moves, unit)}` +
+    `${unassigned > 0 ? `, and leaves ${count(unassigned, unit)} without an owner` : ""}.` +
+    (standbys?.missing ? ` It lacks ${count(standbys.missing, "standby")}.` : "") +
+    (first ? ` Of the moves, ${number(first.held_back)} would wait for tasks to warm up.` : ""));
+}
+
 /** @param {Context} context @param {Change} change */
 function confirmation(context, change) {
   const { group, memory, unit } = context;
@@ -49,13 +59,14 @@ function confirmation(context, change) {
   };
   return dialog({ title: "Apply this assignor?", onClose: cancel }, html`
     <p>The group <strong>${name(group.group)}</strong> will use <strong>${name(change.assignor)}</strong> from now
-      ${" "}on, and rebalances at once. The choice is stored in its config <code>${group.type}.assignor.name</code>.</p>
+      ${" "}on, and rebalances at once. The choice is stored in its config
+      ${" "}<code>${assignorType(group)}.assignor.name</code>.</p>
     ${error ? notice("bad", `The dry run failed. ${sentence(error)}`) : !result ? notice("idle", "Making a dry run…")
-      : notice(result.unassigned > 0 ? "bad" : "idle", `A dry run moves ${count(result.move_count, unit)}` +
-        `${result.unassigned > 0 ? `, and leaves ${count(result.unassigned, unit)} without an owner` : ""}.`)}
+      : forecast(result, unit)}
     <div class="actions">
       ${button("Cancel", cancel)}
-      ${button("Apply", () => apply(context, change), { primary: true, unavailable: !result })}
+      ${button("Apply", () => apply(context, change),
+        { primary: true, unavailable: !result || Boolean(result.obstacle) })}
     </div>`);
 }
 
@@ -66,6 +77,12 @@ export function changeProgress(context) {
   if (change.step === "asking") return confirmation(context, change);
   const { result, error } = change;
   const assignor = name(change.assignor);
+  if (result?.first_step) {
+    return notice("good", html`
+      <strong>Applied ${assignor}.</strong> Tasks are warming up: ${number(result.first_step.move_count)} of
+      ${" "}${count(result.move_count, "task")} move at first, and the others once their state has caught up.
+      ${" "}<a href=${link(context.path)}>Watch the members follow it</a>`);
+  }
   if (result) {
     return notice("good", html`
       <strong>Applied ${assignor}.</strong> The new target moves ${result.predicted && "about "}

@@ -6,6 +6,7 @@ import { badge, button, empty, loaded, name, notice, opener, panel } from "../..
 import { table } from "../../parts/table.js";
 import { isOpen } from "../../state.js";
 import { askToApply, changeProgress } from "./apply.js";
+import { assignorType } from "./context.js";
 import { dryRun, isRunning } from "./dry_runs.js";
 import { moveTable } from "./moves.js";
 
@@ -16,11 +17,28 @@ import { moveTable } from "./moves.js";
 
 const mostBars = 24;
 
-/** @param {Rebalance} result @param {"before" | "after"} when @returns {Loads} */
-function loads({ members }, when) {
+/**
+ * @param {Rebalance} result
+ * @param {"before" | "after"} when
+ * @param {number | undefined} lagReadMs Lag of another reading cannot be compared, and is left out.
+ * @returns {Loads}
+ */
+function loads({ members, lag_read_ms: readMs }, when, lagReadMs) {
   const lags = members.flatMap((member) => member[when === "before" ? "lag_before" : "lag_after"] ?? []);
-  return { counts: members.map((member) => member[when]), lags: lags.length === members.length ? lags : null };
+  const isComparable = lags.length === members.length && readMs === lagReadMs;
+  return { counts: members.map((member) => member[when]), lags: isComparable ? lags : null };
 }
+
+/** @param {Rebalance | undefined} result */
+const moves = (result) => html`
+  ${number(result?.move_count)}
+  ${result?.first_step && html`<p class="muted">${number(result.first_step.move_count)} at first,
+    ${" "}${number(result.first_step.held_back)} after warm-ups</p>`}
+  ${result?.warning && html`<p title=${result.warning}>${badge("bad", "splits pairs")}</p>`}`;
+
+/** @param {Rebalance["standbys"] | undefined} counts */
+const standbys = (counts) => html`${number(counts?.after)}
+  ${Boolean(counts?.missing) && html`<p>${badge("bad", `${number(counts?.missing)} missing`)}</p>`}`;
 
 /**
  * The range of `values`, and a bar for each, largest first. A large group is sampled evenly.
@@ -47,12 +65,13 @@ function spread(values, scale) {
 /** @param {Context} context @param {Assignor[]} assignors @param {string[]} names How to ask for each. */
 function comparison(context, assignors, names) {
   const { group, report, memory, unit } = context;
+  const { lagReadMs } = memory;
   const runs = names.map((one) => memory.dryRuns.get(one));
   const newest = runs.filter((run) => run?.result).sort((a, b) => (b?.at ?? 0) - (a?.at ?? 0))[0];
   const rows = [
-    { id: "", assignor: null, run: undefined, load: newest?.result && loads(newest.result, "before") },
-    ...assignors.map((assignor, i) => (
-      { id: names[i], assignor, run: runs[i], load: runs[i]?.result && loads(runs[i].result, "after") })),
+    { id: "", assignor: null, run: undefined, load: newest?.result && loads(newest.result, "before", lagReadMs) },
+    ...assignors.map((assignor, i) => ({
+      id: names[i], assignor, run: runs[i], load: runs[i]?.result && loads(runs[i].result, "after", lagReadMs) })),
   ].filter(({ assignor, load }) => assignor || load);
   const mostCount = largest(rows.map(({ load }) => largest(load?.counts ?? [])));
   const mostLag = largest(rows.map(({ load }) => largest(load?.lags ?? [])));
@@ -63,6 +82,8 @@ function comparison(context, assignors, names) {
     ? html`<span class="below">Current target</span><small class="below">at ${time(newest?.at ?? 0)}</small>`
     : html`
       ${opener(id, name(id))} ${id === group.assignor?.name && badge("good", "in use")}
+      ${" "}${id === group.assignor?.wanted && group.assignor.fault && badge("bad", "failing")}
+      ${" "}${id === group.shadow?.name && badge("idle", "shadow")}
       ${" "}${run?.result && run.epoch !== report.epoch && badge("busy", "outdated")}
       <small class="below">${assignor.plugin !== id && name(assignor.plugin)} version ${assignor.version}</small>
       ${run?.error && !isOpen(id) && html`<p class="below">${badge("bad", "failed")} ${sentence(run.error)}</p>`}`);
@@ -72,13 +93,14 @@ function comparison(context, assignors, names) {
 
   return html`<div class="comparison">${table(rows, { key: ({ id }) => id, details }, [
     { title: "Assignor", cell: label },
-    { title: "Moves", kind: "number", cell: ({ run }) => (isRunning(run) ? "running…" : html`
-      ${number(run?.result?.move_count)}
-      ${Boolean(run?.result?.unassigned) && html`<p>${badge("bad", `${run?.result?.unassigned} unassigned`)}</p>`}
-      ${run?.result?.warning && html`<p title=${run.result.warning}>${badge("bad", "splits pairs")}</p>`}`) },
+    { title: "Moves", kind: "number", cell: ({ run }) => (isRunning(run) ? "running…" : moves(run?.result)) },
     { title: `${unit === "task" ? "Tasks" : "Partitions"} per member`,
       cell: ({ load }) => spread(load?.counts ?? null, mostCount) },
     { title: "Lag per member", cell: ({ load }) => spread(load?.lags ?? null, mostLag) },
+    { title: "Unassigned", kind: "number", cell: ({ run }) => (run?.result?.unassigned
+      ? badge("bad", `${number(run.result.unassigned)} unassigned`) : number(run?.result?.unassigned)) },
+    ...(unit === "task" ? [{ title: "Standbys", kind: "number", cell: (/** @type {typeof rows[0]} */ row) =>
+      (row.assignor ? standbys(row.run?.result?.standbys) : number(newest?.result?.standbys?.before)) }] : []),
     { title: "Time", kind: "number", cell: ({ run }) => (run?.result ? duration(run.result.elapsed_us / 1000) : "–") },
     { title: "", kind: "tight", cell: ({ id, assignor, run }) => assignor && html`<div class="actions">
       ${button("Dry run", () => dryRun(context, [id]), { label: `Dry run ${id}`, unavailable: isRunning(run) })}
@@ -92,25 +114,31 @@ function comparison(context, assignors, names) {
 export function assignorsTab(context) {
   const { group, members, memory } = context;
   const title = "Assignors side by side";
-  if (group.type === "classic") {
-    return panel({ title }, empty("A classic group is assigned by its leader", html`
-      To have Muster assign its partitions, set the group config <code>consumer.assignor.name</code>.`));
+  const type = assignorType(group);
+  if (type === "classic") {
+    return panel({ title }, empty("A classic group is assigned by its leader",
+      "Muster's assignors can run only for members that are consumers."));
   }
   if (members.data?.total === 0) {
     return panel({ title }, empty("The group has no members", "An assignor needs members to assign to."));
   }
   /** @type {import("../../live.js").Reading<Assignor[]>} */
-  const reading = watch("assignors", { type: group.type });
+  const reading = watch("assignors", { type });
   const assignors = reading.data ?? [];
   const names = assignors.map((one) =>
     (assignors.some((other) => other !== one && other.name === one.name) ? `${one.plugin}/${one.name}` : one.name));
   const unavailable = names.length === 0 || names.some((one) => isRunning(memory.dryRuns.get(one)));
   const tools = button("Dry run all", () => dryRun(context, names), { primary: true, unavailable });
-  const note = "A dry run changes nothing. Each bar is a member. A result is outdated once the group's epoch changes.";
+  const note = "A dry run changes nothing. Each bar is a member. A result is outdated once the group's epoch changes." +
+    (memory.lagReadMs ? ` All lag was read at ${time(memory.lagReadMs)}; “Dry run all” reads it again.` : "");
+  const obstacle = names.map((one) => memory.dryRuns.get(one)?.result?.obstacle).find(Boolean);
   return html`
     <div class="host-notice">${changeProgress(context)}</div>
+    ${group.type === "classic" && (obstacle
+      ? notice("bad", `This group would keep its client-side assignor: ${obstacle}`)
+      : notice("idle", "The clients of this classic group assign. If you apply an assignor, Muster assigns for them."))}
     ${context.acceptsChanges === false && notice("idle", html`
       This host accepts no changes. To apply an assignor here, set <code>admin.token_file</code>.`)}
     ${panel({ title, tools, note }, loaded(reading, () => (assignors.length > 0 ? comparison(context, assignors, names)
-      : empty(`This host has no assignor for ${group.type} groups`))))}`;
+      : empty(`This host has no assignor for ${type} groups`))))}`;
 }

@@ -19,6 +19,10 @@ import { link } from "../../route.js";
  * @property {boolean | undefined} acceptsChanges Undefined until the host has said.
  */
 
+/** The type whose assignors can run for a group. @param {Group} group */
+export const assignorType = ({ type, protocol_type: protocol }) =>
+  (type === "classic" && protocol === "consumer" ? protocol : type);
+
 export const membersPerPage = 50;
 const mostNames = 20_000;
 const mostSamples = 1800;
@@ -30,6 +34,8 @@ export class Memory {
   samples = [];
   /** By assignor. @type {Map<string, import("./dry_runs.js").Run>} */
   dryRuns = new Map();
+  /** The reading of lag that the dry runs share. @type {number | undefined} */
+  lagReadMs;
   /** @type {import("./apply.js").Change | null} */
   change = null;
 

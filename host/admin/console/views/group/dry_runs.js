@@ -23,7 +23,7 @@ export const isRunning = (run) => run != null && !run.result && !run.error;
  * @param {Context} context
  * @param {string[]} names
  */
-export async function dryRun({ group, report, memory, now }, names) {
+async function runEach({ group, report, memory, now }, names) {
   const runs = names.filter((assignor) => !isRunning(memory.dryRuns.get(assignor))).map((assignor) => {
     /** @type {Run} */
     const run = { at: now, epoch: report.epoch };
@@ -33,12 +33,26 @@ export async function dryRun({ group, report, memory, now }, names) {
   redraw();
   for (const { assignor, run } of runs) {
     try {
-      const path = `groups/${group.key}/dry-run${queryText({ assignor })}`;
+      const path = `groups/${group.key}/dry-run${queryText({ assignor, lag_read_ms: memory.lagReadMs })}`;
       run.result = await request(path, { timeoutMs: assignorTimeoutMs });
+      memory.lagReadMs = Math.max(memory.lagReadMs ?? 0, run.result?.lag_read_ms ?? 0);
       for (const member of run.result?.members ?? []) memory.addName(member.id, member.client_id);
     } catch (error) {
       run.error = /** @type {Error} */ (error).message;
     }
     redraw();
   }
+}
+
+/**
+ * All results are measured with one reading of lag. If the host has taken a new one, the older runs are repeated.
+ * @param {Context} context
+ * @param {string[]} names
+ */
+export async function dryRun(context, names) {
+  const { memory } = context;
+  if (names.length > 1) memory.lagReadMs = undefined;
+  await runEach(context, names);
+  const older = [...memory.dryRuns].filter(([, { result }]) => result && result.lag_read_ms !== memory.lagReadMs);
+  await runEach(context, older.map(([assignor]) => assignor));
 }

@@ -3,6 +3,7 @@ import { number, sentence } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { empty, heading, loaded, name, notice, stateBadge, tiles } from "../../parts/basics.js";
+import { shadowText } from "../../parts/shadow.js";
 import { listQuery } from "../../parts/table.js";
 import { link, route } from "../../route.js";
 import { assignorsTab } from "./assignors.js";
@@ -49,7 +50,8 @@ function figures({ group, report, members: { data: list }, unit }) {
     [`Largest lag of a ${unit}`, number(list?.max_lag)],
     [group.type === "classic" ? "Generation" : "Epoch", number(epoch),
       targetEpoch != null && targetEpoch !== epoch && `target at ${number(targetEpoch)}`],
-    ["Assignor", assignor?.name ? name(assignor.name) : "–", !assignor && group.type === "classic" && "on the client"],
+    ["Assignor", assignor?.name ? name(assignor.name) : "–", !assignor ? group.type === "classic" && "on the client"
+      : assignor.fault && assignor.name && assignor.name !== assignor.wanted && "fallback"],
   ]);
 }
 
@@ -64,6 +66,11 @@ function assignorNotice({ assignor }) {
     notice("busy", html`The assignor ${name(assignor.wanted)} has yet to take over from ${name(assignor.name)}.`);
 }
 
+/** @param {Group} group */
+const shadowNotice = ({ shadow }) => shadow && notice(shadow.fault ? "bad" : "idle", html`
+  ${shadow.epoch == null ? "The" : `At epoch ${number(shadow.epoch)}, the`} shadow
+  ${" "}<strong>${name(shadow.name)}</strong> ${shadowText(shadow)}${/[.?]$/.test(shadow.fault ?? "") ? "" : "."}`);
+
 /** @param {Context} context */
 function groupPage(context) {
   const { group, path } = context;
@@ -72,6 +79,7 @@ function groupPage(context) {
   return html`<div class="stack">
     ${figures(context)}
     ${assignorNotice(group)}
+    ${shadowNotice(group)}
     <nav class="tabs" aria-label="Group">${own.map(({ id, title }) => html`
       <a key=${id} href=${link(id ? `${path}/${id}` : path)} aria-current=${id === tab?.id && "page"}>${title}</a>`)}
     </nav>
