@@ -11,6 +11,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <numeric>
+#include <ranges>
+#include <span>
+#include <utility>
 #include <vector>
 
 #include "flow.hpp"
@@ -38,7 +41,7 @@ class Balancer : public Flow<Balancer> {
     add_member_arcs();
     const std::size_t first_host_arc = arcs.size();
     for (std::uint32_t host = first_host_; host < sink_; ++host) {
-      add_arc({host, sink_, {0, INT32_MAX}, 1, nodes[host].excess});
+      set_flow(arcs[add_arc(host, sink_, {0, INT32_MAX}, 1)], nodes[host].excess);
     }
     nodes[sink_].excess = 0;
 
@@ -64,8 +67,9 @@ class Balancer : public Flow<Balancer> {
     for (const std::uint32_t a : arc_of_member_) bounds_.members.push_back(arcs[a].bounds);
     for (std::size_t a = first_host_arc; a < arcs.size(); ++a) {
       bounds_.hosts.push_back(arcs[a].bounds);
+      bounds_.example_loads.push_back(arcs[a].flow);
     }
-    return bounds_;
+    return std::move(bounds_);
   }
 
  private:
@@ -102,16 +106,46 @@ class Balancer : public Flow<Balancer> {
     std::vector<std::uint32_t> next = starts;
     each_pair([&](std::uint32_t topic, std::uint32_t s) { subscribed[next[topic]++] = s; });
 
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> by_choice;  // subscribers, topic
     arcs.reserve(subscribed.size() + view_.member_count() + hosts_.count());
     for (std::uint32_t topic = 0; topic < view_.topic_count(); ++topic) {
       if (starts[topic] == starts[topic + 1]) continue;
+      by_choice.emplace_back(0, topic);
       for (std::uint32_t i = starts[topic]; i < starts[topic + 1]; ++i) {
         const auto members = static_cast<std::int32_t>(subscriptions_.size(subscribed[i]));
-        add_arc({topic, first_subscription_ + subscribed[i], {0, INT32_MAX}, members});
+        add_arc(topic, first_subscription_ + subscribed[i], {0, INT32_MAX}, members);
+        by_choice.back().first += members;
       }
       nodes[topic].excess = static_cast<std::int32_t>(first[topic + 1] - first[topic]);
       total_ += nodes[topic].excess;
-      deal(topic);
+    }
+    if (subscriptions_.count() > 1) std::ranges::sort(by_choice);
+    for (const auto& [subscribers, topic] : by_choice) {
+      fill_lowest(std::span(arcs).subspan(starts[topic], starts[topic + 1] - starts[topic]));
+    }
+  }
+
+  // Gives a topic's partitions to its least loaded subscribers, as a first guess.
+  void fill_lowest(std::span<Arc> choices) {
+    const Node& topic = nodes[choices.front().from];
+    if (choices.size() == 1) return set_flow(choices.front(), topic.excess);
+    const auto room = [&](const Arc& arc, std::int64_t level) {
+      return std::max<std::int64_t>((level * arc.parameter) - nodes[arc.to].excess, 0);
+    };
+    const auto fits = [&](std::int64_t level) {
+      std::int64_t sum = 0;
+      for (const Arc& arc : choices) sum += room(arc, level);
+      return sum <= topic.excess;
+    };
+    std::int64_t end = 1;
+    while (fits(end)) end *= 2;
+    const std::int64_t level =
+        *std::ranges::partition_point(std::views::iota(end / 2, end + 1), fits) - 1;
+    for (const std::int64_t up_to : {level, level + 1}) {
+      for (Arc& arc : choices) {
+        const auto more = std::min<std::int64_t>(room(arc, up_to), topic.excess);
+        set_flow(arc, arc.flow + static_cast<std::int32_t>(more));
+      }
     }
   }
 
@@ -123,7 +157,7 @@ class Balancer : public Flow<Balancer> {
       for (const std::uint32_t member : subscriptions_.members(s)) {
         std::uint32_t& arc = arc_to_host[hosts_.of(member)];
         if (arc == none || arcs[arc].from != node) {
-          arc = add_arc({node, first_host_ + hosts_.of(member), {0, INT32_MAX}});
+          arc = add_arc(node, first_host_ + hosts_.of(member), {0, INT32_MAX}, 0);
         }
         ++arcs[arc].parameter;
         arc_of_member_[member] = arc;
@@ -132,7 +166,7 @@ class Balancer : public Flow<Balancer> {
     }
   }
 
-  // Passes the node's excess on in proportion to members, as a first guess. Each node rounds
+  // Passes a subscription's load on to its hosts in proportion to members. Each node rounds
   // differently, so that the remainders do not pile up at the same arcs.
   void deal(std::uint32_t node) {
     std::int64_t members = 0;
@@ -154,6 +188,7 @@ class Balancer : public Flow<Balancer> {
   // flow is optimal for a step above all counts, and each halving needs only a small correction.
   void balance(Layer layer) {
     layer_ = layer;
+    unlink_fixed_arcs();
     std::uint32_t most = 1;
     for (const Arc& arc : arcs) {
       if (!layer.has(arc)) continue;
@@ -184,7 +219,11 @@ class Balancer : public Flow<Balancer> {
     return {of_all(each.low), of_all(each.high)};
   }
 
-  static std::int64_t lower_prices() { return 1; }
+  std::int64_t cost_of(const Arc& arc, std::int64_t unit) const {
+    if (unit <= std::int64_t{arc.bounds.low} * arc.parameter) return -forbidden;
+    if (unit > std::int64_t{arc.bounds.high} * arc.parameter) return forbidden;
+    return layer_.has(arc) ? (unit - 1) / (arc.parameter * step_) : 0;
+  }
 
   const sdk::PartitionView& view_;
   const Grouping& subscriptions_;

@@ -26,6 +26,7 @@ struct Bounds {
   std::vector<Share> shares;
   std::vector<Range> members;
   std::vector<Range> hosts;
+  std::vector<std::int32_t> example_loads;  // by host, in one assignment within the ranges
 
   // Empty if the topic has no subscribers or no partitions.
   std::span<const Share> of_topic(std::uint32_t topic) const {

@@ -14,7 +14,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <numeric>
 #include <optional>
 #include <span>
@@ -24,6 +23,7 @@
 #include <vector>
 
 #include "bounds.hpp"
+#include "first_guess.hpp"
 #include "grouping.hpp"
 #include "quotas.hpp"
 
@@ -45,7 +45,7 @@ Grouping group_by_host(const sdk::PartitionView& view) {
   if (sizes.size() == keys.size()) return {std::vector<std::uint32_t>(keys.size()), 1};
   std::vector<std::uint32_t> order(sizes.size());
   std::iota(order.begin(), order.end(), 0U);
-  std::ranges::stable_sort(order, std::greater(), [&](std::uint32_t host) { return sizes[host]; });
+  std::ranges::sort(order, {}, [&](std::uint32_t host) { return std::pair(~sizes[host], host); });
   std::vector<std::uint32_t> rank(sizes.size());
   for (std::uint32_t i = 0; i < order.size(); ++i) rank[order[i]] = i;
   for (std::uint32_t& key : keys) key = rank[key];
@@ -61,16 +61,21 @@ Grouping group_by_rack(const racks::ViewRacks& racks) {
 // Chooses the partitions that fill a topic's quotas.
 class Dealer {
  public:
-  Dealer(const sdk::PartitionView& view, racks::ViewRacks* racks, sdk::PartitionSink& out)
-      : view_(view), racks_(racks), out_(out), place_(view.member_count(), racks::nobody) {}
+  Dealer(const Problem& problem, sdk::PartitionSink& out)
+      : view_(problem.view),
+        owners_(problem.owners),
+        racks_(problem.racks),
+        out_(out),
+        place_(view_.member_count(), racks::nobody) {}
 
   void operator()(std::uint32_t topic, std::span<const std::uint32_t> members,
                   std::span<const std::uint32_t> quotas) {
     const std::uint32_t first = view_.topic_first()[topic];
     const std::uint32_t count = view_.topic_first()[topic + 1] - first;
+    if (members.empty()) return out_.assign(first, owners_.subspan(first, count));
     for (std::uint32_t i = 0; i < members.size(); ++i) place_[members[i]] = i;
     held_by_.clear();
-    for (const std::uint32_t owner : view_.current_owner().subspan(first, count)) {
+    for (const std::uint32_t owner : owners_.subspan(first, count)) {
       held_by_.push_back(owner < place_.size() ? place_[owner] : racks::nobody);
     }
     for (const std::uint32_t member : members) place_[member] = racks::nobody;
@@ -106,6 +111,7 @@ class Dealer {
   }
 
   const sdk::PartitionView& view_;
+  std::span<const std::uint32_t> owners_;
   racks::ViewRacks* racks_;
   sdk::PartitionSink& out_;
   // These number the members by their place in the topic's list.
@@ -132,11 +138,17 @@ class SpreadAssignor {
 
     std::optional<racks::ViewRacks> racks;
     if (rack_aware_(view.group_id())) racks.emplace(view);
+    const auto solve = [&](const Problem& problem) { find_quotas(problem, Dealer(problem, out)); };
+    const auto current = view.current_owner();
+    const bool is_homogeneous =
+        subscriptions.count() == 1 && view.subscription(0).size() == view.topic_count();
     if (racks && racks->matter()) {
-      find_quotas({view, subscriptions, hosts, bounds, group_by_rack(*racks), &*racks},
-                  Dealer(view, &*racks, out));
+      solve({view, current, subscriptions, hosts, bounds, group_by_rack(*racks), &*racks});
+    } else if (!is_homogeneous || std::ranges::min(current) < view.member_count()) {
+      solve({view, current, subscriptions, hosts, bounds, hosts, nullptr});
     } else {
-      find_quotas({view, subscriptions, hosts, bounds, hosts, nullptr}, Dealer(view, nullptr, out));
+      const auto guess = first_guess(view, hosts, bounds);
+      solve({view, guess, subscriptions, hosts, bounds, hosts, nullptr});
     }
   }
 

@@ -6,21 +6,23 @@
 // Listing an arc for each topic and subscriber would take quadratic time and memory. So the network
 // starts with the extras that members have, and the solver finds the other arcs in bit sets. An
 // unlisted site has its topic's price and room for one extra.
+//
+// Most changes to a group touch few topics. A topic whose owners are within the bounds and give
+// each zone its part is dormant: it only adds to the members' loads, until a search could enter it.
 #include "quotas.hpp"
-
-#include <racks/weight_sets.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <map>
-#include <stdexcept>
+#include <span>
+#include <utility>
 #include <vector>
 
 #include "bit_rows.hpp"
 #include "bounds.hpp"
 #include "flow.hpp"
 #include "grouping.hpp"
+#include "topics.hpp"
 
 namespace muster::spread {
 namespace {
@@ -41,31 +43,30 @@ class Extras : public Flow<Extras> {
         members_(view_.member_count()),
         sink_(members_ + problem.hosts.count()),
         first_topic_(sink_ + 1),
-        column_(members_),
         eligible_of_(view_.topic_count()),
-        share_of_(problem.subscriptions.count()),
         owned_(members_),
-        fixed_in_(zones_.count()),
-        replicas_in_(zones_.count()) {
-    for (std::uint32_t column = 0; column < members_; ++column) {
-      column_[zones_.members()[column]] = column;
-      zone_at_.push_back(zones_.of(zones_.members()[column]));
-    }
-    const std::size_t sites = std::min<std::size_t>(
-        view_.partition_count(), std::size_t{view_.topic_count()} * zones_.count());
-    nodes.reserve(first_topic_ + view_.topic_count() + (2 * sites));
-    arcs.reserve(sink_ + (2 * (sites + view_.partition_count())));
+        in_zone_(zones_.count()) {
     nodes.resize(first_topic_ + view_.topic_count());
-    scopes_.reserve(view_.topic_count() + (2 * sites));
     for (std::uint32_t t = 0; t < view_.topic_count(); ++t) scopes_.push_back({t, 0, members_});
     marked_.add();
   }
 
   void run(const QuotaSink& sink) {
-    for (std::uint32_t topic = 0; topic < view_.topic_count(); ++topic) add_topic(topic);
+    for (std::uint32_t topic = 0; topic < view_.topic_count(); ++topic) {
+      if (problem_.bounds.of_topic(topic).empty()) continue;
+      if (problem_.racks == nullptr && topics_.is_settled(topic)) {
+        dormant_.push_back(topic);
+        add_loads(topic, 1);
+      } else {
+        add_topic(topic);
+      }
+    }
+    // Neighboring topics tend to have similar owners, and a batch should offer a variety.
+    std::ranges::sort(dormant_, {}, [](std::uint32_t topic) { return topic * 2654435761U; });
     add_totals();
     solve();
-    for (std::uint32_t topic = 0; topic < view_.topic_count(); ++topic) report(topic, sink);
+    for (const std::uint32_t topic : dormant_) sink(topic, {}, {});
+    for (const std::uint32_t topic : added_) report(topic, sink);
   }
 
  private:
@@ -78,116 +79,83 @@ class Extras : public Flow<Extras> {
     std::uint32_t end = 0;
   };
 
-  std::uint32_t partitions_of(std::uint32_t topic) const {
-    return view_.topic_first()[topic + 1] - view_.topic_first()[topic];
-  }
   const Scope& scope_of(std::uint32_t node) const { return scopes_[node - first_topic_]; }
 
-  // Returns the row in audiences_ of the topic's subscribers, or of those that may get an extra.
-  std::uint32_t audience(std::uint32_t topic, bool only_eligible) {
-    key_.clear();
-    for (const Share& share : problem_.bounds.of_topic(topic)) {
-      if (!only_eligible || share.each.low < share.each.high) key_.push_back(share.subscription);
+  void add_loads(std::uint32_t topic, std::int32_t sign) {
+    for (const std::uint32_t owner : topics_.owners_of(topic)) {
+      nodes[topics_.column(owner)].excess += sign;
+      holds_dormant_[topics_.column(owner)] += sign;
     }
-    const auto [entry, is_new] = audience_rows_.try_emplace(key_, audiences_.count());
-    if (is_new) {
-      const std::uint32_t row = audiences_.add();
-      for (const std::uint32_t s : key_) {
-        for (const std::uint32_t member : problem_.subscriptions.members(s)) {
-          audiences_.set(row, column_[member]);
-        }
-      }
-    }
-    return entry->second;
+    nodes[sink_].excess -= sign * static_cast<std::int32_t>(topics_.partitions_of(topic));
+  }
+
+  // A search enters a topic from a member that gives up an extra, which one with a positive price
+  // does not. Adds ever more of these topics, so that neither small nor large changes are slow.
+  bool extend() {
+    const auto may_give = [&](std::uint32_t member) {
+      return nodes[topics_.column(member)].level != 0 && nodes[topics_.column(member)].price <= 0;
+    };
+    const auto is_needed = [&](std::uint32_t topic) {
+      return std::ranges::any_of(topics_.owners_of(topic), may_give);
+    };
+    if (std::ranges::none_of(dormant_, is_needed)) return false;
+    const bool takes_all = batch_ >= dormant_.size();
+    const std::size_t end = added_.size() + batch_;
+    batch_ *= 2;
+    std::erase_if(dormant_, [&](std::uint32_t topic) {
+      if (!takes_all && (added_.size() == end || !is_needed(topic))) return false;
+      add_loads(topic, -1);
+      add_topic(topic);
+      return true;
+    });
+    return true;
   }
 
   void add_topic(std::uint32_t topic) {
-    const auto shares = problem_.bounds.of_topic(topic);
-    if (shares.empty()) return;
-    eligible_of_[topic] = audience(topic, true);
+    added_.push_back(topic);
+    eligible_of_[topic] = topics_.audience(topic, true);
+    topics_.select(topic);
     std::int32_t& extras = nodes[first_topic_ + topic].excess;
-    extras = static_cast<std::int32_t>(partitions_of(topic));
+    extras = static_cast<std::int32_t>(topics_.partitions_of(topic));
     nodes[sink_].excess -= extras;
-    std::uint32_t subscribers = 0;
-    for (const Share& share : shares) {
-      share_of_[share.subscription] = share.each;
-      subscribers += problem_.subscriptions.size(share.subscription);
+    for (const Share& share : problem_.bounds.of_topic(topic)) {
       if (share.each.low == 0) continue;
       for (const std::uint32_t member : problem_.subscriptions.members(share.subscription)) {
         extras -= share.each.low;
-        nodes[column_[member]].excess += share.each.low;
-        fixed_in_[zones_.of(member)] += share.each.low;
-        marked_.set(0, column_[member]);
+        nodes[topics_.column(member)].excess += share.each.low;
+        in_zone_[zones_.of(member)] += share.each.low;
+        marked_.set(0, topics_.column(member));
       }
     }
-    for (const std::uint32_t owner :
-         view_.current_owner().subspan(view_.topic_first()[topic], partitions_of(topic))) {
+    for (const std::uint32_t owner : topics_.owners_of(topic)) {
       if (owner >= members_) continue;
-      const Range each = share_of_[problem_.subscriptions.of(owner)];
+      const Range each = topics_.bounds_of(owner);
       if (each.low == each.high) continue;
-      ++owned_[column_[owner]];
-      marked_.set(0, column_[owner]);
+      ++owned_[owner];
+      marked_.set(0, topics_.column(owner));
     }
-    const std::uint32_t row = audience(topic, false);
-    mark_special_zones(topic, audiences_[row], subscribers);
-    add_marked(topic, audiences_[row], subscribers);
-    for (const Share& share : shares) share_of_[share.subscription] = {};
-  }
-
-  // Marks a member in each zone whose part may differ from that of an unlisted site.
-  void mark_special_zones(std::uint32_t topic, const std::uint64_t* subscribed,
-                          std::uint32_t subscribers) {
-    if (problem_.racks != nullptr) {
-      std::ranges::fill(replicas_in_, 0);
-      for (const std::uint32_t set : problem_.racks->set_of_partition().subspan(
-               view_.topic_first()[topic], partitions_of(topic))) {
-        for (const racks::Weight& in : problem_.racks->sets()[set]) ++replicas_in_[in.rack];
-      }
-    }
-    for (std::uint32_t column = BitRows::find(0, members_, subscribed); column < members_;) {
-      const std::uint32_t zone = zone_at_[column];
-      const bool small = std::uint64_t{zones_.size(zone)} * partitions_of(topic) < subscribers;
-      if (small && problem_.racks == nullptr) break;
-      marked_.set(0, column);
-      column = BitRows::find(zones_.first(zone + 1), members_, subscribed);
-    }
-  }
-
-  // Returns the number of the topic's extras that the zone should get.
-  Range part_of(std::uint32_t zone, std::uint32_t topic, const std::uint64_t* subscribed,
-                std::uint32_t subscribers) const {
-    Range part{0, replicas_in_[zone]};
-    if (problem_.racks == nullptr) {
-      const std::uint64_t scaled =
-          std::uint64_t{partitions_of(topic)} *
-          (subscribers == members_
-               ? zones_.size(zone)
-               : BitRows::count_set(zones_.first(zone), zones_.first(zone + 1), subscribed));
-      part = {0, 1};
-      if (scaled >= subscribers) {
-        part.low = static_cast<std::int32_t>(scaled / subscribers);
-        part.high = part.low + (scaled % subscribers == 0 ? 0 : 1);
-      }
-    }
-    return {std::max(part.low - fixed_in_[zone], 0), std::max(part.high - fixed_in_[zone], 0)};
+    topics_.each_special_zone([&](std::uint32_t column) { marked_.set(0, column); });
+    add_marked(topic);
   }
 
   // Lists a site for each zone with a marked member, and the extras that members own.
-  void add_marked(std::uint32_t topic, const std::uint64_t* subscribed, std::uint32_t subscribers) {
+  void add_marked(std::uint32_t topic) {
     std::uint32_t to_site = none;
     for (std::uint32_t column = BitRows::find(0, members_, marked_[0]); column < members_;) {
-      const std::uint32_t zone = zone_at_[column];
-      to_site = add_site(topic, zone, part_of(zone, topic, subscribed, subscribers), to_site);
-      fixed_in_[zone] = 0;
+      const std::uint32_t zone = topics_.zone_at(column);
+      const Range part = topics_.part_of(zone);
+      const std::int32_t fixed = std::exchange(in_zone_[zone], 0);
+      to_site = add_site(topic, zone,
+                         {std::max(part.low - fixed, 0), std::max(part.high - fixed, 0)}, to_site);
       const std::uint32_t site = arcs[to_site].to;
       for (std::uint32_t to_member = none; column < zones_.first(zone + 1);
            column = BitRows::find(column + 1, members_, marked_[0])) {
         marked_.clear(0, column);
-        if (owned_[column] == 0) continue;
-        if (owned_[column] > share_of_[problem_.subscriptions.of(zones_.members()[column])].low) {
-          to_member = add_arc({site, column, {0, 1}, 0, 1}, to_member);
+        const std::uint32_t member = zones_.members()[column];
+        if (std::exchange(owned_[member], 0) > topics_.bounds_of(member).low) {
+          to_member = add_arc(site, column, {0, 1}, 0, to_member);
+          set_flow(arcs[to_member], 1);
         }
-        owned_[column] = 0;
       }
       pass_on(to_site, -nodes[site].excess);
     }
@@ -196,17 +164,16 @@ class Extras : public Flow<Extras> {
   // Returns the arc from the topic to the new site.
   std::uint32_t add_site(std::uint32_t topic, std::uint32_t zone, Range part, std::uint32_t after) {
     const auto site = static_cast<std::uint32_t>(nodes.size());
-    nodes.push_back({.price = nodes[first_topic_ + topic].price});
+    nodes.emplace_back();
+    nodes[site].price = nodes[first_topic_ + topic].price;
     scopes_.push_back({topic, zones_.first(zone), zones_.first(zone + 1)});
-    return add_arc({first_topic_ + topic, site, part, site_cost}, after);
+    return add_arc(first_topic_ + topic, site, part, site_cost, after);
   }
 
   // Gives an empty arc the flow within its bounds that is closest to `wanted`.
   void pass_on(std::uint32_t index, std::int32_t wanted) {
     Arc& arc = arcs[index];
-    arc.flow = std::clamp(wanted, arc.bounds.low, arc.bounds.high);
-    nodes[arc.from].excess -= arc.flow;
-    nodes[arc.to].excess += arc.flow;
+    set_flow(arc, std::clamp(wanted, arc.bounds.low, arc.bounds.high));
   }
 
   // Adds the arcs to the hosts and the sink. The prices are a guess that saves searches: members
@@ -215,10 +182,10 @@ class Extras : public Flow<Extras> {
     for (std::uint32_t column = 0; column < members_; ++column) {
       const std::uint32_t member = zones_.members()[column];
       const std::uint32_t host = members_ + problem_.hosts.of(member);
-      pass_on(add_arc({column, host, problem_.bounds.members[member]}), nodes[column].excess);
+      pass_on(add_arc(column, host, problem_.bounds.members[member], 0), nodes[column].excess);
     }
     for (std::uint32_t host = members_; host < sink_; ++host) {
-      pass_on(add_arc({host, sink_, problem_.bounds.hosts[host - members_]}), nodes[host].excess);
+      pass_on(add_arc(host, sink_, problem_.bounds.hosts[host - members_], 0), nodes[host].excess);
     }
     const bool none_must_lose = std::all_of(nodes.begin(), nodes.begin() + first_topic_,
                                             [](const Node& node) { return node.excess <= 0; });
@@ -251,7 +218,7 @@ class Extras : public Flow<Extras> {
       quotas_.push_back(owned_[member]);
       owned_[member] = 0;
     }
-    if (!receivers_.empty()) sink(topic, receivers_, quotas_);
+    sink(topic, receivers_, quotas_);
   }
 
   Range range(const Arc& arc) const {
@@ -265,48 +232,11 @@ class Extras : public Flow<Extras> {
     return {gain > 0 ? high : low, gain < 0 ? low : high};
   }
 
-  // Returns the cost of the arc's unit number `unit`, which counts from 1.
   static std::int64_t cost_of(const Arc& arc, std::int32_t unit) {
-    constexpr std::int64_t forbidden = INT64_MAX / 2;
     const bool to_site = arc.parameter == site_cost;
     if (unit <= arc.bounds.low) return to_site && unit > 0 ? -site_cost : -forbidden;
     if (unit > arc.bounds.high) return to_site ? site_cost : forbidden;
     return to_site ? 0 : arc.parameter;
-  }
-
-  std::int64_t lower_prices() {
-    std::vector<char> has_unreached(prices_.size());
-    for (std::uint32_t m = 0; m < members_; ++m) {
-      if (nodes[m].level == 0) has_unreached[price_row(nodes[m].price)] = 1;
-    }
-    std::vector<std::int64_t> unreached;
-    for (std::size_t i = 0; i < prices_.size(); ++i) {
-      if (has_unreached[i] != 0) unreached.push_back(prices_[i]);
-    }
-    prices_.clear();
-
-    constexpr std::int64_t limit = INT64_MAX / 4;
-    std::int64_t drop = limit;
-    for (const std::uint32_t node : reached()) {
-      for (std::uint32_t a = nodes[node].first_out; a != none; a = arcs[a].next_out) {
-        if (nodes[arcs[a].to].level != 0) continue;
-        drop = std::min(drop, cost_of(arcs[a], arcs[a].flow + 1) - tension(arcs[a]));
-      }
-      for (std::uint32_t a = nodes[node].first_in; a != none; a = arcs[a].next_in) {
-        if (nodes[arcs[a].from].level != 0) continue;
-        drop = std::min(drop, tension(arcs[a]) - cost_of(arcs[a], arcs[a].flow));
-      }
-      // Assumes an unlisted arc to every member. Too small a drop only costs another search.
-      if (node >= first_topic_) {
-        const auto above = std::ranges::upper_bound(unreached, nodes[node].price);
-        if (above != unreached.begin()) {
-          drop = std::min(drop, nodes[node].price + move_cost - above[-1]);
-        }
-      }
-      if (drop == 1) break;
-    }
-    if (drop == limit) throw std::logic_error("no assignment is within the balanced bounds");
-    return drop;
   }
 
   // Returns the row in by_price_, or `none` if no member has this price.
@@ -326,6 +256,8 @@ class Extras : public Flow<Extras> {
     by_price_.assign(static_cast<std::uint32_t>(prices_.size()), false);
     for (std::uint32_t m = 0; m < members_; ++m) by_price_.set(price_row(nodes[m].price), m);
   }
+
+  void on_new_prices() { prices_.clear(); }
 
   void on_reached(std::uint32_t node) {
     if (node >= members_) return;
@@ -355,21 +287,50 @@ class Extras : public Flow<Extras> {
 
   // Returns the first member in the gap that is eligible for an extra and is in both rows.
   std::uint32_t find_in(const Scope& gap, std::uint32_t price, std::uint32_t round) const {
-    return BitRows::find(gap.first, gap.end, audiences_[eligible_of_[gap.topic]], by_price_[price],
+    return BitRows::find(gap.first, gap.end, topics_.row(eligible_of_[gap.topic]), by_price_[price],
                          by_round_[round]);
+  }
+
+  // Reaches the members with this price that the node has no listed arc to.
+  void reach_in_gaps(std::uint32_t node, std::uint32_t price, std::uint32_t level) {
+    if (find_in(scope_of(node), price, 0) == scope_of(node).end) return;
+    std::uint32_t after = none;
+    do {
+      for (Scope gap = gap_after(node, after); (gap.first = find_in(gap, price, 0)) < gap.end;) {
+        reach(gap.first, level);
+      }
+      after = out_after(node, after);
+    } while (after != none);
   }
 
   void reach_unlisted(std::uint32_t node) {
     if (node < first_topic_) return;
     const std::uint32_t price = price_row(nodes[node].price + move_cost);
-    if (price == none || find_in(scope_of(node), price, 0) == scope_of(node).end) return;
-    std::uint32_t after = none;
-    do {
-      for (Scope gap = gap_after(node, after); (gap.first = find_in(gap, price, 0)) < gap.end;) {
-        reach(gap.first, nodes[node].level + 2);
-      }
-      after = out_after(node, after);
-    } while (after != none);
+    if (price != none) reach_in_gaps(node, price, nodes[node].level + 2);
+  }
+
+  // Offers the members that the node has left with the highest price among the first `rows`.
+  void offer_below(std::uint32_t node, std::uint32_t rows) {
+    const Scope& scope = scope_of(node);
+    const std::uint64_t* eligible = topics_.row(eligible_of_[scope.topic]);
+    if (BitRows::find(scope.first, scope.end, eligible, by_round_[0]) == scope.end) return;
+    while (rows-- > 0) {
+      if (find_in(scope, rows, 0) == scope.end) continue;
+      return offer(nodes[node].price + move_cost - prices_[rows], node, rows);
+    }
+  }
+
+  void offer_unlisted(std::uint32_t node, std::int64_t distance) {
+    // At the price 0, a member can give up an extra of a dormant topic.
+    if (node < members_ && holds_dormant_[node] > 0) limit_distance(nodes[node].price);
+    if (node < first_topic_) return;
+    const auto above = std::ranges::upper_bound(prices_, nodes[node].price - distance + move_cost);
+    offer_below(node, static_cast<std::uint32_t>(above - prices_.begin()));
+  }
+
+  void take_unlisted(std::uint32_t node, std::uint32_t price) {
+    reach_in_gaps(node, price, 2);
+    offer_below(node, price);
   }
 
   void list_arc(std::uint32_t node, std::uint32_t after) {
@@ -381,38 +342,37 @@ class Extras : public Flow<Extras> {
     const std::uint32_t column = find_in(gap, price, round);
     if (column == gap.end) return;
     if (node == first_topic_ + gap.topic) {
-      const std::uint32_t arc = add_site(gap.topic, zone_at_[column], {0, 1}, after);
+      const std::uint32_t arc = add_site(gap.topic, topics_.zone_at(column), {0, 1}, after);
       reach(arcs[arc].to, nodes[node].level + 1);
     } else {
-      add_arc({node, column, {0, 1}, move_cost}, after);
+      add_arc(node, column, {0, 1}, move_cost, after);
     }
   }
 
   const Problem& problem_;
   const sdk::PartitionView& view_;
   const Grouping& zones_;
+  Topics topics_{problem_};
   std::uint32_t members_;  // the hosts are the nodes between the members and the sink
   std::uint32_t sink_;
-  std::uint32_t first_topic_;           // the sites follow the topics
-  std::vector<std::uint32_t> column_;   // by member
-  std::vector<std::uint32_t> zone_at_;  // by column
-  std::vector<Scope> scopes_;           // by node, from the first topic on
+  std::uint32_t first_topic_;  // the sites follow the topics
+  std::vector<Scope> scopes_;  // by node, from the first topic on
 
-  BitRows audiences_{members_};
-  std::map<std::vector<std::uint32_t>, std::uint32_t> audience_rows_;  // by subscriptions
-  std::vector<std::uint32_t> eligible_of_;                             // by topic: its row
+  std::vector<std::uint32_t> eligible_of_;  // by topic: who may get an extra
 
   std::vector<std::int64_t> prices_;  // of members, ascending; empty while by_price_ is outdated
   BitRows by_price_{members_};
   BitRows by_round_{members_};  // row 0 has the members that the search has not reached
 
+  std::vector<std::uint32_t> added_, dormant_;                                     // topics
+  std::vector<std::int32_t> holds_dormant_ = std::vector<std::int32_t>(members_);  // by column
+  std::size_t batch_ = 16;  // the most topics that extend() adds next
+
   // Scratch space for one topic.
-  std::vector<Range> share_of_;  // by subscription
-  std::vector<std::int32_t> owned_;
-  std::vector<std::int32_t> fixed_in_;  // by zone: the sum of the lower bounds
-  std::vector<std::int32_t> replicas_in_;
+  std::vector<std::int32_t> owned_;  // by member
+  std::vector<std::int32_t> in_zone_;
   BitRows marked_{members_};
-  std::vector<std::uint32_t> key_, receivers_, quotas_;
+  std::vector<std::uint32_t> receivers_, quotas_;
 };
 
 }  // namespace

@@ -16,6 +16,7 @@ namespace muster::spread {
 
 struct Problem {
   const sdk::PartitionView& view;
+  std::span<const std::uint32_t> owners;  // by partition: what moves are counted from
   const Grouping& subscriptions;
   const Grouping& hosts;
   const Bounds& bounds;
@@ -26,7 +27,8 @@ struct Problem {
   racks::ViewRacks* racks;
 };
 
-// Gets the members that have a part in the topic, each once, and their positive quotas.
+// Gets the members that have a part in the topic, each once, and their positive quotas. Both
+// are empty if all of the topic's partitions stay with their owners.
 using QuotaSink = std::function<void(std::uint32_t topic, std::span<const std::uint32_t> members,
                                      std::span<const std::uint32_t> quotas)>;
 

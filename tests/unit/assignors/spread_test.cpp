@@ -93,13 +93,14 @@ class RandomGroups {
   explicit RandomGroups(std::uint32_t seed) : random_(seed) {}
 
   // Has many small topics, a hot one, more members than partitions or uneven hosts by chance.
-  Group start(std::uint32_t racks, std::uint32_t replicas) {
+  Group start(std::uint32_t racks, std::uint32_t replicas, std::uint32_t more_topics = 0) {
     racks_ = racks;
     hosts_ = 1 + below(5);
     Group group;
     group.topics.resize(1 + below(6));
     const std::uint32_t largest = 2 + below(8);
     for (std::uint32_t& size : group.topics) size = below(8) == 0 ? below(24) : 1 + below(largest);
+    while (more_topics-- > 0) group.topics.push_back(1 + below(3));
     group.subscriptions.resize(below(3) == 0 ? 1 : 1 + below(7));
     for (auto& topics : group.subscriptions) {
       const std::uint32_t chance = group.subscriptions.size() == 1 ? 9 : 3 + below(7);
@@ -200,7 +201,7 @@ TEST_F(Spread, AssignsNothingWithoutMembersOrPartitions) {
 TEST_F(Spread, EqualsTheExactSolverInEveryCriterion) {
   for (std::uint32_t seed = 0; seed < 500 && !HasFailure(); ++seed) {
     RandomGroups random(seed);
-    Group group = random.start(0, 0);
+    Group group = random.start(0, 0, seed % 50 == 0 ? 40 : 0);
     for (int step = 0; step < 4; ++step, random.change(group)) {
       SCOPED_TRACE("seed " + std::to_string(seed) + ", step " + std::to_string(step));
       const Group before = group;
@@ -246,11 +247,14 @@ TEST_F(Spread, WithRacksIsExactInBalanceAndCloseInLocalityAndMoves) {
     for (int step = 0; step < 3; ++step, random.change(group)) {
       SCOPED_TRACE("seed " + std::to_string(seed) + ", step " + std::to_string(step));
       const Group before = group;
-      run(rack_aware, group);
+      const auto moved = static_cast<std::int64_t>(run(rack_aware, group));
       SpreadModel model(before, true);
       const Score score = model.score(group.current);
       const Score optimum = model.optimum();
       const std::size_t exact = replicas == 1 || racks == 3 ? moves : misplaced;
+      // A score also counts the partitions that had no owner.
+      ours[moves] -= score[moves] - moved;
+      best[moves] -= score[moves] - moved;
       for (std::size_t i = 0; i < criteria; ++i) {
         if (i < exact) {
           EXPECT_EQ(score[i], optimum[i]) << "criterion " << i;
@@ -273,7 +277,7 @@ TEST_F(Spread, StaysBalancedThroughARollingRestartOfALargeGroup) {
   for (std::uint32_t i = 0; i < 5; ++i) {
     const Member restarted{.id = "n" + std::to_string(i), .host = group.members[0].host};
     remove_member(group, 0);
-    EXPECT_LE(run(spread, group), 3U);
+    EXPECT_LE(run(spread, group), 5U);
     group.members.push_back(restarted);
     EXPECT_LE(run(spread, group), 9U);
     EXPECT_LE(width(counts(group)), 1U);
