@@ -1,5 +1,6 @@
 #include "cli/plugin_lookup.hpp"
 
+#include "config/gives_way.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "plugins/inspect.hpp"
@@ -29,6 +30,23 @@ std::string unknown_plugin(const std::string& word, const std::vector<Manifest>&
          did_you_mean(word, known);
 }
 
+// Removes the default plugin named `word`, if it gives way and the word also names another library.
+void drop_if_it_gives_way(const std::string& word, const HostConfig& config,
+                          std::vector<Manifest>& manifests) {
+  const auto plugin = std::ranges::find(config.plugins, word, &PluginDefinition::name);
+  if (plugin == config.plugins.end() || !gives_way(plugin->origin, plugin->optional)) return;
+  const auto is_rival = [&](const Manifest& manifest) {
+    return manifest.id != plugin->id &&
+           (manifest.library.stem() == word ||
+            std::ranges::count(manifest.exports, word, &ManifestExport::name) != 0);
+  };
+  std::error_code ignored;
+  if (std::ranges::any_of(manifests, is_rival) ||
+      std::filesystem::exists(std::filesystem::path(word) / "plugin.toml", ignored)) {
+    std::erase_if(manifests, [&](const Manifest& manifest) { return manifest.id == plugin->id; });
+  }
+}
+
 }  // namespace
 
 ScannedManifests available_plugins(const HostConfig& config) {
@@ -49,7 +67,8 @@ ScannedManifests available_plugins(const HostConfig& config) {
 std::expected<std::filesystem::path, std::string> look_up_plugin(const std::string& word,
                                                                  const HostConfig& config) {
   if (is_library_path(word)) return word;
-  const std::vector<Manifest> manifests = available_plugins(config).manifests;
+  std::vector<Manifest> manifests = available_plugins(config).manifests;
+  drop_if_it_gives_way(word, config, manifests);
   // Of several libraries with one id, the host loads the first.
   const auto with_id = [&](const std::string& id) {
     return std::ranges::find(manifests, id, &Manifest::id);

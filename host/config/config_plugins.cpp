@@ -1,6 +1,7 @@
 // ConfigReader: [[plugin]] tables and --plugin, and how they combine with the default plugins.
 #include "config/config_reader.hpp"
 #include "config/environment.hpp"
+#include "config/gives_way.hpp"
 #include "config/nearest_name.hpp"
 
 #include <algorithm>
@@ -8,6 +9,7 @@
 #include <cctype>
 #include <fstream>
 #include <ranges>
+#include <set>
 
 namespace muster::host {
 namespace {
@@ -80,6 +82,7 @@ void ConfigReader::read_plugin(const TomlNode& node) {
   if (is_new) plugin.named = name != nullptr;
   // A library that replaces a default plugin may have an id of its own.
   if (node.find("path") != nullptr) plugin.id.clear();
+  if (plugin.id.empty() || (id != nullptr && id->text != plugin.id)) plugin.optional = false;
   plugin.origin = node.origin;
   for (const auto& [key, value] : node.members) read_plugin_key(plugin, key, value);
 }
@@ -156,7 +159,15 @@ void ConfigReader::add_library(const std::filesystem::path& library, const Loade
 }
 
 // A derived name never replaces another plugin, because unrelated libraries may share a file name.
+// The exception is a plugin that gives way.
 void ConfigReader::name_plugins() {
+  std::set<std::string> library_names;
+  for (const PluginDefinition& plugin : config_.plugins) {
+    if (!plugin.named && !needs_loader(plugin.path)) library_names.insert(derived_name(plugin));
+  }
+  std::erase_if(config_.plugins, [&](const PluginDefinition& plugin) {
+    return gives_way(plugin.origin, plugin.optional) && library_names.contains(plugin.name);
+  });
   const auto is_taken = [&](const std::string& name) {
     return name == "host" || name == "unknown" ||
            std::ranges::count(config_.plugins, name, &PluginDefinition::name) != 0;

@@ -1,6 +1,7 @@
 // Registry: lookups, states, and the composition of plugins and options.
 #include "plugins/registry.hpp"
 
+#include "config/gives_way.hpp"
 #include "plugins/configured_options.hpp"
 #include "plugins/registry_impl.hpp"
 
@@ -55,13 +56,20 @@ std::vector<Export> Registry::find_exports(std::string_view interface_id) const 
 bool Registry::is_qualified(const muster_export& exported) const {
   bool has_loader = false;
   bool is_taken = false;
+  bool yields = false;
+  bool has_rival = false;
   for (const RegistryEntry& entry : impl_->entries) {
     for (const Export& other : impl_->exports_of(entry, exported.interface_id)) {
       has_loader |= other.declaration == &exported && entry.status.has_loader;
       is_taken |= other.name == exported.name && entry.status.built_in();
+      if (other.declaration == &exported) {
+        yields = gives_way(entry.origin, entry.status.optional);
+      } else {
+        has_rival |= other.name == exported.name && !entry.status.has_loader;
+      }
     }
   }
-  return has_loader && is_taken;
+  return (has_loader && is_taken) || (yields && has_rival);
 }
 
 const std::vector<Export>& Registry::bound_groups() const { return impl_->groups; }

@@ -40,6 +40,8 @@ muster_client_test("full;tools;share" admin share)
 muster_client_test("full;tools;streams" admin streams)
 muster_client_test("full;tools" admin all-kinds)
 muster_client_command(client.share-transactions "full;share;transactions" ${with_muster} "${here}/share-transactions/run.sh" {})
+muster_client_command(client.spread "full;consumer" ${with_muster} --set group.consumer.assignors=uniform,spread
+  "${here}/kit.sh" {} spread)
 # One-second locks keep the wait for 20 lock durations short.
 muster_client_command(client.share-renewal "full;share" ${with_muster} --set group.share.min.record.lock.duration.ms=1000
   "${here}/kit.sh" {} share-renewal)

@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 
 #include <cstdlib>
+#include <utility>
 
 namespace muster::commands::config_commands_test {
 
@@ -87,7 +88,8 @@ TEST_F(Configured, APathAndOneOptionMakeABareLibraryServe) {
                                 HasSubstr("plugin=mine id=org.example.bad.no_manifest"),
                                 HasSubstr("store=rocksdb broker=embedded")));
 
-  const std::string valid = "the valid names are failover, lag-aware, no_manifest, range, uniform";
+  const std::string valid =
+      "the valid names are failover, lag-aware, no_manifest, range, spread, uniform";
   const std::string servers = "127.0.0.2:" + std::to_string(host.port()) +
                               ",PLAINTEXT://127.0.0.1:" + std::to_string(host.port());
   EXPECT_THAT(muster({"group", "rebalance", "g", "--assignor", "x", "--server", servers}).err,
@@ -96,6 +98,26 @@ TEST_F(Configured, APathAndOneOptionMakeABareLibraryServe) {
       muster({"group", "config", "g", "--set", "consumer.assignor.name=x", "--server", servers})
           .err,
       HasSubstr(valid));
+}
+
+TEST_F(Configured, AnOwnLibraryKeepsTheNameSpread) {
+  const std::string library = testing::bad_plugin_path("spread");
+  (void)bare(library, "libspread.so");
+  (void)bare(library, "mine.so");
+  for (const auto& [keys, name] : {std::pair("path = 'libspread.so'", "spread"),
+                                   std::pair("name = 'spread'\npath = 'mine.so'", "spread"),
+                                   std::pair("path = 'mine.so'", "mine")}) {
+    const std::string config = file(std::string("[[plugin]]\n") + keys +
+                                    "\n[options]\ngroup.consumer.assignors = 'spread'\n");
+    const sockets::Served host(patient_, config);
+    create_topic(host);
+    EXPECT_THAT(assignor_of_a_new_group(host, "g"), HasSubstr("spread"));
+    EXPECT_THAT(host.log(),
+                HasSubstr(std::string("plugin=") + name + " id=org.example.bad.spread"));
+    EXPECT_THAT(muster({"plugin", "describe", "spread", "--config", config}).out,
+                HasSubstr("org.example.bad.spread"));
+  }
+  EXPECT_NE(run("check", {file("[[plugin]]\nname = 'spread'\npath = 'missing.so'\n")}).code, 0);
 }
 
 TEST_F(Configured, PluginOnTheCommandLineIsTheDefaultAcrossAReload) {

@@ -170,7 +170,7 @@ TEST(Assign, NamesTheValidChoices) {
     return ran.err;
   };
   EXPECT_THAT(error({"--assignor", "range", "--against", "unifrom"}),
-              HasSubstr("range, uniform, weighted; did you mean 'uniform'?"));
+              HasSubstr("range, spread, uniform, weighted; did you mean 'uniform'?"));
   EXPECT_THAT(error({"--plugin", testing::plugin_path("sticky")}),
               HasSubstr("no consumer assignor, which the input needs; its assignors are: sticky"));
   EXPECT_THAT(error({"--assignor", "range", "--leave", "z"}), HasSubstr("the members are: x, y"));
