@@ -24,8 +24,6 @@ grep -qE '100% tests passed|^Ran [1-9]|Tests run: [1-9]|test result: ok. [1-9]' 
 has_text log "spread at most 1 in 100% of runs"
 has_text log "; 0 move when nothing changes"
 
-case $2 in c | cpp | rust) ;; *) exit 0 ;; esac  # The other templates have another policy.
-
 # On top of the real stock assignor, a draining member gets only what the others cannot take.
 library=my-first_2/$(sed -n 's/^  muster plugin check //p' next)
 if [ "$3" = streams ]; then
@@ -46,6 +44,14 @@ if [ "$2" = rust ]; then
   sed -i 's/tag("drain")/tag("other")/' src/lib.rs
   cargo test >broken 2>&1 || true
   has_text broken "test result: FAILED"
+elif [ "$2" = python ]; then
+  sed -i 's/"drain"/"other"/' my_first_2.py
+  sed -n '/unittest/s/^  //p' ../next | bash >broken 2>&1 || true
+  has_text broken "FAILED (failures=1)"
+elif [ "$2" = java ]; then
+  sed -i 's/"drain"/"other"/' src/main/java/org/example/*.java
+  with_maven mvn --batch-mode package >broken 2>&1 || true
+  has_text broken "Failures: 1,"
 else
   sed -i 's/"drain"/"other"/' "assignor.$2"
   cmake --build build >/dev/null
