@@ -214,12 +214,11 @@ ExitCode group_preview_all_command(const RemoteScope& scope, const GroupFilter& 
   }
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);
-  if (!groups->empty()) {
-    auto assignor = assignor_meant_by(options.assignor, *client, groups->front(), scope);
-    if (!assignor) return complain(assignor.error(), streams);
-    options.assignor = std::move(*assignor);
-  }
-  const auto fleet = preview_fleet(*client, *groups, options);
+  const GroupRow sample = sample_group(*client, *groups);
+  auto assignor = assignor_meant_by(options.assignor, *client, sample, scope);
+  if (!assignor) return complain(assignor.error(), streams);
+  options.assignor = std::move(*assignor);
+  const auto fleet = preview_fleet(*client, *groups, sample.id, options);
   if (!fleet) return complain(fleet.error(), streams);
   print(*fleet, form_of(scope), streams.out);
   if (fleet->failed.empty()) return ExitCode::ok;

@@ -177,15 +177,23 @@ void print_text(const FleetPreview& fleet, std::ostream& out) {
 }  // namespace
 }  // namespace group_fleet
 
+GroupRow sample_group(Client& client, const std::vector<GroupRow>& groups) {
+  for (const GroupRow& group : groups) {
+    if (group.id.empty() || group.assignor_type() == "classic") continue;
+    const auto tried = alter_group_configs(client, group.id, {{}, {"consumer.assignor.shadow"}},
+                                           /*validate_only=*/true);
+    if (tried || tried.error().kafka_error != code_of(Error::group_authorization_failed)) {
+      return group;
+    }
+  }
+  return {"any", "consumer", {}, {}};
+}
+
 Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>& groups,
-                                    const RebalanceOptions& options) {
-  // Configs are checked alike for every group id, but the user has rights only on some.
-  const auto named =
-      std::ranges::find_if(groups, [](const GroupRow& one) { return !one.id.empty(); });
-  const std::string id = named == groups.end() ? "any" : named->id;
-  const auto types = group_fleet::types_of(client, id, options.assignor);
+                                    const std::string& sample_id, const RebalanceOptions& options) {
+  const auto types = group_fleet::types_of(client, sample_id, options.assignor);
   if (!types) return std::unexpected(types.error());
-  if (auto valid = check_preview_options(client, id, options.set); !valid) {
+  if (auto valid = check_preview_options(client, sample_id, options.set); !valid) {
     return std::unexpected(valid.error());
   }
   FleetPreview fleet{options, {}, {}, {}};

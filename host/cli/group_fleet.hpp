@@ -22,9 +22,14 @@ struct FleetPreview {
   std::vector<LeftOut> skipped;  // they have no members, or the assignor is not for their type
 };
 
+// A group on which to have the host check configs. It checks them alike for every id, but only
+// where the user may change them, which nobody may on a deployment's own group.
+[[nodiscard]] GroupRow sample_group(Client& client, const std::vector<GroupRow>& groups);
+
 // Runs one group after the other. Fails only if the assignor or an option is wrong for every group.
 [[nodiscard]] Outcome<FleetPreview> preview_fleet(Client& client,
                                                   const std::vector<GroupRow>& groups,
+                                                  const std::string& sample_id,
                                                   const RebalanceOptions& options);
 
 void print(const FleetPreview& fleet, Form form, std::ostream& out);
