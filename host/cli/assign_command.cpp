@@ -234,8 +234,8 @@ ExitCode assign_command(const AssignOptions& options, const Streams& streams) {
                              to_string(fault.check) + " check at '" + call.event.text() +
                              "' of group '" + call.input->group().id + "': " + fault.text);
     if (fault.crash_record) {
-      streams.err << backtrace_suffix(*fault.crash_record, command.plugin(i).copy->path()) << "\n"
-                  << debugging_advice;
+      streams.err << backtrace_suffix(*fault.crash_record, command.plugin(i).copy->path());
+      if (i == 0) streams.err << "\n" << debugging_advice;
     }
     streams.err << "\n";
     code = ExitCode::failed;

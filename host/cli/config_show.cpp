@@ -5,6 +5,7 @@
 #include "config/host_settings.hpp"
 #include "config/listener_settings.hpp"
 #include "net/addresses.hpp"
+#include "plugins/source.hpp"
 
 #include <client/secret.hpp>
 
@@ -116,6 +117,11 @@ Shown show_plugins(const HostConfig& config, const Registry& registry) {
     value["deadline_ms"] = status.assignors.deadline_ms != 0 ? status.assignors.deadline_ms
                                                              : config.assignor_deadline_ms;
     value["memory_mb"] = status.assignors.memory_mb;
+    if (plugin.source) {
+      value["class"] = plugin.source->request.class_name;
+      value["classpath"] = plugin.source->request.classpath;
+      value["interpreter"] = plugin.source->request.interpreter;
+    }
     plugins[status.definition] = shown(std::move(value), plugin.origin);
   }
   return plugins;

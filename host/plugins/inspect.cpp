@@ -132,8 +132,12 @@ std::expected<InspectedSource, std::string> inspect_source(const std::filesystem
   const auto descriptor = describe_isolated(settings, &source->request.dependencies);
   if (!descriptor) {
     const std::string& why = descriptor.error();
-    return std::unexpected(why.starts_with(source->request.path) ? why
-                                                                 : path.string() + ": " + why);
+    // A loader may start with the place itself, as in "mine.py:3: ".
+    for (const std::string& name : {source->request.path, path.filename().string()}) {
+      if (why.starts_with(name + ":"))
+        return std::unexpected(path.string() + why.substr(name.size()));
+    }
+    return std::unexpected(path.string() + ": " + why);
   }
   return InspectedSource{source, *descriptor};
 }
