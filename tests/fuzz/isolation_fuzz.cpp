@@ -62,6 +62,16 @@ void fuzz_descriptor(std::string_view bytes) {
   if (!decode_descriptor(encode_descriptor(copy->plugin))) std::abort();
 }
 
+void fuzz_dependencies(std::string_view bytes) {
+  Decoder in(bytes);
+  Dependencies found;
+  if (!decode_dependencies(in, found)) return;
+  const std::string written = encode_dependencies(found);
+  Decoder again(written);
+  Dependencies same;
+  if (!decode_dependencies(again, same) || same != found) std::abort();
+}
+
 void fuzz_stream(const std::uint8_t* data, std::size_t size) {
   std::array<int, 2> ends{};
   checked(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()), "socketpair");
@@ -79,6 +89,7 @@ void fuzz_stream(const std::uint8_t* data, std::size_t size) {
     server.serve({message->kind, body});
     fuzz_results(body);
     fuzz_descriptor(body);
+    fuzz_dependencies(body);
   }
   server.close();
 }
