@@ -19,6 +19,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <ostream>
 #include <set>
 
@@ -99,13 +100,23 @@ Outcome<std::string> assignor_meant_by(const std::string& word, Client& client,
   const HostConfig config = config_of(scope).value_or(HostConfig{});
   const auto library = look_up_plugin(word, config);
   if (!library) return word;
-  const auto manifest = inspect_library(*library, registry_environment(config));
+  const auto manifest =
+      inspect_library(*library, registry_environment(config), configured_keys(word, config));
   if (!manifest) return word;
   std::set<std::string> names;
   for (const ManifestExport& exported : manifest->exports) {
     if (is_assignor_interface(exported.interface_id)) names.insert(exported.name);
   }
   if (names.empty() || names.contains(word)) return word;
+  if (names.size() == 1 && needs_loader(*library)) {
+    // Beside a script or jar, a built-in assignor keeps the bare name.
+    const std::string qualified = word + "/" + *names.begin();
+    if (std::ranges::count(config.plugins, word, &PluginDefinition::name) != 0) return qualified;
+    for (const Manifest& installed : available_plugins(config).manifests) {
+      if (std::ranges::count(installed.exports, *names.begin(), &ManifestExport::name) != 0)
+        return word;
+    }
+  }
   if (names.size() == 1) return *names.begin();
   return std::unexpected(Failure{"the plugin '" + word + "' has several assignors, so name one: " +
                                      listed({names.begin(), names.end()}),

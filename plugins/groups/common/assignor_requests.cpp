@@ -177,8 +177,10 @@ void AssignorRequests::describe(std::string_view group, bool is_brief) {
   }
   const AssignorChoice& choice = scheduler.choice();
   const std::string_view wanted = choice.wanted().name;
-  response.wanted = short_name(wanted);
-  if (wanted != response.wanted) response.wanted_plugin = wanted.substr(0, wanted.rfind('/'));
+  response.wanted = choice.wanted().is_loaded ? choice.wanted().identity.name : short_name(wanted);
+  if (wanted != response.wanted && wanted.contains('/')) {
+    response.wanted_plugin = wanted.substr(0, wanted.rfind('/'));
+  }
   response.fault = choice.fault_of(choice.wanted());
   const std::string warning = is_brief ? std::string() : draft_->warning(nullptr);
   response.warning = warning;
@@ -254,7 +256,9 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
   const auto refuse = [&](const Refusal& refusal) {
     decision_.complete(key.id, error_body<RebalanceGroupResponse>(refusal));
   };
-  const std::string_view assignor = short_name(assignor_of(task.kind));
+  const muster_assignor_info* loaded = context_.shard.find_assignor(task.kind, key.group);
+  const std::string assignor(loaded != nullptr ? sdk::to_view(loaded->name)
+                                               : short_name(assignor_of(task.kind)));
   const muster_assignor_outcome* outcome = context_.shard.assignor_outcome();
   if (outcome != nullptr && outcome->fault.size != 0) {
     return refuse({Error::unknown_server_error,
