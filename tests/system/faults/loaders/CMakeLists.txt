@@ -1,0 +1,13 @@
+# The host's side of loaders, and the backtraces of crashed children.
+foreach(name toy_loader crasher)
+  add_library(${name} MODULE ${name}.c)
+  target_compile_definitions(${name} PRIVATE _GNU_SOURCE)
+  target_compile_options(${name} PRIVATE -g -O0 -fno-sanitize=all)
+  target_link_libraries(${name} PRIVATE muster::sdk muster_warnings)
+endforeach()
+
+foreach(name loaders backtraces)
+  add_test(NAME faults.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py")
+  set_tests_properties(faults.${name} PROPERTIES LABELS faults TIMEOUT 300
+    ENVIRONMENT "MUSTER_BUILD=${CMAKE_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
+endforeach()
