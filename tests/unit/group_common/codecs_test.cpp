@@ -1,8 +1,11 @@
-// Notes, offload keys and the stored provenance.
+// Notes, offload keys the stored provenance and join time, and member tags.
 #include <common/keys.hpp>
+#include <common/member_tags.hpp>
 #include <common/note_codec.hpp>
 #include <common/schedule.hpp>
+#include <common/tagged_fields.hpp>
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/records/consumer_group_member_metadata_value.hpp>
 #include <muster/protocol/records/share_group_target_assignment_metadata_value.hpp>
 
 #include <gtest/gtest.h>
@@ -28,6 +31,40 @@ TEST(StoredProvenance, KeepsLongOptionsAndIsSkippedByKafkasSchema) {
   append_provenance(made_by, value);
   EXPECT_EQ(read_provenance(value), made_by);
   EXPECT_EQ(protocol::decode_value<Value>(value).value().assignment_timestamp, 1234);
+}
+
+TEST(StoredProvenance, KeepsTheHashOfTheTags) {
+  protocol::Buffer value = protocol::encode_value(Value{7, 0});
+  append_provenance({"n", "v", 9, "o", UINT64_MAX}, value);
+  EXPECT_EQ(read_provenance(value).value().member_tags, UINT64_MAX);
+}
+
+TEST(StoredJoinTime, FollowsKafkasOwnTaggedFieldAndIsSkippedByItsSchema) {
+  using Member = protocol::ConsumerGroupMemberMetadataValue;
+  Member classic;
+  classic.classic_member_metadata.emplace().session_timeout_ms = 5;
+  Member plain;
+  plain.classic_member_metadata.reset();
+  for (const Member& member : {classic, plain, Member{}}) {
+    const protocol::Buffer before = protocol::encode_value(member);
+    EXPECT_EQ(read_join_time(member, before), 0);
+    protocol::Buffer after = before;
+    append_join_time(258, member, after);
+    EXPECT_EQ(protocol::Buffer(after.end() - 12, after.end()),
+              (protocol::Buffer{0xBD, 0xFF, 1, 8, 0, 0, 0, 0, 0, 0, 1, 2}));
+    EXPECT_EQ(read_join_time(member, after), 258);
+    EXPECT_EQ(protocol::encode_value(protocol::decode_value<Member>(after).value()), before);
+  }
+}
+
+TEST(MemberTagEntries, EachKeyTakesAnExactNameOrElseItsFirstMatch) {
+  const muster_str entries[] = {sdk::to_str("web-*:tier=web"), sdk::to_str("*:tier=other"),
+                                sdk::to_str("web-1 : tier = canary"),
+                                sdk::to_str("web-1:tier=late"), sdk::to_str("/0:0:*:zone=a:1")};
+  const MemberTags tags({entries, std::size(entries)});
+  EXPECT_EQ(tags.of({"web-1", "c", "/0:0:1"}), (Tags{{"tier", "canary"}, {"zone", "a:1"}}));
+  EXPECT_EQ(tags.of({"", "web-2", "/10.0.0.1"}), (Tags{{"tier", "web"}}));
+  EXPECT_EQ(tags.of({"", "", ""}), (Tags{{"tier", "other"}}));
 }
 
 TEST(GroupCodecs, MutatedBytesAreRefusedOrReadConsistently) {

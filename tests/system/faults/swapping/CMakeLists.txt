@@ -10,7 +10,11 @@ add_custom_command(TARGET scripted_assignor POST_BUILD
   COMMAND muster_sdk_manifest "$<TARGET_FILE:scripted_assignor>" plugin.toml
   BYPRODUCTS plugin.toml VERBATIM)
 
-add_executable(swapping_test swapping_test.cpp)
+add_executable(swapping_test inputs_test.cpp swapping_test.cpp)
 target_link_libraries(swapping_test PRIVATE sockets_kit muster_warnings GTest::gmock_main)
 add_dependencies(swapping_test scripted_assignor)
 gtest_discover_tests(swapping_test TEST_PREFIX "faults." PROPERTIES LABELS sockets TIMEOUT 120)
+
+add_test(NAME faults.user_data COMMAND "${PROJECT_SOURCE_DIR}/tests/system/admin/run.sh" "${CMAKE_BINARY_DIR}"
+  "${CMAKE_CURRENT_SOURCE_DIR}/user_data_test.py")
+set_tests_properties(faults.user_data PROPERTIES LABELS "full;console" TIMEOUT 900 SKIP_RETURN_CODE 77)

@@ -1,5 +1,6 @@
 // An assignor of all three kinds that gives everything to one member. A file chooses that member by
-// its client id, or says "fail" or "hang".
+// its client id, or says "fail" or "hang". The words "newest", "tag" and "data" choose the member
+// that joined last, or has the greatest tag `rank` or user data.
 #include <muster/sdk/plugin.hpp>
 
 #include <chrono>
@@ -44,6 +45,14 @@ class Scripted {
     if (word.empty()) std::ifstream(std::string(file_())) >> word;
     return word;
   }
+  // The first member with the greatest key.
+  static std::uint32_t greatest(const auto& view, const auto& key_of) {
+    std::uint32_t best = 0;
+    for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+      if (key_of(member) > key_of(best)) best = member;
+    }
+    return best;
+  }
   template <class View>
   [[nodiscard]] std::uint32_t choose(const View& view) const {
     std::string word;
@@ -52,6 +61,21 @@ class Scripted {
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }
     if (word == "fail") throw std::runtime_error("told to fail");
+    if (word == "newest") {
+      return greatest(view, [&](std::uint32_t member) {
+        if (view.joined_ms(member) == 0 || view.joined_ms(member) > view.now_ms()) {
+          throw std::runtime_error("a member has no plausible join time");
+        }
+        return view.joined_ms(member);
+      });
+    }
+    if (word == "tag")
+      return greatest(view, [&](std::uint32_t member) { return view.tag(member, "rank"); });
+    if constexpr (requires { view.user_data(0); }) {
+      if (word == "data")
+        return greatest(view,
+                        [&](std::uint32_t member) { return sdk::as_text(view.user_data(member)); });
+    }
     for (std::uint32_t member = 0; member < view.member_count(); ++member) {
       if (view.client_id(member) == word && view.client_host(member) == "/127.0.0.1") return member;
     }
@@ -62,8 +86,15 @@ class Scripted {
   sdk::StringOption owner_;
 };
 
+class Timed : public Scripted {
+ public:
+  static constexpr std::uint32_t assignor_flags = MUSTER_ASSIGNOR_PERIODIC;
+  using Scripted::Scripted;
+};
+
 }  // namespace
 
 MUSTER_PLUGIN(MUSTER_PARTITION_ASSIGNOR(Scripted, "scripted"),
               MUSTER_SHARE_ASSIGNOR(Scripted, "scripted"),
-              MUSTER_TASK_ASSIGNOR(Scripted, "scripted"));
+              MUSTER_TASK_ASSIGNOR(Scripted, "scripted"), MUSTER_PARTITION_ASSIGNOR(Timed, "timed"),
+              MUSTER_SHARE_ASSIGNOR(Timed, "timed"), MUSTER_TASK_ASSIGNOR(Timed, "timed"));
