@@ -129,11 +129,16 @@ TEST(GroupReport, PartitionsAreRanges) {
 TEST(GroupReport, GroupsAreOneLineEachWhateverTheirType) {
   const std::vector<GroupRow> groups{{"g", "consumer", "consumer", "Stable"},
                                      {"s", "share", "", "Empty"}};
-  EXPECT_EQ(printed(groups, Form::text),
+  const auto listed = [&](Form form) {
+    std::ostringstream out;
+    print(groups, {}, form, out);
+    return out.str();
+  };
+  EXPECT_EQ(listed(Form::text),
             "GROUP  TYPE      STATE   PROTOCOL\n"
             "g      consumer  Stable  consumer\n"
             "s      share     Empty   -\n");
-  EXPECT_EQ(json::parse(printed(groups, Form::json)).at(1).at("type"), "share");
+  EXPECT_EQ(json::parse(listed(Form::json)).at(1).at("type"), "share");
 }
 
 GroupDescription readers() {
