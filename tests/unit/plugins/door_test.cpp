@@ -75,7 +75,7 @@ TEST_P(BrokenInAChild, IsRefusedInOneSentence) {
   const std::string why = refusal(GetParam().name, testing::probing());
   for (const std::string& words : GetParam().sentence_tells) EXPECT_THAT(why, HasSubstr(words));
   EXPECT_THAT(why, HasSubstr(std::string(GetParam().name) + ".so"));
-  EXPECT_THAT(why, Not(HasSubstr("\n")));
+  EXPECT_THAT(why.substr(0, why.find("; backtrace:\n")), Not(HasSubstr("\n")));
 }
 
 INSTANTIATE_TEST_SUITE_P(

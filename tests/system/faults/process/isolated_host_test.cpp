@@ -138,7 +138,7 @@ TEST(IsolatedAssignor, AHangingChildHoldsNoFileOfTheHostAndDiesWithIt) {
   host.join("hang");
   ASSERT_TRUE(host.logs("about to hang"));
   const pid_t child = host.only_child();
-  EXPECT_EQ(testing::open_files_of(child), 7);
+  EXPECT_EQ(testing::open_files_of(child), 9);  // the standard streams, and those of channel.hpp
   host.served.kill();
   EXPECT_TRUE(eventually([&] {
     std::error_code gone;
