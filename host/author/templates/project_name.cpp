@@ -17,7 +17,7 @@ struct ReservedNames {
 
 constexpr ReservedNames reserved_names[] = {
     {"the name of a built-in assignor",
-     " failover lag_aware rack_aware range simple spread sticky uniform weighted "},
+     " failover lag_aware rack_aware range simple sticky uniform weighted "},
     {"reserved by Muster", " muster muster_sdk muster_sdk_manifest muster_sdk_testing "},
     {"reserved by CMake",
      " all clean cmake_force default_target depend dl edit_cache help install package preinstall"
