@@ -13,7 +13,9 @@
 #include "config/option_value.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace muster;
+  namespace groups = muster::groups;
+  namespace host = muster::host;
+  namespace sdk = muster::sdk;
   const auto value =
       host::parse_option(groups::member_tags_option("member.tags"), sdk::as_text({data, size}));
   if (!value) return 0;

@@ -190,6 +190,7 @@ bool Runtime::receive(char* into, std::size_t size) {
       if (base::child_end(pid_)) return false;
       continue;
     }
+    // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): the socket is readable
     const ssize_t got = ::recv(socket_.get(), into, size, 0);
     if (got < 0 && errno == EINTR) continue;
     if (got <= 0) return false;
@@ -202,6 +203,7 @@ bool Runtime::receive(char* into, std::size_t size) {
 void Runtime::read_output(bool with_partial_lines) {
   std::array<char, pipe_bytes> buffer;
   for (auto& [level, pipe, text] : outputs_) {
+    // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): the pipe does not block
     const ssize_t got = ::read(pipe.get(), buffer.data(), buffer.size());
     if (got == 0) pipe = {};
     if (got > 0) text.append(buffer.data(), static_cast<std::size_t>(got));
