@@ -1,4 +1,5 @@
 """Causes the events on one running server and measures them."""
+import os
 import random
 import threading
 import time
@@ -11,11 +12,12 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from confluent_kafka import ConsumerGroupType, Producer  # type: ignore[import-not-found]
+from confluent_kafka import ConsumerGroupType  # type: ignore[import-not-found]
 from confluent_kafka.admin import (  # type: ignore[import-not-found]
     AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic)
+from kafka import KafkaProducer  # type: ignore[import-not-found]
 
-from bench.handover.members import Group, MemberProcess, cpu_seconds, program
+from bench.handover.members import Group, MemberProcess, program
 from bench.handover.plan import Case
 from support.wait import TIMEOUT_S
 
@@ -39,6 +41,16 @@ class Result:
     failures: list[str] = field(default_factory=list)
 
 
+def cpu_seconds(pid: int | None = None) -> float:
+    """Returns the CPU time that the process has used, or else the whole machine."""
+    if pid is None:
+        user, nice, system, _idle, _iowait, irq, softirq = Path("/proc/stat").read_text().split()[1:8]
+        ticks = [user, nice, system, irq, softirq]
+    else:
+        ticks = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+    return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+
+
 Job = tuple[str, Callable[[], object]]  # The name is for the report of a failure.
 
 
@@ -52,7 +64,7 @@ class Run:
 
     def measure(self, cases: Sequence[Case]) -> Result:
         if small := [case for case in cases if case.event != "rolling"]:
-            self.small_groups(small)
+            self.together([("small groups", partial(self.small_groups, small))])
         for case in cases:
             if case.event == "rolling":
                 self.together([(" ".join(case), partial(self.rolling, case))])
@@ -77,14 +89,16 @@ class Run:
     def busy_topic(self, partitions: int, pause_s: float) -> Iterator[str]:
         """Yields a new topic, each of whose partitions gets a record every `pause_s`."""
         topic, done = self.new_topic(partitions), threading.Event()
-        producer = Producer({"bootstrap.servers": self.bootstrap})
+        # Unlike librdkafka, this client writes to all partitions in one request, which wakes each member only once.
+        producer = KafkaProducer(bootstrap_servers=self.bootstrap, linger_ms=50, enable_idempotence=False)
 
         def produce() -> None:
-            while not done.wait(pause_s):
-                for partition in range(partitions):
-                    producer.produce(topic, b"x", partition=partition)
-                producer.poll(0)
-            producer.flush(TIMEOUT_S)
+            while not done.wait(pause_s - time.monotonic() % pause_s):
+                sent = [producer.send(topic, b"x", partition=partition) for partition in range(partitions)]
+                producer.flush(TIMEOUT_S)
+                for record in sent:
+                    record.get(TIMEOUT_S)
+            producer.close()
 
         with ThreadPoolExecutor(1) as pool:
             producing = pool.submit(produce)
@@ -97,9 +111,12 @@ class Run:
     @contextmanager
     def process(self, client: str) -> Iterator[MemberProcess]:
         log = self.folder / f"{client}-{uuid.uuid4().hex[:8]}.members"
-        with MemberProcess(program(client, self.folder), self.bootstrap, log) as process:
+        process = MemberProcess(program(client, self.folder), self.bootstrap, log)
+        try:
             yield process
-        self.result.warnings.setdefault(client, Counter()).update(process.warnings())
+        finally:
+            process.kill()
+            self.result.warnings.setdefault(client, Counter()).update(process.warnings())
 
     @contextmanager
     def group(self, protocol: str, client: str, topic: str, partitions: int) -> Iterator[Group]:
@@ -109,18 +126,22 @@ class Run:
             entry = ConfigEntry("consumer.assignor.name", "uniform", incremental_operation=AlterConfigOpType.SET)
             resource = ConfigResource("group", name, incremental_configs=[entry])
             self.admin.incremental_alter_configs([resource])[resource].result(TIMEOUT_S)
-        yield group
-        if protocol != "share" and (overlaps := group.ownership().overlaps):
-            seconds = [overlap.seconds for overlap in overlaps]
-            self.result.overlaps.append(f"{protocol} {client}: {len(seconds)} times, {sum(seconds):.3f} s in all, "
-                                        f"{max(seconds):.3f} s at most")
+        try:
+            yield group
+        finally:
+            if seconds := [overlap.seconds for overlap in group.ownership().overlaps if protocol != "share"]:
+                self.result.overlaps.append(f"{protocol} {client}, {partitions} partitions: {len(seconds)} times, "
+                                            f"{sum(seconds):.3f} s in all, {max(seconds):.3f} s at most")
 
     @contextmanager
     def cpu_of(self, phase: str) -> Iterator[None]:
-        began, before = time.monotonic(), {name: cpu_seconds(pid) for name, pid in self.pids.items()}
+        def used() -> dict[str, float]:
+            return {name: cpu_seconds(pid) for name, pid in self.pids.items()} | {"whole machine": cpu_seconds()}
+
+        began, before = time.monotonic(), used()
         yield
-        self.result.cpu[phase] = {name: (cpu_seconds(pid) - before[name], time.monotonic() - began)
-                                  for name, pid in self.pids.items()}
+        self.result.cpu[phase] = {name: (seconds - before[name], time.monotonic() - began)
+                                  for name, seconds in used().items()}
 
     def fill(self, group: Group, processes: Iterable[MemberProcess], *, reading: bool = True) -> None:
         """Starts a member in each of `processes`, at random times so that their heartbeats are not in step."""

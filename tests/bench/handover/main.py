@@ -78,7 +78,8 @@ def report(folder: Path, words: list[str]) -> None:
     results: dict[str, Result] = {server: pickle.loads((folder / f"{server}.result").read_bytes())
                                   for server in COLUMNS if server in plan.servers}
     print_times(plan, results)
-    print("\nThe servers' CPU during the events, in percent of one core. It includes producing and fetching.")
+    print("\nThe servers' CPU during the events, in percent of one core. It includes producing and fetching,")
+    print(f"and Kafka's JIT compiler. Times grow when the whole machine nears {100 * (os.cpu_count() or 1)}.")
     for server, result in results.items():
         for phase, processes in result.cpu.items():
             shares = ", ".join(f"{name} {100 * used / wall:.1f}" for name, (used, wall) in processes.items())

@@ -13,7 +13,6 @@ A member program takes the bootstrap address as its argument, and ends when its 
     read                  the first record since the partition was assigned; in a share group, every record
     closed                close() returned
 """
-import os
 import re
 import subprocess
 import sys
@@ -181,9 +180,3 @@ class Group:
                     and time.time() > state.changed + quiet_s)
 
         return wait_for(f"group {self.name} to settle", look, seconds, until=is_settled, pause=0.25)
-
-
-def cpu_seconds(pid: int) -> float:
-    """Returns the user and system time that the process has used."""
-    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
