@@ -131,6 +131,13 @@ bool Options::is_configured(const OptionInfo& option) const {
   return impl_->states[static_cast<std::size_t>(option.handle)].configured;
 }
 
+bool Options::is_default(std::int32_t handle, std::string_view group) const {
+  if (handle < 0 || static_cast<std::size_t>(handle) >= impl_->states.size()) return false;
+  const OptionState& state = impl_->states[static_cast<std::size_t>(handle)];
+  return !state.configured && (state.default_of < 0 || is_default(state.default_of, {})) &&
+         (group.empty() || !impl_->groups.with(group, handle, [](const OptionValue&) {}));
+}
+
 void Options::supersede(std::shared_ptr<const Options> next) {
   for (const OptionInfo& option : all()) {
     const OptionInfo* successor = next->find(option.declaration->name);

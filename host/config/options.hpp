@@ -83,6 +83,8 @@ class Options {
                                                 std::string_view group = {}) const;
   [[nodiscard]] std::optional<std::string> default_text(const OptionInfo& option) const;
   [[nodiscard]] bool is_configured(const OptionInfo& option) const;
+  // As muster_sessions_v1::is_default.
+  [[nodiscard]] bool is_default(std::int32_t handle, std::string_view group) const;
 
   // Group scope. check_group judges the whole set of overrides that a group would have.
   // It ignores an entry of `kept` whose option or value the loaded plugins no longer accept.

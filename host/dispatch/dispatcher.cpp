@@ -392,15 +392,26 @@ void Dispatcher::close_connection(std::uint64_t connection) {
   if (parts_.close_connection) parts_.close_connection(connection);
 }
 
-void Dispatcher::disconnected(std::uint64_t connection, const TouchedShards& touched) {
-  if (router_ != nullptr) router_->disconnected(connection);
+void Dispatcher::each_touched(const TouchedShards& touched,
+                              const std::function<void(Shard&)>& tell) const {
   for (const SpaceEntry& entry : spaces_) {
     const auto found = touched.find(entry.space);
     if (found == touched.end()) continue;
     for (std::uint32_t i = 0; i < found->second.size(); ++i) {
-      if (found->second[i]) entry.space->shard(i).disconnected(connection);
+      if (found->second[i]) tell(entry.space->shard(i));
     }
   }
+}
+
+void Dispatcher::release_heartbeat(std::uint64_t connection, const TouchedShards& touched) {
+  if (router_ != nullptr) router_->release_heartbeat(connection);
+  each_touched(touched, [&](Shard& shard) { shard.release_heartbeat(connection); });
+}
+
+void Dispatcher::disconnected(std::uint64_t connection, const TouchedShards& touched,
+                              ClosedBy closed_by) {
+  if (router_ != nullptr) router_->disconnected(connection, closed_by);
+  each_touched(touched, [&](Shard& shard) { shard.disconnected(connection, closed_by); });
   if (parts_.broker.table != nullptr && offers(parts_.broker.table, &muster_broker_v1::gone)) {
     const PluginCall running(blocking_site(parts_.broker.name, "gone"));
     parts_.broker.table->gone(parts_.broker.self, connection);

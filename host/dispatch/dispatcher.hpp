@@ -50,7 +50,8 @@ class ShardRouter {
   };
   virtual void submit(const Target& target, const muster_request& request, ReplyTo to) = 0;
   virtual void connected(const muster_request& request) = 0;
-  virtual void disconnected(std::uint64_t connection) = 0;
+  virtual void disconnected(std::uint64_t connection, ClosedBy closed_by) = 0;
+  virtual void release_heartbeat(std::uint64_t connection) = 0;
   // Returns false if the id is not that of another host's client.
   virtual bool close_remote(std::uint64_t connection) = 0;
 };
@@ -94,7 +95,10 @@ class Dispatcher : public Caller {
   [[nodiscard]] bool join_shards(const InternalCall& call, const std::vector<muster_bytes>& parts,
                                  Buffer& out) const;
   void close_connection(std::uint64_t connection) override;
-  void disconnected(std::uint64_t connection, const TouchedShards& touched);
+  void disconnected(std::uint64_t connection, const TouchedShards& touched,
+                    ClosedBy closed_by = ClosedBy::host);
+  // As Shard::release_heartbeat, on whichever host holds it.
+  void release_heartbeat(std::uint64_t connection, const TouchedShards& touched);
   // Called with each new snapshot, before the shards are.
   void metadata_changed(const MetadataSnapshot& snapshot);
   Space* find_space(std::string_view name) const;
@@ -142,6 +146,7 @@ class Dispatcher : public Caller {
   void find_coordinator_for(const muster_request& request, ReplyTo to);
 
   void call_here(const InternalCall& call, ReplyTo to);
+  void each_touched(const TouchedShards& touched, const std::function<void(Shard&)>& tell) const;
   void to_broker(const muster_request& request, ReplyTo to);
   void route(Passing whole);
   void fan_out(const Passing& whole, std::vector<RoutePart> routed);

@@ -78,7 +78,10 @@ asio::awaitable<void> Connection::run() {
       const auto space = frame_space();
       if (space.empty()) continue;
       const std::size_t count = co_await transport_.read(space);
-      if (count == 0) break;
+      if (count == 0) {
+        if (phase_ == Phase::open) closed_by_ = ClosedBy::client;
+        break;
+      }
       frames_.arrived(count);
       stall_.moved(count);
     }
@@ -278,14 +281,22 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   const auto header = protocol::response_header_version(key, api.claim.first_flexible, version);
   const bool ordered = broker_order_.covers(api);
   if (ordered) broker_order_.started(api);
+  if (const auto held = std::exchange(held_slot_, std::nullopt);
+      held && answers_.awaited(*held) != nullptr) {
+    parts_.dispatcher->release_heartbeat(identity_.id, runner_.touched());
+  }
+  const ReplyTiming timing = timing_.on_request(request, read_us / 1000);
+  // A hold is no latency, so such a request counts as instant.
+  const std::int64_t timed_from_us = timing.hold_ms == 0 ? read_us : INT64_MAX;
   const std::uint64_t slot = answers_.open({correlation_id,
                                             header == 1,
                                             frame.size(),
-                                            {key, version, read_us},
+                                            {key, version, timed_from_us},
                                             ordered,
                                             guard_.login().expects_token()});
   tally_.received(key);
-  ReplyTo to{shared_from_this(), slot};
+  if (timing.hold_ms != 0) held_slot_ = slot;
+  ReplyTo to{shared_from_this(), slot, timing};
   const auto verdict = guard_.admit(request, to);
   if (verdict != LoginGuard::Verdict::serve) return verdict == LoginGuard::Verdict::answered;
   versions_.started(split->header, api, slot);
@@ -322,6 +333,9 @@ void Connection::take(std::uint64_t slot, Answer answer) {
   if (const ResponseShape* shape = answers_.awaited(slot)) {
     tally_.answered(shape->start, answer);
     versions_.answered(slot, answer.kind);
+    if (shape->start.api_key == protocol::api::api_versions) {
+      timing_.on_versions_sent(parts_.clock->monotonic_ms());
+    }
     if (shape->in_broker_order) broker_order_.answered();
     if (shape->is_token) {
       token = token_in(answer);
@@ -433,7 +447,7 @@ void Connection::report_end() {
   if (phase_ != Phase::closed) return parts_.dispatcher->disconnected(identity_.id, {});
   // Posted: a protocol's on_disconnect may end a request of this very connection.
   post([this] {
-    parts_.dispatcher->disconnected(identity_.id, runner_.touched());
+    parts_.dispatcher->disconnected(identity_.id, runner_.touched(), closed_by_);
     if (shared_->ended) shared_->ended(identity_.id);
   });
 }

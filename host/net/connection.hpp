@@ -13,6 +13,7 @@
 #include "net/answer_queue.hpp"
 #include "net/broker_order.hpp"
 #include "net/client_handle.hpp"
+#include "net/client_timing.hpp"
 #include "net/frames.hpp"
 #include "net/hand_over.hpp"
 #include "net/login_guard.hpp"
@@ -108,6 +109,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   Frames frames_{guard_.frame_limit()};
   BrokerOrder broker_order_{parts_.broker_relays};
   VersionReport versions_{*parts_.observer, identity_};
+  ClientTiming timing_;
   RequestRunner runner_{context_, parts_};
   Mailbox mailbox_;
   AnswerQueue answers_;
@@ -116,6 +118,8 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   ResponseWriter writer_{transport_, stall_};
 
   Phase phase_ = Phase::open;
+  ClosedBy closed_by_ = ClosedBy::host;
+  std::optional<std::uint64_t> held_slot_;  // of the last request, if a shard may hold it
   std::atomic<std::int64_t> active_ms_{parts_.clock->monotonic_ms()};
   boost::asio::steady_timer sleep_{context_};  // cancelled to wake run()
   boost::system::error_code woken_;

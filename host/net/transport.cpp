@@ -181,6 +181,8 @@ std::size_t Transport::send(const OutBuffer& bytes, std::size_t skip, error_code
   if (tls_) return send_tls(*tls_, bytes, skip, error);
   const NextPieces<asio::const_buffer> next(bytes, skip);
   const auto& piece = next.in_file;
+  // A single buffer needs no scatter list.
+  if (!piece && next.in_memory.size() == 1) return socket_.send(next.in_memory[0], 0, error);
   if (!piece) return socket_.send(next.in_memory, 0, error);
   if (!next.in_memory.empty()) return socket_.send(next.in_memory, MSG_MORE, error);
   off_t offset = piece->in.offset;

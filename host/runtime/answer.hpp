@@ -112,10 +112,22 @@ class AnswerSink {
   [[nodiscard]] virtual bool takes_files() const { return false; }
 };
 
+// What the client's connection has found out about it. 0 means unknown.
+struct ReplyTiming {
+  std::uint16_t hold_ms = 0;        // how long it can wait for this response without harm
+  std::uint16_t round_trip_ms = 0;  // an upper bound
+
+  friend bool operator==(const ReplyTiming&, const ReplyTiming&) = default;
+};
+
+// Only a connection that its client has closed suggests that the client has crashed.
+enum class ClosedBy : std::uint8_t { host, client };
+
 // The address of an answer.
 struct ReplyTo {
   std::shared_ptr<AnswerSink> sink;
   std::uint64_t slot = 0;
+  ReplyTiming timing = {};
 
   void deliver(Answer answer) const {
     if (sink) sink->deliver(slot, std::move(answer));

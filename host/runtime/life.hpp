@@ -18,6 +18,7 @@
 #include "runtime/guarded.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/metadata.hpp"
+#include "runtime/session_calls.hpp"
 #include "runtime/space.hpp"
 
 namespace muster::host {
@@ -71,6 +72,7 @@ class Life {
     decision.max_record_bytes = space.store->max_batch_bytes;
     owner_changes_.clear();
     recorder.clear();
+    sessions.clear();
     return ask_more(by, callback, name, arguments...);
   }
   // Replays `decision`. After an error, the state is damaged and the shard cannot go on.
@@ -101,6 +103,7 @@ class Life {
   GroupDirectory directory;
   History history;
   HistoryRecorder recorder;  // what the current decision adds to the history
+  SessionCalls sessions{space};
   // As muster_shard::timer_remaining_ms. It is empty during the load, when there are no timers.
   std::function<std::int64_t(std::uint32_t plugin, std::string_view key)> timer_remaining_ms;
   std::vector<std::unique_ptr<ProtocolShard>> protocols;
@@ -109,6 +112,7 @@ class Life {
   template <class Callback, class... Arguments>
   bool ask_more(ProtocolShard& by, Callback callback, const char* name, Arguments... arguments) {
     const HistoryRecorder::Scope recording(recorder);
+    const SessionCalls::Scope asking(sessions);
     ErrorText error;
     deciding = true;
     const muster_code code = guarded(site(by.protocol.name, name), error.sink(), [&] {

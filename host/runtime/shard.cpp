@@ -29,6 +29,7 @@ void Shard::handle(ShardRequest request) {
   if (frame.body.size >= large_state_bytes && frame.connection != 0) {
     queue.set_large_sender(frame.connection, true);
   }
+  decider_.release_heartbeat(frame.connection);
   if (active()) return decider_.serve(std::move(request));
   if (state_ != State::loading || request.api->claim.scope != MUSTER_SCOPE_RESOURCE) {
     return refuse_for_state(request);
@@ -98,19 +99,24 @@ void Shard::metadata_changed(std::shared_ptr<const MetadataChange> change) {
 
 void Shard::reconfigured(std::string_view group) {
   queue.push(Lane::ordinary, [this, kept = std::string(group)] {
+    decider_.reconfigured(kept);
     notify_protocols(&muster_group_protocol_v1::on_reconfigured, "on_reconfigured", to_abi(kept));
   });
 }
 
-void Shard::disconnected(std::uint64_t connection) {
-  queue.push(Lane::ordinary, [this, connection] {
+void Shard::release_heartbeat(std::uint64_t connection) {
+  queue.push(Lane::ordinary, [this, connection] { decider_.release_heartbeat(connection); });
+}
+
+void Shard::disconnected(std::uint64_t connection, ClosedBy closed_by) {
+  queue.push(Lane::ordinary, [this, connection, closed_by] {
     // Served after the load, they would leave behind what lasts as long as their connection.
     const auto gone = std::ranges::stable_partition(awaiting_load_, [&](const ShardRequest& one) {
       return one.pending.request->connection != connection;
     });
     for (const ShardRequest& one : gone) refuse_for_state(one);
     awaiting_load_.erase(gone.begin(), gone.end());
-    decider_.disconnected(connection);
+    decider_.disconnected(connection, closed_by);
     notify_protocols(&muster_group_protocol_v1::on_disconnect, "on_disconnect", connection);
     queue.set_large_sender(connection, false);
   });
@@ -129,14 +135,14 @@ void Shard::wake() {
     for (std::optional<Deadlines::Timer> due; left > 0 && (due = deadlines.pop_timer(now));
          --left) {
       assert(active());
-      const auto& [plugin, key] = *due;
-      run(*life_->protocols[plugin], &muster_group_protocol_v1::on_timer, "on_timer", to_abi(key));
+      decider_.on_timer(*due);
     }
     deadlines.ask_for_wake();
   });
 }
 
 void Shard::paused(std::int64_t by_ms) {
+  space.pace->note_delay(space.clock->monotonic_ms(), by_ms);
   queue.push(Lane::urgent, [this, by_ms] { deadlines.postpone_timers(by_ms); });
 }
 
@@ -231,6 +237,7 @@ void Shard::loaded(std::unique_ptr<Life> life, const LoadResult& result) {
   life_->timer_remaining_ms = [this](std::uint32_t plugin, std::string_view key) {
     return deadlines.timer_remaining_ms(plugin, key);
   };
+  decider_.on_loaded(*life_);
   for (const auto& by : life_->protocols) {
     if (run(*by, &muster_group_protocol_v1::on_loaded, "on_loaded")) continue;
     return fail(MUSTER_INTERNAL, "a protocol could not finish loading");

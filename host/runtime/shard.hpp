@@ -37,7 +37,9 @@ class Shard final : private ShardCore {
   bool is_damaged() const { return is_damaged_; }
   bool was_restored() const { return was_restored_; }  // as muster_restore_v1
   void metadata_changed(std::shared_ptr<const MetadataChange> change);
-  void disconnected(std::uint64_t connection);
+  void disconnected(std::uint64_t connection, ClosedBy closed_by = ClosedBy::host);
+  // The client has sent another request, which must not wait behind its held heartbeat.
+  void release_heartbeat(std::uint64_t connection);
   void reconfigured(std::string_view group);
   void wake();                      // the time asked for by Executor::wake_at has come
   void paused(std::int64_t by_ms);  // the process was stopped that long: sessions did not run

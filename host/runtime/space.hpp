@@ -16,6 +16,7 @@
 #include <muster/abi/host.h>
 #include <muster/abi/shared_store.h>
 #include "runtime/assignors/assignor_set.hpp"
+#include "runtime/heartbeat_pace.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/mirror.hpp"
 #include "runtime/ports.hpp"
@@ -56,6 +57,9 @@ struct SpaceContext {
   std::atomic<std::uint64_t>* request_ids = nullptr;
   const muster_authorize_v1* authorize = nullptr;  // null: everything is allowed
   ShardLimits limits;
+  std::shared_ptr<HeartbeatPace> pace = std::make_shared<HeartbeatPace>();
+  // As muster_sessions_v1::is_default. If it is empty, every option counts as set.
+  std::function<bool(std::int32_t option, std::string_view group)> is_default;
   // Shards load only after the first metadata, since without it every topic would look deleted.
   bool awaits_metadata = false;
   // Set if other hosts share the space. Called in a shard's turn when it has become `settled`.

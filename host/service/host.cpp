@@ -359,6 +359,7 @@ Space& Host::Impl::add_space(const CoordinatorKind& kind, const ProtocolSet& pro
   context.limits.uncommitted_ms = config.limits.shard_uncommitted_ms;
   context.limits.assignor_deadline_ms = config.assignor_deadline_ms;
   context.limits.shortest_timeout_ms = shortest_session_ms(*composition.options);
+  context.is_default = std::bind_front(&Options::is_default, composition.options.get());
   context.awaits_metadata = instances->broker().relays();
   return *spaces.emplace_back(std::make_unique<Space>(std::move(context)));
 }
@@ -424,6 +425,10 @@ std::string Host::Impl::metrics_text() {
     const std::string labels = "space=" + space->context().name;
     metrics.gauge({"muster_shards_active", "Shards that are loaded and serving requests", labels})
         .set(space->active());
+    metrics
+        .gauge({"muster_heartbeat_interval_floor_seconds",
+                "Shortest heartbeat interval that the host's load and recent delays allow", labels})
+        .set(static_cast<double>(space->context().pace->floor_ms(clock.monotonic_ms())) / 1000);
     metrics
         .gauge({"muster_shards_stalled", "Shards that are paused until pending batches commit",
                 labels})

@@ -3,6 +3,7 @@
 #include "runtime/assignors/base_assignor.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/protocol_set.hpp"
+#include "runtime/session_calls.hpp"
 
 #include <sys/random.h>
 
@@ -185,6 +186,7 @@ const void* Services::find(std::string_view id) const {
   if (id == MUSTER_SERVICE_CALL) return parts_.call;
   if (id == MUSTER_SERVICE_CLOCK) return &clock_;
   if (id == MUSTER_SERVICE_HISTORY) return HistoryRecorder::service();
+  if (id == MUSTER_SERVICE_SESSIONS) return SessionCalls::service();
   if (id == MUSTER_SERVICE_IO) return parts_.io;
   if (id == MUSTER_SERVICE_ROLLOUT) return parts_.rollout;
   if (id == MUSTER_SERVICE_RESTORE) return parts_.restore;

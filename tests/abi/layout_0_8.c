@@ -3,6 +3,7 @@
 #include <muster/abi/broker.h>
 #include <muster/abi/loader.h>
 #include <muster/abi/restore.h>
+#include <muster/abi/sessions.h>
 #include <muster/abi/shared_store.h>
 
 #define AT(type, member, bytes) \
@@ -46,3 +47,10 @@ AT(muster_base_assignor_v1, assign_tasks, 24);
 AT(muster_source, path, 8);
 AT(muster_source, interpreter, 88);
 AT(muster_loader_v1, load, 8);
+AT(muster_session, member_count, 4);
+AT(muster_session, group, 8);
+AT(muster_session, timer, 24);
+AT(muster_session, disconnect_timeout_ms, 40);
+AT(muster_session, longest_hold_ms, 44);
+AT(muster_sessions_v1, is_default, 16);
+AT(muster_sessions_v1, has_disconnected, 56);

@@ -61,8 +61,14 @@ void AcceptedLink::on_message(RouterLock& lock, LinkMessage& message) {
     take_request(lock, *request);
   } else if (const auto* gone = std::get_if<LinkClientGone>(&message)) {
     if (auto entry = clients_.extract(gone->connection)) {
-      remove_client(lock, std::move(entry.mapped()));
+      remove_client(lock, std::move(entry.mapped()), gone->closed_by);
     }
+  } else if (const auto* release = std::get_if<LinkRelease>(&message)) {
+    const auto client = clients_.find(release->connection);
+    if (client == clients_.end()) return;
+    lock.afterwards([id = client->second.id, shards = client->second.shards] {
+      for (Shard* shard : shards) shard->release_heartbeat(id);
+    });
   } else if (const auto* reload = std::get_if<LinkReload>(&message)) {
     if (!parts().reload)
       return send(LinkResponse{reload->number, LinkResponse::Kind::unsupported, {}});
@@ -85,7 +91,7 @@ void AcceptedLink::on_end(RouterLock& lock, const LinkEnd& how) {
     owner_.link_refused("closed " + from + ": " + how.why);
   }
   for (auto& [remote_id, client] : std::exchange(clients_, {})) {
-    remove_client(lock, std::move(client));
+    remove_client(lock, std::move(client), ClosedBy::host);
   }
 }
 
@@ -103,8 +109,9 @@ void AcceptedLink::take_request(RouterLock& lock, LinkRequest& message) {
   request.id = dispatcher.next_request_id();
   if (request.connection != 0) request.connection = note_use(request, route.shard());
   ++context().owed;
-  RoutedRequest routed{
-      &route, api->protocols, {&request, nullptr, {shared_from_this(), message.number}}};
+  RoutedRequest routed{&route,
+                       api->protocols,
+                       {&request, nullptr, {shared_from_this(), message.number, message.timing}}};
   if (!dispatcher.can_authorize(request)) {
     return refuse_routed(lock, std::move(routed), Error::coordinator_not_available,
                          Dispatcher::no_acls);
@@ -139,10 +146,10 @@ std::uint64_t AcceptedLink::note_use(const muster_request& request, Shard& shard
   return client.id;
 }
 
-void AcceptedLink::remove_client(RouterLock& lock, Client client) {
+void AcceptedLink::remove_client(RouterLock& lock, Client client, ClosedBy closed_by) {
   routes_.clients.erase(client.id);
-  lock.afterwards([gone = std::move(client)] {
-    for (Shard* shard : gone.shards) shard->disconnected(gone.id);
+  lock.afterwards([gone = std::move(client), closed_by] {
+    for (Shard* shard : gone.shards) shard->disconnected(gone.id, closed_by);
   });
 }
 

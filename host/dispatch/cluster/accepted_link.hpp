@@ -52,7 +52,7 @@ class AcceptedLink final : public Link,
   void take_request(RouterLock& lock, LinkRequest& message);
   // Returns the client's id on this host.
   std::uint64_t note_use(const muster_request& request, Shard& shard);
-  void remove_client(RouterLock& lock, Client client);
+  void remove_client(RouterLock& lock, Client client, ClosedBy closed_by);
 
   Routes& routes_;
   Owner& owner_;

@@ -17,14 +17,14 @@ class FieldWriter {
   explicit FieldWriter(protocol::Writer& out) : out_(out) {}
 
   void operator()(const auto&... fields) { (write(fields), ...); }
-  void optional(muster_str text) {
-    if (text.size != 0) write(text);
-  }
+  // Whether a field follows that older hosts do not send.
+  static bool has(bool is_set) { return is_set; }
 
  private:
   void write(bool value) { out_.write_bool(value); }
   void write(ByteEnum auto value) { out_.write_int8(static_cast<std::int8_t>(value)); }
   void write(std::int16_t value) { out_.write_int16(value); }
+  void write(std::uint16_t value) { write(static_cast<std::int16_t>(value)); }
   void write(std::int32_t value) { out_.write_int32(value); }
   void write(std::uint32_t value) { out_.write_uint32(value); }
   void write(std::uint64_t value) { out_.write_int64(static_cast<std::int64_t>(value)); }
@@ -52,9 +52,7 @@ class FieldReader {
   explicit FieldReader(protocol::Reader& in) : in_(in) {}
 
   void operator()(auto&... fields) { (read(fields), ...); }
-  void optional(muster_str& text) {
-    if (in_.ok() && in_.remaining() != 0) read(text);
-  }
+  [[nodiscard]] bool has(bool /*is_set*/) const { return in_.ok() && in_.remaining() != 0; }
 
  private:
   void read(bool& value) { value = in_.read_bool(); }
@@ -63,6 +61,7 @@ class FieldReader {
     value = static_cast<Enum>(in_.read_int8());
   }
   void read(std::int16_t& value) { value = in_.read_int16(); }
+  void read(std::uint16_t& value) { value = static_cast<std::uint16_t>(in_.read_int16()); }
   void read(std::int32_t& value) { value = in_.read_int32(); }
   void read(std::uint32_t& value) { value = in_.read_uint32(); }
   void read(std::uint64_t& value) { value = static_cast<std::uint64_t>(in_.read_int64()); }
@@ -102,7 +101,12 @@ void link_fields(auto& io, Message& message) {
     io(message.number, message.generation, message.space, message.shard, request.api_key,
        request.version, request.connection, request.deadline_ms, request.node, request.principal,
        request.client_id, request.client_host, request.listener, request.key, request.body);
-    io.optional(request.claimed_principal);
+    const bool has_timing = message.timing != ReplyTiming{};
+    if (io.has(has_timing || request.claimed_principal.size != 0)) io(request.claimed_principal);
+    if (io.has(has_timing)) io(message.timing.hold_ms, message.timing.round_trip_ms);
+  } else if constexpr (std::is_same_v<Type, LinkClientGone>) {
+    io(message.connection);
+    if (io.has(message.closed_by != ClosedBy::host)) io(message.closed_by);
   } else if constexpr (std::is_same_v<Type, LinkAsk>) {
     io(message.connection, message.handle, message.is_refresh, message.questions);
   } else if constexpr (std::is_same_v<Type, LinkVerdicts>) {

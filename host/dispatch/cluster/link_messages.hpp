@@ -51,8 +51,9 @@ struct LinkRequest {
   std::string_view space;
   std::uint32_t shard = 0;
   // `id`, `owner` and the certificate are not carried, and `claimed_principal` comes last, if it is
-  // not empty. `connection` is the sender's id.
+  // not empty or `timing` follows. `connection` is the sender's id.
   muster_request request{};
+  ReplyTiming timing = {};  // left out if it is unknown
 };
 
 // From the dialled host, in any order.
@@ -66,6 +67,12 @@ struct LinkResponse {
 
 // From the dialling host: its client has disconnected.
 struct LinkClientGone {
+  std::uint64_t connection = 0;
+  ClosedBy closed_by = ClosedBy::host;  // left out if it is the host
+};
+
+// From the dialling host: its client's held heartbeat delays another request.
+struct LinkRelease {
   std::uint64_t connection = 0;
 };
 
@@ -98,7 +105,7 @@ struct LinkReload {
 // The index is the type byte. `monostate` is a message of an unknown type.
 using LinkMessage =
     std::variant<std::monostate, LinkHello, LinkStatus, LinkRequest, LinkResponse, LinkClientGone,
-                 LinkCloseClient, LinkAsk, LinkVerdicts, LinkReload>;
+                 LinkCloseClient, LinkAsk, LinkVerdicts, LinkReload, LinkRelease>;
 
 [[nodiscard]] Buffer encode_link_message(const LinkMessage& message);
 // Copies each of the answer's shared parts only once. None of them may lie in a file.

@@ -262,8 +262,8 @@ void Peer::forward(RouterLock& lock, RoutedRequest request, LinkLane lane) {
     if (std::ranges::find(used, &place) == used.end()) used.push_back(&place);
   }
   const std::uint64_t number = ++last_number_;
-  through.link->send(
-      LinkRequest{number, place.generation.value_or(0), place.space_name(), place.index, sent});
+  through.link->send(LinkRequest{number, place.generation.value_or(0), place.space_name(),
+                                 place.index, sent, request.pending.to.timing});
   request.pending.keep();  // a refusal is made from the request
   through.in_flight.emplace_hint(
       through.in_flight.end(), number,
@@ -320,11 +320,16 @@ void Peer::close_client(RouterLock& lock, std::uint64_t connection) const {
   });
 }
 
-void Peer::client_gone(std::uint64_t connection, LinkLane lane) {
+void Peer::release_heartbeat(std::uint64_t connection, LinkLane lane) {
+  const Lane& through = lane_of(lane);
+  if (through.users.contains(connection)) through.link->send(LinkRelease{connection});
+}
+
+void Peer::client_gone(std::uint64_t connection, LinkLane lane, ClosedBy closed_by) {
   Lane& through = lane_of(lane);
   if (through.users.erase(connection) == 0) return;
   through.has_lost_users = true;
-  through.link->send(LinkClientGone{connection});
+  through.link->send(LinkClientGone{connection, closed_by});
 }
 
 }  // namespace muster::host

@@ -39,7 +39,8 @@ class Peer {
   // Requires `can_take`.
   void forward(RouterLock& lock, RoutedRequest request, LinkLane lane);
   void reload(RouterLock& lock, Bytes body, PeerReloaded done);
-  void client_gone(std::uint64_t connection, LinkLane lane);
+  void client_gone(std::uint64_t connection, LinkLane lane, ClosedBy closed_by);
+  void release_heartbeat(std::uint64_t connection, LinkLane lane);
   // Disconnects the clients that this peer's shards have taken for gone, if it has a link again and
   // still owns them. Call it when the table has changed.
   void drop_former_users(RouterLock& lock);

@@ -75,7 +75,8 @@ class Router::Impl final : public ShardRouter, public AcceptedLink::Owner {
 
   void submit(const Target& target, const muster_request& request, ReplyTo to) override;
   void connected(const muster_request& request) override;
-  void disconnected(std::uint64_t connection) override;
+  void disconnected(std::uint64_t connection, ClosedBy closed_by) override;
+  void release_heartbeat(std::uint64_t connection) override;
   bool close_remote(std::uint64_t connection) override;
   void link_accepted(RouterLock& lock, AcceptedLink& link) override;
   void link_refused(const std::string& message) override;
@@ -120,12 +121,19 @@ void Router::Impl::connected(const muster_request& request) {
   note_client(request);
 }
 
-void Router::Impl::disconnected(std::uint64_t connection) {
+void Router::Impl::release_heartbeat(std::uint64_t connection) {
+  const RouterLock lock(*context);
+  const auto client = routes.clients.find(connection);
+  if (client == routes.clients.end()) return;
+  for (auto& [id, peer] : peers) peer.release_heartbeat(connection, client->second.lane);
+}
+
+void Router::Impl::disconnected(std::uint64_t connection, ClosedBy closed_by) {
   const RouterLock lock(*context);
   const auto client = routes.clients.extract(connection);
   if (!client) return;
   context->former_users.erase(connection);
-  for (auto& [id, peer] : peers) peer.client_gone(connection, client.mapped().lane);
+  for (auto& [id, peer] : peers) peer.client_gone(connection, client.mapped().lane, closed_by);
 }
 
 bool Router::Impl::close_remote(std::uint64_t connection) {

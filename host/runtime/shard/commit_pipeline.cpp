@@ -97,7 +97,9 @@ CommitPipeline::Uncommitted& CommitPipeline::uncommitted(std::uint64_t batch) {
 
 void CommitPipeline::committed(const Commit& commit) {
   const SpaceContext& space = shard_.space;
-  space.observer->batch_committed(commit.code, space.clock->monotonic_us() - commit.started_us);
+  const std::int64_t now_us = space.clock->monotonic_us();
+  space.observer->batch_committed(commit.code, now_us - commit.started_us);
+  space.pace->note_delay(now_us / 1000, (now_us - commit.started_us) / 1000);
   if (commit.life != life_) return;
   if (commit.code != MUSTER_OK) return shard_.fail(commit.code, "the store could not commit");
   uncommitted(commit.batch).is_done = true;

@@ -11,10 +11,10 @@ namespace muster::host {
 
 // Names a parked or held request, an outstanding call or a running offload.
 struct ShardToken {
-  enum class Kind : std::uint8_t { parked, call, offload, held };
+  enum class Kind : std::uint8_t { parked, call, offload, held, heartbeat };
   struct Hash {
     std::size_t operator()(const ShardToken& key) const {
-      return (key.id * 0x9E3779B97F4A7C15u) ^ (key.plugin * 4 + static_cast<unsigned>(key.kind));
+      return (key.id * 0x9E3779B97F4A7C15u) ^ (key.plugin * 8 + static_cast<unsigned>(key.kind));
     }
   };
   bool operator==(const ShardToken&) const = default;
@@ -40,6 +40,11 @@ class Deadlines {
                    : timers_.arm(key, (may_expel ? delayed : now) + timer.after_ms);
     }
   }
+  // For the host's own timers that may expel a member. They pause as the protocols' timers do.
+  void set_timeout(const Timer& timer, std::int64_t after_ms) {
+    timers_.arm(timer, std::max(space_.clock->monotonic_ms(), timeouts_from_ms_.load()) + after_ms);
+  }
+  void cancel_timer(const Timer& timer) { timers_.cancel(timer); }
   // [any] Until then, an earlier owner may confirm heartbeats.
   void start_timeouts_from(std::int64_t at_ms) { timeouts_from_ms_ = at_ms; }
   // As muster_shard::timer_remaining_ms.

@@ -24,6 +24,13 @@ constexpr std::int64_t longest_join_hold_ms = 2000;
 
 }  // namespace
 
+void Decider::on_loaded(Life& life) {
+  life.sessions.delay_of_parked = [this, &life](std::uint64_t token) {
+    return parked_.round_trip_ms(life.protocols.size(), token);
+  };
+  disconnects_.on_loaded();
+}
+
 void Decider::attempt(Attempt& attempt) {
   if (held_.queue(attempt)) return;
   if (!shard_.has_lease()) {
@@ -36,6 +43,10 @@ void Decider::attempt(Attempt& attempt) {
   }
   Life& life = *shard_.serving();
   const muster_request* const frame = attempt.request.pending.request;
+  // A client that has waited for its verdicts will wait for those of its topics too.
+  const auto& since_ms = attempt.held_since_ms;
+  life.sessions.delay_ms = attempt.request.pending.to.timing.round_trip_ms +
+                           (since_ms ? life.space.clock->monotonic_ms() - *since_ms : 0);
   if (route(life, attempt) != Step::held) return;
   life.decision.clear();
   attempt.request.pending.request = frame;
@@ -144,6 +155,11 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   if (const muster_code code = apply(life, &frame); code != MUSTER_OK) {
     return refuse(attempt, error_after_unload(code), "the group's shard failed");
   }
+  const SessionCalls::Heard& heard = life.sessions.heard;
+  if (heard.disconnect_timeout_ms != 0) disconnects_.watch(by.index, heard, frame.connection);
+  if (decision.reply == Decision::Reply::body && heartbeats_.hold(request, heard)) {
+    return Step::finished;
+  }
   decision.reply == Decision::Reply::parked
       ? parked_.park(by, std::move(request))
       : commits_.respond(std::move(request), decision.take_answer());
@@ -223,7 +239,11 @@ muster_code Decider::apply(Life& life, const muster_request* caller) {
     life.recorder.apply(life.history, life.now_ms(),
                         [&](std::string_view group) { return life.directory.find(group) >= 0; });
   }
-  if (!decision.timers.empty()) shard_.deadlines.set_timers(decision);
+  if (!decision.timers.empty()) {
+    shard_.deadlines.set_timers(decision);
+    disconnects_.on_timers(decision, caller == nullptr ? 0 : caller->connection);
+  }
+  for (const std::string& group : life.sessions.changed) heartbeats_.changed(group);
   parked_.update(decision);
   for (const auto& call : decision.calls) commits_.send(OutgoingCalls::Call(life, call, caller));
   for (const auto connection : decision.closes) commits_.send(CommitPipeline::Close{connection});
@@ -238,7 +258,22 @@ void Decider::on_due(const ShardToken& token) {
     case ShardToken::Kind::call: return calls_.finish(token, {{}, Error::request_timed_out});
     case ShardToken::Kind::held: return held_.release(token.id);
     case ShardToken::Kind::offload: return offloads_.on_due(token.id);
+    case ShardToken::Kind::heartbeat: return heartbeats_.release(token.id);
   }
+}
+
+void Decider::on_timer(const Deadlines::Timer& timer) {
+  Life& life = *shard_.serving();
+  const auto fire = [&](const Deadlines::Timer& due) {
+    shard_.run(*life.protocols[due.first], &muster_group_protocol_v1::on_timer, "on_timer",
+               to_abi(due.second));
+  };
+  if (timer.first != Disconnects::timer_owner) return fire(timer);
+  const auto session = disconnects_.on_due(timer.second);
+  if (!session) return;
+  life.sessions.has_disconnected = true;
+  fire(*session);
+  if (Life* const still = shard_.serving()) still->sessions.has_disconnected = false;
 }
 
 void Decider::abort(Error error, std::string_view why) {

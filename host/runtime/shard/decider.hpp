@@ -3,6 +3,8 @@
 #pragma once
 
 #include <base/log_throttle.hpp>
+#include "runtime/shard/disconnects.hpp"
+#include "runtime/shard/held_heartbeats.hpp"
 #include "runtime/shard/held_requests.hpp"
 #include "runtime/shard/offloads.hpp"
 #include "runtime/shard/parked_requests.hpp"
@@ -13,19 +15,28 @@ class Decider {
  public:
   explicit Decider(ShardCore& shard) : shard_(shard) {}
 
+  void on_loaded(Life& life);
   void serve(ShardRequest request) {  // requires an active shard
     Attempt first{std::move(request)};
     attempt(first);
   }
   bool carry_out(ProtocolShard& by, const char* callback);  // as ShardCore::carry_out
   void on_due(const ShardToken& token);
+  void on_timer(const Deadlines::Timer& timer);
+  void release_heartbeat(std::uint64_t connection) { heartbeats_.release(connection); }
+  // The members' next heartbeats name their new disconnect timeouts.
+  void reconfigured(std::string_view group) { disconnects_.forget(group); }
   void refuse_waiting(Error error, std::string_view why) {
+    heartbeats_.refuse_all(error, why);
+    disconnects_.forget({});
     parked_.refuse_all(error, why);
     held_.refuse_all(error, why);
   }
   // Served later, its requests would leave behind what lasts as long as the connection.
-  void disconnected(std::uint64_t connection) {
+  void disconnected(std::uint64_t connection, ClosedBy closed_by) {
     held_.refuse(connection, Error::not_coordinator, "the connection is closing");
+    heartbeats_.disconnected(connection);
+    disconnects_.disconnected(connection, closed_by);
   }
   // Ends all that the incarnation has in flight, and refuses the requests among it.
   void abort(Error error, std::string_view why);
@@ -35,6 +46,7 @@ class Decider {
     offloads_.discard();
     parked_.discard();
     held_.discard();
+    heartbeats_.discard();
   }
   std::uint32_t offloads_waiting() const { return offloads_.waiting(); }  // [any]
 
@@ -62,6 +74,8 @@ class Decider {
   CommitPipeline commits_{shard_, calls_};
   ParkedRequests parked_{shard_, commits_};
   HeldRequests held_{shard_, [this](Attempt& held) { attempt(held); }};
+  HeldHeartbeats heartbeats_{shard_, [this](ShardRequest held) { serve(std::move(held)); }};
+  Disconnects disconnects_{shard_};
   Offloads offloads_{shard_};
   base::LogThrottle oversize_log_;
 };

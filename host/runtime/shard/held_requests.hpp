@@ -12,6 +12,7 @@ struct Attempt {
   ShardRequest request;
   Inquiry inquiry{};
   std::int64_t join_deadline_ms = 0;  // 0 unless check_join has held it back
+  std::optional<std::int64_t> held_since_ms = std::nullopt;
 };
 
 class HeldRequests {
@@ -85,7 +86,9 @@ class HeldRequests {
   static ShardToken token_of(std::uint64_t key) { return {ShardToken::Kind::held, 0, key}; }
   Attempt& append(Line& line, Attempt& attempt) const {
     attempt.request.pending.keep();
-    attempt.inquiry.start(shard_.space.clock->monotonic_ms());
+    const std::int64_t now_ms = shard_.space.clock->monotonic_ms();
+    attempt.inquiry.start(now_ms);
+    if (!attempt.held_since_ms) attempt.held_since_ms = now_ms;
     return line.attempts.emplace_back(std::move(attempt));
   }
   std::vector<Attempt> take(std::uint64_t key) {

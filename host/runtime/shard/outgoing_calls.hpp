@@ -76,7 +76,14 @@ class OutgoingCalls {
     shard_.deadlines.ask_for_wake();
     // The plugin may decompress the records that it has fetched.
     const bool fetches = call.request.api_key == protocol::api::fetch;
-    const auto done = [this, life = call.life, token = call.token, fetches](OwnedAnswer answer) {
+    // A member's heartbeat waits behind its commit, since responses keep their order.
+    const bool commits = call.request.api_key == protocol::api::offset_commit;
+    const auto done = [this, life = call.life, token = call.token, fetches, commits,
+                       sent_ms = space.clock->monotonic_ms()](OwnedAnswer answer) {
+      if (commits) {
+        const std::int64_t now_ms = shard_.space.clock->monotonic_ms();
+        shard_.space.pace->note_delay(now_ms, now_ms - sent_ms);
+      }
       const bool is_slow =
           fetches || answer.body.size() + answer.shared.size() >= large_request_bytes;
       const Error error = answer.kind == AnswerKind::close ? Error::network_exception : Error::none;

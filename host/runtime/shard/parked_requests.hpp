@@ -62,6 +62,14 @@ class ParkedRequests {
       return true;
     });
   }
+  // Of the client whose request has this token, which is unique if it is a request's id.
+  std::int64_t round_trip_ms(std::size_t plugins, std::uint64_t token) const {
+    for (std::uint32_t plugin = 0; plugin < plugins; ++plugin) {
+      const auto found = parked_.find({ShardToken::Kind::parked, plugin, token});
+      if (found != parked_.end()) return found->second.pending.to.timing.round_trip_ms;
+    }
+    return 0;
+  }
   void discard() { parked_.clear(); }
 
  private:

@@ -39,12 +39,24 @@ TEST(LinkMessages, AreWrittenAsInVersion1) {
 
 TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
   for (const std::string_view bytes : link_version_1) {
-    const std::string longer = std::string(bytes) + '\0' + "more";  // after no claimed principal
+    const std::string longer =
+        std::string(bytes) + std::string(5, '\0') + "more";  // after no claimed principal or timing
     const auto message = decode_link_message(as_bytes(longer));
     ASSERT_TRUE(message);
     EXPECT_EQ(as_text(encode_link_message(*message)), bytes);
   }
   EXPECT_EQ(decode_link_message(as_bytes("\177new")).value().index(), 0U);
+}
+
+TEST(LinkMessages, CarryTheClientsTimingAndWhoClosedItsConnection) {
+  const Buffer timed = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {2900, 300}});
+  EXPECT_EQ(std::get<LinkRequest>(decode_link_message(timed).value()).timing,
+            (ReplyTiming{2900, 300}));
+  const Buffer gone = encode_link_message(LinkClientGone{6, ClosedBy::client});
+  EXPECT_EQ(std::get<LinkClientGone>(decode_link_message(gone).value()).closed_by,
+            ClosedBy::client);
+  const Buffer release = encode_link_message(LinkRelease{6});
+  EXPECT_EQ(std::get<LinkRelease>(decode_link_message(release).value()).connection, 6U);
 }
 
 TEST(LinkMessages, AreWrittenAsInVersion2) {

@@ -2,6 +2,6 @@ muster_tests_of(muster_host_net)
 add_executable(net_test
   addresses_test.cpp connection_quota_test.cpp frame_budget_test.cpp
   answer_queue_test.cpp frames_test.cpp in_flight_test.cpp local_socket_test.cpp worker_pool_test.cpp)
-target_sources(net_test PRIVATE proxy_header_test.cpp request_stats_test.cpp)
+target_sources(net_test PRIVATE client_timing_test.cpp proxy_header_test.cpp request_stats_test.cpp)
 target_link_libraries(net_test PRIVATE muster_host_net muster_test_support muster_warnings GTest::gmock_main)
 gtest_discover_tests(net_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

@@ -15,6 +15,7 @@ const memberCauses = new Map([
   ["join", "joined"],
   ["leave", "left"],
   ["timeout", "timed out"],
+  ["disconnect", "disconnected"],
   ["member-change", "changed its subscription or metadata"],
   ["user-data", "changed its user data"],
   ["warmup", "caught up on a warm-up task"],

@@ -1,0 +1,59 @@
+#include "runtime/session_calls.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace muster::host {
+namespace {
+
+thread_local SessionCalls* current_calls = nullptr;
+
+}  // namespace
+
+SessionCalls::Scope::Scope(SessionCalls& calls) : outer_(std::exchange(current_calls, &calls)) {}
+
+SessionCalls::Scope::~Scope() { current_calls = outer_; }
+
+const muster_sessions_v1* SessionCalls::service() {
+  static const muster_sessions_v1 table{
+      sizeof table,
+      nullptr,
+      [](void*, std::int32_t option, muster_str group) -> std::int32_t {
+        if (current_calls == nullptr) return 0;
+        const auto& is_default = current_calls->space_.is_default;
+        return is_default && is_default(option, from_abi(group)) ? 1 : 0;
+      },
+      [](void*, std::uint64_t token, std::uint32_t shortest_ms,
+         std::uint32_t longest_ms) -> std::uint32_t {
+        SessionCalls* const calls = current_calls;
+        if (calls == nullptr) return 0;
+        const bool is_parked = token != 0 && calls->delay_of_parked;
+        const std::uint32_t chosen_ms = calls->space_.pace->interval_ms(
+            calls->space_.clock->monotonic_ms(),
+            is_parked ? calls->delay_of_parked(token) : calls->delay_ms, shortest_ms, longest_ms);
+        if (token == 0) calls->heard.lengthened_ms = chosen_ms - std::min(chosen_ms, shortest_ms);
+        return chosen_ms;
+      },
+      [](void*, std::uint32_t expected_ms) {
+        if (current_calls == nullptr) return;
+        current_calls->delay_ms = std::max<std::int64_t>(current_calls->delay_ms, expected_ms);
+      },
+      [](void*, const muster_session* session) {
+        if (current_calls == nullptr || session->struct_size < sizeof *session) return;
+        Heard& to = current_calls->heard;
+        to.group = from_abi(session->group);
+        to.timer = from_abi(session->timer);
+        to.member_count = session->member_count;
+        to.disconnect_timeout_ms = session->disconnect_timeout_ms;
+        to.longest_hold_ms = session->longest_hold_ms;
+      },
+      [](void*, muster_str group) {
+        if (current_calls != nullptr) current_calls->changed.emplace_back(from_abi(group));
+      },
+      [](void*) -> std::int32_t {
+        return current_calls != nullptr && current_calls->has_disconnected ? 1 : 0;
+      }};
+  return &table;
+}
+
+}  // namespace muster::host

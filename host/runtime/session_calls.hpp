@@ -1,0 +1,59 @@
+// muster.sessions/1: what a callback may learn about its request's client, and what it has asked
+// for. In the shard's turn only.
+#pragma once
+
+#include <muster/abi/sessions.h>
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "runtime/space.hpp"
+
+namespace muster::host {
+
+class SessionCalls {
+ public:
+  // While it lives, the service's calls on this thread go to `calls`.
+  class Scope {
+   public:
+    explicit Scope(SessionCalls& calls);
+    ~Scope();
+    Scope(const Scope&) = delete;
+    Scope& operator=(const Scope&) = delete;
+
+   private:
+    SessionCalls* outer_;
+  };
+  // As muster_session. Both durations are 0 if the decision has named no member.
+  struct Heard {
+    std::string group;
+    std::string timer;
+    std::uint32_t member_count = 0;
+    std::uint32_t disconnect_timeout_ms = 0;
+    std::uint32_t longest_hold_ms = 0;
+    std::uint32_t lengthened_ms = 0;  // of the interval in its response
+  };
+
+  explicit SessionCalls(const SpaceContext& space) : space_(space) {}
+
+  [[nodiscard]] static const muster_sessions_v1* service();
+
+  // Forgets what the last decision has asked for.
+  void clear() {
+    heard.disconnect_timeout_ms = heard.longest_hold_ms = heard.lengthened_ms = 0;
+    changed.clear();
+  }
+
+  std::int64_t delay_ms = 0;  // that the current request's client has to expect
+  std::function<std::int64_t(std::uint64_t token)> delay_of_parked;
+  bool has_disconnected = false;
+
+  Heard heard;
+  std::vector<std::string> changed;
+
+ private:
+  const SpaceContext& space_;
+};
+
+}  // namespace muster::host

@@ -1,0 +1,53 @@
+/* muster.sessions/1: what the host knows about its load and its clients' connections, for a group
+ * protocol that hands partitions over quickly. Thread tags are explained in host.h. */
+#ifndef MUSTER_ABI_SESSIONS_H
+#define MUSTER_ABI_SESSIONS_H
+
+#include "types.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* The member that sent the request. */
+typedef struct muster_session {
+  uint32_t struct_size;
+  uint32_t member_count; /* of its group */
+  muster_str group;
+  muster_str timer; /* the key of its session timer, which the same decision sets */
+  /* If the client closes this request's connection, the timer fires this long afterwards, unless a
+   * decision has set or cancelled it or most of the group has disconnected. The host adds the time
+   * by which interval_ms has exceeded `shortest_ms` in this decision. 0 disables this. */
+  uint32_t disconnect_timeout_ms;
+  /* The host may withhold the response for this long, if the client is known to bear that. It then
+   * discards the response and decides the request again. 0 disables this. */
+  uint32_t longest_hold_ms;
+} muster_session;
+
+/* Since ABI 0.8. Optional. The functions are [shard] and copy their arguments. Call them in a
+ * callback that has a decision. Elsewhere they do nothing and return 0. */
+#define MUSTER_SERVICE_SESSIONS "muster.sessions/1"
+typedef struct muster_sessions_v1 {
+  uint32_t struct_size;
+  void* self;
+  /* Returns 1 if the operator has set neither the option, which is a handle from
+   * muster_options.find, nor the option that supplies its default. */
+  int32_t (*is_default)(void* self, int32_t option, muster_str group);
+  /* The shortest heartbeat interval within the bounds that the host and the client can bear.
+   * `token` is that of a parked request, or 0 for the current one. Call it once for each response,
+   * because the host estimates its load from these calls. */
+  uint32_t (*interval_ms)(void* self, uint64_t token, uint32_t shortest_ms, uint32_t longest_ms);
+  /* In check_join: the client's next requests may wait this long, which lengthens its interval. */
+  void (*expect_delay)(void* self, uint32_t delay_ms);
+  /* In decide. It is dropped with the decision. */
+  void (*heard)(void* self, const muster_session* session);
+  /* The group's held requests are decided again after this decision. */
+  void (*changed)(void* self, muster_str group);
+  /* In on_timer: returns 1 if the timer fires early because of a disconnect. */
+  int32_t (*has_disconnected)(void* self);
+} muster_sessions_v1;
+
+#ifdef __cplusplus
+}
+#endif
+#endif
