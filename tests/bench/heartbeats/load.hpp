@@ -22,6 +22,7 @@ struct Setting {
   int pid;
   int connections, members, groups, in_flight;
   double warm_seconds, seconds;
+  std::vector<int> other_pids = {};  // whose CPU time is added
 };
 
 // Errors of a coordinator that is not ready yet: loading, not available, not this one.
@@ -32,8 +33,10 @@ class Load {
  public:
   explicit Load(Setting setting) : setting_(std::move(setting)) {}
 
-  void prepare();
+  // The echo server has no topics or groups to create.
+  void prepare(bool is_echo = false);
   void settle();
+  // With `in_flight` 0, the members follow the interval that the server hands out.
   void run(double seconds, bool measure);
   void report();
   // After `prepare`.
@@ -50,6 +53,8 @@ class Load {
 
   void send_some(std::size_t lane, int count);
   int take_answers(Lane& lane);
+  void run_paced(double seconds);
+  [[nodiscard]] double server_cpu_seconds() const;
 
   Setting setting_;
   std::string topic_ = fresh("bench-");
@@ -59,18 +64,19 @@ class Load {
   std::vector<Turn> turns_;
   bool measuring_ = false;
   std::uint64_t beats_ = 0;
+  std::int32_t interval_ms_ = 5000;
   double took_ = 0;
   double cpu_ = 0;
   Latencies latencies_;
 };
 
 template <class Protocol>
-void Load<Protocol>::prepare() {
+void Load<Protocol>::prepare(bool is_echo) {
   KafkaConnection control(setting_.host, setting_.port);
-  create_topic(control, topic_, setting_.members / setting_.groups);
+  if (!is_echo) create_topic(control, topic_, setting_.members / setting_.groups);
   for (int g = 0; g < setting_.groups; ++g) {
     const std::string group = groups_.emplace_back(fresh("group-"));
-    find_coordinator(control, group);
+    if (!is_echo) find_coordinator(control, group);
     for (int m = 0; m < setting_.members / setting_.groups; ++m) {
       members_.emplace_back(group, fresh("member-"), topic_);
     }
@@ -116,36 +122,68 @@ int Load<Protocol>::take_answers(Lane& lane) {
     if (!response || response->error_code != 0) {
       throw std::runtime_error("a heartbeat was refused");
     }
+    interval_ms_ = response->heartbeat_interval_ms;
     if (measuring_) latencies_.add(sent, now);
   });
+}
+
+template <class Protocol>
+double Load<Protocol>::server_cpu_seconds() const {
+  double sum = cpu_seconds(setting_.pid);
+  for (const int pid : setting_.other_pids) sum += cpu_seconds(pid);
+  return sum;
+}
+
+template <class Protocol>
+void Load<Protocol>::run_paced(double seconds) {
+  const auto start = Clock::now();
+  double due = 0, before = 0;
+  for (std::size_t next = 0; before < seconds; next = (next + 1) % lanes_.size()) {
+    if (due < 1 || next == 0) {
+      poll_lanes(lanes_, [&](std::size_t lane) {
+        beats_ += static_cast<std::uint64_t>(take_answers(lanes_[lane]));
+      });
+      if (due < 1) std::this_thread::sleep_for(std::chrono::milliseconds(2));
+      const double now = seconds_since(start);
+      due += (now - std::exchange(before, now)) * setting_.members * 1000 / interval_ms_;
+    }
+    if (due < 1 || before >= seconds) continue;
+    send_some(next, 1);
+    --due;
+  }
 }
 
 template <class Protocol>
 void Load<Protocol>::run(double seconds, bool measure) {
   measuring_ = measure;
   latencies_ = {};
-  const double cpu_before = cpu_seconds(setting_.pid);
+  const double cpu_before = server_cpu_seconds();
   const auto start = Clock::now();
-  for (std::size_t i = 0; i < lanes_.size(); ++i) send_some(i, setting_.in_flight);
   beats_ = 0;
+  if (setting_.in_flight == 0) {
+    run_paced(seconds);
+  } else {
+    for (std::size_t i = 0; i < lanes_.size(); ++i) send_some(i, setting_.in_flight);
+  }
   poll_lanes(lanes_, [&](std::size_t lane) {
     const int answers = take_answers(lanes_[lane]);
     beats_ += static_cast<std::uint64_t>(answers);
     if (answers != 0 && seconds_since(start) < seconds) send_some(lane, answers);
   });
   took_ = seconds_since(start);
-  cpu_ = cpu_seconds(setting_.pid) - cpu_before;
+  cpu_ = server_cpu_seconds() - cpu_before;
 }
 
 template <class Protocol>
 void Load<Protocol>::report() {
   std::printf(
       "{\"connections\":%d,\"members\":%d,\"in_flight\":%d,\"heartbeats\":%llu,\"per_second\":%.0f,"
-      "\"server_cpu_us_per_heartbeat\":%.3f,\"p50_us\":%u,\"p99_us\":%u}\n",
+      "\"server_cpu_us_per_heartbeat\":%.3f,\"p50_us\":%u,\"p99_us\":%u,\"interval_ms\":%d,"
+      "\"cores\":%.3f}\n",
       setting_.connections, setting_.members, setting_.in_flight,
       static_cast<unsigned long long>(beats_), static_cast<double>(beats_) / took_,
       cpu_ * 1e6 / static_cast<double>(beats_), latencies_.percentile_us(0.5),
-      latencies_.percentile_us(0.99));
+      latencies_.percentile_us(0.99), interval_ms_, cpu_ / took_);
 }
 
 }  // namespace muster::bench
