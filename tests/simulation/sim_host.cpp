@@ -122,6 +122,7 @@ struct SimHost::Services {
     if (id == MUSTER_SERVICE_LOG) return &log;
     if (id == MUSTER_SERVICE_CLOCK) return &clock;
     if (id == MUSTER_SERVICE_TIMESTAMP_AGE) return owner.tracked_clock_.service();
+    if (id == MUSTER_SERVICE_SESSIONS) return host::SessionCalls::service();
     if (id == MUSTER_SERVICE_RANDOM) return &random;
     if (id == MUSTER_SERVICE_AUTHORIZE) return &authorize;
     if (id == MUSTER_SERVICE_NODE) return &node;
@@ -202,6 +203,10 @@ void SimHost::build_options(const SimSettings& settings) {
                   list("group.streams.assignors", {"sticky", "rack-aware"}),
                   // A sweep deletes empty groups, whose epochs then start anew.
                   number("offsets.retention.check.interval.ms", 86'400'000)};
+  if (settings.adapts_timing) {
+    std::erase_if(input.values,
+                  [](const auto& one) { return one.name.ends_with(".assignment.interval.ms"); });
+  }
   for (const host::ConfiguredValue& value : settings.values) {
     std::erase_if(input.values, [&](const auto& known) { return known.name == value.name; });
     input.values.push_back(value);
@@ -306,6 +311,9 @@ void SimHost::build_space(const SimSettings& settings) {
   context.metadata = &metadata;
   context.assignors = &assignor_set_;
   context.request_ids = &request_ids;
+  if (settings.adapts_timing) {
+    context.is_default = std::bind_front(&host::Options::is_default, options_.get());
+  }
   space_ = std::make_unique<host::Space>(std::move(context));
   require(dispatcher_->add_space(*space_));
   require(dispatcher_->finish());

@@ -40,6 +40,7 @@ struct SimSettings {
   std::int64_t assignment_interval_ms = 1000;
   std::int64_t initial_delay_ms = 3000;
   std::vector<host::ConfiguredValue> values{};  // in place of what the host has without them
+  bool adapts_timing = false;                   // Otherwise every interval counts as configured.
 };
 
 host::ConfiguredValue number(const std::string& name, std::int64_t value);

@@ -29,6 +29,7 @@ SimSettings World::settings_of(std::uint64_t seed, Hosts hosts) {
   settings.assignor_wait_ms = random.chance(200) ? 0 : 250;
   settings.assignment_interval_ms = random.chance(300) ? 0 : 1000;
   settings.initial_delay_ms = random.chance(500) ? 0 : 3000;
+  settings.adapts_timing = seed % 25 == 7;  // Such a run has twenty times the heartbeats.
   // A group gets a new epoch when a refresh drops a deleted topic from a regular expression's
   // matches, and a load brings that refresh forward. With this interval it is done before the
   // rolling restart, in which no epoch may change.

@@ -40,7 +40,7 @@ class ClassicGroups {
 
   ClassicGroups(const sdk::Host& host, const sdk::Options& values)
       : host_(host),
-        settings_(values),
+        settings_(host_, values),
         rebalances_(sdk::coordinator_counter(host_, "group_completed_rebalance_count",
                                              "Completed rebalances of classic groups")) {
     sdk::declare_groups(host_, "classic",

@@ -2,6 +2,7 @@
 // Constant data.
 #pragma once
 
+#include <common/member_timing.hpp>
 #include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
@@ -24,6 +25,9 @@ inline constexpr muster_option declared_options[] = {
         .by_default("2147483647")
         .range("1", "2147483647")
         .doc("Maximum number of members in a classic group."),
+    groups::timing_option,
+    groups::classic_disconnect_default,
+    groups::classic_disconnect_option,
     groups::assignor_classic_enable,
     groups::consumer_assignor_name,
     groups::consumer_assignor_shadow,

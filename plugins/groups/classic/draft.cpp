@@ -106,6 +106,7 @@ void Draft::emit(sdk::Decision& decision) {
   }
   for (const std::string& member_id : departed_) departures.add(group_id, member_id, decision);
   emit_notes(decision);
+  if (!header.is(GroupState::stable)) context.settings.timing.sessions().changed(group_id);
   for (const TimerChange& timer : timers_) {
     timer.after_ms ? decision.timer(timer.key, *timer.after_ms) : decision.cancel(timer.key);
   }

@@ -197,13 +197,16 @@ void on_session_end(Draft& draft, std::string_view member_id) {
   }
   const Member* member = draft.roster().find(member_id);
   if (member == nullptr || member->is_heard()) return;
+  const bool has_disconnected = draft.context.settings.timing.sessions().has_disconnected();
+  const char* const detail = has_disconnected ? groups::disconnect_detail : "its session expired";
   draft.context.host.info("group ", draft.group_id, ": member ", member_id,
-                          " is removed: its session expired");
+                          " is removed: ", detail);
   remove_member(draft, member_id);
   if (draft.header.is(GroupState::preparing_rebalance)) return complete_if_all_joined(draft);
   if (draft.header.is(GroupState::empty)) return;
-  prepare_rebalance(
-      draft, {"timeout", "a session expired", std::string(member_id), "its session expired"});
+  prepare_rebalance(draft, {has_disconnected ? "disconnect" : "timeout",
+                            has_disconnected ? "a member disconnected" : "a session expired",
+                            std::string(member_id), detail});
 }
 
 void on_join_end(Draft& draft) {

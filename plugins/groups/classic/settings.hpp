@@ -1,6 +1,7 @@
 // The plugin's options, looked up by name once. Any thread.
 #pragma once
 
+#include <common/member_timing.hpp>
 #include <common/server_assignment.hpp>
 #include <muster/sdk/options.hpp>
 
@@ -9,7 +10,7 @@
 namespace muster::classic {
 
 struct Settings {
-  explicit Settings(const sdk::Options& options);
+  Settings(const sdk::Host& host, const sdk::Options& options);
 
   [[nodiscard]] bool allows_session_timeout(std::int32_t ms) const {
     return ms >= min_session_timeout_ms && ms <= max_session_timeout_ms;
@@ -21,6 +22,7 @@ struct Settings {
   std::size_t max_size;
   groups::ServerAssignmentOption server_assigns;
   sdk::StringOption shadow_assignor;
+  groups::ClassicTiming timing;
 };
 
 }  // namespace muster::classic

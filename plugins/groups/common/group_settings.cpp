@@ -20,8 +20,10 @@ std::string_view without_class_name(std::string_view assignor) {
 
 }  // namespace
 
-GroupSettings::GroupSettings(const sdk::Options& options, const GroupType& type)
+GroupSettings::GroupSettings(const sdk::Host& host, const sdk::Options& options,
+                             const GroupType& type)
     : type_(type),
+      timing_(host, options, type.name),
       max_size_(sdk::Int64Option(options, sdk::text("group.", type.name, ".max.size"))()),
       assignor_wait_ms_(
           static_cast<std::uint32_t>(sdk::Int64Option(options, "assignor.wait.ms")())),

@@ -8,13 +8,14 @@
 namespace muster::groups {
 namespace {
 
-constexpr std::string_view cause_names[] = {"other",           "join",      "leave",    "timeout",
-                                            "member-change",   "metadata",  "config",   "warmup",
-                                            "assignor-change", "fallback",  "recovery", "load",
-                                            "periodic",        "user-data", "operator"};
-static_assert(std::size(cause_names) == static_cast<std::size_t>(Cause::operator_request) + 1);
+constexpr std::string_view cause_names[] = {
+    "other",    "join",      "leave",           "timeout",   "member-change", "metadata",
+    "config",   "warmup",    "assignor-change", "fallback",  "recovery",      "load",
+    "periodic", "user-data", "operator",        "disconnect"};
+static_assert(std::size(cause_names) == static_cast<std::size_t>(Cause::disconnect) + 1);
 
 std::string_view timeout_detail(const Trigger& trigger) {
+  if (trigger.cause == Cause::disconnect) return disconnect_detail;
   if (trigger.cause != Cause::timeout) return {};
   switch (trigger.expired) {
     case Timer::rebalance: return "it did not revoke in time";

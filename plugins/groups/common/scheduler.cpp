@@ -62,9 +62,11 @@ bool Scheduler::is_running(const RunInFlight& run) const {
 
 bool Scheduler::is_due(bool skips_interval) const {
   if (!is_behind()) return false;
-  const std::int64_t interval_ms = settings_.assignment_interval_ms(draft_.group_id);
+  const std::int64_t pause_ms = settings_.assignment_interval_ms(draft_.group_id);
   const std::int64_t failed_ms = schedule_.failed_at_ms;
-  if (failed_ms != 0 && context_.monotonic_ms() - failed_ms < interval_ms) return false;
+  if (failed_ms != 0 && context_.monotonic_ms() - failed_ms < pause_ms) return false;
+  const std::int64_t interval_ms =
+      settings_.timing().assignment_interval_ms(draft_.group_id, draft_.member_count());
   const std::int64_t assigned_ms = state_.assignment_timestamp_ms;
   return skips_interval || assigned_ms == 0 ||
          since_last_run_ms(context_.host, assigned_ms) >= interval_ms;

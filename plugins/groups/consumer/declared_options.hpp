@@ -87,6 +87,10 @@ inline constexpr muster_option declared_options[] = {
     groups::period_option("group.consumer.assignor.period.ms"),
     groups::on_failure_option("group.consumer.assignor.on.failure"),
     groups::member_tags_option("group.consumer.member.tags"),
+    groups::timing_option,
+    groups::disconnect_option("group.consumer.disconnect.timeout.ms"),
+    groups::classic_disconnect_default,
+    groups::classic_disconnect_option,
     sdk::bool_option("group.consumer.assignor.offload.enable")
         .internal()
         .by_default("true")
@@ -140,6 +144,9 @@ inline constexpr muster_option declared_options[] = {
     groups::on_failure_option("consumer.assignor.on.failure")
         .per_group()
         .default_of("group.consumer.assignor.on.failure"),
+    groups::disconnect_option("consumer.disconnect.timeout.ms")
+        .per_group()
+        .default_of("group.consumer.disconnect.timeout.ms"),
     groups::member_tags_option("consumer.member.tags")
         .per_group()
         .default_of("group.consumer.member.tags"),

@@ -13,9 +13,10 @@ constexpr std::string_view prefix = "group.consumer.";
 
 }  // namespace
 
-Settings::Settings(const sdk::Options& options)
-    : GroupSettings(options, {"consumer", MUSTER_IFACE_PARTITION_ASSIGNOR, "uniform"}),
+Settings::Settings(const sdk::Host& host, const sdk::Options& options)
+    : GroupSettings(host, options, {"consumer", MUSTER_IFACE_PARTITION_ASSIGNOR, "uniform"}),
       MigrationSettings(options, "group.consumer.migration.policy"),
+      classic_timing_(host, options),
       in_protocols_(groups::is_in_protocols(options, "consumer")),
       feature_level_(options, "group.version"),
       server_assigns_(options),

@@ -17,15 +17,17 @@ namespace muster::consumer {
 
 class Settings : public groups::GroupSettings, public groups::MigrationSettings {
  public:
-  explicit Settings(const sdk::Options& options);
+  Settings(const sdk::Host& host, const sdk::Options& options);
 
   [[nodiscard]] bool enabled() const { return in_protocols_ && feature_level_() >= 1; }
   [[nodiscard]] bool assigns_classic_members(std::string_view group) const {
     return server_assigns_(group);
   }
   [[nodiscard]] std::int64_t regex_refresh_interval_ms() const { return regex_refresh_ms_; }
+  [[nodiscard]] const groups::ClassicTiming& classic_timing() const { return classic_timing_; }
 
  private:
+  groups::ClassicTiming classic_timing_;
   bool in_protocols_;
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
   groups::ServerAssignmentOption server_assigns_;

@@ -43,6 +43,9 @@ inline constexpr muster_option group_options[] = {
     groups::on_failure_option("share.assignor.on.failure")
         .per_group()
         .default_of("group.share.assignor.on.failure"),
+    groups::disconnect_option("share.disconnect.timeout.ms")
+        .per_group()
+        .default_of("group.share.disconnect.timeout.ms"),
     groups::member_tags_option("share.member.tags")
         .per_group()
         .default_of("group.share.member.tags"),

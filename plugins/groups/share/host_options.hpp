@@ -76,6 +76,8 @@ inline constexpr muster_option host_options[] = {
     groups::period_option("group.share.assignor.period.ms"),
     groups::on_failure_option("group.share.assignor.on.failure"),
     groups::member_tags_option("group.share.member.tags"),
+    groups::timing_option,
+    groups::disconnect_option("group.share.disconnect.timeout.ms"),
     sdk::bool_option("group.share.assignor.offload.enable")
         .internal()
         .by_default("true")

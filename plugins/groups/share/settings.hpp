@@ -13,7 +13,7 @@ namespace muster::share {
 
 class Settings : public groups::GroupSettings {
  public:
-  explicit Settings(const sdk::Options& options);
+  Settings(const sdk::Host& host, const sdk::Options& options);
 
   [[nodiscard]] bool enabled() const { return feature_level_() >= 1; }
   [[nodiscard]] bool has_dead_letters() const { return feature_level_() >= 2; }

@@ -125,6 +125,8 @@ inline constexpr muster_option declared_options[] = {
     groups::period_option("group.streams.assignor.period.ms"),
     groups::on_failure_option("group.streams.assignor.on.failure"),
     groups::member_tags_option("group.streams.member.tags"),
+    groups::timing_option,
+    groups::disconnect_option("group.streams.disconnect.timeout.ms"),
     sdk::bool_option("group.streams.assignor.offload.enable")
         .internal()
         .by_default("true")
@@ -220,6 +222,9 @@ inline constexpr muster_option declared_options[] = {
     groups::on_failure_option("streams.assignor.on.failure")
         .per_group()
         .default_of("group.streams.assignor.on.failure"),
+    groups::disconnect_option("streams.disconnect.timeout.ms")
+        .per_group()
+        .default_of("group.streams.disconnect.timeout.ms"),
     groups::member_tags_option("streams.member.tags")
         .per_group()
         .default_of("group.streams.member.tags"),

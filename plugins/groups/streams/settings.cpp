@@ -36,8 +36,8 @@ void check_tags(const sdk::Options& options) {
 
 }  // namespace
 
-Settings::Settings(const sdk::Options& options)
-    : GroupSettings(options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR, "sticky"}),
+Settings::Settings(const sdk::Host& host, const sdk::Options& options)
+    : GroupSettings(host, options, {"streams", MUSTER_IFACE_TASK_ASSIGNOR, "sticky"}),
       MigrationSettings(options, "group.streams.migration.policy"),
       in_protocols_(groups::is_in_protocols(options, "streams")),
       feature_level_(options, "streams.version"),

@@ -19,7 +19,7 @@ namespace muster::streams {
 
 class Settings : public groups::GroupSettings, public groups::MigrationSettings {
  public:
-  explicit Settings(const sdk::Options& options);
+  Settings(const sdk::Host& host, const sdk::Options& options);
 
   [[nodiscard]] bool enabled() const { return in_protocols_ && feature_level_() >= 1; }
   [[nodiscard]] TopologyUpdates topology_updates() const { return topology_updates_; }

@@ -1,5 +1,7 @@
 #include "shard.hpp"
 
+#include <muster/sdk/sessions.hpp>
+
 #include <algorithm>
 
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -162,6 +164,9 @@ std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const
   if (group.empty()) return 0;  // The group's protocol refuses it.
   const Placeholder* placeholder = state_.find_placeholder(group);
   if (placeholder != nullptr && placeholder->progress.phase == Phase::ready) return 0;
+  // Commits wait for the placeholder, and the member's heartbeats wait behind them.
+  constexpr std::uint32_t placeholder_join_ms = 500;
+  sdk::Sessions(plugin_.host).expect_delay(placeholder_join_ms);
   Turn turn{plugin_, host_, state_, out};
   turn.start_ticks();
   return GroupTurn{turn, group}.check_join();

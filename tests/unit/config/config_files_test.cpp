@@ -40,10 +40,12 @@ TEST(ConfigFiles, EmbeddedListensOnLoopbackOnly) {
   EXPECT_EQ(config->admin->host, "127.0.0.1");
 }
 
-TEST(ConfigFiles, KafkaDefaultsSetsNoOption) {
+TEST(ConfigFiles, KafkaDefaultsSetsOnlyTheTiming) {
   const auto config = load_config({folder / "kafka-defaults.toml", {}});
   ASSERT_TRUE(config);
-  EXPECT_TRUE(config->options.empty());
+  ASSERT_EQ(config->options.size(), 1);
+  EXPECT_EQ(config->options[0].name, "group.coordinator.timing");
+  EXPECT_EQ(config->options[0].text, "kafka");
   EXPECT_TRUE(config->features.empty());
 }
 

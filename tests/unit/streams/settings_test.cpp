@@ -20,6 +20,8 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Pair;
 
+muster::testing::RigHost rig_host{nullptr};
+
 class StreamsSettings : public ::testing::Test {
  protected:
   StreamsSettings() { build({}); }
@@ -44,14 +46,14 @@ class StreamsSettings : public ::testing::Test {
     options_ = std::move(*built);
   }
   [[nodiscard]] Settings settings() const {
-    return Settings(sdk::Options(options_->table_for("streams")));
+    return Settings(sdk::Host(rig_host.table()), sdk::Options(options_->table_for("streams")));
   }
   // What Settings says of a value that a host let through.
   std::string refusal(const std::string& name, const std::string& value) {
     testing::RigOptions options(declared_);
     options.set(name, value);
     try {
-      static_cast<void>(Settings(sdk::Options(options.table())));
+      static_cast<void>(Settings(sdk::Host(rig_host.table()), sdk::Options(options.table())));
     } catch (const sdk::Failure& failure) {
       return failure.what();
     }

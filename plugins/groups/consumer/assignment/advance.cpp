@@ -162,10 +162,11 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
   const bool wants_assignment =
       waiting.wants_assignment || is_outdated || next->assigned != member->current.assigned;
   protocol::Buffer body;
-  encode(HeartbeatAnswer{waiting.member_id, next->epoch,
-                         draft.context.settings.heartbeat_interval_ms(draft.group_id),
-                         wants_assignment ? &next->assigned : nullptr},
-         waiting.version, body);
+  encode(
+      HeartbeatAnswer{waiting.member_id, next->epoch,
+                      draft.context.settings.timing().heartbeat_interval_ms(draft.group_id, token),
+                      wants_assignment ? &next->assigned : nullptr},
+      waiting.version, body);
   draft.complete(token, std::move(body));
 }
 

@@ -52,6 +52,17 @@ bool must_rejoin(const Group& group, const Found& found) {
          current.state == MemberState::unrevoked_partitions || may_have_more(group, found);
 }
 
+void tell_host(const Context& context, std::string_view id, const Group& group, const Found& found,
+               bool may_hold) {
+  // Each change of the group decides all its held heartbeats again.
+  constexpr std::size_t held_members_max = 500;
+  const MemberMetadata& metadata = found.member->metadata;
+  const std::size_t count = group.members().size();
+  context.settings.classic_timing().heard(
+      {id, found.member->session_key, count, metadata.instance_id.has_value()},
+      may_hold && count <= held_members_max ? metadata.classic->session_timeout_ms : 0);
+}
+
 // The partitions it holds, in the form and version that it speaks.
 protocol::Buffer assignment_of(const Context& context, const Member& member) {
   Partitions assigned;
@@ -83,6 +94,7 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
   } else {
     draft.cancel_timer(Timer::sync, found->id);
     draft.start_session(found->id, found->member->metadata);
+    tell_host(context, message.group_id, *group, *found, false);
     groups::respond_synced(decision, request, message, assignment_of(context, *found->member));
   }
   draft.emit(decision);
@@ -100,6 +112,7 @@ void beat(const Context& context, const sdk::Request& request, const BeatRequest
   keep_target_current(draft);
   const bool rejoins = must_rejoin(*group, *found);
   if (rejoins) draft.ask_to_rejoin(found->id, found->member->metadata);
+  tell_host(context, message.group_id, *group, *found, !rejoins);
   draft.emit(decision);
   respond(decision, request, BeatAnswer{rejoins ? Error::rebalance_in_progress : Error::none});
 }

@@ -113,7 +113,8 @@ bool Heartbeat::sends_everything() const {
 void Heartbeat::respond(sdk::Decision& decision, std::string_view member, std::int32_t epoch,
                         const AssignedPartitions* assignment) const {
   body_.clear();
-  encode(HeartbeatAnswer{member, epoch, context_.settings.heartbeat_interval_ms(message_.group_id),
+  encode(HeartbeatAnswer{member, epoch,
+                         context_.settings.timing().heartbeat_interval_ms(message_.group_id),
                          assignment},
          request_.version(), body_);
   decision.respond(body_);
@@ -134,6 +135,8 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
     return false;
   }
   decision.timer(member->session_key, context_.settings.session_timeout_ms(message_.group_id));
+  context_.settings.timing().heard({message_.group_id, member->session_key, group.members().size(),
+                                    member->metadata.instance_id.has_value()});
   respond(decision, message_.member_id, member->current.epoch, nullptr);
   return true;
 }
@@ -218,6 +221,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const auto next =
       move_member(draft, {*subject, after, *changed, request_.id(), std::move(waiting)});
   if (!next) return next.error();
+  draft.heard(subject->id, after.instance_id.has_value());
   draft.emit(decision);
   if (!*next) return std::nullopt;
   const bool assignment_changed = (*next)->assigned != subject->member.current.assigned;

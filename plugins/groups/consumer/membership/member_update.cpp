@@ -92,6 +92,10 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
   const Group& group = draft.group;
   const Subject& subject = move.subject;
   std::uint32_t wait_ms = draft.context.settings.assignor_wait_ms();
+  // A member that joins has no interval yet.
+  if (!move.waiting.is_join && subject.member.current.epoch > 0) {
+    wait_ms = draft.context.settings.timing().limit_wait_ms(draft.group_id, wait_ms);
+  }
   draft.start_session(subject.id, move.after);
   draft.overtake_waiting(subject.id);
   // An outdated target would cost a classic member a second rebalance, so its join skips the

@@ -117,7 +117,8 @@ void Heartbeat::respond(sdk::Decision& decision, std::int32_t epoch,
                         const groups::Partitions* assignment) const {
   body_.clear();
   encode(HeartbeatAnswer{message_.member_id, epoch,
-                         context_.settings.heartbeat_interval_ms(message_.group_id), assignment},
+                         context_.settings.timing().heartbeat_interval_ms(message_.group_id),
+                         assignment},
          request_.version(), body_);
   decision.respond(body_);
 }
@@ -135,6 +136,8 @@ bool Heartbeat::renew_steady(const Group& group, const Member& member,
     return false;
   }
   decision.timer(member.session_key, context_.settings.session_timeout_ms(message_.group_id));
+  context_.settings.timing().heard(
+      {message_.group_id, member.session_key, group.members().size(), false});
   respond(decision, epoch, nullptr);
   return true;
 }
@@ -192,11 +195,15 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   Draft draft(context_, message_.group_id, group);
   const bool group_changed = update_group(draft, member.metadata, after);
   draft.start_session(id);
+  draft.heard(id, false);
   draft.overtake_waiting(id);
   ask_for_state(draft, group.subscribed_topics().after(change_of(member.metadata, after)));
   const bool wants_assignment =
       message_.member_epoch == join_epoch || message_.subscribed_topic_names.has_value();
-  const std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
+  std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
+  if (message_.member_epoch != join_epoch) {
+    wait_ms = context_.settings.timing().limit_wait_ms(message_.group_id, wait_ms);
+  }
   if (groups::Scheduler(draft).request() && wait_ms > 0) {
     WaitingHeartbeat waiting;
     waiting.member_id = id;

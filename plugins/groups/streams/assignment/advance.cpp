@@ -138,7 +138,6 @@ HeartbeatAnswer make_answer(Draft& draft, const Answering& of) {
   HeartbeatAnswer answer;
   answer.member_id = of.member_id;
   answer.member_epoch = of.next.epoch;
-  answer.heartbeat_interval_ms = settings.heartbeat_interval_ms(draft.group_id);
   answer.task_offset_interval_ms = settings.task_offset_interval_ms(draft.group_id);
   answer.acceptable_recovery_lag = settings.acceptable_recovery_lag(draft.group_id);
   if (of.tells_tasks || has_missed_tasks(draft, of)) answer.tasks = &of.next.assigned;
@@ -147,6 +146,8 @@ HeartbeatAnswer make_answer(Draft& draft, const Answering& of) {
       ask_for_description(draft, {of.metadata.topology_epoch, of.configured.epoch, of.version});
   return answer;
 }
+
+namespace {
 
 void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Status>& statuses) {
   const std::string& requested_by = draft.notes.shutdown_requested_by;
@@ -161,6 +162,29 @@ void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Stat
   if (auto status = missing_client_tags(wanted, of.metadata.client_tags)) {
     statuses.push_back(std::move(*status));
   }
+}
+
+// Clients log every status of every response, so a member with a lasting one gets no short
+// interval.
+std::int32_t interval_ms(const Draft& draft, const std::vector<Status>& statuses) {
+  const Context& context = draft.context;
+  const std::int32_t longest_ms = context.settings.heartbeat_interval_ms(draft.group_id);
+  const auto lasts = [](const Status& one) { return one.code != StatusCode::assignment_delayed; };
+  if (std::ranges::any_of(statuses, lasts)) return longest_ms;
+  const std::int32_t usual_ms = context.settings.timing().heartbeat_interval_ms(draft.group_id);
+  if (!draft.notes.is_delayed || usual_ms == longest_ms) return usual_ms;
+  const auto due_ms =
+      context.shard.timer_due_ms(to_text(TimerKey{Timer::delay, draft.group_id, {}}));
+  const std::int64_t left_ms = due_ms ? *due_ms - context.now_ms()
+                                      : context.settings.initial_rebalance_delay_ms(draft.group_id);
+  return static_cast<std::int32_t>(std::min<std::int64_t>(left_ms + usual_ms, longest_ms));
+}
+
+}  // namespace
+
+void finish_answer(const Draft& draft, const Answering& of, HeartbeatAnswer& answer) {
+  add_last_statuses(draft, of, answer.statuses);
+  answer.heartbeat_interval_ms = interval_ms(draft, answer.statuses);
 }
 
 void answer_waiting(Draft& draft, std::uint64_t token) {
@@ -205,7 +229,7 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
   HeartbeatAnswer answer = make_answer(draft, of);
   answer.statuses = first_statuses(group, *member->metadata, *configured,
                                    draft.assignment_epoch() == group.assignment_epoch);
-  add_last_statuses(draft, of, answer.statuses);
+  finish_answer(draft, of, answer);
   if (waiting.ends_shutdown) draft.notes.shutdown_requested_by.clear();
   protocol::Buffer body;
   encode(answer, waiting.version, body);

@@ -52,8 +52,8 @@ struct Answering {
 HeartbeatAnswer make_answer(Draft& draft, const Answering& of);
 
 // What Kafka says last: to all, that the application is to shut down; to the member, which tags it
-// should have.
-void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Status>& statuses);
+// should have. It also sets the heartbeat interval, which depends on all statuses.
+void finish_answer(const Draft& draft, const Answering& of, HeartbeatAnswer& answer);
 
 // Completes a parked heartbeat with the draft's target.
 void answer_waiting(Draft& draft, std::uint64_t token);

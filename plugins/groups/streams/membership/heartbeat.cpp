@@ -124,10 +124,12 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
   }
   const Settings& settings = context_.settings;
   decision.timer(member->session_key, settings.session_timeout_ms(message_.group_id));
+  settings.timing().heard({message_.group_id, member->session_key, group.members().size(),
+                           member->metadata->instance_id.has_value()});
   HeartbeatAnswer answer;
   answer.member_id = message_.member_id;
   answer.member_epoch = member->current.epoch;
-  answer.heartbeat_interval_ms = settings.heartbeat_interval_ms(message_.group_id);
+  answer.heartbeat_interval_ms = settings.timing().heartbeat_interval_ms(message_.group_id);
   answer.task_offset_interval_ms = settings.task_offset_interval_ms(message_.group_id);
   answer.acceptable_recovery_lag = settings.acceptable_recovery_lag(message_.group_id);
   answer.endpoint_epoch = group.notes.endpoint_epoch;
@@ -188,6 +190,7 @@ std::expected<bool, Refusal> Heartbeat::move(Draft& draft, const MemberUpdate& u
   const Subject& subject = update.subject;
   const Target target = next_target(draft, subject, *group.configured);
   draft.start_session(subject.id);
+  draft.heard(subject.id, update.after.instance_id.has_value());
   draft.overtake_waiting(subject.id);
   if (message_.shutdown_application && draft.notes.shutdown_requested_by.empty()) {
     draft.notes.shutdown_requested_by = subject.id;
@@ -228,7 +231,7 @@ void Heartbeat::respond(Draft& draft, const Answering& of, const GroupUpdate& gr
                  request_.id(),
                  request_.client_id()},
                 statuses);
-  add_last_statuses(draft, of, statuses);
+  finish_answer(draft, of, answer);
   encode(answer, request_.version(), body_);
 }
 

@@ -27,6 +27,7 @@ std::optional<Refusal> ask_for_task_report(Draft& draft, const Subject& subject,
   }
   draft.put_silence(subject.id, std::nullopt);
   draft.start_session(subject.id);
+  draft.heard(subject.id, subject.metadata.instance_id.has_value());
   return Refusal{protocol::Error::coordinator_load_in_progress,
                  "The member has tasks to revoke; retry with the tasks that it owns."};
 }

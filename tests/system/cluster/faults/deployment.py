@@ -109,7 +109,6 @@ class Deployment:
                     "group.share.min.record.lock.duration.ms": 1000, "upstream.verdict.lifetime.ms": timeouts.verdict_ms}
         for kind in ("consumer", "share", "streams"):
             for bound in ("", "min."):
-                settings[f"group.{kind}.{bound}heartbeat.interval.ms"] = 400
                 settings[f"group.{kind}.{bound}session.timeout.ms"] = timeouts.session_ms
         config = CHECKOUT / "config/cluster.toml"
         if unsafe_store:

@@ -17,6 +17,8 @@ namespace {
 
 using ::testing::HasSubstr;
 
+muster::testing::RigHost rig_host{nullptr};
+
 class ShareSettings : public ::testing::Test {
  protected:
   ShareSettings() {
@@ -25,14 +27,14 @@ class ShareSettings : public ::testing::Test {
     options_ = std::move(*built);
   }
   [[nodiscard]] Settings settings() const {
-    return Settings(sdk::Options(options_->table_for("share")));
+    return Settings(sdk::Host(rig_host.table()), sdk::Options(options_->table_for("share")));
   }
   // What Settings says of a value that a host let through.
   std::string refusal(const std::string& name, const std::string& value) {
     testing::RigOptions options(declared_);
     options.set(name, value);
     try {
-      static_cast<void>(Settings(sdk::Options(options.table())));
+      static_cast<void>(Settings(sdk::Host(rig_host.table()), sdk::Options(options.table())));
     } catch (const sdk::Failure& failure) {
       return failure.what();
     }

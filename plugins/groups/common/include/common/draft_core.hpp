@@ -54,6 +54,7 @@ class DraftCore {
 
   // Both epochs are those that the decision will leave.
   [[nodiscard]] virtual std::int32_t epoch() const = 0;
+  [[nodiscard]] virtual std::size_t member_count() const = 0;  // as replayed
   [[nodiscard]] std::int32_t assignment_epoch() const { return next.assignment_epoch; }
 
   void start_timer(Timer timer, std::string_view member, std::uint32_t after_ms) {

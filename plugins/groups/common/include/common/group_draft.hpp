@@ -35,6 +35,7 @@ class GroupDraft : public DraftCore {
   decltype(Group::notes) notes;  // as they will be
   Records records;
 
+  [[nodiscard]] std::size_t member_count() const override { return group.members().size(); }
   [[nodiscard]] bool is_assignable() const override { return !group.members().empty(); }
   [[nodiscard]] bool may_describe_topics(
       [[maybe_unused]] const sdk::Principal& who) const override {
@@ -77,6 +78,14 @@ class GroupDraft : public DraftCore {
   // Reconciles the member of a parked heartbeat and completes the request.
   virtual void answer(std::uint64_t token) = 0;
 
+  // Tells the host of the connection of a member whose session this decision renews.
+  void heard(std::string_view member_id, bool is_static) const {
+    const MemberTiming& timing = context.settings.timing();
+    if (!timing.has_disconnect_timeout(group_id)) return;
+    timing.heard({group_id, to_text(TimerKey{Timer::session, group_id, member_id}),
+                  member_count() + (group.find_member(member_id) == nullptr ? 1 : 0), is_static});
+  }
+
   // Returns whether the caller must remove the member whose timer fired. A parked heartbeat may
   // report what the timer waits for, so it postpones any timeout but the session's.
   bool times_out(const TimerKey& key, std::string_view reason) {
@@ -85,6 +94,7 @@ class GroupDraft : public DraftCore {
       start_timer(key.timer, key.member, std::max(context.settings.assignor_wait_ms(), 1U));
       return false;
     }
+    if (has_disconnected()) reason = disconnect_detail;
     context.host.info("group ", group_id, ": member ", key.member, " is removed: ", reason);
     expired_ = key.timer;
     return true;
@@ -92,7 +102,8 @@ class GroupDraft : public DraftCore {
 
   // `member` is the first of the `count` members for which the epoch was bumped.
   void explain_removal(std::string_view member, std::size_t count = 1) {
-    explain(expired_ ? Cause::timeout : Cause::leave, member);
+    const Cause timed_out = has_disconnected() ? Cause::disconnect : Cause::timeout;
+    explain(expired_ ? timed_out : Cause::leave, member);
     if (expired_) next.schedule.pending.expired = *expired_;
     const auto& metadata = group.find_member(member)->metadata;
     if constexpr (requires { metadata.client_id; }) {
@@ -118,6 +129,7 @@ class GroupDraft : public DraftCore {
     }
     for (const NoteBytes& bytes : more_notes_) groups::emit(decision, bytes);
     effects.emit(decision, epoch());
+    if (!records.entries().empty()) context.settings.timing().sessions().changed(group_id);
     // Whether the group has settled is known only after replay. One timer serves many changes.
     if (!records.entries().empty() && assignment_epoch() == epoch() &&
         sdk::History(context.host).is_kept()) {
@@ -154,6 +166,10 @@ class GroupDraft : public DraftCore {
 
  private:
   using Codec = typename Group::Codec;
+
+  [[nodiscard]] bool has_disconnected() const {
+    return context.settings.timing().sessions().has_disconnected();
+  }
 
   template <class View>
   [[nodiscard]] std::string_view present_id(const View& view, std::uint32_t member) const {

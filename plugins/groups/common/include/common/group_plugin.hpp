@@ -24,7 +24,7 @@ class GroupPlugin {
   GroupPlugin(const sdk::Host& host, const sdk::Options& values, const char* counter,
               const char* help)
       : host_(host),
-        settings_(values),
+        settings_(host_, values),
         rebalances_(sdk::coordinator_counter(host_, counter, help)) {}
 
   [[nodiscard]] const sdk::Host& host() const { return host_; }

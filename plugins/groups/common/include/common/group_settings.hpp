@@ -2,6 +2,7 @@
 // until the callback returns. Any thread.
 #pragma once
 
+#include <common/member_timing.hpp>
 #include <muster/sdk/options.hpp>
 
 #include <cstdint>
@@ -34,7 +35,7 @@ inline std::string_view short_name(std::string_view assignor) {
 
 class GroupSettings {
  public:
-  GroupSettings(const sdk::Options& options, const GroupType& type);
+  GroupSettings(const sdk::Host& host, const sdk::Options& options, const GroupType& type);
 
   [[nodiscard]] const GroupType& type() const { return type_; }
   [[nodiscard]] std::int64_t max_size() const { return max_size_; }
@@ -43,6 +44,8 @@ class GroupSettings {
   [[nodiscard]] std::uint32_t session_timeout_ms(std::string_view group) const {
     return static_cast<std::uint32_t>(session_timeout_(group));
   }
+  [[nodiscard]] const MemberTiming& timing() const { return timing_; }
+  // These two are the options' values, which timing() may shorten.
   [[nodiscard]] std::int32_t heartbeat_interval_ms(std::string_view group) const {
     return static_cast<std::int32_t>(heartbeat_interval_(group));
   }
@@ -71,6 +74,7 @@ class GroupSettings {
 
  private:
   GroupType type_;
+  MemberTiming timing_;
   std::int64_t max_size_;
   std::uint32_t assignor_wait_ms_;
   sdk::Int64Option session_timeout_;

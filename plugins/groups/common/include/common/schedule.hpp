@@ -30,6 +30,7 @@ enum class Cause : std::uint8_t {
   periodic,
   user_data,
   operator_request,
+  disconnect,
 };
 
 struct Trigger {

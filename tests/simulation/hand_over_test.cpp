@@ -1,0 +1,363 @@
+// Heartbeat intervals, held heartbeats and disconnect timeouts, in a whole host with a manual
+// clock.
+#include <gtest/gtest.h>
+
+#include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/heartbeat_response.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/join_group_response.hpp>
+#include <muster/protocol/messages/sync_group_request.hpp>
+
+#include "runtime/shard.hpp"
+#include "sim_host.hpp"
+#include "topics.hpp"
+
+namespace muster::simulation::hand_over_test {
+
+using host::ClosedBy;
+using protocol::Error;
+
+struct Client final : host::AnswerSink {
+  void deliver(std::uint64_t /*slot*/, host::Answer answer) override {
+    response.emplace(answer.body.begin(), answer.body.end());
+  }
+
+  std::uint64_t connection = 0;
+  host::TouchedShards touched;
+  host::ReplyTiming timing;
+  std::optional<host::Buffer> response;
+  std::string id;
+  std::optional<std::string> instance;
+  std::int32_t epoch = 0;
+  std::int32_t interval_ms = 0;
+};
+using ClientPtr = std::shared_ptr<Client>;
+
+class HandOver : public ::testing::Test {
+ protected:
+  void start(std::vector<host::ConfiguredValue> values = {}) {
+    host.emplace(SimSettings{
+        .shards = 1, .initial_delay_ms = 0, .values = std::move(values), .adapts_timing = true});
+    topics.emplace(*host).put("apples", 4);
+    pass(host::Disconnects::quiet_after_load_ms);
+  }
+  void pass(std::int64_t ms) {
+    host->pass(ms);
+    host->settle();
+  }
+  ClientPtr connect(std::string id = {}) {
+    auto client = std::make_shared<Client>();
+    client->connection = ++connections;
+    client->id = std::move(id);
+    return client;
+  }
+  void disconnect(const ClientPtr& client, ClosedBy by = ClosedBy::client) {
+    host->dispatcher().disconnected(client->connection, std::exchange(client->touched, {}), by);
+    client->connection = ++connections;
+    host->settle();
+  }
+  template <class Message>
+  void send(const ClientPtr& client, const Message& message, std::int16_t version) {
+    host::Buffer body;
+    protocol::encode(message, version, body);
+    muster_request request{};
+    request.struct_size = sizeof request;
+    request.api_key = Message::api_key;
+    request.version = version;
+    request.body = host::to_abi(host::Bytes(body));
+    request.id = ++host->request_ids;
+    request.connection = client->connection;
+    client->response.reset();
+    host->dispatcher().dispatch(request, {client, 0, client->timing}, &client->touched);
+    host->settle();
+  }
+
+  Error beat(const ClientPtr& client) {
+    protocol::ConsumerGroupHeartbeatRequest message;
+    message.group_id = "g";
+    message.member_id = client->id;
+    message.member_epoch = client->epoch;
+    message.instance_id = client->instance;
+    if (client->epoch == 0) {
+      message.rebalance_timeout_ms = 300'000;
+      message.subscribed_topic_names = {"apples"};
+      message.topic_partitions.emplace();
+    }
+    send(client, message, 1);
+    const auto response =
+        protocol::decode<protocol::ConsumerGroupHeartbeatResponse>(client->response.value(), 1)
+            .value();
+    if (response.error_code == 0) client->epoch = response.member_epoch;
+    client->interval_ms = response.heartbeat_interval_ms;
+    return static_cast<Error>(response.error_code);
+  }
+  ClientPtr join(std::string id, std::optional<std::string> instance = {}) {
+    pass(1000);
+    ClientPtr client = connect(std::move(id));
+    client->instance = std::move(instance);
+    EXPECT_EQ(beat(client), Error::none);
+    return client;
+  }
+
+  void send_classic_join(const ClientPtr& client) {
+    protocol::JoinGroupRequest message;
+    message.group_id = "g";
+    message.member_id = client->id;
+    message.session_timeout_ms = message.rebalance_timeout_ms = 45'000;
+    message.protocol_type = "other";
+    message.protocols.push_back({"range", {}});
+    send(client, message, 3);
+  }
+  void sync(const ClientPtr& client) {
+    const auto joined =
+        protocol::decode<protocol::JoinGroupResponse>(client->response.value(), 3).value();
+    client->id = joined.member_id;
+    client->epoch = joined.generation_id;
+    protocol::SyncGroupRequest message;
+    message.group_id = "g";
+    message.member_id = client->id;
+    message.generation_id = client->epoch;
+    send(client, message, 1);
+  }
+  // Returns the members of a stable classic group.
+  std::vector<ClientPtr> classic_group(std::size_t size) {
+    std::vector<ClientPtr> members;
+    while (members.size() < size) {
+      send_classic_join(members.emplace_back(connect()));
+      for (std::size_t i = 0; i + 1 < members.size(); ++i) send_classic_join(members[i]);
+      for (const ClientPtr& member : members) sync(member);
+    }
+    return members;
+  }
+  void send_classic_beat(const ClientPtr& client, std::uint16_t hold_ms = 2900) {
+    protocol::HeartbeatRequest message;
+    message.group_id = "g";
+    message.member_id = client->id;
+    message.generation_id = client->epoch;
+    client->timing.hold_ms = hold_ms;
+    send(client, message, 1);
+    client->timing.hold_ms = 0;
+  }
+  static std::optional<Error> classic_result(const ClientPtr& client) {
+    if (!client->response) return std::nullopt;
+    return static_cast<Error>(
+        protocol::decode<protocol::HeartbeatResponse>(*client->response, 1).value().error_code);
+  }
+
+  std::optional<SimHost> host;
+  std::optional<Topics> topics;
+  std::uint64_t connections = 0;
+};
+
+host::ConfiguredValue kafka_timing() {
+  host::ConfiguredValue value = number("group.coordinator.timing", 0);
+  value.text = "kafka";
+  value.kind = host::ValueKind::string;
+  return value;
+}
+
+TEST_F(HandOver, TheDefaultIntervalIsShort) {
+  start();
+  const ClientPtr member = join("a");
+  EXPECT_EQ(member->interval_ms, 250);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 250);
+}
+
+TEST_F(HandOver, AnIntervalThatIsSetToKafkasDefaultHolds) {
+  start({number("group.consumer.heartbeat.interval.ms", 5000)});
+  EXPECT_EQ(join("a")->interval_ms, 5000);
+}
+
+TEST_F(HandOver, AConfiguredMinimumHolds) {
+  start({number("group.consumer.min.heartbeat.interval.ms", 1200)});
+  EXPECT_EQ(join("a")->interval_ms, 1200);
+}
+
+TEST_F(HandOver, OneOptionRestoresKafkasInterval) {
+  start({kafka_timing()});
+  EXPECT_EQ(join("a")->interval_ms, 5000);
+}
+
+TEST_F(HandOver, ASlowLinkLengthensOnlyItsMembersIntervalEvenIfItsJoinIsParked) {
+  start();
+  const ClientPtr far = connect("far");
+  far->timing.round_trip_ms = 300;
+  beat(far);
+  EXPECT_EQ(far->interval_ms, 1000);
+  beat(far);
+  EXPECT_EQ(far->interval_ms, 1000);
+  EXPECT_EQ(join("near")->interval_ms, 250);
+}
+
+TEST_F(HandOver, AStallLengthensTheIntervalForAWhile) {
+  start();
+  const ClientPtr member = join("a");
+  host->space().shard(0).paused(1000);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 3000);
+  pass(2 * host::HeartbeatPace::delay_period_ms);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 250);
+}
+
+TEST(HeartbeatPace, SettlesAtTwentyThousandHeartbeatsASecond) {
+  for (const auto& [members, expected_ms] :
+       {std::pair{4000, 250U}, {19'000, 1000U}, {100'000, 5000U}}) {
+    host::HeartbeatPace pace;
+    std::uint32_t interval_ms = 250;
+    for (std::int64_t now_ms = 0; now_ms < 20'000; now_ms += 50) {
+      const auto due = members * std::int64_t{50} / interval_ms;
+      for (std::int64_t i = 0; i < due; ++i) interval_ms = pace.interval_ms(now_ms, 0, 250, 5000);
+    }
+    EXPECT_EQ(interval_ms, expected_ms) << members;
+  }
+}
+
+class DisconnectTimeout : public HandOver {
+ protected:
+  DisconnectTimeout() {
+    start({number("group.consumer.disconnect.timeout.ms", 2000),
+           number("group.classic.disconnect.timeout.ms", 5000)});
+  }
+};
+
+TEST_F(HandOver, ADisconnectRemovesNobodyByDefault) {
+  start();
+  const std::vector members{join("a"), join("b"), join("c")};
+  disconnect(members[0]);
+  pass(30'000);
+  EXPECT_EQ(beat(members[0]), Error::none);
+}
+
+TEST_F(DisconnectTimeout, RemovesAMemberAndTheHistorySaysWhy) {
+  const std::vector members{join("a"), join("b"), join("c")};
+  disconnect(members[0]);
+  pass(2000);
+  EXPECT_EQ(beat(members[0]), Error::unknown_member_id);
+  EXPECT_EQ(beat(members[1]), Error::none);
+  std::string cause;
+  host->space().shard(0).visit([&](host::Life* life) {
+    const auto& start = life->history.find("g")->entries.back()->start;
+    cause = start.texts[start.cause];
+  });
+  host->settle();
+  EXPECT_EQ(cause, "disconnect");
+}
+
+TEST_F(DisconnectTimeout, EndsWithAHeartbeatOnANewConnection) {
+  const std::vector members{join("a"), join("b"), join("c")};
+  disconnect(members[0]);
+  pass(1999);
+  EXPECT_EQ(beat(members[0]), Error::none);
+  pass(30'000);
+  EXPECT_EQ(beat(members[0]), Error::none);
+}
+
+TEST_F(DisconnectTimeout, IgnoresAConnectionThatTheMemberNoLongerUses) {
+  const std::vector members{join("a"), join("b"), join("c")};
+  const ClientPtr moved = connect("a");
+  moved->epoch = members[0]->epoch;
+  beat(moved);
+  disconnect(members[0]);
+  pass(30'000);
+  EXPECT_EQ(beat(moved), Error::none);
+}
+
+TEST_F(DisconnectTimeout, SparesStaticMembersAndThoseWhoseConnectionTheHostClosed) {
+  const std::vector members{join("a", "i"), join("b"), join("c"), join("d"), join("e")};
+  disconnect(members[0]);
+  disconnect(members[1], ClosedBy::host);
+  pass(30'000);
+  EXPECT_EQ(beat(members[0]), Error::none);
+  EXPECT_EQ(beat(members[1]), Error::none);
+}
+
+TEST_F(DisconnectTimeout, SparesAllIfMostOfTheGroupDisconnects) {
+  const std::vector members{join("a"), join("b"), join("c")};
+  disconnect(members[0]);
+  pass(1900);
+  disconnect(members[1]);
+  pass(100);
+  pass(30'000);
+  for (const ClientPtr& member : members) EXPECT_EQ(beat(member), Error::none);
+}
+
+TEST_F(DisconnectTimeout, GrowsWithTheMembersInterval) {
+  const std::vector members{join("a"), join("b"), join("c")};
+  members[0]->timing.round_trip_ms = 1000;
+  beat(members[0]);
+  disconnect(members[0]);
+  pass(members[0]->interval_ms + 1000);
+  EXPECT_EQ(beat(members[0]), Error::none);
+}
+
+TEST_F(DisconnectTimeout, RemovesAClassicMemberAndTellsTheHeldOnes) {
+  const auto members = classic_group(3);
+  send_classic_beat(members[0]);
+  disconnect(members[0]);
+  pass(4999);
+  send_classic_beat(members[1]);
+  EXPECT_EQ(classic_result(members[1]), std::nullopt);
+  pass(1);
+  EXPECT_EQ(classic_result(members[1]), Error::rebalance_in_progress);
+}
+
+TEST_F(HandOver, AHeldHeartbeatIsConfirmedAtItsDeadline) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_beat(member);
+  pass(2899);
+  EXPECT_EQ(classic_result(member), std::nullopt);
+  pass(1);
+  EXPECT_EQ(classic_result(member), Error::none);
+  pass(44'999);
+  send_classic_beat(member, 0);
+  EXPECT_EQ(classic_result(member), Error::none) << "the session counts from the response";
+}
+
+TEST_F(HandOver, AJoinIsToldToAHeldMemberAtOnce) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_beat(member);
+  send_classic_join(connect());
+  EXPECT_EQ(classic_result(member), Error::rebalance_in_progress);
+}
+
+TEST_F(HandOver, AnotherRequestOfTheConnectionEndsTheHold) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_beat(member);
+  host->dispatcher().release_heartbeat(member->connection, member->touched);
+  host->settle();
+  EXPECT_EQ(classic_result(member), Error::none);
+}
+
+TEST_F(HandOver, AMemberThatDisconnectsDuringAHoldIsNotHeldAgain) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_beat(member);
+  disconnect(member);
+  send_classic_beat(member);
+  EXPECT_EQ(classic_result(member), Error::none);
+}
+
+TEST_F(HandOver, KafkasTimingHoldsNothing) {
+  start({kafka_timing()});
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_beat(member);
+  EXPECT_EQ(classic_result(member), Error::none);
+}
+
+TEST_F(HandOver, ADrainRespondsToHeldHeartbeats) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_beat(member);
+  host->space().shard(0).drain();
+  host->settle();
+  EXPECT_EQ(classic_result(member), Error::coordinator_not_available);
+}
+
+}  // namespace muster::simulation::hand_over_test
