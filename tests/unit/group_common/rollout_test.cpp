@@ -13,12 +13,16 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-constexpr std::array<muster_option, 11> declared_options{
+constexpr std::array<muster_option, 15> declared_options{
     sdk::int_option("group.t.max.size").by_default("9"),
     sdk::int_option("assignor.wait.ms").by_default("0"),
     sdk::int_option("t.session.timeout.ms").by_default("1"),
     sdk::int_option("t.heartbeat.interval.ms").by_default("1"),
     sdk::int_option("t.assignment.interval.ms").by_default("0"),
+    sdk::int_option("group.t.min.heartbeat.interval.ms").by_default("1"),
+    sdk::int_option("group.t.min.assignment.interval.ms").by_default("0"),
+    timing_option,
+    disconnect_option("t.disconnect.timeout.ms"),
     sdk::list_option("group.t.assignors").by_default("new"),
     sdk::string_option("t.assignor.name").per_group(),
     shadow_option("t.assignor.shadow", "kind"),
@@ -40,6 +44,7 @@ class Group : public DraftCore {
     const std::string_view configured = options_.configured_assignor(group_id);
     return configured.empty() ? options_.assignors().front() : configured;
   }
+  [[nodiscard]] std::size_t member_count() const override { return 1; }
   [[nodiscard]] bool is_assignable() const override { return true; }
   [[nodiscard]] bool may_describe_topics(const sdk::Principal&) const override { return true; }
 
@@ -79,7 +84,7 @@ class RollOut : public ::testing::Test {
     const sdk::ShardHost shard(&shard_);
     const sdk::Metric rebalances;
     const CallbackContext context{services, shard, rebalances};
-    const GroupSettings settings(sdk::Options(options.table()), {"t", "kind", "other"});
+    const GroupSettings settings(services, sdk::Options(options.table()), {"t", "kind", "other"});
     Group group(context, settings, state, epoch);
     Scheduler scheduler(group);
     event(scheduler);

@@ -141,7 +141,7 @@ class StreamsGroupPermission : public StreamsGroupValidation {
     testing::RigOptions options(declared);
     options.set("group.coordinator.rebalance.protocols", protocols);
     options.set("streams.version", feature_level);
-    const Settings settings{sdk::Options(options.table())};
+    const Settings settings{sdk::Host(host.table()), sdk::Options(options.table())};
     const testing::RequestSpec spec;
     const testing::RequestTable request(spec);
     return check_permission(heartbeat, sdk::Request(request.table()), sdk::Host(host.table()),
