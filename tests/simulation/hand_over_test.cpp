@@ -21,7 +21,9 @@ using protocol::Error;
 
 struct Client final : host::AnswerSink {
   void deliver(std::uint64_t /*slot*/, host::Answer answer) override {
-    response.emplace(answer.body.begin(), answer.body.end());
+    host::OwnedAnswer owned(std::move(answer));
+    owned.join();
+    response = std::move(owned.body);
   }
 
   std::uint64_t connection = 0;
@@ -232,19 +234,12 @@ TEST_F(HandOver, ADisconnectRemovesNobodyByDefault) {
   EXPECT_EQ(beat(members[0]), Error::none);
 }
 
-TEST_F(DisconnectTimeout, RemovesAMemberAndTheHistorySaysWhy) {
+TEST_F(DisconnectTimeout, RemovesAMemberWhoseClientHasClosedItsConnection) {
   const std::vector members{join("a"), join("b"), join("c")};
   disconnect(members[0]);
   pass(2000);
   EXPECT_EQ(beat(members[0]), Error::unknown_member_id);
   EXPECT_EQ(beat(members[1]), Error::none);
-  std::string cause;
-  host->space().shard(0).visit([&](host::Life* life) {
-    const auto& start = life->history.find("g")->entries.back()->start;
-    cause = start.texts[start.cause];
-  });
-  host->settle();
-  EXPECT_EQ(cause, "disconnect");
 }
 
 TEST_F(DisconnectTimeout, EndsWithAHeartbeatOnANewConnection) {

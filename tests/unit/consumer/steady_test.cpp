@@ -57,7 +57,7 @@ TEST(ConsumerGroupSteadyMemory, ASteadyHeartbeatAllocatesNothing) {
   }
   EXPECT_EQ(decision.timers, 3);
   EXPECT_GT(decision.answered, 0U);
-  // What the rig's own options take for the two values that were asked for is not the plugin's.
+  // What the rig's own options take for the values that were asked for is not the plugin's.
   const muster_options& options = *rig.options.table();
   const auto taken_by = [&](std::string_view name) {
     const std::int32_t option = options.find(options.self, testing::to_str(name));
@@ -65,8 +65,9 @@ TEST(ConsumerGroupSteadyMemory, ASteadyHeartbeatAllocatesNothing) {
     options.int64(options.self, option, testing::to_str("g"));
     return allocations_so_far() - before;
   };
-  EXPECT_EQ(used,
-            taken_by("consumer.session.timeout.ms") + taken_by("consumer.heartbeat.interval.ms"));
+  EXPECT_EQ(used, taken_by("consumer.session.timeout.ms") +
+                      taken_by("consumer.heartbeat.interval.ms") +
+                      taken_by("consumer.disconnect.timeout.ms"));
 }
 
 }  // namespace
