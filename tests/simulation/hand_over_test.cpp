@@ -4,6 +4,7 @@
 
 #include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
+#include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_request.hpp>
@@ -108,8 +109,12 @@ class HandOver : public ::testing::Test {
     message.group_id = "g";
     message.member_id = client->id;
     message.session_timeout_ms = message.rebalance_timeout_ms = 45'000;
-    message.protocol_type = "other";
-    message.protocols.push_back({"range", {}});
+    protocol::ConsumerProtocolSubscription subscription;
+    subscription.topics = {"apples"};
+    host::Buffer metadata{0, 0};  // the version
+    protocol::encode(subscription, 0, metadata);
+    message.protocol_type = protocol_type;
+    message.protocols.push_back({"range", metadata});
     send(client, message, 3);
   }
   void sync(const ClientPtr& client) {
@@ -151,6 +156,7 @@ class HandOver : public ::testing::Test {
   std::optional<SimHost> host;
   std::optional<Topics> topics;
   std::uint64_t connections = 0;
+  std::string_view protocol_type = "other";
 };
 
 host::ConfiguredValue kafka_timing() {
@@ -344,6 +350,41 @@ TEST_F(HandOver, KafkasTimingHoldsNothing) {
   const ClientPtr member = classic_group(1)[0];
   send_classic_beat(member);
   EXPECT_EQ(classic_result(member), Error::none);
+}
+
+class ServerSideJoin : public HandOver {
+ protected:
+  ServerSideJoin() {
+    host::ConfiguredValue enable = number("group.consumer.assignor.classic.enable", 0);
+    enable.text = "true";
+    enable.kind = host::ValueKind::boolean;
+    start({enable});
+    protocol_type = "consumer";
+    owner = classic_group(1)[0];  // Its SyncGroup converts the group, so it joins again.
+    send_classic_join(owner);
+    sync(owner);
+    newcomer = connect();
+    send_classic_join(newcomer);
+  }
+
+  ClientPtr owner;
+  ClientPtr newcomer;
+};
+
+TEST_F(ServerSideJoin, WaitsUntilItsPartitionsAreReleased) {
+  pass(1000);
+  EXPECT_FALSE(newcomer->response);
+  send_classic_join(owner);
+  pass(25);
+  ASSERT_TRUE(newcomer->response);
+  sync(newcomer);
+  send_classic_beat(newcomer, 0);
+  EXPECT_EQ(classic_result(newcomer), Error::none) << "it needs no second join";
+}
+
+TEST_F(ServerSideJoin, DoesNotWaitLongForASlowOwner) {
+  pass(3525);
+  EXPECT_TRUE(newcomer->response);
 }
 
 TEST_F(HandOver, ADrainRespondsToHeldHeartbeats) {

@@ -47,11 +47,14 @@ struct WaitingHeartbeat : groups::ParkedHeartbeat {
   std::optional<Partitions> owned;
   bool is_join = false;  // JoinGroup
   groups::HeartbeatOrigin origin;
+  // A new member's JoinGroup may wait until this monotonic time for its partitions to be released.
+  std::int64_t release_until_ms = 0;
+  bool awaits_release = false;
 
   static auto fields(auto& self) {
     return std::tie(self.member_id, self.wanted_epoch, self.member_epoch, self.version,
                     self.subscription_changed, self.wants_assignment, self.owned, self.is_join,
-                    self.origin);
+                    self.origin, self.release_until_ms, self.awaits_release);
   }
 };
 

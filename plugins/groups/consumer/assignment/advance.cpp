@@ -95,6 +95,21 @@ protocol::Buffer to_body(const JoinAnswer& answer, std::int16_t version) {
   return body;
 }
 
+// A new classic member that gets nothing now would not ask again before its first heartbeat.
+bool parks_for_release(Draft& draft, std::uint64_t token, const CurrentAssignment& next) {
+  constexpr std::uint32_t recheck_ms = 25;
+  WaitingHeartbeat waiting = draft.group.waiting.at(token);
+  if (next.state != MemberState::unreleased_partitions ||
+      draft.context.monotonic_ms() >= waiting.release_until_ms ||
+      (!next.assigned.empty() && !waiting.awaits_release)) {
+    return false;
+  }
+  waiting.awaits_release = true;
+  waiting.member_epoch = next.epoch;
+  draft.park(token, recheck_ms, std::move(waiting));
+  return true;
+}
+
 }  // namespace
 
 std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
@@ -154,6 +169,7 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
     return refuse(Error::fenced_member_epoch, std::string(unknown_state_message));
   }
   if (waiting.is_join) {
+    if (!is_outdated && parks_for_release(draft, token, *next)) return;
     return draft.complete(token,
                           to_body(JoinAnswer{waiting.member_id, next->epoch,
                                              member->metadata.classic->first_protocol().name},

@@ -108,6 +108,11 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
     const std::int32_t timeout_ms =
         std::min(move.after.classic->session_timeout_ms, move.after.rebalance_timeout_ms);
     wait_ms = std::max(wait_ms, to_timeout(timeout_ms) / 2);
+    if (subject.is_new_to(group)) {
+      move.waiting.release_until_ms =
+          draft.context.monotonic_ms() +
+          std::min(draft.context.settings.release_wait_ms(), to_timeout(timeout_ms) / 2);
+    }
   }
   if ((groups::Scheduler(draft).request(needs_current) || joins_run) && wait_ms > 0) {
     WaitingHeartbeat& waiting = move.waiting;
