@@ -62,6 +62,7 @@ measure_forwarded() {
   for n in 1 2 3; do start_host $n; done
   await_settled
   measure forwarded consumer 2 "${host_address[1]}" "${host_pid[1]}" "${host_pid[2]}" "${host_pid[3]}"
+  stop_deployment
 }
 
 touch "$work/cpu"
