@@ -1,4 +1,5 @@
 // The options that the host itself declares, under Kafka's names.
+#include "config/muster_apis.hpp"
 #include "config/options.hpp"
 
 namespace muster::host {
@@ -24,6 +25,11 @@ constexpr muster_option host_option(const char* name, std::int32_t config_type, 
   return option;
 }
 
+constexpr muster_option per_group(muster_option option) {
+  option.scope = MUSTER_OPTION_GROUP;
+  return option;
+}
+
 constexpr muster_option declared[] = {
     host_option(
         "connections.max.idle.ms", config_type_long, "600000",
@@ -32,6 +38,10 @@ constexpr muster_option declared[] = {
     host_option(
         "internal.topics.mirror", config_type_boolean, "false",
         "Mirrors offset, group and transaction records to Kafka's internal topics, for tools."),
+    per_group(host_option(stuck_timeout_option, described_as_int, "60000",
+                          "Time after which a partition counts as stuck if it has an owner and a "
+                          "backlog but its offset has not moved.",
+                          "1", "2147483647")),
     host_option(
         "max.connections", described_as_int, "2147483647",
         "The maximum number of client connections. The open file limit may lower it. Further "

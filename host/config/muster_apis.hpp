@@ -1,4 +1,4 @@
-// The API keys 32700 to 32704 belong to Muster's own requests (protocol/schemas/extensions).
+// The API keys 32700 to 32705 belong to Muster's own requests (protocol/schemas/extensions).
 // ApiVersions does not list them, because Kafka's clients and tools do not know them.
 #pragma once
 
@@ -8,11 +8,16 @@
 namespace muster::host {
 
 [[nodiscard]] constexpr bool is_muster_api(std::int16_t key) {
-  return key >= 32700 && key <= 32704;
+  return key >= 32700 && key <= 32705;
 }
 
 // The size limit of such a request's body, which holds a few strings or a list of group ids.
 inline constexpr std::size_t muster_request_bytes = std::size_t{128} * 1024;
+// SteerGroup lists partitions.
+inline constexpr std::int16_t steer_group_key = 32705;
+inline constexpr std::size_t steer_request_bytes = std::size_t{512} * 1024;
+inline constexpr std::size_t inspected_positions_max = 1000;
+inline constexpr const char* stuck_timeout_option = "lag.stuck.timeout.ms";
 inline constexpr std::size_t inspected_groups_max = 1000;
 
 }  // namespace muster::host

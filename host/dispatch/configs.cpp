@@ -7,7 +7,10 @@
 #include "dispatch/configs_records.hpp"
 #include "dispatch/configs_route.hpp"
 #include "dispatch/own_protocol.hpp"
+#include "runtime/history/recorder.hpp"
 #include "runtime/stored_request.hpp"
+
+#include <muster/sdk/history.hpp>
 
 #include <algorithm>
 #include <list>
@@ -164,6 +167,28 @@ muster_code replay(void* shard, std::uint64_t, std::int32_t kind, muster_bytes k
   return MUSTER_OK;
 }
 
+void record_changes(const AlteredGroup& altered, const Overrides& before,
+                    const muster_request& frame) {
+  const std::string by = sdk::operator_of(sdk::Request(&frame));
+  const auto record = [&](std::string_view name, std::string_view from, std::string_view to) {
+    const muster_operator_action action{sizeof action, to_abi(std::string_view("config")),
+                                        to_abi(by),    to_abi(name),
+                                        to_abi(from),  to_abi(to)};
+    HistoryRecorder::service()->acted(nullptr, to_abi(altered.group), &action);
+  };
+  for (const auto& [name, value] : before) {
+    if (!altered.overrides.contains(name)) record(name, value, {});
+  }
+  for (const auto& [name, value] : altered.overrides) {
+    const auto old = before.find(name);
+    if (old == before.end()) {
+      record(name, {}, value);
+    } else if (old->second != value) {
+      record(name, old->second, value);
+    }
+  }
+}
+
 enum class AlterStep { done, waiting, malformed };
 
 // If it is done, the records are in `decision` and the response is in `body`.
@@ -188,6 +213,7 @@ AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Vali
   const auto alteration = alter_configs(context, *request);
   if (waiting) return AlterStep::waiting;
   for (const AlteredGroup& altered : alteration.groups) {
+    record_changes(altered, context.overrides_of(altered.group), frame);
     const Buffer key = group_config_key(altered.group);
     Buffer value;
     if (!altered.overrides.empty()) value = group_config_value(altered.overrides);

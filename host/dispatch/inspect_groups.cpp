@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <span>
 
 namespace muster::host {
@@ -59,6 +60,9 @@ muster_code route(void*, const muster_request* frame, const muster_route_sink* o
   Request part;
   part.include_report = request->include_report;
   part.include_history = request->include_history;
+  if (request->group_ids.size() == 1 && request->positions.size() <= inspected_positions_max) {
+    part.positions = request->positions;
+  }
   for (const std::string_view id : request->group_ids) {
     part.group_ids = {id};
     out->part(out->self, MUSTER_SCOPE_GROUP, to_abi(id), to_abi(Bytes(body_for(*frame, part))));
@@ -116,6 +120,40 @@ void describe(const History::Entry& entry, const MayDescribe& may_describe, auto
   }
 }
 
+// Only topics' names need rights beyond the group's, and only these actions list any.
+bool names_topics(std::string_view kind) {
+  return kind == "pause" || kind == "resume" || kind.starts_with("reset");
+}
+
+void describe_actions(const History::Group& past, bool shows_topics, Response::Group& out) {
+  for (const auto& entry : past.actions.entries | std::views::reverse) {
+    const auto& [texts, kind, by, subject, from, to] = *entry->action;
+    out.actions.push_back({entry->at_ms, texts[kind], texts[by], {}, {}, {}});
+    if (!shows_topics && names_topics(texts[kind])) continue;
+    out.actions.back().subject = texts[subject];
+    out.actions.back().from = texts[from];
+    out.actions.back().to = texts[to];
+  }
+}
+
+// An offset that was paused or reset starts to stand still anew.
+void find_stuck(const OwnProtocol& own, Life& life, const Request& request, Response::Group& out) {
+  if (request.positions.empty()) return;
+  const std::int64_t timeout_ms = own.service->options->int64(stuck_timeout_option, out.group_id);
+  std::int64_t most_ms = INT64_MAX;
+  if (const History::Group* past = life.history.find(out.group_id)) {
+    for (const auto& entry : past->actions.entries) {
+      if (!names_topics(entry->action->texts[entry->action->kind])) continue;
+      most_ms = life.space.clock->wall_ms() - entry->at_ms;
+    }
+  }
+  for (const std::int64_t position : request.positions) {
+    const std::int64_t still_ms = std::min(
+        life.progress.see(out.group_id, position, life.space.clock->monotonic_ms()), most_ms);
+    out.stuck_ms.push_back(still_ms >= timeout_ms ? still_ms : -1);
+  }
+}
+
 std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) {
   const auto request = request_in(frame);
   if (!request || request->group_ids.size() != 1) return std::nullopt;
@@ -152,8 +190,11 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   group.group_state = reading->state;
   group.report = from_abi(muster_bytes{
       reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
+  find_stuck(*static_cast<OwnProtocol*>(self), life, *request, group);
   if (const auto* past = request->include_history ? life.history.find(id) : nullptr) {
+    group.history_since_ms = past->since_ms;
     group.history_dropped = past->dropped;
+    describe_actions(*past, may_describe(cluster_acl, cluster_name), group);
     std::map<std::string_view, bool> allowed;
     const auto may_describe_topic = [&](std::string_view topic) {
       const auto [at, is_new] = allowed.try_emplace(topic);

@@ -143,8 +143,10 @@ void write_invalid_request(const StructLayout& layout, std::int16_t version,
 
 std::string exceeded_limit(const muster_request& request, const RequestLimits& limits,
                            std::uint32_t copies) {
-  if (is_muster_api(request.api_key) && request.body.size > muster_request_bytes) {
-    return "the request exceeds " + std::to_string(muster_request_bytes) + " bytes";
+  const std::size_t most =
+      request.api_key == steer_group_key ? steer_request_bytes : muster_request_bytes;
+  if (is_muster_api(request.api_key) && request.body.size > most) {
+    return "the request exceeds " + std::to_string(most) + " bytes";
   }
   const StructLayout* const layout = protocol::request_layout(request.api_key);
   if (layout == nullptr || !layout->versions.contains(request.version)) return {};

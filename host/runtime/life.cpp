@@ -260,6 +260,8 @@ LoadResult Life::load() {
         wrong = unfinished_import;
       } else if (is_mark(key, restored_mark_key)) {
         life.was_restored = true;
+      } else if (History::claims(from_abi(key))) {
+        life.history.restore(from_abi(key), from_abi(value));
       } else if (owner < 0) {
         life.keep_unknown(record);
       } else {
@@ -277,6 +279,8 @@ LoadResult Life::load() {
   if (code != MUSTER_OK) return {code, "the store could not load the shard: " + error.text()};
   if (!replay.wrong.empty()) return {MUSTER_CORRUPT, std::move(replay.wrong)};
   own_unknown();
+  history.finish_restore(
+      [&](std::string_view id) { return directory.find(id) != GroupDirectory::nobody; });
   return {};
 }
 

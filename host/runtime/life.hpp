@@ -18,6 +18,7 @@
 #include "runtime/guarded.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/metadata.hpp"
+#include "runtime/progress_watch.hpp"
 #include "runtime/session_calls.hpp"
 #include "runtime/space.hpp"
 
@@ -103,6 +104,7 @@ class Life {
   GroupDirectory directory;
   History history;
   HistoryRecorder recorder;  // what the current decision adds to the history
+  ProgressWatch progress;
   SessionCalls sessions{space};
   // As muster_shard::timer_remaining_ms. It is empty during the load, when there are no timers.
   std::function<std::int64_t(std::uint32_t plugin, std::string_view key)> timer_remaining_ms;

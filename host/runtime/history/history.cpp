@@ -19,13 +19,14 @@ std::string_view within_text_limit(std::string_view text) {
   return text.substr(0, size);
 }
 
-std::size_t bytes_of(const History::Entry& entry) {
+}  // namespace
+
+std::size_t History::bytes_of(const Entry& entry) {
   constexpr std::size_t links = 3 * sizeof(void*);  // in the list and in the group
   return sizeof entry + links + entry.start.texts.bytes() + entry.result.texts.bytes() +
-         entry.result.moves.capacity() * sizeof(RebalanceResult::Move);
+         entry.result.moves.capacity() * sizeof(RebalanceResult::Move) +
+         (entry.action ? sizeof(OperatorAction) + entry.action->texts.bytes() : 0);
 }
-
-}  // namespace
 
 PackedTexts::Ref PackedTexts::add(std::string_view text) {
   const auto ref = static_cast<Ref>(bytes_.size());
@@ -71,12 +72,41 @@ RebalanceResult::RebalanceResult(const muster_rebalance_result& result)
   texts.shrink();
 }
 
-void History::start(std::string_view group, RebalanceStart start, std::int64_t now_ms) {
-  Group& of = groups_[std::string(group)];
-  if (of.entries.size() == history_entries_per_group) drop_oldest(of);
-  of.entries.push_back(entries_.insert(entries_.end(), {&of, now_ms, -1, std::move(start), {}}));
+OperatorAction::OperatorAction(const muster_operator_action& action)
+    : kind(texts.add(from_abi(action.kind))),
+      by(texts.add(from_abi(action.by))),
+      subject(texts.add(from_abi(action.subject))),
+      from(texts.add(from_abi(action.from))),
+      to(texts.add(from_abi(action.to))) {
+  texts.shrink();
+}
+
+History::Group& History::group_of(std::string_view id) {
+  const auto [at, is_new] = groups_.try_emplace(std::string(id));
+  if (is_new) {
+    at->second.id = at->first;
+    at->second.since_ms = since_ms_;
+  }
+  return at->second;
+}
+
+void History::add(Entry entry) {
+  List& list = list_of(entry);
+  entry.index = list.entries.empty() ? list.dropped : list.entries.back()->index + 1;
+  if (list.entries.size() == history_entries_per_group) drop_oldest(list);
+  list.entries.push_back(entries_.insert(entries_.end(), std::move(entry)));
   bytes_ += bytes_of(entries_.back());
+  unsaved_[key_of(entries_.back())] = &entries_.back();
   trim();
+}
+
+void History::start(std::string_view group, RebalanceStart start, std::int64_t now_ms) {
+  add({&group_of(group), now_ms, -1, std::move(start), {}});
+}
+
+void History::act(std::string_view group, OperatorAction action, std::int64_t now_ms) {
+  add({&group_of(group), now_ms, -1, {}, {}, std::make_unique<OperatorAction>(std::move(action))});
+  needs_saving_ = true;
 }
 
 void History::assign(std::string_view group, RebalanceResult result) {
@@ -85,19 +115,24 @@ void History::assign(std::string_view group, RebalanceResult result) {
   bytes_ -= bytes_of(*entry);
   entry->result = std::move(result);
   bytes_ += bytes_of(*entry);
+  unsaved_[key_of(*entry)] = entry;
   trim();
 }
 
 void History::settle(std::string_view group, std::int32_t epoch, std::int64_t now_ms) {
   Entry* const entry = newest(group, epoch);
+  if (entry == nullptr || entry->settled_ms >= 0) return;
   // The wall clock may have been set back.
-  if (entry != nullptr && entry->settled_ms < 0) entry->settled_ms = std::max(now_ms, entry->at_ms);
+  entry->settled_ms = std::max(now_ms, entry->at_ms);
+  unsaved_[key_of(*entry)] = entry;
+  needs_saving_ = true;
 }
 
 void History::forget(std::string_view group) {
   const auto found = groups_.find(group);
   if (found == groups_.end()) return;
   while (!found->second.entries.empty()) drop_oldest(found->second);
+  while (!found->second.actions.entries.empty()) drop_oldest(found->second.actions);
   groups_.erase(found);
 }
 
@@ -113,16 +148,18 @@ History::Entry* History::newest(std::string_view group, std::int32_t epoch) {
   return entry.start.epoch == epoch ? &entry : nullptr;
 }
 
-void History::drop_oldest(Group& group) {
-  bytes_ -= bytes_of(*group.entries.front());
-  entries_.erase(group.entries.front());
-  group.entries.erase(group.entries.begin());
-  if (group.entries.empty()) group.entries.shrink_to_fit();
-  ++group.dropped;
+void History::drop_oldest(List& list) {
+  const Entry& oldest = *list.entries.front();
+  bytes_ -= bytes_of(oldest);
+  unsaved_[key_of(oldest)] = nullptr;
+  list.dropped = oldest.index + 1;
+  entries_.erase(list.entries.front());
+  list.entries.erase(list.entries.begin());
+  if (list.entries.empty()) list.entries.shrink_to_fit();
 }
 
 void History::trim() {
-  while (bytes_ > max_bytes_) drop_oldest(*entries_.front().group);
+  while (bytes_ > max_bytes_) drop_oldest(list_of(entries_.front()));
 }
 
 }  // namespace muster::host

@@ -34,7 +34,12 @@ const muster_history_v1* HistoryRecorder::service() {
           add(group, RebalanceResult(*result));
         }
       },
-      [](void*, muster_str group, std::int32_t epoch) { add(group, Settled{epoch}); }};
+      [](void*, muster_str group, std::int32_t epoch) { add(group, Settled{epoch}); },
+      [](void*, muster_str group, const muster_operator_action* action) {
+        if (action->struct_size > offsetof(muster_operator_action, to)) {
+          add(group, OperatorAction(*action));
+        }
+      }};
   return &table;
 }
 
@@ -46,6 +51,8 @@ void HistoryRecorder::apply(History& history, std::int64_t now_ms,
       history.start(group, std::move(*start), now_ms);
     } else if (auto* result = std::get_if<RebalanceResult>(&call)) {
       history.assign(group, std::move(*result));
+    } else if (auto* action = std::get_if<OperatorAction>(&call)) {
+      history.act(group, std::move(*action), now_ms);
     } else {
       history.settle(group, std::get<Settled>(call).epoch, now_ms);
     }

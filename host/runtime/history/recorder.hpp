@@ -41,7 +41,7 @@ class HistoryRecorder {
   struct Settled {
     std::int32_t epoch;
   };
-  using Call = std::variant<RebalanceStart, RebalanceResult, Settled>;
+  using Call = std::variant<RebalanceStart, RebalanceResult, Settled, OperatorAction>;
 
   static void add(muster_str group, Call call);
 

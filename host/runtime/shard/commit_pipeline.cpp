@@ -19,6 +19,7 @@ std::vector<MirrorRecord> mirror_records(const Life& life, std::span<const muste
   };
   const muster_mirror_sink sink{sizeof sink, &shown, add};
   for (const muster_record& record : batch) {
+    if (History::claims(from_abi(record.key))) continue;
     const Protocol& protocol =
         life.space.protocols->at(static_cast<std::size_t>(life.owner_of(record.key)));
     if (!offers(protocol.table, &muster_group_protocol_v1::mirror)) {

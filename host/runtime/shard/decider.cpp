@@ -22,6 +22,19 @@ bool is_membership_api(std::int16_t key) {
 
 constexpr std::int64_t longest_join_hold_ms = 2000;
 
+struct BatchLimit {
+  std::uint64_t bytes;         // 0: none
+  const char* name = nullptr;  // of the shared store's setting, if that is the lower one
+};
+
+BatchLimit batch_limit(const SpaceContext& space) {
+  const std::uint64_t most = space.store->max_batch_bytes;
+  const muster_shared_store_v1* const shared = space.shared_store;
+  if (shared == nullptr || !offers(shared, &muster_shared_store_v1::batch_limit)) return {most};
+  const std::uint64_t now = shared->batch_limit(space.store_self);
+  return now < most ? BatchLimit{now, shared->batch_limit_name} : BatchLimit{most};
+}
+
 }  // namespace
 
 void Decider::on_loaded(Life& life) {
@@ -203,14 +216,8 @@ bool Decider::carry_out(ProtocolShard& by, const char* callback) {
 std::optional<std::string> Decider::oversize_batch(const ProtocolShard& by, const char* callback) {
   const SpaceContext& space = shard_.space;
   const std::uint64_t size = by.life.decision.record_bytes;
-  std::uint64_t most = space.store->max_batch_bytes;
-  const muster_shared_store_v1* const shared = space.shared_store;
-  const char* limit_name = nullptr;
-  if (size != 0 && shared != nullptr && offers(shared, &muster_shared_store_v1::batch_limit)) {
-    const std::uint64_t now = shared->batch_limit(space.store_self);
-    if (now < most) limit_name = shared->batch_limit_name;
-    most = std::min(most, now);
-  }
+  if (size == 0) return std::nullopt;
+  const auto [most, limit_name] = batch_limit(space);
   if (most == 0 || size <= most) return std::nullopt;
   std::string why = std::to_string(size) +
                     " bytes of records exceed the store's batch size limit of " +
@@ -232,12 +239,19 @@ muster_code Decider::apply(Life& life, const muster_request* caller) {
       return MUSTER_INTERNAL;
     }
     shard_.queue.set_large_records(life.has_large_records());
-    const muster_code code = decision.records == 0 ? MUSTER_OK : commits_.commit(life);
-    if (code != MUSTER_OK) return code;
   }
   if (!life.recorder.empty()) {
     life.recorder.apply(life.history, life.now_ms(),
                         [&](std::string_view group) { return life.directory.find(group) >= 0; });
+  }
+  if (decision.records != 0 || life.history.needs_saving()) {
+    const std::uint64_t most = batch_limit(shard_.space).bytes;
+    life.history.save(
+        most == 0 ? UINT64_MAX : most - std::min(most, decision.record_bytes),
+        [&](muster_bytes key, muster_bytes value) { decision.add_entry(0, false, key, value); });
+  }
+  if (decision.records != 0) {
+    if (const muster_code code = commits_.commit(life); code != MUSTER_OK) return code;
   }
   if (!decision.timers.empty()) {
     shard_.deadlines.set_timers(decision);

@@ -1,5 +1,5 @@
-/* muster.history/1: a group protocol tells the host why its groups rebalanced. The host keeps the
- * latest entries in memory for operators. Thread tags are explained in host.h. */
+/* muster.history/1: a group protocol tells the host why its groups rebalanced. The host stores the
+ * latest entries for operators. Thread tags are explained in host.h. */
 #ifndef MUSTER_ABI_HISTORY_H
 #define MUSTER_ABI_HISTORY_H
 
@@ -41,6 +41,15 @@ typedef struct muster_rebalance_result {
   uint32_t flags;
 } muster_rebalance_result;
 
+/* What an operator did to a group. Every string but `kind` may be empty. */
+typedef struct muster_operator_action {
+  uint32_t struct_size;
+  muster_str kind;     /* one word, such as "pause" or "config" */
+  muster_str by;       /* who did it */
+  muster_str subject;  /* the partitions, members or config */
+  muster_str from, to; /* the old and the new value */
+} muster_operator_action;
+
 /* Since ABI 0.7. The functions are [shard] and copy their arguments. Call them in a callback that
  * has a decision: they take effect after its records were replayed, and are dropped with it.
  * Elsewhere, and for an id that no plugin of the shard then owns, they do nothing. */
@@ -54,6 +63,8 @@ typedef struct muster_history_v1 {
   /* These complete the group's newest entry, if it has this epoch. Only the first call counts. */
   void (*assigned)(void* self, muster_str group, const muster_rebalance_result* result);
   void (*settled)(void* self, muster_str group, int32_t epoch);
+  /* Since ABI 0.8. Adds an entry with the current time to the group's list of actions. */
+  void (*acted)(void* self, muster_str group, const muster_operator_action* action);
 } muster_history_v1;
 
 #ifdef __cplusplus

@@ -6,9 +6,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include <muster/sdk/host.hpp>
+#include <muster/sdk/request.hpp>
+#include <muster/sdk/text.hpp>
 
 namespace muster::sdk {
 
@@ -30,6 +33,21 @@ struct RebalanceResult {
   std::span<const muster_move> moves = {};
   std::uint32_t flags = 0;
 };
+
+struct OperatorAction {
+  std::string_view kind;
+  std::string_view by;
+  std::string_view subject = {};
+  std::string_view from = {};
+  std::string_view to = {};
+};
+
+// Names the sender of a request, for OperatorAction::by.
+inline std::string operator_of(const Request& request) {
+  if (request.from_host()) return request.listener().empty() ? "admin API" : "local socket";
+  const std::string_view claimed = request.claimed_principal();
+  return text(claimed.empty() ? request.principal() : claimed, " at ", request.client_host());
+}
 
 // On a host without the service, it records nothing.
 class History {
@@ -66,6 +84,14 @@ class History {
   }
   void settled(std::string_view group, std::int32_t epoch) const {
     if (is_kept()) offered(table_, &muster_history_v1::settled)(table_->self, to_str(group), epoch);
+  }
+  void acted(std::string_view group, const OperatorAction& action) const {
+    const auto add = is_kept() ? member_or(*table_, &muster_history_v1::acted) : nullptr;
+    if (add == nullptr) return;
+    const muster_operator_action raw{sizeof raw,          to_str(action.kind),
+                                     to_str(action.by),   to_str(action.subject),
+                                     to_str(action.from), to_str(action.to)};
+    add(table_->self, to_str(group), &raw);
   }
 
  private:

@@ -1,0 +1,60 @@
+// The meaning of the SteerGroup request and of the state that it changes. Pure.
+#pragma once
+
+#include <muster/protocol/messages/group_steering.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace muster::protocol {
+
+enum class SteerAction : std::uint8_t {
+  describe,
+  pause,
+  resume,
+  drain,
+  cancel_drain,
+  remove_member,
+  reset,
+  note_reset,  // the sender has moved the offsets of an empty group from Old to Min
+};
+
+enum class ResetPhase : std::uint8_t { none, revoking, writing, undoing };
+
+inline ResetPhase reset_phase(const GroupSteering& state) {
+  return static_cast<ResetPhase>(state.reset_phase);
+}
+inline bool has_pause(const GroupSteering& state) {
+  return state.pauses_all || !state.topics.empty();
+}
+inline bool has_reset(const GroupSteering& state) { return reset_phase(state) != ResetPhase::none; }
+inline bool is_steered(const GroupSteering& state) {
+  return has_pause(state) || has_reset(state) || !state.drains.empty();
+}
+
+inline bool is_paused(const GroupSteering& state, std::string_view topic, std::int32_t partition) {
+  const auto at =
+      std::ranges::lower_bound(state.topics, topic, {}, &GroupSteering::PausedTopic::name);
+  if (at == state.topics.end() || at->name != topic) return state.pauses_all;
+  return at->paused != std::ranges::binary_search(at->exceptions, partition);
+}
+
+inline std::pair<std::string_view, std::int32_t> place_of(const GroupSteering::ResetPartition& of) {
+  return {of.topic, of.index};
+}
+inline bool is_listed(std::span<const GroupSteering::ResetPartition> partitions,
+                      std::string_view topic, std::int32_t partition) {
+  return std::ranges::binary_search(partitions, std::pair(topic, partition), {}, place_of);
+}
+
+// Whether no member may have the partition.
+inline bool is_withheld(const GroupSteering& state, std::string_view topic,
+                        std::int32_t partition) {
+  return state.drains_all || is_paused(state, topic, partition) ||
+         is_listed(state.resetting, topic, partition);
+}
+
+}  // namespace muster::protocol
