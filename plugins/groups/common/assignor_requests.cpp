@@ -169,6 +169,9 @@ void AssignorRequests::describe(std::string_view group, bool is_brief) {
   response.shadow.name = settings_.shadow_assignor(group);
   memory_.measurements.describe_shadow(group, response.shadow);
   if (draft_ == nullptr) return decision_.respond(body_of(response));
+  response.paused = has_pause(draft_->steering());
+  response.draining = !draft_->steering().drains.empty();
+  response.resetting = has_reset(draft_->steering());
   Scheduler scheduler(*draft_);
   if (const auto& made_by = scheduler.made_by()) {
     response.name = made_by->name;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view timer_prefixes[] = {"session ", "rebalance ", "join ",       "sync ",
                                                "convert ", "delay ",     "initialize ", "review ",
-                                               "adopt ",   "settle "};
+                                               "adopt ",   "settle ",    "steer "};
 constexpr std::string_view offload_prefixes[] = {"assign",    "trial",   "shadow",
                                                  "rebalance", "preview", "regex"};
 

@@ -13,14 +13,15 @@
 namespace muster::groups {
 
 PartitionViewBuilder::PartitionViewBuilder(const SubscribedTopics& subscribed,
-                                           const sdk::Metadata& metadata) {
+                                           const sdk::Metadata& metadata,
+                                           const std::set<std::string_view>& left_out) {
   struct Found {
     TopicId id;
     sdk::Topic topic;
   };
   std::vector<Found> found;
   for (const auto& [name, count] : subscribed.counts()) {
-    if (const auto topic = metadata.by_name(name)) {
+    if (const auto topic = metadata.by_name(name); topic && !left_out.contains(name)) {
       found.push_back({TopicId::of(topic->id()), *topic});
     }
   }

@@ -144,6 +144,13 @@ void Scheduler::on_user_data(std::string_view member, bool was_asked) {
   draft_.start_timer(Timer::review, {}, 0);
 }
 
+void Scheduler::reassign() {
+  draft_.bump_epoch();
+  draft_.explain(Cause::operator_request);
+  context_.rebalances.add(1);
+  if (draft_.is_assignable()) request(/*skips_interval=*/true);
+}
+
 void Scheduler::on_loaded() {
   if (!context_.shard.describes_assignors() || !draft_.is_assignable()) return;
   if (state_.made_by || is_behind()) return review();

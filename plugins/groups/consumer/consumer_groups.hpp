@@ -30,8 +30,10 @@ class ConsumerGroups : public groups::GroupPlugin<Settings> {
       groups::classic_claim<LeaveRequest>,
       groups::rebalance_group_claim,
       groups::describe_assignor_claim,
+      groups::steer_group_claim(/*creates=*/true),
   };
-  static constexpr muster_type_claim types[] = {{3, 8}, {16, 16}};
+  static constexpr muster_type_claim types[] = {
+      {3, 8}, {16, 16}, {State::steering_type, State::steering_type}};
   static constexpr auto& options = declared_options;
   static constexpr muster_feature features[] = {{"group.version", 0, 1, 1}};
 

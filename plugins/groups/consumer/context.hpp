@@ -17,6 +17,20 @@ using groups::TimerKey;
 struct Context : groups::CallbackContext {
   const State& state;
   const Settings& settings;
+
+  [[nodiscard]] bool is_steered(std::string_view group) const {
+    return protocol::is_steered(state.steering().of(group));
+  }
+  // Whether the server assigns for the group's classic members, by an option or while it is
+  // steered.
+  [[nodiscard]] bool assigns_classic_members(std::string_view group) const {
+    return settings.assigns_classic_members(group) || is_steered(group);
+  }
+  // The part of a target that its member may have.
+  [[nodiscard]] const Partitions& steered(std::string_view group, const Partitions& target,
+                                          Partitions& room) const {
+    return groups::steered_target(state.steering().of(group), metadata(), target, room);
+  }
 };
 
 }  // namespace muster::consumer

@@ -45,6 +45,12 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] bool is_assignable() const override;
   [[nodiscard]] std::string warning(const sdk::TaskResult* result) const override;
 
+  // These are defined in steering.cpp.
+  [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;
+  [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
+  void remove_member(std::string_view member) override;
+  void on_steered() override;
+
  private:
   void bump_epoch() override { bump(group.metadata_hash); }
   // These are defined in assignment/target.cpp.

@@ -49,6 +49,17 @@ void check_commit(const Context& context, const sdk::Commit& commit,
   const Group* group = context.state.find(commit.group());
   const Error error = group == nullptr ? Error::group_id_not_found : check(context, *group, commit);
   std::ranges::fill(errors, static_cast<std::int16_t>(error));
+  const groups::Steering& steering = context.state.steering().of(commit.group());
+  if (group == nullptr || steering.reset_id == 0) return;
+  const Member* member = group->find_member(commit.member());
+  const auto holds = [&](const sdk::TopicPartition& one) {
+    const TopicPartition at{id_of(context, one), one.partition};
+    return member != nullptr && (contains(member->current.assigned, at) ||
+                                 contains(member->current.pending_revocation, at));
+  };
+  const bool has_epochs =
+      member != nullptr && !member->metadata.classic && groups::knows_epochs(commit);
+  groups::fence_commit(steering, context.now_ms(), commit, {has_epochs, holds}, errors);
 }
 
 std::int16_t check_fetch(const Group& group, const sdk::Fetcher& who) {

@@ -19,6 +19,7 @@ namespace muster::consumer {
 
 struct RecordTypes {
   static constexpr std::string_view name = "consumer";
+  static constexpr std::int16_t steering_type = 0x3081;
   using GroupKey = protocol::ConsumerGroupMetadataKey;
   using MemberKey = protocol::ConsumerGroupMemberMetadataKey;
   using CurrentKey = protocol::ConsumerGroupCurrentMemberAssignmentKey;

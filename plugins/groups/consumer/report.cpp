@@ -36,7 +36,9 @@ class PartitionNames {
 void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   const Group& group = existing(id);
   PartitionNames named(shard_);
-  const auto fill = [&](const Member& member, const Partitions& target, groups::Unreconciled& to) {
+  const auto fill = [&](const Member& member, const Partitions& whole, groups::Unreconciled& to) {
+    Partitions room;
+    const Partitions& target = context().steered(id, whole, room);
     const CurrentAssignment& current = member.current;
     to.client_id = member.metadata.client_id;
     to.is_revoking = current.state == MemberState::unrevoked_partitions;

@@ -21,9 +21,6 @@ Settings::Settings(const sdk::Host& host, const sdk::Options& options)
       feature_level_(options, "group.version"),
       server_assigns_(options),
       regex_refresh_ms_(sdk::Int64Option(options, "group.consumer.regex.refresh.interval.ms")()) {
-  // Long enough for an owner that heartbeats every 3 s, the default of most clients.
-  const sdk::StringOption timing(options, groups::timing_option.name);
-  if (groups::same_ignoring_case(timing(), "adaptive")) release_wait_ms_ = 3500;
   groups::check_bounds(options, prefix, "session.timeout.ms");
   groups::check_bounds(options, prefix, "heartbeat.interval.ms");
   groups::check_bounds(options, prefix, "assignment.interval.ms");

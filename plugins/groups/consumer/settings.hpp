@@ -25,8 +25,6 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   }
   [[nodiscard]] std::int64_t regex_refresh_interval_ms() const { return regex_refresh_ms_; }
   [[nodiscard]] const groups::ClassicTiming& classic_timing() const { return classic_timing_; }
-  // The longest time for which a new classic member's JoinGroup waits for its partitions.
-  [[nodiscard]] std::uint32_t release_wait_ms() const { return release_wait_ms_; }
 
  private:
   groups::ClassicTiming classic_timing_;
@@ -34,7 +32,6 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   sdk::Int64Option feature_level_;  // UpdateFeatures changes it at run time
   groups::ServerAssignmentOption server_assigns_;
   std::int64_t regex_refresh_ms_;
-  std::uint32_t release_wait_ms_ = 0;
 };
 
 // Whether a member that asks for `requested` means this entry of the list of assignors.

@@ -74,6 +74,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
       const auto message = groups::parse<HeartbeatRequest>(request);
       return Heartbeat(context, request, message, body_).decide(decision);
     }
+    case groups::SteerRequest::api_key: return steer(request, decision);
     case DescribeRequest::api_key:
       return describe(context, request, groups::parse<DescribeRequest>(request), decision);
     case ClassicDescribeRequest::api_key:

@@ -33,6 +33,9 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void on_task(const sdk::Task& task, const sdk::TaskResult& result, sdk::Decision& decision) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
                    sdk::Decision& decision) const;
+  void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {
+    on_steering_reply(token, reply, decision);
+  }
   void on_owner(std::string_view group, bool mine, sdk::Decision& decision) const;
   void digest(sdk::Digest part, sdk::BytesSink& out) const;
 
@@ -49,6 +52,8 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   [[nodiscard]] Context context() const {
     return {{host_, shard_, rebalances_}, state_, settings_};
   }
+  // Defined in steering.cpp.
+  void steer(const sdk::Request& request, sdk::Decision& decision) const;
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
   void write_view(const groups::OffloadKey& key, const Group& group, sdk::InputSink& out) const;
   static void on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& decision);

@@ -62,6 +62,9 @@ void route_to_group(const sdk::Request& request, sdk::RouteSink& out) {
 
 void ShareGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
   if (groups::is_assignor_request(request)) return groups::route_assignor_request(request, out);
+  if (request.api_key() == groups::SteerRequest::api_key) {
+    return out.key(groups::parse<groups::SteerRequest>(request).group_id);
+  }
   if (is_state_request(request.api_key())) return route_state_request(request, out);
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
@@ -85,6 +88,9 @@ void ShareGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, 
   const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
   if (groups::is_assignor_request(request)) {
     return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
+  }
+  if (request.api_key() == groups::SteerRequest::api_key) {
+    return out.write(sdk::Bytes(groups::refuse_steer_request({error, {}})));
   }
   if (is_state_request(request.api_key())) {
     return out.write(

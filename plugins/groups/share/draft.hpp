@@ -28,6 +28,15 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void answer(std::uint64_t token) override;
   [[nodiscard]] std::string_view wanted_assignor() const override;
 
+  // These are defined in steering.cpp.
+  [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;
+  [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
+  void remove_member(std::string_view member) override;
+  [[nodiscard]] std::optional<std::int64_t> own_offset(
+      const groups::NamedPartition& at) const override;
+  void write_own_offsets(std::span<const groups::Steering::ResetPartition> partitions,
+                         sdk::Decision& decision) override;
+
  private:
   void bump_epoch() override { bump(group.metadata_hash); }
   // These are defined in membership/target.cpp.

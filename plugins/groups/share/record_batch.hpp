@@ -19,6 +19,7 @@ namespace muster::share {
 
 struct RecordTypes {
   static constexpr std::string_view name = "share";
+  static constexpr std::int16_t steering_type = 0x3082;
   using GroupKey = protocol::ShareGroupMetadataKey;
   using MemberKey = protocol::ShareGroupMemberMetadataKey;
   using CurrentKey = protocol::ShareGroupCurrentMemberAssignmentKey;

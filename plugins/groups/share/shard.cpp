@@ -36,8 +36,16 @@ Shard::Shard(ShareGroups& plugin, sdk::ShardHost host)
       state_(plugin.host(), plugin.sessions()) {}
 
 DeliveryContext Shard::delivery() const {
-  return {state_.delivery(), state_.stored(), settings_,        host_, shard_, sessions_,
-          topic_metrics_,    scratch_,        state_.outboxes()};
+  return {state_.delivery(),
+          state_.stored(),
+          settings_,
+          host_,
+          shard_,
+          sessions_,
+          topic_metrics_,
+          scratch_,
+          state_.outboxes(),
+          state_.steering()};
 }
 
 void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
@@ -86,6 +94,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
       const auto message = groups::parse<HeartbeatRequest>(request);
       return Heartbeat(context, request, message, body_).decide(decision);
     }
+    case groups::SteerRequest::api_key: return decide_steering(request, decision);
     case DescribeRequest::api_key:
       return describe(context, request, groups::parse<DescribeRequest>(request), decision);
     case ShareFetchRequest::api_key:
@@ -130,6 +139,7 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {
+  if (on_steering_reply(token, reply, decision)) return;
   if (is_delivery_call(token)) return on_delivery_reply(delivery(), token, reply, decision);
   if (is_letter_call(token)) return on_letter_reply(delivery(), token, reply, decision);
   if (token == MissingTopics::call_token) {

@@ -37,8 +37,10 @@ class ShareGroups : public groups::GroupPlugin<Settings> {
       {92, 0, 0, 0, MUSTER_SCOPE_GROUP, 1},
       groups::rebalance_group_claim,
       groups::describe_assignor_claim,
+      groups::steer_group_claim(/*creates=*/false),
   };
-  static constexpr muster_type_claim types[] = {{10, 15}, {snapshot_type, update_type}};
+  static constexpr muster_type_claim types[] = {
+      {10, 15}, {snapshot_type, update_type}, {State::steering_type, State::steering_type}};
   static constexpr auto& options = declared_options;
   static constexpr muster_feature features[] = {{"share.version", 0, 2, 2}};
 

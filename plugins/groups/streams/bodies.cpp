@@ -44,6 +44,9 @@ protocol::Buffer refuse_update(const sdk::Request& request, const StreamsGroups&
 
 void StreamsGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
   if (groups::is_assignor_request(request)) return groups::route_assignor_request(request, out);
+  if (request.api_key() == groups::SteerRequest::api_key) {
+    return out.key(groups::parse<groups::SteerRequest>(request).group_id);
+  }
   if (groups::is_classic_request(request))
     return out.key(groups::group_of_classic_request(request));
   switch (request.api_key()) {
@@ -64,6 +67,9 @@ void StreamsGroups::refuse(const sdk::Request& request, std::int16_t kafka_error
   const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
   if (groups::is_assignor_request(request)) {
     return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
+  }
+  if (request.api_key() == groups::SteerRequest::api_key) {
+    return out.write(sdk::Bytes(groups::refuse_steer_request({error, {}})));
   }
   if (groups::is_classic_request(request))
     return out.write(sdk::Bytes(groups::refuse_classic_request(request, error)));

@@ -65,6 +65,12 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] bool is_assignable() const override;
   [[nodiscard]] groups::FirstStep first_step(const sdk::TaskResult& result) const override;
 
+  // These are defined in steering.cpp.
+  [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view member) const override;
+  [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
+  void remove_member(std::string_view member) override;
+  [[nodiscard]] std::string reset_obstacle(std::string_view topic, bool rewinds) const override;
+
  private:
   void bump_epoch() override { bump(); }
   // These are defined in assignment/target.cpp.
@@ -75,5 +81,10 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   std::map<std::string, std::optional<Creation>, std::less<>> creations_;
   std::vector<Call> calls_;
 };
+
+// Returns the part of `target` that its member may have, which is `target` itself or in `room`. A
+// task is withheld if any of its input partitions is.
+const TasksByRole& steered_tasks(const groups::Steering& steering, const Group& group,
+                                 const TasksByRole& target, TasksByRole& room);
 
 }  // namespace muster::streams

@@ -24,6 +24,7 @@ inline constexpr std::uint32_t classic_member_tag = 32700;
 
 struct RecordTypes {
   static constexpr std::string_view name = "streams";
+  static constexpr std::int16_t steering_type = 0x3083;
   using GroupKey = protocol::StreamsGroupMetadataKey;
   using MemberKey = protocol::StreamsGroupMemberMetadataKey;
   using CurrentKey = protocol::StreamsGroupCurrentMemberAssignmentKey;

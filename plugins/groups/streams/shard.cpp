@@ -68,6 +68,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& decision) const {
       const auto message = groups::parse<HeartbeatRequest>(request);
       return Heartbeat(context, request, message, body_).decide(decision);
     }
+    case groups::SteerRequest::api_key: return decide_steering(request, decision);
     case DescribeRequest::api_key:
       return describe(context, request, groups::parse<DescribeRequest>(request), decision);
     case DescriptionUpdate::api_key:
@@ -125,8 +126,10 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
   if (!configured || !configured->is_ready()) {
     throw sdk::Failure(MUSTER_UNAVAILABLE, "the group's topology is no longer ready");
   }
+  const Draft draft(context, key.group, group);
   const GroupTaskView view({key.group, group, *configured, settings_, context.now_ms(),
-                            groups::keeps_owners(key, group.schedule)});
+                            groups::keeps_owners(key, group.schedule),
+                            find_drained(draft.steering(), draft).omitted});
   muster_task_assignor_view table = view.table();
   if (const auto replicas = previews.options_of(key).standby_replicas) {
     table.num_standby_replicas = *replicas;
@@ -135,6 +138,7 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {
+  if (on_steering_reply(token, reply, decision)) return;
   const auto found = std::ranges::find_if(
       state_.groups(), [&](const auto& entry) { return waits_for(*entry.second, token); });
   if (found == state_.groups().end()) return;  // gone meanwhile

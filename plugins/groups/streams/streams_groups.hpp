@@ -27,8 +27,10 @@ class StreamsGroups : public groups::GroupPlugin<Settings> {
       groups::classic_claim<groups::LeaveRequest>,
       groups::rebalance_group_claim,
       groups::describe_assignor_claim,
+      groups::steer_group_claim(/*creates=*/false),
   };
-  static constexpr muster_type_claim types[] = {{17, 23}, {description_type, description_type}};
+  static constexpr muster_type_claim types[] = {
+      {17, 23}, {description_type, description_type}, {State::steering_type, State::steering_type}};
   static constexpr auto& options = declared_options;
   static constexpr muster_feature features[] = {{"streams.version", 0, 1, 1}};
 

@@ -47,6 +47,13 @@ class Group : public DraftCore {
   [[nodiscard]] std::size_t member_count() const override { return 1; }
   [[nodiscard]] bool is_assignable() const override { return true; }
   [[nodiscard]] bool may_describe_topics(const sdk::Principal&) const override { return true; }
+  [[nodiscard]] const Steering& steering() const override { return steering_; }
+  [[nodiscard]] std::vector<SteeredMember> steered_members() const override { return {}; }
+  [[nodiscard]] std::vector<std::string_view> topics_of(std::string_view) const override {
+    return {};
+  }
+  [[nodiscard]] std::vector<NamedPartition> held_by(std::string_view) const override { return {}; }
+  void remove_member(std::string_view) override {}
 
  private:
   // No run ends in these tests.
@@ -60,6 +67,7 @@ class Group : public DraftCore {
 
   const GroupSettings& options_;
   std::int32_t epoch_;
+  Steering steering_;
 };
 
 class RollOut : public ::testing::Test {

@@ -53,7 +53,9 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
     return step.current;
   }
   const std::vector<TopicId> subscribed = subscribed_ids(draft, step.metadata);
-  ReconcileInput input{step.current,        step.target_epoch,         step.target,
+  Partitions room;
+  const Partitions& target = draft.context.steered(draft.group_id, step.target, room);
+  ReconcileInput input{step.current,        step.target_epoch,         target,
                        subscribed,          step.subscription_changed, step.owned,
                        draft.group.owners()};
   // A member that joins has no earlier assignment left to apply.

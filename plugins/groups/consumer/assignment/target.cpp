@@ -38,15 +38,24 @@ struct ByMember {
   }
 };
 
+groups::Drained drained_of(const Context& context, std::string_view id, const Group& group) {
+  const groups::Steering& steering = context.state.steering().of(id);
+  if (steering.drains.empty()) return {};
+  return find_drained(steering, Draft(context, id, group));
+}
+
 template <class Use>
 auto with_view(const Context& context, std::string_view id, const Group& group, const Use& use) {
-  groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata());
+  const groups::Drained drained = drained_of(context, id, group);
+  groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata(),
+                                       drained.unread_topics);
   std::vector<std::uint32_t> owners(builder.partition_count(), MUSTER_NONE);
   std::vector<std::uint32_t> owned;
   std::uint32_t index = 0;
   auto target = group.targets().begin();
   const auto targets_end = group.targets().end();
   for (const auto& [member_id, member] : group.members()) {
+    if (drained.omitted.contains(member_id)) continue;
     const MemberMetadata& of = member.metadata;
     const ResolvedRegex* resolved = group.resolved(of.regex());
     const TopicNames* matched = resolved == nullptr ? nullptr : &resolved->topics;
@@ -97,7 +106,9 @@ void write_view(const Context& context, std::string_view id, const Group& group,
                 sdk::InputSink& out) {
   std::vector<std::uint32_t> first{0};
   std::vector<std::uint8_t> user_data;
+  const groups::Drained drained = drained_of(context, id, group);
   for (const auto& [member_id, member] : group.members()) {
+    if (drained.omitted.contains(member_id)) continue;
     const protocol::Bytes own = user_data_of(member.metadata.classic);
     user_data.insert(user_data.end(), own.begin(), own.end());
     first.push_back(static_cast<std::uint32_t>(user_data.size()));
@@ -139,6 +150,7 @@ void Draft::write_targets(const sdk::TaskResult& result) {
   for (std::uint32_t member = 0; member < view.member_count(); ++member) {
     set_target(recipient(view, member), groups::numbered_partitions(view, by_member.of(member)));
   }
+  for (const std::string_view member : left_out_of(view)) set_target(member, {});
   if (!has_new_targets()) return;
   if (const std::string text = warning(&result); !text.empty()) {
     context.host.warn("group ", group_id, ": ", text);

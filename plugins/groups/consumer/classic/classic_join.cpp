@@ -48,7 +48,8 @@ void ClassicJoin::decide(sdk::Decision& decision) const {
     return respond(decision, JoinRefusal{Error::inconsistent_group_protocol, {}});
   }
   // Without members it is anybody's: the classic protocol may take it over.
-  if (group->members().empty()) return decision.hand_on();
+  if (group->members().empty() && !context_.is_steered(message_.group_id))
+    return decision.hand_on();
 
   const std::string member_id = message_.member_id.empty() ? groups::new_member_id(context_.host)
                                                            : std::string(message_.member_id);
@@ -98,7 +99,7 @@ std::optional<MemberMetadata> ClassicJoin::updated(const MemberMetadata& before)
   const protocol::Bytes bytes = message_.protocols.front().metadata;
   // A member that was admitted leniently may still rejoin after the option is removed.
   const bool is_lenient =
-      context_.settings.assigns_classic_members(message_.group_id) ||
+      context_.assigns_classic_members(message_.group_id) ||
       (before.classic && !read_subscription(before.classic->first_protocol().metadata));
   const auto subscription =
       is_lenient ? read_subscription_leniently(bytes) : read_subscription(bytes);
@@ -150,15 +151,18 @@ std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string mem
   if (holder == nullptr && group.find_member(subject->id) == nullptr &&
       group.classic_members() == group.members().size() &&
       static_cast<std::int64_t>(group.classic_members()) >= context_.settings.classic_max_size() &&
-      context_.settings.assigns_classic_members(message_.group_id)) {
+      context_.assigns_classic_members(message_.group_id)) {
     return JoinRefusal{Error::group_max_size_reached, {}};
   }
-  if (holder != nullptr && is_supported(group, message_) &&
+  const bool is_steered = context_.is_steered(message_.group_id);
+  if (!is_steered && holder != nullptr && is_supported(group, message_) &&
       may_downgrade_replacing(context_, group, *group.find_member(*holder))) {
     return take_last_place(group, *subject, *after, decision);
   }
   Draft draft(context_, message_.group_id, group);
   if (!needs_client_assignor(draft, *after)) return stay(draft, *subject, *after, decision);
+  // Its own assignor would end the pause or drain, so it retries until that is over.
+  if (is_steered) return JoinRefusal{Error::coordinator_load_in_progress, {}};
   // The member is admitted, so that the classic group's rebalance waits for it.
   const Replacement joining{subject->id, *after, holder != nullptr ? *holder : subject->id};
   const std::string_view selected = end_server_assignment(draft, &joining);
@@ -204,7 +208,7 @@ std::optional<JoinRefusal> ClassicJoin::take_last_place(const Group& group, cons
   const std::string* holder = group.static_member(*message_.group_instance_id);
   // Server-side assignment resumes with the leader's SyncGroup, so it needs a rebalance too.
   const bool rebalance = group.assignment_epoch < thought.epoch() || !are_settled(group, *holder) ||
-                         context_.settings.assigns_classic_members(message_.group_id);
+                         context_.assigns_classic_members(message_.group_id);
   std::int32_t generation = subject.member.current.epoch;
   if (!rebalance) {
     const Partitions owned = this->owned();

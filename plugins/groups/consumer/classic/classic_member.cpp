@@ -31,10 +31,13 @@ std::expected<Found, Error> find(const Group* group, const Message& message) {
 }
 
 // Whether it waits for partitions that nobody holds any more.
-bool may_have_more(const Group& group, const Found& found) {
+bool may_have_more(const Draft& draft, const Found& found) {
+  const Group& group = draft.group;
   const CurrentAssignment& current = found.member->current;
   if (current.state != MemberState::unreleased_partitions) return false;
-  return std::ranges::all_of(group.target_of(found.id), [&](const TopicPartition& at) {
+  Partitions room;
+  const Partitions& target = draft.context.steered(draft.group_id, group.target_of(found.id), room);
+  return std::ranges::all_of(target, [&](const TopicPartition& at) {
     return contains(current.assigned, at) || group.owners().is_free(at);
   });
 }
@@ -46,10 +49,10 @@ bool has_new_assignment(const Group& group, const Found& found) {
          current.state != MemberState::unrevoked_partitions;
 }
 
-bool must_rejoin(const Group& group, const Found& found) {
+bool must_rejoin(const Draft& draft, const Found& found) {
   const CurrentAssignment& current = found.member->current;
-  return current.epoch < group.assignment_epoch ||
-         current.state == MemberState::unrevoked_partitions || may_have_more(group, found);
+  return current.epoch < draft.group.assignment_epoch ||
+         current.state == MemberState::unrevoked_partitions || may_have_more(draft, found);
 }
 
 void tell_host(const Context& context, std::string_view id, const Group& group, const Found& found,
@@ -84,7 +87,7 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
   if (!groups::names_protocol_of(message, *found->member->metadata.classic))
     error = Error::inconsistent_group_protocol;
   // A member that joined before the upgrade names the protocol that the classic group selected.
-  if (error != Error::none && !context.settings.assigns_classic_members(message.group_id)) {
+  if (error != Error::none && !context.assigns_classic_members(message.group_id)) {
     return respond(decision, request, SyncRefusal{error});
   }
   Draft draft(context, message.group_id, *group);
@@ -110,7 +113,7 @@ void beat(const Context& context, const sdk::Request& request, const BeatRequest
   Draft draft(context, message.group_id, *group);
   draft.start_session(found->id, found->member->metadata);
   keep_target_current(draft);
-  const bool rejoins = must_rejoin(*group, *found);
+  const bool rejoins = must_rejoin(draft, *found);
   if (rejoins) draft.ask_to_rejoin(found->id, found->member->metadata);
   tell_host(context, message.group_id, *group, *found, !rejoins);
   draft.emit(decision);

@@ -10,7 +10,7 @@ namespace muster::consumer {
 
 bool follows_range_preference(const Context& context, std::string_view group_id) {
   const Settings& settings = context.settings;
-  if (!settings.assigns_classic_members(group_id)) return false;
+  if (!context.assigns_classic_members(group_id)) return false;
   const std::string_view first = settings.assignors().front();
   if (groups::short_name(first) != "uniform") return false;
   const auto* loaded = context.shard.find_assignor(settings.type().kind_of(first), group_id);

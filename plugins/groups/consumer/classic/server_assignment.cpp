@@ -29,7 +29,7 @@ bool has_only_classic_members(const Group& group) {
 }
 
 bool is_upgrade_due(const Context& context, std::string_view id, std::string_view in_state) {
-  if (!context.settings.assigns_classic_members(id)) return false;
+  if (!context.assigns_classic_members(id)) return false;
   const auto owner = context.shard.find_group(id);
   const auto listed = owner && owner->has_facet() ? owner->describe_listed(id) : std::nullopt;
   return listed && listed->type == "classic" && listed->state == in_state;
@@ -43,9 +43,11 @@ bool is_conversion_due(const Context& context, std::string_view id) {
 }
 
 // A classic group has one generation, so a downgrade would fence a member at an older epoch.
-bool has_one_generation(const Group& group) {
+// One that has yet to fetch its assignment would not claim it in the next rebalance.
+bool has_one_generation(const Context& context, std::string_view id, const Group& group) {
   return std::ranges::all_of(group.members(), [&](const auto& entry) {
-    return entry.second.current.epoch == group.assignment_epoch;
+    return entry.second.current.epoch == group.assignment_epoch &&
+           !context.shard.timer_due_ms(groups::to_text(TimerKey{Timer::sync, id, entry.first}));
   });
 }
 
@@ -117,7 +119,7 @@ void on_conversion_timer(const Context& context, std::string_view group_id,
   Draft draft(context, group_id, *group);
   if (!is_due) {
     keep_target_current(draft);
-  } else if (has_one_generation(*group)) {
+  } else if (has_one_generation(context, group_id, *group)) {
     end_server_assignment(draft, nullptr);
   } else {
     draft.start_timer(Timer::convert, {}, conversion_retry_ms);
@@ -139,15 +141,16 @@ bool on_leader_sync(const Context& context, const sdk::Request& request, const S
 }
 
 bool is_server_assigned(const Context& context, std::string_view group_id, const Group& group) {
-  return context.settings.assigns_classic_members(group_id) || !share_protocol(group, {});
+  return context.assigns_classic_members(group_id) || !share_protocol(group, {});
 }
 
 bool awaits_downgrade(const Context& context, std::string_view group_id, const Group& group) {
-  return may_downgrade(context, group, {}) && !context.settings.assigns_classic_members(group_id);
+  return may_downgrade(context, group, {}) && !context.assigns_classic_members(group_id);
 }
 
 bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
-  if (!draft.context.settings.assigns_classic_members(draft.group_id)) {
+  if (draft.context.is_steered(draft.group_id)) return true;
+  if (!draft.context.assigns_classic_members(draft.group_id)) {
     // The conversion timer downgrades such a group once that fences no member.
     return awaits_downgrade(draft.context, draft.group_id, draft.group) &&
            state_of(draft.group) != GroupState::stable;
@@ -169,9 +172,8 @@ bool is_preferred_by_a_member(const Group& group, std::string_view assignor) {
 
 bool needs_client_assignor(const Draft& draft, const MemberMetadata& joining) {
   const std::string& preferred = joining.classic->first_protocol().name;
-  return !is_stock_assignor(preferred) &&
-         draft.context.settings.assigns_classic_members(draft.group_id) &&
-         may_downgrade(draft.context, draft.group, {}) &&
+  return !is_stock_assignor(preferred) && draft.context.assigns_classic_members(draft.group_id) &&
+         (draft.group.members().empty() || may_downgrade(draft.context, draft.group, {})) &&
          !is_preferred_by_a_member(draft.group, preferred);
 }
 

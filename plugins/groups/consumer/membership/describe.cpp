@@ -69,7 +69,9 @@ class Describer {
     out.assignor_name = group.described_assignor(wanted_assignor(context_, id, group));
     for (const auto* entry : groups::in_kafka_order(group.members())) {
       const auto& [member_id, member] = *entry;
-      out.members.push_back(describe(member_id, member, group.target_of(member_id)));
+      Partitions room;
+      out.members.push_back(
+          describe(member_id, member, context_.steered(id, group.target_of(member_id), room)));
     }
     return out;
   }

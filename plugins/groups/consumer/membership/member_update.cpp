@@ -111,7 +111,8 @@ std::expected<std::optional<CurrentAssignment>, Refusal> move_member(Draft& draf
     if (subject.is_new_to(group)) {
       move.waiting.release_until_ms =
           draft.context.monotonic_ms() +
-          std::min(draft.context.settings.release_wait_ms(), to_timeout(timeout_ms) / 2);
+          std::min(draft.context.settings.classic_timing().release_wait_ms(),
+                   to_timeout(timeout_ms) / 2);
     }
   }
   if ((groups::Scheduler(draft).request(needs_current) || joins_run) && wait_ms > 0) {

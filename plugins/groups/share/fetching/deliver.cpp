@@ -138,7 +138,7 @@ class Delivered {
       lost_start_.push_back(asked.id);
     } else if (read.error != Error::none) {
       result.error = told_to(fetch_, read.error);
-    } else if (!read.records.empty()) {
+    } else if (!read.records.empty() && !step_.context.is_withheld(step_.group_id, asked.id)) {
       take_records(asked, read, result);
     }
   }

@@ -1,6 +1,7 @@
 // What every decision about the delivery of records reads. Borrowed; good for one slot. [shard]
 #pragma once
 
+#include <common/steering/state.hpp>
 #include <common/timing.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
@@ -23,6 +24,7 @@ struct DeliveryContext {
   TopicMetrics& topic_metrics;
   DeliveryScratch& scratch;
   const Outboxes& outboxes;
+  const groups::SteeringTable& steering;
   groups::CallbackTime time{};
 
   // Wall time, for timestamps only. Durations use monotonic_ms().
@@ -30,6 +32,13 @@ struct DeliveryContext {
   [[nodiscard]] std::int64_t monotonic_ms() const { return time.monotonic_ms(host); }
   [[nodiscard]] sdk::Metadata metadata() const { return shard.metadata(); }
   [[nodiscard]] const DeliveryMetrics& metrics() const { return delivery.metrics(); }
+  // Whether the partition is paused or being reset. Clients fetch it until their next heartbeat.
+  [[nodiscard]] bool is_withheld(std::string_view group, const TopicPartition& id) const {
+    const groups::Steering& of = steering.of(group);
+    if (!is_steered(of)) return false;
+    const auto topic = metadata().by_id(sdk::Uuid{id.topic_id.bytes});
+    return topic && protocol::is_withheld(of, topic->name(), id.partition);
+  }
   void count(TopicMetrics::Meter meter, const TopicPartition& id) const {
     topic_metrics.count(meter, id.topic_id, metadata());
   }

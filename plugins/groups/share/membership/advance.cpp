@@ -21,9 +21,11 @@ groups::Partitions subscribed_of(const Draft& draft, const MemberMetadata& metad
   }
   std::ranges::sort(ids);
   groups::Partitions out;
-  std::ranges::copy_if(target, std::back_inserter(out), [&](const groups::TopicPartition& one) {
-    return std::ranges::binary_search(ids, one.topic);
-  });
+  groups::Partitions room;
+  std::ranges::copy_if(groups::steered_target(draft.steering(), topics, target, room),
+                       std::back_inserter(out), [&](const groups::TopicPartition& one) {
+                         return std::ranges::binary_search(ids, one.topic);
+                       });
   return out;
 }
 

@@ -10,10 +10,14 @@ namespace muster::share {
 
 void write_view(const Context& context, std::string_view id, const Group& group,
                 sdk::InputSink& out) {
-  groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata());
+  const Draft draft(context, id, group);
+  const groups::Drained drained = find_drained(draft.steering(), draft);
+  groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata(),
+                                       drained.unread_topics);
   std::vector<std::uint32_t> first{0};
   std::vector<std::uint32_t> current;
   for (const auto& [member_id, member] : group.members()) {
+    if (drained.omitted.contains(member_id)) continue;
     builder.add_member(member_id, member.metadata, {member.metadata.topic_names.get()});
     builder.number(group.target_of(member_id), current);
     first.push_back(static_cast<std::uint32_t>(current.size()));
@@ -46,11 +50,20 @@ void Draft::write_targets(const sdk::TaskResult& result) {
     set_target(recipient(view, member), groups::numbered_partitions(view, shares.of(member)));
     for (const std::uint32_t partition : shares.of(member)) is_assigned[partition] = true;
   }
+  for (const std::string_view member : left_out_of(view)) set_target(member, {});
   std::vector<std::uint32_t> unassigned;
   for (std::uint32_t partition = 0; partition < is_assigned.size(); ++partition) {
     if (view.is_assignable(partition) && !is_assigned[partition]) unassigned.push_back(partition);
   }
-  const WithheldNote withheld{groups::numbered_partitions(view, unassigned)};
+  WithheldNote withheld{groups::numbered_partitions(view, unassigned)};
+  // Partitions outside a drained group's view would otherwise ask for one assignment after another.
+  const auto unread = find_drained(steering(), *this).unread_topics;
+  for (const groups::TopicPartition& at :
+       unread.empty() ? groups::Partitions{} : initialized_partitions(group)) {
+    const auto topic = context.metadata().by_id(at.topic.as<sdk::Uuid>());
+    if (topic && unread.contains(topic->name())) withheld.partitions.push_back(at);
+  }
+  groups::normalise(withheld.partitions);
   if (withheld.partitions != group.withheld()) note(Notes::encode(group_id, withheld));
 }
 

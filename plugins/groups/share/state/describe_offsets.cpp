@@ -127,7 +127,9 @@ OffsetsDescription::Partition OffsetsDescription::describe(const TopicPartition&
   const StateHeader& state = summary && *summary != nullptr ? **summary : nothing;
   Partition out;
   out.partition_index = at.partition;
-  out.start_offset = state.start_offset;
+  const StoredState* stored = context_.states.find(question_.asked.group_id, at);
+  out.start_offset =
+      state.start_offset < 0 || stored == nullptr ? state.start_offset : first_unsettled(*stored);
   out.leader_epoch = state.leader_epoch;
   out.lag = no_lag;
   return out;

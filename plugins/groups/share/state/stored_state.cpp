@@ -15,4 +15,15 @@ void advance(StateHeader& state, const Progress& progress) {
   }
 }
 
+std::int64_t first_unsettled(const StoredState& state) {
+  std::int64_t offset = state.start_offset;
+  for (const StateBatch& batch : state.batches) {
+    const bool is_settled = batch.delivery_state == DeliveryState::acknowledged ||
+                            batch.delivery_state == DeliveryState::archived;
+    if (!is_settled || batch.first_offset != offset || batch.last_offset == INT64_MAX) break;
+    offset = batch.last_offset + 1;
+  }
+  return offset;
+}
+
 }  // namespace muster::share

@@ -44,4 +44,7 @@ struct Progress {
 // any.
 void advance(StateHeader& state, const Progress& progress);
 
+// A write has the start offset from before its acknowledgements. This is the one after them.
+std::int64_t first_unsettled(const StoredState& state);
+
 }  // namespace muster::share

@@ -73,7 +73,9 @@ bool needs_proof(const Draft& draft, const Advance& step) {
 std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& step,
                                            const groups::Revocation& revocation) {
   if (step.current.is_reconciled_to(step.target_epoch)) return step.current;
-  ReconcileInput input{step.current, step.metadata.process_id, step.target_epoch, step.target,
+  TasksByRole room;
+  const TasksByRole& target = steered_tasks(draft.steering(), draft.group, step.target, room);
+  ReconcileInput input{step.current, step.metadata.process_id, step.target_epoch, target,
                        step.owned,   draft.group.owners()};
   if (needs_proof(draft, step) && !step.origin.joins &&
       step.current.state != MemberState::unknown) {

@@ -124,6 +124,7 @@ void Draft::write_targets(const sdk::TaskResult& result) {
   for (std::uint32_t member = 0; member < ids.size(); ++member) {
     ids[member] = recipient(view, member);
   }
+  for (const std::string_view drained : left_out_of(view)) ids.push_back(drained);
   const std::vector<TaskNumbers> refined = hold_back(*this, tasks, ids);
   for (std::uint32_t member = 0; member < ids.size(); ++member) {
     const TaskNumbers& of = refined[member];

@@ -58,14 +58,14 @@ void GroupTaskView::add_subtopologies() {
 void GroupTaskView::add_members() {
   Numbers racks;
   Numbers processes;
-  for (const auto& [id, member] : source_.group.members()) {
+  for (const auto& [id, member] : members()) {
     const MemberMetadata& metadata = metadata_of(member);
     processes.emplace(metadata.process_id, 0);
     if (metadata.rack_id) racks.emplace(*metadata.rack_id, 0);
   }
   racks_ = number(racks);
   process_ids_ = number(processes);
-  for (const auto& [id, member] : source_.group.members()) {
+  for (const auto& [id, member] : members()) {
     const MemberMetadata& metadata = metadata_of(member);
     member_ids_.push_back(sdk::to_str(id));
     client_ids_.push_back(sdk::to_str(metadata.client_id));
@@ -86,7 +86,7 @@ void GroupTaskView::add_tags() {
   const groups::MemberTags given(source_.settings.member_tags(source_.id));
   std::vector<groups::Tags> by_member;
   by_member.reserve(member_ids_.size());
-  for (const auto& [id, member] : source_.group.members()) {
+  for (const auto& [id, member] : members()) {
     const MemberMetadata& metadata = metadata_of(member);
     groups::Tags& tags = by_member.emplace_back(given.of_member(metadata));
     tags.insert(metadata.client_tags.begin(), metadata.client_tags.end());  // the operator's win
@@ -132,7 +132,7 @@ std::vector<std::uint8_t> GroupTaskView::runs_of(const Member& member) const {
 
 void GroupTaskView::add_topologies() {
   std::map<std::vector<std::uint8_t>, std::uint32_t> known;
-  for (const auto& [id, member] : source_.group.members()) {
+  for (const auto& [id, member] : members()) {
     std::vector<std::uint8_t> runs = runs_of(member);
     const auto [found, is_new] = known.try_emplace(runs, static_cast<std::uint32_t>(known.size()));
     if (is_new) topology_runs_.insert(topology_runs_.end(), runs.begin(), runs.end());
@@ -178,7 +178,7 @@ void GroupTaskView::add_tasks() {
     append(tasks.standby, standby_);
     append(tasks.warmup, warmup_);
   };
-  for (const auto& [id, member] : source_.group.members()) {
+  for (const auto& [id, member] : members()) {
     if (source_.shows_target) {
       append_roles(source_.group.target_of(id));
     } else {

@@ -5,6 +5,8 @@
 
 #include <cstdint>
 #include <map>
+#include <ranges>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -25,6 +27,7 @@ class GroupTaskView {
     std::int64_t now_ms = 0;
     // The members' tasks are those of the target, which a run that keeps owners must not undo.
     bool shows_target = false;
+    std::set<std::string_view> omitted = {};  // members
   };
 
   // What the source names must outlive the view.
@@ -43,6 +46,11 @@ class GroupTaskView {
     std::vector<std::int64_t> offsets;
   };
 
+  [[nodiscard]] auto members() const {
+    return source_.group.members() | std::views::filter([this](const auto& entry) {
+             return !source_.omitted.contains(entry.first);
+           });
+  }
   void add_subtopologies();
   void add_members();
   void add_tags();

@@ -106,6 +106,7 @@ class Refinement {
       of.warmup = to_numbers(result.warmup(member));
       warmups_ += of.warmup.size();
     }
+    out_.resize(ids.size());
   }
 
   std::vector<TaskNumbers> run() {
@@ -140,7 +141,7 @@ class Refinement {
   // By task: who runs it now, or MUSTER_NONE. Not who is giving it up.
   void find_owners() {
     owners_.assign(view_.task_count(), MUSTER_NONE);
-    for (std::uint32_t index = 0; index < view_.member_count(); ++index) {
+    for (std::uint32_t index = 0; index < ids_.size(); ++index) {
       const Member* of = member(index);
       if (of == nullptr) continue;
       for (const ActiveTask& task : of->current.assigned.active) {
@@ -160,13 +161,19 @@ class Refinement {
     return partition < view_.task_first()[at + 1] - first ? first + partition : MUSTER_NONE;
   }
 
-  [[nodiscard]] std::uint32_t process_of(std::uint32_t member) const {
-    return view_.member_processes()[member];
-  }
-  // By process: its members.
+  [[nodiscard]] std::uint32_t process_of(std::uint32_t index) const { return processes_[index]; }
+  // By process: its members. The processes that the view lacks count as one.
   void find_processes() {
-    members_of_.resize(view_.process_count());
-    for (std::uint32_t index = 0; index < view_.member_count(); ++index) {
+    processes_.assign(view_.member_processes().begin(), view_.member_processes().end());
+    const std::span<const muster_str> known = view_.process_ids().raw();
+    for (std::uint32_t index = view_.member_count(); index < ids_.size(); ++index) {
+      const auto& metadata = member(index)->metadata;
+      const auto found =
+          metadata ? std::ranges::find(known, metadata->process_id, sdk::to_view) : known.end();
+      processes_.push_back(static_cast<std::uint32_t>(found - known.begin()));
+    }
+    members_of_.resize(view_.process_count() + 1);
+    for (std::uint32_t index = 0; index < ids_.size(); ++index) {
       members_of_[process_of(index)].push_back(index);
     }
   }
@@ -176,7 +183,8 @@ class Refinement {
       const std::uint32_t from = owners_[task];
       if (to == MUSTER_NONE || from == MUSTER_NONE || process_of(to) == process_of(from)) continue;
       const std::uint32_t subtopology = view_.subtopology_of(task);
-      if (!view_.is_stateful(subtopology) || !view_.runs(from, subtopology)) continue;
+      const bool runs = from >= view_.member_count() || view_.runs(from, subtopology);
+      if (!view_.is_stateful(subtopology) || !runs) continue;
       if (must_wait({task, from, to})) moves_.push_back({task, from, to});
     }
   }
@@ -247,6 +255,7 @@ class Refinement {
   std::int64_t acceptable_lag_ = 0;
   std::size_t warmups_ = 0;  // in `out_`
   Numbers owners_;
+  Numbers processes_;  // by member
   std::vector<Numbers> members_of_;
   std::vector<Move> moves_;
   std::vector<Move> warming_;

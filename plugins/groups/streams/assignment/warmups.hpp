@@ -23,7 +23,8 @@ struct TaskNumbers {
 
 // What the members of the view have on the way to the result: tasks that have to wait are with
 // their owners still, and as many of them as the group allows warm up where they shall be. Notes
-// them. `ids`: who takes the part of each member of the view; empty: nobody.
+// them. `ids`: who takes the part of each member of the view; empty: nobody. Drained members
+// follow, which keep only the tasks that wait.
 std::vector<TaskNumbers> hold_back(Draft& draft, const sdk::TaskAssignment& result,
                                    std::span<const std::string_view> ids);
 

@@ -158,7 +158,10 @@ void join_classic(const Context& context, const sdk::Request& request,
   if (group == nullptr || !request.owner().empty()) {
     return groups::respond(decision, request, JoinRefusal{Error::inconsistent_group_protocol, {}});
   }
-  // The classic plugin takes an empty group over.
+  // The classic plugin takes an empty group over, which must wait for the end of a pause.
+  if (group->members().empty() && is_steered(context.state.steering().of(message.group_id))) {
+    return groups::respond(decision, request, JoinRefusal{Error::coordinator_load_in_progress, {}});
+  }
   if (group->members().empty()) return decision.hand_on();
   ClassicJoin(context, request, message, *group).decide(decision);
 }

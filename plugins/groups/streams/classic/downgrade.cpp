@@ -41,7 +41,7 @@ bool try_downgrade(Draft& draft, const groups::LeavingMembers& leaving) {
   const Group& group = draft.group;
   const std::size_t staying = group.members().size() - leaving.size();
   if (staying == 0 || staying > group.classic_members() || !group.topology ||
-      !draft.notes.shutdown_requested_by.empty() ||
+      !draft.notes.shutdown_requested_by.empty() || is_steered(draft.steering()) ||
       !draft.context.settings.may_become_classic(staying)) {
     return false;
   }

@@ -46,6 +46,14 @@ protocol::Error check_commit(const Group& group, const sdk::Commit& commit) {
   return has_epochs ? Error::stale_member_epoch : Error::illegal_generation;
 }
 
+groups::Committer committer_of(const Group& group, const sdk::Commit& commit) {
+  const Member* member = group.find_member(commit.member());
+  return {member != nullptr && classic_of(*member) == nullptr && groups::knows_epochs(commit),
+          [&group, member](const sdk::TopicPartition& at) {
+            return member != nullptr && has_run_since(group, member->current, INT32_MAX, at);
+          }};
+}
+
 protocol::Error check_fetch(const Group& group, const sdk::Fetcher& who) {
   if (!who.member && who.epoch < 0) return Error::none;
   const Member* member = group.find_member(who.member.value_or(""));

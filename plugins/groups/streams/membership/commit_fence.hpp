@@ -2,6 +2,7 @@
 // tasks that it has had since then, which keeps zombies out. Pure, any thread.
 #pragma once
 
+#include <common/steering/state.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/sdk/facet.hpp>
 
@@ -12,6 +13,7 @@ namespace muster::streams {
 // One answer for all partitions of the commit: as in Kafka one that may not be committed spoils
 // the others.
 protocol::Error check_commit(const Group& group, const sdk::Commit& commit);
+groups::Committer committer_of(const Group& group, const sdk::Commit& commit);
 
 protocol::Error check_fetch(const Group& group, const sdk::Fetcher& who);
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "draft.hpp"
 #include "membership/described.hpp"
 
 namespace muster::streams {
@@ -63,7 +64,10 @@ class Describer {
     out.assignor_name = group.described_assignor(context_.settings.wanted_assignor(id));
     out.topology = topology_of(group);
     for (const auto* entry : groups::in_kafka_order(group.members())) {
-      out.members.push_back(describe(entry->first, entry->second, group.target_of(entry->first)));
+      const TasksByRole& target =
+          steered_tasks(context_.state.steering().of(id), group, group.target_of(entry->first),
+                        targets_.emplace_back());
+      out.members.push_back(describe(entry->first, entry->second, target));
     }
     add_description(group, out);
     return out;
@@ -71,6 +75,7 @@ class Describer {
 
  private:
   const Context& context_;
+  std::deque<TasksByRole> targets_;  // descriptions view them
   const DescribeRequest& message_;
   std::deque<ConfiguredTopology> configured_;
 };

@@ -6,6 +6,7 @@
 #include <common/group_settings.hpp>
 #include <common/keys.hpp>
 #include <common/schedule.hpp>
+#include <common/steering/steerable.hpp>
 #include <common/timing.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
@@ -44,11 +45,11 @@ struct FirstStep {
   std::vector<std::int32_t> active;  // the number of tasks, by member of the view
 };
 
-class DraftCore {
+class DraftCore : public Steerable {
  public:
   DraftCore(const DraftCore&) = delete;
   DraftCore& operator=(const DraftCore&) = delete;
-  virtual ~DraftCore() = default;
+  ~DraftCore() override = default;
 
   const std::string group_id;
 
@@ -69,6 +70,14 @@ class DraftCore {
   void offload(Offload what, std::string kind, std::uint64_t id = 0) {
     effects.offload(to_text(OffloadKey{what, group_id, id}), std::move(kind));
   }
+
+  void republish_target() final {
+    bump_epoch();
+    ++next.assignment_epoch;
+    write_target_metadata();
+  }
+  // As replayed.
+  [[nodiscard]] virtual const Steering& steering() const = 0;
 
   // Says, for the log, why this decision bumps the epoch.
   void explain(Cause cause, std::string_view member = {}) {

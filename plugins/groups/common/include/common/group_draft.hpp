@@ -5,6 +5,7 @@
 #include <common/draft_core.hpp>
 #include <common/group_core.hpp>
 #include <common/history.hpp>
+#include <common/member_tags.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -12,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -47,6 +49,22 @@ class GroupDraft : public DraftCore {
     } else {
       return true;  // Tasks are named after sub-topologies.
     }
+  }
+  [[nodiscard]] const Steering& steering() const final {
+    return context.state.steering().of(group_id);
+  }
+  [[nodiscard]] std::vector<SteeredMember> steered_members() const final {
+    std::vector<SteeredMember> out;
+    out.reserve(group.members().size());
+    for (const auto& [id, member] : group.members()) {
+      SteeredMember& one = out.emplace_back(id, pools::MemberNames{}, member.current.epoch < 0);
+      if constexpr (requires { member.metadata.client_id; }) {
+        one.names = names_of(member.metadata);
+      } else if (member.metadata) {
+        one.names = names_of(*member.metadata);
+      }
+    }
+    return out;
   }
   // The member's target, including an assignment that this decision stores.
   [[nodiscard]] const Target& target_of(std::string_view member_id) const {
@@ -130,6 +148,11 @@ class GroupDraft : public DraftCore {
     for (const NoteBytes& bytes : more_notes_) groups::emit(decision, bytes);
     effects.emit(decision, epoch());
     if (!records.entries().empty()) context.settings.timing().sessions().changed(group_id);
+    if (!records.entries().empty() && (has_reset(steering()) || !steering().drains.empty())) {
+      // A review walks all members, so in a large group it waits for a pause in the changes.
+      decision.timer(to_text(TimerKey{Timer::steer, group_id, {}}),
+                     static_cast<std::uint32_t>(member_count() / 100));
+    }
     // Whether the group has settled is known only after replay. One timer serves many changes.
     if (!records.entries().empty() && assignment_epoch() == epoch() &&
         sdk::History(context.host).is_kept()) {
@@ -161,6 +184,23 @@ class GroupDraft : public DraftCore {
     if (member_id.empty() || (before != group.targets().end() && before->second == target)) return;
     records.target(member_id, target);
     new_targets_.emplace(member_id, std::move(target));
+  }
+  // The members with a target that get no result from this view, because they were drained.
+  template <class View>
+  [[nodiscard]] std::vector<std::string_view> left_out_of(const View& view) const {
+    std::vector<std::string_view> out;
+    if (std::ranges::equal(view.member_ids().raw(), group.members(), {}, sdk::to_view,
+                           [](const auto& entry) { return std::string_view(entry.first); })) {
+      return out;
+    }
+    std::unordered_set<std::string_view> served;
+    for (std::uint32_t member = 0; member < view.member_count(); ++member) {
+      served.insert(recipient(view, member));
+    }
+    for (const auto& [id, target] : group.targets()) {
+      if (!target.empty() && !served.contains(id)) out.push_back(id);
+    }
+    return out;
   }
   [[nodiscard]] bool has_new_targets() const override { return !new_targets_.empty(); }
 

@@ -4,6 +4,7 @@
 
 #include <common/group_core.hpp>
 #include <common/replayed.hpp>
+#include <common/steering/state.hpp>
 #include <common/subscriptions.hpp>
 
 #include <cstdint>
@@ -22,6 +23,8 @@ class GroupTable {
  public:
   using Groups = std::map<std::string, std::unique_ptr<Group>, std::less<>>;
 
+  static constexpr std::int16_t steering_type = Types::steering_type;
+
   virtual ~GroupTable() = default;
 
   [[nodiscard]] const Groups& groups() const { return groups_; }
@@ -29,6 +32,7 @@ class GroupTable {
   // The state of a group before its first record.
   [[nodiscard]] const Group& not_yet() const { return *not_yet_; }
   [[nodiscard]] const GroupsByTopic& groups_by_topic() const { return by_topic_; }
+  [[nodiscard]] const SteeringTable& steering() const { return steering_; }
   // The group that has a heartbeat parked under this token, or null.
   [[nodiscard]] const std::string* waiting_at(std::uint64_t token) const {
     const auto found = waiting_.find(token);
@@ -40,6 +44,7 @@ class GroupTable {
     if (in.kind == sdk::Kind::note)
       return Group::Codec::claims(in.key) ? replay_core_note(in) : replay_note(in);
     const std::int16_t type = protocol::record_type(in.key).value_or(-1);
+    if (type == steering_type) return steering_.replay(in);
     if (type == Types::TargetMetadataKey::record_type) return replay_target_metadata(in, directory);
     if (in.value) return replay_record(type, in, directory);
     switch (type) {
@@ -159,6 +164,7 @@ class GroupTable {
 
   GroupsByTopic by_topic_;  // must outlive the groups, which remove themselves from it
   Groups groups_;
+  SteeringTable steering_;
   std::unique_ptr<Group> not_yet_ = make_group({});
   std::map<std::uint64_t, std::string> waiting_;
 };

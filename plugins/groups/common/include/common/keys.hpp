@@ -18,6 +18,7 @@ enum class Timer : std::uint8_t {
   review,      // the Scheduler has background work for the group
   adopt,       // the stored target does not name its assignor
   settle,      // the members may all have reached the target
+  steer,       // a drain or a live reset may have work to do
 };
 
 // "session 8 my-group member", where the number is the size of the group id.

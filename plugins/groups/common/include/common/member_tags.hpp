@@ -13,6 +13,15 @@ namespace muster::groups {
 
 using Tags = std::map<std::string_view, std::string_view>;  // values by key
 
+template <class Metadata>
+pools::MemberNames names_of(const Metadata& metadata) {
+  pools::MemberNames names{{}, metadata.client_id, metadata.client_host};
+  if constexpr (requires { metadata.instance_id; }) {
+    if (metadata.instance_id) names.instance_id = *metadata.instance_id;
+  }
+  return names;
+}
+
 // Each entry has the form PATTERN:KEY=VALUE, and each key is matched on its own. The entries must
 // outlive this object and its results.
 class MemberTags {
@@ -25,11 +34,7 @@ class MemberTags {
   [[nodiscard]] Tags of(const pools::MemberNames& member) const;
   template <class Metadata>
   [[nodiscard]] Tags of_member(const Metadata& metadata) const {
-    pools::MemberNames names{{}, metadata.client_id, metadata.client_host};
-    if constexpr (requires { metadata.instance_id; }) {
-      if (metadata.instance_id) names.instance_id = *metadata.instance_id;
-    }
-    return of(names);
+    return of(names_of(metadata));
   }
 
  private:

@@ -91,6 +91,9 @@ class ClassicTiming {
   ClassicTiming(const sdk::Host& host, const sdk::Options& options);
 
   [[nodiscard]] const sdk::Sessions& sessions() const { return sessions_; }
+  // The longest time for which a new member's JoinGroup waits for its partitions. That suffices for
+  // an owner that heartbeats every 3 s, the default of most clients.
+  [[nodiscard]] std::uint32_t release_wait_ms() const { return is_adaptive_ ? 3500 : 0; }
   // Call it in a decision that renews the sender's session. Pass its session timeout only for a
   // heartbeat that has no news, which may then be held.
   void heard(const Sender& sender, std::int32_t session_timeout_ms = 0) const;

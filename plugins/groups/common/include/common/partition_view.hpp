@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string_view>
 #include <unordered_map>
@@ -31,7 +32,8 @@ class PartitionViewBuilder {
     const TopicNames* matched = nullptr;  // by the regular expression
   };
 
-  PartitionViewBuilder(const SubscribedTopics& subscribed, const sdk::Metadata& metadata);
+  PartitionViewBuilder(const SubscribedTopics& subscribed, const sdk::Metadata& metadata,
+                       const std::set<std::string_view>& left_out = {});
 
   // Members must be added in the order of their ids.
   template <class Metadata>

@@ -49,6 +49,9 @@ class Scheduler {
   // A classic member has rejoined with other user data. `was_asked`: it did so for a rebalance.
   void on_user_data(std::string_view member, bool was_asked);
 
+  // An operator has changed which members the assignor sees.
+  void reassign();
+
   void on_loaded();
   void on_reconfigured(bool is_group_config);
   void on_timer(Timer timer);

@@ -5,14 +5,17 @@
 #include <common/digest.hpp>
 #include <common/group_core.hpp>
 #include <common/measurements.hpp>
+#include <common/parse.hpp>
 #include <common/run_settings.hpp>
 #include <common/scheduler.hpp>
+#include <common/steering/steerer.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/sdk/group_protocol.hpp>
 #include <muster/sdk/history.hpp>
 
 #include <algorithm>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,6 +31,12 @@ class ShardCore {
   void on_timer(std::string_view text, sdk::Decision& decision) const {
     const TimerKey key = parse_timer_key(text);
     if (key.timer == Timer::settle) return record_if_settled(key.group);
+    if (key.timer == Timer::steer) {
+      return with_steerer(key.group, decision, [](Steerer& steerer) {
+        steerer.review();
+        return true;
+      });
+    }
     edit(key.group, decision, [&](Draft& draft) {
       if (key.timer == Timer::review || key.timer == Timer::adopt) {
         return Scheduler(draft).on_timer(key.timer);
@@ -64,6 +73,9 @@ class ShardCore {
     for (const auto& entry : table().groups()) {
       edit(entry.first, decision, [](Draft& draft) { Scheduler(draft).on_loaded(); });
     }
+    for (const auto& entry : table().steering().entries()) {
+      decision.timer(to_text(TimerKey{Timer::steer, entry.first, {}}), 0);
+    }
   }
   void on_reconfigured(std::string_view id, sdk::Decision& decision) const {
     if (id.empty()) {
@@ -89,6 +101,9 @@ class ShardCore {
   }
   [[nodiscard]] sdk::Expiry expires(std::string_view id) const {
     static_cast<void>(existing(id));
+    if (is_steered(table().steering().of(id))) {
+      return {.when = sdk::Expiry::When::never, .from_ms = 0, .unsubscribed_only = false};
+    }
     return {.when = sdk::Expiry::When::from_commit, .from_ms = 0, .unsubscribed_only = true};
   }
 
@@ -102,7 +117,13 @@ class ShardCore {
                                const auto& remove) const {
     const auto* group = table().find(id);
     if (group == nullptr) return protocol::code(protocol::Error::group_id_not_found);
-    if (!group->members().empty()) return protocol::code(protocol::Error::non_empty_group);
+    if (!group->members().empty() || has_reset(table().steering().of(id))) {
+      return protocol::code(protocol::Error::non_empty_group);
+    }
+    if (table().steering().entries().contains(id)) {
+      decision.record(steering_key(table().steering_type, id), std::nullopt);
+      decision.timer(to_text(TimerKey{Timer::steer, id, {}}), 0);
+    }
     previews.measurements.forget(id);
     edit(id, decision, remove);
     return 0;
@@ -110,6 +131,36 @@ class ShardCore {
   void decide_assignor_request(const sdk::Request& request, sdk::Decision& decision) const {
     with_requests(group_of_assignor_request(request), decision,
                   [&](AssignorRequests requests) { requests.decide(request); });
+  }
+  // For a group that this protocol does not own, `adopt(message)` may return a draft of its
+  // conversion, or null, or a refusal.
+  void decide_steering(const sdk::Request& request, sdk::Decision& decision,
+                       const auto& adopt) const {
+    const auto context = self().context();
+    const auto message = parse<SteerRequest>(request);
+    if (const auto refusal = check_steering_rights(context.host, request, message)) {
+      return decision.respond(refuse_steer_request(*refusal));
+    }
+    const std::expected<Draft*, Refusal> adopted = adopt(message);
+    if (!adopted) return decision.respond(refuse_steer_request(adopted.error()));
+    with_steerer(
+        message.group_id, decision,
+        [&](Steerer& steerer) { return steerer.decide(request, message, *adopted != nullptr); },
+        *adopted);
+  }
+  void decide_steering(const sdk::Request& request, sdk::Decision& decision) const {
+    decide_steering(request, decision, [](const SteerRequest&) -> Draft* { return nullptr; });
+  }
+  // Returns false if the token is not that of a Steerer's call.
+  bool on_steering_reply(std::uint64_t token, const sdk::Reply& reply,
+                         sdk::Decision& decision) const {
+    const auto call = steering_memory_.calls.extract(token);
+    if (!call) return false;
+    with_steerer(call.mapped().group, decision, [&](Steerer& steerer) {
+      steerer.on_reply(call.mapped(), reply);
+      return true;
+    });
+    return true;
   }
   // Throws for an unknown group, which withdraws the task in task_input.
   [[nodiscard]] const auto& existing(std::string_view id) const {
@@ -138,6 +189,9 @@ class ShardCore {
   }
   // Adds the records of all groups, or the notes that GroupCore holds.
   void add_groups(Digest& digest, sdk::Digest part) const {
+    for (const auto& [id, entry] : table().steering().entries()) {
+      if (part == sdk::Digest::durable) digest.add(sdk::text(id, sdk::as_text(entry.bytes)));
+    }
     for (const auto& [id, group] : table().groups()) {
       using Codec = typename std::remove_reference_t<decltype(*group)>::Codec;
       if (part == sdk::Digest::durable) {
@@ -178,6 +232,16 @@ class ShardCore {
     use(AssignorRequests(context, context.settings, previews, draft ? &*draft : nullptr, decision));
     if (draft) draft->emit(decision);
   }
+  // Emits the draft if `use` returns true.
+  void with_steerer(std::string_view id, sdk::Decision& decision, const auto& use,
+                    Draft* draft = nullptr) const {
+    const auto context = self().context();
+    std::optional<Draft> own;
+    if (const auto* group = context.state.find(id)) draft = &own.emplace(context, id, *group);
+    Steerer steerer(context, steering_memory_,
+                    {id, table().steering().of(id), table().steering_type, draft}, decision);
+    if (use(steerer) && draft != nullptr) draft->emit(decision);
+  }
   [[nodiscard]] const Shard& self() const { return static_cast<const Shard&>(*this); }
   [[nodiscard]] const auto& table() const { return self().context().state; }
   [[nodiscard]] auto records_of(std::string_view id) const {
@@ -189,6 +253,7 @@ class ShardCore {
   // Where record_if_settled starts to search, so that a large group is not walked again after each
   // member's change. Any value gives the same result, so it is not state.
   mutable std::string last_behind_;
+  mutable SteeringMemory steering_memory_;
 };
 
 }  // namespace muster::groups

@@ -1,0 +1,71 @@
+// What steering needs from a group of any type. Every view is valid until the callback returns.
+// [shard]
+#pragma once
+
+#include <common/steering/state.hpp>
+#include <pools/member_patterns.hpp>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace muster::groups {
+
+struct SteeredMember {
+  std::string_view id;
+  pools::MemberNames names;
+  bool has_left = false;  // a static member that may come back
+};
+
+struct NamedPartition {
+  std::string_view topic;
+  std::int32_t partition = 0;
+};
+
+class Steerable {
+ public:
+  virtual ~Steerable() = default;
+
+  // In the order of their ids.
+  [[nodiscard]] virtual std::vector<SteeredMember> steered_members() const = 0;
+  // The topics that the member subscribes to.
+  [[nodiscard]] virtual std::vector<std::string_view> topics_of(std::string_view member) const = 0;
+  // The partitions that the member may still be processing.
+  [[nodiscard]] virtual std::vector<NamedPartition> held_by(std::string_view member) const = 0;
+  virtual void remove_member(std::string_view member) = 0;
+  // Gives the same target a new epoch, so that the members reconcile with it again.
+  virtual void republish_target() = 0;
+  // Called after the group's steering may have changed.
+  virtual void on_steered() {}
+
+  // Why the topic's offsets must not be moved while the group runs; empty if they may.
+  [[nodiscard]] virtual std::string reset_obstacle(std::string_view /*topic*/,
+                                                   bool /*rewinds*/) const {
+    return {};
+  }
+  // A type that keeps its offsets itself overrides both. -1 stands for no offset.
+  [[nodiscard]] virtual std::optional<std::int64_t> own_offset(const NamedPartition&) const {
+    return std::nullopt;
+  }
+  virtual void write_own_offsets(std::span<const Steering::ResetPartition>, sdk::Decision&) {}
+};
+
+// What a group's drains mean for its present members.
+struct Drained {
+  std::set<std::string_view> omitted;  // the members that assignors do not see
+  // The members that keep their work, each with a topic that nobody else reads.
+  std::map<std::string_view, std::string_view> spared;
+  std::set<std::string_view> unread_topics;  // only omitted members subscribe to them
+  bool is_all = false;  // then none is omitted, because an assignor needs a member
+};
+
+[[nodiscard]] bool matches_pattern(std::string_view pattern, const SteeredMember& member);
+[[nodiscard]] bool is_drained_by(const Steering::Drain& drain, const SteeredMember& member);
+[[nodiscard]] Drained find_drained(const Steering& steering, const Steerable& group);
+
+}  // namespace muster::groups

@@ -1,0 +1,125 @@
+// Carries out what operators order for one group. The object lives for one callback. [shard]
+//
+// A request changes the stored Steering and returns at once. The group's `steer` timer then runs
+// review(), also after each later change of the group and after a load. That ends drains and takes
+// a live reset through its phases, so a reset needs neither its client nor its first host.
+#pragma once
+
+#include <common/draft_core.hpp>
+#include <common/refusal.hpp>
+#include <common/steering/steerable.hpp>
+#include <muster/protocol/messages/steer_group_request.hpp>
+#include <muster/sdk/history.hpp>
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace muster::groups {
+
+using SteerRequest = protocol::SteerGroupRequest;
+
+// The consumer protocol sets `creates`, because it also speaks for classic groups.
+constexpr muster_api_claim steer_group_claim(bool creates) {
+  return {SteerRequest::api_key, 0, 0, 0, MUSTER_SCOPE_GROUP, static_cast<std::uint16_t>(creates)};
+}
+// [any] Returns the response body.
+protocol::Buffer refuse_steer_request(const Refusal& refusal);
+[[nodiscard]] std::optional<Refusal> check_steering_rights(const sdk::Host& host,
+                                                           const sdk::Request& request,
+                                                           const SteerRequest& message);
+
+// What a shard remembers beside the records. A load may forget it, so it is not state.
+struct SteeringMemory {
+  struct Call {
+    std::string group;
+    std::int64_t reset_id = 0;
+    protocol::ResetPhase phase = protocol::ResetPhase::none;
+    // Of the removal of a classic member:
+    std::uint64_t request = 0;
+    std::string member = {};
+    std::string by = {};
+  };
+
+  std::map<std::uint64_t, Call> calls;                // by token
+  std::uint64_t next_token = std::uint64_t{1} << 59;  // no group protocol uses this range
+  std::map<std::string, std::vector<sdk::OwnedMetric>, std::less<>> gauges;  // by group
+};
+
+class Steerer {
+ public:
+  struct Subject {
+    std::string_view id;
+    const Steering& stored;
+    std::int16_t record_type;
+    DraftCore* draft;  // null if this protocol does not own the group
+  };
+
+  Steerer(const CallbackContext& context, SteeringMemory& memory, const Subject& subject,
+          sdk::Decision& decision)
+      : context_(context),
+        memory_(memory),
+        id_(subject.id),
+        stored_(subject.stored),
+        record_type_(subject.record_type),
+        draft_(subject.draft),
+        decision_(decision),
+        next_(subject.stored) {}
+
+  // Responds to a request whose rights were checked, or parks it. Returns whether the caller must
+  // emit the draft.
+  bool decide(const sdk::Request& request, const SteerRequest& message, bool takes_over);
+  void review();
+  void on_reply(const SteeringMemory::Call& call, const sdk::Reply& reply);
+
+ private:
+  // requests.cpp
+  std::optional<Refusal> apply(const sdk::Request& request, const SteerRequest& message);
+  [[nodiscard]] std::optional<Refusal> check_partitions(const SteerRequest& message) const;
+  void set_paused(const SteerRequest& message, bool paused);
+  std::optional<Refusal> add_drain(const SteerRequest& message);
+  void remove_classic_member(const sdk::Request& request, std::string_view member);
+  void on_removed(const SteeringMemory::Call& call, const sdk::Reply& reply);
+  [[nodiscard]] protocol::Buffer response(bool changed, bool takes_over) const;
+
+  // live_reset.cpp
+  std::optional<Refusal> begin_reset(const SteerRequest& message);
+  void note_reset(const SteerRequest& message);
+  void advance_reset();
+  [[nodiscard]] std::optional<SteeredMember> find_holder() const;
+  // Sets the new offsets from the old ones. Returns false if it has ended the reset instead.
+  bool choose_offsets();
+  void on_fetched(const sdk::Reply& reply);
+  void on_committed(const sdk::Reply& reply);
+  void end_reset(std::string failure);
+  void record_last_reset();
+
+  // steerer.cpp
+  void end_drains();
+  // Makes the group follow `next_`, and writes it.
+  void store();
+  void show_in_metrics();
+  void call(SteeringMemory::Call what, const sdk::Call& request);
+  void wake_at(std::int64_t wall_ms);
+  void arm_timer();
+  void record(const sdk::OperatorAction& action) const;
+  std::string_view keep(std::string text) { return texts_.emplace_back(std::move(text)); }
+
+  const CallbackContext& context_;
+  SteeringMemory& memory_;
+  std::string_view id_;
+  const Steering& stored_;
+  std::int16_t record_type_;
+  DraftCore* draft_;
+  sdk::Decision& decision_;
+  Steering next_;  // views `stored_`, the request, the group and `texts_`
+  std::deque<std::string> texts_;
+  std::string_view by_;
+  std::optional<std::int64_t> wake_ms_;
+};
+
+}  // namespace muster::groups

@@ -1,0 +1,325 @@
+// The SteerGroup request.
+#include <common/steering/steerer.hpp>
+
+#include <muster/protocol/messages/leave_group_request.hpp>
+#include <muster/protocol/messages/leave_group_response.hpp>
+#include <muster/protocol/messages/steer_group_response.hpp>
+#include <muster/sdk/reply_body.hpp>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace muster::groups {
+namespace {
+
+using protocol::Error;
+using protocol::SteerAction;
+using protocol::SteerGroupResponse;
+
+constexpr std::size_t max_drains = 100;
+constexpr std::size_t max_listed_members = 1000;
+constexpr std::size_t max_pattern_bytes = 1024;
+constexpr std::int64_t longest_duration_ms = std::int64_t{366} * 24 * 3'600'000;
+constexpr std::int16_t leave_version = 3;
+
+template <class... Parts>
+Refusal invalid(const Parts&... parts) {
+  return {Error::invalid_request, sdk::text(parts...)};
+}
+
+// "orders:0,1 payments", or "all".
+std::string selection_text(const SteerRequest& message) {
+  std::string text;
+  std::string_view topic;
+  for (const SteerRequest::Partition& one : message.partitions) {
+    const bool is_next = one.topic != std::exchange(topic, one.topic);
+    if (is_next) text += sdk::text(text.empty() ? "" : " ", topic);
+    if (one.index >= 0) text += sdk::text(is_next ? ':' : ',', one.index);
+  }
+  return text.empty() ? "all" : text;
+}
+
+bool may_describe_topics(const sdk::Host& host, const sdk::Request& request,
+                         const Steering& steering) {
+  std::set<std::string_view> topics;
+  for (const auto& topic : steering.topics) topics.insert(topic.name);
+  for (const auto* partitions : {&steering.resetting, &steering.last_reset}) {
+    for (const auto& partition : *partitions) topics.insert(partition.topic);
+  }
+  return std::ranges::all_of(topics, [&](std::string_view topic) {
+    return host.allowed({request.principal(), request.client_host()}, sdk::Operation::describe,
+                        sdk::Resource::topic, topic);
+  });
+}
+
+}  // namespace
+
+protocol::Buffer refuse_steer_request(const Refusal& refusal) {
+  SteerGroupResponse response;
+  response.error_code = code(refusal.error);
+  if (refusal.message) response.error_message = *refusal.message;
+  return encode_message(response, 0);
+}
+
+std::optional<Refusal> check_steering_rights(const sdk::Host& host, const sdk::Request& request,
+                                             const SteerRequest& message) {
+  using sdk::Operation;
+  const sdk::Principal who{request.principal(), request.client_host()};
+  const auto may = [&](Operation operation) {
+    return host.allowed(who, operation, sdk::Resource::group, message.group_id);
+  };
+  const auto action = static_cast<SteerAction>(message.action);
+  // Moving offsets takes the rights of a commit, and noting that takes no more.
+  const bool commits = action == SteerAction::reset || action == SteerAction::note_reset;
+  const bool alters = action != SteerAction::describe && action != SteerAction::note_reset;
+  if (!may(Operation::describe) || (commits && !may(Operation::read)) ||
+      (alters && !may(Operation::alter_configs))) {
+    return Refusal{Error::group_authorization_failed,
+                   sdk::text("This needs the right ", alters ? "ALTER_CONFIGS" : "DESCRIBE",
+                             commits ? " and READ" : "", " on the group.")};
+  }
+  std::optional<std::string_view> checked;
+  for (const SteerRequest::Partition& one : message.partitions) {
+    if (std::exchange(checked, one.topic) == one.topic) continue;
+    if (!host.allowed(who, commits ? Operation::read : Operation::describe, sdk::Resource::topic,
+                      one.topic)) {
+      return Refusal{Error::topic_authorization_failed,
+                     sdk::text("This needs the right ", commits ? "READ" : "DESCRIBE", " on topic ",
+                               one.topic, ".")};
+    }
+  }
+  return std::nullopt;
+}
+
+bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, bool takes_over) {
+  const auto action = static_cast<SteerAction>(message.action);
+  by_ = keep(sdk::operator_of(request));
+  if (const auto refusal = apply(request, message)) {
+    decision_.respond(refuse_steer_request(*refusal));
+    return false;
+  }
+  const bool removes = action == SteerAction::remove_member;
+  const bool changed = removes || next_ != stored_;
+  if (message.dry_run || !changed) {
+    decision_.respond(response(changed, takes_over && changed));
+    return false;
+  }
+  if (removes && draft_ == nullptr) {
+    remove_classic_member(request, message.member);
+    return false;
+  }
+  switch (action) {
+    case SteerAction::pause: record({"pause", by_, selection_text(message)}); break;
+    case SteerAction::resume: record({"resume", by_, selection_text(message)}); break;
+    case SteerAction::drain:
+      record({"drain",
+              by_,
+              message.member,
+              {},
+              message.duration_ms == 0 ? "" : sdk::text("for ", message.duration_ms / 1000, " s")});
+      break;
+    case SteerAction::cancel_drain: record({"drain-cancel", by_, message.member}); break;
+    case SteerAction::note_reset: record_last_reset(); break;
+    case SteerAction::remove_member:
+      record({"remove-member", by_, message.member});
+      draft_->remove_member(message.member);
+      break;
+    default: break;  // A live reset is recorded when it ends.
+  }
+  if (!removes) store();
+  decision_.respond(response(true, takes_over));
+  return true;
+}
+
+std::optional<Refusal> Steerer::apply(const sdk::Request& request, const SteerRequest& message) {
+  const auto action = static_cast<SteerAction>(message.action);
+  if (!may_describe_topics(context_.host, request, stored_) ||
+      (draft_ != nullptr &&
+       !draft_->may_describe_topics({request.principal(), request.client_host()}))) {
+    return Refusal{Error::topic_authorization_failed,
+                   "This needs the right DESCRIBE on every topic of the group."};
+  }
+  if (message.duration_ms < 0 || message.duration_ms > longest_duration_ms) {
+    return invalid("The duration must be between 0 and 366 days.");
+  }
+  switch (action) {
+    case SteerAction::describe: return std::nullopt;
+    case SteerAction::cancel_drain:
+      std::erase_if(next_.drains, [&](const Steering::Drain& drain) {
+        return message.member.empty() || drain.pattern == message.member;
+      });
+      return std::nullopt;
+    case SteerAction::resume:
+      if (has_pause(next_)) set_paused(message, false);
+      return std::nullopt;
+    case SteerAction::note_reset:
+      if (has_reset(next_) || (draft_ != nullptr && draft_->member_count() != 0)) {
+        return Refusal{Error::non_empty_group, "The group has members or a live reset."};
+      }
+      if (auto refusal = check_partitions(message)) return refusal;
+      note_reset(message);
+      return std::nullopt;
+    default: break;
+  }
+  if (draft_ == nullptr) {
+    if (request.owner().empty()) {
+      return Refusal{Error::group_id_not_found, "The group has never had members."};
+    }
+    const auto owner = context_.shard.find_group(id_);
+    const auto listed = owner && owner->has_facet() ? owner->describe_listed(id_) : std::nullopt;
+    if (action == SteerAction::remove_member && listed && listed->type == "classic") return {};
+    return invalid("The protocol '", request.owner(), "' cannot steer its groups.");
+  }
+  switch (action) {
+    case SteerAction::pause:
+      if (auto refusal = check_partitions(message)) return refusal;
+      set_paused(message, true);
+      return std::nullopt;
+    case SteerAction::drain: return add_drain(message);
+    case SteerAction::reset:
+      if (auto refusal = check_partitions(message)) return refusal;
+      return begin_reset(message);
+    case SteerAction::remove_member:
+      if (std::ranges::binary_search(draft_->steered_members(), message.member, {},
+                                     &SteeredMember::id)) {
+        return std::nullopt;
+      }
+      return Refusal{Error::unknown_member_id,
+                     sdk::text("The group has no member ", message.member, ".")};
+    default: return invalid("This host does not know the action ", int{message.action}, ".");
+  }
+}
+
+std::optional<Refusal> Steerer::check_partitions(const SteerRequest& message) const {
+  std::set<std::string_view> read;
+  if (draft_ != nullptr && !message.partitions.empty()) {
+    for (const SteeredMember& member : draft_->steered_members()) {
+      for (const std::string_view topic : draft_->topics_of(member.id)) read.insert(topic);
+    }
+  }
+  const bool pauses = static_cast<SteerAction>(message.action) == SteerAction::pause;
+  for (const SteerRequest::Partition& one : message.partitions) {
+    const auto topic = context_.metadata().by_name(one.topic);
+    if (!topic || one.index < (pauses ? -1 : 0) ||
+        std::cmp_greater_equal(one.index, topic->partition_count())) {
+      return Refusal{Error::unknown_topic_or_partition,
+                     topic ? sdk::text("Topic ", one.topic, " has no partition ", one.index, ".")
+                           : sdk::text("There is no topic ", one.topic, ".")};
+    }
+    if (pauses && !read.empty() && !read.contains(one.topic)) {
+      return invalid("No member subscribes to topic ", one.topic, ".");
+    }
+  }
+  return std::nullopt;
+}
+
+void Steerer::set_paused(const SteerRequest& message, bool paused) {
+  auto& topics = next_.topics;
+  if (message.partitions.empty()) {
+    next_.pauses_all = paused;
+    topics.clear();
+  }
+  for (const SteerRequest::Partition& one : message.partitions) {
+    auto topic = std::ranges::lower_bound(topics, one.topic, {}, &Steering::PausedTopic::name);
+    if (topic == topics.end() || topic->name != one.topic) {
+      topic = topics.insert(topic, {one.topic, next_.pauses_all, {}});
+    }
+    auto& exceptions = topic->exceptions;
+    const auto known = context_.metadata().by_name(one.topic);
+    const std::size_t count = known ? known->partition_count() : 0;
+    const auto at = std::ranges::lower_bound(exceptions, one.index);
+    const bool is_exception = at != exceptions.end() && *at == one.index;
+    if (is_exception && topic->paused == paused) exceptions.erase(at);
+    if (!is_exception && topic->paused != paused && one.index >= 0 &&
+        std::cmp_less(one.index, count)) {
+      exceptions.insert(at, one.index);
+    }
+    // Resuming every partition resumes the topic, so that no pause is left that shows nothing.
+    if (one.index < 0 || (!paused && topic->paused && exceptions.size() == count)) {
+      *topic = {one.topic, paused, {}};
+    }
+    if (topic->paused == next_.pauses_all && exceptions.empty()) topics.erase(topic);
+  }
+}
+
+std::optional<Refusal> Steerer::add_drain(const SteerRequest& message) {
+  if (message.member.empty() || message.member.size() > max_pattern_bytes) {
+    return invalid("A pattern must have 1 to ", max_pattern_bytes, " bytes.");
+  }
+  std::erase_if(next_.drains, [&](const auto& drain) { return drain.pattern == message.member; });
+  if (next_.drains.size() >= max_drains)
+    return invalid("A group has at most ", max_drains, " drains.");
+  Steering::Drain drain{message.member, {}, 0, message.force};
+  for (const SteeredMember& member : draft_->steered_members()) {
+    if (matches_pattern(drain.pattern, member)) drain.member_ids.push_back(member.id);
+  }
+  if (drain.member_ids.empty()) {
+    return Refusal{Error::unknown_member_id, sdk::text("No member matches '", drain.pattern, "'.")};
+  }
+  const std::vector<std::string_view> matched = drain.member_ids;
+  if (message.duration_ms != 0) {
+    drain.until_ms = context_.now_ms() + message.duration_ms;
+    drain.member_ids.clear();
+  }
+  next_.drains.push_back(std::move(drain));
+  for (const auto& [member, topic] : find_drained(next_, *draft_).spared) {
+    if (!std::ranges::binary_search(matched, member)) continue;
+    return Refusal{Error::policy_violation,
+                   sdk::text("No other member would be left to read topic ", topic,
+                             ". Start one first, or force the drain.")};
+  }
+  return std::nullopt;
+}
+
+void Steerer::remove_classic_member(const sdk::Request& request, std::string_view member) {
+  constexpr std::uint32_t longest_wait_ms = 10'000;
+  protocol::LeaveGroupRequest leave;
+  leave.group_id = id_;
+  leave.members.emplace_back().member_id = member;
+  call({.group = std::string(id_),
+        .request = request.id(),
+        .member = std::string(member),
+        .by = std::string(by_)},
+       {0, true, protocol::LeaveGroupRequest::api_key, leave_version,
+        encode_message(leave, leave_version)});
+  decision_.park(request.id(), longest_wait_ms);
+}
+
+void Steerer::on_removed(const SteeringMemory::Call& call, const sdk::Reply& reply) {
+  const protocol::Buffer body = sdk::body_of(reply);
+  const auto left = protocol::decode<protocol::LeaveGroupResponse>(body, leave_version);
+  std::int16_t error = left ? left->error_code : code(Error::request_timed_out);
+  if (error == 0 && !left->members.empty()) error = left->members.front().error_code;
+  if (error == 0) record({"remove-member", call.by, call.member});
+  decision_.complete(call.request, error == 0
+                                       ? response(true, false)
+                                       : refuse_steer_request({static_cast<Error>(error), {}}));
+}
+
+protocol::Buffer Steerer::response(bool changed, bool takes_over) const {
+  SteerGroupResponse out;
+  out.changed = changed;
+  out.takes_over = takes_over;
+  const protocol::Buffer state = encode_message(next_, 0);
+  out.state = state;
+  if (draft_ == nullptr || !is_steered(next_)) return encode_message(out, 0);
+  const Drained drained = find_drained(next_, *draft_);
+  for (const SteeredMember& member : draft_->steered_members()) {
+    const auto spared = drained.spared.find(member.id);
+    const bool is_spared = spared != drained.spared.end();
+    const bool is_drained = drained.is_all || is_spared || drained.omitted.contains(member.id);
+    const auto holds = std::ranges::count_if(draft_->held_by(member.id), [&](const auto& at) {
+      return !member.has_left && (is_drained || is_withheld(next_, at.topic, at.partition));
+    });
+    if (!is_drained && holds == 0) continue;
+    out.members.push_back({member.id, member.names.client_id, member.names.host,
+                           static_cast<std::int32_t>(holds), is_drained,
+                           is_spared ? spared->second : ""});
+  }
+  std::ranges::stable_partition(out.members, [](const auto& one) { return one.holds != 0; });
+  if (out.members.size() > max_listed_members) out.members.resize(max_listed_members);
+  return encode_message(out, 0);
+}
+
+}  // namespace muster::groups

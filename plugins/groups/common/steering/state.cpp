@@ -1,0 +1,87 @@
+#include <common/steering/state.hpp>
+
+#include <common/commit_checks.hpp>
+#include <common/replayed.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace muster::groups {
+
+using protocol::Error;
+using protocol::ResetPhase;
+
+protocol::Buffer steering_key(std::int16_t type, std::string_view group) {
+  protocol::Buffer key;
+  {
+    protocol::Writer out(key);
+    out.write_int16(type);
+    out.write_string({}, false);
+    out.write_string(group, false);
+  }
+  return key;
+}
+
+const Steering& SteeringTable::of(std::string_view group) const {
+  static const Steering none;
+  const auto found = entries_.find(group);
+  return found == entries_.end() ? none : found->second.state;
+}
+
+void SteeringTable::replay(const sdk::Replayed& in) {
+  protocol::Reader key(in.key);
+  key.read_int16();
+  key.read_string(false);
+  const std::string group(key.read_string(false));
+  if (!key.ok() || key.remaining() != 0) corrupt("steered", "malformed key");
+  entries_.erase(group);
+  if (!in.value) return;
+  Entry entry{{in.value->begin(), in.value->end()}, {}};
+  auto state = protocol::decode_value<Steering>(entry.bytes);
+  if (!state) corrupt("steered", state.error().what);
+  entry.state = std::move(*state);
+  entries_.emplace(group, std::move(entry));
+}
+
+const Partitions& steered_target(const Steering& steering, const sdk::Metadata& topics,
+                                 const Partitions& target, Partitions& room) {
+  if (!is_steered(steering)) return target;
+  room.clear();
+  each_topic(std::span(target), [&](const TopicId& id, std::span<const TopicPartition> of) {
+    const auto topic = topics.by_id(id.as<sdk::Uuid>());
+    for (const TopicPartition& at : of) {
+      if (!is_withheld(steering, topic ? topic->name() : "", at.partition)) room.push_back(at);
+    }
+  });
+  return room;
+}
+
+std::string member_of_reset(const Steering& steering) {
+  return sdk::text("muster-reset-", steering.reset_id);
+}
+
+void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Commit& commit,
+                  const Committer& committer, std::span<std::int16_t> errors) {
+  const ResetPhase phase = reset_phase(steering);
+  const bool guards_last = now_ms < steering.fenced_until_ms;
+  if (phase == ResetPhase::none && !guards_last) return;
+  if (phase > ResetPhase::revoking && commit.member() == member_of_reset(steering)) {
+    std::ranges::fill(errors, std::int16_t{0});
+    return;
+  }
+  // A commit without a member may come from the owner, unless the partition has none.
+  const bool has_member = !commit.member().empty();
+  const bool guards_current = has_member || phase > ResetPhase::revoking;
+  Error error = is_transactional(commit) ? Error::illegal_generation : Error::rebalance_in_progress;
+  if (committer.has_epochs) error = Error::stale_member_epoch;
+  auto verdict = errors.begin();
+  for (const sdk::TopicPartition& at : commit.partitions()) {
+    const bool is_guarded =
+        (guards_current && is_listed(steering.resetting, at.topic, at.partition)) ||
+        (guards_last && has_member && is_listed(steering.last_reset, at.topic, at.partition));
+    if (*verdict == 0 && is_guarded && !committer.holds(at)) *verdict = code(error);
+    ++verdict;
+  }
+}
+
+}  // namespace muster::groups

@@ -1,0 +1,111 @@
+// Steering of consumer groups, and of classic groups, which become consumer groups meanwhile.
+// [shard]
+#include <common/classic_records.hpp>
+
+#include <memory>
+#include <optional>
+
+#include "classic/embedded_protocol.hpp"
+#include "classic/server_assignment.hpp"
+#include "classic/upgrade.hpp"
+#include "membership/leave.hpp"
+#include "shard.hpp"
+
+namespace muster::consumer {
+namespace {
+
+// Returns null unless the request needs a classic group converted.
+std::expected<std::unique_ptr<Upgraded>, Refusal> take_over(const Context& context,
+                                                            const groups::SteerRequest& message) {
+  using protocol::Error;
+  using protocol::SteerAction;
+  const auto action = static_cast<SteerAction>(message.action);
+  const std::string_view id = message.group_id;
+  if (action != SteerAction::pause && action != SteerAction::drain &&
+      action != SteerAction::reset) {
+    return nullptr;
+  }
+  const auto owner = context.shard.find_group(id);
+  const auto listed = owner && owner->has_facet() ? owner->describe_listed(id) : std::nullopt;
+  if (!listed || listed->type != "classic") return nullptr;
+  if (listed->state != "Stable" && listed->state != "Empty") {
+    return std::unexpected(
+        Refusal{Error::rebalance_in_progress,
+                "The classic group is rebalancing; try again once it is stable."});
+  }
+  if (action == SteerAction::drain && !message.member.empty()) {
+    const groups::ExportedGroup exported(id, *owner);
+    if (std::ranges::none_of(exported.value.members, [&](const auto& one) {
+          const pools::MemberNames names{one.group_instance_id.value_or(""), one.client_id,
+                                         one.client_host};
+          return groups::matches_pattern(message.member, {one.member_id, names});
+        })) {
+      return std::unexpected(Refusal{Error::unknown_member_id,
+                                     sdk::text("No member matches '", message.member, "'.")});
+    }
+  }
+  const auto refused = [](const auto&... why) {
+    return std::unexpected(
+        Refusal{Error::unsupported_assignor,
+                sdk::text("The group must keep its client-side assignor: ", why...)});
+  };
+  auto upgraded = upgrade_for_server_assignment(context, id, nullptr);
+  if (!upgraded) return refused(upgraded.error());
+  Group& group = (*upgraded)->group;
+  for (const auto& [member_id, member] : group.members()) {
+    const std::string& assignor = member.metadata.classic->first_protocol().name;
+    if (is_stock_assignor(assignor) || context.settings.assigns_classic_members(id)) continue;
+    return refused("'", assignor, "' is a custom one. Set the group config ",
+                   "consumer.assignor.name if a server-side assignor can replace it.");
+  }
+  if (group.members().empty()) group.epoch = group.assignment_epoch = std::max(group.epoch, 1);
+  return std::move(*upgraded);
+}
+
+}  // namespace
+
+void Shard::steer(const sdk::Request& request, sdk::Decision& decision) const {
+  const Context context = this->context();
+  std::unique_ptr<Upgraded> upgraded;
+  std::optional<Draft> draft;
+  const auto adopt = [&](const groups::SteerRequest& message) -> std::expected<Draft*, Refusal> {
+    auto converted = take_over(context, message);
+    if (!converted) return std::unexpected(std::move(converted.error()));
+    upgraded = std::move(*converted);
+    if (!upgraded) return nullptr;
+    draft.emplace(context, message.group_id, upgraded->group);
+    draft->records.add(groups::classic_tombstone(draft->group_id));
+    draft->records.whole_group(draft->group);
+    // Otherwise the server's assignor would replace the clients' assignment.
+    draft->start_timer(Timer::adopt, {}, 0);
+    return &*draft;
+  };
+  decide_steering(request, decision, adopt);
+}
+
+std::vector<std::string_view> Draft::topics_of(std::string_view member) const {
+  const MemberMetadata& metadata = group.find_member(member)->metadata;
+  std::vector<std::string_view> topics(metadata.names().begin(), metadata.names().end());
+  if (const ResolvedRegex* resolved = group.resolved(metadata.regex())) {
+    topics.insert(topics.end(), resolved->topics.begin(), resolved->topics.end());
+  }
+  std::erase_if(topics, [&](std::string_view name) { return !context.metadata().by_name(name); });
+  return topics;
+}
+
+std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) const {
+  std::vector<groups::NamedPartition> held;
+  for (const TopicPartition& at : group.find_member(member)->current.held()) {
+    const auto topic = context.metadata().by_id(at.topic.as<sdk::Uuid>());
+    if (topic) held.push_back({topic->name(), at.partition});
+  }
+  return held;
+}
+
+void Draft::remove_member(std::string_view member) { remove_members(*this, {member}); }
+
+void Draft::on_steered() {
+  if (awaits_downgrade(context, group_id, group)) start_timer(Timer::convert, {}, 0);
+}
+
+}  // namespace muster::consumer
