@@ -200,6 +200,20 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} has records to read, but no members any more.
 
+      - alert: MusterPartitionsStuck
+        expr: max without (instance) (muster_group_stuck_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} makes no progress on {{ $value }} of its partitions.
+
+      - alert: MusterGroupSteered
+        expr: max without (instance) (muster_group_steered) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} has been {{ $labels.state }} for 30 minutes.
+
       - alert: MusterRebalanceStuck
         expr: max without (instance) (muster_group_rebalancing_seconds) > 360
         labels: {severity: warning}

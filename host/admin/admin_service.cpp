@@ -5,6 +5,7 @@
 #include "admin/api/own_calls.hpp"
 #include "admin/api/routes.hpp"
 #include "admin/http/admin_server.hpp"
+#include "admin/inspect/lag_times.hpp"
 #include "config/muster_apis.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "service/host_observer.hpp"
@@ -71,7 +72,7 @@ class AdminService final : public AdminPlane {
                 parts_.instances.broker().relays()),
         context_{[this] { return calls_.client(); }, parts_.metrics,
                  [this] { return parts_.clock.wall_ms(); },
-                 [this] { return parts_.clock.monotonic_ms(); }} {}
+                 [this] { return parts_.clock.monotonic_ms(); }, std::make_shared<RecordTimes>()} {}
   // Fails the calls that handlers wait for, before the listener waits for the handlers.
   ~AdminService() override {
     calls_.close();

@@ -4,9 +4,11 @@
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/lag_times.hpp"
 #include "cli/group_filter.hpp"
 #include "cli/group_fleet.hpp"
 #include "cli/group_report.hpp"
+#include "cli/group_steer_command.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
 #include "config/name_list.hpp"
@@ -30,7 +32,8 @@ using protocol::DeleteGroupsResponse;
 
 Form form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
 
-Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& id) {
+Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& id,
+                                   std::optional<SteeringReport>& steering, std::ostream& err) {
   auto client = connect(scope);
   if (!client) return std::unexpected(client.error());
   auto group = find_group(*client, id);
@@ -40,6 +43,20 @@ Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& 
   read_members(*client, description);
   read_offsets(*client, description);
   read_assignor(*client, description);
+  if (const auto& status = description.assignor_status; status && !status->steered.empty()) {
+    auto report = read_steering(*client, id);
+    if (report) {
+      steering = std::move(*report);
+    } else {
+      err << "warning: the group is " << status->steered.front() << ", but "
+          << printable(report.error().what) << "\n";
+    }
+  }
+  RecordTimes times;
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
+  read_lag_times(*client, times, description, now.time_since_epoch().count());
+  if (!description.lag_times_unknown.empty())
+    err << "note: " << printable(description.lag_times_unknown) << "\n";
   return description;
 }
 
@@ -139,7 +156,7 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
   const AssignorCensus census = take_census(*client, *groups);
   print(*groups, census, form_of(scope), streams.out);
   if (!census.incomplete.empty()) {
-    streams.err << "note: failing assignors and shadows may be missing: "
+    streams.err << "note: pauses, failing assignors and shadows may be missing: "
                 << printable(census.incomplete) << "\n";
   }
   return ExitCode::ok;
@@ -147,16 +164,19 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
 
 ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
                                 const Streams& streams) {
-  const auto description = describe(scope, id);
+  std::optional<SteeringReport> steering;
+  const auto description = describe(scope, id, steering, streams.err);
   if (!description) return complain(description.error(), streams);
-  print(*description, form_of(scope), streams.out);
+  print(*description, form_of(scope), streams.out, steering ? &*steering : nullptr);
   return ExitCode::ok;
 }
 
 ExitCode group_offsets_command(const RemoteScope& scope, const std::string& id,
                                const Streams& streams) {
-  const auto description = describe(scope, id);
+  std::optional<SteeringReport> steering;
+  const auto description = describe(scope, id, steering, streams.err);
   if (!description) return complain(description.error(), streams);
+  if (steering && !scope.json) print_steering(*steering, streams.out);
   print_offsets(*description, form_of(scope), streams.out);
   return ExitCode::ok;
 }

@@ -5,6 +5,7 @@
 #include "cli/group_export.hpp"
 #include "cli/group_history.hpp"
 #include "cli/group_reset_command.hpp"
+#include "cli/group_steer_command.hpp"
 
 namespace muster::host {
 namespace {
@@ -19,11 +20,13 @@ struct GroupArguments {
   RebalanceOptions rebalance;
   ResetFlags reset;
   std::uint32_t sample_ms = 1000;
+  SteerFlags steer;
+  bool cancel = false;
 };
 
 void add_group_history(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   CLI::App* history =
-      group.add_subcommand("history", "Show a group's latest rebalances and their causes");
+      group.add_subcommand("history", "Show a group's latest rebalances, and what operators did");
   history->add_option("ID", args.id)->required()->option_text(" ");
   history->add_flag("--moves", args.with_moves, "Show who lost and gained each partition or task");
   add_remote_options(*history, args.remote);
@@ -87,8 +90,8 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
 
 void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   ResetFlags& flags = args.reset;
-  CLI::App* reset = group.add_subcommand(
-      "reset-offsets", "Move the offsets of an empty group; a dry run without --execute");
+  CLI::App* reset =
+      group.add_subcommand("reset-offsets", "Move a group's offsets; a dry run without --execute");
   reset->add_option("ID", args.id)->required()->option_text(" ");
   const char* const position = "New position (exactly one)";
   reset->add_flag("--to-earliest", flags.to_earliest, "The start of the log")->group(position);
@@ -107,6 +110,14 @@ void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   add("--by-duration", "DURATION", flags.by_duration,
       "The first record from this long ago, such as 1h30m or PT1H30M");
   add("--shift-by", "N", flags.shift_by, "The current offset plus N, which can be negative");
+  reset->add_flag("--undo", flags.undo, "The offsets before the last reset")->group(position);
+  CLI::Option* live = reset->add_flag("--live", flags.live,
+                                      "Allow a running group: pause the partitions meanwhile");
+  reset
+      ->add_option("--revoke-timeout", flags.revoke_timeout,
+                   "With --live: how long members may take to give them up (default: 1m)")
+      ->needs(live)
+      ->option_text("DURATION");
   CLI::Option* topic =
       reset
           ->add_option(
@@ -126,6 +137,70 @@ void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   grammar.on(*reset, [&args, &flags](const Streams& streams) {
     return group_reset_command(args.remote, args.id, flags, streams);
   });
+}
+
+void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  SteerOrder& order = args.steer.order;
+  const auto add = [&](const char* name, const char* what, SteerAction action) {
+    CLI::App* command = group.add_subcommand(name, what);
+    CLI::Option* id = command->add_option("ID", args.id)
+                          ->required(action != SteerAction::drain)
+                          ->option_text(" ");
+    CLI::Option* dry_run =
+        command->add_flag("--dry-run", order.dry_run, "Show the result, but change nothing");
+    if (action == SteerAction::pause || action == SteerAction::resume) {
+      command
+          ->add_option("--topic", order.topics,
+                       "Such as orders or orders:0,4-7; can be repeated (default: all)")
+          ->allow_extra_args(false)
+          ->option_text("NAME[:PARTITIONS]");
+    }
+    if (action == SteerAction::pause || action == SteerAction::drain) {
+      CLI::Option* wait = command
+                              ->add_flag("--wait", args.steer.waits,
+                                         "Return only when the partitions have been given up")
+                              ->excludes(dry_run);
+      command
+          ->add_option("--wait-timeout", args.steer.wait_timeout,
+                       "With --wait: fail after this long (default: 10m)")
+          ->needs(wait)
+          ->option_text("DURATION");
+    }
+    add_remote_options(*command, args.remote);
+    grammar.on(*command, [&args, id, action](const Streams& streams) {
+      args.steer.order.action = args.cancel ? SteerAction::cancel_drain : action;
+      if (args.steer.all_groups == (id->count() != 0)) {
+        return complain({"give either ID or --all-groups", ExitCode::usage}, streams);
+      }
+      return group_steer_command(args.remote, args.id, args.steer, streams);
+    });
+    return command;
+  };
+  add("pause", "Take partitions from a running group, and leave them unread", SteerAction::pause);
+  add("resume", "Give paused partitions back", SteerAction::resume);
+  CLI::App* drain = add("drain", "Move the work of members to the others, before they are stopped",
+                        SteerAction::drain);
+  drain
+      ->add_option("--member", order.member,
+                   "An instance id, client id or /host, where * matches any text; or a member id")
+      ->option_text("PATTERN");
+  drain->add_flag("--all-groups", args.steer.all_groups,
+                  "Every group with such members, in place of ID");
+  CLI::Option* cancel =
+      drain->add_flag("--cancel", args.cancel, "End the drain of --member, or all drains");
+  drain
+      ->add_option(
+          "--for", order.duration,
+          "Also drain later members, for this long (default: until the present ones leave)")
+      ->excludes(cancel)
+      ->option_text("DURATION");
+  drain->add_flag("--force", order.force, "Drain even the last subscriber of a topic")
+      ->excludes(cancel);
+  add("remove-member", "Remove a dead or stuck member, and free its partitions now",
+      SteerAction::remove_member)
+      ->add_option("MEMBER", order.member, "Its member id, instance id or client id")
+      ->required()
+      ->option_text(" ");
 }
 
 void add_group_export(Grammar& grammar, CLI::App& group, GroupArguments& args) {
@@ -179,6 +254,7 @@ void add_group_commands(Grammar& grammar) {
   add_group_config(grammar, *group, args);
   add_group_rebalance(grammar, *group, args);
   add_group_reset(grammar, *group, args);
+  add_group_steering(grammar, *group, args);
   add_group_export(grammar, *group, args);
 }
 

@@ -67,6 +67,16 @@ void print_history(const GroupHistory& history, bool with_moves, std::ostream& o
   for (const PastRebalance& entry : history.rebalances) print_past_moves(entry, out);
 }
 
+void print_actions(const std::vector<PastAction>& actions, std::ostream& out) {
+  if (actions.empty()) return;
+  TextTable table({{"TIME"}, {"ACTION"}, {"BY"}, {"SUBJECT"}, {"FROM"}, {"TO"}});
+  for (const PastAction& one : actions) {
+    table.add({history_time(one.at_ms), one.kind, or_dash(one.by), or_dash(one.subject),
+               or_dash(one.from), or_dash(one.to)});
+  }
+  table.print(out << "\n");
+}
+
 Failure history_failure(Client& client, const std::string& id, const Failure& failure) {
   if (client.was_closed()) {
     return {"cannot read the history of group '" + id +
@@ -92,6 +102,7 @@ ExitCode group_history_command(const RemoteScope& scope, const std::string& id, 
     print_json(group->history, streams.out);
   } else {
     print_history(group->history, with_moves, streams.out);
+    print_actions(group->history.actions, streams.out);
   }
   return ExitCode::ok;
 }

@@ -1,6 +1,7 @@
 #include "cli/group_report.hpp"
 
 #include "admin/inspect/group_json.hpp"
+#include "cli/group_steer_command.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>
@@ -103,16 +104,26 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
     out << "offsets   none committed\n";
     return;
   }
-  TextTable table({{"TOPIC"},
-                   {"PARTITION", Align::right},
-                   {"COMMITTED", Align::right},
-                   {"END", Align::right},
-                   {"LAG", Align::right},
-                   {"MEMBER"}});
+  std::vector<Column> columns{{"TOPIC"},
+                              {"PARTITION", Align::right},
+                              {"COMMITTED", Align::right},
+                              {"END", Align::right},
+                              {"LAG", Align::right},
+                              {"MEMBER"}};
+  const bool is_behind =
+      std::ranges::any_of(description.offsets, [](const OffsetRow& row) { return row.lag_ms > 0; });
+  if (is_behind) columns.push_back({"BEHIND"});
+  TextTable table(std::move(columns));
   for (const OffsetRow& row : description.offsets) {
-    table.add({row.topic, std::to_string(row.partition), number_text(row.committed),
-               row.end ? std::to_string(*row.end) : or_dash(row.end.error().what),
-               number_text(row.lag()), or_dash(row.member)});
+    std::vector cells{row.topic,
+                      std::to_string(row.partition),
+                      number_text(row.committed),
+                      row.end ? std::to_string(*row.end) : or_dash(row.end.error().what),
+                      number_text(row.lag()),
+                      or_dash(row.member)};
+    if (is_behind) cells.push_back(row.lag_ms ? std::to_string(*row.lag_ms / 1000) + " s" : "-");
+    if (row.stuck_ms) cells.back() += ", STUCK for " + std::to_string(*row.stuck_ms / 1000) + " s";
+    table.add(std::move(cells));
   }
   table.print(out);
 }
@@ -245,6 +256,7 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
     for (std::size_t i = 0; i < groups.size(); ++i) {
       const AssignorStatus* status = census.find(groups[i].id);
       if (status == nullptr) continue;
+      if (!status->steered.empty()) all[i]["steered"] = status->steered;
       if (status->shadow) all[i]["assignor_shadow"] = shadow_json(status->shadow);
       if (status->fault.empty()) continue;
       all[i]["assignor"] = json_or_null(status->name);
@@ -266,13 +278,17 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
   for (const GroupRow& group : groups) {
     std::vector cells{group.id, or_dash(group.type), or_dash(group.state),
                       or_dash(group.protocol_type)};
+    if (const AssignorStatus* status = census.find(group.id)) {
+      for (const std::string& word : status->steered) cells[2] += ", " + word;
+    }
     if (has_notes) cells.push_back(or_dash(assignor_note(census.find(group.id))));
     table.add(std::move(cells));
   }
   table.print(out);
 }
 
-void print(const GroupDescription& description, Form form, std::ostream& out) {
+void print(const GroupDescription& description, Form form, std::ostream& out,
+           const SteeringReport* steering) {
   const GroupRow& group = description.group;
   if (form == Form::json) {
     Json json = group;
@@ -286,6 +302,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out) {
     json["assignor_fault"] = json_or_null(status.fault);
     json["assignor_warning"] = json_or_null(status.warning);
     json["assignor_shadow"] = shadow_json(status.shadow);
+    json["steering"] = steering != nullptr ? Json(*steering) : Json();
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
     print_json(json, out);
@@ -293,6 +310,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out) {
   }
   out << "group     " << printable(group.id) << "\ntype      " << or_dash(group.type)
       << "\nstate     " << or_dash(group.state) << "\n";
+  if (steering != nullptr) print_steering(*steering, out);
   if (description.epoch) out << "epoch     " << *description.epoch << "\n";
   if (description.assignment_epoch && description.assignment_epoch != description.epoch) {
     out << "assigned  up to epoch " << *description.assignment_epoch << "\n";
@@ -305,13 +323,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out) {
 
 void print(const GroupConfigs& group, Form form, std::ostream& out) {
   if (form == Form::json) {
-    Json configs = Json::array();
-    for (const ConfigRow& row : group.configs) {
-      configs.push_back({{"name", row.name},
-                         {"value", json_or_null(row.value)},
-                         {"set_on_group", row.overridden}});
-    }
-    print_json({{"id", group.id}, {"configs", configs}}, out);
+    print_json(configs_json(group), out);
     return;
   }
   if (group.configs.empty()) {

@@ -18,7 +18,9 @@ void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks,
 
 void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
            std::ostream& out);
-void print(const GroupDescription& description, Form form, std::ostream& out);
+struct SteeringReport;
+void print(const GroupDescription& description, Form form, std::ostream& out,
+           const SteeringReport* steering = nullptr);
 void print(const GroupConfigs& group, Form form, std::ostream& out);
 void print(const RebalanceReport& report, Form form, std::ostream& out);
 void print_offsets(const GroupDescription& description, Form form, std::ostream& out);

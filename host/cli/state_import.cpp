@@ -8,6 +8,7 @@
 
 #include "dispatch/configs.hpp"
 #include "dispatch/features.hpp"
+#include "runtime/history/history.hpp"
 #include "runtime/import_mark.hpp"
 #include "runtime/protocol_set.hpp"
 #include "service/data_folder.hpp"
@@ -184,7 +185,8 @@ Result<> Import::verify_file() {
       }
       const auto type = static_cast<std::int16_t>(static_cast<std::uint8_t>(record.key[0]) << 8 |
                                                   static_cast<std::uint8_t>(record.key[1]));
-      if (protocols.owner_of_type(type) < 0) ++summary.unclaimed[type];
+      if (protocols.owner_of_type(type) < 0 && type != history_record_type)
+        ++summary.unclaimed[type];
       digest.add(record.key, record.value);
       if (kept.contains(shard)) kept[shard].push_back({record.key, record.value});
       return {};

@@ -1,8 +1,8 @@
 #include "cli/topic_commands.hpp"
 
+#include "admin/inspect/topic_lookup.hpp"
 #include "cli/text_table.hpp"
 #include "cli/topic_report.hpp"
-#include "config/nearest_name.hpp"
 
 #include <muster/protocol/messages/create_partitions_request.hpp>
 #include <muster/protocol/messages/create_partitions_response.hpp>
@@ -32,44 +32,13 @@ TopicRow row_of(const MetadataResponse::MetadataResponseTopic& topic) {
           topic.is_internal};
 }
 
-// All topics by name, or one; nothing is created by asking.
-Outcome<Reply<MetadataResponse>> metadata(Client& client, const std::string* name) {
-  protocol::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  if (name == nullptr) {
-    request.topics = std::nullopt;
-  } else {
-    request.topics->emplace_back().name = *name;
-  }
-  return client.ask<MetadataResponse>(request);
-}
-
 Outcome<std::vector<TopicRow>> all_topics(Client& client) {
-  const auto reply = metadata(client, nullptr);
+  const auto reply = topic_metadata(client, nullptr);
   if (!reply) return std::unexpected(reply.error());
   std::vector<TopicRow> topics;
   for (const auto& topic : reply->message.topics) topics.push_back(row_of(topic));
   std::ranges::sort(topics, {}, &TopicRow::name);
   return topics;
-}
-
-Failure unknown_topic(Client& client, const std::string& name) {
-  Failure failure{"there is no topic '" + name + "'"};
-  const auto topics = all_topics(client);
-  std::vector<std::string> names;
-  if (topics) {
-    for (const TopicRow& topic : *topics) names.push_back(topic.name);
-  }
-  failure.what += did_you_mean(name, names);
-  return failure;
-}
-
-Failure topic_failure(Client& client, const std::string& name, const Failure& otherwise,
-                      std::int16_t error) {
-  if (error == protocol::code(Error::unknown_topic_or_partition)) {
-    return unknown_topic(client, name);
-  }
-  return otherwise;
 }
 
 Outcome<void> read_offsets(Client& client, TopicDescription& description) {
@@ -96,20 +65,6 @@ void read_configs(Client& client, TopicDescription& description) {
   } else {
     description.configs_unknown = configs.error().what;
   }
-}
-
-// The response has the topic, without an error.
-Outcome<Reply<MetadataResponse>> existing_topic(Client& client, const std::string& name) {
-  auto reply = metadata(client, &name);
-  if (!reply) return std::unexpected(reply.error());
-  if (reply->message.topics.empty()) return std::unexpected(unknown_topic(client, name));
-  const auto& topic = reply->message.topics.front();
-  if (topic.error_code != 0) {
-    const Failure otherwise =
-        kafka_failure("cannot describe topic '" + name + "'", topic.error_code);
-    return std::unexpected(topic_failure(client, name, otherwise, topic.error_code));
-  }
-  return reply;
 }
 
 Outcome<TopicDescription> describe(Client& client, const std::string& name) {
@@ -223,12 +178,6 @@ Outcome<std::int32_t> add_partitions(Client& client, const std::string& name, st
 }
 
 }  // namespace
-
-Outcome<std::int32_t> count_partitions(Client& client, const std::string& name) {
-  const auto reply = existing_topic(client, name);
-  if (!reply) return std::unexpected(reply.error());
-  return static_cast<std::int32_t>(reply->message.topics.front().partitions.size());
-}
 
 ExitCode create_topic_command(const RemoteScope& scope, const NewTopic& topic,
                               const Streams& streams) {

@@ -26,7 +26,4 @@ struct TopicAsked {
 [[nodiscard]] ExitCode delete_topic_command(const RemoteScope& scope, const std::string& name,
                                             const Streams& streams);
 
-// The failure for an unknown topic suggests the nearest name.
-[[nodiscard]] Outcome<std::int32_t> count_partitions(Client& client, const std::string& name);
-
 }  // namespace muster::host

@@ -36,7 +36,7 @@ AssignorCensus AssignorSurvey::take(const std::shared_ptr<const GroupListing>& k
   std::vector<GroupRow> groups;
   for (const ListedGroup& group : (*listing)->groups) {
     const GroupKind& kind = *group.kind;
-    if (kind.state != "Empty")
+    if (kind.state != "Empty" || kind.type != "classic")
       groups.push_back({group.id, kind.type, kind.protocol_type, kind.state});
   }
   Client client = context_.client();

@@ -14,12 +14,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string_view>
 
 namespace muster::host {
 
 class Client;
 class Metrics;
+class RecordTimes;
 
 struct ApiContext {
   // Makes a client of this host, for one thread. That is cheap, so make one for each request. Its
@@ -28,6 +30,8 @@ struct ApiContext {
   Metrics& metrics;
   std::function<std::int64_t()> wall_ms;
   std::function<std::int64_t()> monotonic_ms;
+  // All readers of lag share one budget.
+  std::shared_ptr<RecordTimes> record_times = nullptr;
 };
 
 // Bytes that are not UTF-8 become replacement characters.

@@ -58,7 +58,9 @@ Json placement(const GroupView& view, const GroupView::Unit& unit, std::string_v
           {"partition", unit.second},
           {"role", role},
           {"state", state},
-          {"lag", json_or_null(view.lag_of(unit))}};
+          {"lag", json_or_null(view.lag_of(unit))},
+          {"lag_seconds", seconds_or_null(view.delay_of(unit).lag_ms)},
+          {"stuck", view.delay_of(unit).stuck != 0}};
 }
 
 // Returns the state of each unit. Without a target, the member is taken to have reached it.
@@ -125,6 +127,11 @@ AdminResponse members_page(const GroupView& view, const Query& query) {
   for (const std::size_t i : page.indexes) {
     Json& member = members.emplace_back(rows[i]);
     member["lag"] = json_or_null(view.member_lags[i]);
+    GroupView::Delay delay;
+    for (const auto& [name, numbers] : rows[i].active()) {
+      for (const std::int32_t number : numbers) delay.add(view.delay_of({name, number}));
+    }
+    member["lag_seconds"] = seconds_or_null(delay.lag_ms);
     member["placements"] = placements_of(view, rows[i]);
   }
   Json unowned = Json::array();
@@ -135,6 +142,8 @@ AdminResponse members_page(const GroupView& view, const Query& query) {
                         {"matched", page.matched},
                         {"read_ms", view.read_ms},
                         {"lag", json_or_null(view.lag)},
+                        {"lag_seconds", seconds_or_null(view.delay.lag_ms)},
+                        {"stuck_count", view.delay.stuck},
                         {"max_lag", json_or_null(view.max_lag)},
                         {"lag_unknown", json_or_null(view.lag_unknown)},
                         {"members", std::move(members)},
@@ -159,14 +168,18 @@ AdminResponse offsets_page(const GroupView& view, const Query& query) {
                         {"matched", page.matched},
                         {"read_ms", view.read_ms},
                         {"lag", json_or_null(view.lag)},
+                        {"lag_seconds", seconds_or_null(view.delay.lag_ms)},
+                        {"stuck_count", view.delay.stuck},
                         {"offsets", std::move(offsets)}});
 }
 
 Json subtopology_json(const GroupView& view, const std::string& id, const SubtopologyRow& row) {
   std::optional<std::int64_t> lag;
+  GroupView::Delay delay;
   for (auto at = view.unit_lags.lower_bound({id, std::numeric_limits<std::int32_t>::min()});
        at != view.unit_lags.end() && at->first.first == id; ++at) {
     add_known_lag(lag, at->second);
+    delay.add(view.delay_of(at->first));
   }
   Json processors = Json::array();
   for (const SubtopologyRow::Processor& processor : row.processors) {
@@ -180,6 +193,7 @@ Json subtopology_json(const GroupView& view, const std::string& id, const Subtop
   return {{"id", id},
           {"tasks", tasks == view.task_counts.end() ? Json() : Json(tasks->second)},
           {"lag", json_or_null(lag)},
+          {"lag_seconds", seconds_or_null(delay.lag_ms)},
           {"source_topics", row.source_topics},
           {"repartition_source_topics", row.repartition_source_topics},
           {"repartition_sink_topics", row.repartition_sink_topics},
@@ -226,6 +240,7 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
   description.group = {id, found->type, found->protocol_type, found->state};
   read_assignor(client, description);
   const auto& status = description.assignor_status;
+  json["steered"] = status ? Json(status->steered) : Json::array();
   json["shadow"] = status ? shadow_json(status->shadow) : Json();
   if (status && !status->wanted.empty()) {
     json["assignor"] = {
@@ -298,7 +313,7 @@ class Groups {
   Paced<GroupView>::Shared view(const std::string& id) {
     auto view = views_.get(id, [&] {
       Client client = context_.client();
-      return read_group_view(client, id, context_.wall_ms());
+      return read_group_view(client, *context_.record_times, id, context_.wall_ms());
     });
     if (view && (*view)->description.members.size() <= small_members &&
         (*view)->description.offsets.size() <= small_partitions) {

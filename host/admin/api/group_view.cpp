@@ -2,6 +2,7 @@
 
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/lag_times.hpp"
 #include "admin/inspect/plugin_report.hpp"
 
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -74,7 +75,7 @@ std::string why_lag_is_missing(const GroupDescription& description) {
     return "the end offset of partition " + std::to_string(row.partition) + " of topic '" +
            row.topic + "' is unknown: " + row.end.error().what;
   }
-  return has_offsets ? "" : "the group has no offsets";
+  return has_offsets ? description.lag_times_unknown : "the group has no offsets";
 }
 
 void sum_lags(GroupView& view) {
@@ -87,8 +88,11 @@ void sum_lags(GroupView& view) {
   for (const OffsetRow& row : description.offsets) {
     if (!row.committed) continue;
     add_known_lag(view.lag, row.lag());
+    const GroupView::Delay delay{row.lag_ms, row.stuck_ms ? 1 : 0};
+    view.delay.add(delay);
     for (const std::string& name : has_tasks ? readers[row.topic] : std::vector{row.topic}) {
       add_known_lag(view.unit_lags[{name, row.partition}], row.lag());
+      view.unit_delays[{name, row.partition}].add(delay);
     }
   }
   for (const auto& [unit, lag] : view.unit_lags) view.max_lag = std::max(view.max_lag, lag);
@@ -157,7 +161,8 @@ std::optional<std::int64_t> GroupView::lag_of(const PartitionsByTopic& units) co
   return sum;
 }
 
-Outcome<GroupView> read_group_view(Client& client, const std::string& id, std::int64_t now_ms) {
+Outcome<GroupView> read_group_view(Client& client, RecordTimes& times, const std::string& id,
+                                   std::int64_t now_ms) {
   const auto found = inspect_group(client, id, {.report = true});
   if (!found) return std::unexpected(found.error());
   GroupView view;
@@ -167,6 +172,7 @@ Outcome<GroupView> read_group_view(Client& client, const std::string& id, std::i
   read_members(client, description);
   group_view::add_revocations(found->report, description.members);
   read_offsets(client, description);
+  read_lag_times(client, times, description, now_ms);
   group_view::count_tasks(client, view);
   group_view::sum_lags(view);
   group_view::find_unowned(view);

@@ -80,6 +80,20 @@ void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_
     set_lag_gauge(metrics,
                   {"muster_group_max_lag", "The largest lag of any partition of the group", labels},
                   figures.max_lag);
+    set_lag_gauge(
+        metrics,
+        {"muster_group_partitions", "Partitions for which the group has an offset", labels},
+        figures.partitions);
+  }
+  if (figures.lag_ms) {
+    set_lag_gauge(
+        metrics,
+        {"muster_group_lag_seconds", "The age of the group's oldest unread record", labels},
+        *figures.lag_ms, 1000);
+    set_lag_gauge(metrics,
+                  {"muster_group_stuck_partitions",
+                   "Partitions with an owner and a backlog whose offset stands still", labels},
+                  figures.stuck);
   }
   for (const auto& [topic, lag] : figures.topic_lags) {
     set_lag_gauge(metrics,

@@ -2,6 +2,8 @@
 
 #include "admin/inspect/descriptions.hpp"
 #include "admin/inspect/group_inspection.hpp"
+#include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/lag_times.hpp"
 #include "admin/inspect/log_offsets.hpp"
 #include "admin/inspect/plugin_report.hpp"
 
@@ -9,6 +11,9 @@
 #include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+
+#include <map>
+#include <set>
 
 namespace muster::host {
 namespace {
@@ -23,7 +28,7 @@ class LagBatch {
 
   void read_committed(const std::vector<GroupFigures*>& groups);
   void read_share_starts(const std::vector<GroupFigures*>& groups);
-  BatchResult finish();
+  BatchResult finish(const ApiContext* timing);
 
  private:
   struct Position {
@@ -66,6 +71,7 @@ class LagBatch {
   }
 
   void read_ends();
+  void read_times(const ApiContext& context);
 
   Client& client_;
   std::vector<Position> positions_;  // those of one group and topic are adjacent
@@ -109,24 +115,57 @@ void LagBatch::read_ends() {
   }
 }
 
-BatchResult LagBatch::finish() {
+void LagBatch::read_times(const ApiContext& context) {
+  std::vector<OffsetRow*> rows;
+  rows.reserve(positions_.size());
+  for (Position& position : positions_) rows.push_back(&position.row);
+  result_.note(context.record_times->read(client_, rows, context.wall_ms()));
+  std::map<GroupFigures*, GroupDescription> suspects;
+  std::set<GroupFigures*> partly_read;
+  for (const auto& [figures, row] : positions_) {
+    figures->lag_ms = std::max(figures->lag_ms, row.lag_ms);
+    if (row.lag() > 0 && !row.lag_ms) partly_read.insert(figures);
+    if (may_be_stuck(row) && figures->group->kind->state != "Empty")
+      suspects[figures].offsets.push_back(row);
+  }
+  // A group with a backlog of unknown age must not look as if it had caught up.
+  for (GroupFigures* figures : partly_read) {
+    if (figures->lag_ms == 0) figures->lag_ms.reset();
+  }
+  for (auto& [figures, description] : suspects) {
+    const auto& kind = *figures->group->kind;
+    description.group = {figures->group->id, kind.type, kind.protocol_type, kind.state};
+    read_members(client_, description);
+    find_owners(description);
+    find_stuck(client_, description);
+    figures->stuck = std::ranges::count_if(
+        description.offsets, [](const OffsetRow& row) { return row.stuck_ms.has_value(); });
+    result_.items += 10 + description.members.size();
+  }
+  result_.items += 10 * static_cast<std::size_t>(std::ranges::count_if(
+                            rows, [](const OffsetRow* row) { return row->lag() > 0; }));
+}
+
+BatchResult LagBatch::finish(const ApiContext* timing) {
   read_ends();
+  if (timing != nullptr) read_times(*timing);
   for (const auto& [figures, row] : positions_) {
     const std::optional<std::int64_t> lag = row.lag();
     if (!lag) continue;
+    ++figures->partitions;
     figures->lag = figures->lag.value_or(0) + *lag;
     figures->max_lag = std::max(figures->max_lag, *lag);
     auto& topics = figures->topic_lags;
     if (topics.empty() || topics.back().first != row.topic) topics.emplace_back(row.topic, 0);
     topics.back().second += *lag;
   }
-  result_.items = positions_.size();
+  result_.items += positions_.size();
   return std::move(result_);
 }
 
 }  // namespace
 
-BatchResult read_lags(Client& client, std::span<GroupFigures> batch) {
+BatchResult read_lags(Client& client, std::span<GroupFigures> batch, const ApiContext* timing) {
   std::vector<GroupFigures*> share;
   std::vector<GroupFigures*> others;
   for (GroupFigures& figures : batch) {
@@ -135,7 +174,7 @@ BatchResult read_lags(Client& client, std::span<GroupFigures> batch) {
   LagBatch lags(client);
   lags.read_committed(others);
   lags.read_share_starts(share);
-  BatchResult result = lags.finish();
+  BatchResult result = lags.finish(timing);
   result.items += batch.size();
   return result;
 }

@@ -14,6 +14,9 @@ struct GroupFigures {
   std::int64_t max_lag = 0;
   std::vector<std::pair<std::string, std::int64_t>> topic_lags = {};
   std::optional<std::int64_t> members = {};
+  std::int64_t partitions = 0;              // with an offset
+  std::optional<std::int64_t> lag_ms = {};  // the largest that is known
+  std::int64_t stuck = 0;                   // partitions
 };
 
 struct BatchResult {
@@ -41,8 +44,10 @@ bool each_batch(std::span<GroupFigures> groups, Read read) {
   return true;
 }
 
-// Sets lag, max_lag and topic_lags. Partitions without an offset and deleted ones do not count.
-[[nodiscard]] BatchResult read_lags(Client& client, std::span<GroupFigures> batch);
+// Sets all but `members`. Partitions without an offset and deleted ones do not count. Without
+// `timing`, it leaves out `lag_ms` and `stuck`, which cost the upstream more.
+[[nodiscard]] BatchResult read_lags(Client& client, std::span<GroupFigures> batch,
+                                    const ApiContext* timing);
 // Sets `members`, unless the group's protocol does not report it.
 [[nodiscard]] BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch);
 

@@ -27,6 +27,7 @@ class GroupQuery {
         type_(query.text("type")),
         state_(query.text("state")),
         assignor_(query.text("assignor")),
+        only_steered_(query.text("steered") == "true"),
         by_lag_(query.text("sort") == "lag"),
         offset_(query.size("offset")),
         limit_(query.size("limit")) {}
@@ -36,7 +37,7 @@ class GroupQuery {
   [[nodiscard]] std::string key() const {
     return encode_key(search_) + "/" + encode_key(type_) + "/" + encode_key(state_) + "/" +
            assignor_ + "/" + std::to_string(offset_) + "/" + std::to_string(limit_) +
-           (by_lag_ ? "/lag" : "");
+           (by_lag_ ? "/lag" : "") + (only_steered_ ? "/steered" : "");
   }
 
   // Returns the page, and sets how many groups pass the filters. `surveyed` may be null.
@@ -82,9 +83,10 @@ class GroupQuery {
   }
 
   [[nodiscard]] bool passes(const AssignorCensus& census, const std::string& id) const {
-    if (assignor_ == "any") return true;
+    if (assignor_ == "any" && !only_steered_) return true;
     const AssignorStatus* status = census.find(id);
-    if (status == nullptr) return false;
+    if (status == nullptr || (only_steered_ && status->steered.empty())) return false;
+    if (assignor_ == "any") return true;
     return assignor_ == "shadow" ? status->shadow.has_value() : has_failing_assignor(*status);
   }
 
@@ -92,6 +94,7 @@ class GroupQuery {
   std::string type_;
   std::string state_;
   std::string assignor_;
+  bool only_steered_;
   bool by_lag_;
   std::size_t offset_;
   std::size_t limit_;
@@ -119,10 +122,14 @@ nlohmann::ordered_json listed_groups_json(const std::vector<GroupFigures>& page,
                    {"state", group.kind->state},
                    {"members", json_or_null(figures.members)},
                    {"lag", json_or_null(figures.lag)},
+                   {"lag_seconds", seconds_or_null(figures.lag_ms)},
+                   {"stuck_count", figures.stuck},
+                   {"steered", nlohmann::ordered_json::array()},
                    {"assignor", nullptr},
                    {"shadow", nullptr}});
     const AssignorStatus* status = census.find(group.id);
     if (status == nullptr) continue;
+    all.back()["steered"] = status->steered;
     all.back()["shadow"] = shadow_json(status->shadow);
     if (status->wanted.empty()) continue;
     all.back()["assignor"] = {{"name", json_or_null(status->name)},
@@ -184,7 +191,7 @@ class GroupListRoute {
     const bool is_read = each_batch(page, [&](std::span<GroupFigures> batch) {
       if (Pace::Clock::now() > until) return false;
       result.add(read_member_counts(client, batch));
-      result.add(read_lags(client, batch));
+      result.add(read_lags(client, batch, &context_));
       return true;
     });
     if (!is_read) result.note("reading the groups' members and lag took too long");
@@ -195,14 +202,19 @@ class GroupListRoute {
       // The survey chose the page's groups, but their lag has been read again since.
       std::ranges::stable_sort(page, std::greater{}, &GroupFigures::lag);
     }
-    return {json_response({{"total", listing.groups.size()},
-                           {"matched", matched},
-                           {"counts", group_counts_json(listing)},
-                           {"assignors", assignor_counts_json(census)},
-                           {"groups", listed_groups_json(page, census)},
-                           {"listed_ms", listing.wall_ms},
-                           {"lag_surveyed_ms", json_or_null(surveyed_ms)},
-                           {"incomplete", json_or_null(result.problem)}}),
+    return {json_response(
+                {{"total", listing.groups.size()},
+                 {"matched", matched},
+                 {"counts", group_counts_json(listing)},
+                 {"assignors", assignor_counts_json(census)},
+                 {"steered_count", std::ranges::count_if(census.groups,
+                                                         [](const auto& entry) {
+                                                           return !entry.second.steered.empty();
+                                                         })},
+                 {"groups", listed_groups_json(page, census)},
+                 {"listed_ms", listing.wall_ms},
+                 {"lag_surveyed_ms", json_or_null(surveyed_ms)},
+                 {"incomplete", json_or_null(result.problem)}}),
             result.items};
   }
 
@@ -222,6 +234,7 @@ GroupSurveys add_list_routes(AdminRoutes& routes, const ApiContext& context, Sha
       {.path = "/api/v1/groups",
        .parameters = {text_parameter("search"), text_parameter("type"), text_parameter("state"),
                       choice_parameter("assignor", {"any", "failing", "shadow"}),
+                      choice_parameter("steered", {"false", "true"}),
                       choice_parameter("sort", {"id", "lag"}), offset_parameter(),
                       limit_parameter()},
        .handler = [route](const AdminRequest& request) {

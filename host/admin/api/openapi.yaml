@@ -69,6 +69,7 @@ paths:
           in: query
           description: "`failing` keeps the groups whose assignor or shadow fails, and `shadow` those that have a shadow."
           schema: {enum: [any, failing, shadow], default: any}
+        - {name: steered, in: query, description: "Keeps the groups that are paused, draining or being reset.", schema: {enum: ["false", "true"], default: "false"}}
         - {name: sort, in: query, description: "`lag` puts the largest first.", schema: {enum: [id, lag], default: id}}
         - $ref: "#/components/parameters/offset"
         - $ref: "#/components/parameters/limit"
@@ -109,7 +110,7 @@ paths:
   /api/v1/groups/{key}/history:
     parameters: [{$ref: "#/components/parameters/key"}]
     get:
-      summary: The group's latest rebalances.
+      summary: The group's latest rebalances, and what operators did.
       responses:
         "200": {description: The history., content: {application/json: {schema: {$ref: "#/components/schemas/History"}}}}
         default: {$ref: "#/components/responses/Error"}
@@ -144,6 +145,113 @@ paths:
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Rebalance"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/steering:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: The group's pause, drains and resets, and the members that have yet to follow them.
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/pause:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Takes partitions from their owners. It does not wait for that.
+      security: [{token: []}]
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/resume:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Gives paused partitions back.
+      security: [{token: []}]
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/drain:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Starts or cancels a drain. It does not wait for the members.
+      security: [{token: []}]
+      parameters:
+        - $ref: "#/components/parameters/pattern"
+        - $ref: "#/components/parameters/for"
+        - $ref: "#/components/parameters/force"
+        - $ref: "#/components/parameters/cancel"
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/drain:
+    post:
+      summary: Starts or cancels a drain in every group that it concerns.
+      security: [{token: []}]
+      parameters:
+        - $ref: "#/components/parameters/pattern"
+        - $ref: "#/components/parameters/for"
+        - $ref: "#/components/parameters/force"
+        - $ref: "#/components/parameters/cancel"
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/FleetSteering"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/remove-member:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Removes a member at once.
+      security: [{token: []}]
+      parameters:
+        - {name: member, in: query, description: "Its member id, instance id or client id.", schema: {type: string}}
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/reset-offsets:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Moves offsets, as `muster group reset-offsets --execute` does. It takes exactly one position.
+      security: [{token: []}]
+      parameters:
+        - {name: to_earliest, in: query, schema: {enum: ["false", "true"], default: "false"}}
+        - {name: to_latest, in: query, schema: {enum: ["false", "true"], default: "false"}}
+        - {name: to_offset, in: query, schema: {type: string}}
+        - {name: to_datetime, in: query, schema: {type: string}}
+        - {name: by_duration, in: query, schema: {type: string}}
+        - {name: shift_by, in: query, schema: {type: string}}
+        - {name: undo, in: query, schema: {enum: ["false", "true"], default: "false"}}
+        - $ref: "#/components/parameters/topic"
+        - {name: live, in: query, description: "Allows a group with members.", schema: {enum: ["false", "true"], default: "false"}}
+        - {name: revoke_timeout_s, in: query, description: "How long members may take to give up the partitions.", schema: {type: integer, minimum: 0, maximum: 40, default: 30}}
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Reset"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/configs:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    get:
+      summary: The group's configs, with the defaults.
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Configs"}}}}
+        default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/set-config:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Sets or deletes one group config.
+      security: [{token: []}]
+      parameters:
+        - {name: name, in: query, schema: {type: string}}
+        - {name: value, in: query, schema: {type: string}}
+        - {name: delete, in: query, schema: {enum: ["false", "true"], default: "false"}}
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Configs"}}}}
+        default: {$ref: "#/components/responses/Error"}
 components:
   securitySchemes:
     token: {type: http, scheme: bearer, description: The contents of admin.token_file. Without that file nothing can be changed.}
@@ -157,6 +265,12 @@ components:
     offset: {name: offset, in: query, description: How many rows to skip., schema: {type: integer, minimum: 0, maximum: 2147483647, default: 0}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     assignor: {name: assignor, in: query, description: The default is the group's own., schema: {type: string}}
+    dry_run: {name: dry_run, in: query, description: Changes nothing., schema: {enum: ["false", "true"], default: "false"}}
+    topic: {name: topic, in: query, description: "Such as `orders:0,4-7 payments`. The default is all.", schema: {type: string}}
+    pattern: {name: member, in: query, description: "A pattern of instance ids, client ids or hosts, or a member id.", schema: {type: string}}
+    for: {name: for, in: query, description: A duration such as 30m. Without it the drain ends with its members., schema: {type: string}}
+    force: {name: force, in: query, description: Drains even the last subscriber of a topic., schema: {enum: ["false", "true"], default: "false"}}
+    cancel: {name: cancel, in: query, description: "Ends the drain of `member`, or all.", schema: {enum: ["false", "true"], default: "false"}}
   responses:
     Text: {description: Plain text., content: {text/plain: {}}}
     Error:
@@ -168,6 +282,8 @@ components:
   schemas:
     Text: {type: [string, "null"]}
     Number: {type: [integer, "null"], description: Null if it is not known.}
+    LagSeconds: {type: [number, "null"], description: "The age of the oldest unread record, or 0 without one. Null if it is not known."}
+    Steered: {type: array, items: {enum: [paused, draining, resetting]}}
     Partitions:
       type: object
       description: Partition numbers by topic, or by sub-topology.
@@ -338,13 +454,17 @@ components:
               protocol_type: {type: string}
               state: {type: string}
               members: {$ref: "#/components/schemas/Number"}
+              stuck_count: {type: integer, description: Partitions.}
+              steered: {$ref: "#/components/schemas/Steered"}
               lag: {$ref: "#/components/schemas/Number"}
+              lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
               assignor:
                 type: [object, "null"]
                 description: Null if the group has no members or is not assigned on the server. With a `fault`, another `name` than `wanted` is a fallback.
                 required: [name, wanted, fault]
                 properties: {name: {$ref: "#/components/schemas/Text"}, wanted: {type: string}, fault: {$ref: "#/components/schemas/Text"}}
               shadow: {$ref: "#/components/schemas/Shadow"}
+        steered_count: {type: integer, description: "Of all groups, those that are paused, draining or being reset."}
         listed_ms: {type: integer, description: When the groups were listed.}
         lag_surveyed_ms:
           $ref: "#/components/schemas/Number"
@@ -373,6 +493,7 @@ components:
             warning: {$ref: "#/components/schemas/Text"}
             fault: {$ref: "#/components/schemas/Text"}
         shadow: {$ref: "#/components/schemas/Shadow"}
+        steered: {$ref: "#/components/schemas/Steered"}
         report: {anyOf: [{$ref: "#/components/schemas/Report"}, {type: [string, "null"]}]}
     Report:
       type: object
@@ -461,6 +582,8 @@ components:
         matched: {type: integer}
         read_ms: {type: integer, description: When the group was read.}
         lag: {$ref: "#/components/schemas/Number", description: Of the whole group.}
+        stuck_count: {type: integer, description: Partitions.}
+        lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
         max_lag: {$ref: "#/components/schemas/Number", description: Of any one partition or task.}
         lag_unknown: {$ref: "#/components/schemas/Text", description: Why lag is missing.}
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
@@ -488,6 +611,7 @@ components:
         tasks: {$ref: "#/components/schemas/Tasks"}
         target_tasks: {$ref: "#/components/schemas/Tasks"}
         lag: {$ref: "#/components/schemas/Number", description: Of its partitions or active tasks.}
+        lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
         placements: {type: array, items: {$ref: "#/components/schemas/Placement"}}
     Placement:
       type: object
@@ -499,6 +623,8 @@ components:
         role: {enum: [active, standby, warmup]}
         state: {enum: [owned, gaining, losing, unowned], description: "In both assignments, only the target, only the current one, or neither."}
         lag: {$ref: "#/components/schemas/Number", description: Of the partition or of the task's input.}
+        lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
+        stuck: {type: boolean}
         restored: {type: integer, description: The sum of changelog offsets that a task has reached.}
         restore_end: {type: integer, description: The sum of its changelogs' end offsets.}
     OffsetList:
@@ -509,6 +635,8 @@ components:
         matched: {type: integer}
         read_ms: {type: integer}
         lag: {$ref: "#/components/schemas/Number", description: Of the whole group.}
+        stuck_count: {type: integer, description: Partitions.}
+        lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
         offsets:
           type: array
           items:
@@ -521,14 +649,29 @@ components:
               metadata: {type: string}
               end: {$ref: "#/components/schemas/Number"}
               lag: {$ref: "#/components/schemas/Number"}
+              lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
               member: {$ref: "#/components/schemas/Text", description: Several are separated by commas.}
+              stuck_seconds: {type: [number, "null"], description: How long its offset has stood. Null unless it is stuck.}
               error: {type: string, description: Why `end` is null.}
     History:
       type: object
       required: [since_ms, dropped, rebalances]
       properties:
-        since_ms: {type: integer, description: When this host began to record the group's shard.}
+        since_ms: {type: integer, description: Since when the group's history is recorded.}
         dropped: {type: integer, description: Rebalances of this group that no longer fit.}
+        actions:
+          type: array
+          description: The latest 50, the newest first.
+          items:
+            type: object
+            required: [at_ms, action, by, subject, from, to]
+            properties:
+              at_ms: {type: integer}
+              action: {type: string, description: "pause, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed or config."}
+              by: {$ref: "#/components/schemas/Text"}
+              subject: {$ref: "#/components/schemas/Text"}
+              from: {$ref: "#/components/schemas/Text"}
+              to: {$ref: "#/components/schemas/Text"}
         rebalances:
           type: array
           description: The newest comes first.
@@ -622,6 +765,7 @@ components:
               id: {type: string}
               tasks: {$ref: "#/components/schemas/Number"}
               lag: {$ref: "#/components/schemas/Number"}
+              lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
               source_topics: {type: array, items: {type: string}}
               repartition_source_topics: {type: array, items: {type: string}}
               repartition_sink_topics: {type: array, items: {type: string}}
@@ -638,3 +782,111 @@ components:
                     sink_topic: {$ref: "#/components/schemas/Text"}
                     stores: {type: array, items: {type: string}}
                     successors: {type: array, items: {type: string}}
+    Steering:
+      type: object
+      description: The state after the request, also in a dry run.
+      required: [id, dry_run, changed, takes_over, carried_out, paused, drains, reset, last_reset, members]
+      properties:
+        id: {type: string}
+        dry_run: {type: boolean}
+        changed: {type: boolean, description: False if it was so already.}
+        takes_over: {type: boolean, description: Whether the request converts a classic group.}
+        carried_out: {type: boolean, description: Whether no member has anything left to give up.}
+        paused:
+          type: [object, "null"]
+          required: [text, all, topics]
+          properties:
+            text: {type: string}
+            all: {type: boolean, description: Whether the topics that are not listed are paused.}
+            topics:
+              type: array
+              items:
+                type: object
+                required: [topic, paused, except]
+                properties:
+                  topic: {type: string}
+                  paused: {type: boolean}
+                  except: {type: array, items: {type: integer}, description: The partitions for which the opposite holds.}
+        drains:
+          type: array
+          items:
+            type: object
+            required: [member, until_ms, force]
+            properties: {member: {type: string}, until_ms: {$ref: "#/components/schemas/Number"}, force: {type: boolean}}
+        reset: {$ref: "#/components/schemas/StoredReset", description: The live reset in progress.}
+        last_reset: {$ref: "#/components/schemas/StoredReset", description: What `undo` would undo.}
+        members:
+          type: array
+          description: The first 1,000 that are drained or have partitions to give up.
+          items:
+            type: object
+            required: [id, client_id, client_host, holds, drained, spared_for]
+            properties:
+              id: {type: string}
+              client_id: {type: string}
+              client_host: {type: string}
+              holds: {type: integer, description: The partitions that it has yet to give up.}
+              drained: {type: boolean}
+              spared_for: {$ref: "#/components/schemas/Text", description: "A topic that nobody else reads, so that it keeps its work."}
+    StoredReset:
+      type: [object, "null"]
+      required: [at_ms, offsets]
+      properties:
+        at_ms: {type: integer}
+        by: {type: string}
+        phase: {enum: [revoking, writing]}
+        offsets:
+          type: array
+          items:
+            type: object
+            required: [topic, partition]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              old_offset: {$ref: "#/components/schemas/Number"}
+              new_offset: {$ref: "#/components/schemas/Number"}
+    FleetSteering:
+      type: object
+      required: [groups, failed]
+      properties:
+        groups: {type: array, items: {$ref: "#/components/schemas/Steering"}}
+        failed: {type: array, items: {type: object, required: [id, why], properties: {id: {type: string}, why: {type: string}}}}
+    Reset:
+      type: object
+      required: [id, type, dry_run, new_group, time, offsets, live, takes_over, warning]
+      properties:
+        id: {type: string}
+        type: {type: string}
+        dry_run: {type: boolean}
+        new_group: {type: boolean}
+        time: {$ref: "#/components/schemas/Text"}
+        live: {type: boolean, description: Whether the group has members.}
+        takes_over: {type: boolean}
+        warning: {$ref: "#/components/schemas/Text"}
+        offsets:
+          type: array
+          items:
+            type: object
+            required: [topic, partition, start, end, old_offset, new_offset, old_lag, new_lag, clamped, error]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              start: {type: integer}
+              end: {type: integer}
+              old_offset: {$ref: "#/components/schemas/Number"}
+              new_offset: {type: integer, description: It is -1 if an undo removes the offset.}
+              old_lag: {$ref: "#/components/schemas/Number"}
+              new_lag: {$ref: "#/components/schemas/Number"}
+              clamped: {$ref: "#/components/schemas/Text", description: "`start` or `end`."}
+              error: {$ref: "#/components/schemas/Text", description: Why this offset was not stored.}
+    Configs:
+      type: object
+      required: [id, configs]
+      properties:
+        id: {type: string}
+        configs:
+          type: array
+          items:
+            type: object
+            required: [name, value, set_on_group]
+            properties: {name: {type: string}, value: {$ref: "#/components/schemas/Text"}, set_on_group: {type: boolean}}

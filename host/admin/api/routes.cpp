@@ -4,6 +4,7 @@
 #include "admin/api/group_routes.hpp"
 #include "admin/api/history_routes.hpp"
 #include "admin/api/host_routes.hpp"
+#include "admin/api/steering_routes.hpp"
 
 #include <algorithm>
 
@@ -48,6 +49,7 @@ void add_api_routes(AdminRoutes& routes, const ApiContext& context, const HostFa
   add_history_routes(routes, context);
   add_host_routes(routes, context, host);
   add_group_routes(routes, context);
+  add_steering_routes(routes, context);
 }
 
 }  // namespace muster::host

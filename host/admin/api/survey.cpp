@@ -94,9 +94,10 @@ bool LagSurvey::rest() {
   return !stop_.stop_requested();
 }
 
-bool LagSurvey::read_paced(ReadBatch read, std::span<GroupFigures> groups, BatchResult& result) {
+bool LagSurvey::read_paced(const ReadBatch& read, bool asks_upstream,
+                           std::span<GroupFigures> groups, BatchResult& result) {
   Client client = context_.client();
-  const bool is_relayed = lister_.relays() && read == read_lags;
+  const bool is_relayed = lister_.relays() && asks_upstream;
   return each_batch(groups, [&](std::span<GroupFigures> batch) {
     if (!rest()) return false;
     const auto started = Pace::Clock::now();
@@ -111,6 +112,31 @@ bool LagSurvey::read_paced(ReadBatch read, std::span<GroupFigures> groups, Batch
   });
 }
 
+bool LagSurvey::read_lags_paced(bool with_times, std::span<GroupFigures> groups,
+                                BatchResult& result) {
+  const auto read = [&](Client& client, std::span<GroupFigures> batch) {
+    return read_lags(client, batch, with_times ? &context_ : nullptr);
+  };
+  return read_paced(read, true, groups, result);
+}
+
+// Keeping the offsets of all groups would take much memory, so those with a lag are read again.
+bool LagSurvey::add_times(std::span<GroupFigures> groups, BatchResult& result) {
+  std::vector<GroupFigures> lagging;
+  for (const GroupFigures& figures : groups) {
+    if (figures.lag > 0) lagging.push_back({figures.group});
+  }
+  if (!read_lags_paced(true, lagging, result)) return false;
+  auto next = lagging.begin();
+  for (GroupFigures& figures : groups) {
+    if (figures.lag == 0) figures.lag_ms = 0;
+    if (figures.lag <= 0) continue;
+    figures.lag_ms = next->lag_ms;
+    figures.stuck = (next++)->stuck;
+  }
+  return true;
+}
+
 // If no group can be listed, the last result stays, and its age shows that.
 void LagSurvey::survey(ListScope scope) {
   const std::int64_t started_ms = context_.monotonic_ms();
@@ -123,7 +149,8 @@ void LagSurvey::survey(ListScope scope) {
   groups.reserve(listing.groups.size());
   for (const ListedGroup& group : listing.groups) groups.push_back({&group});
   BatchResult result{0, listing.incomplete};
-  if (!read_paced(read_lags, groups, result)) return;
+  const bool exports_all = groups.size() <= most_groups_;
+  if (!read_lags_paced(exports_all, groups, result)) return;
 
   if (scope == ListScope::all_shards) {
     lags->listing = *listed;
@@ -145,7 +172,8 @@ void LagSurvey::survey(ListScope scope) {
              own_shards});
   LagExport& found = scrape->found;
   pace_.charge(Pace::capped(Pace::Clock::now() - started, listing.groups.size()));
-  if (!read_paced(read_member_counts, found.groups, result)) return;
+  if (!exports_all && !add_times(found.groups, result)) return;
+  if (!read_paced(read_member_counts, false, found.groups, result)) return;
   found.is_complete = result.problem.empty();
   started = Pace::Clock::now();
   scrape->text = found.text(own_shards);

@@ -37,13 +37,16 @@ class LagSurvey {
 
  private:
   struct Scrape;
-  using ReadBatch = BatchResult (*)(Client&, std::span<GroupFigures>);
+  using ReadBatch = std::function<BatchResult(Client&, std::span<GroupFigures>)>;
 
   void ask(std::unique_lock<std::mutex>& lock, ListScope scope);
   void run(std::stop_token stop);
   void survey(ListScope scope);
   // These return false if the host stops.
-  bool read_paced(ReadBatch read, std::span<GroupFigures> groups, BatchResult& result);
+  bool read_paced(const ReadBatch& read, bool asks_upstream, std::span<GroupFigures> groups,
+                  BatchResult& result);
+  bool read_lags_paced(bool with_times, std::span<GroupFigures> groups, BatchResult& result);
+  bool add_times(std::span<GroupFigures> groups, BatchResult& result);
   bool rest();
 
   const ApiContext& context_;

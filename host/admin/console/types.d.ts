@@ -90,9 +90,13 @@ export interface GroupList extends Page {
     state: string;
     members: Count;
     lag: Count;
+    lag_seconds: Count;
+    stuck_count: number;
+    steered: string[];
     assignor: { name: Text; wanted: string; fault: Text } | null;
     shadow: Shadow | null;
   }[];
+  steered_count: number;
   listed_ms: number;
   lag_surveyed_ms: Count;
   incomplete: Text;
@@ -142,6 +146,7 @@ export interface Group {
   shard: number;
   assignor: { name: Text; version: Text; options: Text; wanted: Text; fault: Text; warning: Text } | null;
   shadow: Shadow | null;
+  steered: string[];
   report?: Report | Text;
 }
 
@@ -151,6 +156,8 @@ export interface Placement {
   role: "active" | "standby" | "warmup";
   state: "owned" | "gaining" | "losing" | "unowned";
   lag: Count;
+  lag_seconds: Count;
+  stuck: boolean;
   restored?: number;
   restore_end?: number;
 }
@@ -167,12 +174,15 @@ export interface Member {
   topics: string[];
   regex: Text;
   lag: Count;
+  lag_seconds: Count;
   placements: Placement[];
 }
 
 export interface MemberList extends Page {
   read_ms: number;
   lag: Count;
+  lag_seconds: Count;
+  stuck_count: number;
   max_lag: Count;
   lag_unknown: Text;
   members: Member[];
@@ -188,7 +198,9 @@ export interface OffsetList extends Page {
     metadata: string;
     end: Count;
     lag: Count;
+    lag_seconds: Count;
     member: Text;
+    stuck_seconds: Count;
     error?: string;
   }[];
 }
@@ -210,7 +222,24 @@ export interface HistoryEntry {
   moves: Move[];
 }
 
-export interface History { since_ms: number; dropped: number; rebalances: HistoryEntry[] }
+export interface History {
+  since_ms: number;
+  dropped: number;
+  rebalances: HistoryEntry[];
+  actions: { at_ms: number; action: string; by: Text; subject: Text; from: Text; to: Text }[];
+}
+
+export interface Steering {
+  takes_over: boolean;
+  paused: { text: string } | null;
+  drains: { member: string; until_ms: Count }[];
+  reset: { at_ms: number; offsets: unknown[] } | null;
+  members: { client_id: string; holds: number; drained: boolean; spared_for: Text }[];
+}
+
+export interface Reset { offsets: { topic: string; partition: number; old_offset: Count; new_offset: number }[] }
+
+export interface Config { name: string; value: Text; set_on_group: boolean }
 
 export interface Rebalance {
   assignor: string;
@@ -233,6 +262,7 @@ export interface Subtopology {
   id: string;
   tasks: Count;
   lag: Count;
+  lag_seconds: Count;
   source_topics: string[];
   repartition_source_topics: string[];
   repartition_sink_topics: string[];

@@ -24,7 +24,9 @@ class CensusTaker {
   AssignorCensus take(std::span<const GroupRow> all) {
     std::vector<const GroupRow*> groups;
     for (const GroupRow& group : all) {
-      const bool may_have_one = group.state != "Empty" && group.assignor_type() != "classic";
+      // An empty group may still be paused, unless it is a classic one.
+      const bool may_have_one =
+          (group.state == "Empty" ? group.type : group.assignor_type()) != "classic";
       if (may_have_one && check_changes(group.id, {})) groups.push_back(&group);
     }
     census_.asked = groups.size();
@@ -132,6 +134,12 @@ class CensusTaker {
       return;
     }
     AssignorStatus status = assignor_status_in(response);
+    if (group.state == "Empty") {
+      AssignorStatus steering;
+      steering.steered = std::move(status.steered);
+      if (!steering.steered.empty()) census_.groups.emplace(group.id, std::move(steering));
+      return;
+    }
     if (status.shadow) add_shadow(group, *status.shadow);
     if (!status.wanted.empty()) {
       const std::string plugin = status.wanted_plugin.empty() ? "" : status.wanted_plugin + "/";
@@ -159,6 +167,9 @@ AssignorStatus assignor_status_in(const protocol::DescribeAssignorResponse& resp
                         std::string(response.options),      std::string(response.wanted),
                         std::string(response.fault),        std::string(response.warning),
                         std::string(response.wanted_plugin)};
+  if (response.paused) status.steered.emplace_back("paused");
+  if (response.draining) status.steered.emplace_back("draining");
+  if (response.resetting) status.steered.emplace_back("resetting");
   const auto& run = response.shadow;
   if (run.name.empty()) return status;
   const auto if_known = [](std::int32_t number) {

@@ -47,7 +47,7 @@ struct AssignorUse {
 void to_json(nlohmann::ordered_json& json, const AssignorUse& use);
 
 struct AssignorCensus {
-  // Only the groups that have members, and a server-side assignor or a shadow.
+  // Only the groups that have members, and a server-side assignor or a shadow, or that are steered.
   std::map<std::string, AssignorStatus, std::less<>> groups;
   std::vector<AssignorUse> uses;  // by type and name
   std::size_t asked = 0;

@@ -46,6 +46,8 @@ class Client {
 
   // Over the local socket the host passes requests on to the right broker itself.
   [[nodiscard]] bool is_local() const { return target_.servers.empty(); }
+  // Whether the host is another process.
+  [[nodiscard]] bool is_remote() const { return !own_host_.exchange; }
   // A connection with the same settings to another broker, which lives as long as this one.
   [[nodiscard]] Outcome<Client*> broker(const client::Address& address);
 

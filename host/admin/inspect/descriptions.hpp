@@ -106,6 +106,8 @@ struct OffsetRow {
   Reading end = std::unexpected(Failure{});
   std::string member;  // who has it, with commas between several; empty: nobody
   std::optional<std::int64_t> told_lag = {};  // where records behind the offset may be done with
+  std::optional<std::int64_t> lag_ms = {};    // the age of the oldest unread record; 0 without one
+  std::optional<std::int64_t> stuck_ms = {};  // if it is stuck, since how long
 
   [[nodiscard]] static OffsetRow of(const PartitionOffset& found);
   [[nodiscard]] std::optional<std::int64_t> lag() const;
@@ -138,6 +140,7 @@ struct AssignorStatus {
   std::string warning;             // about the target
   std::string wanted_plugin = {};  // if `wanted` was selected as PLUGIN/EXPORT
   std::optional<ShadowResult> shadow = {};
+  std::vector<std::string> steered = {};  // any of "paused", "draining" and "resetting"
 
   [[nodiscard]] bool is_fallback() const {
     return !fault.empty() && !name.empty() && name != wanted;
@@ -153,8 +156,9 @@ struct GroupDescription {
   std::vector<MemberRow> members;
   std::string members_unknown;  // why, if they cannot be told
   std::vector<OffsetRow> offsets;
-  std::string offsets_unknown;  // the same
-  std::string ends_unknown;     // why, if no end offset could be read
+  std::string offsets_unknown;    // the same
+  std::string ends_unknown;       // why, if no end offset could be read
+  std::string lag_times_unknown;  // why, if some lag in seconds could not be read
   std::optional<std::int32_t> topology_epoch;
   std::map<std::string, SubtopologyRow> subtopologies;  // of a streams group, by id
 };

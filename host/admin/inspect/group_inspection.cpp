@@ -52,6 +52,11 @@ GroupHistory history_in(const InspectResponse::Group& group) {
           {std::string(move.topic), move.partition, std::string(move.from), std::string(move.to)});
     }
   }
+  for (const auto& one : group.actions) {
+    history.actions.push_back({one.at_ms, std::string(one.kind), std::string(one.by),
+                               std::string(one.subject), std::string(one.from),
+                               std::string(one.to)});
+  }
   return history;
 }
 

@@ -34,10 +34,16 @@ struct PastRebalance {
   std::vector<Move> moves;
 };
 
+struct PastAction {
+  std::int64_t at_ms = 0;
+  std::string kind, by, subject, from, to;
+};
+
 struct GroupHistory {
   std::int64_t since_ms = 0;
   std::int64_t dropped = 0;
   std::vector<PastRebalance> rebalances;  // the newest first
+  std::vector<PastAction> actions = {};   // the same
 };
 
 struct GroupInspection {

@@ -16,6 +16,19 @@ ordered_json json_or_null(std::optional<std::int64_t> number) {
   return number ? ordered_json(*number) : ordered_json();
 }
 
+ordered_json seconds_or_null(std::optional<std::int64_t> ms) {
+  return ms ? ordered_json(static_cast<double>(*ms) / 1000) : ordered_json();
+}
+
+ordered_json configs_json(const GroupConfigs& group) {
+  ordered_json configs = ordered_json::array();
+  for (const ConfigRow& row : group.configs) {
+    configs.push_back(
+        {{"name", row.name}, {"value", json_or_null(row.value)}, {"set_on_group", row.overridden}});
+  }
+  return {{"id", group.id}, {"configs", std::move(configs)}};
+}
+
 void to_json(ordered_json& json, const GroupRow& group) {
   json = {{"id", group.id},
           {"type", group.type},
@@ -51,7 +64,9 @@ void to_json(ordered_json& json, const OffsetRow& row) {
           {"metadata", row.metadata},
           {"end", row.end ? ordered_json(*row.end) : ordered_json()},
           {"lag", json_or_null(row.lag())},
-          {"member", json_or_null(row.member)}};
+          {"member", json_or_null(row.member)},
+          {"lag_seconds", seconds_or_null(row.lag_ms)},
+          {"stuck_seconds", seconds_or_null(row.stuck_ms)}};
   if (!row.end && !row.end.error().what.empty()) json["error"] = row.end.error().what;
 }
 

@@ -21,5 +21,7 @@ void to_json(nlohmann::ordered_json& json, const RebalanceReport& report);
 
 // Null without a shadow assignor.
 [[nodiscard]] nlohmann::ordered_json shadow_json(const std::optional<ShadowResult>& shadow);
+[[nodiscard]] nlohmann::ordered_json seconds_or_null(std::optional<std::int64_t> ms);
+[[nodiscard]] nlohmann::ordered_json configs_json(const GroupConfigs& group);
 
 }  // namespace muster::host

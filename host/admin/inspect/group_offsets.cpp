@@ -70,6 +70,12 @@ void add_owners(const GroupDescription& description, OffsetRows& rows) {
 
 }  // namespace
 
+void find_owners(GroupDescription& description) {
+  OffsetRows rows;
+  add_owners(description, rows);
+  for (OffsetRow& row : description.offsets) row.member = rows[{row.topic, row.partition}].member;
+}
+
 void read_offsets(Client& client, GroupDescription& description) {
   const GroupRow& group = description.group;
   auto rows = read_offset_rows(client, group);

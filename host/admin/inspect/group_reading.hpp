@@ -27,5 +27,7 @@ struct GroupFilter {
 // What they cannot tell they say in the description.
 void read_members(Client& client, GroupDescription& description);
 void read_offsets(Client& client, GroupDescription& description);
+// Sets the members of the rows in `description.offsets`.
+void find_owners(GroupDescription& description);
 
 }  // namespace muster::host

@@ -30,9 +30,19 @@ void to_json(nlohmann::ordered_json& json, const GroupHistory& history) {
                           {"move_count", json_or_null(entry.move_count)},
                           {"moves", std::move(moves)}});
   }
+  Json actions = Json::array();
+  for (const PastAction& one : history.actions) {
+    actions.push_back({{"at_ms", one.at_ms},
+                       {"action", one.kind},
+                       {"by", json_or_null(one.by)},
+                       {"subject", json_or_null(one.subject)},
+                       {"from", json_or_null(one.from)},
+                       {"to", json_or_null(one.to)}});
+  }
   json = {{"since_ms", history.since_ms},
           {"dropped", history.dropped},
-          {"rebalances", std::move(rebalances)}};
+          {"rebalances", std::move(rebalances)},
+          {"actions", std::move(actions)}};
 }
 
 }  // namespace muster::host

@@ -32,7 +32,8 @@ Outcome<TopicPartitions> ask_for_offsets(Client& client, const TopicPartitions& 
   return elsewhere;
 }
 
-// Leaves out the partitions that have no leader.
+}  // namespace
+
 Outcome<std::map<client::Address, TopicPartitions>> split_by_leader(
     Client& client, const TopicPartitions& partitions) {
   protocol::MetadataRequest request;
@@ -57,8 +58,6 @@ Outcome<std::map<client::Address, TopicPartitions>> split_by_leader(
   }
   return split;
 }
-
-}  // namespace
 
 Outcome<PartitionOffsets> list_offsets(Client& client, const TopicPartitions& partitions,
                                        std::int64_t timestamp) {

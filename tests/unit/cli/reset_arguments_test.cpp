@@ -1,5 +1,5 @@
 // The parsers behind the flags of `muster group reset-offsets`.
-#include "cli/reset_arguments.hpp"
+#include "admin/inspect/reset_arguments.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,20 +1,27 @@
 // The lag scale. Its steps are fixed, so a colour means the same in every group, and they differ in lightness.
-import { number } from "../format.js";
+import { duration, number } from "../format.js";
 import { html } from "../libraries.js";
 
-/** @type {[from: number, label: string][]} */
-const steps = [[0, "0"], [1, "1+"], [100, "100+"], [1000, "1K+"], [10_000, "10K+"], [100_000, "100K+"]];
+/** @typedef {{lag: number | null, lag_seconds: number | null}} Lag */
 
-/** @param {number | null} lag */
-export const lagClass = (lag) =>
-  (lag == null ? "lag-unknown" : `lag-${steps.filter(([from]) => from > 0 && lag >= from).length}`);
+/** In seconds. @type {[from: number, label: string][]} */
+const steps = [[0, "under 1 s"], [1, "1 s"], [10, "10 s"], [60, "1 min"], [600, "10 min"], [3600, "1 h+"]];
 
-/** @param {number | null} lag */
-export const lagFigure = (lag) => html`<span class="lag">${number(lag)}<i class="swatch ${lagClass(lag)}" /></span>`;
+/** @param {number | null} seconds */
+export const lagClass = (seconds) =>
+  (seconds == null ? "lag-unknown" : `lag-${steps.filter(([from]) => from > 0 && seconds >= from).length}`);
+
+/** @param {number | null | undefined} seconds */
+export const lagTime = (seconds) => (seconds == null ? "–" : seconds === 0 ? "0 s" : duration(seconds * 1000));
+
+/** @param {Lag} of */
+export const lagFigure = ({ lag, lag_seconds: seconds }) => html`
+  <span class="lag">${number(lag)}${Boolean(seconds) && html` <small>${lagTime(seconds)}</small>`}<i
+    class="swatch ${lagClass(seconds)}" /></span>`;
 
 export const lagLegend = () => html`
   <span class="legend" role="group" aria-label="Lag scale">
-    <span>Lag in records</span>
+    <span>Oldest unread record</span>
     ${steps.map(([from, label]) => html`<span><i class="swatch ${lagClass(from)}" />${label}</span>`)}
     <span><i class="swatch lag-unknown" />unknown</span>
   </span>`;

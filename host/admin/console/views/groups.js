@@ -1,5 +1,5 @@
 // The list of groups.
-import { largest, number, sentence, sum, time } from "../format.js";
+import { count, largest, number, sentence, sum, time } from "../format.js";
 import { html } from "../libraries.js";
 import { watch } from "../live.js";
 import { badge, empty, heading, loaded, name, notice, panel, stateBadge, tiles } from "../parts/basics.js";
@@ -14,21 +14,21 @@ const limit = 50;
 
 /** @param {GroupList["counts"]} counts @param {"type" | "state"} field @returns {[string, number][]} */
 function countsBy(counts, field) {
-  const values = [...new Set(counts.filter(({ count }) => count > 0).map((row) => row[field]))].sort();
-  return values.map((value) => [value, sum(counts.filter((row) => row[field] === value).map(({ count }) => count))]);
+  const values = [...new Set(counts.filter((row) => row.count > 0).map((row) => row[field]))].sort();
+  return values.map((value) => [value, sum(counts.filter((row) => row[field] === value).map((row) => row.count))]);
 }
 
 /** @param {GroupList["counts"]} counts @param {"type" | "state"} field */
 const countFilter = (counts, field) => filter(field, `Filter by ${field}`, [
   ["", `All ${field}s`],
-  ...countsBy(counts, field).map(([value, count]) => /** @type {[string, string]} */ (
-    [value, `${value} (${number(count)})`])),
+  ...countsBy(counts, field).map(([value, total]) => /** @type {[string, string]} */ (
+    [value, `${value} (${number(total)})`])),
 ]);
 
 /** @param {GroupList} list */
 function summary({ total, counts, assignors }) {
   /** @param {RegExp} state */
-  const inState = (state) => sum(counts.filter((row) => state.test(row.state)).map(({ count }) => count));
+  const inState = (state) => sum(counts.filter((row) => state.test(row.state)).map((row) => row.count));
   return tiles([
     ["Groups", number(total)],
     ["Stable", number(inState(/^stable$/i))],
@@ -65,9 +65,11 @@ function groupTable({ groups }) {
       <a data-row href=${link(`groups/${key}`)}>${name(id)}</a>` },
     { title: "Type", cell: ({ type, protocol_type: protocol }) => html`
       ${type}${protocol && protocol !== type && html` <span class="muted">${name(protocol)}</span>`}` },
-    { title: "State", cell: (group) => html`${stateBadge(group.state)}${assignorNotes(group)}` },
+    { title: "State", cell: (group) => html`
+      ${stateBadge(group.state)}${group.steered.map((word) => html` ${badge("bad", word)}`)}
+      ${group.stuck_count > 0 && html` ${badge("bad", "stuck")}`}${assignorNotes(group)}` },
     { title: "Members", kind: "number", cell: ({ members }) => number(members) },
-    { title: "Lag", kind: "number", sort: "lag", cell: ({ lag }) => lagFigure(lag) },
+    { title: "Lag", kind: "number", sort: "lag", cell: lagFigure },
     { title: "", kind: "tight wide-only", cell: ({ lag }) => html`
       <progress class="share" aria-hidden="true" max=${most} value=${lag ?? 0} />` },
   ]);
@@ -89,7 +91,8 @@ function groupList(list) {
 export function groupsView() {
   /** @type {import("../live.js").Reading<GroupList>} */
   const reading = watch("groups",
-    { ...listQuery(limit), type: parameter("type"), state: parameter("state"), assignor: parameter("assignor") });
+    { ...listQuery(limit), type: parameter("type"), state: parameter("state"), assignor: parameter("assignor"),
+      steered: parameter("steered") });
   const list = reading.data;
   const counts = list?.counts ?? [];
   const tools = [searchBox("Search groups"), countFilter(counts, "type"), countFilter(counts, "state"),
@@ -101,5 +104,9 @@ export function groupsView() {
   return html`
     ${heading("Groups")}
     ${list && summary(list)}
+    ${list && list.steered_count > 0 && notice("bad", html`
+      <a href=${link("groups", { steered: "true" })}>${count(list.steered_count, "group")}</a>
+      ${list.steered_count === 1 ? " is" : " are"} paused, draining or being reset.
+      ${parameter("steered") && html` <a href=${link("groups")}>Show all groups</a>`}`)}
     ${panel({ title: "All groups", tools, note }, loaded(reading, groupList))}`;
 }

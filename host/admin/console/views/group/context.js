@@ -38,6 +38,8 @@ export class Memory {
   lagReadMs;
   /** @type {import("./apply.js").Change | null} */
   change = null;
+  /** @type {import("./orders.js").Order | null} */
+  order = null;
 
   /** @param {string} id @param {string} label */
   addName(id, label) {
@@ -47,7 +49,7 @@ export class Memory {
   }
 
   /** @param {MemberList} list */
-  record({ members, read_ms: at, lag }) {
+  record({ members, read_ms: at, lag_seconds: lag }) {
     for (const { id, instance_id: instance, client_id: client } of members) {
       // Only this list has instance ids, so its names replace the others.
       this.names.delete(id);

@@ -3,17 +3,21 @@ import { number, sentence } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { empty, heading, loaded, name, notice, stateBadge, tiles } from "../../parts/basics.js";
+import { lagTime } from "../../parts/lag.js";
 import { shadowText } from "../../parts/shadow.js";
 import { listQuery } from "../../parts/table.js";
 import { link, route } from "../../route.js";
 import { assignorsTab } from "./assignors.js";
 import { blockersPanel } from "./blockers.js";
+import { configsTab } from "./configs.js";
 import { Memory, membersPerPage } from "./context.js";
 import { historyTab, recentRebalances } from "./history.js";
 import { lagPanel } from "./lag_chart.js";
 import { memberMap } from "./member_map.js";
 import { offsetsTab } from "./offsets.js";
+import { orderProgress } from "./orders.js";
 import { shareTab } from "./share.js";
+import { steeringButtons, steeringNotices } from "./steering.js";
 import { streamsStatus, streamsTab } from "./streams.js";
 
 /** @import {Reading} from "../../live.js" */
@@ -34,6 +38,7 @@ const tabs = [
   { id: "offsets", title: "Offsets", show: offsetsTab },
   { id: "rebalances", title: "Rebalances", show: historyTab },
   { id: "assignors", title: "Assignors", show: assignorsTab },
+  { id: "configs", title: "Configs", show: configsTab },
   { id: "topology", title: "Topology", show: streamsTab, type: "streams", pagesMembers: true },
   { id: "delivery", title: "Delivery", show: shareTab, type: "share" },
 ];
@@ -47,6 +52,7 @@ function figures({ group, report, members: { data: list }, unit }) {
   return tiles([
     ["Members", number(list?.total ?? report.member_count)],
     ["Lag", number(list?.lag), list?.lag != null && "records"],
+    ["Oldest unread", lagTime(list?.lag_seconds), Boolean(list?.stuck_count) && `${number(list?.stuck_count)} stuck`],
     [`Largest lag of a ${unit}`, number(list?.max_lag)],
     [group.type === "classic" ? "Generation" : "Epoch", number(epoch),
       targetEpoch != null && targetEpoch !== epoch && `target at ${number(targetEpoch)}`],
@@ -77,7 +83,10 @@ function groupPage(context) {
   const own = tabs.filter(({ type }) => !type || type === group.type);
   const tab = own.find(({ id }) => id === route().tab);
   return html`<div class="stack">
+    ${steeringNotices(context)}
     ${figures(context)}
+    ${steeringButtons(context)}
+    ${orderProgress(context)}
     ${assignorNotice(group)}
     ${shadowNotice(group)}
     <nav class="tabs" aria-label="Group">${own.map(({ id, title }) => html`

@@ -103,11 +103,22 @@ function historyTable(context, history) {
     ]));
 }
 
+/** @param {History} history */
+const actionTable = ({ actions }) => table(actions, { key: (one) => JSON.stringify(one) }, [
+  { title: "Time", kind: "tight", cell: ({ at_ms: at }) => time(at) },
+  { title: "Action", cell: ({ action, subject }) => html`${action} ${subject && name(subject)}` },
+  { title: "From", cell: ({ from }) => (from == null ? "–" : name(from)) },
+  { title: "To", cell: ({ to }) => (to == null ? "–" : name(to)) },
+  { title: "By", cell: ({ by }) => (by == null ? "–" : name(by)) },
+]);
+
 /** @param {Context} context */
 export function historyTab(context) {
   const reading = watchHistory(context);
   const { data } = reading;
   const note = data && `The host has recorded this group's shard since ${time(data.since_ms)}.` +
     (data.dropped > 0 ? ` It has dropped ${count(data.dropped, "older rebalance")}.` : "");
-  return panel({ title: "Rebalances", note }, loaded(reading, (history) => historyTable(context, history)));
+  return html`
+    ${data && data.actions.length > 0 && panel({ title: "What operators did" }, actionTable(data))}
+    ${panel({ title: "Rebalances", note }, loaded(reading, (history) => historyTable(context, history)))}`;
 }

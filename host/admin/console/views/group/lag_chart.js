@@ -1,8 +1,9 @@
-// The group's lag since its page was opened, with a mark at each rebalance.
-import { largest, number, shortNumber, time } from "../../format.js";
+// The age of the group's oldest unread record since its page was opened, with a mark at each rebalance.
+import { largest, time } from "../../format.js";
 import { Component, createRef, h, html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { empty, panel } from "../../parts/basics.js";
+import { lagTime } from "../../parts/lag.js";
 import uPlot from "../../vendor/uplot/uPlot.esm.js";
 
 /** @typedef {import("./context.js").Memory["samples"]} Samples */
@@ -50,12 +51,12 @@ class LagChart extends Component {
       },
       axes: [
         { ...axis, size: 24, space: 90, grid: { show: false }, values: (_, ticks) => ticks.map(time) },
-        { ...axis, size: 48, grid: { stroke: () => style.borderTopColor, width: 1 },
-          values: (_, ticks) => ticks.map(shortNumber) },
+        { ...axis, size: 52, grid: { stroke: () => style.borderTopColor, width: 1 },
+          values: (_, ticks) => ticks.map(lagTime) },
       ],
       series: [
         { label: "Time", value: (plot, at) => time(at ?? plot.data[0].at(-1) ?? 0) },
-        { label: "Lag", value: (plot, lag, _, index) => number(index == null ? plot.data[1].at(-1) : lag),
+        { label: "Lag", value: (plot, lag, _, index) => lagTime(index == null ? plot.data[1].at(-1) : lag),
           width: 2, stroke: () => style.outlineColor, fill: () => style.caretColor, points: { size: 4 } },
       ],
       hooks: { draw: [(plot) => this.drawMarks(plot, style.color)] },
@@ -91,7 +92,7 @@ class LagChart extends Component {
 
   render() {
     const lags = this.props.samples.flatMap(({ lag }) => lag ?? []);
-    const label = `Lag went from ${number(lags[0])} to ${number(lags.at(-1))}; at most ${number(largest(lags))}`;
+    const label = `Lag went from ${lagTime(lags[0])} to ${lagTime(lags.at(-1))}; at most ${lagTime(largest(lags))}`;
     return html`<div class="chart" role="img" aria-label=${label} ref=${this.element} />`;
   }
 }

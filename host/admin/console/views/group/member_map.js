@@ -2,7 +2,7 @@
 import { count, number, sentence, shortNumber } from "../../format.js";
 import { html } from "../../libraries.js";
 import { badge, commas, empty, facts, loaded, name, notice, opener, panel } from "../../parts/basics.js";
-import { lagClass, lagFigure, lagLegend } from "../../parts/lag.js";
+import { lagClass, lagFigure, lagLegend, lagTime } from "../../parts/lag.js";
 import { paged, searchBox, sortOrder, table } from "../../parts/table.js";
 import { pageRange, parameter } from "../../route.js";
 import { isOpen } from "../../state.js";
@@ -25,14 +25,15 @@ export const restoredPercent = ({ restored, restore_end: end }) =>
 
 /** @param {Context} context @param {Placement} placement */
 function cell({ unit }, placement) {
-  const { partition, role, state, lag } = placement;
+  const { partition, role, state, lag, lag_seconds: seconds, stuck } = placement;
   const percent = restoredPercent(placement);
   const isActive = role === "active";
   const figure = isActive ? shortNumber(lag) : role === "standby" ? "standby" : `warm ${percent ?? "–"}%`;
   const id = unit === "task" ? `Task ${placement.name}_${partition}` : `${placement.name}, partition ${partition}`;
-  const label = `${id}: ${isActive ? `lag ${lag == null ? "unknown" : number(lag)}` : role}${meanings[state]}`;
+  const delay = isActive ? `${seconds ? `, ${lagTime(seconds)} behind` : ""}${stuck ? ", stuck" : ""}` : "";
+  const label = `${id}: ${isActive ? `lag ${lag == null ? "unknown" : number(lag)}` : role}${meanings[state]}${delay}`;
   return html`
-    <li key="${partition} ${role}" class="cell ${state} ${isActive ? lagClass(lag) : "copy"}" title=${label}
+    <li key="${partition} ${role}" class="cell ${state} ${isActive ? lagClass(seconds) : "copy"}" title=${label}
       aria-label=${label}><b>${partition}<span>${marks[state]}</span></b><span>${figure}</span></li>`;
 }
 
@@ -95,7 +96,8 @@ function memberSummary(context, member) {
   return html`
     ${opener(member.id, memberLabel(context.memory, member.id))}
     <small class="below">${current !== target && `${number(current)} → `}${count(target, context.unit)}</small>
-    ${blocks && html`<div class="below">${badge("busy", "awaited")}</div>`}`;
+    ${blocks && html`<div class="below">${badge("busy", "awaited")}</div>`}
+    ${member.placements.some(({ stuck }) => stuck) && html`<div class="below">${badge("bad", "stuck")}</div>`}`;
 }
 
 /** @param {Context} context @param {MemberList} list */
@@ -115,7 +117,7 @@ function map(context, list) {
         { title: context.unit === "task" ? "Tasks" : "Partitions",
           cell: ({ id, placements }) => cells(context, id, placements, placements.length) },
         { title: "Lag", kind: "number tight", sort: "lag", cell: (member) =>
-          (assignment(member, "gaining").length > 0 ? lagFigure(member.lag) : "–") },
+          (assignment(member, "gaining").length > 0 ? lagFigure(member) : "–") },
       ]))}
     ${showsUnowned && html`
       <div class="unowned-row">

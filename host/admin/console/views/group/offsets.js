@@ -2,8 +2,8 @@
 import { number, sentence } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
-import { commas, empty, loaded, name, panel } from "../../parts/basics.js";
-import { lagFigure, lagLegend } from "../../parts/lag.js";
+import { badge, commas, empty, loaded, name, panel } from "../../parts/basics.js";
+import { lagFigure, lagLegend, lagTime } from "../../parts/lag.js";
 import { listQuery, paged, searchBox, table } from "../../parts/table.js";
 import { memberLink } from "./context.js";
 
@@ -32,8 +32,9 @@ export function offsetsTab(context) {
         { title: context.group.type === "share" ? "Start" : "Committed", kind: "number",
           cell: ({ committed }) => number(committed) },
         { title: "End", kind: "number", cell: ({ end }) => number(end) },
-        { title: "Lag", kind: "number", sort: "lag", cell: ({ lag }) => lagFigure(lag) },
-        { title: "Member", cell: ({ member }) => owners(context, member) },
+        { title: "Lag", kind: "number", sort: "lag", cell: lagFigure },
+        { title: "Member", cell: ({ member, stuck_seconds: stuck }) => html`
+          ${owners(context, member)} ${stuck != null && badge("bad", `stuck for ${lagTime(stuck)}`)}` },
         { title: "Metadata", kind: "muted", cell: ({ metadata, error }) => html`
           ${metadata && html`<p class="clipped" title=${metadata}>${name(metadata)}</p>`}${error && sentence(error)}` },
       ]))));

@@ -41,7 +41,7 @@ const topologyView = ({ subtopologies }, group) => (subtopologies.length === 0 ?
   ${table(subtopologies.slice(0, mostRows), { key: ({ id }) => id, details: processorTable }, [
     { title: "Sub-topology", cell: ({ id }) => opener(id, name(id)) },
     { title: "Tasks", kind: "number", cell: ({ tasks }) => number(tasks) },
-    { title: "Lag", kind: "number", cell: ({ lag }) => lagFigure(lag) },
+    { title: "Lag", kind: "number", cell: lagFigure },
     { title: "Reads", cell: (one) => lines([...one.source_topics, ...one.repartition_source_topics]) },
     { title: "Writes", cell: (one) => lines([...one.repartition_sink_topics, ...outputTopics(one)]) },
     { title: "Changelogs", cell: (one) => lines(one.changelog_topics) },

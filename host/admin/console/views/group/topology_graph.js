@@ -81,7 +81,7 @@ function drawNode(graph, { id, title, label, kind }, subtopology) {
       <rect width=${width} height=${height} rx=${subtopology ? 8 : 3} />
       ${subtopology ? html`
         <text class="title" x="12" y="22">Sub-topology ${label}</text>
-        <rect class="swatch ${lagClass(subtopology.lag)}" x="12" y="32" width="11" height="11" rx="2" />
+        <rect class="swatch ${lagClass(subtopology.lag_seconds)}" x="12" y="32" width="11" height="11" rx="2" />
         <text x="29" y="42">
           lag ${number(subtopology.lag)}${subtopology.tasks != null && ` · ${count(subtopology.tasks, "task")}`}
         </text>` : html`

@@ -1,8 +1,9 @@
-#include "cli/group_reset.hpp"
+#include "admin/inspect/group_reset.hpp"
 
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/group_steering.hpp"
 #include "admin/inspect/log_offsets.hpp"
-#include "cli/topic_commands.hpp"
+#include "admin/inspect/topic_lookup.hpp"
 
 #include <muster/protocol/messages/alter_share_group_offsets_request.hpp>
 #include <muster/protocol/messages/alter_share_group_offsets_response.hpp>
@@ -12,6 +13,7 @@
 #include <muster/protocol/messages/offset_commit_response.hpp>
 
 #include <limits>
+#include <ranges>
 #include <set>
 
 namespace muster::host {
@@ -42,7 +44,8 @@ std::string why_members_prevent_reset(const std::vector<MemberRow>& members) {
   }
   if (members.size() > members_named) text += ", ...";
   return text +
-         "), and members would overwrite the new offsets. Stop them first; a static or crashed "
+         "), and members would overwrite the new offsets. Stop them first, or add --live; a static "
+         "or crashed "
          "member stays until its session times out";
 }
 
@@ -66,7 +69,7 @@ Outcome<std::optional<GroupDescription>> read_idle_group(Client& client, const O
   description.group = *group;
   // If the members cannot be read, the coordinator still refuses to store the offsets.
   read_members(client, description);
-  if (!description.members.empty()) {
+  if (!description.members.empty() && !reset.live) {
     return reset_refusal(group->id, why_members_prevent_reset(description.members));
   }
   read_offsets(client, description);
@@ -235,6 +238,92 @@ Outcome<void> wake_coordinator(Client& client, const std::string& group) {
   return {};
 }
 
+// Returns the offsets before the last reset.
+Outcome<std::map<ResetKey, std::int64_t>> offsets_to_restore(Client& client,
+                                                             const std::string& group) {
+  const auto steering = read_steering(client, group);
+  if (!steering) return std::unexpected(steering.error());
+  std::map<ResetKey, std::int64_t> offsets;
+  for (const auto& one : steering->state.last_reset)
+    offsets[{std::string(one.topic), one.index}] = one.old_offset;
+  if (offsets.empty()) return reset_refusal(group, "it has no reset of the last 7 days to undo");
+  return offsets;
+}
+
+// The members read on until they give up the partitions, so the coordinator works out the offsets
+// that depend on where they stop.
+protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPlan& plan) {
+  protocol::SteerGroupRequest request;
+  request.group_id = plan.group.id;
+  request.action =
+      static_cast<std::int8_t>(plan.is_live ? SteerAction::reset : SteerAction::note_reset);
+  const bool shifts = plan.is_live && reset.kind == OffsetReset::Kind::shift;
+  if (shifts) request.shift = reset.value;
+  if (plan.is_live) request.duration_ms = reset.live.value().count();
+  for (const ResetRow& row : plan.rows) {
+    if (!row.error.empty()) continue;
+    const bool is_to_end = reset.kind == OffsetReset::Kind::timestamp && row.offset() == row.end &&
+                           reset.value != earliest_timestamp;
+    request.partitions.push_back({row.old.topic, row.old.partition,
+                                  shifts ? row.start : row.offset(),
+                                  is_to_end ? INT64_MAX
+                                  : shifts  ? row.end
+                                            : row.offset(),
+                                  row.old.committed.value_or(-1)});
+  }
+  return request;
+}
+
+Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& plan) {
+  constexpr std::chrono::seconds write_patience{15};
+  const auto open_outcome = [](Failure failure) {
+    failure.what +=
+        "; the reset may still finish or be undone, as `muster group history` will show";
+    return std::unexpected(std::move(failure));
+  };
+  const auto begun = send_steering(client, live_request(reset, plan));
+  if (!begun) {
+    const auto error = static_cast<Error>(begun.error().kafka_error);
+    const bool is_open = error == Error::none || error == Error::coordinator_not_available ||
+                         error == Error::not_coordinator;
+    return is_open ? open_outcome(begun.error()) : std::unexpected(begun.error());
+  }
+  const std::int64_t id = begun->state.reset_id;
+  const auto has_ended = [&](const SteeringReport& now) {
+    return now.state.reset_id != id || !has_reset(now.state);
+  };
+  const auto ended = await_steering(
+      client, *begun, std::chrono::steady_clock::now() + reset.live.value() + write_patience,
+      has_ended);
+  if (!ended) return open_outcome(ended.error());
+  const protocol::GroupSteering& state = ended->state;
+  if (state.last_reset_id != id) {
+    if (state.reset_id != id || has_reset(state))
+      return open_outcome({"cannot confirm the reset of group '" + plan.group.id + "'"});
+    return reset_refusal(plan.group.id,
+                         std::string(state.reset_failure) + "; it reads on from its old offsets");
+  }
+  for (std::size_t i = 0; i < std::min(plan.rows.size(), state.last_reset.size()); ++i) {
+    ResetRow& row = plan.rows[i];
+    const auto& done = state.last_reset[i];
+    row.old.committed = done.old_offset < 0 ? std::nullopt : std::optional(done.old_offset);
+    row.old.told_lag.reset();
+    if (done.new_offset != row.offset()) row.exact = done.new_offset;
+    row.end = std::max(row.end, done.new_offset);
+  }
+  return {};
+}
+
+// Without the note, --undo would return to the offsets before an earlier reset.
+void note_for_undo(Client& client, const OffsetReset& reset, ResetPlan& plan) {
+  auto request = live_request(reset, plan);
+  auto noted = send_steering(client, request);
+  if (noted) return;
+  plan.warning = "--undo will not undo this reset: " + noted.error().what;
+  request.partitions.clear();
+  if (noted.error().code == ExitCode::usage) noted = send_steering(client, request);
+}
+
 }  // namespace
 
 Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
@@ -243,8 +332,14 @@ Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
   GroupDescription fresh;
   fresh.group = {reset.group_id, reset.create == "share" ? "share" : "classic", "", "Empty"};
   const GroupDescription& description = *existing ? **existing : fresh;
-  const auto keys =
-      reset.topics.empty() ? own_partitions(description) : named_partitions(client, reset);
+  const bool undoes = reset.kind == OffsetReset::Kind::undo;
+  const auto restored =
+      undoes ? offsets_to_restore(client, reset.group_id) : std::map<ResetKey, std::int64_t>{};
+  if (!restored) return std::unexpected(restored.error());
+  const auto restored_keys = std::views::keys(*restored);
+  const auto keys = undoes                 ? std::set(restored_keys.begin(), restored_keys.end())
+                    : reset.topics.empty() ? own_partitions(description)
+                                           : named_partitions(client, reset);
   if (!keys) return std::unexpected(keys.error());
   // The ends are read before a time is looked up, so that a record which arrives between the two
   // requests is not skipped.
@@ -261,15 +356,27 @@ Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
     ResetRow row{std::move(old[key]), (*starts)[index], (*ends)[index], std::nullopt};
     std::tie(row.old.topic, row.old.partition) = key;
     row.old.end = row.end;
+    if (undoes) row.wanted = restored->at(key);
+    if (undoes && row.wanted < 0) row.exact = -1;
     plan.rows.push_back(std::move(row));
   }
-  if (const auto set = set_wanted_offsets(client, reset, *keys, plan.rows); !set) {
+  if (const auto set =
+          undoes ? Outcome<void>{} : set_wanted_offsets(client, reset, *keys, plan.rows);
+      !set) {
     return std::unexpected(set.error());
   }
+  plan.is_live = !description.members.empty();
+  if (!plan.is_live) return plan;
+  auto request = live_request(reset, plan);
+  request.dry_run = true;
+  const auto trial = send_steering(client, request);
+  if (!trial) return std::unexpected(trial.error());
+  plan.takes_over = trial->takes_over;
   return plan;
 }
 
-Outcome<void> apply_reset(Client& client, ResetPlan& plan) {
+Outcome<void> apply_reset(Client& client, const OffsetReset& reset, ResetPlan& plan) {
+  if (plan.is_live) return reset_live(client, reset, plan);
   if (plan.is_new) {
     if (auto woken = wake_coordinator(client, plan.group.id); !woken) return woken;
   }
@@ -284,7 +391,10 @@ Outcome<void> apply_reset(Client& client, ResetPlan& plan) {
     if (error != 0) row.error = error_name(error);
     codes.insert(error);
   }
-  if (codes.contains(0)) return {};
+  if (codes.contains(0)) {
+    note_for_undo(client, reset, plan);
+    return {};
+  }
   if (codes.contains(protocol::code(protocol::Error::unknown_member_id))) {
     return reset_refusal(plan.group.id, "it has members now; stop them first");
   }

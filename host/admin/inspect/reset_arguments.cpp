@@ -1,4 +1,4 @@
-#include "cli/reset_arguments.hpp"
+#include "admin/inspect/reset_arguments.hpp"
 
 #include <base/ascii.hpp>
 

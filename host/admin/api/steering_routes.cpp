@@ -1,0 +1,166 @@
+#include "admin/api/steering_routes.hpp"
+
+#include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_inspection.hpp"
+#include "admin/inspect/group_json.hpp"
+#include "admin/inspect/group_steering.hpp"
+#include "admin/inspect/reset_request.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <ranges>
+
+namespace muster::host {
+namespace steering_routes {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using Handler = std::function<Outcome<Json>(Client&, const GroupRow&, const Query&)>;
+
+// A reset must end within the listener's time for a request.
+constexpr std::int64_t longest_wait_s = 40;
+
+QueryParameter flag(std::string name) {
+  return choice_parameter(std::move(name), {"false", "true"});
+}
+bool is_set(const Query& query, const std::string& name) { return query.text(name) == "true"; }
+
+// A topic's name has no blank.
+std::vector<std::string> topics_in(const Query& query) {
+  std::vector<std::string> topics;
+  for (const auto word : std::views::split(query.text("topic"), ' ')) {
+    if (!word.empty()) topics.emplace_back(word.begin(), word.end());
+  }
+  return topics;
+}
+
+Outcome<Json> json_of(const Outcome<SteeringReport>& report) {
+  if (!report) return std::unexpected(report.error());
+  return Json(*report);
+}
+
+Outcome<Json> steer(Client& client, const GroupRow& group, SteerOrder order, const Query& query) {
+  order.dry_run = is_set(query, "dry_run");
+  return json_of(steer_group(client, group, order));
+}
+
+SteerOrder drain_order(const Query& query) {
+  return {is_set(query, "cancel") ? SteerAction::cancel_drain : SteerAction::drain,
+          {},
+          query.text("member"),
+          query.text("for"),
+          is_set(query, "force"),
+          is_set(query, "dry_run")};
+}
+
+Outcome<Json> reset_offsets(Client& client, const GroupRow& group, const Query& query) {
+  const auto given = [&](const char* name) {
+    return query.text(name).empty() ? std::nullopt : std::optional(query.text(name));
+  };
+  const ResetFlags flags{.to_earliest = is_set(query, "to_earliest"),
+                         .to_latest = is_set(query, "to_latest"),
+                         .to_offset = given("to_offset"),
+                         .to_datetime = given("to_datetime"),
+                         .by_duration = given("by_duration"),
+                         .shift_by = given("shift_by"),
+                         .topics = topics_in(query),
+                         .create = {},
+                         .execute = !is_set(query, "dry_run"),
+                         .undo = is_set(query, "undo"),
+                         .live = is_set(query, "live"),
+                         .revoke_timeout = query.text("revoke_timeout_s") + "s"};
+  const auto reset = read_reset_flags(group.id, flags);
+  if (!reset) return std::unexpected(reset.error());
+  auto plan = plan_reset(client, *reset);
+  if (!plan) return std::unexpected(plan.error());
+  if (const auto applied = flags.execute ? apply_reset(client, *reset, *plan) : Outcome<void>{};
+      !applied) {
+    return std::unexpected(applied.error());
+  }
+  return reset_json(*reset, *plan, flags.execute);
+}
+
+Outcome<Json> read_configs(Client& client, const GroupRow& group, const Query& /*query*/) {
+  auto rows = describe_configs(client, ConfigResource::group, group.id);
+  if (!rows) return std::unexpected(rows.error());
+  return configs_json({group.id, std::move(*rows)});
+}
+
+Outcome<Json> change_config(Client& client, const GroupRow& group, const Query& query) {
+  const std::string& name = query.text("name");
+  if (name.empty() || name.contains('=')) {
+    return std::unexpected(Failure{"query parameter 'name' must name a config", ExitCode::usage});
+  }
+  const ConfigChanges changes = is_set(query, "delete")
+                                    ? ConfigChanges{{}, {name}}
+                                    : ConfigChanges{{name + "=" + query.text("value")}, {}};
+  auto done = check_changes(group.id, changes);
+  if (done) done = alter_group_configs(client, group.id, changes, is_set(query, "dry_run"));
+  if (!done) return std::unexpected(done.error());
+  return read_configs(client, group, query);
+}
+
+void add_all(AdminRoutes& routes, const ApiContext& context) {
+  const auto add = [&](HttpMethod method, const std::string& name,
+                       std::vector<QueryParameter> parameters, Handler handler) {
+    if (method == HttpMethod::post) parameters.push_back(flag("dry_run"));
+    routes.add({.method = method,
+                .path = "/api/v1/groups/{key}/" + name,
+                .parameters = std::move(parameters),
+                .handler = [&context, handle = std::move(handler)](const AdminRequest& request) {
+                  Client client = context.client();
+                  const auto found = inspect_group(client, request.id);
+                  if (!found) return failure_response(found.error());
+                  const auto json =
+                      handle(client, {request.id, found->type, found->protocol_type, found->state},
+                             request.query);
+                  return json ? json_response(*json) : failure_response(json.error());
+                }});
+  };
+  constexpr HttpMethod post = HttpMethod::post;
+  add(HttpMethod::get, "steering", {}, [](Client& client, const GroupRow& group, const Query&) {
+    return json_of(read_steering(client, group.id));
+  });
+  for (const SteerAction action : {SteerAction::pause, SteerAction::resume}) {
+    add(post, action == SteerAction::pause ? "pause" : "resume", {text_parameter("topic")},
+        [action](Client& client, const GroupRow& group, const Query& query) {
+          return steer(client, group, {action, topics_in(query)}, query);
+        });
+  }
+  std::vector<QueryParameter> of_drain{text_parameter("member"), text_parameter("for"),
+                                       flag("force"), flag("cancel")};
+  add(post, "drain", of_drain, [](Client& client, const GroupRow& group, const Query& query) {
+    return steer(client, group, drain_order(query), query);
+  });
+  add(post, "remove-member", {text_parameter("member")},
+      [](Client& client, const GroupRow& group, const Query& query) {
+        return steer(client, group, {SteerAction::remove_member, {}, query.text("member")}, query);
+      });
+  add(post, "reset-offsets",
+      {flag("to_earliest"), flag("to_latest"), text_parameter("to_offset"),
+       text_parameter("to_datetime"), text_parameter("by_duration"), text_parameter("shift_by"),
+       flag("undo"), text_parameter("topic"), flag("live"),
+       integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
+      reset_offsets);
+  add(HttpMethod::get, "configs", {}, read_configs);
+  add(post, "set-config", {text_parameter("name"), text_parameter("value"), flag("delete")},
+      change_config);
+  of_drain.push_back(flag("dry_run"));
+  routes.add({.method = post,
+              .path = "/api/v1/drain",
+              .parameters = std::move(of_drain),
+              .handler = [&context](const AdminRequest& request) {
+                Client client = context.client();
+                const auto fleet = steer_all_groups(client, drain_order(request.query));
+                return fleet ? json_response(*fleet) : failure_response(fleet.error());
+              }});
+}
+
+}  // namespace
+}  // namespace steering_routes
+
+void add_steering_routes(AdminRoutes& routes, const ApiContext& context) {
+  steering_routes::add_all(routes, context);
+}
+
+}  // namespace muster::host

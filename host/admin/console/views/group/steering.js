@@ -1,0 +1,110 @@
+// Pausing, draining and resetting a running group, and the notices that it is so.
+import { count, number, time } from "../../format.js";
+import { html } from "../../libraries.js";
+import { watch } from "../../live.js";
+import { button, commas, name, notice } from "../../parts/basics.js";
+import { ask } from "./orders.js";
+
+/** @import {Reset, Steering} from "../../types.js" */
+/** @import {Context} from "./context.js" */
+/** @import {Action} from "./orders.js" */
+
+const mostListed = 8;
+const topicField = { id: "topic", label: "Topics and partitions", example: "All, or orders:0,4-7 payments" };
+
+/** @template T @param {T[]} items @param {(item: T) => import("../../libraries.js").Content} show */
+const some = (items, show) => html`${commas(items.slice(0, mostListed).map(show))}${items.length > mostListed &&
+  ` and ${number(items.length - mostListed)} more`}`;
+
+/** @param {Steering} steering */
+function holders({ members }) {
+  const holding = members.filter(({ holds, spared_for: topic }) => holds > 0 && !topic);
+  return holding.length > 0 && html`${" "}To be given up:
+    ${" "}${some(holding, ({ client_id: client, holds }) => html`${count(holds, "partition")} by ${name(client)}`)}.`;
+}
+
+/** @param {Steering} steering */
+const forecast = (steering) => html`${steering.paused ? html`paused is ${name(steering.paused.text)}.` : "nothing is paused."}
+  ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}`;
+
+/** @type {Action} */
+const pause = {
+  title: "Pause", route: "pause", done: "Paused.", fields: [topicField], query: (values) => values, forecast,
+  about: "The members give up these partitions, which stay unread until you resume them.",
+};
+
+/** @type {Action} */
+const resume = { ...pause, title: "Resume", route: "resume", done: "Resumed.", about: "These partitions return to their owners." };
+
+/** @type {Action} */
+const drain = {
+  title: "Drain", route: "drain", done: "The drain has begun.", query: (values) => (values.member ? values : null),
+  about: "The matching members give their work to the others, so that they can be stopped.",
+  fields: [{ id: "member", label: "Instance id, client id or /host", example: "worker-3, worker-* or /10.0.0.7" },
+    { id: "for", label: "Duration", example: "Until they leave, or 30m" },
+    { id: "force", label: "Drain even the last subscriber of a topic", isFlag: true }],
+  forecast: (/** @type {Steering} */ steering) => html`
+    it drains ${count(steering.members.filter(({ drained }) => drained).length, "member")}.${holders(steering)}`,
+};
+
+/** @type {Action} */
+const cancelDrain = {
+  title: "End the drain", route: "drain", done: "The drain has ended.", fields: [],
+  about: "The drained members get work again.", query: (values) => ({ ...values, cancel: "true" }),
+  forecast: (/** @type {Steering} */ { drains }) => `${count(drains.length, "drain")} would be left.`,
+};
+
+/** @type {Action} */
+const removeMember = {
+  title: "Remove the member", route: "remove-member", done: "The member was removed.",
+  about: "Its partitions go to the others at once. If it is alive, it may read them until it notices, and then rejoins.",
+  fields: [{ id: "member", label: "Member id, instance id or client id" }],
+  query: (values) => (values.member ? values : null), forecast: () => "the member can be removed.",
+};
+
+/** @type {Action} */
+const reset = {
+  title: "Reset offsets", route: "reset-offsets", done: "The offsets were reset.",
+  about: "The partitions are paused, their offsets move, and the members read on from there.",
+  fields: [
+    { id: "to", label: "New position", choices: [["", "Shift by a number of records"], ["to_offset", "An offset"],
+      ["by_duration", "This long ago, such as 1h30m"], ["to_datetime", "A time, such as 2026-03-01T14:30"],
+      ["to_earliest", "The start"], ["to_latest", "The end"], ["undo", "Before the last reset"]] },
+    { id: "value", label: "Value" },
+    topicField,
+  ],
+  query({ to, value, topic = "" }) {
+    const needsValue = !["to_earliest", "to_latest", "undo"].includes(to);
+    return needsValue && !value ? null : { [to || "shift_by"]: needsValue ? value : "true", topic, live: "true" };
+  },
+  forecast: (/** @type {Reset} */ { offsets }) => some(offsets, (one) =>
+    html`${name(one.topic)} ${one.partition} from ${number(one.old_offset)} to ${number(one.new_offset)}`),
+};
+
+/** @param {Context} context @param {Action} action @param {import("./orders.js").Values} [values] */
+const opens = (context, action, values) => context.acceptsChanges &&
+  button(`${action.title}…`, () => ask(context, action, values), { unavailable: context.memory.order?.step === "sent" });
+
+/** @param {Context} context */
+export const steeringButtons = (context) => context.acceptsChanges &&
+  html`<div class="tools steering">${[pause, reset, drain, removeMember].map((action) => opens(context, action))}</div>`;
+
+/** @param {Context} context */
+export function steeringNotices(context) {
+  const { steered } = context.group;
+  if (steered.length === 0) return null;
+  /** @type {import("../../live.js").Reading<Steering>} */
+  const { data } = watch(`${context.path}/steering`);
+  if (!data) return notice("bad", html`<strong>This group is ${steered.join(" and ")}.</strong>`);
+  const spared = data.members.filter(({ spared_for: topic }) => topic);
+  return html`
+    ${data.paused && notice("bad", html`<strong>Paused:</strong> ${name(data.paused.text)}. ${opens(context, resume)}`)}
+    ${data.drains.map(({ member, until_ms: until }) => notice("bad", html`
+      <strong>Draining:</strong> ${name(member)}, until ${until == null ? "its members leave" : time(until)}.
+      ${" "}${opens(context, cancelDrain, { member })}`))}
+    ${data.reset && notice("busy", html`
+      <strong>Resetting</strong> ${count(data.reset.offsets.length, "offset")} since ${time(data.reset.at_ms)}.`)}
+    ${holders(data) && notice("busy", holders(data))}
+    ${spared.length > 0 && notice("busy", html`Still at work, because nobody else reads their topics:
+      ${" "}${some(spared, ({ client_id: client }) => name(client))}.`)}`;
+}
