@@ -37,6 +37,7 @@ void Steerer::review() {
   store();
   if (draft_ != nullptr) {
     if (!next_.drains.empty() && draft_->is_assignable()) Scheduler(*draft_).request();
+    Scheduler(*draft_).review();
     draft_->on_steered();
   }
   show_in_metrics();

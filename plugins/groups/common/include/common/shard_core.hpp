@@ -121,7 +121,15 @@ class ShardCore {
       return protocol::code(protocol::Error::non_empty_group);
     }
     if (table().steering().entries().contains(id)) {
-      decision.record(steering_key(table().steering_type, id), std::nullopt);
+      // A join of another protocol removes the group too, and its last reset can still be undone.
+      Steering rest = table().steering().of(id);
+      rest.pauses_all = rest.drains_all = false;
+      rest.topics.clear();
+      rest.drains.clear();
+      rest.drained.clear();
+      const protocol::Buffer value = protocol::encode_value(rest);
+      decision.record(steering_key(table().steering_type, id),
+                      rest.reset_id == 0 ? std::nullopt : std::optional<sdk::Bytes>(value));
       decision.timer(to_text(TimerKey{Timer::steer, id, {}}), 0);
     }
     previews.measurements.forget(id);
