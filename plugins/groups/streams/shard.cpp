@@ -38,9 +38,8 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
     }
     draft.start_session(member_id);
     if (member.current.state != MemberState::unrevoked_tasks || !member.metadata) continue;
-    draft.start_timer(
-        Timer::rebalance, member_id,
-        static_cast<std::uint32_t>(std::max(member.metadata->rebalance_timeout_ms, 0)));
+    draft.start_revocation(member_id, member.metadata->rebalance_timeout_ms,
+                           settings_.topology_updates() != TopologyUpdates::kip);
   }
   draft.emit(decision);
 }

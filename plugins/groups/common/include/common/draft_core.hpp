@@ -67,6 +67,13 @@ class DraftCore : public Steerable {
   void start_session(std::string_view member) {
     start_timer(Timer::session, member, settings_.session_timeout_ms(group_id));
   }
+  // A member that has not listed what it must revoke may not have it, and then owes nothing. Its
+  // rebalance timeout therefore does not end its session early.
+  void start_revocation(std::string_view member, std::int32_t timeout_ms, bool is_known_to_hold) {
+    const auto least_ms = is_known_to_hold ? 0 : settings_.session_timeout_ms(group_id);
+    start_timer(Timer::rebalance, member,
+                std::max(static_cast<std::uint32_t>(std::max(timeout_ms, 0)), least_ms));
+  }
   void offload(Offload what, std::string kind, std::uint64_t id = 0) {
     effects.offload(to_text(OffloadKey{what, group_id, id}), std::move(kind));
   }
