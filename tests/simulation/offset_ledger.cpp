@@ -47,6 +47,7 @@ bool OffsetLedger::allows(const OffsetKey& key, std::uint64_t floor, std::int64_
   const bool may_be_gone =
       floor == 0 || (forgotten != forgotten_.end() && forgotten->second >= floor);
   if (offset == -1) return may_be_gone;
+  if (resets_.contains(offset)) return true;
   const auto found = history_.find(key);
   if (found == history_.end()) return false;
   return std::ranges::any_of(found->second, [&](const auto& commit) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -27,6 +28,8 @@ class OffsetLedger {
   bool confirmed(const OffsetKey& key, std::int64_t offset, std::uint64_t epoch);
   // Refused for a reason that is no failure: it cannot have been stored.
   void refused(const OffsetKey& key, std::int64_t offset);
+  // A live reset may store its offset at any later time.
+  std::int64_t new_reset_offset() { return *resets_.insert(new_offset()).first; }
   // The topic is gone and may take its offsets with it.
   void forget(const std::string& topic) {
     forgotten_[topic] = order_;
@@ -46,6 +49,7 @@ class OffsetLedger {
   std::map<OffsetKey, std::map<std::uint64_t, std::uint64_t>> confirmed_;  // newest order by epoch
   std::map<std::string, std::int64_t> last_offset_at_deletion_;
   std::map<std::string, std::uint64_t> forgotten_;
+  std::set<std::int64_t> resets_;
   std::int64_t last_offset_ = 0;
   std::uint64_t order_ = 0;
 };

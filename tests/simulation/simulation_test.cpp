@@ -98,6 +98,14 @@ TEST(SimulationReach, EverythingThatMayHappenToApplicationsDoes) {
                 Populace::streams);
 }
 
+TEST(SimulationReach, GroupsAreSteeredInEveryWay) {
+  for (const Populace populace : {Populace::consumers, Populace::streams}) {
+    expect_to_see({"action=pause", "action=resume", "action=drain ", "action=drain-ended",
+                   "action=remove-member", "action=reset ", "action=reset-failed"},
+                  populace);
+  }
+}
+
 TEST(SimulationReach, AssignorsAreSwappedInEveryWay) {
   for (const Populace populace : {Populace::consumers, Populace::streams}) {
     expect_to_see({"is replaced by build", "cause=assignor-change", "cause=fallback",

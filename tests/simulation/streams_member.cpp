@@ -124,7 +124,8 @@ void StreamsMember::act() {
   const bool joins = epoch_ == join_epoch;
   if (joins) introduce(message);
   Sent sent{now(), std::nullopt, is_gaining_};
-  if (joins || sends_everything_ || tells_owned_) {
+  // A late heartbeat from a closed connection can take new tasks, which only a list reveals.
+  if (joins || sends_everything_ || tells_owned_ || !is_in_order()) {
     message.active_tasks = to_ids(tasks_.active);
     message.standby_tasks = to_ids(tasks_.standby);
     message.warmup_tasks = to_ids(tasks_.warmup);

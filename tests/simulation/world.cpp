@@ -52,6 +52,7 @@ World::World(std::uint64_t seed, Populace populace, bool is_loud, Hosts hosts)
       populace_(populace) {
   host_.trace.is_loud = is_loud;
   connect_observer();
+  has_steering_ = seed % 4 == 2;
   has_swaps_ = random_.chance(500);
   has_slow_assignors_ = random_.chance(600);
   faults_left_ = random_.chance(500) ? assignor_faults_a_run : 0;
@@ -109,6 +110,8 @@ std::string World::run() {
     for (int i = 0; i < chaos_steps && !failed(); ++i) step();
     calm_down();
     quiet(quiet_ms);
+    if (has_steering_) check_and_end_steering();
+    if (has_steering_) check_live_reset();
     wait_for_warmups();
     if (!failed()) check_converged();
     if (!failed()) check_reload();

@@ -3,6 +3,8 @@
 // only.
 #pragma once
 
+#include <muster/protocol/messages/steer_group_request.hpp>
+
 #include <memory>
 
 #include "classic_member.hpp"
@@ -102,6 +104,14 @@ class World {
   void rebalance(const std::string& group, const std::string& assignor);
   std::string check_assignor(const std::string& group);
 
+  // world_steering.cpp: pauses, drains and live resets.
+  void happen_to_steering();
+  // Returns the group's state, or nothing after a refusal. Only while it is quiet.
+  std::optional<host::Buffer> steer_and_wait(const protocol::SteerGroupRequest& message);
+  void steer(const protocol::SteerGroupRequest& message);
+  void check_and_end_steering();
+  void check_live_reset();
+
   // world_streams.cpp: what happens to Streams applications.
   bool is_streams(const std::string& group) const { return apps_.contains(group); }
   void happen_to_app();
@@ -160,6 +170,7 @@ class World {
   Populace populace_;
   bool is_chaos_ = false;
   bool has_swaps_ = false;
+  bool has_steering_ = false;
   bool has_slow_assignors_ = false;
   int faults_left_ = 0;  // of assignors
 };

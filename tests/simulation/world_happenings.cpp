@@ -107,6 +107,7 @@ void World::happen() {
   if (kind < 20) return happen_to_topics();
   if (kind < 26) return fetch(some_group());
   if (kind < 32) return describe(some_group());
+  if (has_steering_ && random_.chance(200)) return happen_to_steering();
   if (has_swaps_ && random_.chance(120)) return happen_to_assignors();
   if (!apps_.empty() && random_.chance(60)) return happen_to_app();
   if (present.empty() || (kind < 45 && present.size() < members_max)) return add_some_member();

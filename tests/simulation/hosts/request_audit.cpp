@@ -92,6 +92,8 @@ void RequestAudit::sent_to_peer(std::size_t host, host::Bytes message) {
   const std::string_view bytes(reinterpret_cast<const char*>(message.data()), message.size());
   const std::size_t at = bytes.find(numbered_principal);
   if (at == std::string_view::npos) return;
+  // A steering response names who gave an order, as "PRINCIPAL at HOST".
+  if (bytes.substr(bytes.find(';', at)).starts_with("; at ")) return;
   Request& request = requests_.at(request_number(bytes.substr(at)));
   if (request.host != host) trace_.violated("a request takes a second hop: " + request.context);
   if (++request.forwards > request.parts) {

@@ -1,0 +1,153 @@
+// An operator who pauses, drains and resets running groups, and what must hold afterwards.
+#include "world.hpp"
+
+#include <muster/protocol/messages/offset_fetch_request.hpp>
+#include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/steer_group_response.hpp>
+#include <muster/protocol/steering.hpp>
+
+#include <algorithm>
+
+namespace muster::simulation {
+namespace {
+
+using protocol::SteerAction;
+using protocol::SteerGroupRequest;
+
+constexpr std::int64_t steering_quiet_ms = 150'000;
+
+SteerGroupRequest order(std::string_view group, SteerAction action) {
+  SteerGroupRequest message;
+  message.group_id = group;
+  message.action = static_cast<std::int8_t>(action);
+  return message;
+}
+
+SteerGroupRequest reset_order(std::string_view group, std::int32_t partitions, std::int64_t offset,
+                              std::int64_t timeout_ms) {
+  SteerGroupRequest message = order(group, SteerAction::reset);
+  message.duration_ms = timeout_ms;
+  for (std::int32_t i = 0; i < partitions; ++i)
+    message.partitions.push_back({"apples", i, offset, offset});
+  return message;
+}
+
+}  // namespace
+
+// Each has a connection of its own, because a response may wait.
+void World::steer(const SteerGroupRequest& message) {
+  host_.trace.add(std::string(message.group_id) + " gets the order " +
+                  std::to_string(message.action));
+  network_.ask(network_.connect("operator"), message, 0, [this](host::Bytes body) {
+    if (!protocol::decode<protocol::SteerGroupResponse>(body, 0))
+      host_.trace.violated("a steering response is unreadable");
+  });
+}
+
+std::optional<host::Buffer> World::steer_and_wait(const SteerGroupRequest& message) {
+  const auto state = std::make_shared<std::optional<host::Buffer>>();
+  network_.ask(observer_, message, 0, [state](host::Bytes body) {
+    const auto answer = protocol::decode<protocol::SteerGroupResponse>(body, 0).value();
+    if (answer.error_code == 0) state->emplace(answer.state.begin(), answer.state.end());
+  });
+  quiet(0);
+  return *state;
+}
+
+void World::happen_to_steering() {
+  if (members_.empty()) return;
+  const Member& someone = *members_[random_.below(members_.size())];
+  const std::string id = someone.known_as();
+  SteerGroupRequest message =
+      order(someone.spec().group, static_cast<SteerAction>(random_.between(1, 6)));
+  switch (static_cast<SteerAction>(message.action)) {
+    case SteerAction::pause:
+    case SteerAction::resume:
+      if (random_.chance(700))
+        message.partitions.push_back({"apples", static_cast<std::int32_t>(random_.below(3)) - 1});
+      break;
+    case SteerAction::drain:
+      message.member = random_.chance(200) ? std::string_view("*") : std::string_view(id);
+      message.force = random_.chance(300);
+      message.duration_ms = random_.chance(300) ? random_.between(1, 400'000) : 0;
+      break;
+    case SteerAction::remove_member:
+      if (!someone.is_gone()) return;  // A live one would read on until it notices.
+      message.member = id;
+      break;
+    case SteerAction::reset:
+      message = reset_order(someone.spec().group, 1, ledger_.new_reset_offset(),
+                            random_.between(0, 20'000));
+      break;
+    default: break;
+  }
+  steer(message);
+}
+
+// Whatever was interrupted, nobody has a paused partition, and no reset is left half done.
+void World::check_and_end_steering() {
+  for (const std::string group : {"g0", "g1", "g2"}) {
+    const auto bytes = steer_and_wait(order(group, SteerAction::describe));
+    if (!bytes) continue;
+    const auto state = protocol::decode<protocol::GroupSteering>(*bytes, 0).value();
+    if (has_reset(state)) host_.trace.violated(group + " is still being reset");
+    for (const auto& member : members_) {
+      if (member->is_gone() || member->spec().group != group) continue;
+      // A drained member keeps the tasks that wait for warm-ups.
+      const bool is_drained =
+          !is_streams(group) && std::ranges::count(state.drained, member->known_as()) != 0;
+      for (const TopicPartition& one : member->owned()) {
+        if (!topics_.exists(one.first)) continue;
+        if (is_drained || is_withheld(state, topics_.name_of(one.first), one.second)) {
+          host_.trace.violated(member->spec().id + " still has " + topics_.text({one}));
+        }
+      }
+    }
+    steer_and_wait(order(group, SteerAction::resume));
+    steer_and_wait(order(group, SteerAction::cancel_drain));
+  }
+  quiet(steering_quiet_ms);
+}
+
+// Faults and late commits leave either all the new offsets or none, as the coordinator reports.
+void World::check_live_reset() {
+  const auto apples = topics_.all().find("apples");
+  if (apples == topics_.all().end() || failed()) return;
+  const std::string group = some_group();
+  const auto partitions = static_cast<std::int32_t>(apples->second.partitions);
+  const std::int64_t offset = ledger_.new_reset_offset();
+  for (const auto& member : members_) {
+    if (member->is_gone() || member->spec().group != group) continue;
+    member->commit();
+    if (random_.chance(200)) member->stall(random_.between(500, 20'000));
+  }
+  steer(reset_order(group, partitions, offset, 10'000));
+  host_.start_chaos();
+  for (int i = 0; i < 300 && !failed(); ++i) {
+    if (random_.chance(15)) host_.inject_fault();
+    step();
+  }
+  calm_down();
+  quiet(steering_quiet_ms);
+  const auto bytes = steer_and_wait(order(group, SteerAction::describe));
+  if (!bytes) return host_.trace.violated(group + " does not describe its steering");
+  const auto state = protocol::decode<protocol::GroupSteering>(*bytes, 0).value();
+  if (has_reset(state)) host_.trace.violated(group + " is still being reset");
+  const bool is_done = !state.last_reset.empty() && state.last_reset.front().new_offset == offset;
+
+  protocol::OffsetFetchRequest fetch;
+  fetch.groups.push_back({.group_id = group, .topics = std::nullopt});
+  network_.ask(observer_, fetch, 9, [=, this](host::Bytes body) {
+    const auto answer = protocol::decode<protocol::OffsetFetchResponse>(body, 9).value();
+    std::int32_t moved = 0;
+    for (const auto& topic : answer.groups.at(0).topics) {
+      for (const auto& one : topic.partitions) moved += one.committed_offset == offset ? 1 : 0;
+    }
+    if (moved == (is_done ? partitions : 0)) return;
+    host_.trace.violated(group + " has " + std::to_string(moved) +
+                         " new offsets after a reset that " + (is_done ? "succeeded" : "failed"));
+  });
+  quiet(0);
+}
+
+}  // namespace muster::simulation
