@@ -55,6 +55,7 @@ class Member:
     def __init__(self, config: Mapping[str, Any], topics: Sequence[str], share: bool) -> None:
         self.owned: frozenset[tuple[str, int]] = frozenset()  # Stays empty in a share group.
         self.received = 0
+        self.offsets: dict[int, list[int]] = {}  # Those that it has received, by partition.
         self.may_revoke = threading.Event()
         self.may_revoke.set()
         self._stopping = threading.Event()
@@ -82,6 +83,9 @@ class Member:
     def _poll(self) -> None:
         while not self._stopping.is_set():
             records = self.client.poll(0.1) if self._share else self.client.consume(100, 0.1)
+            for record in records:
+                if record.error() is None:
+                    self.offsets.setdefault(record.partition(), []).append(record.offset())
             self.received += sum(record.error() is None for record in records)
         self.client.close()
 
@@ -120,6 +124,14 @@ class Host(support.host.Host):
         self._admin_client = None
         super().stop()
 
+    def crash_and_restart(self) -> None:
+        """Kills the host and starts it again on the same port, so that its clients come back."""
+        self.kill()
+        self.words = [word.replace("listener.bind=127.0.0.1:0", f"listener.bind={self.bootstrap}") for word in self.words]
+        self.start()
+        self.url = f"http://{self.admin}"
+        wait_for("the host to be ready", lambda: self.get("/readyz"))
+
     def request(self, method: str, target: str, headers: Mapping[str, str] | None = None, *,
                 authorized: bool = True) -> Response:
         """As `http`, with the token, and checks the response against the contract."""
@@ -154,14 +166,14 @@ class Host(support.host.Host):
         resource = ConfigResource(ResourceType.GROUP, group, incremental_configs=[entry])
         self.admin_client().incremental_alter_configs([resource])[resource].result(TIMEOUT_S)
 
-    def produce(self, topic: str, counts: Mapping[int, int]) -> None:
-        """Appends counts[partition] records to each partition."""
+    def produce(self, topic: str, counts: Mapping[int, int], timestamp_ms: int = 0) -> None:
+        """Appends counts[partition] records to each partition. Their timestamp is the present unless it is given."""
         errors: list[Any] = []
         producer = Producer({"bootstrap.servers": self.bootstrap})
         producer.list_topics(topic, TIMEOUT_S)
         for partition, count in counts.items():
             for number in range(count):
-                producer.produce(topic, str(number), partition=partition,
+                producer.produce(topic, str(number), partition=partition, timestamp=timestamp_ms,
                                  on_delivery=lambda error, _: errors.append(error))
         assert producer.flush(TIMEOUT_S) == 0 and not any(errors), f"cannot produce to {topic}: {set(map(str, errors))}"
 

@@ -198,6 +198,28 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, group: g}
             exp_annotations: {summary: "Group g has records to read, but no members any more."}
+  - name: MusterPartitionsStuck
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_stuck_partitions{instance="a", group="g"}', values: 2x10}
+      - {series: 'muster_group_stuck_partitions{instance="a", group="h"}', values: 1 1 0x8}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MusterPartitionsStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g makes no progress on 2 of its partitions."}
+  - name: MusterGroupSteered
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_steered{instance="a", group="g", state="paused"}', values: 1x40}
+      - {series: 'muster_group_steered{instance="a", group="h", state="draining"}', values: 1x5 stale}
+    alert_rule_test:
+      - eval_time: 31m
+        alertname: MusterGroupSteered
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, state: paused}
+            exp_annotations: {summary: "Group g has been paused for 30 minutes."}
   - name: MusterRebalanceStuck
     interval: 1m
     input_series:

@@ -67,6 +67,7 @@ def start_busy_host(stack: ExitStack) -> Any:
     host.create_topic("orders", 2)
     host.produce("orders", {0: 10, 1: 10})
     host.commit('behind "by\\ 7"\n', "orders", {0: 3})
+    host.commit("streams", "orders", {0: 3})
     connection = host.connect()
     host.set_group_config("share", "share.auto.offset.reset", "earliest")
     members = [host.consumer(protocol, ["orders"], protocol) for protocol in ("consumer", "classic", "share")]
@@ -76,6 +77,7 @@ def start_busy_host(stack: ExitStack) -> Any:
         "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []})
     assert streams["ErrorCode"] == 0, streams
     join(connection, "unlucky", "orders", "assign_fails")
+    assert host.command("group", "pause", "streams").returncode == 0
     assert connection.call("Heartbeat", {"GroupId": "nobody", "MemberId": "m"})["ErrorCode"] != 0
     wait_for("each member to read", lambda: all(member.received >= 20 for member in members))
     wait_for("the failed run", lambda: "muster_plugin_faults_total{" in host.get("/metrics"))

@@ -91,6 +91,14 @@ class Monitoring(unittest.TestCase):
             for selector in selectors:
                 wait_for(selector, lambda: self.prometheus.series(selector))
 
+    def test_the_manuals_keda_queries_return_one_number_unless_the_group_is_paused(self):
+        triggers = yaml.safe_load(re.search(r"```yaml\n(triggers:.*?)```", (CHECKOUT / "docs/metrics.md").read_text(), re.DOTALL)[1])
+        for trigger in triggers["triggers"]:
+            for group in ("later", "share"):
+                query = trigger["metadata"]["query"].replace("billing", group)
+                wait_for(query, lambda query=query: len(self.prometheus.series(query)) == 1)
+            self.assertEqual(self.prometheus.series(trigger["metadata"]["query"].replace("billing", "streams")), [])
+
     def test_real_faults_raise_their_alerts(self):
         for alert, host in ("MusterPluginFaults", self.hosts[0]), ("MusterStoreCommitsFailing", self.hosts[-1]):
             firing = wait_for(alert, lambda: self.prometheus.series(f'ALERTS{{alertname="{alert}", alertstate="firing"}}'))

@@ -1,0 +1,7 @@
+# Pauses, drains and live resets, lag in seconds, and the stored history.
+muster_admin_test(steering commands_test.py)
+muster_admin_test(steering.lag lag_test.py)
+muster_admin_test(steering.faults faults_test.py LABELS full console)
+foreach(mode embedded gateway hosts)
+  muster_admin_test(steering.clients.${mode} clients_test.py LABELS full clients ARGS Clients.test_${mode})
+endforeach()
