@@ -107,7 +107,7 @@ void History::start(std::string_view group, RebalanceStart start, std::int64_t n
 void History::act(std::string_view group, OperatorAction action, std::int64_t now_ms) {
   add({&group_of(group), now_ms, -1, {}, {}, std::make_unique<OperatorAction>(std::move(action))});
   needs_saving_ = true;
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the entry owns the action
 
 void History::assign(std::string_view group, RebalanceResult result) {
   Entry* const entry = newest(group, result.epoch);

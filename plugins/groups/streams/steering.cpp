@@ -36,6 +36,7 @@ const Subtopology* find_stateful(const Group& group, const Subtopology& first) {
 
 const TasksByRole& steered_tasks(const groups::Steering& steering, const Group& group,
                                  const TasksByRole& target, TasksByRole& room) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the group or its draft owns it
   if (!is_steered(steering)) return target;
   room = steering.drains_all ? TasksByRole{} : target;
   const auto inputs = inputs_by_subtopology(group);

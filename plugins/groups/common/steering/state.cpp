@@ -45,6 +45,7 @@ void SteeringTable::replay(const sdk::Replayed& in) {
 
 const Partitions& steered_target(const Steering& steering, const sdk::Metadata& topics,
                                  const Partitions& target, Partitions& room) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the group or its draft owns it
   if (!is_steered(steering)) return target;
   room.clear();
   each_topic(std::span(target), [&](const TopicId& id, std::span<const TopicPartition> of) {

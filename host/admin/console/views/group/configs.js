@@ -26,7 +26,8 @@ function configTable(context, configs) {
     { title: "Value", cell: ({ value }) => (value == null ? "–" : name(value)) },
     { title: "Source", cell: ({ set_on_group: own }) => (own ? html`<strong>group</strong>` : "default") },
     { title: "", kind: "tight", cell: (config) => context.acceptsChanges &&
-      button("Edit", () => ask(context, change(config), { value: config.value ?? "" }), { label: `Edit ${config.name}` }) },
+      button("Edit", () => ask(context, change(config), { value: config.value ?? "" }),
+        { label: `Edit ${config.name}` }) },
   ]);
 }
 

@@ -50,7 +50,8 @@ async function send({ group }, order, isDryRun) {
   const query = action.query(values);
   if (!query) return;
   const path = `groups/${group.key}/${action.route}${queryText({ ...query, dry_run: isDryRun ? "true" : "" })}`;
-  const outcome = await request(path, { method: "POST", timeoutMs }).then((result) => ({ result }), (error) => ({ error }));
+  const outcome = await request(path, { method: "POST", timeoutMs })
+    .then((result) => ({ result }), (error) => ({ error }));
   if (isDryRun && (order.values !== values || order.step !== "asking")) return;
   Object.assign(order, outcome, isDryRun ? {} : { step: "ended" });
   if (isDryRun) redraw();
@@ -75,12 +76,14 @@ function input(context, order, { id, label, example, choices, isFlag }) {
     redraw();
   };
   if (isFlag) {
-    return html`<label class="flag"><input type="checkbox" checked=${value !== ""} onChange=${change} />${label}</label>`;
+    return html`<label class="flag"><input type="checkbox" checked=${value !== ""}
+      onChange=${change} />${label}</label>`;
   }
   return html`<label class="field"><span>${label}</span>${choices
     ? html`<select aria-label=${label} value=${value} onChange=${change}>
         ${choices.map(([one, text]) => html`<option value=${one}>${text}</option>`)}</select>`
-    : html`<input value=${value} placeholder=${example} autocomplete="off" spellcheck=${false} onInput=${change} />`}</label>`;
+    : html`<input value=${value} placeholder=${example} autocomplete="off" spellcheck=${false}
+      onInput=${change} />`}</label>`;
 }
 
 /** @param {Context} context @param {Order} order */
@@ -98,7 +101,8 @@ function form(context, order) {
   return dialog({ title: action.title, onClose: cancel }, html`
     <p>${action.about}</p>
     ${action.fields.map((field) => input(context, order, field))}
-    ${error ? notice("bad", sentence(error.message)) : result ? notice("idle", html`Dry run: ${action.forecast(result)}`)
+    ${error ? notice("bad", sentence(error.message))
+      : result ? notice("idle", html`Dry run: ${action.forecast(result)}`)
       : action.query(values) && notice("idle", "Making a dry run…")}
     <div class="actions">
       ${button("Cancel", cancel)}
@@ -113,8 +117,11 @@ export function orderProgress(context) {
   const { action, step, result, error } = order;
   if (step === "asking") return form(context, order);
   if (step === "sent") return notice("busy", `${action.title}…`);
-  if (!error) return notice("good", html`<strong>${action.done}</strong> ${result.warning && sentence(result.warning)}`);
+  if (!error) {
+    return notice("good", html`<strong>${action.done}</strong> ${result.warning && sentence(result.warning)}`);
+  }
   // A request that got no verdict may still have taken effect.
   const isRefusal = error.status >= 400 && error.status < 500;
-  return notice("bad", html`<strong>${isRefusal ? "That failed." : "That may have failed."}</strong> ${sentence(error.message)}`);
+  return notice("bad",
+    html`<strong>${isRefusal ? "That failed." : "That may have failed."}</strong> ${sentence(error.message)}`);
 }

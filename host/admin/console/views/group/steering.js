@@ -24,7 +24,8 @@ function holders({ members }) {
 }
 
 /** @param {Steering} steering */
-const forecast = (steering) => html`${steering.paused ? html`paused is ${name(steering.paused.text)}.` : "nothing is paused."}
+const forecast = (steering) =>
+  html`${steering.paused ? html`paused is ${name(steering.paused.text)}.` : "nothing is paused."}
   ${holders(steering)}${steering.takes_over && " Muster assigns for this classic group meanwhile."}`;
 
 /** @type {Action} */
@@ -34,7 +35,9 @@ const pause = {
 };
 
 /** @type {Action} */
-const resume = { ...pause, title: "Resume", route: "resume", done: "Resumed.", about: "These partitions return to their owners." };
+const resume = {
+  ...pause, title: "Resume", route: "resume", done: "Resumed.", about: "These partitions return to their owners.",
+};
 
 /** @type {Action} */
 const drain = {
@@ -57,7 +60,7 @@ const cancelDrain = {
 /** @type {Action} */
 const removeMember = {
   title: "Remove the member", route: "remove-member", done: "The member was removed.",
-  about: "Its partitions go to the others at once. If it is alive, it may read them until it notices, and then rejoins.",
+  about: "Its partitions go to the others at once. If it is alive, it may read them until it notices and rejoins.",
   fields: [{ id: "member", label: "Member id, instance id or client id" }],
   query: (values) => (values.member ? values : null), forecast: () => "the member can be removed.",
 };
@@ -83,11 +86,13 @@ const reset = {
 
 /** @param {Context} context @param {Action} action @param {import("./orders.js").Values} [values] */
 const opens = (context, action, values) => context.acceptsChanges &&
-  button(`${action.title}…`, () => ask(context, action, values), { unavailable: context.memory.order?.step === "sent" });
+  button(`${action.title}…`, () => ask(context, action, values),
+    { unavailable: context.memory.order?.step === "sent" });
 
 /** @param {Context} context */
 export const steeringButtons = (context) => context.acceptsChanges &&
-  html`<div class="tools steering">${[pause, reset, drain, removeMember].map((action) => opens(context, action))}</div>`;
+  html`<div class="tools steering">${[pause, reset, drain, removeMember]
+    .map((action) => opens(context, action))}</div>`;
 
 /** @param {Context} context */
 export function steeringNotices(context) {
