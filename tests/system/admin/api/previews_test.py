@@ -39,7 +39,7 @@ def join_classic(connection, group):
 class ClassicGroups(unittest.TestCase):
     def test_previews_leave_the_group_as_it_is_and_predict_the_swap(self):
         pair = start_pair(host, "old", "classic")
-        before = printed("group", "describe", "old"), host.get(group_path("old", "history"))
+        before = printed("group", "describe", "old"), host.get(group_path("old", "history"))["rebalances"]
         plan = printed("group", "rebalance", "old", "--assignor", "failover", "--dry-run")
         self.assertEqual((plan["type"], plan["move_count"], plan["obstacle"]), ("classic", 2, None))
         self.assertEqual(host.get(group_path("old", "dry-run"), assignor="failover")["moves"], plan["moves"])
@@ -47,7 +47,7 @@ class ClassicGroups(unittest.TestCase):
         host.set_group_config("old", "consumer.assignor.shadow", "failover")
         shadow = await_shadow("old")
         self.assertEqual([shadow["result"][name] for name in ("moves", "spread", "unassigned")], [2, 4, 0])
-        self.assertEqual((printed("group", "describe", "old"), host.get(group_path("old", "history"))),
+        self.assertEqual((printed("group", "describe", "old"), host.get(group_path("old", "history"))["rebalances"]),
                          (before[0] | {"assignor_shadow": shadow}, before[1]))
 
         done = printed("group", "rebalance", "old", "--assignor", "failover")

@@ -27,8 +27,17 @@ def setUpModule():
     host.produce("orders", {0: 10, 1: 20, 2: 30, 3: 40})
 
 
+def timeless(value):
+    """Leaves out the figures that grow between two readings."""
+    if isinstance(value, list):
+        return list(map(timeless, value))
+    if isinstance(value, dict):
+        return {name: timeless(each) for name, each in value.items() if name not in ("lag_seconds", "stuck_seconds")}
+    return value
+
+
 def members(group, **query):
-    return host.get(group_path(group, "members"), **query)
+    return timeless(host.get(group_path(group, "members"), **query))
 
 
 def placements(group, state, role="active"):
@@ -96,7 +105,7 @@ class ConsumerGroups(RouteTest):
 
     def test_the_command_line_prints_the_same_rows(self):
         described = json.loads(host.command("group", "describe", "readers", "--json").stdout)
-        self.assertEqual(described["offsets"], host.get(group_path("readers", "offsets"))["offsets"])
+        self.assertEqual(timeless(described["offsets"]), timeless(host.get(group_path("readers", "offsets"))["offsets"]))
         self.assertEqual(described["members"], [{name: value for name, value in member.items()
                                                  if name not in ("lag", "placements")}
                                                 for member in members("readers")["members"]])
@@ -349,6 +358,38 @@ class Contract(RouteTest):
         self.assertEqual(host.get(group_path("listed", "history"))["rebalances"][-1]["cause"], "join")
 
 
+class Steering(unittest.TestCase):
+    def test_dry_runs_change_nothing(self):
+        start_group("steered", 2)
+        member = members("steered")["members"][0]["id"]
+        before = timeless(host.get(group_path("steered", "offsets"))["offsets"])
+
+        def preview(route, **query):
+            return host.post(group_path("steered", route), dry_run="true", **query)
+        self.assertEqual(preview("pause", topic="orders:1")["paused"]["text"], "orders:1")
+        self.assertIsNone(preview("resume", topic="orders:1")["paused"])
+        preview("remove-member", member=member)
+        for path in (group_path("steered", "drain"), "/api/v1/drain"):
+            host.post(path, dry_run="true", member=member, force="true", **{"for": "1m"})
+            host.post(path, dry_run="true", cancel="true")
+        for target in ({"to_earliest": "true"}, {"to_latest": "true"}, {"to_offset": 3}, {"shift_by": 1},
+                       {"by_duration": "PT1H"}, {"to_datetime": "2020-01-01T00:00:00.000"}):
+            self.assertEqual(len(preview("reset-offsets", topic="orders:0", live="true", **target)["offsets"]), 1)
+        preview("set-config", name="consumer.session.timeout.ms", value="50000")
+        preview("set-config", name="consumer.session.timeout.ms", delete="true")
+        self.assertTrue(host.get(group_path("steered", "configs")))
+        self.assertIsNone(host.get(group_path("steered", "steering"))["paused"])
+        self.assertEqual(host.get("/api/v1/groups", steered="true")["matched"], 0)
+        self.assertEqual(timeless(host.get(group_path("steered", "offsets"))["offsets"]), before)
+        self.assertEqual(host.get(group_path("steered", "history"))["actions"], [])
+
+    def test_a_reset_is_undone(self):
+        host.commit("rewound", "orders", {0: 5})
+        path = group_path("rewound", "reset-offsets")
+        host.post(path, to_earliest="true", live="true", revoke_timeout_s=5)
+        self.assertEqual(host.post(path, undo="true")["offsets"][0]["new_offset"], 5)
+
+
 class Coverage(unittest.TestCase):
     def test_every_route_and_parameter_of_the_file_has_had_a_200(self):
         declared = {(method, path, name) for method, path, parameters in OPERATIONS
@@ -358,7 +399,7 @@ class Coverage(unittest.TestCase):
 
 def load_tests(loader, *_):
     # Coverage counts the requests of the tests before it.
-    return unittest.TestSuite(map(loader.loadTestsFromTestCase, [ConsumerGroups, OtherGroups, Names, Contract, Coverage]))
+    return unittest.TestSuite(map(loader.loadTestsFromTestCase, [ConsumerGroups, OtherGroups, Names, Contract, Steering, Coverage]))
 
 
 if __name__ == "__main__":
