@@ -1,5 +1,6 @@
 """Signs in, visits every view and swaps an assignor, with markup in every name that a client can choose."""
 import re
+import time
 from http.server import BaseHTTPRequestHandler
 from typing import Any
 from urllib.parse import quote
@@ -27,7 +28,8 @@ def stays_text(console: Console, place: Any, *names: str) -> None:
 
 def start_readers(host: Host) -> list[Member]:
     host.create_topic("orders", 4)
-    host.produce("orders", {0: 5, 1: 150, 2: 1500})
+    host.produce("orders", {0: 5, 1: 150}, int(time.time() - 1200) * 1000)
+    host.produce("orders", {2: 1500}, int(time.time() - 7200) * 1000)
     host.commit(GROUP, "orders", dict.fromkeys(range(4), 0))
     # No topic can have such a name, but a member can subscribe to it.
     members = [host.consumer(GROUP, ["orders", markup("topic")], config={"client.id": markup("first")})]
@@ -54,8 +56,8 @@ def the_list_leads_to_the_map(console: Console) -> None:
     console.link(GROUP).click()
     expect(console.page).to_have_title(f"{GROUP} · Muster")
     expect(console.figure("Lag")).to_have_text("1,655 records")
-    for partition, lag, step in [(0, "5", 1), (1, "150", 2), (2, "1,500", 3), (3, "0", 0)]:
-        cell = console.page.get_by_label(f"orders, partition {partition}: lag {lag}", exact=True)
+    for partition, lag, step in [(0, "5", 4), (1, "150", 4), (2, "1,500", 5), (3, "0", 0)]:
+        cell = console.page.get_by_label(re.compile(f"^orders, partition {partition}: lag {lag}($|, )"))
         expect(cell).to_have_class(f"cell owned lag-{step}")
     console.rows("Assignment", markup("first")).get_by_role("button").click()
     stays_text(console, console.panel("Assignment"), markup("first"), markup("pod"), markup("topic"))
