@@ -63,9 +63,6 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
     input.owned = nullptr;
     groups::HeartbeatOrigin origin = step.origin;
     origin.follows_response = origin.follows_response || is_first_list;
-    // librdkafka repeats an empty list until it has applied an assignment, so the connection of
-    // such a list proves nothing.
-    if (step.owned != nullptr && step.owned->empty()) origin.connection = UINT64_MAX;
     input.has_revoked =
         revocation.is_proved(compare_list(step.owned, step.current, draft.context.metadata()),
                              origin, draft.context.monotonic_ms());
@@ -139,8 +136,8 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
   // A member that says that it has revoked owes nothing more, even if that is no proof yet.
   if (next->state == MemberState::unrevoked_partitions && !after.released_since_ms) {
-    draft.start_revocation(step.member_id, step.metadata.rebalance_timeout_ms,
-                           after.has_listed_all);
+    draft.start_timer(Timer::rebalance, step.member_id,
+                      to_timeout(step.metadata.rebalance_timeout_ms));
   } else {
     draft.cancel_timer(Timer::rebalance, step.member_id);
   }

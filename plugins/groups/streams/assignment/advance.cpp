@@ -127,8 +127,8 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
   // A member that says that it has revoked owes nothing more, even if that is no proof yet.
   if (revokes && !after.released_since_ms) {
-    draft.start_revocation(step.member_id, step.metadata.rebalance_timeout_ms,
-                           after.has_listed_all || !needs_proof(draft, step));
+    draft.start_timer(Timer::rebalance, step.member_id,
+                      static_cast<std::uint32_t>(std::max(step.metadata.rebalance_timeout_ms, 0)));
   } else {
     draft.cancel_timer(Timer::rebalance, step.member_id);
   }
