@@ -10,14 +10,22 @@
 #include "runtime/history/recorder.hpp"
 #include "runtime/stored_request.hpp"
 
-#include <muster/sdk/history.hpp>
-
 #include <algorithm>
 #include <list>
 #include <memory>
 
 namespace muster::host {
 namespace {
+
+// The history names operators alike for the host and for plugins.
+std::string config_changer(const muster_request& request) {
+  const auto text = [](muster_str of) { return std::string(from_abi(of)); };
+  if (text(request.principal) == MUSTER_HOST_PRINCIPAL) {
+    return text(request.listener).empty() ? "admin API" : "local socket";
+  }
+  const std::string claimed = text(request.claimed_principal);
+  return (claimed.empty() ? text(request.principal) : claimed) + " at " + text(request.client_host);
+}
 
 using protocol::AlterConfigsRequest;
 using protocol::DescribeConfigsRequest;
@@ -169,7 +177,7 @@ muster_code replay(void* shard, std::uint64_t, std::int32_t kind, muster_bytes k
 
 void record_changes(const AlteredGroup& altered, const Overrides& before,
                     const muster_request& frame) {
-  const std::string by = sdk::operator_of(sdk::Request(&frame));
+  const std::string by = config_changer(frame);
   const auto record = [&](std::string_view name, std::string_view from, std::string_view to) {
     const muster_operator_action action{sizeof action, to_abi(std::string_view("config")),
                                         to_abi(by),    to_abi(name),

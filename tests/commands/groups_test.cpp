@@ -125,6 +125,7 @@ TEST_F(Groups, AreResetToOffsetsWithinTheLog) {
   EXPECT_EQ(
       group({"reset-offsets", "simple", "--to-offset", "7", "--topic", "t:1", "--json"}).json(),
       nlohmann::json::parse(R"({"id": "simple", "type": "classic", "dry_run": true,
+        "live": false, "takes_over": false, "warning": null,
         "new_group": false, "time": null, "offsets": [{"topic": "t", "partition": 1, "start": 0,
         "end": 0, "old_offset": null, "new_offset": 0, "old_lag": null, "new_lag": 0,
         "clamped": "end", "error": null}]})"));
@@ -218,10 +219,13 @@ TEST_F(Groups, ShowTheirOffsetsAndLag) {
   EXPECT_EQ(told.at("offsets")[0].at("lag"), 1);
   EXPECT_EQ(told.at("members"), nlohmann::json::array());
 
-  EXPECT_EQ(group({"offsets", "simple"}).out,
-            "TOPIC  PARTITION  COMMITTED  END  LAG  MEMBER\n"
-            "t              0          0    1    1  -\n");
-  EXPECT_EQ(group({"offsets", "simple", "--json"}).json().at("offsets"), told.at("offsets"));
+  EXPECT_THAT(group({"offsets", "simple"}).out,
+              ::testing::MatchesRegex("TOPIC  PARTITION  COMMITTED  END  LAG  MEMBER  BEHIND\n"
+                                      "t              0          0    1    1  - +[0-9]+ s\n"));
+  auto later = group({"offsets", "simple", "--json"}).json().at("offsets");
+  EXPECT_GE(later.at(0).at("lag_seconds"), told.at("offsets").at(0).at("lag_seconds"));
+  later[0]["lag_seconds"] = told.at("offsets").at(0).at("lag_seconds");
+  EXPECT_EQ(later, told.at("offsets"));
 }
 
 TEST_F(Groups, AreDeletedWithTheirOffsets) {

@@ -25,6 +25,8 @@ TEST(DescribeGroupConfigs, AnyIdHasTheDefaultsWithTheBrokersNamesAsSynonyms) {
                                                    "[group.consumer.heartbeat.interval.ms=5000 5]",
                                                    "consumer.session.timeout.ms=45000 5 "
                                                    "[group.consumer.session.timeout.ms=45000 5]",
+                                                   "lag.stuck.timeout.ms=60000 5 "
+                                                   "[lag.stuck.timeout.ms=60000 5]",
                                                    "tags=a,b 5 [tags=a,b 5]"));
 }
 
@@ -83,7 +85,7 @@ TEST(DescribeGroupConfigs, NoKeysMeanAllAndUnknownKeysNothing) {
   ConfigRig rig;
   EXPECT_EQ(
       entries(rig.describe({{group_type, "g", {}, {std::vector<std::string>{}}}}).message).size(),
-      3u);
+      4u);
   EXPECT_TRUE(entries(rig.describe({{group_type, "g", {}, {{"x"}}}}).message).empty());
 }
 
@@ -91,7 +93,7 @@ TEST(DescribeGroupConfigs, EveryVersionAnswers) {
   ConfigRig rig;
   for (std::int16_t version = 1; version <= 4; ++version) {
     const auto answer = rig.describe({{group_type, "g"}}, true, version);
-    EXPECT_EQ(answer->results.at(0).configs.size(), 3u) << version;
+    EXPECT_EQ(answer->results.at(0).configs.size(), 4u) << version;
   }
 }
 

@@ -178,14 +178,14 @@ TEST_F(RecordedHistory, AFailedDecisionAndACallOutsideACallbackLeaveNoEntry) {
   EXPECT_EQ(count(), "2");
 }
 
-TEST_F(RecordedHistory, ItEndsWithTheLoadOfTheShard) {
+TEST_F(RecordedHistory, ItOutlastsALoadOfTheShard) {
   rig.ask("record own 1\nrespond ok");
   rig.ask("record k poison\nrespond ok");
   rig.advance(1000);
   rig.executor.settle();
-  EXPECT_EQ(count(), "0");
-  rig.ask("respond ok");
   EXPECT_EQ(count(), "1");
+  rig.ask("respond ok");
+  EXPECT_EQ(count(), "2");
 }
 
 }  // namespace

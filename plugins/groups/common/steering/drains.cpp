@@ -1,3 +1,4 @@
+// Finds the members that a drain covers.
 #include <common/steering/steerable.hpp>
 
 #include <algorithm>
