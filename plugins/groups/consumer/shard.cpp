@@ -33,8 +33,7 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
   for (const auto& [member_id, member] : group.members()) {
     draft.start_session(member_id, member.metadata);
     if (member.current.state == MemberState::unrevoked_partitions && !member.metadata.classic) {
-      draft.start_timer(Timer::rebalance, member_id,
-                        to_timeout(member.metadata.rebalance_timeout_ms));
+      draft.start_revocation(member_id, member.metadata.rebalance_timeout_ms, true);
     }
   }
   draft.emit(decision);

@@ -39,7 +39,7 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
     draft.start_session(member_id);
     if (member.current.state != MemberState::unrevoked_tasks || !member.metadata) continue;
     draft.start_revocation(member_id, member.metadata->rebalance_timeout_ms,
-                           settings_.topology_updates() != TopologyUpdates::kip);
+                           settings_.topology_updates() == TopologyUpdates::kip);
   }
   draft.emit(decision);
 }

@@ -62,8 +62,23 @@ TEST_P(ConsumerGroupRevocation, AListAfterALostResponseCountsOnceTheAssignmentHa
   rig.beat(beats("m1", 2));
   EXPECT_EQ(after_reconnect(everything("")), ok("m1", 2, ""));
   EXPECT_EQ(gain_of_m2(), std::nullopt);
-  after_reconnect(everything(""));
+  after_reconnect(beats("m1", 2).owns(""));
   EXPECT_EQ(gain_of_m2(), "foo:0,1");
+}
+
+TEST_P(ConsumerGroupRevocation, ARepeatedEmptyListIsNoProofOnTheSameConnection) {
+  give_away({1, 1});
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(rig.beat(everything("")), ok("m1", 2, ""));
+  EXPECT_EQ(gain_of_m2(), std::nullopt);
+  rig.pass(10'000);
+  rig.beat(everything(""));
+  EXPECT_EQ(gain_of_m2(), "foo:0,1");
+}
+
+TEST_P(ConsumerGroupRevocation, AMemberWhoseListIsBehindGetsItsSessionToRevoke) {
+  give_away({0, 1});
+  rig.beat(everything("").with_timeout(3000));
+  EXPECT_EQ(rig.timers.at("rebalance 1 g m1"), rig.host.now_ms + 45'000);
 }
 
 TEST_P(ConsumerGroupRevocation, AMemberThatHadListedEverythingIsBelievedAfterAReconnect) {

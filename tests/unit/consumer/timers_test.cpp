@@ -108,7 +108,7 @@ TEST_P(ConsumerGroupTimers, AfterALoadSessionsAndRebalancesStartFromFullLength) 
   rig.reload();
   EXPECT_THAT(rig.loaded.records(), IsEmpty());
   const std::int64_t now = rig.host.now_ms;
-  EXPECT_THAT(rig.timers, ElementsAre(std::pair("rebalance 1 g m1", now + 9000),
+  EXPECT_THAT(rig.timers, ElementsAre(std::pair("rebalance 1 g m1", now + 45'000),
                                       std::pair("session 1 g m1", now + 45'000),
                                       std::pair("session 1 g m2", now + 45'000)));
 }

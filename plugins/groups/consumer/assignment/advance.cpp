@@ -42,7 +42,7 @@ Listed compare_list(const Partitions* owned, const CurrentAssignment& current,
   const auto exists = [&](const AssignedPartition& one) {
     return topics.by_id(one.topic.as<sdk::Uuid>()).has_value();
   };
-  return owned->empty() && std::ranges::any_of(current.assigned, exists) ? Listed::other
+  return owned->empty() && std::ranges::any_of(current.assigned, exists) ? Listed::behind
                                                                          : Listed::released;
 }
 
@@ -63,6 +63,9 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
     input.owned = nullptr;
     groups::HeartbeatOrigin origin = step.origin;
     origin.follows_response = origin.follows_response || is_first_list;
+    // librdkafka repeats an empty list until it has applied an assignment, so the connection of
+    // such a list proves nothing.
+    if (step.owned != nullptr && step.owned->empty()) origin.connection = UINT64_MAX;
     input.has_revoked =
         revocation.is_proved(compare_list(step.owned, step.current, draft.context.metadata()),
                              origin, draft.context.monotonic_ms());
@@ -125,9 +128,9 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   const bool has_moved = *next != step.current;
   if (has_moved) draft.records.current(step.member_id, *next);
   if (step.metadata.classic) return next;  // revokes by rejoining, which has timers of its own
-  const groups::Revocation after =
-      before.after(compare_list(step.owned, *next, draft.context.metadata()), step.origin,
-                   step_between(step.current, *next), draft.context.monotonic_ms());
+  const Listed listed = compare_list(step.owned, *next, draft.context.metadata());
+  const groups::Revocation after = before.after(
+      listed, step.origin, step_between(step.current, *next), draft.context.monotonic_ms());
   const bool has_listed_nothing = (step.origin.joins || had_listed_nothing) && !lists_some;
   if (after != before || has_listed_nothing != had_listed_nothing) {
     draft.note(
@@ -136,8 +139,8 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
   // A member that says that it has revoked owes nothing more, even if that is no proof yet.
   if (next->state == MemberState::unrevoked_partitions && !after.released_since_ms) {
-    draft.start_timer(Timer::rebalance, step.member_id,
-                      to_timeout(step.metadata.rebalance_timeout_ms));
+    draft.start_revocation(step.member_id, step.metadata.rebalance_timeout_ms,
+                           listed == Listed::behind);
   } else {
     draft.cancel_timer(Timer::rebalance, step.member_id);
   }

@@ -63,7 +63,7 @@ std::optional<Refusal> ask_for_list(Draft& draft, const Subject& subject,
   }
   draft.note(Notes::encode(draft.group_id, RevocationNote{subject.id, groups::list_requested}));
   draft.start_session(subject.id, member.metadata);
-  draft.start_timer(Timer::rebalance, subject.id, to_timeout(member.metadata.rebalance_timeout_ms));
+  draft.start_revocation(subject.id, member.metadata.rebalance_timeout_ms, true);
   return Refusal{Error::coordinator_not_available,
                  "The member has partitions to revoke; retry with the partitions that it owns."};
 }

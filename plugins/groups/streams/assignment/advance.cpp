@@ -59,9 +59,8 @@ Listed compare_list(const TasksByRole* owned, const CurrentAssignment& current) 
   if (includes(*owned, current.assigned) && includes(*owned, current.pending_revocation)) {
     return Listed::all;
   }
-  const bool is_behind = owned->empty() && !current.assigned.empty();
-  return is_behind || intersects(*owned, current.pending_revocation) ? Listed::other
-                                                                     : Listed::released;
+  if (owned->empty() && !current.assigned.empty()) return Listed::behind;
+  return intersects(*owned, current.pending_revocation) ? Listed::other : Listed::released;
 }
 
 // A classic member has applied its last assignment before it rejoins.
@@ -115,8 +114,10 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   if (step.metadata.classic) return next;  // revokes by rejoining, which has timers of its own
   const bool revokes = next->state == MemberState::unrevoked_tasks;
   groups::Revocation after;
+  Listed listed = Listed::nothing;
   if (needs_proof(draft, step)) {
-    after = before.after(compare_list(step.owned, *next), step.origin,
+    listed = compare_list(step.owned, *next);
+    after = before.after(listed, step.origin,
                          {!includes(step.current.assigned, next->assigned), revokes,
                           !includes(step.current.pending_revocation, next->pending_revocation)},
                          draft.context.monotonic_ms());
@@ -127,8 +128,8 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
   // A member that says that it has revoked owes nothing more, even if that is no proof yet.
   if (revokes && !after.released_since_ms) {
-    draft.start_timer(Timer::rebalance, step.member_id,
-                      static_cast<std::uint32_t>(std::max(step.metadata.rebalance_timeout_ms, 0)));
+    draft.start_revocation(step.member_id, step.metadata.rebalance_timeout_ms,
+                           listed == Listed::behind);
   } else {
     draft.cancel_timer(Timer::rebalance, step.member_id);
   }

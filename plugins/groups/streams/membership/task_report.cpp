@@ -19,7 +19,7 @@ std::optional<Refusal> ask_for_task_report(Draft& draft, const Subject& subject,
   if (!member->revocation.told_on) {
     // A load has forgotten the member's last list, which it would not repeat.
     draft.note(Notes::encode(draft.group_id, RevocationNote{subject.id, groups::list_requested}));
-    draft.start_revocation(subject.id, subject.metadata.rebalance_timeout_ms, false);
+    draft.start_revocation(subject.id, subject.metadata.rebalance_timeout_ms, true);
   } else if (!since_ms || now_ms - *since_ms < longest_silence_ms) {
     if (!since_ms) draft.put_silence(subject.id, now_ms);
     return std::nullopt;

@@ -67,10 +67,10 @@ class DraftCore : public Steerable {
   void start_session(std::string_view member) {
     start_timer(Timer::session, member, settings_.session_timeout_ms(group_id));
   }
-  // A member that has not listed what it must revoke may not have it, and then owes nothing. Its
-  // rebalance timeout therefore does not end its session early.
-  void start_revocation(std::string_view member, std::int32_t timeout_ms, bool is_known_to_hold) {
-    const auto least_ms = is_known_to_hold ? 0 : settings_.session_timeout_ms(group_id);
+  // After a load, or if its list is behind, a member may not have what it must revoke. Its
+  // rebalance timeout then does not end its session early.
+  void start_revocation(std::string_view member, std::int32_t timeout_ms, bool may_owe_nothing) {
+    const auto least_ms = may_owe_nothing ? settings_.session_timeout_ms(group_id) : 0;
     start_timer(Timer::rebalance, member,
                 std::max(static_cast<std::uint32_t>(std::max(timeout_ms, 0)), least_ms));
   }

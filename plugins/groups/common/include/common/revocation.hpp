@@ -17,6 +17,7 @@ enum class Listed : std::uint8_t {
   nothing,   // the heartbeat has no list
   all,       // it has all that the member is assigned or must revoke
   released,  // it has nothing that must be revoked, and is empty only if the assignment is
+  behind,    // it is empty, and the assignment is not
   other,
 };
 
