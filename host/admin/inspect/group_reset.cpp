@@ -45,8 +45,7 @@ std::string why_members_prevent_reset(const std::vector<MemberRow>& members) {
   if (members.size() > members_named) text += ", ...";
   return text +
          "), and members would overwrite the new offsets. Stop them first, or add --live; a static "
-         "or crashed "
-         "member stays until its session times out";
+         "or crashed member stays until its session times out";
 }
 
 // Returns nothing if the group does not exist and may be created.

@@ -40,7 +40,7 @@ struct SteeringReport {
   [[nodiscard]] bool is_carried_out() const {
     return members.empty() || members.front().holds == 0;
   }
-  // Such as "orders 0-3; clicks" or "all except orders 2"; empty without a pause.
+  // Such as "orders:0,1; clicks" or "all; not orders:2"; empty without a pause.
   [[nodiscard]] std::string paused_text() const;
 };
 

@@ -35,10 +35,11 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> take_over(const Context& conte
   }
   if (action == SteerAction::drain && !message.member.empty()) {
     const groups::ExportedGroup exported(id, *owner);
+    const groups::DrainPattern pattern(message.member);
     if (std::ranges::none_of(exported.value.members, [&](const auto& one) {
           const pools::MemberNames names{one.group_instance_id.value_or(""), one.client_id,
                                          one.client_host};
-          return groups::matches_pattern(message.member, {one.member_id, names});
+          return pattern.matches({one.member_id, names});
         })) {
       return std::unexpected(Refusal{Error::unknown_member_id,
                                      sdk::text("No member matches '", message.member, "'.")});

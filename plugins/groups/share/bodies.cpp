@@ -61,10 +61,7 @@ void route_to_group(const sdk::Request& request, sdk::RouteSink& out) {
 }  // namespace
 
 void ShareGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
-  if (groups::is_assignor_request(request)) return groups::route_assignor_request(request, out);
-  if (request.api_key() == groups::SteerRequest::api_key) {
-    return out.key(groups::parse<groups::SteerRequest>(request).group_id);
-  }
+  if (groups::is_operator_request(request)) return groups::route_operator_request(request, out);
   if (is_state_request(request.api_key())) return route_state_request(request, out);
   switch (request.api_key()) {
     case DescribeRequest::api_key: return groups::route_description<DescribeRequest>(request, out);
@@ -86,11 +83,8 @@ void ShareGroups::join(const sdk::Request& request, sdk::Parts parts, sdk::Bytes
 void ShareGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
                          sdk::BytesSink& out) const {
   const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
-  if (groups::is_assignor_request(request)) {
-    return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
-  }
-  if (request.api_key() == groups::SteerRequest::api_key) {
-    return out.write(sdk::Bytes(groups::refuse_steer_request({error, {}})));
+  if (groups::is_operator_request(request)) {
+    return out.write(sdk::Bytes(groups::refuse_operator_request(request.api_key(), {error, {}})));
   }
   if (is_state_request(request.api_key())) {
     return out.write(

@@ -43,10 +43,7 @@ protocol::Buffer refuse_update(const sdk::Request& request, const StreamsGroups&
 }  // namespace
 
 void StreamsGroups::route(const sdk::Request& request, sdk::RouteSink& out) const {
-  if (groups::is_assignor_request(request)) return groups::route_assignor_request(request, out);
-  if (request.api_key() == groups::SteerRequest::api_key) {
-    return out.key(groups::parse<groups::SteerRequest>(request).group_id);
-  }
+  if (groups::is_operator_request(request)) return groups::route_operator_request(request, out);
   if (groups::is_classic_request(request))
     return out.key(groups::group_of_classic_request(request));
   switch (request.api_key()) {
@@ -65,11 +62,8 @@ void StreamsGroups::join(const sdk::Request& request, sdk::Parts parts, sdk::Byt
 void StreamsGroups::refuse(const sdk::Request& request, std::int16_t kafka_error, std::string_view,
                            sdk::BytesSink& out) const {
   const Error error = protocol::to_coordinator_error(static_cast<Error>(kafka_error));
-  if (groups::is_assignor_request(request)) {
-    return out.write(sdk::Bytes(groups::refuse_assignor_request(request.api_key(), {error, {}})));
-  }
-  if (request.api_key() == groups::SteerRequest::api_key) {
-    return out.write(sdk::Bytes(groups::refuse_steer_request({error, {}})));
+  if (groups::is_operator_request(request)) {
+    return out.write(sdk::Bytes(groups::refuse_operator_request(request.api_key(), {error, {}})));
   }
   if (groups::is_classic_request(request))
     return out.write(sdk::Bytes(groups::refuse_classic_request(request, error)));

@@ -6,17 +6,6 @@
 
 namespace muster::groups {
 
-bool matches_pattern(std::string_view pattern, const SteeredMember& member) {
-  pools::MemberPatterns patterns("drain");
-  patterns.add(pattern);
-  return pattern == member.id || patterns.find(member.names) != MUSTER_NONE;
-}
-
-bool is_drained_by(const Steering::Drain& drain, const SteeredMember& member) {
-  return drain.until_ms == 0 ? std::ranges::binary_search(drain.member_ids, member.id)
-                             : matches_pattern(drain.pattern, member);
-}
-
 Drained find_drained(const Steering& steering, const Steerable& group) {
   Drained out;
   if (steering.drains.empty()) return out;
@@ -26,11 +15,18 @@ Drained find_drained(const Steering& steering, const Steerable& group) {
   const auto add_topics = [&](std::string_view member, std::set<std::string_view>& to) {
     std::ranges::copy(group.topics_of(member), std::inserter(to, to.end()));
   };
+  std::vector<DrainPattern> patterns;
+  patterns.reserve(steering.drains.size());
+  for (const Steering::Drain& drain : steering.drains) patterns.emplace_back(drain.pattern);
   for (const SteeredMember& member : members) {
     bool is_drained = false;
     bool is_forced = false;
-    for (const Steering::Drain& drain : steering.drains) {
-      if (!is_drained_by(drain, member)) continue;
+    for (std::size_t i = 0; i < patterns.size(); ++i) {
+      const Steering::Drain& drain = steering.drains[i];
+      const bool applies = drain.until_ms == 0
+                               ? std::ranges::binary_search(drain.member_ids, member.id)
+                               : patterns[i].matches(member);
+      if (!applies) continue;
       is_drained = true;
       is_forced = is_forced || drain.force;
     }

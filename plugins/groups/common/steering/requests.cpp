@@ -1,4 +1,5 @@
 // The SteerGroup request.
+#include <common/assignor_requests.hpp>
 #include <common/steering/steerer.hpp>
 
 #include <muster/protocol/messages/leave_group_request.hpp>
@@ -60,6 +61,20 @@ protocol::Buffer refuse_steer_request(const Refusal& refusal) {
   response.error_code = code(refusal.error);
   if (refusal.message) response.error_message = *refusal.message;
   return encode_message(response, 0);
+}
+
+bool is_operator_request(const sdk::Request& request) {
+  return request.api_key() == SteerRequest::api_key || is_assignor_request(request);
+}
+
+void route_operator_request(const sdk::Request& request, sdk::RouteSink& out) {
+  if (is_assignor_request(request)) return route_assignor_request(request, out);
+  out.key(parse<SteerRequest>(request).group_id);
+}
+
+protocol::Buffer refuse_operator_request(std::int16_t api_key, const Refusal& refusal) {
+  return api_key == SteerRequest::api_key ? refuse_steer_request(refusal)
+                                          : refuse_assignor_request(api_key, refusal);
 }
 
 std::optional<Refusal> check_steering_rights(const sdk::Host& host, const sdk::Request& request,
@@ -251,8 +266,9 @@ std::optional<Refusal> Steerer::add_drain(const SteerRequest& message) {
   if (next_.drains.size() >= max_drains)
     return invalid("A group has at most ", max_drains, " drains.");
   Steering::Drain drain{message.member, {}, 0, message.force};
+  const DrainPattern pattern(drain.pattern);
   for (const SteeredMember& member : draft_->steered_members()) {
-    if (matches_pattern(drain.pattern, member)) drain.member_ids.push_back(member.id);
+    if (pattern.matches(member)) drain.member_ids.push_back(member.id);
   }
   if (drain.member_ids.empty()) {
     return Refusal{Error::unknown_member_id, sdk::text("No member matches '", drain.pattern, "'.")};

@@ -45,8 +45,8 @@ groups::Drained drained_of(const Context& context, std::string_view id, const Gr
 }
 
 template <class Use>
-auto with_view(const Context& context, std::string_view id, const Group& group, const Use& use) {
-  const groups::Drained drained = drained_of(context, id, group);
+auto with_view(const Context& context, std::string_view id, const Group& group,
+               const groups::Drained& drained, const Use& use) {
   groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata(),
                                        drained.unread_topics);
   std::vector<std::uint32_t> owners(builder.partition_count(), MUSTER_NONE);
@@ -113,7 +113,7 @@ void write_view(const Context& context, std::string_view id, const Group& group,
     user_data.insert(user_data.end(), own.begin(), own.end());
     first.push_back(static_cast<std::uint32_t>(user_data.size()));
   }
-  with_view(context, id, group, [&](muster_partition_assignor_view view) {
+  with_view(context, id, group, drained, [&](muster_partition_assignor_view view) {
     if (!user_data.empty()) {
       view.user_data_first = first.data();
       view.user_data = user_data.data();
@@ -134,10 +134,11 @@ std::string Draft::warning(const sdk::TaskResult* result) const {
   }
   // An older target has gaps where the group has changed since.
   if (group.assignment_epoch < group.epoch || group.notes.refresh_wanted) return {};
-  return with_view(context, group_id, group, [](const muster_partition_assignor_view& table) {
-    const sdk::PartitionView view(&table);
-    return split_pairs_warning(view, view.current_owner());
-  });
+  return with_view(context, group_id, group, drained_of(context, group_id, group),
+                   [](const muster_partition_assignor_view& table) {
+                     const sdk::PartitionView view(&table);
+                     return split_pairs_warning(view, view.current_owner());
+                   });
 }
 
 groups::Fit Draft::fit(std::int32_t run_epoch, const sdk::TaskResult& result) const {

@@ -149,7 +149,7 @@ std::optional<JoinRefusal> ClassicJoin::join(const Group& group, std::string mem
       message_.group_instance_id ? group.static_member(*message_.group_instance_id) : nullptr;
   // The classic size limit still applies to a group that must be able to become classic again.
   if (holder == nullptr && group.find_member(subject->id) == nullptr &&
-      group.classic_members() == group.members().size() &&
+      group.has_only_classic_members() &&
       static_cast<std::int64_t>(group.classic_members()) >= context_.settings.classic_max_size() &&
       context_.assigns_classic_members(message_.group_id)) {
     return JoinRefusal{Error::group_max_size_reached, {}};

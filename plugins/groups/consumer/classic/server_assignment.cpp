@@ -24,10 +24,6 @@ using ClassicDescription = protocol::DescribeGroupsResponse::DescribedGroup;
 // How soon the timer looks again at a downgrade or an assignment that has to wait.
 constexpr std::uint32_t conversion_retry_ms = 200;
 
-bool has_only_classic_members(const Group& group) {
-  return group.classic_members() == group.members().size();
-}
-
 bool is_upgrade_due(const Context& context, std::string_view id, std::string_view in_state) {
   if (!context.assigns_classic_members(id)) return false;
   const auto owner = context.shard.find_group(id);
@@ -156,7 +152,7 @@ bool stays_server_assigned(const Draft& draft, const LeavingMembers& leaving) {
            state_of(draft.group) != GroupState::stable;
   }
   // A classic member that joined beside KIP-848 members was admitted whatever its assignor.
-  return has_only_classic_members(draft.group) ||
+  return draft.group.has_only_classic_members() ||
          std::ranges::all_of(draft.group.members(), [&](const auto& entry) {
            return leaving.contains(entry.first) ||
                   is_stock_assignor(entry.second.metadata.classic->first_protocol().name);

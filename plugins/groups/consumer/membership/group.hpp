@@ -45,6 +45,9 @@ class Group : public groups::GroupCore<Member, Partitions, GroupNotes, WaitingHe
   [[nodiscard]] const Counts& server_assignors() const { return server_assignors_; }
   // Members that use the classic protocol, and how many of them support each of its protocols.
   [[nodiscard]] std::size_t classic_members() const { return classic_members_; }
+  [[nodiscard]] bool has_only_classic_members() const {
+    return classic_members_ == members().size();
+  }
   [[nodiscard]] const Counts& classic_protocols() const { return classic_protocols_; }
   // Classic members whose first protocol is `range`.
   [[nodiscard]] std::int32_t range_members() const { return range_members_; }

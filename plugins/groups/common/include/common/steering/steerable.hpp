@@ -64,8 +64,19 @@ struct Drained {
   bool is_all = false;  // then none is omitted, because an assignor needs a member
 };
 
-[[nodiscard]] bool matches_pattern(std::string_view pattern, const SteeredMember& member);
-[[nodiscard]] bool is_drained_by(const Steering::Drain& drain, const SteeredMember& member);
+// A drain's pattern: one of `weighted`, or a member id.
+class DrainPattern {
+ public:
+  explicit DrainPattern(std::string_view text) : text_(text) { patterns_.add(text); }
+  [[nodiscard]] bool matches(const SteeredMember& member) const {
+    return text_ == member.id || patterns_.find(member.names) != MUSTER_NONE;
+  }
+
+ private:
+  std::string_view text_;
+  pools::MemberPatterns patterns_{"drain"};
+};
+
 [[nodiscard]] Drained find_drained(const Steering& steering, const Steerable& group);
 
 }  // namespace muster::groups

@@ -29,6 +29,12 @@ constexpr muster_api_claim steer_group_claim(bool creates) {
 }
 // [any] Returns the response body.
 protocol::Buffer refuse_steer_request(const Refusal& refusal);
+
+// [any] The requests that Muster adds for every group type: SteerGroup and the assignor requests.
+bool is_operator_request(const sdk::Request& request);
+void route_operator_request(const sdk::Request& request, sdk::RouteSink& out);
+protocol::Buffer refuse_operator_request(std::int16_t api_key, const Refusal& refusal);
+
 [[nodiscard]] std::optional<Refusal> check_steering_rights(const sdk::Host& host,
                                                            const sdk::Request& request,
                                                            const SteerRequest& message);
