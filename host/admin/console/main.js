@@ -84,7 +84,7 @@ function page() {
   const view = currentView(status);
   const tools = html`
     <span role="status" class="freshness">${freshness()}</span>
-    ${button(isPaused() ? "Resume" : "Pause", togglePause)}
+    ${button(isPaused() ? "Resume updates" : "Pause updates", togglePause)}
     ${hasToken() && button("Sign out", () => setToken(""))}`;
   return frame({ tools, notices: hostNotice(status) }, view);
 }

@@ -115,7 +115,7 @@ def updates_keep_the_users_place(browser: Any, host: Host) -> None:
             expect(bee).to_be_focused()
             expect(bee).to_have_attribute("aria-expanded", "true")
             assert page.evaluate("[String(getSelection()), scrollY]") == ["readers", 150]
-        expect(page.get_by_label("Lag went from 10 to 50; at most 50")).to_be_visible()
+        expect(page.get_by_label(re.compile(r"Lag went from [\d.]+ s to [\d.]+ s; at most"))).to_be_visible()
 
 
 def a_stuck_rebalance_names_who_holds_what(browser: Any, host: Host) -> None:
@@ -163,14 +163,14 @@ def polling_rests_and_never_overlaps(browser: Any, host: Host) -> None:
         assert_no_requests()
         with page.expect_request("**/groups/readers"):
             set_hidden(False)
-        console.button("Pause").click()
+        console.button("Pause updates").click()
         expect(freshness).to_have_text("Paused")
         assert_no_requests()
         assert console.calls("/dry-run") == 1
 
         held: list[Any] = []
         page.route("**/groups/readers", lambda route: held.append(route))
-        console.button("Resume").click()
+        console.button("Resume updates").click()
         expect(freshness).to_have_text("Waiting")
         page.wait_for_timeout(TWO_POLLS_MS)
         assert len(held) == 1

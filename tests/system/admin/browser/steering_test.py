@@ -54,7 +54,7 @@ def a_member_is_drained_and_removed(console: Console, pair: list[Member]) -> Non
     wait_for("the drain", lambda: [len(member.owned) for member in pair] == [0, 4])
     fill_and_confirm(console, "End the drain", {}, "0 drains would be left")
     wait_for("its end", lambda: [len(member.owned) for member in pair] == [2, 2])
-    fill_and_confirm(console, "Remove the member", {"Member id": "west"}, "can be removed")
+    fill_and_confirm(console, "Remove a member", {"Member id": "west"}, "can be removed")
     expect(console.page.locator(".notice.good")).to_contain_text("The member was removed")
 
 

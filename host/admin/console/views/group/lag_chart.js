@@ -12,6 +12,9 @@ const height = 150;
 const shortestSpanMs = 30_000;
 // The line breaks where nothing was read for this long, as in a hidden tab.
 const longestGapMs = 30_000;
+// The distances in seconds that the lag axis may put between its labels.
+const lagSteps = [5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200,
+  ...[1, 2, 5, 10, 30, 100, 365, 1000, 10_000].map((days) => days * 86_400)];
 
 /** @param {Samples} samples @returns {uPlot.AlignedData} */
 function plotData(samples) {
@@ -51,7 +54,7 @@ class LagChart extends Component {
       },
       axes: [
         { ...axis, size: 24, space: 90, grid: { show: false }, values: (_, ticks) => ticks.map(time) },
-        { ...axis, size: 52, grid: { stroke: () => style.borderTopColor, width: 1 },
+        { ...axis, size: 52, incrs: lagSteps, grid: { stroke: () => style.borderTopColor, width: 1 },
           values: (_, ticks) => ticks.map(lagTime) },
       ],
       series: [

@@ -59,7 +59,7 @@ const cancelDrain = {
 
 /** @type {Action} */
 const removeMember = {
-  title: "Remove the member", route: "remove-member", done: "The member was removed.",
+  title: "Remove a member", route: "remove-member", done: "The member was removed.",
   about: "Its partitions go to the others at once. If it is alive, it may read them until it notices and rejoins.",
   fields: [{ id: "member", label: "Member id, instance id or client id" }],
   query: (values) => (values.member ? values : null), forecast: () => "the member can be removed.",
