@@ -1,0 +1,80 @@
+"""The steering commands need the rights that the manual names, and the history names who ran them."""
+import json
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from support.host import MUSTER, Host
+from world import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC, World, acl
+
+RIGHTS = {
+    'viewer': [(GROUP, DESCRIBE), (TOPIC, DESCRIBE)],
+    'consumer': [(GROUP, READ), (TOPIC, READ)],
+    'blind': [(GROUP, DESCRIBE), (GROUP, ALTER_CONFIGS)],
+    'operator': [(GROUP, DESCRIBE), (GROUP, ALTER_CONFIGS), (TOPIC, DESCRIBE)],
+    'group-reader': [(GROUP, READ), (GROUP, ALTER_CONFIGS), (TOPIC, DESCRIBE)],
+    'rewinder': [(GROUP, READ), (GROUP, ALTER_CONFIGS), (TOPIC, READ)],
+}
+
+
+class SteeringRights(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.folder / 'users').touch(0o600)
+        (self.folder / 'users').write_text('admin=admin-secret')
+        self.host = self.enterContext(Host(self.folder, {
+            'bind.store': 'memory', 'listener.security': 'SASL_PLAINTEXT', 'super.users': 'User:admin',
+            'authorizer.class.name': 'standard', 'sasl.users.file': self.folder / 'users'}).start())
+        self.world = world = World(self.host.bootstrap, None)
+        world.create()
+        world.create_users(list(RIGHTS))
+        world.set_acls([acl('User:' + world.name(user), (kind, PREFIXED, world.prefix), operation, ALLOW)
+                        for user, rights in RIGHTS.items() for kind, operation in rights])
+
+    def run_as(self, user, command, group, *words):
+        name, config = self.world.name(user), self.folder / 'client.properties'
+        config.touch(0o600)
+        config.write_text('security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\n'
+                          f'sasl.username={name}\nsasl.password={name}-secret\n')
+        return subprocess.run([MUSTER, 'group', command, self.world.name(group), *words, '--server', self.host.bootstrap,
+                               '--command-config', config], capture_output=True, text=True, timeout=60, check=False)
+
+    def actions(self, group):
+        history = json.loads(self.run_as('viewer', 'history', group, '--json').stdout)
+        return [(action['action'], action['by']) for action in history['actions'] if action['action'] != 'config']
+
+    def by(self, user):
+        return f'User:{self.world.name(user)} at /127.0.0.1'
+
+    def test_steering_needs_the_right_to_alter_the_group(self):
+        topic = self.world.name('open')
+        commands = [['pause', '--topic', topic], ['resume'], ['drain', '--member', 'member', '--force'],
+                    ['remove-member', 'member']]
+        for group in ('consumer', 'share', 'streams'):
+            with self.subTest(group):
+                for command, *words in commands:
+                    for user in ('viewer', 'consumer'):
+                        self.assertIn('ALTER_CONFIGS', self.run_as(user, command, group, *words).stderr)
+                self.assertEqual(self.run_as('blind', 'pause', group, '--topic', topic).returncode, 1)
+                self.assertEqual(self.actions(group), [])
+                for command, *words in commands:
+                    result = self.run_as('operator', command, group, *words)
+                    self.assertEqual(result.returncode, 0, result.stderr)
+                self.assertCountEqual(self.actions(group), [
+                    *((words[0], self.by('operator')) for words in commands), ('drain-ended', None)])
+
+    def test_a_live_reset_also_needs_the_rights_of_a_commit(self):
+        words = ['--topic', self.world.name('open'), '--to-earliest', '--live', '--execute']
+        self.world.must('ConsumerGroupHeartbeat', self.world.heartbeat('Consumer', 'other', 'member') | {
+            'SubscribedTopicNames': [self.world.name('hidden')]})
+        for user, why in ('consumer', 'ALTER_CONFIGS'), ('operator', 'READ on the group'), ('group-reader', 'READ on topic'):
+            self.assertIn(why, self.run_as(user, 'reset-offsets', 'other', *words).stderr)
+        self.assertEqual(self.actions('other'), [])
+        result = self.run_as('rewinder', 'reset-offsets', 'other', *words)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertEqual(self.actions('other'), [('reset', self.by('rewinder'))])
+
+
+if __name__ == '__main__':
+    unittest.main(warnings='ignore')
