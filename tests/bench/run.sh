@@ -20,6 +20,7 @@ set -eu
 "$here/growth.sh"
 "$here/lag.sh"
 "$here/console.sh"
+"$here/steering.sh"
 "$here/gateway.sh"
 "$here/gateway.sh" tls
 "$here/cluster.sh"

@@ -1,0 +1,116 @@
+"""measure.py [lag] [history]: the parts of tests/bench/steering.sh."""
+import os
+import random
+import statistics
+import sys
+import tempfile
+import time
+from collections.abc import Iterable
+from pathlib import Path
+
+import support.host
+from support.kafka_wire import Connection, Message
+from support.wait import wait_for
+from system.admin.admin_host import Host
+
+GROUPS = int(os.environ.get("BENCH_GROUPS", "10000"))
+TOPICS, PARTITIONS, RECORDS = 100, 4, 1000
+CONNECTIONS = 32
+ROUNDS = 5
+LAG_SECONDS = 60
+
+
+def cpu_s(host: support.host.Host) -> float:
+    # This is the id of a process's CPU clock on Linux.
+    return time.clock_gettime((~host.process.pid << 3) | 2)
+
+
+def send_all(host: support.host.Host, api: str, version: int, requests: Iterable[Message]) -> list[Message]:
+    """Keeps one request in flight on each connection, and returns the responses."""
+    connections = [Connection(host.bootstrap) for _ in range(CONNECTIONS)]
+    responses = []
+    for number, request in enumerate(requests):
+        connection = connections[number % CONNECTIONS]
+        if connection.sent:
+            responses.append(connection.receive())
+        connection.send(api, request, version)
+    for connection in connections:
+        if connection.sent:
+            responses.append(connection.receive())
+        connection.close()
+    return responses
+
+
+def create_topics(host: support.host.Host) -> None:
+    host.await_ready()
+    topics = [{"Name": f"topic-{number}", "NumPartitions": PARTITIONS, "ReplicationFactor": 1} for number in range(TOPICS)]
+    connection = host.connect()
+    connection.call("CreateTopics", {"Topics": topics, "timeoutMs": 60_000})
+    wait_for("the coordinator", lambda: connection.call("FindCoordinator", {"Key": "g"}, 3)["ErrorCode"] == 0)
+
+
+def join(host: support.host.Host, groups: int, members: int, prefix: str = "group") -> None:
+    responses = send_all(host, "ConsumerGroupHeartbeat", 1, (
+        {"GroupId": f"{prefix}-{group}", "MemberId": f"member-{member}", "RebalanceTimeoutMs": 300_000,
+         "SubscribedTopicNames": [f"topic-{group % TOPICS}"], "TopicPartitions": []}
+        for member in range(members) for group in range(groups)))
+    assert not any(response["ErrorCode"] for response in responses), "a join failed"
+
+
+def measure_lag() -> None:
+    with Host({"group.consumer.session.timeout.ms": 3_600_000, "group.consumer.max.session.timeout.ms": 3_600_000}) as host:
+        create_topics(host)
+        for number in range(TOPICS):
+            host.produce(f"topic-{number}", dict.fromkeys(range(PARTITIONS), RECORDS), int(time.time() - 3600) * 1000)
+        offsets = random.Random(1)
+        responses = send_all(host, "OffsetCommit", 9, (
+            {"GroupId": f"group-{group}", "GenerationIdOrMemberEpoch": -1, "Topics": [{
+                "Name": f"topic-{group % TOPICS}",
+                "Partitions": [{"PartitionIndex": at, "CommittedOffset": offsets.randrange(RECORDS)} for at in range(PARTITIONS)]}]}
+            for group in range(GROUPS)))
+        assert not any(response["Topics"][0]["Partitions"][0]["ErrorCode"] for response in responses), "a commit failed"
+        join(host, GROUPS, 1)
+        time.sleep(5)
+        print(f"lag in seconds: {GROUPS:,} groups, each behind at its own offsets of {PARTITIONS} partitions")
+        for name in ("first", "second"):
+            started, before = time.monotonic(), cpu_s(host)
+            while time.monotonic() - started < LAG_SECONDS:
+                scrape = host.http("GET", "/metrics").text
+                time.sleep(1)
+            share = (cpu_s(host) - before) / (time.monotonic() - started)
+            series = scrape.count("\nmuster_group_lag_seconds{")
+            print(f"  the {name} {LAG_SECONDS} s: {share:.1%} of a core; {series:,} groups have a series, the survey is "
+                  f"{host.metric('muster_lag_survey_age_seconds'):.0f} s old and "
+                  f"{'complete' if host.metric('muster_lag_survey_complete') else 'incomplete'}", flush=True)
+
+
+def storm(executable: str, groups: int, members: int) -> tuple[float, float]:
+    """Returns the seconds and the host's CPU seconds."""
+    with tempfile.TemporaryDirectory() as work:
+        # With this interval, every join is a rebalance of its own.
+        host = support.host.Host(Path(work), {"group.consumer.assignment.interval.ms": 0})
+        host.words[0] = executable
+        with host.start():
+            create_topics(host)
+            join(host, 500, 1, "warm")
+            started, before = time.monotonic(), cpu_s(host)
+            join(host, groups, members)
+            return time.monotonic() - started, cpu_s(host) - before
+
+
+def measure_history() -> None:
+    print(f"joins, as the median ratio to the baseline in {ROUNDS} rounds")
+    for groups, members in (GROUPS, 1), (GROUPS // 100, 100):
+        pairs = [(storm(str(support.host.MUSTER), groups, members), storm(os.environ["BENCH_BASELINE"], groups, members))
+                 for _ in range(ROUNDS)]
+        seconds, cpu = (statistics.median(own[i] / other[i] for own, other in pairs) for i in range(2))
+        print(f"  {groups:,} groups of {members}: time {seconds:.2f}, the host's CPU {cpu:.2f}; "
+              f"{statistics.median(own[1] for own, _ in pairs) / GROUPS * 1e6:.0f} µs a join", flush=True)
+
+
+if __name__ == "__main__":
+    PARTS = {"lag": measure_lag, "history": measure_history}
+    if not PARTS.keys() >= set(sys.argv[1:]):
+        sys.exit("steering.sh: the parts are lag and history")
+    for part in sys.argv[1:]:
+        PARTS[part]()
