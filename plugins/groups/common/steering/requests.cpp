@@ -1,5 +1,6 @@
 // The SteerGroup request.
 #include <common/assignor_requests.hpp>
+#include <common/parse.hpp>
 #include <common/steering/steerer.hpp>
 
 #include <muster/protocol/messages/leave_group_request.hpp>
