@@ -286,6 +286,15 @@ TEST_F(DisconnectTimeout, SparesAllIfMostOfTheGroupDisconnects) {
   for (const ClientPtr& member : members) EXPECT_EQ(beat(member), Error::none);
 }
 
+TEST_F(DisconnectTimeout, SparesAMemberIfNoOtherIsKnownToBeConnected) {
+  const auto members = classic_group(3);
+  send_classic_beat(members[0], 0);
+  for (const ClientPtr& member : members) disconnect(member);
+  pass(30'000);
+  send_classic_beat(members[0], 0);
+  EXPECT_EQ(classic_result(members[0]), Error::none);
+}
+
 TEST_F(DisconnectTimeout, GrowsWithTheMembersInterval) {
   const std::vector members{join("a"), join("b"), join("c")};
   members[0]->timing.round_trip_ms = 1000;

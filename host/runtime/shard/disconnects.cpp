@@ -12,7 +12,10 @@ const std::string& Disconnects::key_of(std::uint32_t plugin, std::string_view ti
 
 Disconnects::Members::iterator Disconnects::erase(Members::iterator member) {
   const auto& [key, watched] = *member;
-  if (watched.closed_ms) shard_.deadlines.cancel_timer({timer_owner, key});
+  if (watched.closed_ms) {
+    shard_.deadlines.cancel_timer({timer_owner, key});
+    --watched.group->second.closed;
+  }
   by_connection_.erase({watched.connection, key});
   if (--watched.group->second.watched == 0) groups_.erase(watched.group);
   return members_.erase(member);
@@ -54,6 +57,7 @@ void Disconnects::disconnected(std::uint64_t connection, ClosedBy closed_by) {
     }
     Watched& watched = member->second;
     watched.closed_ms = now_ms;
+    ++watched.group->second.closed;
     auto& recent = watched.group->second.closed_ms;
     recent.push_back(now_ms);
     while (recent.front() < now_ms - 2 * std::int64_t{watched.timeout_ms}) recent.pop_front();
@@ -69,7 +73,9 @@ std::optional<Deadlines::Timer> Disconnects::on_due(std::string_view key) {
   const Group& group = watched.group->second;
   const auto first =
       std::ranges::lower_bound(group.closed_ms, watched.closed_ms.value_or(0) - watched.timeout_ms);
-  const bool is_outage = 2 * (group.closed_ms.end() - first) > group.member_count;
+  const auto gone = static_cast<std::size_t>(group.closed_ms.end() - first);
+  // A member that is not watched may have lost its connection too, so it does not count.
+  const bool is_outage = 2 * gone > group.member_count || gone > group.watched - group.closed;
   erase(member);
   Deadlines::Timer session{0, key.substr(sizeof timer_owner)};
   std::memcpy(&session.first, key.data(), sizeof session.first);

@@ -36,6 +36,7 @@ class Disconnects {
   struct Group {
     std::uint32_t member_count = 0;
     std::size_t watched = 0;
+    std::size_t closed = 0;              // of those
     std::deque<std::int64_t> closed_ms;  // of the recent disconnects, ascending
   };
   using Groups = std::map<std::string, Group, std::less<>>;
