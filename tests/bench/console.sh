@@ -19,7 +19,7 @@ for part; do
   # Members do not heartbeat between the rounds.
   start_muster --set store.sync=os --set group.consumer.session.timeout.ms=3600000 \
     --set group.consumer.max.session.timeout.ms=3600000
-  python3 "${here:?}/console/measure.py" "$part" "${work:?}/muster.log" "${muster:?}" \
+  "${here:?}/../support/python.sh" "$here/console/measure.py" "$part" "${work:?}/muster.log" "${muster:?}" \
     "${build:?}/bin/console_load" "${own:?}" "$muster" "${sizes[@]}"
   echo "muster resident: $(resident "$muster")"
   stop_muster

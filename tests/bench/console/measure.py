@@ -13,6 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
+from support.cpu import cpu_s
+
 ROUNDS = int(os.environ.get("BENCH_ROUNDS", "3"))
 ROUND_S = float(os.environ.get("BENCH_ROUND_SECONDS", "6"))
 POLL_S = 2  # as in host/admin/console/live.js
@@ -58,8 +60,7 @@ class Host:
         return (time.monotonic() - started) * 1000
 
     def cpu_s(self) -> float:
-        # This is the id of a process's CPU clock on Linux.
-        return time.clock_gettime((~self._pid << 3) | 2)
+        return cpu_s(self._pid)
 
     def wait_until_idle(self) -> float:
         """Waits for the end of a lag survey, which would disturb the next round. Returns how long that took."""

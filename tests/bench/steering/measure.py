@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 import support.host
+from support.cpu import cpu_s
 from support.kafka_wire import Connection, Message
 from support.wait import wait_for
 from system.admin.admin_host import Host
@@ -18,11 +19,6 @@ TOPICS, PARTITIONS, RECORDS = 100, 4, 1000
 CONNECTIONS = 32
 ROUNDS = 5
 LAG_SECONDS = 60
-
-
-def cpu_s(host: support.host.Host) -> float:
-    # This is the id of a process's CPU clock on Linux.
-    return time.clock_gettime((~host.process.pid << 3) | 2)
 
 
 def send_all(host: support.host.Host, api: str, version: int, requests: Iterable[Message]) -> list[Message]:
@@ -73,11 +69,11 @@ def measure_lag() -> None:
         time.sleep(5)
         print(f"lag in seconds: {GROUPS:,} groups, each behind at its own offsets of {PARTITIONS} partitions")
         for name in ("first", "second"):
-            started, before = time.monotonic(), cpu_s(host)
+            started, before = time.monotonic(), cpu_s(host.process.pid)
             while time.monotonic() - started < LAG_SECONDS:
                 scrape = host.http("GET", "/metrics").text
                 time.sleep(1)
-            share = (cpu_s(host) - before) / (time.monotonic() - started)
+            share = (cpu_s(host.process.pid) - before) / (time.monotonic() - started)
             series = scrape.count("\nmuster_group_lag_seconds{")
             print(f"  the {name} {LAG_SECONDS} s: {share:.1%} of a core; {series:,} groups have a series, the survey is "
                   f"{host.metric('muster_lag_survey_age_seconds'):.0f} s old and "
@@ -93,9 +89,9 @@ def storm(executable: str, groups: int, members: int) -> tuple[float, float]:
         with host.start():
             create_topics(host)
             join(host, 500, 1, "warm")
-            started, before = time.monotonic(), cpu_s(host)
+            started, before = time.monotonic(), cpu_s(host.process.pid)
             join(host, groups, members)
-            return time.monotonic() - started, cpu_s(host) - before
+            return time.monotonic() - started, cpu_s(host.process.pid) - before
 
 
 def measure_history() -> None:
