@@ -81,14 +81,27 @@ class HandOver(unittest.TestCase):
     def warnings(self):
         return sum((process.warnings() for process in self.processes), Counter())
 
-    def assert_undisturbed(self, fault, recovery_s):
-        before = [len(group.history) for group in self.groups]
+    def rebalances(self, group):
+        """The host's history of the group, newest first."""
+        return json.loads(self.host.http("GET", f"/api/v1/groups/{group.name}/history").text)["rebalances"]
+
+    def assert_undisturbed(self, fault, recovery_s, may_rejoin=None):
+        """The leader of the group `may_rejoin` may ask for a rebalance, which must move nothing."""
+        before = [(len(group.history), len(self.rebalances(group))) for group in self.groups]
         fault()
         time.sleep(recovery_s)
         warned = self.warnings()
         time.sleep(10)
-        self.assertEqual([group.history[count:] for group, count in zip(self.groups, before)], [[]] * len(before))
+        for group, (reports, rebalances) in zip(self.groups, before):
+            seen = {(entry["cause"], entry["detail"], entry["member_count"], entry["move_count"])
+                    for entry in self.rebalances(group)[:-rebalances]}
+            if group.name == may_rejoin and seen:
+                self.assertEqual(seen, {("member-change", "cached metadata has changed", 3, 0)})
+                self.assertEqual({report.word for report in group.history[reports:]}, {"revoke", "assign"})
+            else:
+                self.assertEqual((seen, group.history[reports:]), (set(), []), group.name)
         self.assertEqual(self.warnings(), warned)
+        self.settle()
 
     def test_crash(self):
         self.start(DISCONNECT_TIMEOUTS)
@@ -96,8 +109,7 @@ class HandOver(unittest.TestCase):
             victim.kill()
         self.settle()
         for group in self.groups:
-            history = json.loads(self.host.http("GET", f"/api/v1/groups/{group.name}/history").text)
-            self.assertIn("disconnect", [entry["cause"] for entry in history["rebalances"]], group.name)
+            self.assertIn("disconnect", [entry["cause"] for entry in self.rebalances(group)], group.name)
         self.assertEqual(self.warnings(), {})
 
     def test_stall(self):
@@ -115,7 +127,8 @@ class HandOver(unittest.TestCase):
 
     def test_outage(self):
         self.start(DISCONNECT_TIMEOUTS)
-        self.assert_undisturbed(lambda: self.balancer.fail_for(6), 20)
+        # A Java client that reaches no broker drops its metadata, so a classic leader rejoins. It does on Kafka too.
+        self.assert_undisturbed(lambda: self.balancer.fail_for(6), 20, may_rejoin="java-classic")
 
 
 if __name__ == "__main__":
