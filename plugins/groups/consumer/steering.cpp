@@ -95,12 +95,7 @@ std::vector<std::string_view> Draft::topics_of(std::string_view member) const {
 }
 
 std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) const {
-  std::vector<groups::NamedPartition> held;
-  for (const TopicPartition& at : group.find_member(member)->current.held()) {
-    const auto topic = context.metadata().by_id(at.topic.as<sdk::Uuid>());
-    if (topic) held.push_back({topic->name(), at.partition});
-  }
-  return held;
+  return groups::name_partitions(context.metadata(), group.find_member(member)->current.held());
 }
 
 void Draft::remove_member(std::string_view member) { remove_members(*this, {member}); }

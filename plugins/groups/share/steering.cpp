@@ -23,12 +23,7 @@ std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) cons
     }
   }
   groups::normalise(partitions);
-  std::vector<groups::NamedPartition> held;
-  for (const groups::TopicPartition& at : partitions) {
-    const auto topic = context.metadata().by_id(at.topic.as<sdk::Uuid>());
-    if (topic) held.push_back({topic->name(), at.partition});
-  }
-  return held;
+  return groups::name_partitions(context.metadata(), partitions);
 }
 
 void Draft::remove_member(std::string_view member) { share::remove_member(*this, member); }

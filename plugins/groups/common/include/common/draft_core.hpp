@@ -2,6 +2,7 @@
 // rest. [shard]
 #pragma once
 
+#include <common/classic_member.hpp>
 #include <common/effects.hpp>
 #include <common/group_settings.hpp>
 #include <common/keys.hpp>
@@ -10,6 +11,7 @@
 #include <common/timing.hpp>
 #include <muster/sdk/group_protocol.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -71,8 +73,7 @@ class DraftCore : public Steerable {
   // rebalance timeout then does not end its session early.
   void start_revocation(std::string_view member, std::int32_t timeout_ms, bool may_owe_nothing) {
     const auto least_ms = may_owe_nothing ? settings_.session_timeout_ms(group_id) : 0;
-    start_timer(Timer::rebalance, member,
-                std::max(static_cast<std::uint32_t>(std::max(timeout_ms, 0)), least_ms));
+    start_timer(Timer::rebalance, member, std::max(to_timeout(timeout_ms), least_ms));
   }
   void offload(Offload what, std::string kind, std::uint64_t id = 0) {
     effects.offload(to_text(OffloadKey{what, group_id, id}), std::move(kind));

@@ -27,6 +27,17 @@ struct NamedPartition {
   std::int32_t partition = 0;
 };
 
+// Leaves out the partitions of deleted topics.
+inline std::vector<NamedPartition> name_partitions(const sdk::Metadata& topics,
+                                                   const Partitions& partitions) {
+  std::vector<NamedPartition> result;
+  for (const TopicPartition& at : partitions) {
+    const auto topic = topics.by_id(at.topic.as<sdk::Uuid>());
+    if (topic) result.push_back({topic->name(), at.partition});
+  }
+  return result;
+}
+
 class Steerable {
  public:
   virtual ~Steerable() = default;
