@@ -19,6 +19,7 @@ from kafka import KafkaProducer  # type: ignore[import-not-found]
 
 from bench.handover.members import Group, MemberProcess, program
 from bench.handover.plan import Case
+from support.cpu import cpu_s
 from support.wait import TIMEOUT_S
 
 MEMBERS, PARTITIONS = 3, 12  # A join adds a fourth member, and a leave removes the oldest.
@@ -41,14 +42,9 @@ class Result:
     failures: list[str] = field(default_factory=list)
 
 
-def cpu_seconds(pid: int | None = None) -> float:
-    """Returns the CPU time that the process has used, or else the whole machine."""
-    if pid is None:
-        user, nice, system, _idle, _iowait, irq, softirq = Path("/proc/stat").read_text().split()[1:8]
-        ticks = [user, nice, system, irq, softirq]
-    else:
-        ticks = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+def machine_cpu_s() -> float:
+    user, nice, system, _idle, _iowait, irq, softirq = Path("/proc/stat").read_text().split()[1:8]
+    return sum(map(int, [user, nice, system, irq, softirq])) / os.sysconf("SC_CLK_TCK")
 
 
 Job = tuple[str, Callable[[], object]]  # The name is for the report of a failure.
@@ -136,7 +132,7 @@ class Run:
     @contextmanager
     def cpu_of(self, phase: str) -> Iterator[None]:
         def used() -> dict[str, float]:
-            return {name: cpu_seconds(pid) for name, pid in self.pids.items()} | {"whole machine": cpu_seconds()}
+            return {name: cpu_s(pid) for name, pid in self.pids.items()} | {"whole machine": machine_cpu_s()}
 
         began, before = time.monotonic(), used()
         yield
