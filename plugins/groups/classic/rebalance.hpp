@@ -2,6 +2,8 @@
 // that go. Works on a draft. [shard]
 #pragma once
 
+#include <muster/protocol/errors.hpp>
+
 #include <string_view>
 
 #include "draft.hpp"

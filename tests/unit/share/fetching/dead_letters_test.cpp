@@ -1,6 +1,7 @@
 // Records that a group gives up: what arrives in its dead-letter topic, and what becomes of them
 // where it cannot.
 #include <gmock/gmock.h>
+#include <muster/sdk/text.hpp>
 
 #include "share_rig.hpp"
 #include "support/retriable_errors.hpp"
