@@ -2,3 +2,6 @@
 set(ENV{UBSAN_OPTIONS} "$ENV{UBSAN_OPTIONS} halt_on_error=1 print_stacktrace=1")
 # Tests crash plugins and expect the signal, which ASan would turn into an exit code.
 set(ENV{ASAN_OPTIONS} "handle_segv=0 $ENV{ASAN_OPTIONS}")
+# GCC 12's leak check crashes if a plugin's thread-local block happens to start 16 bytes into a page
+# (google/sanitizers#1322). This option leaves the check on.
+set(ENV{ASAN_OPTIONS} "intercept_tls_get_addr=0 $ENV{ASAN_OPTIONS}")

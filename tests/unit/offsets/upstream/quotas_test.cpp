@@ -79,10 +79,13 @@ TEST_F(UpstreamQuotas, ACommitThatAThrottleKeptBackLeavesThePlaceholderInPlace) 
 
 TEST_F(UpstreamQuotas, TheBacklogOfOneClientIdLeavesRoomForAnother) {
   const std::string text(30'000, 'x');
-  auto large = commit_request("g", std::vector<Partition>(40, orders0), 1);
+  // The requests point into these.
+  const std::vector<Partition> many(40, orders0);
+  const std::vector<Partition> one{orders0};
+  auto large = commit_request("g", many, 1);
   for (auto& topic : large.topics) topic.partitions[0].committed_metadata = text;
   for (int i = 0; i < 10; ++i) send_as("noisy", large, 9);
-  const auto small = commit_request("other", {orders0}, 1);
+  const auto small = commit_request("other", one, 1);
   EXPECT_TRUE(responses.contains(send_as("noisy", small, 9)));
   const auto id = send_as("quiet", small, 9);
   settle();
