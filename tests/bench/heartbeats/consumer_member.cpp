@@ -26,7 +26,8 @@ bool ConsumerProtocol::Member::bring_to_target(KafkaConnection& connection) {
   const bool same = owned == owned_ && response.member_epoch == epoch_;
   owned_ = std::move(owned);
   epoch_ = response.member_epoch;
-  return same;
+  // The topic has a partition for each member, but another host learns of it seconds later.
+  return same && !owned_.empty();
 }
 
 ConsumerProtocol::Request ConsumerProtocol::Member::steady() const {

@@ -119,8 +119,11 @@ int Load<Protocol>::take_answers(Lane& lane) {
   return lane.receive([&](protocol::Bytes frame, Clock::time_point sent) {
     const auto response =
         protocol::decode<typename Protocol::Response>(frame.subspan(5), Protocol::version);
-    if (!response || response->error_code != 0) {
-      throw std::runtime_error("a heartbeat was refused");
+    if (!response) throw std::runtime_error("a heartbeat's response is malformed");
+    if (response->error_code != 0) {
+      throw std::runtime_error("a heartbeat was refused with error " +
+                               std::to_string(response->error_code) + ": " +
+                               std::string(response->error_message.value_or("")));
     }
     interval_ms_ = response->heartbeat_interval_ms;
     if (measuring_) latencies_.add(sent, now);
