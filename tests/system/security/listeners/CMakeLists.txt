@@ -15,5 +15,5 @@ foreach(part node_ports node_hosts proxy_protocol login tls admin secrets certif
   add_test(NAME security.listeners.${part}
     COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py")
   set_tests_properties(security.listeners.${part} PROPERTIES
-    LABELS "sockets;security" TIMEOUT 300) # Under ASan, some take two minutes.
+    LABELS "sockets;security" TIMEOUT 300) # Under ASan, some take three minutes.
 endforeach()
