@@ -1,6 +1,7 @@
 #include "admin/inspect/lag_times.hpp"
 
 #include "admin/inspect/client.hpp"
+#include "admin/inspect/first_readable.hpp"
 #include "admin/inspect/log_offsets.hpp"
 #include "config/muster_apis.hpp"
 
@@ -19,7 +20,6 @@ namespace muster::host {
 namespace lag_times {
 namespace {
 
-constexpr std::int16_t newest_fetch_by_name = 12;
 constexpr std::size_t partitions_per_fetch = 64;
 // A broker returns a batch that exceeds its partition's limit only if it is the response's first.
 // So the limit starts small, and grows for a partition that got nothing.
@@ -147,8 +147,8 @@ class RecordTimes::Reading {
       partition.fetch_offset = one.offset;
       partition.partition_max_bytes = one.limit_bytes;
     }
-    const auto reply = batch.begin()->second.broker->ask<protocol::FetchResponse>(
-        request, lag_times::newest_fetch_by_name);
+    const auto reply =
+        batch.begin()->second.broker->ask<protocol::FetchResponse>(request, newest_fetch_by_name);
     if (!reply) {
       open_.clear();  // so that a silent upstream costs one timeout
       return note(reply.error().what);
