@@ -57,6 +57,11 @@ protocol::OffsetCommitResponse CommitCheck::response(std::int16_t accepted) && {
   return out;
 }
 
+bool CommitCheck::accepts_without_member() const {
+  return message_.member_id.empty() &&
+         std::ranges::find(wanted_, 0, &Wanted::error) != wanted_.end();
+}
+
 bool CommitCheck::is_transactional() const {
   return caller_.api_key != protocol::OffsetCommitRequest::api_key;
 }

@@ -38,6 +38,8 @@ class CommitCheck {
   [[nodiscard]] const std::vector<Wanted>& wanted() const { return wanted_; }
   // Accepted partitions get the error code `accepted`.
   protocol::OffsetCommitResponse response(std::int16_t accepted = 0) &&;
+  // Whether offsets are accepted from a sender that names no member, whom nothing can fence.
+  [[nodiscard]] bool accepts_without_member() const;
 
  private:
   using ResponseTopic = protocol::OffsetCommitResponse::OffsetCommitResponseTopic;

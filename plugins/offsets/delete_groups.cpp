@@ -28,6 +28,7 @@ std::int16_t delete_group(const ShardView& view, std::string_view group, sdk::De
     emit_pending(key, nullptr, out);
   }
   if (view.offsets.emptied.contains(group)) note_emptied(group, false, out);
+  view.notices.deleted(group, out);
   return 0;
 }
 

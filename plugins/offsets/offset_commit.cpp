@@ -56,6 +56,9 @@ void commit_offsets(const ShardView& view, const sdk::Request& request,
                           view.offsets.knows(message.group_id)};
   CommitCheck check{caller, rules, message};
   write_offsets(view, message, check.wanted(), out);
+  if (check.accepts_without_member() && !SteeringNotices::is_tool(request)) {
+    view.notices.committed_without_member(message.group_id, caller, out);
+  }
   respond(std::move(check).response(), request, out);
 }
 

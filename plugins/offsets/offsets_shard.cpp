@@ -56,7 +56,7 @@ void OffsetsShard::on_loaded(sdk::Decision& out) const {
 }
 
 void OffsetsShard::decide(const sdk::Request& request, sdk::Decision& out) const {
-  const ShardView view{protocol_, host_, offsets_};
+  const ShardView view{protocol_, host_, offsets_, notices_};
   switch (request.api_key()) {
     case protocol::OffsetCommitRequest::api_key: return handle(&commit_offsets, view, request, out);
     case protocol::OffsetFetchRequest::api_key: return handle(&fetch_offsets, view, request, out);
@@ -75,7 +75,7 @@ void OffsetsShard::decide(const sdk::Request& request, sdk::Decision& out) const
 }
 
 void OffsetsShard::on_timer(std::string_view key, sdk::Decision& out) const {
-  const ShardView view{protocol_, host_, offsets_};
+  const ShardView view{protocol_, host_, offsets_, notices_};
   if (key == deleted_topics_timer) {
     if (!sweep_deleted_topics(view, offsets_.deleted_topics, out)) {
       return out.timer(deleted_topics_timer, next_step_ms);
@@ -91,7 +91,7 @@ void OffsetsShard::on_timer(std::string_view key, sdk::Decision& out) const {
 
 void OffsetsShard::on_reply(std::uint64_t token, const sdk::Reply& reply,
                             sdk::Decision& out) const {
-  resume_commit({protocol_, host_, offsets_}, token, reply, out);
+  resume_commit({protocol_, host_, offsets_, notices_}, token, reply, out);
 }
 
 // The host then responds with REQUEST_TIMED_OUT.
@@ -107,7 +107,7 @@ void OffsetsShard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
     deleted.insert({std::string{change.name}, to_protocol(change.id)});
   }
   if (deleted == offsets_.deleted_topics) return;
-  const ShardView view{protocol_, host_, offsets_};
+  const ShardView view{protocol_, host_, offsets_, notices_};
   if (sweep_deleted_topics(view, deleted, out)) return;
   for (const DeletedTopic& topic : deleted) note_deleted_topic(topic, true, out);
   out.timer(deleted_topics_timer, next_step_ms);

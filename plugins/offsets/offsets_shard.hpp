@@ -8,6 +8,7 @@
 
 #include "committed_offsets.hpp"
 #include "offsets_protocol.hpp"
+#include "steering_notices.hpp"
 
 namespace muster::offsets {
 
@@ -34,6 +35,7 @@ class OffsetsShard {
   sdk::ShardHost host_;
   std::int64_t loaded_ms_ = protocol_.host.wall_ms();
   CommittedOffsets offsets_;
+  mutable SteeringNotices notices_;
 };
 
 }  // namespace muster::offsets

@@ -16,6 +16,7 @@
 #include "committed_offsets.hpp"
 #include "offsets_protocol.hpp"
 #include "records.hpp"
+#include "steering_notices.hpp"
 #include "transactions/state_records.hpp"
 
 namespace muster::offsets {
@@ -24,6 +25,7 @@ struct ShardView {
   const OffsetsProtocol& protocol;
   const sdk::ShardHost& shard;
   const CommittedOffsets& offsets;
+  SteeringNotices& notices;
 
   [[nodiscard]] Caller caller(const sdk::Request& request) const {
     return {protocol.host,

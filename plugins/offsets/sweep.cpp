@@ -43,6 +43,7 @@ class ExpirySweep {
     // An error says that it has members, or no wish to go: it stays.
     if (all_expired(group, expiry, keeps) && owner.remove(group) == 0) {
       bytes_ += removed_group_bytes + 4 * group.size();
+      view_.notices.deleted(group, out_);
     }
   }
 
@@ -50,7 +51,9 @@ class ExpirySweep {
     if (full()) return;
     sdk::Expiry expiry;
     expiry.when = sdk::Expiry::When::from_commit;
-    all_expired(group, expiry, [](std::string_view) { return false; });
+    if (all_expired(group, expiry, [](std::string_view) { return false; })) {
+      view_.notices.deleted(group, out_);
+    }
   }
 
   void producers() {
@@ -92,7 +95,10 @@ class ExpirySweep {
     if (offset.expire_ms == -1 && expiry.when == sdk::Expiry::When::from_time) {
       return age_ms(expiry.from_ms).value_or(0) >= retention_ms_;
     }
-    const std::int64_t age = age_ms(offset.commit_ms).value_or(since_load_ms_);
+    const bool has_start = expiry.when == sdk::Expiry::When::from_commit && expiry.from_ms > 0;
+    const std::int64_t not_before_ms = has_start ? expiry.from_ms : offset.commit_ms;
+    const std::int64_t age =
+        age_ms(std::max(offset.commit_ms, not_before_ms)).value_or(since_load_ms_);
     if (offset.expire_ms == -1) return age >= retention_ms_;
     return offset.expire_ms <= offset.commit_ms ||
            age >= elapsed_ms(offset.expire_ms, offset.commit_ms);

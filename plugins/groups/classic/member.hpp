@@ -79,7 +79,6 @@ enum class Change : std::int8_t {
   syncs_answered = 2,    // the leader's assignment went out
   syncs_broken_off = 3,  // a rebalance begins before that
   syncs_forgotten = 4,   // a rebalance begins after that
-  released = 5,          // the group leaves this protocol: nobody waits any more
 };
 
 void apply(Change change, Member& member);

@@ -15,7 +15,7 @@ bool is_known(const Note& note) {
     return header->header.state >= GroupState::empty && header->header.state <= GroupState::stable;
   }
   if (const auto* change = std::get_if<ChangeNote>(&note)) {
-    return change->change >= Change::joins_answered && change->change <= Change::released;
+    return change->change >= Change::joins_answered && change->change <= Change::syncs_forgotten;
   }
   return true;
 }

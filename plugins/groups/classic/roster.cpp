@@ -16,13 +16,8 @@ void apply(Change change, Member& member) {
     case Change::syncs_broken_off:
       member.sync.reset();
       member.sync_pending = false;
-      member.assignment.reset();
       return;
     case Change::syncs_forgotten: member.sync_pending = false; return;
-    case Change::released:
-      member.join.reset();
-      member.sync.reset();
-      return;
   }
 }
 
@@ -46,7 +41,6 @@ void Tally::apply(Change change) {
       return;
     case Change::syncs_broken_off:
     case Change::syncs_forgotten: syncs_ = 0; return;
-    case Change::released: joins_ = 0; return;
     case Change::syncs_answered: return;
   }
 }

@@ -186,20 +186,9 @@ sdk::Expiry Shard::expires(std::string_view group) const {
   return expiry;
 }
 
-// Who waits is told at once to join again, even if the conversion is then refused.
-void Shard::export_group(std::string_view id, sdk::Decision& decision, sdk::RecordSink& out) const {
-  const Group& group = existing(id);
-  classic::export_group(id, group, out);
-  const Context context = this->context();
-  Draft draft(context, id, group);
-  bool is_waited = false;
-  for (const auto& [member_id, member] : group.roster.members()) {
-    is_waited = is_waited || member.join || member.sync;
-    overtake_join(draft, member, protocol::Error::rebalance_in_progress);
-    overtake_sync(draft, member, protocol::Error::rebalance_in_progress);
-  }
-  if (is_waited) draft.change_all(Change::released);
-  draft.emit(decision);
+// A dry run or a refused conversion disturbs nobody: waiting members are told in on_owner.
+void Shard::export_group(std::string_view id, sdk::Decision&, sdk::RecordSink& out) const {
+  classic::export_group(id, existing(id), out);
 }
 
 void Shard::digest(sdk::Digest part, sdk::BytesSink& out) const {

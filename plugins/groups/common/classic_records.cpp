@@ -92,8 +92,11 @@ RecordBatch::Entry classic_record(std::string_view group_id, const ClassicGroup&
   protocol::GroupMetadataValue value;
   value.protocol_type = consumer_protocol_type;
   value.generation = group.generation;
-  value.protocol = selected;
-  value.leader = group.members.front().id;
+  value.protocol = value.leader = std::nullopt;
+  if (!group.members.empty()) {
+    value.protocol = selected;
+    value.leader = group.members.front().id;
+  }
   value.current_state_timestamp = group.stable_since_ms.value_or(not_stable);
   std::deque<protocol::Buffer> assignments;  // a deque: they stay where they are
   for (const StayingMember& staying : group.members) {

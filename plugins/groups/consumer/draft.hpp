@@ -50,6 +50,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
   void remove_member(std::string_view member) override;
   void on_steered() override;
+  [[nodiscard]] bool would_be_classic() const override;
 
  private:
   void bump_epoch() override { bump(group.metadata_hash); }

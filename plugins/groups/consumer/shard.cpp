@@ -161,6 +161,7 @@ void Shard::on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes
     const NewTopicsNote note{static_cast<std::int64_t>(metadata.version())};
     groups::emit(decision, Notes::encode({}, note));
   }
+  review_steering(changes, decision);
   for (const std::string_view id : groups_reading(changes)) {
     edit(id, decision, [](Draft& draft) { draft.notes.refresh_wanted = true; });
   }

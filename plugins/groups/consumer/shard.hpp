@@ -48,6 +48,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
 
  private:
   friend ShardCore;
+  static constexpr bool speaks_for_others = true;
 
   [[nodiscard]] Context context() const {
     return {{host_, shard_, rebalances_}, state_, settings_};

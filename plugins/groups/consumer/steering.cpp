@@ -28,14 +28,12 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> take_over(const Context& conte
   const auto owner = context.shard.find_group(id);
   const auto listed = owner && owner->has_facet() ? owner->describe_listed(id) : std::nullopt;
   if (!listed || listed->type != "classic") return nullptr;
-  if (listed->state != "Stable" && listed->state != "Empty") {
-    return std::unexpected(
-        Refusal{Error::rebalance_in_progress,
-                "The classic group is rebalancing; try again once it is stable."});
-  }
+  const bool is_rebalancing = listed->state != "Stable" && listed->state != "Empty";
   if (action == SteerAction::drain && !message.member.empty()) {
     const groups::ExportedGroup exported(id, *owner);
-    const groups::DrainPattern pattern(message.member);
+    groups::Steering::Drain drain;
+    drain.pattern = message.member;
+    const groups::DrainPattern pattern(drain);
     if (std::ranges::none_of(exported.value.members, [&](const auto& one) {
           const pools::MemberNames names{one.group_instance_id.value_or(""), one.client_id,
                                          one.client_host};
@@ -55,11 +53,16 @@ std::expected<std::unique_ptr<Upgraded>, Refusal> take_over(const Context& conte
   Group& group = (*upgraded)->group;
   for (const auto& [member_id, member] : group.members()) {
     const std::string& assignor = member.metadata.classic->first_protocol().name;
-    if (is_stock_assignor(assignor) || context.settings.assigns_classic_members(id)) continue;
+    // Only a finished assignment shows whether a custom assignor needs user data.
+    if (is_stock_assignor(assignor) ||
+        (!is_rebalancing && context.settings.assigns_classic_members(id)))
+      continue;
     return refused("'", assignor, "' is a custom one. Set the group config ",
                    "consumer.assignor.name if a server-side assignor can replace it.");
   }
-  if (group.members().empty()) group.epoch = group.assignment_epoch = std::max(group.epoch, 1);
+  group.epoch = group.assignment_epoch = std::max(group.epoch, 1);
+  // The server's assignor finishes the rebalance.
+  if (is_rebalancing) ++group.epoch;
   return std::move(*upgraded);
 }
 
@@ -102,6 +105,11 @@ void Draft::remove_member(std::string_view member) { remove_members(*this, {memb
 
 void Draft::on_steered() {
   if (awaits_downgrade(context, group_id, group)) start_timer(Timer::convert, {}, 0);
+}
+
+bool Draft::would_be_classic() const {
+  return group.classic_members() == group.members().size() &&
+         (group.members().empty() || !context.settings.assigns_classic_members(group_id));
 }
 
 }  // namespace muster::consumer

@@ -156,6 +156,7 @@ void Shard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
   for (const sdk::TopicChange& change : changes) {
     if (change.what == sdk::Change::deleted) deleted.push_back(groups::TopicId::of(change.id));
   }
+  review_steering(changes, decision);
   refresh(groups_reading(changes), deleted, decision);
 }
 

@@ -149,6 +149,7 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
 
 void Shard::on_metadata(const sdk::Metadata&, sdk::TopicChanges changes,
                         sdk::Decision& decision) const {
+  review_steering(changes, decision);
   for (const std::string_view id : groups_reading(changes)) {
     edit(id, decision, [](Draft& draft) { draft.notes.refresh_wanted = true; });
   }

@@ -103,6 +103,9 @@ class TransactionalCommit {
     }
     for (const CommitCheck::Wanted* wanted : accepted) write_pending(*wanted, out);
     if (!accepted.empty()) view_.protocol.commits.add(static_cast<double>(accepted.size()));
+    if (check.accepts_without_member()) {
+      view_.notices.committed_without_member(message_.group_id, caller_, out);
+    }
     return encode(std::move(check).response());
   }
 

@@ -108,6 +108,9 @@ Immediate Admission::check_commit(protocol::OffsetCommitRequest& message, Messag
                                                  from.committed_metadata});
     add_partition(current->name, from.partition_index);
   }
+  if (check.accepts_without_member() && !arrival_.is_from_tool) {
+    turn_.notices.committed_without_member(message.group_id, caller_, turn_.out);
+  }
   const protocol::OffsetCommitResponse draft = std::move(check).response(undecided);
   if (upstream.topics.empty()) {
     return encode_commit_response(draft, request_.api_key, request_.version);

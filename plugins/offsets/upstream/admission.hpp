@@ -13,6 +13,7 @@ struct Arrival {
   sdk::Bytes body;
   bool is_for_lag = false;
   bool topics_looked_up = false;  // The upstream lacks the topic ids that the metadata lacks.
+  bool is_from_tool = false;
 };
 
 // Thrown for a body that cannot be decoded.

@@ -24,7 +24,8 @@ bool fit_in_a_record(const Topics& topics) {
 Topics topics_of(const sdk::ShardHost& shard, std::string_view group, const Topics& published,
                  Search search) {
   const auto listed = listed_here(shard, group);
-  if (!listed || listed->state == "Empty") return published;
+  if (!listed || listed->state == "Empty")
+    return keeps_idle_offsets(shard, group) ? Topics{} : published;
   const auto owner = shard.find_group(group);
   // A classic group that cannot read its members' metadata subscribes to every name.
   const bool is_readable = !owner->subscribes(group, "");

@@ -65,6 +65,7 @@ GroupTurn::GroupTurn(Turn& turn, std::string_view group, const Group& current)
     : turn_(turn),
       group_(group),
       has_members_(has_members(turn.shard, group)),
+      keeps_idle_offsets_(!has_members_ && keeps_idle_offsets(turn.shard, group)),
       placeholder_(turn, group, current.placeholder),
       queue_(current.queue) {}
 
@@ -90,6 +91,8 @@ void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
     return;
   }
   const Pending& request = turn_.state.requests.at(call.request);
+  // The turn does not see that it removes the group.
+  if (request.action == Action::delete_group) keeps_idle_offsets_ = false;
   const Completed completed = complete_response(turn_, request, reply, !call.member_id.empty());
   turn_.complete(request, completed.response);
   remove(request);
@@ -116,7 +119,7 @@ std::int16_t GroupTurn::check_join() {
 
 void GroupTurn::advance(bool is_tick) {
   if (has_members_) refuse_unsent(protocol::Error::non_empty_group, Action::delete_group);
-  if (!placeholder_.exists() && needs_placeholder()) placeholder_.create();
+  if (!placeholder_.exists() && wants_placeholder()) placeholder_.create();
   if (has_members_) placeholder_.reserve_until(0);
   if (is_tick && placeholder_.is(Phase::ready)) review_topics();
   // The rebalance would make the upstream refuse the commits that are in flight.
@@ -151,7 +154,8 @@ bool GroupTurn::needs_placeholder() const {
 }
 
 bool GroupTurn::wants_placeholder() const {
-  return needs_placeholder() || (placeholder_.is_reserved() && !has_deletion());
+  return needs_placeholder() ||
+         ((placeholder_.is_reserved() || keeps_idle_offsets_) && !has_deletion());
 }
 
 bool GroupTurn::has_deletion() const {

@@ -39,7 +39,7 @@ class GroupTurn {
   GroupTurn(Turn& turn, std::string_view group, const Group& current);
 
   [[nodiscard]] bool needs_placeholder() const;
-  [[nodiscard]] bool wants_placeholder() const;  // also for a member that has yet to join
+  [[nodiscard]] bool wants_placeholder() const;  // also for a future member or a pause
   [[nodiscard]] bool has_deletion() const;
   // True if offset requests go upstream as if there were no placeholder.
   [[nodiscard]] bool bypasses_placeholder() const;
@@ -54,6 +54,7 @@ class GroupTurn {
   Turn& turn_;
   std::string_view group_;
   bool has_members_;
+  bool keeps_idle_offsets_;
   PlaceholderDraft placeholder_;
   std::vector<Queued> queue_;
 };

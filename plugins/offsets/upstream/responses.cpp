@@ -187,6 +187,7 @@ protocol::Buffer complete_group_delete(Turn& turn, const Pending& request, const
     const std::int16_t here = owner->remove(request.group);
     if (error != 0) error = here;
   }
+  if (error == 0) turn.notices.deleted(request.group, turn.out);
   return error_response(request, error);
 }
 

@@ -83,12 +83,16 @@ void advance_groups(Turn& turn, bool is_tick, std::optional<std::string_view> do
   }
 }
 
+void adopt(Turn& turn, std::string_view group) {
+  if (turn.state.groups.contains(group)) return;
+  turn.start_ticks();
+  GroupTurn{turn, group}.advance();
+}
+
 // Earlier releases gave a group its placeholder only with an offset request.
 void adopt_running_groups(Turn& turn) {
   turn.shard.each_group([&](std::string_view group, const sdk::GroupOwner&) {
-    if (turn.state.groups.contains(group) || !has_members(turn.shard, group)) return;
-    turn.start_ticks();
-    GroupTurn{turn, group}.advance();
+    if (has_members(turn.shard, group) || keeps_idle_offsets(turn.shard, group)) adopt(turn, group);
   });
 }
 
@@ -114,7 +118,10 @@ void start_sweep(Turn& turn) {
 
 void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
   const auto owner = turn.shard.find_group(group);
-  if (reply.shows_no_offsets() && owner && may_sweep(turn, group, *owner)) owner->remove(group);
+  if (reply.shows_no_offsets() && owner && may_sweep(turn, group, *owner) &&
+      owner->remove(group) == 0) {
+    turn.notices.deleted(group, turn.out);
+  }
   note_sweep(group, false, turn.out);
   const auto next = turn.state.to_sweep.upper_bound(group);
   if (next != turn.state.to_sweep.end()) ask_for_offsets(turn, *next);
@@ -135,7 +142,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
   if (claim != std::end(UpstreamOffsets::apis) && claim->creates == 0 && request.key().empty()) {
     return out.hand_on();
   }
-  Turn turn{plugin_, host_, state_, out};
+  Turn turn{plugin_, host_, state_, notices_, out};
   Pending pending;
   pending.id = request.id();
   pending.api_key = request.api_key();
@@ -146,7 +153,9 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
   if (!request.from_host()) pending.client_id = upstream::charged_client_id(request.client_id());
   const bool is_for_lag = request.from_host() && request.connection() == 0;
   try {
-    if (const auto response = admit(turn, {request.body(), is_for_lag}, pending)) {
+    if (const auto response = admit(
+            turn, {request.body(), is_for_lag, false, offsets::SteeringNotices::is_tool(request)},
+            pending)) {
       return out.respond(*response);
     }
   } catch (const Malformed&) {
@@ -158,6 +167,7 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
   }
   out.park(pending.id, queue_timeout_ms);
   start(turn, pending);
+  if (!pending.is_queued() && keeps_idle_offsets(host_, pending.group)) adopt(turn, pending.group);
 }
 
 std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const {
@@ -167,16 +177,17 @@ std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const
   // Commits wait for the placeholder, and the member's heartbeats wait behind them.
   constexpr std::uint32_t placeholder_join_ms = 500;
   sdk::Sessions(plugin_.host).expect_delay(placeholder_join_ms);
-  Turn turn{plugin_, host_, state_, out};
+  Turn turn{plugin_, host_, state_, notices_, out};
   turn.start_ticks();
   return GroupTurn{turn, group}.check_join();
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const {
+  if (offsets::SteeringNotices::is_own(token)) return;
   const OpenCall& call = state_.calls.at(token);
   const protocol::Buffer body = sdk::body_of(reply);
   const Reply result{reply.kafka_error(), body};
-  Turn turn{plugin_, host_, state_, out};
+  Turn turn{plugin_, host_, state_, notices_, out};
   note_call(token, nullptr, out);
   if (call.purpose == Purpose::sweep) return continue_sweep(turn, call.group, result);
   if (call.purpose == Purpose::request) {
@@ -198,7 +209,7 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
 void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
   const Pending& request = state_.requests.at(token);
   if (request.is_queued()) {
-    Turn turn{plugin_, host_, state_, out};
+    Turn turn{plugin_, host_, state_, notices_, out};
     GroupTurn group{turn, request.group};
     if (group.expire(request)) return group.advance();
   }
@@ -207,10 +218,11 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
 }
 
 void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
-  Turn turn{plugin_, host_, state_, out};
+  Turn turn{plugin_, host_, state_, notices_, out};
   if (key == adopt_timer) return adopt_running_groups(turn);
   if (key == sweep_timer) {
     out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
+    out.timer(adopt_timer, 0);
     return start_sweep(turn);
   }
   if (!state_.groups.empty()) out.timer(tick_timer, tick_ms);

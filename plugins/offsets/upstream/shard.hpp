@@ -4,6 +4,7 @@
 #include <muster/sdk/group_protocol.hpp>
 
 #include "state.hpp"
+#include "steering_notices.hpp"
 #include "upstream_offsets.hpp"
 
 namespace muster::upstream_offsets {
@@ -27,6 +28,7 @@ class Shard {
   const UpstreamOffsets& plugin_;
   sdk::ShardHost host_;
   State state_;
+  mutable offsets::SteeringNotices notices_;
 };
 
 }  // namespace muster::upstream_offsets

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "state.hpp"
+#include "steering_notices.hpp"
 #include "upstream_offsets.hpp"
 
 namespace muster::upstream_offsets {
@@ -17,6 +18,14 @@ inline std::optional<sdk::Listed> listed_here(const sdk::ShardHost& shard, std::
 inline bool has_members(const sdk::ShardHost& shard, std::string_view group) {
   const auto listed = listed_here(shard, group);
   return listed && listed->state != "Empty";
+}
+
+// A paused group keeps its offsets without members, for which the upstream must see one.
+inline bool keeps_idle_offsets(const sdk::ShardHost& shard, std::string_view group) {
+  const auto listed = listed_here(shard, group);
+  return listed && listed->state == "Empty" &&
+         (listed->type == "consumer" || listed->type == "streams") &&
+         shard.find_group(group)->expires(group).when == sdk::Expiry::When::never;
 }
 
 inline bool is_share_group(const sdk::ShardHost& shard, std::string_view group) {
@@ -74,6 +83,7 @@ struct Turn {
   const UpstreamOffsets& plugin;
   const sdk::ShardHost& shard;
   const State& state;
+  offsets::SteeringNotices& notices;
   sdk::Decision& out;
   std::int64_t now_ms = plugin.host.monotonic_us() / 1000;
   std::uint64_t next_token = state.next_token;

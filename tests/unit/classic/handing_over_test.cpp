@@ -91,13 +91,6 @@ TEST_P(ClassicHandingOver, ItTellsNewMembersToo) {
   EXPECT_EQ(protocol::as_text(value.members[1].assignment), "");
 }
 
-TEST_P(ClassicHandingOver, WhoWaitsInAJoinPhaseIsToldToRejoin) {
-  rig.stable({by("a"), by("b")});
-  rig.join(back("a1"));
-  exported();
-  EXPECT_THAT(rig.answered(), ElementsAre("join a1: REBALANCE_IN_PROGRESS a1"));
-}
-
 TEST_P(ClassicHandingOver, WhoWaitsForTheAssignmentIsToldToRejoin) {
   rig.joins(by("a"));
   rig.joins(by("b"));
@@ -105,6 +98,8 @@ TEST_P(ClassicHandingOver, WhoWaitsForTheAssignmentIsToldToRejoin) {
   rig.answered();
   rig.sync(syncs("b1", 1));
   exported();
+  tombstone();
+  rig.take(rig.on_owner("g", false));
   EXPECT_THAT(rig.answered(), ElementsAre("sync b1: REBALANCE_IN_PROGRESS"));
 }
 
@@ -113,18 +108,19 @@ TEST_P(ClassicHandingOver, TheGroupGoesOnWhereItStays) {
   rig.stable({by("a"), by("b")});
   rig.join(back("a1"));
   exported();
-  rig.answered();
+  EXPECT_THAT(rig.answered(), IsEmpty());
   EXPECT_EQ(rig.state(), "PreparingRebalance");
-  EXPECT_EQ(rig.join(back("b1")), waits);
-  EXPECT_EQ(rig.join(back("a1")), "2 range consumer: a1 leads a1=x b1=x");
+  rig.join(back("b1"));
+  EXPECT_THAT(rig.answered(), ElementsAre("join a1: 2 range consumer: a1 leads a1=x b1=x"));
 }
 
 TEST_P(ClassicHandingOver, TimersOfAGroupThatIsGoneDoNothing) {
   rig.stable({by("a"), by("b")});
   rig.join(back("a1"));
   exported();
-  rig.answered();
   tombstone();
+  rig.take(rig.on_owner("g", false));
+  rig.answered();
   EXPECT_EQ(rig.owner_of("g"), "");
   rig.pass(120'000);
   EXPECT_THAT(rig.answered(), IsEmpty());

@@ -3,7 +3,7 @@
 //   revoking  The partitions are withheld. Once nobody holds them, the old offsets are read.
 //             Until then the reset can fail, and has changed nothing.
 //   writing   The new offsets are committed, for as long as that takes.
-//   undoing   One was refused for good, so the old ones are committed.
+//   undoing   One was refused for good or the reset was cancelled, so the old ones are committed.
 #include <common/steering/steerer.hpp>
 
 #include <muster/protocol/messages/offset_commit_request.hpp>
@@ -87,7 +87,8 @@ protocol::Buffer commit_body(std::string_view group, const Steering& steering) {
 
 std::optional<Refusal> Steerer::begin_reset(const SteerRequest& message) {
   if (has_reset(next_)) {
-    return Refusal{Error::invalid_request, "Another live reset of the group is in progress."};
+    return Refusal{Error::invalid_request,
+                   "Another live reset of the group is in progress; wait for it or cancel it."};
   }
   if (message.partitions.empty()) return Refusal{Error::invalid_request, "No partition is named."};
   next_.resetting = partitions_of(message);
@@ -106,6 +107,22 @@ std::optional<Refusal> Steerer::begin_reset(const SteerRequest& message) {
   next_.reset_by = by_;
   next_.reset_failure = {};
   return std::nullopt;
+}
+
+std::optional<Refusal> Steerer::cancel_reset(const SteerRequest& message) {
+  if (!has_reset(next_) || (message.reset_id != 0 && message.reset_id != next_.reset_id)) {
+    return Refusal{Error::invalid_request,
+                   "No live reset is in progress; one that has ended can be undone."};
+  }
+  abandon_reset(sdk::text("the reset was cancelled by ", by_));
+  return std::nullopt;
+}
+
+void Steerer::abandon_reset(std::string why) {
+  if (next_.reset_failure.empty()) next_.reset_failure = keep(std::move(why));
+  if (reset_phase(next_) == ResetPhase::writing) {
+    next_.reset_phase = static_cast<std::int8_t>(ResetPhase::undoing);
+  }
 }
 
 void Steerer::note_reset(const SteerRequest& message) {
@@ -128,9 +145,12 @@ std::optional<SteeredMember> Steerer::find_holder() const {
 
 void Steerer::advance_reset() {
   const ResetPhase phase = reset_phase(next_);
+  if (phase == ResetPhase::revoking && !next_.reset_failure.empty()) {
+    return end_reset(std::string(next_.reset_failure));
+  }
   if (std::ranges::any_of(memory_.calls, [&](const auto& entry) {
         const SteeringMemory::Call& one = entry.second;
-        return one.group == id_ && one.reset_id == next_.reset_id && one.phase == phase;
+        return one.group == id_ && one.reset_id == next_.reset_id;
       })) {
     return;
   }
@@ -175,6 +195,7 @@ bool Steerer::choose_offsets() {
 }
 
 void Steerer::on_fetched(const sdk::Reply& reply) {
+  if (!next_.reset_failure.empty()) return advance_reset();
   const protocol::Buffer body = sdk::body_of(reply);
   const auto response = protocol::decode<protocol::OffsetFetchResponse>(body, offsets_version);
   std::int16_t error = code(Error::request_timed_out);
@@ -219,8 +240,7 @@ void Steerer::on_committed(const sdk::Reply& reply) {
   }
   if (reset_phase(next_) == ResetPhase::undoing) return end_reset(std::string(next_.reset_failure));
   if (failure.empty()) return end_reset({});
-  next_.reset_failure = keep(std::move(failure));
-  next_.reset_phase = static_cast<std::int8_t>(ResetPhase::undoing);
+  abandon_reset(std::move(failure));
 }
 
 void Steerer::end_reset(std::string failure) {

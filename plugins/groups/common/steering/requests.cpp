@@ -20,7 +20,6 @@ using protocol::SteerAction;
 using protocol::SteerGroupResponse;
 
 constexpr std::size_t max_drains = 100;
-constexpr std::size_t max_listed_members = 1000;
 constexpr std::size_t max_pattern_bytes = 1024;
 constexpr std::int64_t longest_duration_ms = std::int64_t{366} * 24 * 3'600'000;
 constexpr std::int16_t leave_version = 3;
@@ -44,12 +43,7 @@ std::string selection_text(const SteerRequest& message) {
 
 bool may_describe_topics(const sdk::Host& host, const sdk::Request& request,
                          const Steering& steering) {
-  std::set<std::string_view> topics;
-  for (const auto& topic : steering.topics) topics.insert(topic.name);
-  for (const auto* partitions : {&steering.resetting, &steering.last_reset}) {
-    for (const auto& partition : *partitions) topics.insert(partition.topic);
-  }
-  return std::ranges::all_of(topics, [&](std::string_view topic) {
+  return std::ranges::all_of(named_topics(steering), [&](std::string_view topic) {
     return host.allowed({request.principal(), request.client_host()}, sdk::Operation::describe,
                         sdk::Resource::topic, topic);
   });
@@ -111,14 +105,16 @@ std::optional<Refusal> check_steering_rights(const sdk::Host& host, const sdk::R
 bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, bool takes_over) {
   const auto action = static_cast<SteerAction>(message.action);
   by_ = keep(sdk::operator_of(request));
+  forget_replaced_topics();
+  const Steering before = next_;
   if (const auto refusal = apply(request, message)) {
     decision_.respond(refuse_steer_request(*refusal));
     return false;
   }
   const bool removes = action == SteerAction::remove_member;
-  const bool changed = removes || next_ != stored_;
+  const bool changed = removes || next_ != before;
   if (message.dry_run || !changed) {
-    decision_.respond(response(changed, takes_over && changed));
+    decision_.respond(response(message, changed, takes_over && changed));
     return false;
   }
   if (removes && draft_ == nullptr) {
@@ -143,8 +139,9 @@ bool Steerer::decide(const sdk::Request& request, const SteerRequest& message, b
       break;
     default: break;  // A live reset is recorded when it ends.
   }
+  next_.was_classic = next_.was_classic || takes_over;
   if (!removes) store();
-  decision_.respond(response(true, takes_over));
+  decision_.respond(response(message, true, takes_over));
   return true;
 }
 
@@ -166,7 +163,16 @@ std::optional<Refusal> Steerer::apply(const sdk::Request& request, const SteerRe
         return message.member.empty() || drain.pattern == message.member;
       });
       return std::nullopt;
+    case SteerAction::cancel_reset: return cancel_reset(message);
+    case SteerAction::note_commit: note_commit(message); return std::nullopt;
+    case SteerAction::note_deletion:
+      for (const bool is_transactional : {false, true}) {
+        memory_.memberless_commits.erase({std::string(id_), is_transactional});
+      }
+      if (!is_steered(next_)) next_ = {};
+      return std::nullopt;
     case SteerAction::resume:
+      if (auto refusal = check_partitions(message)) return refusal;
       if (has_pause(next_)) set_paused(message, false);
       return std::nullopt;
     case SteerAction::note_reset:
@@ -214,16 +220,22 @@ std::optional<Refusal> Steerer::check_partitions(const SteerRequest& message) co
       for (const std::string_view topic : draft_->topics_of(member.id)) read.insert(topic);
     }
   }
-  const bool pauses = static_cast<SteerAction>(message.action) == SteerAction::pause;
+  const auto action = static_cast<SteerAction>(message.action);
+  const bool pauses = action == SteerAction::pause || action == SteerAction::resume;
   for (const SteerRequest::Partition& one : message.partitions) {
     const auto topic = context_.metadata().by_name(one.topic);
+    // A pause can be ended even if its topic is deleted or has lost its readers.
+    const bool ends_pause =
+        action == SteerAction::resume &&
+        std::ranges::binary_search(next_.topics, one.topic, {}, &Steering::PausedTopic::name);
+    if (!topic && ends_pause) continue;
     if (!topic || one.index < (pauses ? -1 : 0) ||
         std::cmp_greater_equal(one.index, topic->partition_count())) {
       return Refusal{Error::unknown_topic_or_partition,
                      topic ? sdk::text("Topic ", one.topic, " has no partition ", one.index, ".")
                            : sdk::text("There is no topic ", one.topic, ".")};
     }
-    if (pauses && !read.empty() && !read.contains(one.topic)) {
+    if (pauses && !ends_pause && !read.empty() && !read.contains(one.topic)) {
       return invalid("No member subscribes to topic ", one.topic, ".");
     }
   }
@@ -267,7 +279,7 @@ std::optional<Refusal> Steerer::add_drain(const SteerRequest& message) {
   if (next_.drains.size() >= max_drains)
     return invalid("A group has at most ", max_drains, " drains.");
   Steering::Drain drain{message.member, {}, 0, message.force};
-  const DrainPattern pattern(drain.pattern);
+  const DrainPattern pattern(drain);
   for (const SteeredMember& member : draft_->steered_members()) {
     if (pattern.matches(member)) drain.member_ids.push_back(member.id);
   }
@@ -280,10 +292,10 @@ std::optional<Refusal> Steerer::add_drain(const SteerRequest& message) {
     drain.member_ids.clear();
   }
   next_.drains.push_back(std::move(drain));
-  for (const auto& [member, topic] : find_drained(next_, *draft_).spared) {
+  for (const auto& [member, topics] : find_drained(next_, *draft_).spared) {
     if (!std::ranges::binary_search(matched, member)) continue;
     return Refusal{Error::policy_violation,
-                   sdk::text("No other member would be left to read topic ", topic,
+                   sdk::text("No other member would be left to read topic ", topics->front(),
                              ". Start one first, or force the drain.")};
   }
   return std::nullopt;
@@ -310,33 +322,8 @@ void Steerer::on_removed(const SteeringMemory::Call& call, const sdk::Reply& rep
   if (error == 0 && !left->members.empty()) error = left->members.front().error_code;
   if (error == 0) record({"remove-member", call.by, call.member});
   decision_.complete(call.request, error == 0
-                                       ? response(true, false)
+                                       ? response({}, true, false)
                                        : refuse_steer_request({static_cast<Error>(error), {}}));
-}
-
-protocol::Buffer Steerer::response(bool changed, bool takes_over) const {
-  SteerGroupResponse out;
-  out.changed = changed;
-  out.takes_over = takes_over;
-  const protocol::Buffer state = encode_message(next_, 0);
-  out.state = state;
-  if (draft_ == nullptr || !is_steered(next_)) return encode_message(out, 0);
-  const Drained drained = find_drained(next_, *draft_);
-  for (const SteeredMember& member : draft_->steered_members()) {
-    const auto spared = drained.spared.find(member.id);
-    const bool is_spared = spared != drained.spared.end();
-    const bool is_drained = drained.is_all || is_spared || drained.omitted.contains(member.id);
-    const auto holds = std::ranges::count_if(draft_->held_by(member.id), [&](const auto& at) {
-      return !member.has_left && (is_drained || is_withheld(next_, at.topic, at.partition));
-    });
-    if (!is_drained && holds == 0) continue;
-    out.members.push_back({member.id, member.names.client_id, member.names.host,
-                           static_cast<std::int32_t>(holds), is_drained,
-                           is_spared ? spared->second : ""});
-  }
-  std::ranges::stable_partition(out.members, [](const auto& one) { return one.holds != 0; });
-  if (out.members.size() > max_listed_members) out.members.resize(max_listed_members);
-  return encode_message(out, 0);
 }
 
 }  // namespace muster::groups

@@ -43,6 +43,15 @@ void SteeringTable::replay(const sdk::Replayed& in) {
   entries_.emplace(group, std::move(entry));
 }
 
+std::set<std::string_view> named_topics(const Steering& steering) {
+  std::set<std::string_view> topics;
+  for (const auto& topic : steering.topics) topics.insert(topic.name);
+  for (const auto* partitions : {&steering.resetting, &steering.last_reset}) {
+    for (const auto& partition : *partitions) topics.insert(partition.topic);
+  }
+  return topics;
+}
+
 const Partitions& steered_target(const Steering& steering, const sdk::Metadata& topics,
                                  const Partitions& target, Partitions& room) {
   // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the group or its draft owns it
@@ -74,7 +83,10 @@ void fence_commit(const Steering& steering, std::int64_t now_ms, const sdk::Comm
   const bool has_member = !commit.member().empty();
   const bool guards_current = has_member || phase > ResetPhase::revoking;
   Error error = is_transactional(commit) ? Error::illegal_generation : Error::rebalance_in_progress;
-  if (committer.has_epochs) error = Error::stale_member_epoch;
+  // Consumers repeat a commit whose epoch is stale, but no newer epoch would help this one.
+  if (committer.has_epochs) {
+    error = is_transactional(commit) ? Error::stale_member_epoch : Error::unknown_member_id;
+  }
   auto verdict = errors.begin();
   for (const sdk::TopicPartition& at : commit.partitions()) {
     const bool is_guarded =

@@ -2,6 +2,7 @@
 #include <common/steering/steerer.hpp>
 
 #include <common/scheduler.hpp>
+#include <muster/protocol/messages/offset_fetch_request.hpp>
 
 #include <algorithm>
 #include <set>
@@ -13,8 +14,7 @@ namespace {
 constexpr std::int64_t undo_retention_ms = std::int64_t{7} * 24 * 3'600'000;
 
 bool withhold_alike(const Steering& a, const Steering& b) {
-  return a.pauses_all == b.pauses_all && a.topics == b.topics && a.drains_all == b.drains_all &&
-         has_reset(a) == has_reset(b);
+  return a.pauses_all == b.pauses_all && a.topics == b.topics && has_reset(a) == has_reset(b);
 }
 
 }  // namespace
@@ -25,14 +25,25 @@ void Steerer::review() {
                        "an older release has converted or deleted it");
     next_ = {};
   }
+  for (const std::string_view topic : forget_replaced_topics()) {
+    record({.kind = "pause-ended", .by = {}, .subject = topic});
+  }
   if (draft_ != nullptr) {
     end_drains();
     if (has_reset(next_)) advance_reset();
+  } else {
+    if (!speaks_for_others_) next_ = {};
+    next_.resumed_ms = 0;
   }
+  next_.was_classic = next_.was_classic && draft_ != nullptr && draft_->would_be_classic();
   if (const std::int64_t end_ms = next_.reset_id + undo_retention_ms;
       !is_steered(next_) && next_.reset_id != 0) {
     wake_at(end_ms);
-    if (context_.now_ms() >= end_ms) next_ = {};
+    if (context_.now_ms() >= end_ms) {
+      const Steering last = std::exchange(next_, {});
+      next_.resumed_ms = last.resumed_ms;
+      next_.was_classic = last.was_classic;
+    }
   }
   store();
   if (draft_ != nullptr) {
@@ -45,9 +56,8 @@ void Steerer::review() {
 
 void Steerer::on_reply(const SteeringMemory::Call& call, const sdk::Reply& reply) {
   if (call.request != 0) return on_removed(call, reply);
-  if (draft_ == nullptr || call.reset_id != next_.reset_id || call.phase != reset_phase(next_)) {
-    return;
-  }
+  if (draft_ == nullptr || call.reset_id != next_.reset_id || !has_reset(next_)) return;
+  if (call.phase != reset_phase(next_)) return review();
   call.phase == protocol::ResetPhase::revoking ? on_fetched(reply) : on_committed(reply);
   store();
 }
@@ -69,23 +79,84 @@ void Steerer::end_drains() {
   });
 }
 
-void Steerer::store() {
-  if (draft_ != nullptr && !(next_.drains.empty() && stored_.drains.empty())) {
-    const Drained drained = find_drained(next_, *draft_);
-    next_.drained.assign(drained.omitted.begin(), drained.omitted.end());
-    next_.drains_all = drained.is_all;
-    // A member that has gone has already caused an assignment.
-    if (std::ranges::any_of(draft_->steered_members(), [&](const SteeredMember& member) {
-          return drained.omitted.contains(member.id) !=
-                 std::ranges::binary_search(stored_.drained, member.id);
-        })) {
-      Scheduler(*draft_).reassign();
+// A topic that is only missing may be hidden or come back, so nothing is dropped for it.
+std::vector<std::string_view> Steerer::forget_replaced_topics() {
+  std::vector<std::string_view> resumed;
+  std::erase_if(next_.topic_ids, [&](const Steering::KnownTopic& known) {
+    const auto topic = context_.metadata().by_name(known.name);
+    if (!topic || topic->id().bytes == known.id.bytes) return false;
+    const auto is_its = [&](const auto& partition) { return partition.topic == known.name; };
+    std::erase_if(next_.last_reset, is_its);
+    if (std::erase_if(next_.resetting, is_its) != 0) {
+      abandon_reset(sdk::text("topic ", known.name, " was deleted"));
+    }
+    if (std::erase_if(next_.topics, [&](const auto& one) { return one.name == known.name; }) != 0 &&
+        !next_.pauses_all) {
+      resumed.push_back(known.name);
+    }
+    return true;
+  });
+  return resumed;
+}
+
+void Steerer::remember_topic_ids() {
+  const auto before = std::exchange(next_.topic_ids, {});
+  for (const std::string_view name : named_topics(next_)) {
+    const auto known = std::ranges::lower_bound(before, name, {}, &Steering::KnownTopic::name);
+    if (known != before.end() && known->name == name) {
+      next_.topic_ids.push_back(*known);
+    } else if (const auto topic = context_.metadata().by_name(name)) {
+      next_.topic_ids.push_back({name, {topic->id().bytes}});
     }
   }
-  if (next_ != stored_) {
-    if (draft_ != nullptr && draft_->member_count() != 0 && !withhold_alike(next_, stored_)) {
+}
+
+bool Steerer::find_drained_members() {
+  if (draft_ == nullptr || (next_.drains.empty() && stored_.drains.empty())) return false;
+  const Drained drained = find_drained(next_, *draft_);
+  next_.drained.assign(drained.omitted.begin(), drained.omitted.end());
+  next_.drains_all = drained.is_all;
+  next_.spared.clear();
+  for (const auto& [member, topics] : drained.spared) {
+    next_.spared.push_back(member);
+    for (const std::string& topic : *topics) next_.spared.push_back(keep(topic));
+  }
+  // A member that has left has caused an assignment. One that a static member has replaced has not.
+  const bool has_changed = next_.drained != stored_.drained;
+  const bool spares_others = next_.spared != stored_.spared;
+  return std::ranges::any_of(draft_->steered_members(), [&](const SteeredMember& member) {
+    return spares_others || (has_changed && !member.names.instance_id.empty()) ||
+           drained.omitted.contains(member.id) !=
+               std::ranges::binary_search(stored_.drained, member.id);
+  });
+}
+
+// Behind the gateway, any request for the offsets makes their plugin see that they must be kept.
+void Steerer::announce_to_offsets() {
+  constexpr std::int16_t version = 8;
+  protocol::OffsetFetchRequest request;
+  request.groups.push_back({.group_id = id_, .topics = std::nullopt});
+  call({std::string(id_)},
+       {0, true, protocol::OffsetFetchRequest::api_key, version, encode_message(request, version)});
+}
+
+void Steerer::store() {
+  remember_topic_ids();
+  const bool reassigns = find_drained_members();
+  if (draft_ != nullptr) {
+    if (has_pause(stored_) && !has_pause(next_)) next_.resumed_ms = context_.now_ms();
+    // While all were drained the target had all of them, so it must not take effect again.
+    const bool toggles_all =
+        next_.drains_all != stored_.drains_all && (next_.drains_all || !reassigns);
+    if (draft_->member_count() == 0) {
+      if (has_pause(next_) && !has_pause(stored_)) announce_to_offsets();
+    } else if (toggles_all || !withhold_alike(next_, stored_)) {
       draft_->republish_target();
     }
+    // This comes last, because a run belongs to the epoch at which the decision ends.
+    if (reassigns) Scheduler(*draft_).reassign();
+  }
+  if (next_ != stored_) {
     const protocol::Buffer value = protocol::encode_value(next_);
     decision_.record(steering_key(record_type_, id_),
                      next_ == Steering{} ? std::nullopt : std::optional<sdk::Bytes>(value));

@@ -73,6 +73,24 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
   return reconcile(input);
 }
 
+// An eager member lists nothing when it rejoins, but some keep their positions until a SyncGroup
+// takes the partition away. So what is withheld stays the member's until then.
+void hold_until_sync(const Draft& draft, const CurrentAssignment& before, CurrentAssignment& next) {
+  const groups::Steering& steering = draft.steering();
+  if (!is_steered(steering)) return;
+  const Partitions held = next.held();
+  for (const AssignedPartitions* part : {&before.assigned, &before.pending_revocation}) {
+    for (const AssignedPartition& one : *part) {
+      const auto topic = draft.context.metadata().by_id(one.topic.as<sdk::Uuid>());
+      if (topic && is_withheld(steering, topic->name(), one.partition) &&
+          !std::ranges::binary_search(held, one.place())) {
+        next.pending_revocation.push_back(one);
+      }
+    }
+  }
+  normalise(next.pending_revocation);
+}
+
 groups::AssignmentStep step_between(const CurrentAssignment& before,
                                     const CurrentAssignment& after) {
   const auto has_more = [](const AssignedPartitions& now, const AssignedPartitions& then) {
@@ -125,6 +143,7 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   // A member's first list cannot be the repetition of an older one.
   auto next = next_step(draft, step, before, had_listed_nothing && lists_some);
   if (!next) return next;
+  if (step.metadata.classic) hold_until_sync(draft, step.current, *next);
   const bool has_moved = *next != step.current;
   if (has_moved) draft.records.current(step.member_id, *next);
   if (step.metadata.classic) return next;  // revokes by rejoining, which has timers of its own

@@ -59,7 +59,9 @@ auto with_view(const Context& context, std::string_view id, const Group& group,
     const MemberMetadata& of = member.metadata;
     const ResolvedRegex* resolved = group.resolved(of.regex());
     const TopicNames* matched = resolved == nullptr ? nullptr : &resolved->topics;
-    builder.add_member(member_id, of, {of.topic_names.get(), of.regex(), matched}, of.instance_id);
+    groups::PartitionViewBuilder::Subscription topics{of.topic_names.get(), of.regex(), matched};
+    if (drained.spared.contains(member_id)) topics = {drained.spared.at(member_id).get()};
+    builder.add_member(member_id, of, topics, of.instance_id);
     while (target != targets_end && target->first < member_id) ++target;
     owned.clear();
     if (target != targets_end && target->first == member_id) builder.number(target->second, owned);

@@ -66,6 +66,16 @@ void tell_host(const Context& context, std::string_view id, const Group& group, 
       may_hold && count <= held_members_max ? metadata.classic->session_timeout_ms : 0);
 }
 
+// The member has revoked them before it joined, and learns now that they do not come back.
+void release_withheld(Draft& draft, const Found& found) {
+  const CurrentAssignment& current = found.member->current;
+  if (current.state == MemberState::unrevoked_partitions || current.pending_revocation.empty())
+    return;
+  CurrentAssignment next = current;
+  next.pending_revocation.clear();
+  draft.records.current(found.id, next);
+}
+
 // The partitions it holds, in the form and version that it speaks.
 protocol::Buffer assignment_of(const Context& context, const Member& member) {
   Partitions assigned;
@@ -96,6 +106,7 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
     respond(decision, request, SyncRefusal{Error::rebalance_in_progress});
   } else {
     draft.cancel_timer(Timer::sync, found->id);
+    release_withheld(draft, *found);
     draft.start_session(found->id, found->member->metadata);
     tell_host(context, message.group_id, *group, *found, false);
     groups::respond_synced(decision, request, message, assignment_of(context, *found->member));

@@ -126,7 +126,7 @@ std::string_view end_server_assignment(Draft& draft, const Replacement* joining)
       staying.push_back({id, member.metadata, member.current.held()});
     }
   }
-  return become_classic(draft, staying, draft.group.assignment_epoch, true);
+  return become_classic(draft, staying, draft.group.assignment_epoch, !staying.empty());
 }
 
 }  // namespace muster::consumer

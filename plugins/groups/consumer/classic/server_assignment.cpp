@@ -141,6 +141,9 @@ bool is_server_assigned(const Context& context, std::string_view group_id, const
 }
 
 bool awaits_downgrade(const Context& context, std::string_view group_id, const Group& group) {
+  if (group.members().empty()) {
+    return context.state.steering().of(group_id).was_classic && !context.is_steered(group_id);
+  }
   return may_downgrade(context, group, {}) && !context.assigns_classic_members(group_id);
 }
 

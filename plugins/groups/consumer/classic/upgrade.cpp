@@ -37,7 +37,7 @@ std::string_view reason_for(Obstacle obstacle) {
 // What is known about the assignments of the members that are converted.
 enum class Delivery {
   unknown,    // the group may be anywhere in a rebalance
-  delivered,  // the group is stable, so they are newer than what members reported as owned
+  delivered,  // they are the last that went out, and count before what members reported
   withheld,   // the leader has only proposed them, so members own what they reported
   copied,     // the group is stable and stays as it is, so its assignments may hold anything
 };

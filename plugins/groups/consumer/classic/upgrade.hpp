@@ -22,14 +22,13 @@ struct Upgraded {
   Group group;
 };
 
-// Kafka's checks in Kafka's order. Calls that wait in the classic group are told to rejoin once its
-// owner was asked for it, also if the group then turns out not to be convertible.
+// Kafka's checks in Kafka's order.
 std::expected<std::unique_ptr<Upgraded>, Refusal> upgrade(const Context& context,
                                                           std::string_view group_id,
                                                           const sdk::GroupOwner& owner,
                                                           const sdk::Listed& listed);
 
-// Converts a classic group that is stable, or whose rebalance `leader_sync` would complete. The
+// Converts a classic group as it is, or with the rebalance that `leader_sync` would complete. The
 // error says why the group needs its client-side assignor.
 std::expected<std::unique_ptr<Upgraded>, std::string> upgrade_for_server_assignment(
     const Context& context, std::string_view group_id,

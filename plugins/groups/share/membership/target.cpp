@@ -18,7 +18,10 @@ void write_view(const Context& context, std::string_view id, const Group& group,
   std::vector<std::uint32_t> current;
   for (const auto& [member_id, member] : group.members()) {
     if (drained.omitted.contains(member_id)) continue;
-    builder.add_member(member_id, member.metadata, {member.metadata.topic_names.get()});
+    const auto spared = drained.spared.find(member_id);
+    const auto& topics =
+        spared == drained.spared.end() ? member.metadata.topic_names : spared->second;
+    builder.add_member(member_id, member.metadata, {topics.get()});
     builder.number(group.target_of(member_id), current);
     first.push_back(static_cast<std::uint32_t>(current.size()));
   }

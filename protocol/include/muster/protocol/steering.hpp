@@ -20,6 +20,10 @@ enum class SteerAction : std::uint8_t {
   remove_member,
   reset,
   note_reset,  // the sender has moved the offsets of an empty group from Old to Min
+  cancel_reset = 9,
+  // The offsets plugins send these.
+  note_deletion,  // the group and its offsets are gone
+  note_commit,    // the client at Member has committed without naming a member
 };
 
 enum class ResetPhase : std::uint8_t { none, revoking, writing, undoing };

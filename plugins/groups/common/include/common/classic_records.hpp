@@ -63,7 +63,7 @@ struct StayingMember {
 };
 
 struct ClassicGroup {
-  std::vector<StayingMember> members;  // at least one
+  std::vector<StayingMember> members;
   std::int32_t generation = 0;
   // Without this time, the classic plugin starts a rebalance, also after a restart.
   std::optional<std::int64_t> stable_since_ms;

@@ -148,7 +148,8 @@ class GroupDraft : public DraftCore {
     for (const NoteBytes& bytes : more_notes_) groups::emit(decision, bytes);
     effects.emit(decision, epoch());
     if (!records.entries().empty()) context.settings.timing().sessions().changed(group_id);
-    if (!records.entries().empty() && (has_reset(steering()) || !steering().drains.empty())) {
+    if (!records.entries().empty() &&
+        (has_reset(steering()) || !steering().drains.empty() || steering().was_classic)) {
       // A review walks all members, so in a large group it waits for a pause in the changes.
       decision.timer(to_text(TimerKey{Timer::steer, group_id, {}}),
                      static_cast<std::uint32_t>(member_count() / 100));

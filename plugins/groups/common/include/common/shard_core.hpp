@@ -101,13 +101,29 @@ class ShardCore {
   }
   [[nodiscard]] sdk::Expiry expires(std::string_view id) const {
     static_cast<void>(existing(id));
-    if (is_steered(table().steering().of(id))) {
+    const Steering& steering = table().steering().of(id);
+    if (is_steered(steering)) {
       return {.when = sdk::Expiry::When::never, .from_ms = 0, .unsubscribed_only = false};
     }
-    return {.when = sdk::Expiry::When::from_commit, .from_ms = 0, .unsubscribed_only = true};
+    return {.when = sdk::Expiry::When::from_commit,
+            .from_ms = steering.resumed_ms,
+            .unsubscribed_only = true};
   }
 
  protected:
+  static constexpr bool speaks_for_others = false;  // see Steerer::Subject
+
+  // A new topic may replace one that a pause or a reset names.
+  void review_steering(sdk::TopicChanges changes, sdk::Decision& decision) const {
+    std::set<std::string_view> changed;
+    for (const sdk::TopicChange& change : changes) changed.insert(change.name);
+    for (const auto& [id, entry] : table().steering().entries()) {
+      if (std::ranges::any_of(entry.state.topic_ids,
+                              [&](const auto& topic) { return changed.contains(topic.name); })) {
+        decision.timer(to_text(TimerKey{Timer::steer, id, {}}), 0);
+      }
+    }
+  }
   void write_input(const OffloadKey& key, const auto& group, sdk::InputSink& out) const {
     self().write_view(key, group, out);
     previews.options_of(key).write(run_settings_of(key, group.schedule), out);
@@ -127,6 +143,8 @@ class ShardCore {
       rest.topics.clear();
       rest.drains.clear();
       rest.drained.clear();
+      rest.spared.clear();
+      rest.fenced_until_ms = 0;
       const protocol::Buffer value = protocol::encode_value(rest);
       decision.record(steering_key(table().steering_type, id),
                       rest.reset_id == 0 ? std::nullopt : std::optional<sdk::Bytes>(value));
@@ -246,8 +264,10 @@ class ShardCore {
     const auto context = self().context();
     std::optional<Draft> own;
     if (const auto* group = context.state.find(id)) draft = &own.emplace(context, id, *group);
-    Steerer steerer(context, steering_memory_,
-                    {id, table().steering().of(id), table().steering_type, draft}, decision);
+    Steerer steerer(
+        context, steering_memory_,
+        {id, table().steering().of(id), table().steering_type, draft, Shard::speaks_for_others},
+        decision);
     if (use(steerer) && draft != nullptr) draft->emit(decision);
   }
   [[nodiscard]] const Shard& self() const { return static_cast<const Shard&>(*this); }

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -40,6 +41,9 @@ class SteeringTable {
   Entries entries_;
 };
 
+// The topics that the pause and the resets name.
+std::set<std::string_view> named_topics(const Steering& steering);
+
 // Returns the part of `target` that its member may have, which is `target` itself or in `room`.
 const Partitions& steered_target(const Steering& steering, const sdk::Metadata& topics,
                                  const Partitions& target, Partitions& room);
@@ -48,7 +52,7 @@ const Partitions& steered_target(const Steering& steering, const sdk::Metadata& 
 std::string member_of_reset(const Steering& steering);
 
 struct Committer {
-  bool has_epochs = false;  // it understands STALE_MEMBER_EPOCH
+  bool has_epochs = false;  // it has member epochs, and not generations
   std::function<bool(const sdk::TopicPartition&)> holds;
 };
 // Amends the group's verdict in `errors`: it admits a live reset's own commit, and refuses those

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <common/steering/state.hpp>
+#include <common/topic_names.hpp>
 #include <pools/member_patterns.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -53,6 +55,8 @@ class Steerable {
   virtual void republish_target() = 0;
   // Called after the group's steering may have changed.
   virtual void on_steered() {}
+  // Whether a group that was taken over would still be a classic one without steering.
+  [[nodiscard]] virtual bool would_be_classic() const { return false; }
 
   // Why the topic's offsets must not be moved while the group runs; empty if they may.
   [[nodiscard]] virtual std::string reset_obstacle(std::string_view /*topic*/,
@@ -69,8 +73,9 @@ class Steerable {
 // What a group's drains mean for its present members.
 struct Drained {
   std::set<std::string_view> omitted;  // the members that assignors do not see
-  // The members that keep their work, each with a topic that nobody else reads.
-  std::map<std::string_view, std::string_view> spared;
+  // The members that are still needed, with the topics that nobody else reads. Assignors see them
+  // subscribe to these alone. Equal lists are the same object.
+  std::map<std::string_view, SharedTopicNames> spared;
   std::set<std::string_view> unread_topics;  // only omitted members subscribe to them
   bool is_all = false;  // then none is omitted, because an assignor needs a member
 };
@@ -78,13 +83,20 @@ struct Drained {
 // A drain's pattern: one of `weighted`, or a member id.
 class DrainPattern {
  public:
-  explicit DrainPattern(std::string_view text) : text_(text) { patterns_.add(text); }
+  explicit DrainPattern(const Steering::Drain& drain) : drain_(&drain) {
+    patterns_.add(drain.pattern);
+  }
   [[nodiscard]] bool matches(const SteeredMember& member) const {
-    return text_ == member.id || patterns_.find(member.names) != MUSTER_NONE;
+    return drain_->pattern == member.id || patterns_.find(member.names) != MUSTER_NONE;
+  }
+  // Without a duration, a drain has only the members that matched when it began.
+  [[nodiscard]] bool covers(const SteeredMember& member) const {
+    return drain_->until_ms == 0 ? std::ranges::binary_search(drain_->member_ids, member.id)
+                                 : matches(member);
   }
 
  private:
-  std::string_view text_;
+  const Steering::Drain* drain_;
   pools::MemberPatterns patterns_{"drain"};
 };
 

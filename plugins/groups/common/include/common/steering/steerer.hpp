@@ -51,6 +51,14 @@ struct SteeringMemory {
     std::string by = {};
   };
 
+  struct MemberlessCommit {
+    std::int64_t at_ms = 0;  // monotonic
+    std::string client;
+  };
+
+  // By group, and by whether it was transactional.
+  std::map<std::pair<std::string, bool>, MemberlessCommit> memberless_commits;
+  std::int64_t commits_swept_ms = 0;
   std::map<std::uint64_t, Call> calls;                // by token
   std::uint64_t next_token = std::uint64_t{1} << 59;  // no group protocol uses this range
   std::map<std::string, std::vector<sdk::OwnedMetric>, std::less<>> gauges;  // by group
@@ -62,7 +70,8 @@ class Steerer {
     std::string_view id;
     const Steering& stored;
     std::int16_t record_type;
-    DraftCore* draft;  // null if this protocol does not own the group
+    DraftCore* draft;        // null if this protocol does not own the group
+    bool speaks_for_others;  // it gets the requests for classic groups and those without an owner
   };
 
   Steerer(const CallbackContext& context, SteeringMemory& memory, const Subject& subject,
@@ -73,6 +82,7 @@ class Steerer {
         stored_(subject.stored),
         record_type_(subject.record_type),
         draft_(subject.draft),
+        speaks_for_others_(subject.speaks_for_others),
         decision_(decision),
         next_(subject.stored) {}
 
@@ -90,10 +100,18 @@ class Steerer {
   std::optional<Refusal> add_drain(const SteerRequest& message);
   void remove_classic_member(const sdk::Request& request, std::string_view member);
   void on_removed(const SteeringMemory::Call& call, const sdk::Reply& reply);
-  [[nodiscard]] protocol::Buffer response(bool changed, bool takes_over) const;
+
+  // response.cpp
+  [[nodiscard]] protocol::Buffer response(const SteerRequest& message, bool changed,
+                                          bool takes_over) const;
+  void note_commit(const SteerRequest& message);
+  [[nodiscard]] std::string unfenced_commits() const;
 
   // live_reset.cpp
   std::optional<Refusal> begin_reset(const SteerRequest& message);
+  std::optional<Refusal> cancel_reset(const SteerRequest& message);
+  // The next review ends the reset, after it has undone what was written.
+  void abandon_reset(std::string why);
   void note_reset(const SteerRequest& message);
   void advance_reset();
   [[nodiscard]] std::optional<SteeredMember> find_holder() const;
@@ -106,6 +124,13 @@ class Steerer {
 
   // steerer.cpp
   void end_drains();
+  // Drops what was meant for an earlier topic of the same name. Returns the topics whose pause
+  // ends.
+  std::vector<std::string_view> forget_replaced_topics();
+  void remember_topic_ids();
+  // Returns whether the assignor must run, because it sees other members than before.
+  bool find_drained_members();
+  void announce_to_offsets();
   // Makes the group follow `next_`, and writes it.
   void store();
   void show_in_metrics();
@@ -121,6 +146,7 @@ class Steerer {
   const Steering& stored_;
   std::int16_t record_type_;
   DraftCore* draft_;
+  bool speaks_for_others_;
   sdk::Decision& decision_;
   Steering next_;  // views `stored_`, the request, the group and `texts_`
   std::deque<std::string> texts_;
