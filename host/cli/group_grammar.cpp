@@ -130,12 +130,19 @@ void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
       ->needs(topic)
       ->option_text("TYPE");
   CLI::Option* execute = reset->add_flag("--execute", flags.execute, "Store the new offsets");
-  reset->add_flag("--dry-run")
-      ->description("Only show them, which is the default")
+  reset->add_flag("--dry-run", args.steer.order.dry_run, "Only show them, which is the default")
       ->excludes(execute);
+  CLI::Option* cancel =
+      reset->add_flag("--cancel", args.cancel, "Call off the live reset that is in progress");
+  for (CLI::Option* other : reset->get_options()) {
+    if (other->get_group() == position || other == topic || other->check_lname("revoke-timeout"))
+      cancel->excludes(other);
+  }
   add_remote_options(*reset, args.remote);
   grammar.on(*reset, [&args, &flags](const Streams& streams) {
-    return group_reset_command(args.remote, args.id, flags, streams);
+    if (!args.cancel) return group_reset_command(args.remote, args.id, flags, streams);
+    args.steer.order.action = SteerAction::cancel_reset;
+    return group_steer_command(args.remote, args.id, args.steer, streams);
   });
 }
 

@@ -2,6 +2,7 @@
 
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/reset_arguments.hpp"
+#include "admin/inspect/steering_wait.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>
@@ -15,20 +16,14 @@ std::string steering_time(std::int64_t ms) {
   return instant_text(Instant(std::chrono::milliseconds(ms)));
 }
 
-std::string steered_member_text(const SteeringReport::Member& member) {
-  std::string text = member.id + " (" + member.client_id + " at " + member.client_host + ") ";
-  if (!member.spared_for.empty())
-    return text + "keeps its work, because nobody else reads " + member.spared_for;
-  if (member.holds == 0) return text + "is drained";
-  return text + "has " + std::to_string(member.holds) +
-         (member.holds == 1 ? " partition" : " partitions") + " to give up";
-}
-
 void print_outcome(const SteeringReport& report, const SteerOrder& order, std::ostream& out) {
   out << "group     " << printable(report.id) << "\n";
   if (order.action == SteerAction::remove_member) {
     out << "removed   " << printable(order.member) << "\n";
     return;
+  }
+  if (order.action == SteerAction::cancel_reset && !order.dry_run) {
+    out << "reset     cancelled; the group reads on from its old offsets\n";
   }
   if (report.takes_over) out << "type      classic; Muster assigns for it until this ends\n";
   print_steering(report, out);
@@ -39,30 +34,19 @@ void print_outcome(const SteeringReport& report, const SteerOrder& order, std::o
 Outcome<FleetSteering> steer_one(Client& client, const std::string& id, const SteerOrder& order) {
   const auto group = find_group(client, id);
   if (!group) return std::unexpected(group.error());
-  auto report = steer_group(client, *group, order);
+  auto report = order.action == SteerAction::cancel_reset
+                    ? cancel_live_reset(client, id, order.dry_run)
+                    : steer_group(client, *group, order);
   if (!report) return std::unexpected(report.error());
-  if (order.action == SteerAction::cancel_drain && !report->changed &&
-      !report->state.drains.empty()) {
-    return std::unexpected(Failure{"group '" + id + "' has no drain of '" + order.member +
-                                   "', but one of '" +
-                                   std::string(report->state.drains.front().pattern) + "'"});
-  }
   return FleetSteering{{std::move(*report)}, {}};
 }
 
-void await_all(Client& client, std::chrono::milliseconds timeout, FleetSteering& fleet) {
+void await_all(Client& client, const SteerOrder& order, std::chrono::milliseconds timeout,
+               FleetSteering& fleet) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   for (SteeringReport& report : fleet.groups) {
-    auto last = await_steering(client, report, deadline);
-    if (!last) {
-      fleet.failures.emplace_back(report.id, last.error().what);
-      continue;
-    }
-    report = std::move(*last);
-    if (report.is_carried_out()) continue;
-    fleet.failures.emplace_back(report.id, "the wait for group '" + report.id +
-                                               "' has timed out: member " +
-                                               steered_member_text(report.members.front()));
+    const auto done = await_order(client, order, report, deadline);
+    if (!done) fleet.failures.emplace_back(report.id, done.error().what);
   }
 }
 
@@ -79,10 +63,11 @@ void print_steering(const SteeringReport& report, std::ostream& out) {
   }
   if (has_reset(state)) {
     out << "RESETTING " << state.resetting.size() << " offsets since "
-        << steering_time(state.reset_id) << ", by " << printable(state.reset_by) << "\n";
+        << steering_time(state.reset_id) << ", by " << printable(state.reset_by)
+        << "; `reset-offsets --cancel` calls that off\n";
   }
   for (std::size_t i = 0; i < std::min(report.members.size(), most_members); ++i) {
-    out << "member    " << printable(steered_member_text(report.members[i])) << "\n";
+    out << "member    " << printable(report.members[i].text()) << "\n";
   }
   if (report.members.size() > most_members) out << "          and more, which --json lists\n";
 }
@@ -103,7 +88,7 @@ ExitCode group_steer_command(const RemoteScope& scope, const std::string& id,
   if (!client) return complain(client.error(), streams);
   auto fleet = flags.all_groups ? steer_all_groups(*client, order) : steer_one(*client, id, order);
   if (!fleet) return complain(fleet.error(), streams);
-  if (flags.waits) await_all(*client, *timeout, *fleet);
+  if (flags.waits) await_all(*client, order, *timeout, *fleet);
   if (scope.json) {
     print_json(flags.all_groups ? nlohmann::ordered_json(*fleet)
                                 : nlohmann::ordered_json(fleet->groups.front()),

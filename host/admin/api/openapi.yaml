@@ -212,6 +212,16 @@ paths:
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/cancel-reset:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Calls off the live reset that is in progress, and fails if there is none.
+      security: [{token: []}]
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Steering"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{key}/reset-offsets:
     parameters: [{$ref: "#/components/parameters/key"}]
     post:
@@ -667,7 +677,7 @@ components:
             required: [at_ms, action, by, subject, from, to]
             properties:
               at_ms: {type: integer}
-              action: {type: string, description: "pause, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed or config."}
+              action: {type: string, description: "pause, pause-ended, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed or config."}
               by: {$ref: "#/components/schemas/Text"}
               subject: {$ref: "#/components/schemas/Text"}
               from: {$ref: "#/components/schemas/Text"}

@@ -5,6 +5,7 @@
 #include "admin/inspect/group_json.hpp"
 #include "admin/inspect/group_steering.hpp"
 #include "admin/inspect/reset_request.hpp"
+#include "admin/inspect/steering_wait.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -142,6 +143,9 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
        flag("undo"), text_parameter("topic"), flag("live"),
        integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
       reset_offsets);
+  add(post, "cancel-reset", {}, [](Client& client, const GroupRow& group, const Query& query) {
+    return json_of(cancel_live_reset(client, group.id, is_set(query, "dry_run")));
+  });
   add(HttpMethod::get, "configs", {}, read_configs);
   add(post, "set-config", {text_parameter("name"), text_parameter("value"), flag("delete")},
       change_config);

@@ -237,7 +237,10 @@ export interface Steering {
   members: { client_id: string; holds: number; drained: boolean; spared_for: Text }[];
 }
 
-export interface Reset { offsets: { topic: string; partition: number; old_offset: Count; new_offset: number }[] }
+export interface Reset {
+  offsets: { topic: string; partition: number; old_offset: Count; new_offset: number }[];
+  warning: Text;
+}
 
 export interface Config { name: string; value: Text; set_on_group: boolean }
 

@@ -3,6 +3,7 @@
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/group_steering.hpp"
 #include "admin/inspect/log_offsets.hpp"
+#include "admin/inspect/steering_wait.hpp"
 #include "admin/inspect/topic_lookup.hpp"
 
 #include <muster/protocol/messages/alter_share_group_offsets_request.hpp>
@@ -243,8 +244,17 @@ Outcome<std::map<ResetKey, std::int64_t>> offsets_to_restore(Client& client,
   const auto steering = read_steering(client, group);
   if (!steering) return std::unexpected(steering.error());
   std::map<ResetKey, std::int64_t> offsets;
-  for (const auto& one : steering->state.last_reset)
-    offsets[{std::string(one.topic), one.index}] = one.old_offset;
+  std::string topic;
+  bool is_deleted = false;
+  for (const auto& one : steering->state.last_reset) {
+    if (std::exchange(topic, one.topic) != one.topic) {
+      const auto known = topic_metadata(client, &topic);
+      is_deleted =
+          known && !known->message.topics.empty() &&
+          known->message.topics.front().error_code == code_of(Error::unknown_topic_or_partition);
+    }
+    if (!is_deleted) offsets[{topic, one.index}] = one.old_offset;
+  }
   if (offsets.empty()) return reset_refusal(group, "it has no reset of the last 7 days to undo");
   return offsets;
 }
@@ -273,35 +283,17 @@ protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPl
   return request;
 }
 
+void warn_of_commits(const SteeringReport& report, ResetPlan& plan) {
+  if (report.unfenced_commits.empty()) return;
+  plan.warning = report.unfenced_commits +
+                 ". Such commits cannot be fenced, so the next one may undo the reset";
+}
+
 Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& plan) {
-  constexpr std::chrono::seconds write_patience{15};
-  const auto open_outcome = [](Failure failure) {
-    failure.what +=
-        "; the reset may still finish or be undone, as `muster group history` will show";
-    return std::unexpected(std::move(failure));
-  };
-  const auto begun = send_steering(client, live_request(reset, plan));
-  if (!begun) {
-    const auto error = static_cast<Error>(begun.error().kafka_error);
-    const bool is_open = error == Error::none || error == Error::coordinator_not_available ||
-                         error == Error::not_coordinator;
-    return is_open ? open_outcome(begun.error()) : std::unexpected(begun.error());
-  }
-  const std::int64_t id = begun->state.reset_id;
-  const auto has_ended = [&](const SteeringReport& now) {
-    return now.state.reset_id != id || !has_reset(now.state);
-  };
-  const auto ended = await_steering(
-      client, *begun, std::chrono::steady_clock::now() + reset.live.value() + write_patience,
-      has_ended);
-  if (!ended) return open_outcome(ended.error());
+  const auto ended = run_live_reset(client, live_request(reset, plan));
+  if (!ended) return std::unexpected(ended.error());
+  warn_of_commits(*ended, plan);
   const protocol::GroupSteering& state = ended->state;
-  if (state.last_reset_id != id) {
-    if (state.reset_id != id || has_reset(state))
-      return open_outcome({"cannot confirm the reset of group '" + plan.group.id + "'"});
-    return reset_refusal(plan.group.id,
-                         std::string(state.reset_failure) + "; it reads on from its old offsets");
-  }
   for (std::size_t i = 0; i < std::min(plan.rows.size(), state.last_reset.size()); ++i) {
     ResetRow& row = plan.rows[i];
     const auto& done = state.last_reset[i];
@@ -318,7 +310,8 @@ void note_for_undo(Client& client, const OffsetReset& reset, ResetPlan& plan) {
   auto request = live_request(reset, plan);
   auto noted = send_steering(client, request);
   if (noted) return;
-  plan.warning = "--undo will not undo this reset: " + noted.error().what;
+  if (!plan.warning.empty()) plan.warning += "; ";
+  plan.warning += "--undo will not undo this reset: " + noted.error().what;
   request.partitions.clear();
   if (noted.error().code == ExitCode::usage) noted = send_steering(client, request);
 }
@@ -365,12 +358,21 @@ Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
     return std::unexpected(set.error());
   }
   plan.is_live = !description.members.empty();
-  if (!plan.is_live) return plan;
+  if (!plan.is_live) {
+    // Kafka and older hosts close the connection instead.
+    if (const auto steering = read_steering(client, reset.group_id))
+      warn_of_commits(*steering, plan);
+    if (const auto back = client.was_closed() ? client.reconnect() : Outcome<void>{}; !back) {
+      return std::unexpected(back.error());
+    }
+    return plan;
+  }
   auto request = live_request(reset, plan);
   request.dry_run = true;
   const auto trial = send_steering(client, request);
   if (!trial) return std::unexpected(trial.error());
   plan.takes_over = trial->takes_over;
+  warn_of_commits(*trial, plan);
   return plan;
 }
 
@@ -381,6 +383,16 @@ Outcome<void> apply_reset(Client& client, const OffsetReset& reset, ResetPlan& p
   }
   const auto errors = plan.group.type == "share" ? alter_start_offsets(client, plan)
                                                  : commit_planned_offsets(client, plan);
+  const bool has_members_now =
+      errors ? std::ranges::all_of(
+                   *errors,
+                   [](const auto& one) { return one.second == code_of(Error::unknown_member_id); })
+             : errors.error().kafka_error == code_of(Error::non_empty_group);
+  // A group in a crash loop is empty only for moments.
+  if (has_members_now && reset.live) {
+    plan.is_live = true;
+    return reset_live(client, reset, plan);
+  }
   if (!errors) return std::unexpected(errors.error());
   std::set<std::int16_t> codes;
   for (ResetRow& row : plan.rows) {
@@ -395,7 +407,7 @@ Outcome<void> apply_reset(Client& client, const OffsetReset& reset, ResetPlan& p
     return {};
   }
   if (codes.contains(protocol::code(protocol::Error::unknown_member_id))) {
-    return reset_refusal(plan.group.id, "it has members now; stop them first");
+    return reset_refusal(plan.group.id, "it has members now; stop them first, or add --live");
   }
   return std::unexpected(
       kafka_failure("cannot reset the offsets of group '" + plan.group.id + "'", *codes.begin()));

@@ -3,12 +3,17 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/group_json.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/near_miss.hpp"
 #include "admin/inspect/reset_arguments.hpp"
+#include "admin/inspect/topic_lookup.hpp"
 #include "config/muster_apis.hpp"
+#include "config/nearest_name.hpp"
 
 #include <muster/protocol/messages/steer_group_response.hpp>
 
 #include <nlohmann/json.hpp>
+
+#include <fnmatch.h>
 
 #include <thread>
 #include <utility>
@@ -37,12 +42,14 @@ std::string cannot(const Request& request) {
                                    "cancel the drain of",
                                    "remove a member of",
                                    "reset the offsets of",
-                                   "record the reset of"};
+                                   "record the reset of",
+                                   "skip a record of",
+                                   "cancel the reset of"};
   return std::string("cannot ") + verbs[request.action] + " group '" +
          std::string(request.group_id) + "'";
 }
 
-// A classic group can be taken over only between rebalances.
+// An older host takes a classic group over only between rebalances.
 Outcome<Reply<Response>> ask(Client& client, const Request& request) {
   // An error of the coordinator leaves the outcome open, and a reset must not happen twice.
   const bool may_repeat =
@@ -57,6 +64,74 @@ Outcome<Reply<Response>> ask(Client& client, const Request& request) {
       return reply;
     }
   }
+}
+
+using Names = std::vector<std::string>;
+
+// The names by which a pattern can select members, but for their ids; nothing if they are unknown.
+std::optional<Names> member_names(Client& client, const GroupRow& group) {
+  GroupDescription description;
+  description.group = group;
+  read_members(client, description);
+  if (!description.members_unknown.empty()) return std::nullopt;
+  Names names;
+  for (const MemberRow& member : description.members) {
+    if (member.instance_id) names.push_back(*member.instance_id);
+    names.insert(names.end(), {member.client_id, member.client_host});
+  }
+  return names;
+}
+
+// A name that the pattern matches or nearly matches, or null.
+const std::string* find_meant(const std::string& pattern, const Names& names) {
+  const auto found = std::ranges::find_if(names, [&](const std::string& name) {
+    return ::fnmatch(pattern.c_str(), name.c_str(), FNM_NOESCAPE) == 0 ||
+           is_near_miss(pattern, name);
+  });
+  return found == names.end() ? nullptr : &*found;
+}
+
+std::string suggest_member(Client& client, const GroupRow& group, const std::string& pattern) {
+  const Names names = member_names(client, group).value_or(Names{});
+  const std::string* meant = find_meant(pattern, names);
+  return meant != nullptr ? "; did you mean '" + *meant + "'?" : did_you_mean(pattern, names);
+}
+
+std::string suggest_topic(Client& client, const Request& request) {
+  Names names;
+  if (const auto all = topic_metadata(client, nullptr)) {
+    for (const auto& topic : all->message.topics) names.emplace_back(topic.name.value_or(""));
+  }
+  if (const auto now = read_steering(client, std::string(request.group_id))) {
+    for (const auto& topic : now->state.topics) names.emplace_back(topic.name);
+  }
+  std::ranges::sort(names);
+  for (const Request::Partition& one : request.partitions) {
+    if (!std::binary_search(names.begin(), names.end(), one.topic))
+      return did_you_mean(one.topic, names);
+  }
+  return {};
+}
+
+Names drain_patterns(const State& state) {
+  Names patterns;
+  for (const State::Drain& drain : state.drains) patterns.emplace_back(drain.pattern);
+  return patterns;
+}
+
+// A drain may have ended by itself, so a pattern is refused only if it seems to be mistyped.
+Outcome<void> check_idle_cancel(Client& client, const GroupRow& group, const State& state,
+                                const std::string& pattern) {
+  const std::string none = "group '" + group.id + "' has no drain of '" + pattern + "'";
+  if (const Names patterns = drain_patterns(state); !patterns.empty()) {
+    const std::string nearest = nearest_name(pattern, patterns);
+    return std::unexpected(
+        Failure{none + ", but one of '" + (nearest.empty() ? patterns.front() : nearest) + "'"});
+  }
+  const auto trial = steer_group(client, group, {SteerAction::drain, {}, pattern, {}, true, true});
+  if (trial || trial.error().kafka_error != code_of(Error::unknown_member_id)) return {};
+  return std::unexpected(
+      Failure{none + ", and no such member" + suggest_member(client, group, pattern)});
 }
 
 Outcome<std::string> member_meant_by(Client& client, const GroupRow& group,
@@ -74,7 +149,8 @@ Outcome<std::string> member_meant_by(Client& client, const GroupRow& group,
   if (by_client.size() == 1) return by_client.front();
   return std::unexpected(Failure{
       "group '" + group.id + "' has " +
-      (by_client.empty() ? "no member with the id, instance id or client id '" + word + "'"
+      (by_client.empty() ? "no member with the id, instance id or client id '" + word + "'" +
+                               suggest_member(client, group, word)
                          : std::to_string(by_client.size()) + " members with the client id '" +
                                word + "'; give a member id")});
 }
@@ -92,6 +168,14 @@ Json partitions_json(const std::vector<State::ResetPartition>& partitions, bool 
 
 }  // namespace
 }  // namespace steering
+
+std::string SteeringReport::Member::text() const {
+  const std::string who = id + " (" + client_id + " at " + client_host + ") ";
+  if (!spared_for.empty()) return who + "keeps its work, because nobody else reads " + spared_for;
+  if (holds == 0) return who + "is drained";
+  return who + "has " + std::to_string(holds) + (holds == 1 ? " partition" : " partitions") +
+         " to give up";
+}
 
 std::string SteeringReport::paused_text() const {
   std::string text = state.pauses_all ? "all" : "";
@@ -194,7 +278,9 @@ Outcome<SteeringReport> send_steering(Client& client, const protocol::SteerGroup
                         response.takes_over,
                         std::move(bytes),
                         std::move(*state),
-                        {}};
+                        {},
+                        response.assigning,
+                        std::string(response.unfenced_commits)};
   for (const auto& one : response.members) {
     report.members.push_back({std::string(one.member_id), std::string(one.client_id),
                               std::string(one.client_host), one.holds, one.drained,
@@ -209,10 +295,11 @@ Outcome<SteeringReport> read_steering(Client& client, const std::string& id) {
   return send_steering(client, request);
 }
 
-Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
-                                    const SteerOrder& order) {
+Outcome<protocol::SteerGroupRequest> steer_request(const std::string& group,
+                                                   const SteerOrder& order) {
   steering::Request request;
-  request.group_id = group.id;
+  request.group_id = group;
+  request.member = order.member;
   request.action = static_cast<std::int8_t>(order.action);
   request.dry_run = order.dry_run;
   request.force = order.force;
@@ -237,52 +324,74 @@ Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
       }
     }
   }
+  return request;
+}
+
+Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
+                                    const SteerOrder& order) {
+  auto request = steer_request(group.id, order);
+  if (!request) return std::unexpected(request.error());
   const auto member = order.action == SteerAction::remove_member
                           ? steering::member_meant_by(client, group, order.member)
                           : order.member;
   if (!member) return std::unexpected(member.error());
-  request.member = *member;
-  return send_steering(client, request);
-}
-
-Outcome<SteeringReport> await_steering(Client& client, SteeringReport report,
-                                       std::chrono::steady_clock::time_point deadline,
-                                       const std::function<bool(const SteeringReport&)>& is_done) {
-  std::optional<Failure> failure;
-  while (!is_done(report) && std::chrono::steady_clock::now() < deadline) {
-    std::this_thread::sleep_for(steering::poll_interval);
-    if (failure && failure->kafka_error == 0 && client.is_remote() && !client.reconnect()) continue;
-    auto next = read_steering(client, report.id);
-    failure = next ? std::nullopt : std::optional(next.error());
-    if (!next) {
-      if (!client.is_remote() && next.error().kafka_error == 0) break;  // The host is stopping.
-      continue;
-    }
-    next->changed = report.changed;
-    next->takes_over = report.takes_over;
-    report = std::move(*next);
+  request->member = *member;
+  auto report = send_steering(client, *request);
+  if (!report) {
+    const auto error = static_cast<Error>(report.error().kafka_error);
+    std::string hint;
+    if (error == Error::unknown_member_id)
+      hint = steering::suggest_member(client, group, order.member);
+    if (error == Error::unknown_topic_or_partition)
+      hint = steering::suggest_topic(client, *request);
+    std::string& what = report.error().what;
+    if (!hint.empty() && what.ends_with('.')) what.pop_back();
+    what += hint;
+  } else if (order.action == SteerAction::cancel_drain && !report->changed &&
+             !order.member.empty()) {
+    const auto checked = steering::check_idle_cancel(client, group, report->state, order.member);
+    if (!checked) return std::unexpected(checked.error());
   }
-  if (failure) return std::unexpected(*failure);
   return report;
 }
 
 Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order) {
-  const auto groups = read_groups(client, {});
+  const bool drains = order.action == SteerAction::drain;
+  if (const auto request = steer_request({}, order); !request)
+    return std::unexpected(request.error());
+  auto groups = read_groups(client, {});
   if (!groups) return std::unexpected(groups.error());
+  std::erase_if(*groups, [&](const GroupRow& group) {
+    return drains ? group.state == "Empty" : group.type == "classic";
+  });
   FleetSteering fleet;
+  steering::Names others;
   for (const GroupRow& group : *groups) {
-    const bool may_concern =
-        order.action == SteerAction::drain ? group.state != "Empty" : group.type != "classic";
-    if (!may_concern) continue;
-    auto report = steer_group(client, group, order);
-    if (report) {
-      if (report->changed || order.action == SteerAction::drain)
-        fleet.groups.push_back(std::move(*report));
+    auto report = send_steering(client, steer_request(group.id, order).value());
+    if (report && (report->changed || drains)) {
+      fleet.groups.push_back(std::move(*report));
+    } else if (report) {
+      std::ranges::move(steering::drain_patterns(report->state), std::back_inserter(others));
     } else if (report.error().kafka_error == 0) {
       return std::unexpected(report.error());
     } else if (report.error().kafka_error != code_of(Error::unknown_member_id)) {
+      // A group that cannot be steered matters only if it may have such a member.
+      const auto names = drains && report.error().kafka_error == code_of(Error::group_id_not_found)
+                             ? steering::member_names(client, group)
+                             : std::nullopt;
+      if (names && steering::find_meant(order.member, *names) == nullptr) continue;
       fleet.failures.emplace_back(group.id, report.error().what);
     }
+  }
+  if (!fleet.groups.empty() || !fleet.failures.empty()) return fleet;
+  for (const GroupRow& group : *groups) {
+    if (drains) others = steering::member_names(client, group).value_or(steering::Names{});
+    if (const std::string* meant = steering::find_meant(order.member, others)) {
+      return std::unexpected(Failure{std::string("no group has a ") +
+                                     (drains ? "member" : "drain") + " that matches '" +
+                                     order.member + "'; did you mean '" + *meant + "'?"});
+    }
+    if (!drains) break;
   }
   return fleet;
 }

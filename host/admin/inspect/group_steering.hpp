@@ -10,8 +10,6 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <chrono>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,6 +25,9 @@ struct SteeringReport {
     std::int32_t holds = 0;  // partitions that it has yet to give up
     bool is_drained = false;
     std::string spared_for;  // the topic that nobody else would read
+
+    // Such as "ID (CLIENT at HOST) has 2 partitions to give up".
+    [[nodiscard]] std::string text() const;
   };
 
   std::string id;
@@ -36,9 +37,12 @@ struct SteeringReport {
   std::shared_ptr<const protocol::Buffer> bytes;
   protocol::GroupSteering state;  // views `bytes`
   std::vector<Member> members;
+  bool is_assigning = false;          // a drained member may still gain partitions
+  std::string unfenced_commits = {};  // describes recent commits that could undo a reset
+  bool has_failed = false;            // the wait for the order
 
   [[nodiscard]] bool is_carried_out() const {
-    return members.empty() || members.front().holds == 0;
+    return !has_failed && !is_assigning && (members.empty() || members.front().holds == 0);
   }
   // Such as "orders:0,1; clicks" or "all; not orders:2"; empty without a pause.
   [[nodiscard]] std::string paused_text() const;
@@ -56,17 +60,14 @@ struct SteerOrder {
   bool dry_run = false;
 };
 
+// The request views both arguments.
+[[nodiscard]] Outcome<protocol::SteerGroupRequest> steer_request(const std::string& group,
+                                                                 const SteerOrder& order);
 [[nodiscard]] Outcome<SteeringReport> send_steering(Client& client,
                                                     const protocol::SteerGroupRequest& request);
 [[nodiscard]] Outcome<SteeringReport> steer_group(Client& client, const GroupRow& group,
                                                   const SteerOrder& order);
 [[nodiscard]] Outcome<SteeringReport> read_steering(Client& client, const std::string& id);
-
-// Reads the group until `is_done`, also across restarts of its host. Returns the last reading,
-// which is not done if `deadline` has passed.
-[[nodiscard]] Outcome<SteeringReport> await_steering(
-    Client& client, SteeringReport report, std::chrono::steady_clock::time_point deadline,
-    const std::function<bool(const SteeringReport&)>& is_done = &SteeringReport::is_carried_out);
 
 struct FleetSteering {
   std::vector<SteeringReport> groups;                         // those that the order concerns
@@ -75,7 +76,8 @@ struct FleetSteering {
 
 void to_json(nlohmann::ordered_json& json, const FleetSteering& fleet);
 
-// Starts or cancels a drain in every group that has such members.
+// Starts or cancels a drain in every group that has such members. If none has, it fails only for a
+// near miss.
 [[nodiscard]] Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order);
 
 }  // namespace muster::host

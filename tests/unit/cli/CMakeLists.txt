@@ -1,7 +1,7 @@
 muster_tests_of(muster bad_plugins classic consumer offsets embedded)
 find_package(nlohmann_json REQUIRED)
 add_executable(cli_test cli_test.cpp cluster_status_test.cpp command_config_test.cpp main.cpp remote_test.cpp
-  reports_test.cpp reset_arguments_test.cpp)
+  near_miss_test.cpp reports_test.cpp reset_arguments_test.cpp)
 target_compile_definitions(cli_test PRIVATE MUSTER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(cli_test PRIVATE muster_host_cli muster_test_support muster_warnings GTest::gmock
                                        nlohmann_json::nlohmann_json)

@@ -9,7 +9,7 @@ from system.admin.admin_host import group_path
 from system.admin.wire_members import StreamsMember, join_consumer_group
 
 COOPERATIVE = {"partition.assignment.strategy": "cooperative-sticky"}
-STALE_MEMBER_EPOCH = 113
+UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH = 25, 113
 
 
 class Pause(SteeringTest):
@@ -167,7 +167,8 @@ class LiveReset(SteeringTest):
         beat(epoch)
         released = wait_for("the revocation", lambda: beat(epoch), until=lambda got: got > epoch)
         self.run_ok("reset-offsets", "g", "--to-offset", "2", "--live", "--execute")
-        self.assertEqual([commit(epoch), commit(released)], [STALE_MEMBER_EPOCH] * 2)
+        # A client would repeat a commit that is stale at its current epoch without end.
+        self.assertEqual([commit(epoch), commit(released)], [STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID])
         self.run_ok("resume", "g")
         self.assertGreater(beat(released), released)
         self.assertEqual([commit(epoch), commit(released)], [STALE_MEMBER_EPOCH] * 2)

@@ -3,6 +3,7 @@ import json
 import unittest
 from typing import Any
 
+from support.host import Settings
 from support.kafka_wire import Connection
 from support.wait import wait_for
 from system.admin.admin_host import Host, Member, group_path
@@ -28,8 +29,11 @@ def commit_as(connection: Connection, member: str, epoch: int, offset: int) -> i
 class SteeringTest(unittest.TestCase):
     host: Host
 
-    def start(self, partitions: int = 4, records: int = 10) -> None:
-        self.host = self.enterContext(Host(SETTINGS, token=TOKEN))
+    def start(self, partitions: int = 4, records: int = 10, gateway: bool = False, settings: Settings | None = None) -> None:
+        self.host = self.enterContext(Host({**SETTINGS, **(settings or {})}, token=TOKEN))
+        if gateway:
+            self.upstream = self.host
+            self.host = self.enterContext(Host(SETTINGS, token=TOKEN, arguments=["--upstream", self.upstream.bootstrap]))
         self.host.create_topic("orders", partitions)
         connection = self.host.connect()
         wait_for("the coordinator", lambda: connection.call("FindCoordinator", {"Key": "g"}, version=3)["ErrorCode"] == 0)

@@ -80,8 +80,15 @@ const reset = {
     const needsValue = !["to_earliest", "to_latest", "undo"].includes(to);
     return needsValue && !value ? null : { [to || "shift_by"]: needsValue ? value : "true", topic, live: "true" };
   },
-  forecast: (/** @type {Reset} */ { offsets }) => some(offsets, (one) =>
-    html`${name(one.topic)} ${one.partition} from ${number(one.old_offset)} to ${number(one.new_offset)}`),
+  forecast: (/** @type {Reset} */ { offsets, warning }) => html`${some(offsets, (one) =>
+    html`${name(one.topic)} ${one.partition} from ${number(one.old_offset)} to ${number(one.new_offset)}`)}${
+    warning && html`. <strong>But ${warning}.</strong>`}`,
+};
+
+/** @type {Action} */
+const cancelReset = {
+  title: "Cancel the reset", route: "cancel-reset", done: "The reset was cancelled.", fields: [],
+  about: "The members read on from the old offsets.", query: () => ({}), forecast: () => "the reset can be cancelled.",
 };
 
 /** @param {Context} context @param {Action} action @param {import("./orders.js").Values} [values] */
@@ -108,7 +115,8 @@ export function steeringNotices(context) {
       <strong>Draining:</strong> ${name(member)}, until ${until == null ? "its members leave" : time(until)}.
       ${" "}${opens(context, cancelDrain, { member })}`))}
     ${data.reset && notice("busy", html`
-      <strong>Resetting</strong> ${count(data.reset.offsets.length, "offset")} since ${time(data.reset.at_ms)}.`)}
+      <strong>Resetting</strong> ${count(data.reset.offsets.length, "offset")} since ${time(data.reset.at_ms)}.
+      ${" "}${opens(context, cancelReset)}`)}
     ${holders(data) && notice("busy", holders(data))}
     ${spared.length > 0 && notice("busy", html`Still at work, because nobody else reads their topics:
       ${" "}${some(spared, ({ client_id: client }) => name(client))}.`)}`;
