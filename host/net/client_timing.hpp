@@ -1,80 +1,44 @@
-// Finds out from a connection's requests how slow its link is, and how long its classic heartbeats
-// may be held. See docs/decisions/hand-over.md. One for each connection; not thread-safe.
+// Finds out from a connection's traffic how slow its link is, how long its classic heartbeats may
+// be held, and when its assignment must not change. See docs/decisions/hand-over.md. One for each
+// connection; not thread-safe.
 #pragma once
 
+#include "net/offset_lookup.hpp"
 #include "runtime/answer.hpp"
 
-#include <muster/protocol/apis.hpp>
-#include <muster/protocol/messages/api_versions_request.hpp>
-
-#include <algorithm>
 #include <optional>
 
 namespace muster::host {
 
 class ClientTiming {
  public:
-  static constexpr std::int64_t longest_hold_ms = 2900;
-  // The response must arrive before the next heartbeat is due.
-  static constexpr std::int64_t margin_ms = 100;
-  static constexpr std::int64_t longest_round_trip_ms = 2000;
+  explicit ClientTiming(FetchWaits& waits) : lookup_(waits) {}
 
-  ReplyTiming on_request(const muster_request& request, std::int64_t now_ms) {
-    // A client sends nothing until it has its versions, so that pause includes one round trip.
-    if (const auto since_ms = std::exchange(versions_sent_ms_, std::nullopt)) {
-      round_trip_ms_ = std::min(now_ms - *since_ms, longest_round_trip_ms);
-    }
-    ReplyTiming timing;
-    // Only librdkafka uses the heartbeat interval as a timeout. A JVM's pause is mostly its start.
-    if (software_ == Software::librdkafka) timing.round_trip_ms = narrow(round_trip_ms_);
-    if (request.api_key == protocol::api::api_versions) {
-      if (!has_asked_) software_ = software_of(request);
-    } else if (request.api_key == protocol::api::sync_group) {
-      last_ms_ = now_ms;
-      has_synced_ = true;
-    } else if (request.api_key == protocol::api::heartbeat && software_ != Software::other) {
-      // A rebalance interrupts the rhythm.
-      if (last_ms_ && (!has_synced_ || interval_ms_ == 0)) interval_ms_ = now_ms - *last_ms_;
-      last_ms_ = now_ms;
-      has_synced_ = false;
-      timing.hold_ms =
-          narrow(std::min(interval_ms_ - margin_ms - timing.round_trip_ms, longest_hold_ms));
-    }
-    return timing;
-  }
-  void on_versions_sent(std::int64_t now_ms) {
-    if (!has_asked_) versions_sent_ms_ = now_ms;
-    has_asked_ = software_ != Software::other;
-  }
+  ReplyTiming on_request(const muster_request& request, std::int64_t now_ms);
+  void on_response(std::int16_t api_key, std::int16_t version, Bytes body, std::int64_t now_ms);
+  // Whether `on_response` has a use for the responses of this API.
+  [[nodiscard]] bool follows(std::int16_t api_key) const;
 
  private:
   enum class Software : std::uint8_t { other, java, librdkafka };
+  // Whether the client sends requests while its heartbeat is held.
+  enum class Pipelining : std::uint8_t { unknown, seen, absent };
 
-  static std::uint16_t narrow(std::int64_t ms) {
-    return static_cast<std::uint16_t>(std::max<std::int64_t>(ms, 0));
-  }
-  static Software software_of(const muster_request& request) {
-    using protocol::ApiVersionsRequest;
-    constexpr std::size_t body_bytes_max = 1024;
-    if (request.version < 0 || request.version > ApiVersionsRequest::max_version ||
-        request.body.size > body_bytes_max) {
-      return Software::other;
-    }
-    const auto message =
-        protocol::decode<ApiVersionsRequest>(from_abi(request.body), request.version);
-    const std::string_view name = message ? message->client_software_name : "";
-    if (name == "apache-kafka-java") return Software::java;
-    return name.contains("rdkafka") || name.starts_with("confluent-kafka") ? Software::librdkafka
-                                                                           : Software::other;
-  }
+  static Software software_of(const muster_request& request);
+  void watch_pipelining(std::int16_t api_key, std::int64_t now_ms);
+  [[nodiscard]] std::int64_t heartbeat_hold_ms(const muster_request& request, std::int64_t now_ms);
 
+  OffsetLookup lookup_;
   std::optional<std::int64_t> versions_sent_ms_;
-  std::optional<std::int64_t> last_ms_;  // of the last Heartbeat or SyncGroup
+  std::optional<std::int64_t> last_ms_;        // of the last Heartbeat or SyncGroup
+  std::optional<std::int64_t> held_since_ms_;  // of a heartbeat in flight that may be held
+  std::optional<std::int64_t> hold_ended_ms_;  // until the next request
   std::int64_t round_trip_ms_ = 0;
   std::int64_t interval_ms_ = 0;
   Software software_ = Software::other;
-  bool has_asked_ = false;  // and has named known software
-  bool has_synced_ = false;
+  Pipelining pipelining_ = Pipelining::unknown;
+  bool has_asked_ = false;      // and has named known software
+  bool is_off_rhythm_ = false;  // the time until the next heartbeat is not its interval
 };
 
 }  // namespace muster::host

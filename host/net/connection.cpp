@@ -333,8 +333,9 @@ void Connection::take(std::uint64_t slot, Answer answer) {
   if (const ResponseShape* shape = answers_.awaited(slot)) {
     tally_.answered(shape->start, answer);
     versions_.answered(slot, answer.kind);
-    if (shape->start.api_key == protocol::api::api_versions) {
-      timing_.on_versions_sent(parts_.clock->monotonic_ms());
+    if (timing_.follows(shape->start.api_key)) {
+      timing_.on_response(shape->start.api_key, shape->start.version, answer.body,
+                          parts_.clock->monotonic_ms());
     }
     if (shape->in_broker_order) broker_order_.answered();
     if (shape->is_token) {

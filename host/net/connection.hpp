@@ -31,6 +31,7 @@ struct ConnectionShared {
   std::function<void(std::uint64_t)> ended = {};
   // Counts a proxied connection for its client's address. Returns why that is refused, or "".
   std::function<std::string(const ConnectionIdentity&)> attribute = {};
+  FetchWaits fetch_waits = {};
 };
 
 class Connection : public AnswerSink, public std::enable_shared_from_this<Connection> {
@@ -109,7 +110,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   Frames frames_{guard_.frame_limit()};
   BrokerOrder broker_order_{parts_.broker_relays};
   VersionReport versions_{*parts_.observer, identity_};
-  ClientTiming timing_;
+  ClientTiming timing_{shared_->fetch_waits};
   RequestRunner runner_{context_, parts_};
   Mailbox mailbox_;
   AnswerQueue answers_;

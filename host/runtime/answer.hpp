@@ -116,6 +116,7 @@ class AnswerSink {
 struct ReplyTiming {
   std::uint16_t hold_ms = 0;        // how long it can wait for this response without harm
   std::uint16_t round_trip_ms = 0;  // an upper bound
+  bool is_settling = false;         // as in muster_sessions_v1; if `hold_ms` is set, for that long
 
   friend bool operator==(const ReplyTiming&, const ReplyTiming&) = default;
 };

@@ -52,6 +52,9 @@ const muster_sessions_v1* SessionCalls::service() {
       },
       [](void*) -> std::int32_t {
         return current_calls != nullptr && current_calls->has_disconnected ? 1 : 0;
+      },
+      [](void*) -> std::int32_t {
+        return current_calls != nullptr && current_calls->is_settling ? 1 : 0;
       }};
   return &table;
 }

@@ -48,6 +48,7 @@ class SessionCalls {
   std::int64_t delay_ms = 0;  // that the current request's client has to expect
   std::function<std::int64_t(std::uint64_t token)> delay_of_parked;
   bool has_disconnected = false;
+  bool is_settling = false;  // the current request's client
 
   Heard heard;
   std::vector<std::string> changed;

@@ -10,6 +10,7 @@
 #include <muster/protocol/messages/join_group_request.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
+#include <muster/protocol/messages/sync_group_response.hpp>
 
 #include "runtime/shard.hpp"
 #include "sim_host.hpp"
@@ -357,8 +358,53 @@ TEST_F(HandOver, AMemberThatDisconnectsDuringAHoldIsNotHeldAgain) {
 TEST_F(HandOver, KafkasTimingHoldsNothing) {
   start({kafka_timing()});
   const ClientPtr member = classic_group(1)[0];
-  send_classic_beat(member);
-  EXPECT_EQ(classic_result(member), Error::none);
+  for (const bool is_settling : {false, true}) {
+    member->timing.is_settling = is_settling;
+    send_classic_beat(member);
+    EXPECT_EQ(classic_result(member), Error::none);
+  }
+}
+
+TEST_F(HandOver, AMemberThatIsSettlingGetsItsNextAssignmentAfterwards) {
+  start();
+  const ClientPtr member = join("a");
+  const std::int32_t epoch = member->epoch;
+  member->timing.is_settling = true;
+  topics->put("apples", 6);
+  for (int i = 0; i < 3; ++i) {
+    pass(250);
+    EXPECT_EQ(beat(member), Error::none);
+    EXPECT_EQ(member->epoch, epoch);
+  }
+  member->timing.is_settling = false;
+  beat(member);
+  EXPECT_GT(member->epoch, epoch);
+}
+
+TEST_F(HandOver, AClassicMemberThatIsSettlingHearsOfARebalanceAfterwards) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  member->timing.is_settling = true;
+  send_classic_beat(member, 700);
+  send_classic_join(connect());
+  pass(699);
+  EXPECT_FALSE(member->response);
+  pass(1);
+  EXPECT_EQ(classic_result(member), Error::rebalance_in_progress);
+}
+
+TEST_F(HandOver, TheSyncGroupOfAMemberThatIsSettlingSucceedsAfterwards) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_join(member);
+  member->timing = {.hold_ms = 700, .is_settling = true};
+  sync(member);
+  pass(699);
+  EXPECT_FALSE(member->response);
+  pass(1);
+  EXPECT_EQ(
+      protocol::decode<protocol::SyncGroupResponse>(member->response.value(), 1).value().error_code,
+      0);
 }
 
 class ServerSideJoin : public HandOver {

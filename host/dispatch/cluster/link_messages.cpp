@@ -104,6 +104,7 @@ void link_fields(auto& io, Message& message) {
     const bool has_timing = message.timing != ReplyTiming{};
     if (io.has(has_timing || request.claimed_principal.size != 0)) io(request.claimed_principal);
     if (io.has(has_timing)) io(message.timing.hold_ms, message.timing.round_trip_ms);
+    if (io.has(message.timing.is_settling)) io(message.timing.is_settling);
   } else if constexpr (std::is_same_v<Type, LinkClientGone>) {
     io(message.connection);
     if (io.has(message.closed_by != ClosedBy::host)) io(message.closed_by);

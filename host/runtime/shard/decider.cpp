@@ -60,6 +60,7 @@ void Decider::attempt(Attempt& attempt) {
   const auto& since_ms = attempt.held_since_ms;
   life.sessions.delay_ms = attempt.request.pending.to.timing.round_trip_ms +
                            (since_ms ? life.space.clock->monotonic_ms() - *since_ms : 0);
+  life.sessions.is_settling = attempt.request.pending.to.timing.is_settling;
   if (route(life, attempt) != Step::held) return;
   life.decision.clear();
   attempt.request.pending.request = frame;

@@ -1,6 +1,7 @@
 // The heartbeats whose responses are withheld, so that a change of their group can be told at once.
 // A released one is decided again, because a late confirmation would let the client trust its
-// session for longer than the coordinator does. A connection has at most one.
+// session for longer than the coordinator does. A connection has at most one. The Heartbeat or
+// SyncGroup of a client that is settling is held likewise, to tell it of a change later.
 #pragma once
 
 #include <map>
@@ -24,7 +25,8 @@ class HeldHeartbeats {
     if (hold_ms == 0) return false;
     const std::uint64_t connection = request.pending.request->connection;
     const std::size_t member = TextHash{}(heard.timer);
-    if (impatient_.contains(member) || held_.contains(connection)) return false;
+    if (held_.contains(connection)) return false;
+    if (impatient_.contains(member) && !request.pending.to.timing.is_settling) return false;
     const std::int64_t until_ms = shard_.space.clock->monotonic_ms() + hold_ms;
     request.pending.keep();
     held_.emplace(connection, Held{std::move(request), heard.group, member, until_ms});
@@ -90,6 +92,7 @@ class HeldHeartbeats {
     const std::int64_t left_ms = may_hold ? held->until_ms - shard_.space.clock->monotonic_ms() : 0;
     held->request.pending.to.timing.hold_ms =
         static_cast<std::uint16_t>(std::max<std::int64_t>(left_ms, 0));
+    if (left_ms <= 0) held->request.pending.to.timing.is_settling = false;
     serve_(std::move(held->request));
   }
 

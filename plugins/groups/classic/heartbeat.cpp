@@ -45,9 +45,11 @@ void heartbeat(const Context& context, const sdk::Request& request, const Heartb
     append_key(key, {Timer::session, message.group_id, member.id});
     decision.timer(key, static_cast<std::uint32_t>(member.session_timeout_ms));
     if (group->header.is(GroupState::preparing_rebalance)) error = Error::rebalance_in_progress;
+    const bool may_hold =
+        group->header.is(GroupState::stable) || context.settings.timing.is_settling();
     context.settings.timing.heard(
         {message.group_id, key, group->roster.members().size(), member.instance_id.has_value()},
-        group->header.is(GroupState::stable) ? member.session_timeout_ms : 0);
+        may_hold ? member.session_timeout_ms : 0);
   }
   decision.respond(heartbeat_answer(error, request.version()));
 }

@@ -129,6 +129,11 @@ void sync_group(const Context& context, const sdk::Request& request,
     return decision.respond(sync_error(Error::unknown_member_id, request.version()));
   }
   Draft draft(context, request, message.group_id, *group);
+  if (check(draft, message) == Error::none &&
+      context.settings.timing.postpones_sync(
+          message.group_id, draft.roster().find(message.member_id)->session_timeout_ms)) {
+    return decision.respond(sync_error(Error::rebalance_in_progress, request.version()));
+  }
   // The consumer protocol may take the group over before any member sees the leader's assignment.
   // If it declines, the request comes back with the owner set.
   const bool completes = completes_rebalance(draft, message);

@@ -86,4 +86,11 @@ void ClassicTiming::heard(const Sender& sender, std::int32_t session_timeout_ms)
   sessions_.heard(session);
 }
 
+bool ClassicTiming::postpones_sync(std::string_view group, std::int32_t session_timeout_ms) const {
+  const auto hold_ms = static_cast<std::uint32_t>(session_timeout_ms / 3);
+  if (!is_settling() || hold_ms == 0) return false;
+  sessions_.heard({.group = group, .timer = {}, .longest_hold_ms = hold_ms});
+  return true;
+}
+
 }  // namespace muster::groups

@@ -40,7 +40,7 @@ TEST(LinkMessages, AreWrittenAsInVersion1) {
 TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
   for (const std::string_view bytes : link_version_1) {
     const std::string longer =
-        std::string(bytes) + std::string(5, '\0') + "more";  // after no claimed principal or timing
+        std::string(bytes) + std::string(6, '\0') + "more";  // after no claimed principal or timing
     const auto message = decode_link_message(as_bytes(longer));
     ASSERT_TRUE(message);
     EXPECT_EQ(as_text(encode_link_message(*message)), bytes);
@@ -52,6 +52,8 @@ TEST(LinkMessages, CarryTheClientsTimingAndWhoClosedItsConnection) {
   const Buffer timed = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {2900, 300}});
   EXPECT_EQ(std::get<LinkRequest>(decode_link_message(timed).value()).timing,
             (ReplyTiming{2900, 300}));
+  const Buffer settling = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {0, 0, true}});
+  EXPECT_TRUE(std::get<LinkRequest>(decode_link_message(settling).value()).timing.is_settling);
   const Buffer gone = encode_link_message(LinkClientGone{6, ClosedBy::client});
   EXPECT_EQ(std::get<LinkClientGone>(decode_link_message(gone).value()).closed_by,
             ClosedBy::client);

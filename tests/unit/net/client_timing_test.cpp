@@ -1,6 +1,17 @@
 // What a connection concludes from the times of its requests.
 #include "net/client_timing.hpp"
 
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/codec.hpp>
+#include <muster/protocol/messages/api_versions_request.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
+#include <muster/protocol/messages/fetch_request.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/heartbeat_response.hpp>
+#include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/sync_group_response.hpp>
+
 #include <gtest/gtest.h>
 
 namespace muster::host::client_timing_test {
@@ -13,22 +24,62 @@ class Timed {
     protocol::ApiVersionsRequest message;
     message.client_software_name = software;
     message.client_software_version = "1";
-    Buffer body;
-    protocol::encode(message, 3, body);
-    at(0, api::api_versions, body);
-    timing_.on_versions_sent(0);
+    send(0, message);
+    timing_.on_response(api::api_versions, 3, {}, 0);
   }
 
-  ReplyTiming at(std::int64_t now_ms, std::int16_t key, Bytes body = {}) {
+  ReplyTiming at(std::int64_t now_ms, std::int16_t key, Bytes body = {}, std::int16_t version = 3) {
     muster_request request{};
     request.api_key = key;
-    request.version = 3;
+    request.version = version;
+    request.client_id = to_abi(client_id);
     request.body = to_abi(body);
     return timing_.on_request(request, now_ms);
   }
+  template <class Message>
+  ReplyTiming send(std::int64_t now_ms, const Message& message, std::int16_t version = 3) {
+    Buffer body;
+    protocol::encode(message, version, body);
+    return at(now_ms, Message::api_key, body, version);
+  }
+  template <class Message>
+  void respond(std::int64_t now_ms, const Message& message, std::int16_t version = 3) {
+    Buffer body;
+    protocol::encode(message, version, body);
+    ASSERT_TRUE(timing_.follows(Message::api_key));
+    timing_.on_response(Message::api_key, version, body, now_ms);
+  }
+
+  // Sends a KIP-848 heartbeat. A member that owns nothing joins.
+  bool is_settling(std::int64_t now_ms, std::size_t owned) {
+    protocol::ConsumerGroupHeartbeatRequest message;
+    message.member_epoch = owned == 0 ? 0 : 1;
+    message.topic_partitions.emplace().emplace_back().partitions.resize(owned);
+    return send(now_ms, message, 1).is_settling;
+  }
+  void reassign(std::size_t from, std::size_t to) {
+    EXPECT_FALSE(is_settling(0, from));
+    protocol::ConsumerGroupHeartbeatResponse message;
+    message.assignment.emplace().topic_partitions.emplace_back().partitions.resize(to);
+    respond(0, message, 1);
+  }
+  void fetch_offset(std::int64_t now_ms, std::int64_t offset) {
+    at(now_ms, api::offset_fetch);
+    protocol::OffsetFetchResponse message;
+    message.groups.emplace_back().topics.emplace_back().partitions.emplace_back().committed_offset =
+        offset;
+    respond(now_ms, message, 9);
+  }
+  void sync() {
+    at(0, api::sync_group);
+    respond(0, protocol::SyncGroupResponse{});
+  }
+
+  std::string_view client_id = "reader";
 
  private:
-  ClientTiming timing_;
+  FetchWaits waits_;
+  ClientTiming timing_{waits_};
 };
 
 TEST(ClientTiming, OnlyKnownClientsAreHeld) {
@@ -58,6 +109,111 @@ TEST(ClientTiming, TheRoundTripIsThePauseAfterApiVersions) {
   EXPECT_EQ(client.at(300, api::metadata).round_trip_ms, 300);
   EXPECT_EQ(client.at(9000, api::heartbeat).round_trip_ms, 300);
   EXPECT_EQ(Timed("apache-kafka-java").at(300, api::metadata).round_trip_ms, 0);
+}
+
+TEST(ClientTiming, AJavaMemberThatClosesWithoutLeavingIsNotHeld) {
+  Timed client("apache-kafka-java");
+  client.at(0, api::heartbeat);
+  protocol::HeartbeatRequest message;
+  EXPECT_EQ(client.send(3000, message).hold_ms, 2900);
+  message.group_instance_id = "pod-1";
+  EXPECT_EQ(client.send(6000, message).hold_ms, 0);
+  client.client_id = "counts-StreamThread-1-consumer";
+  EXPECT_EQ(client.send(9000, protocol::HeartbeatRequest{}).hold_ms, 0);
+}
+
+TEST(ClientTiming, AClientWhoseRequestHasWaitedForAHoldIsNotHeldAgain) {
+  struct Case {
+    std::int64_t commit_ms;
+    std::int16_t error;
+    int next_hold_ms;
+  };
+  for (const Case& one : {Case{5902, 0, 0}, Case{5990, 0, 2900}, Case{5902, 27, 2900}}) {
+    Timed client("librdkafka");
+    client.at(0, api::heartbeat);
+    EXPECT_EQ(client.at(3000, api::heartbeat).hold_ms, 2900);
+    protocol::HeartbeatResponse response;
+    response.error_code = one.error;
+    client.respond(5900, response);
+    client.at(one.commit_ms, api::offset_commit);
+    EXPECT_EQ(client.at(6000, api::heartbeat).hold_ms, one.next_hold_ms);
+  }
+}
+
+TEST(ClientTiming, AShortFirstHoldShowsWhetherAClientPipelines) {
+  for (const bool pipelines : {false, true}) {
+    Timed client("librdkafka");
+    client.sync();
+    EXPECT_EQ(client.at(1, api::heartbeat).hold_ms, 200);
+    if (pipelines) client.fetch_offset(190, 7);
+    client.respond(201, protocol::HeartbeatResponse{});
+    client.fetch_offset(202, 7);
+    EXPECT_EQ(client.at(3001, api::heartbeat).hold_ms, pipelines ? 2900 : 0);
+  }
+}
+
+TEST(ClientTiming, AMemberSettlesFromItsGainUntilItsLookupHasEnded) {
+  Timed client("librdkafka");
+  client.reassign(2, 3);
+  EXPECT_TRUE(client.is_settling(2000, 2)) << "its application has not polled yet";
+  client.fetch_offset(2100, -1);
+  EXPECT_TRUE(client.is_settling(3099, 3));
+  EXPECT_FALSE(client.is_settling(3100, 3));
+}
+
+TEST(ClientTiming, CommittedOffsetsAndRevocationsDelayNothing) {
+  Timed gaining("librdkafka");
+  gaining.reassign(2, 3);
+  gaining.fetch_offset(5, 0);
+  EXPECT_FALSE(gaining.is_settling(5, 3));
+  Timed losing("librdkafka");
+  losing.reassign(3, 2);
+  losing.fetch_offset(5, -1);
+  EXPECT_FALSE(losing.is_settling(5, 2));
+}
+
+TEST(ClientTiming, AnApplicationThatChoosesItsOffsetsIsPresumedToLookThemUp) {
+  Timed client("librdkafka");
+  client.reassign(2, 3);
+  EXPECT_TRUE(client.is_settling(10, 3));
+  EXPECT_FALSE(client.is_settling(1010, 3));
+}
+
+TEST(ClientTiming, TheLookupOfAFirstAndOnlyPartitionWaitsBehindNoFetch) {
+  Timed client("librdkafka");
+  client.reassign(0, 1);
+  client.fetch_offset(0, -1);
+  EXPECT_TRUE(client.is_settling(199, 1));
+  EXPECT_FALSE(client.is_settling(200, 1));
+}
+
+TEST(ClientTiming, ALongerFetchWaitMakesALookupLonger) {
+  for (const std::int16_t version : std::array<std::int16_t, 2>{11, 16}) {
+    Timed client("librdkafka");
+    protocol::FetchRequest fetch;
+    fetch.max_wait_ms = 2000;
+    client.send(0, fetch, version);
+    client.reassign(2, 3);
+    client.fetch_offset(0, -1);
+    EXPECT_TRUE(client.is_settling(2499, 3));
+    EXPECT_FALSE(client.is_settling(2500, 3));
+  }
+}
+
+TEST(ClientTiming, NoMemberSettlesForLongerThanKafkasInterval) {
+  Timed client("librdkafka");
+  client.reassign(2, 3);
+  client.fetch_offset(4900, -1);
+  EXPECT_FALSE(client.is_settling(5000, 2));
+}
+
+TEST(ClientTiming, AClassicMembersRequestsAreHeldUntilItsLookupHasEnded) {
+  Timed client("librdkafka");
+  client.sync();
+  client.fetch_offset(0, -1);
+  EXPECT_EQ(client.at(100, api::heartbeat), (ReplyTiming{900, 0, true}));
+  EXPECT_EQ(client.at(300, api::sync_group), (ReplyTiming{700, 0, true}));
+  EXPECT_EQ(client.at(1000, api::sync_group), ReplyTiming{});
 }
 
 }  // namespace muster::host::client_timing_test

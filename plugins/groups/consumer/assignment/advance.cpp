@@ -69,6 +69,13 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
     input.has_revoked =
         revocation.is_proved(compare_list(step.owned, step.current, draft.context.metadata()),
                              origin, draft.context.monotonic_ms());
+    // A member that changes its subscription or revokes has interrupted its lookups already.
+    if (origin.is_settling && !step.subscription_changed &&
+        step.current.state != MemberState::unrevoked_partitions) {
+      auto next = reconcile(input);
+      if (next && next->assigned != step.current.assigned) next = step.current;
+      return next;
+    }
   }
   return reconcile(input);
 }

@@ -61,9 +61,10 @@ void tell_host(const Context& context, std::string_view id, const Group& group, 
   constexpr std::size_t held_members_max = 500;
   const MemberMetadata& metadata = found.member->metadata;
   const std::size_t count = group.members().size();
-  context.settings.classic_timing().heard(
-      {id, found.member->session_key, count, metadata.instance_id.has_value()},
-      may_hold && count <= held_members_max ? metadata.classic->session_timeout_ms : 0);
+  const groups::ClassicTiming& timing = context.settings.classic_timing();
+  const bool holds = timing.is_settling() || (may_hold && count <= held_members_max);
+  timing.heard({id, found.member->session_key, count, metadata.instance_id.has_value()},
+               holds ? metadata.classic->session_timeout_ms : 0);
 }
 
 // The partitions it holds, in the form and version that it speaks.
@@ -84,6 +85,10 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
   const Group* group = context.state.find(message.group_id);
   const auto found = find(group, message);
   if (!found) return respond(decision, request, SyncRefusal{found.error()});
+  if (context.settings.classic_timing().postpones_sync(
+          message.group_id, found->member->metadata.classic->session_timeout_ms)) {
+    return respond(decision, request, SyncRefusal{Error::rebalance_in_progress});
+  }
   if (!groups::names_protocol_of(message, *found->member->metadata.classic))
     error = Error::inconsistent_group_protocol;
   // A member that joined before the upgrade names the protocol that the classic group selected.

@@ -214,8 +214,8 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   waiting.wants_assignment = message_.member_epoch == join_epoch || sends_everything();
   waiting.version = request_.version();
   // Clients send every field after a timeout or an error.
-  waiting.origin = {request_.connection(), !sends_everything(),
-                    message_.member_epoch == join_epoch};
+  waiting.origin = {request_.connection(), !sends_everything(), message_.member_epoch == join_epoch,
+                    context_.settings.timing().is_settling()};
   if (message_.topic_partitions) waiting.owned = to_partitions(*message_.topic_partitions);
   const bool wants_assignment = waiting.wants_assignment;
   const auto next =

@@ -52,6 +52,10 @@ class Sessions {
   [[nodiscard]] bool has_disconnected() const {
     return table_ != nullptr && call(&muster_sessions_v1::has_disconnected) != 0;
   }
+  [[nodiscard]] bool is_settling() const {
+    return table_ != nullptr && member_or(*table_, &muster_sessions_v1::is_settling) != nullptr &&
+           call(&muster_sessions_v1::is_settling) != 0;
+  }
 
  private:
   template <class Result, class... Parameters, class... Arguments>

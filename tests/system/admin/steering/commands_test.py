@@ -201,8 +201,6 @@ class LiveReset(SteeringTest):
 class Drain(SteeringTest):
     def check_drain(self, protocol):
         self.start(partitions=24, records=0)
-        # If a rebalance interrupts its lookup of auto.offset.reset, librdkafka 2.16 repeats the reset 500 ms later.
-        self.host.commit("g", "orders", dict.fromkeys(range(24), 0))
         members = [self.host.consumer("g", ["orders"], protocol, {"client.id": f"worker-{number}", **AUTO_COMMIT,
                                                                   "auto.commit.interval.ms": 60_000})
                    for number in range(12)]

@@ -58,6 +58,8 @@ class MemberTiming {
   [[nodiscard]] std::uint32_t limit_wait_ms(std::string_view group, std::uint32_t wait_ms) const;
   // Call it in a decision that renews the sender's session.
   void heard(const Sender& sender) const;
+  // Whether a changed assignment would harm the sender now.
+  [[nodiscard]] bool is_settling() const { return is_adaptive_ && sessions_.is_settling(); }
   [[nodiscard]] bool has_disconnect_timeout(std::string_view group) const {
     return disconnect_timeout_(group) != 0;
   }
@@ -95,8 +97,12 @@ class ClassicTiming {
   // an owner that heartbeats every 3 s, the default of most clients.
   [[nodiscard]] std::uint32_t release_wait_ms() const { return is_adaptive_ ? 3500 : 0; }
   // Call it in a decision that renews the sender's session. Pass its session timeout only for a
-  // heartbeat that has no news, which may then be held.
+  // heartbeat that has no news or whose sender is settling, which may then be held.
   void heard(const Sender& sender, std::int32_t session_timeout_ms = 0) const;
+  // Whether a rebalance would harm the sender now.
+  [[nodiscard]] bool is_settling() const { return is_adaptive_ && sessions_.is_settling(); }
+  // If the sender is settling, the host discards the response and decides this SyncGroup later.
+  [[nodiscard]] bool postpones_sync(std::string_view group, std::int32_t session_timeout_ms) const;
 
  private:
   sdk::Sessions sessions_;

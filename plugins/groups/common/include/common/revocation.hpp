@@ -25,9 +25,10 @@ struct HeartbeatOrigin {
   std::uint64_t connection = 0;
   bool follows_response = false;  // its form shows that the client read the previous response
   bool joins = false;
+  bool is_settling = false;  // a changed assignment would harm the client now
 
   static auto fields(auto& self) {
-    return std::tie(self.connection, self.follows_response, self.joins);
+    return std::tie(self.connection, self.follows_response, self.joins, self.is_settling);
   }
 };
 

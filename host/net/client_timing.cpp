@@ -1,0 +1,134 @@
+#include "net/client_timing.hpp"
+
+#include <muster/protocol/apis.hpp>
+#include <muster/protocol/messages/api_versions_request.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/heartbeat_response.hpp>
+
+#include <algorithm>
+
+#include "net/small_message.hpp"
+
+namespace muster::host {
+namespace {
+
+// A request that follows a response this closely has waited for it.
+constexpr std::int64_t prompt_request_ms = 50;
+
+std::uint16_t to_timing(std::int64_t ms) {
+  return static_cast<std::uint16_t>(std::max<std::int64_t>(ms, 0));
+}
+
+// A Java consumer's close() waits for the heartbeat in flight. Static members and Kafka Streams
+// send no LeaveGroup that would end its hold.
+bool closes_without_leaving(const muster_request& request) {
+  const auto message =
+      decode_small<protocol::HeartbeatRequest>(from_abi(request.body), request.version);
+  return (message && message->group_instance_id) ||
+         from_abi(request.client_id).contains("-StreamThread-");
+}
+
+}  // namespace
+
+ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t now_ms) {
+  constexpr std::int64_t longest_round_trip_ms = 2000;
+  const std::int16_t key = request.api_key;
+  // A client sends nothing until it has its versions, so that pause includes one round trip. Only
+  // librdkafka uses the heartbeat interval as a timeout. A JVM's pause is mostly its start.
+  if (const auto since_ms = std::exchange(versions_sent_ms_, std::nullopt);
+      since_ms && software_ == Software::librdkafka) {
+    round_trip_ms_ = std::min(now_ms - *since_ms, longest_round_trip_ms);
+  }
+  if (key == protocol::api::api_versions && !has_asked_) software_ = software_of(request);
+  if (software_ == Software::other) return {};
+  if (software_ == Software::librdkafka) {
+    watch_pipelining(key, now_ms);
+    lookup_.on_request(request, round_trip_ms_, now_ms);
+  }
+
+  ReplyTiming timing{.round_trip_ms = to_timing(round_trip_ms_)};
+  if (key == protocol::api::consumer_group_heartbeat) {
+    timing.is_settling = lookup_.is_possible(now_ms);
+    return timing;
+  }
+  if (key == protocol::api::sync_group) {
+    last_ms_ = now_ms;
+    is_off_rhythm_ = true;
+  } else if (key == protocol::api::heartbeat && pipelining_ != Pipelining::absent) {
+    timing.hold_ms = to_timing(heartbeat_hold_ms(request, now_ms));
+  } else {
+    return timing;
+  }
+  if (const std::int64_t remaining_ms = lookup_.remaining_ms(now_ms); remaining_ms > 0) {
+    timing.hold_ms = to_timing(remaining_ms);
+    timing.is_settling = is_off_rhythm_ = true;
+  }
+  if (key == protocol::api::heartbeat && timing.hold_ms != 0) held_since_ms_ = now_ms;
+  return timing;
+}
+
+std::int64_t ClientTiming::heartbeat_hold_ms(const muster_request& request, std::int64_t now_ms) {
+  constexpr std::int64_t longest_hold_ms = 2900;
+  // The response must arrive before the next heartbeat is due.
+  constexpr std::int64_t margin_ms = 100;
+  constexpr std::int64_t trial_hold_ms = 200;
+  const bool is_first = is_off_rhythm_ && interval_ms_ == 0;
+  if (last_ms_ && (!is_off_rhythm_ || is_first)) interval_ms_ = now_ms - *last_ms_;
+  last_ms_ = now_ms;
+  is_off_rhythm_ = false;
+  if (software_ == Software::java && closes_without_leaving(request)) return 0;
+  if (lookup_.is_imminent()) return 0;
+  // The OffsetFetch for its first partitions shows whether it pipelines, before a commit has to.
+  if (is_first && software_ == Software::librdkafka && pipelining_ == Pipelining::unknown) {
+    return trial_hold_ms;
+  }
+  return std::min(interval_ms_ - margin_ms - round_trip_ms_, longest_hold_ms);
+}
+
+// With max.in.flight=1, a request cannot end a hold, and arrives just after the hold has run out.
+void ClientTiming::watch_pipelining(std::int16_t api_key, std::int64_t now_ms) {
+  const auto ended_ms = std::exchange(hold_ended_ms_, std::nullopt);
+  if (held_since_ms_ || lookup_.has_fetch_in_flight()) {
+    pipelining_ = Pipelining::seen;
+  } else if (pipelining_ == Pipelining::unknown && api_key != protocol::api::heartbeat &&
+             ended_ms && now_ms - *ended_ms <= prompt_request_ms + round_trip_ms_) {
+    pipelining_ = Pipelining::absent;
+  }
+}
+
+bool ClientTiming::follows(std::int16_t api_key) const {
+  switch (api_key) {
+    case protocol::api::api_versions: return true;
+    case protocol::api::consumer_group_heartbeat:
+    case protocol::api::heartbeat:
+    case protocol::api::offset_fetch:
+    case protocol::api::sync_group: return software_ == Software::librdkafka;
+    default: return false;
+  }
+}
+
+void ClientTiming::on_response(std::int16_t api_key, std::int16_t version, Bytes body,
+                               std::int64_t now_ms) {
+  if (api_key == protocol::api::api_versions) {
+    if (!has_asked_) versions_sent_ms_ = now_ms;
+    has_asked_ = software_ != Software::other;
+  } else if (api_key != protocol::api::heartbeat) {
+    lookup_.on_response(api_key, version, body, now_ms);
+  } else if (const auto since_ms = std::exchange(held_since_ms_, std::nullopt);
+             since_ms && now_ms - *since_ms > prompt_request_ms) {
+    // Every client reacts promptly to an error.
+    const auto response = decode_small<protocol::HeartbeatResponse>(body, version);
+    if (response && response->error_code == 0) hold_ended_ms_ = now_ms;
+  }
+}
+
+ClientTiming::Software ClientTiming::software_of(const muster_request& request) {
+  const auto message =
+      decode_small<protocol::ApiVersionsRequest>(from_abi(request.body), request.version);
+  const std::string_view name = message ? message->client_software_name : "";
+  if (name == "apache-kafka-java") return Software::java;
+  return name.contains("rdkafka") || name.starts_with("confluent-kafka") ? Software::librdkafka
+                                                                         : Software::other;
+}
+
+}  // namespace muster::host

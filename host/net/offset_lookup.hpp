@@ -1,0 +1,72 @@
+// Estimates whether a librdkafka member is looking up `auto.offset.reset` for a new partition. If
+// its assignment changes meanwhile, it resets that partition twice. See
+// docs/decisions/hand-over.md.
+#pragma once
+
+#include "runtime/answer.hpp"
+
+#include <array>
+#include <atomic>
+#include <optional>
+
+namespace muster::host {
+
+// The `fetch.wait.max.ms` of the clients that have raised it. A lookup waits behind a Fetch, on
+// another connection than the heartbeats. A collision only makes a client's wait longer. [any]
+class FetchWaits {
+ public:
+  static constexpr std::int64_t default_ms = 500;
+
+  void on_fetch(const muster_request& request, std::int64_t now_ms);
+  // For the address and client id of `request`.
+  [[nodiscard]] std::int64_t longest_ms(const muster_request& request, std::int64_t now_ms) const;
+
+ private:
+  struct Entry {
+    std::atomic<std::int64_t> wait_ms{0};
+    std::atomic<std::int64_t> expires_ms{0};
+  };
+
+  [[nodiscard]] std::size_t index_of(const muster_request& request) const;
+
+  std::array<Entry, 1024> entries_;
+};
+
+// Follows a member's connection to its coordinator. Not thread-safe.
+class OffsetLookup {
+ public:
+  // Kafka's heartbeat interval. No member is kept waiting for longer after it has gained
+  // partitions.
+  static constexpr std::int64_t longest_ms = 5000;
+
+  explicit OffsetLookup(FetchWaits& waits) : waits_(waits) {}
+
+  void on_request(const muster_request& request, std::int64_t round_trip_ms, std::int64_t now_ms);
+  void on_response(std::int16_t api_key, std::int16_t version, Bytes body, std::int64_t now_ms);
+
+  // How much longer a lookup that is known to have started may take.
+  [[nodiscard]] std::int64_t remaining_ms(std::int64_t now_ms) const;
+  // Whether a lookup may run, or may start before a KIP-848 member applies its next assignment.
+  [[nodiscard]] bool is_possible(std::int64_t now_ms) const;
+  [[nodiscard]] bool has_fetch_in_flight() const { return fetches_in_flight_ > 0; }
+  // Whether an OffsetFetch is in flight, and the previous one has not found all offsets.
+  [[nodiscard]] bool is_imminent() const { return fetches_in_flight_ > 0 && !has_found_all_; }
+
+ private:
+  void on_heartbeat(const muster_request& request, std::int64_t now_ms);
+  void on_assignment(std::size_t count, std::int64_t now_ms);
+
+  FetchWaits& waits_;
+  std::optional<std::size_t> assigned_;  // the number of a KIP-848 member's partitions
+  std::int64_t deadline_ms_ = 0;         // `longest_ms` after the last gain
+  std::int64_t duration_ms_ = 0;         // of a lookup
+  std::int64_t running_until_ms_ = 0;
+  // Until an OffsetFetch succeeds. An application that chooses the offsets itself sends none.
+  std::int64_t presumed_until_ms_ = 0;
+  int fetches_in_flight_ = 0;
+  bool awaits_acknowledgement_ = false;
+  bool has_found_all_ = false;
+  bool may_fetch_ = true;  // false until a new member gets its second partition
+};
+
+}  // namespace muster::host
