@@ -3,6 +3,7 @@
 
 #include "cli/completion.hpp"
 #include "cli/grammar.hpp"
+#include "cli/strict_words.hpp"
 #include "config/name_list.hpp"
 #include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
@@ -108,8 +109,13 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
     for (const std::string& word : completions(app, words.subspan(2))) streams.out << word << "\n";
     return 0;
   }
+  const auto checked = strict_words(app, words);
+  if (!checked) {
+    streams.err << checked.error() << "\n";
+    return static_cast<int>(ExitCode::usage);
+  }
   try {
-    app.parse(static_cast<int>(words.size()), words.data());
+    app.parse(static_cast<int>(checked->size()), checked->data());
   } catch (const CLI::Success& done) {
     return app.exit(done, streams.out, streams.err);
   } catch (const CLI::ParseError& error) {

@@ -3,9 +3,9 @@
 #include "admin/inspect/assignor_census.hpp"
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_filter.hpp"
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/lag_times.hpp"
-#include "cli/group_filter.hpp"
 #include "cli/group_fleet.hpp"
 #include "cli/group_report.hpp"
 #include "cli/group_steer_command.hpp"
@@ -24,6 +24,7 @@
 #include <algorithm>
 #include <ostream>
 #include <set>
+#include <sstream>
 
 namespace muster::host {
 namespace {
@@ -79,21 +80,34 @@ Outcome<void> remove(Client& client, const std::string& id) {
   return std::unexpected(kafka_failure(what, result.error_code, result.error_message));
 }
 
-// These may be typos, but are no errors: configs can be set before the group exists, and a stored
-// config can outlive the plugin that declared it.
-void note_unknown_names(Client& client, const GroupConfigs& group, const ConfigChanges& changes,
-                        std::ostream& err) {
-  if (const auto found = find_group(client, group.id); !found) {
+bool resembles_a_group(Client& client, const std::string& id) {
+  const auto groups = read_groups(client, {});
+  return groups && std::ranges::any_of(*groups, [&](const GroupRow& group) {
+           return !nearest_name(id, {&group.id, 1}, id.size() / 3).empty();
+         });
+}
+
+// Configs can be set before their group exists, and a stored config can outlive the plugin that
+// declared it. Such names only get a note.
+Outcome<void> check_config_names(Client& client, const std::string& id,
+                                 const GroupConfigOptions& options, std::ostream& err) {
+  const auto configs = describe_configs(client, ConfigResource::group, id);
+  if (!configs) return {};  // The command's own requests report the cause.
+  if (const auto found = find_group(client, id); !found) {
+    const bool names_nothing = found.error().kafka_error == 0 && options.changes.set.empty() &&
+                               std::ranges::none_of(*configs, &ConfigRow::overridden);
+    if (names_nothing && (!options.changes.remove.empty() || resembles_a_group(client, id))) {
+      return std::unexpected(found.error());
+    }
     err << "note: " << printable(found.error().what) << "\n";
   }
-  std::vector<std::string> known;
-  known.reserve(group.configs.size());
-  for (const ConfigRow& row : group.configs) known.push_back(row.name);
-  for (const std::string& name : changes.remove) {
-    if (std::ranges::binary_search(known, name)) continue;
-    err << "note: there is no group config '" << printable(name) << "'" << did_you_mean(name, known)
-        << "\n";
+  for (const std::string& name : options.changes.remove) {
+    const auto unknown = unknown_config(*configs, name);
+    if (!unknown) continue;
+    if (!unknown->may_be_valid) return std::unexpected(Failure{unknown->message, ExitCode::usage});
+    err << "note: " << printable(unknown->message) << "\n";
   }
+  return {};
 }
 
 void warn_of_new_assignment(Client& client, const std::string& id, const ConfigChanges& changes,
@@ -147,9 +161,8 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
   if (const auto unknown = unknown_filter_name(*client, filter)) {
-    // A third-party protocol can have types and states that no group is in at the moment.
-    if (!client->has_third_party_apis()) return complain({*unknown, ExitCode::usage}, streams);
-    streams.err << "note: " << printable(*unknown) << "\n";
+    if (!unknown->may_be_valid) return complain({unknown->message, ExitCode::usage}, streams);
+    streams.err << "note: " << printable(unknown->message) << "\n";
   }
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);
@@ -203,6 +216,10 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   }
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
+  std::ostringstream notes;
+  if (const auto named = check_config_names(*client, id, options, notes); !named) {
+    return complain(named.error(), streams);
+  }
   if (!changes.set.empty() || !changes.remove.empty()) {
     const auto altered = alter_group_configs(*client, id, changes);
     if (!altered) return complain(altered.error(), streams);
@@ -210,7 +227,7 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   auto configs = describe_configs(*client, ConfigResource::group, id);
   if (!configs) return complain(configs.error(), streams);
   GroupConfigs group{id, std::move(*configs)};
-  note_unknown_names(*client, group, changes, streams.err);
+  streams.err << notes.str();
   warn_of_new_assignment(*client, id, changes, streams.err);
   if (!options.all_configs) {
     std::erase_if(group.configs, [](const ConfigRow& row) { return !row.overridden; });
@@ -241,7 +258,7 @@ ExitCode group_preview_all_command(const RemoteScope& scope, const GroupFilter& 
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
   if (const auto unknown = unknown_filter_name(*client, filter)) {
-    return complain({*unknown, ExitCode::usage}, streams);
+    return complain({unknown->message, ExitCode::usage}, streams);
   }
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);

@@ -132,6 +132,7 @@ void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   CLI::Option* execute = reset->add_flag("--execute", flags.execute, "Store the new offsets");
   reset->add_flag("--dry-run")
       ->description("Only show them, which is the default")
+      ->disable_flag_override()
       ->excludes(execute);
   add_remote_options(*reset, args.remote);
   grammar.on(*reset, [&args, &flags](const Streams& streams) {
@@ -187,7 +188,8 @@ void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args)
   drain->add_flag("--all-groups", args.steer.all_groups,
                   "Every group with such members, in place of ID");
   CLI::Option* cancel =
-      drain->add_flag("--cancel", args.cancel, "End the drain of --member, or all drains");
+      drain->add_flag("--cancel", args.cancel, "End the drain of --member, or all drains")
+          ->excludes("--wait");
   drain
       ->add_option(
           "--for", order.duration,

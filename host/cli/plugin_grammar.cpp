@@ -31,6 +31,7 @@ void add_scope(CLI::App& command, PluginArguments& args) {
   add_config_file(command, config_flags, args.plugin_config,
                   "Configuration file to take the plugins from");
   command.add_option("--folder", args.folders, "Directory to search for plugins; can be repeated")
+      ->check(CLI::ExistingDirectory)
       ->allow_extra_args(false)
       ->option_text("FOLDER");
 }
@@ -148,12 +149,19 @@ void add_loader_flags(CLI::App& command, const std::function<LoaderKeys&()>& key
         ->option_text(text)
         ->group(heading);
   };
-  add("--class", "CLASS", "The assignor's class",
-      [keys](const std::string& name) { keys().class_name = name; });
+  add("--class", "CLASS", "The assignor's class", [keys](const std::string& name) {
+    if (!keys().class_name.empty())
+      throw CLI::ValidationError("--class is given twice for one plugin");
+    keys().class_name = name;
+  });
   add("--classpath", "PATH:...", "Further jars, or 'FOLDER/*'; can be repeated",
       [keys](const std::string& entries) { keys().add_classpath(entries); });
   add("--interpreter", "PROGRAM", "The python or java to run it with",
-      [keys](const std::string& program) { keys().set_interpreter(program); });
+      [keys](const std::string& program) {
+        if (!keys().interpreter.empty())
+          throw CLI::ValidationError("--interpreter is given twice for one plugin");
+        keys().set_interpreter(program);
+      });
 }
 
 void add_plugin_commands(Grammar& grammar) {

@@ -16,6 +16,7 @@
 #include <nlohmann/json.hpp>
 
 #include <ostream>
+#include <set>
 
 namespace muster::host {
 namespace {
@@ -181,8 +182,13 @@ Outcome<std::int32_t> add_partitions(Client& client, const std::string& name, st
 
 ExitCode create_topic_command(const RemoteScope& scope, const NewTopic& topic,
                               const Streams& streams) {
+  std::set<std::string> names;
   for (const std::string& config : topic.configs) {
     const std::size_t sign = config.find('=');
+    if (!names.insert(config.substr(0, sign)).second) {
+      return complain({"--config sets '" + config.substr(0, sign) + "' twice", ExitCode::usage},
+                      streams);
+    }
     if (sign != std::string::npos && sign != 0) continue;
     return complain({"--config must be NAME=VALUE, but is '" + config + "'", ExitCode::usage},
                     streams);

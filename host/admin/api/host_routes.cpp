@@ -112,7 +112,7 @@ AdminResponse plugins(const std::vector<PluginHealth>& all, const AssignorCensus
 AdminResponse assignors(const std::vector<PluginHealth>& all, const std::string& wanted_type) {
   Json list = Json::array();
   for (const auto& [type, interface_id] : assignor_interfaces) {
-    if (!wanted_type.empty() && wanted_type != type) continue;
+    if (wanted_type != "any" && wanted_type != type) continue;
     for (const auto& [name, plugin] : assignors_of(all, interface_id)) {
       list.push_back({{"name", name},
                       {"type", type},
@@ -143,15 +143,15 @@ void add_host_routes(AdminRoutes& routes, const ApiContext& context, const HostF
   routes.add({.path = "/api/v1/hosts", .handler = [&context, host](const AdminRequest&) {
                 return host_routes::hosts(context, host);
               }});
-  routes.add(
-      {.path = "/api/v1/plugins", .ignores_query = true, .handler = [host](const AdminRequest&) {
-         return host_routes::plugins(host.plugins(), host_routes::census_of(host));
-       }});
-  routes.add({.path = "/api/v1/assignors",
-              .parameters = {text_parameter("type")},
-              .handler = [host](const AdminRequest& request) {
-                return host_routes::assignors(host.plugins(), request.query.text("type"));
+  routes.add({.path = "/api/v1/plugins", .handler = [host](const AdminRequest&) {
+                return host_routes::plugins(host.plugins(), host_routes::census_of(host));
               }});
+  routes.add(
+      {.path = "/api/v1/assignors",
+       .parameters = {choice_parameter("type", {"any", "classic", "consumer", "share", "streams"})},
+       .handler = [host](const AdminRequest& request) {
+         return host_routes::assignors(host.plugins(), request.query.text("type"));
+       }});
 }
 
 }  // namespace muster::host

@@ -3,7 +3,9 @@
 #include "admin/api/assignor_survey.hpp"
 #include "admin/api/survey.hpp"
 #include "admin/inspect/client.hpp"
+#include "admin/inspect/group_filter.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "config/nearest_name.hpp"
 
 #include <base/ascii.hpp>
 
@@ -24,8 +26,8 @@ class GroupQuery {
  public:
   explicit GroupQuery(const Query& query)
       : search_(query.text("search")),
-        type_(query.text("type")),
-        state_(query.text("state")),
+        type_(base::trim(query.text("type"))),
+        state_(base::trim(query.text("state"))),
         assignor_(query.text("assignor")),
         only_steered_(query.text("steered") == "true"),
         by_lag_(query.text("sort") == "lag"),
@@ -33,6 +35,16 @@ class GroupQuery {
         limit_(query.size("limit")) {}
 
   [[nodiscard]] bool by_lag() const { return by_lag_; }
+  [[nodiscard]] std::optional<UnknownName> unknown_name(const Client& client,
+                                                        const GroupListing& listing) const {
+    GroupFilter filter;
+    if (!state_.empty()) filter.states.push_back(state_);
+    if (!type_.empty()) filter.types.push_back(type_);
+    std::vector<GroupRow> samples;
+    for (const auto& [kind, count] : *listing.kinds)
+      samples.push_back({{}, kind.type, {}, kind.state});
+    return unknown_filter_name(client, filter, samples);
+  }
   // Equal for equal queries only.
   [[nodiscard]] std::string key() const {
     return encode_key(search_) + "/" + encode_key(type_) + "/" + encode_key(state_) + "/" +
@@ -161,12 +173,28 @@ class GroupListRoute {
   AdminResponse respond(const GroupQuery& query) {
     const auto listing = catalog_.get(ListScope::all_shards);
     if (!listing) return failure_response(listing.error());
+    if (const auto unknown = query.unknown_name(context_.client(), **listing);
+        unknown && !unknown->may_be_valid) {
+      return error_response(HttpStatus::bad_request, unknown->message);
+    }
     const auto surveyed = query.by_lag() ? survey_.all_lags() : nullptr;
     const auto census = assignors_.get(*listing);
     const auto page = pages_.get(query.key(), [&]() -> Outcome<Page> {
       return read_page(query, **listing, surveyed.get(), *census);
     });
     return page ? (*page)->response : failure_response(page.error());
+  }
+
+  std::string suggest_group(const std::string& id) {
+    constexpr std::size_t longest_typed_id = 255;  // The comparison's cost is quadratic.
+    if (id.empty() || id.size() > longest_typed_id) return {};
+    const auto listing = catalog_.get(ListScope::all_shards);
+    if (!listing) return {};
+    std::vector<std::string> ids;
+    for (const ListedGroup& group : (*listing)->groups) {
+      if (group.id != id) ids.push_back(group.id);
+    }
+    return did_you_mean(id, ids);
   }
 
   std::string metrics_text() { return survey_.metrics_text(); }
@@ -232,7 +260,7 @@ GroupSurveys add_list_routes(AdminRoutes& routes, const ApiContext& context, Sha
   const auto route = std::make_shared<GroupListRoute>(context, lister, lag_groups);
   routes.add(
       {.path = "/api/v1/groups",
-       .parameters = {text_parameter("search"), text_parameter("type"), text_parameter("state"),
+       .parameters = {any_text_parameter("search"), text_parameter("type"), text_parameter("state"),
                       choice_parameter("assignor", {"any", "failing", "shadow"}),
                       choice_parameter("steered", {"false", "true"}),
                       choice_parameter("sort", {"id", "lag"}), offset_parameter(),
@@ -240,6 +268,7 @@ GroupSurveys add_list_routes(AdminRoutes& routes, const ApiContext& context, Sha
        .handler = [route](const AdminRequest& request) {
          return route->respond(GroupQuery(request.query));
        }});
+  routes.advise_on_unknown_ids([route](const std::string& id) { return route->suggest_group(id); });
   return {[route] { return route->metrics_text(); }, [route] { return route->assignors(); }};
 }
 

@@ -4,7 +4,7 @@ info:
   version: "1"
   description: >-
     Served on admin.bind. Every host of a deployment responds for all groups. An error is one line of plain text.
-    An unknown, repeated or invalid query parameter gets a 400 that names it. Times are milliseconds since 1970.
+    A request with a body, or with an unknown, repeated, empty or invalid query parameter, gets a 400. Times are milliseconds since 1970.
     Later releases may add fields.
 security: [{}, {token: []}]
 paths:
@@ -52,7 +52,7 @@ paths:
     get:
       summary: The responding host's assignors.
       parameters:
-        - {name: type, in: query, description: Only those for this group type., schema: {type: string}}
+        - {name: type, in: query, description: Only those for this group type., schema: {enum: [any, classic, consumer, share, streams], default: any}}
       responses:
         "200":
           description: The assignors by type and name.

@@ -1,6 +1,7 @@
 #include "admin/api/steering_routes.hpp"
 
 #include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_filter.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_json.hpp"
 #include "admin/inspect/group_steering.hpp"
@@ -91,6 +92,17 @@ Outcome<Json> change_config(Client& client, const GroupRow& group, const Query& 
   if (name.empty() || name.contains('=')) {
     return std::unexpected(Failure{"query parameter 'name' must name a config", ExitCode::usage});
   }
+  if (!query.has("value") && !query.has("delete")) {
+    return std::unexpected(
+        Failure{"give the query parameter 'value' or 'delete'", ExitCode::usage});
+  }
+  if (query.has("delete")) {
+    const auto known = describe_configs(client, ConfigResource::group, group.id);
+    if (!known) return std::unexpected(known.error());
+    if (const auto unknown = unknown_config(*known, name)) {
+      return std::unexpected(Failure{unknown->message, ExitCode::usage});
+    }
+  }
   const ConfigChanges changes = is_set(query, "delete")
                                     ? ConfigChanges{{}, {name}}
                                     : ConfigChanges{{name + "=" + query.text("value")}, {}};
@@ -127,8 +139,9 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
           return steer(client, group, {action, topics_in(query)}, query);
         });
   }
-  std::vector<QueryParameter> of_drain{text_parameter("member"), text_parameter("for"),
-                                       flag("force"), flag("cancel")};
+  std::vector<QueryParameter> of_drain{text_parameter("member"),
+                                       text_parameter("for").excludes("cancel"),
+                                       flag("force").excludes("cancel"), flag("cancel")};
   add(post, "drain", of_drain, [](Client& client, const GroupRow& group, const Query& query) {
     return steer(client, group, drain_order(query), query);
   });
@@ -140,10 +153,11 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
       {flag("to_earliest"), flag("to_latest"), text_parameter("to_offset"),
        text_parameter("to_datetime"), text_parameter("by_duration"), text_parameter("shift_by"),
        flag("undo"), text_parameter("topic"), flag("live"),
-       integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
+       integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s).needs("live")},
       reset_offsets);
   add(HttpMethod::get, "configs", {}, read_configs);
-  add(post, "set-config", {text_parameter("name"), text_parameter("value"), flag("delete")},
+  add(post, "set-config",
+      {text_parameter("name"), any_text_parameter("value").excludes("delete"), flag("delete")},
       change_config);
   of_drain.push_back(flag("dry_run"));
   routes.add({.method = post,

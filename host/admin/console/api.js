@@ -24,9 +24,9 @@ export function setToken(value) {
   redraw();
 }
 
-/** Returns "?a=1", or "" if every value is empty. @param {Query} query */
-export function queryText(query) {
-  const pairs = Object.entries(query).filter(([, value]) => value != null && value !== "");
+/** Returns "?a=1" or "". Empty values are left out, except that of `kept`. @param {Query} query */
+export function queryText(query, kept = "") {
+  const pairs = Object.entries(query).filter(([name, value]) => value != null && (value !== "" || name === kept));
   return pairs.map(([name, value], i) => `${i ? "&" : "?"}${name}=${encodeURIComponent(String(value))}`).join("");
 }
 

@@ -1,5 +1,6 @@
 #include "admin/http/admin_route.hpp"
 
+#include "config/nearest_name.hpp"
 #include "observe/valid_text.hpp"
 
 #include <base/ascii.hpp>
@@ -62,7 +63,9 @@ std::string comma_separated(const Items& items, Text text) {
 
 // What the value must be, or "" if it is valid.
 std::string unmet_requirement(const QueryParameter& parameter, const std::string& value) {
-  if (parameter.kind == QueryParameter::Kind::text) return {};
+  if (parameter.kind == QueryParameter::Kind::text ||
+      parameter.kind == QueryParameter::Kind::any_text)
+    return {};
   if (parameter.kind == QueryParameter::Kind::choice) {
     if (std::ranges::find(parameter.choices, value) != parameter.choices.end()) return {};
     return "one of " + comma_separated(parameter.choices, std::identity());
@@ -71,6 +74,26 @@ std::string unmet_requirement(const QueryParameter& parameter, const std::string
   if (number && *number >= parameter.min && *number <= parameter.max) return {};
   return "an integer from " + std::to_string(parameter.min) + " to " +
          std::to_string(parameter.max);
+}
+
+std::string accepted_instead(const std::string& name, std::span<const QueryParameter> accepted) {
+  if (accepted.empty()) return "none";
+  std::vector<std::string> names;
+  names.reserve(accepted.size());
+  for (const QueryParameter& parameter : accepted) names.push_back(parameter.name);
+  return comma_separated(names, std::identity()) + did_you_mean(name, names);
+}
+
+// Why a parameter that is given would have no effect, or "".
+std::string conflict_of(const QueryParameter& parameter, const Query& query) {
+  if (!query.has(parameter.name)) return {};
+  for (const std::string& other : parameter.needed) {
+    if (!query.has(other)) return " requires '" + other + "'";
+  }
+  for (const std::string& other : parameter.excluded) {
+    if (query.has(other)) return " cannot be combined with '" + other + "'";
+  }
+  return {};
 }
 
 // If `path` fits `pattern`, returns the part that stands for {key}.
@@ -86,8 +109,14 @@ std::optional<std::string_view> match_path(std::string_view pattern, std::string
   return path.substr(0, path.size() - suffix.size());
 }
 
+void append_advice(std::string& line, const std::string& advice) {
+  if (advice.empty()) return;
+  line.erase(line.find_last_not_of(".\n") + 1);
+  line += printable(advice) + "\n";
+}
+
 AdminResponse run_route(const AdminRoute& route, HttpMethod method, std::string_view key,
-                        std::string_view query_text) {
+                        std::string_view query_text, bool has_body) {
   if (method != route.method) {
     const bool reads = route.method == HttpMethod::get;
     AdminResponse response =
@@ -95,6 +124,10 @@ AdminResponse run_route(const AdminRoute& route, HttpMethod method, std::string_
                        reads ? "only GET and HEAD are supported" : "only POST is supported");
     response.allow = reads ? "GET, HEAD" : "POST";
     return response;
+  }
+  if (has_body && !route.ignores_query) {
+    return error_response(HttpStatus::bad_request,
+                          "a request cannot have a body; put its parameters in the URL's query");
   }
   auto query = Query::parse(route.ignores_query ? "" : query_text, route.parameters);
   if (!query) return error_response(HttpStatus::bad_request, query.error());
@@ -110,6 +143,20 @@ AdminResponse run_route(const AdminRoute& route, HttpMethod method, std::string_
 AdminResponse error_response(HttpStatus status, std::string_view why) {
   // The reason can quote a path, a group id or a plugin's message.
   return {.status = status, .body = printable(why) + "\n"};
+}
+
+QueryParameter QueryParameter::needs(std::string other) && {
+  needed.push_back(std::move(other));
+  return std::move(*this);
+}
+
+QueryParameter QueryParameter::excludes(std::string other) && {
+  excluded.push_back(std::move(other));
+  return std::move(*this);
+}
+
+QueryParameter any_text_parameter(std::string name) {
+  return {std::move(name), QueryParameter::Kind::any_text};
 }
 
 QueryParameter text_parameter(std::string name) { return {.name = std::move(name)}; }
@@ -136,22 +183,29 @@ std::expected<Query, std::string> Query::parse(std::string_view text,
     const std::string subject = "query parameter " + quoted_input(name);
     const auto parameter = std::ranges::find(accepted, name, &QueryParameter::name);
     if (parameter == accepted.end()) {
-      return std::unexpected(
-          "unknown " + subject + "; this route accepts " +
-          (accepted.empty() ? "none" : comma_separated(accepted, &QueryParameter::name)));
+      return std::unexpected("unknown " + subject + "; this route accepts " +
+                             accepted_instead(name, accepted));
     }
     if (raw_name.size() == item.size()) return std::unexpected(subject + " has no value");
     const auto value = decode_form_text(item.substr(raw_name.size() + 1));
     if (!value) return std::unexpected(subject + " has an invalid escape; write a % as %25");
+    if (parameter->kind == QueryParameter::Kind::text && base::trim(*value).empty()) {
+      return std::unexpected(subject + " is empty");
+    }
     if (const std::string wanted = unmet_requirement(*parameter, *value); !wanted.empty()) {
-      return std::unexpected(
-          std::string(subject).append(" must be " + wanted + ", not " + quoted_input(*value)));
+      return std::unexpected(std::string(subject).append(" must be " + wanted + ", not " +
+                                                         quoted_input(*value) +
+                                                         did_you_mean(*value, parameter->choices)));
     }
     if (!query.values_.emplace(name, *value).second) {
       return std::unexpected(subject + " is given more than once");
     }
+    if (parameter->choices.empty() || *value != "false") query.given_.insert(name);
   }
   for (const QueryParameter& parameter : accepted) {
+    if (const std::string why = conflict_of(parameter, query); !why.empty()) {
+      return std::unexpected("query parameter " + quoted_input(parameter.name) + why);
+    }
     query.values_.try_emplace(parameter.name, parameter.fallback);
   }
   return query;
@@ -193,7 +247,8 @@ void AdminRoutes::add(AdminRoute route) {
   routes_.insert(place, std::move(route));
 }
 
-AdminResponse AdminRoutes::respond(HttpMethod method, std::string_view target) const {
+AdminResponse AdminRoutes::respond(HttpMethod method, std::string_view target,
+                                   bool has_body) const {
   const std::string_view path = path_of_target(target);
   const std::size_t mark = target.find('?');
   const std::string_view query = mark == std::string_view::npos ? "" : target.substr(mark + 1);
@@ -201,11 +256,15 @@ AdminResponse AdminRoutes::respond(HttpMethod method, std::string_view target) c
   for (const AdminRoute& route : routes_) {
     const auto key = match_path(route.path, path);
     if (!key) continue;
-    AdminResponse response = run_route(route, method, *key, query);
+    AdminResponse response = run_route(route, method, *key, query, has_body);
     const bool missed = response.status == HttpStatus::not_found ||
                         response.status == HttpStatus::method_not_allowed;
     if (first ? response.status == HttpStatus::ok : !missed) return response;
-    if (!first) first = std::move(response);
+    if (first) continue;
+    if (response.status == HttpStatus::not_found && !route.is_static && advice_) {
+      append_advice(response.body, advice_(decode_key(*key)));
+    }
+    first = std::move(response);
   }
   if (first) return *std::move(first);
   return error_response(HttpStatus::not_found,

@@ -10,6 +10,7 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -53,17 +54,25 @@ struct AdminResponse {
 
 // A query parameter that a route accepts. Make one with the functions below.
 struct QueryParameter {
-  enum class Kind : std::uint8_t { text, choice, integer };
+  enum class Kind : std::uint8_t { text, any_text, choice, integer };
   std::string name;
   Kind kind = Kind::text;
   std::string fallback = {};  // the value if it is absent
   std::vector<std::string> choices = {};
   std::int64_t min = 0;
   std::int64_t max = 0;
+  // Other parameters without which, or with which, this one would have no effect.
+  std::vector<std::string> needed = {};
+  std::vector<std::string> excluded = {};
+
+  [[nodiscard]] QueryParameter needs(std::string other) &&;
+  [[nodiscard]] QueryParameter excludes(std::string other) &&;
 };
 
-// Any bytes. The default is "".
+// The default is "". A value that is empty or blank is refused, since it may be an unset variable.
 [[nodiscard]] QueryParameter text_parameter(std::string name);
+// Any bytes, or none.
+[[nodiscard]] QueryParameter any_text_parameter(std::string name);
 // The default is the first choice.
 [[nodiscard]] QueryParameter choice_parameter(std::string name, std::vector<std::string> choices);
 [[nodiscard]] QueryParameter integer_parameter(
@@ -77,6 +86,8 @@ class Query {
   [[nodiscard]] static std::expected<Query, std::string> parse(
       std::string_view text, std::span<const QueryParameter> accepted);
 
+  // Whether the request has the parameter. A choice of "false" counts as absent.
+  [[nodiscard]] bool has(const std::string& name) const { return given_.contains(name); }
   // These throw std::out_of_range if the route does not declare the parameter.
   [[nodiscard]] const std::string& text(const std::string& name) const { return values_.at(name); }
   [[nodiscard]] std::int64_t integer(const std::string& name) const;
@@ -86,6 +97,7 @@ class Query {
 
  private:
   std::map<std::string, std::string> values_;
+  std::set<std::string> given_;
 };
 
 // Encodes any bytes as one path segment that no browser changes. Percent-encoding is not enough for
@@ -104,7 +116,8 @@ struct AdminRoute {
   // It may contain "{key}" once, as in "/api/v1/groups/{key}/members".
   std::string path;
   std::vector<QueryParameter> parameters = {};
-  // For routes that ignored the query in a release: they accept any.
+  // For probes, scrapes and files, whose callers add parameters of their own. A body is ignored
+  // too.
   bool ignores_query = false;
   // For the console's files: they need no token, and their handlers run on the listener's thread
   // and must not block.
@@ -117,16 +130,22 @@ class AdminRoutes {
  public:
   // A path has one route, and so one method.
   void add(AdminRoute route);
+  // `advice` gets the id for which a handler has returned 404, and returns text to append.
+  void advise_on_unknown_ids(std::function<std::string(const std::string&)> advice) {
+    advice_ = std::move(advice);
+  }
 
   // Finds the route for a request target, checks the query and runs the handler. An unencoded slash
   // can make several routes fit: "a/members" names that group if there is no group "a".
-  [[nodiscard]] AdminResponse respond(HttpMethod method, std::string_view target) const;
+  [[nodiscard]] AdminResponse respond(HttpMethod method, std::string_view target,
+                                      bool has_body = false) const;
   // Whether the target's route is static.
   [[nodiscard]] bool is_static(std::string_view target) const;
   [[nodiscard]] std::span<const AdminRoute> all() const { return routes_; }
 
  private:
   std::vector<AdminRoute> routes_;  // the longest path first
+  std::function<std::string(const std::string&)> advice_;
 };
 
 // Removes the query, and the scheme and authority of a target in absolute form.

@@ -179,7 +179,7 @@ class Session : public std::enable_shared_from_this<Session> {
   void parse() {
     head_ = input_.starts_with("HEAD ");
     error_code error;
-    parsed_ += parser_->put(asio::buffer(input_) + parsed_, error);
+    if (!parser_->is_header_done()) parsed_ += parser_->put(asio::buffer(input_) + parsed_, error);
     const bool incomplete =
         error == http::error::need_more || (!error && !parser_->is_header_done());
     // Beast has one limit for both, which does not count the lines of earlier calls.
@@ -194,7 +194,7 @@ class Session : public std::enable_shared_from_this<Session> {
                   false);
     }
     if (incomplete) return read();
-    if (!error) return route();
+    if (!error) return awaits_first_chunk() ? read() : route();
     send(error_response(HttpStatus::bad_request, "malformed request: " + error.message()), false);
   }
 
@@ -203,6 +203,16 @@ class Session : public std::enable_shared_from_this<Session> {
     const auto field = request.find(boost::beast::string_view(name.data(), name.size()));
     if (field == request.end()) return std::nullopt;
     return std::string_view(field->value().data(), field->value().size());
+  }
+
+  // Some clients and proxies send a POST without a body as one empty chunk.
+  static constexpr std::string_view last_chunk = "0\r\n";
+  bool awaits_first_chunk() const {
+    return parser_->chunked() && !header("Expect") && input_.size() - parsed_ < last_chunk.size();
+  }
+  bool has_body() const {
+    return parser_->chunked() ? !std::string_view(input_).substr(parsed_).starts_with(last_chunk)
+                              : !parser_->is_done();
   }
 
   void route() {
@@ -220,9 +230,10 @@ class Session : public std::enable_shared_from_this<Session> {
     if (audience != Audience::token_holders) return respond(routes.respond(method, target));
 
     // Only the listener's thread may own the session, which its timer keeps alive meanwhile.
-    auto task = [&routes, method, target, weak = weak_from_this(), own = socket_.get_executor()] {
+    auto task = [&routes, method, target, with_body = has_body(), weak = weak_from_this(),
+                 own = socket_.get_executor()] {
       if (weak.expired()) return;
-      asio::post(own, [weak, response = routes.respond(method, target)]() mutable {
+      asio::post(own, [weak, response = routes.respond(method, target, with_body)]() mutable {
         const auto self = weak.lock();
         if (!self || !self->is_open()) return;
         self->close_after(patience);

@@ -1,11 +1,27 @@
 #include "admin/inspect/group_config.hpp"
 
+#include "admin/inspect/group_filter.hpp"
+
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_request.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_response.hpp>
 
 namespace muster::host {
+namespace {
+
+// "; did you mean ...?" for the first unknown config that is set, or "".
+std::string config_meant(Client& client, const std::string& id, const ConfigChanges& changes) {
+  const auto configs = describe_configs(client, ConfigResource::group, id);
+  if (!configs) return {};
+  for (const std::string& setting : changes.set) {
+    if (const auto unknown = unknown_config(*configs, setting.substr(0, setting.find('='))))
+      return unknown->advice;
+  }
+  return {};
+}
+
+}  // namespace
 
 Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
                                                  const std::string& name) {
@@ -86,7 +102,10 @@ Outcome<void> alter_group_configs(Client& client, const std::string& id,
   }
   const auto& result = reply->message.responses.front();
   if (result.error_code == 0) return {};
-  return std::unexpected(kafka_failure(what, result.error_code, result.error_message));
+  Failure failure = kafka_failure(what, result.error_code, result.error_message);
+  if (result.error_code == code_of(Error::invalid_config))
+    failure.what += config_meant(client, id, changes);
+  return std::unexpected(std::move(failure));
 }
 
 }  // namespace muster::host

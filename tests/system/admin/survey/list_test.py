@@ -46,7 +46,7 @@ class SmallHost(unittest.TestCase):
             self.commit(group, {"orders": {0: 100 - lag}})
             if group in joined:
                 join_consumer_group(self.connection, group, "m", "orders")
-        self.assertEqual(self.host.get("/api/v1/groups", type="none")["counts"], [
+        self.assertEqual(self.host.get("/api/v1/groups", state="Dead")["counts"], [
             {"type": "classic", "state": "Empty", "count": 60}, {"type": "consumer", "state": "Stable", "count": 20}])
         for _ in range(40):
             query = {"search": rng.choice(["", "", "TEAM", "<B>", "-1", "x"]), "sort": rng.choice(["id", "lag"]),
@@ -57,7 +57,7 @@ class SmallHost(unittest.TestCase):
                             and (group in joined or not query["state"]))
             if query["sort"] == "lag":
                 wanted.sort(key=lambda group: -lags[group])
-            page = self.host.get("/api/v1/groups", **query)
+            page = self.host.get("/api/v1/groups", **{name: value for name, value in query.items() if value != "" or name == "search"})
             self.assertEqual((page["total"], page["matched"]), (80, len(wanted)), query)
             self.assertEqual([(row["id"], row["lag"], row["members"]) for row in page["groups"]],
                              [(group, lags[group], int(group in joined))

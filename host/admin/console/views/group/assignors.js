@@ -123,8 +123,8 @@ export function assignorsTab(context) {
     return panel({ title }, empty("The group has no members", "An assignor needs members to assign to."));
   }
   /** @type {import("../../live.js").Reading<Assignor[]>} */
-  const reading = watch("assignors", { type });
-  const assignors = reading.data ?? [];
+  const reading = watch("assignors");
+  const assignors = (reading.data ?? []).filter((one) => one.type === type);
   const names = assignors.map((one) =>
     (assignors.some((other) => other !== one && other.name === one.name) ? `${one.plugin}/${one.name}` : one.name));
   const unavailable = names.length === 0 || names.some((one) => isRunning(memory.dryRuns.get(one)));

@@ -14,7 +14,8 @@ const change = (config) => ({
   title: "Save", route: "set-config", done: "The config was changed.", about: html`<code>${config.name}</code>`,
   fields: [{ id: "value", label: "Value" },
     ...config.set_on_group ? [{ id: "delete", label: "Return to the default", isFlag: true }] : []],
-  query: (values) => ({ ...values, name: config.name }), forecast: () => "the change is valid.",
+  query: ({ value, ...rest }) => ({ ...rest, ...(!rest.delete && { value }), name: config.name }),
+  mayBeEmpty: "value", forecast: () => "the change is valid.",
 });
 
 /** @param {Context} context @param {Config[]} configs */

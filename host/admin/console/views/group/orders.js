@@ -30,6 +30,7 @@ import { redraw } from "../../state.js";
  * @property {(values: Values) => Values | null} query Null while a required value is missing.
  * @property {(result: any) => Content} forecast
  * @property {string} done
+ * @property {string} [mayBeEmpty] The parameter that is sent even if it is empty.
  */
 
 /**
@@ -49,7 +50,8 @@ async function send({ group }, order, isDryRun) {
   const { action, values } = order;
   const query = action.query(values);
   if (!query) return;
-  const path = `groups/${group.key}/${action.route}${queryText({ ...query, dry_run: isDryRun ? "true" : "" })}`;
+  const parameters = queryText({ ...query, dry_run: isDryRun ? "true" : "" }, action.mayBeEmpty);
+  const path = `groups/${group.key}/${action.route}${parameters}`;
   const outcome = await request(path, { method: "POST", timeoutMs })
     .then((result) => ({ result }), (error) => ({ error }));
   if (isDryRun && (order.values !== values || order.step !== "asking")) return;

@@ -1,0 +1,122 @@
+#include "cli/strict_words.hpp"
+
+#include <base/ascii.hpp>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <ranges>
+
+namespace muster::host {
+namespace {
+
+std::optional<bool> truth_of(std::string_view value) {
+  for (const auto& [yes, no] : {std::pair<std::string_view, std::string_view>{"true", "false"},
+                                {"yes", "no"},
+                                {"on", "off"},
+                                {"1", "0"}}) {
+    if (base::same_ignoring_case(value, yes)) return true;
+    if (base::same_ignoring_case(value, no)) return false;
+  }
+  return std::nullopt;
+}
+
+// Returns what is wrong with the value, or "".
+std::string flaw_of_value(const CLI::Option& option, std::string_view value) {
+  if (base::trim(value).empty()) return "has an empty value";
+  const std::string type = option.get_type_name();
+  const bool is_integer = type.starts_with("INT") || type.starts_with("UINT");
+  for (const auto part : std::views::split(value, option.get_delimiter())) {
+    const auto item = base::trim(std::string_view(part.begin(), part.end()));
+    if (item.empty()) return "has an empty item in its list";
+    if (is_integer && item.size() > 1 && item[0] == '0' && item[1] != 'x') {
+      return "must be an integer without leading zeros";  // CLI11 would read it as octal.
+    }
+  }
+  return {};
+}
+
+class StrictWords {
+ public:
+  StrictWords(const CLI::App& root, std::span<const char* const> words)
+      : command_(&root), rest_(words) {}
+
+  std::expected<std::vector<const char*>, std::string> read() {
+    if (!rest_.empty()) take();
+    bool flags_ended = false;
+    while (!rest_.empty()) {
+      const std::string word = take();
+      if (word == "--" && !std::exchange(flags_ended, true)) continue;
+      std::string error =
+          !flags_ended && word.starts_with("--") ? read_flag(word) : read_argument(word);
+      if (!error.empty()) return std::unexpected(std::move(error));
+    }
+    return kept_;
+  }
+
+ private:
+  const char* take() {
+    kept_.push_back(rest_.front());
+    rest_ = rest_.subspan(1);
+    return kept_.back();
+  }
+
+  std::string read_argument(const std::string& word) {
+    const auto named =
+        command_->get_subcommands([&](const CLI::App* one) { return one->check_name(word); });
+    if (!named.empty()) {
+      command_ = named.front();
+      return {};
+    }
+    const std::size_t index = arguments_++;
+    if (!word.empty()) return {};
+    const auto declared =
+        command_->get_options([](const CLI::Option* one) { return one->get_positional(); });
+    const std::string name = index < declared.size() ? declared[index]->get_name() : "an argument";
+    // Kafka allows a group whose id is empty.
+    return name == "ID" ? "" : name + " is empty";
+  }
+
+  std::string read_flag(const std::string& word) {
+    const std::size_t sign = word.find('=');
+    const bool has_value = sign != std::string::npos;
+    const std::string name = word.substr(0, sign);
+    const CLI::Option* const option = command_->get_option_no_throw(name);
+    if (option == nullptr) return {};
+    if (option->get_items_expected_max() == 0) {
+      return read_switch(*option, name, has_value ? truth_of(word.substr(sign + 1)) : true);
+    }
+    if (!has_value && (rest_.empty() || std::string_view(rest_.front()).starts_with("--"))) {
+      return name + " has no value";
+    }
+    const std::string flaw = flaw_of_value(*option, has_value ? word.substr(sign + 1) : take());
+    return flaw.empty() ? flaw : name + " " + flaw;
+  }
+
+  std::string read_switch(const CLI::Option& option, const std::string& name,
+                          std::optional<bool> is_on) {
+    if (!is_on) return name + " takes no value other than true or false";
+    if (switches_.try_emplace(&option, *is_on).first->second != *is_on) {
+      return name + " is both true and false";
+    }
+    if (*is_on) return {};
+    if (option.get_disable_flag_override()) return name + " cannot be turned off; see --help";
+    kept_.pop_back();
+    return {};
+  }
+
+  const CLI::App* command_;
+  std::span<const char* const> rest_;
+  std::vector<const char*> kept_;
+  std::map<const CLI::Option*, bool> switches_;
+  std::size_t arguments_ = 0;
+};
+
+}  // namespace
+
+std::expected<std::vector<const char*>, std::string> strict_words(
+    const CLI::App& root, std::span<const char* const> words) {
+  return StrictWords(root, words).read();
+}
+
+}  // namespace muster::host
