@@ -131,6 +131,7 @@ void add_group_reset(Grammar& grammar, CLI::App& group, GroupArguments& args) {
       ->option_text("TYPE");
   CLI::Option* execute = reset->add_flag("--execute", flags.execute, "Store the new offsets");
   reset->add_flag("--dry-run", args.steer.order.dry_run, "Only show them, which is the default")
+      ->disable_flag_override()
       ->excludes(execute);
   CLI::Option* cancel =
       reset->add_flag("--cancel", args.cancel, "Call off the live reset that is in progress");
@@ -194,7 +195,8 @@ void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args)
   drain->add_flag("--all-groups", args.steer.all_groups,
                   "Every group with such members, in place of ID");
   CLI::Option* cancel =
-      drain->add_flag("--cancel", args.cancel, "End the drain of --member, or all drains");
+      drain->add_flag("--cancel", args.cancel, "End the drain of --member, or all drains")
+          ->excludes("--wait");
   drain
       ->add_option(
           "--for", order.duration,
