@@ -3,6 +3,7 @@
 #include "admin/inspect/assignor_census.hpp"
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_lag.hpp"
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/lag_times.hpp"
 #include "cli/group_filter.hpp"

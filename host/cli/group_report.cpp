@@ -110,9 +110,12 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
                               {"END", Align::right},
                               {"LAG", Align::right},
                               {"MEMBER"}};
-  const bool is_behind =
-      std::ranges::any_of(description.offsets, [](const OffsetRow& row) { return row.lag_ms > 0; });
+  const bool is_behind = std::ranges::any_of(
+      description.offsets, [](const OffsetRow& row) { return row.lag_ms > 0 || row.stuck_ms; });
   if (is_behind) columns.push_back({"BEHIND"});
+  const bool has_notes = std::ranges::any_of(
+      description.offsets, [](const OffsetRow& row) { return !row.reasons().empty(); });
+  if (has_notes) columns.push_back({"NOTE"});
   TextTable table(std::move(columns));
   for (const OffsetRow& row : description.offsets) {
     std::vector cells{row.topic,
@@ -123,6 +126,9 @@ void print_offset_table(const GroupDescription& description, std::ostream& out) 
                       or_dash(row.member)};
     if (is_behind) cells.push_back(row.lag_ms ? std::to_string(*row.lag_ms / 1000) + " s" : "-");
     if (row.stuck_ms) cells.back() += ", STUCK for " + std::to_string(*row.stuck_ms / 1000) + " s";
+    if (has_notes) cells.emplace_back();
+    for (const auto& [name, text] : row.reasons())
+      cells.back() += (cells.back().empty() ? "" : "; ") + text;
     table.add(std::move(cells));
   }
   table.print(out);

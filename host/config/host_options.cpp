@@ -39,8 +39,8 @@ constexpr muster_option declared[] = {
         "internal.topics.mirror", config_type_boolean, "false",
         "Mirrors offset, group and transaction records to Kafka's internal topics, for tools."),
     per_group(host_option(stuck_timeout_option, described_as_int, "60000",
-                          "Time after which a partition counts as stuck if it has an owner and a "
-                          "backlog but its offset has not moved.",
+                          "Time after which a partition counts as stuck if its offset stands still "
+                          "before records that the group could read.",
                           "1", "2147483647")),
     host_option(
         "max.connections", described_as_int, "2147483647",

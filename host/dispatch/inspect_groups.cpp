@@ -63,8 +63,12 @@ muster_code route(void*, const muster_request* frame, const muster_route_sink* o
   if (request->group_ids.size() == 1 && request->positions.size() <= inspected_positions_max) {
     part.positions = request->positions;
   }
-  for (const std::string_view id : request->group_ids) {
+  for (std::size_t i = 0; i < request->group_ids.size(); ++i) {
+    const std::string_view id = request->group_ids[i];
     part.group_ids = {id};
+    if (request->lag_queries.size() == request->group_ids.size()) {
+      part.lag_queries = {request->lag_queries[i]};
+    }
     out->part(out->self, MUSTER_SCOPE_GROUP, to_abi(id), to_abi(Bytes(body_for(*frame, part))));
   }
   return MUSTER_OK;
@@ -154,6 +158,24 @@ void find_stuck(const OwnProtocol& own, Life& life, const Request& request, Resp
   }
 }
 
+// A caller can neither learn nor change anything about a topic that it may not describe.
+template <class MayDescribe>
+void watch_lag(const OwnProtocol& own, Life& life, LagWatch::Query query,
+               const MayDescribe& may_describe, Response::Group& out) {
+  if (!std::ranges::all_of(query.topics, may_describe)) query.members = -1;
+  for (auto& seen : query.offsets) {
+    if (!may_describe(seen.topic)) seen.topic = {};
+  }
+  const LagWatch::Situation now{*life.snapshot,
+                                life.history.find(out.group_id),
+                                out.group_state,
+                                own.service->options->int64(stuck_timeout_option, out.group_id),
+                                life.space.clock->wall_ms(),
+                                life.space.clock->monotonic_ms()};
+  life.lag_watch.see(out.group_id, now, query, out);
+  std::erase_if(out.read_topics, [&](const auto& topic) { return !may_describe(topic.name); });
+}
+
 std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) {
   const auto request = request_in(frame);
   if (!request || request->group_ids.size() != 1) return std::nullopt;
@@ -191,16 +213,20 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   group.report = from_abi(muster_bytes{
       reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
   find_stuck(*static_cast<OwnProtocol*>(self), life, *request, group);
+  std::map<std::string_view, bool> allowed;
+  const auto may_describe_topic = [&](std::string_view topic) {
+    const auto [at, is_new] = allowed.try_emplace(topic);
+    if (is_new) at->second = may_describe(topic_acl, topic);
+    return at->second;
+  };
+  if (request->lag_queries.size() == 1) {
+    watch_lag(*static_cast<OwnProtocol*>(self), life, request->lag_queries.front(),
+              may_describe_topic, group);
+  }
   if (const auto* past = request->include_history ? life.history.find(id) : nullptr) {
     group.history_since_ms = past->since_ms;
     group.history_dropped = past->dropped;
     describe_actions(*past, may_describe(cluster_acl, cluster_name), group);
-    std::map<std::string_view, bool> allowed;
-    const auto may_describe_topic = [&](std::string_view topic) {
-      const auto [at, is_new] = allowed.try_emplace(topic);
-      if (is_new) at->second = may_describe(topic_acl, topic);
-      return at->second;
-    };
     for (auto entry = past->entries.rbegin(); entry != past->entries.rend(); ++entry) {
       describe(**entry, may_describe_topic, group.rebalances.emplace_back());
     }

@@ -62,6 +62,9 @@ struct GroupOffsets {
 [[nodiscard]] std::vector<PartitionOffset> offsets_in(
     const protocol::ListOffsetsResponse& response);
 
+// What follows a group's offset in the log. InspectGroups carries these values.
+enum class Backlog : std::int8_t { unknown, none, readable, open_transaction };
+
 // The number of records from a group's offset to the log's end. It is never negative.
 [[nodiscard]] std::int64_t lag_between(std::int64_t committed, std::int64_t end);
 

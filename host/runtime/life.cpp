@@ -158,7 +158,10 @@ std::expected<void, std::string> Life::replay_decision() {
 bool Life::hand_over() {
   constexpr auto on_owner = &muster_group_protocol_v1::on_owner;
   for (const OwnerChange& change : std::exchange(owner_changes_, {})) {
-    if (change.after < 0) history.forget(change.group);
+    if (change.after < 0) {
+      history.forget(change.group);
+      lag_watch.forget(change.group);
+    }
     if (change.before < 0 || change.after < 0 || change.before == change.after) continue;
     for (const int mine : {0, 1}) {
       auto& by = *protocols[static_cast<std::size_t>(mine != 0 ? change.after : change.before)];

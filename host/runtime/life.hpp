@@ -16,6 +16,7 @@
 #include "runtime/decision.hpp"
 #include "runtime/group_directory.hpp"
 #include "runtime/guarded.hpp"
+#include "runtime/history/lag_watch.hpp"
 #include "runtime/history/recorder.hpp"
 #include "runtime/metadata.hpp"
 #include "runtime/progress_watch.hpp"
@@ -105,6 +106,7 @@ class Life {
   History history;
   HistoryRecorder recorder;  // what the current decision adds to the history
   ProgressWatch progress;
+  LagWatch lag_watch;
   SessionCalls sessions{space};
   // As muster_shard::timer_remaining_ms. It is empty during the load, when there are no timers.
   std::function<std::int64_t(std::uint32_t plugin, std::string_view key)> timer_remaining_ms;

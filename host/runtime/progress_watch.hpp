@@ -1,6 +1,5 @@
-// Remembers since when readers of lag have found the same offset with the same owner. The group's
-// shard keeps it, so that the metrics, the API and the commands of every host share what they have
-// seen. In the shard's turn only.
+// Remembers since when the hosts and commands of release 7be8ed3e have found the same offset with
+// the same owner. Newer ones use LagWatch. In the shard's turn only.
 #pragma once
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "admin/api/group_view.hpp"
 
 #include "admin/inspect/group_inspection.hpp"
+#include "admin/inspect/group_lag.hpp"
 #include "admin/inspect/group_reading.hpp"
-#include "admin/inspect/lag_times.hpp"
 #include "admin/inspect/plugin_report.hpp"
 
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -69,7 +69,7 @@ std::string why_lag_is_missing(const GroupDescription& description) {
   if (!description.ends_unknown.empty()) return description.ends_unknown;
   bool has_offsets = false;
   for (const OffsetRow& row : description.offsets) {
-    if (!row.committed) continue;
+    if (!row.committed && !row.lag()) continue;
     has_offsets = true;
     if (row.lag()) continue;
     return "the end offset of partition " + std::to_string(row.partition) + " of topic '" +
@@ -86,7 +86,7 @@ void sum_lags(GroupView& view) {
   }
   const bool has_tasks = description.group.type == "streams";
   for (const OffsetRow& row : description.offsets) {
-    if (!row.committed) continue;
+    if (!row.committed && !row.lag()) continue;
     add_known_lag(view.lag, row.lag());
     const GroupView::Delay delay{row.lag_ms, row.stuck_ms ? 1 : 0};
     view.delay.add(delay);

@@ -31,7 +31,7 @@ struct GroupView {
   std::optional<std::int64_t> lag;
   std::optional<std::int64_t> max_lag;  // of a unit
   std::string lag_unknown;              // why some or all lag is missing
-  // Has each unit with an offset. A task has the lag of its input partitions.
+  // Has each unit with an offset or a lag. A task has the lag of its input partitions.
   std::map<Unit, std::optional<std::int64_t>> unit_lags;
   std::vector<std::optional<std::int64_t>> member_lags;  // in the order of description.members
   struct Delay {

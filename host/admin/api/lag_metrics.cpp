@@ -70,6 +70,28 @@ void set_lag_gauge(Metrics& metrics, const MetricName& name, std::int64_t value,
   metrics.gauge(name).set(static_cast<double>(value) / unit);
 }
 
+void add_standstill_series(Metrics& metrics, const GroupFigures& figures,
+                           const std::string& labels) {
+  set_lag_gauge(metrics,
+                {"muster_group_stuck_partitions",
+                 "Partitions whose offset stands still before records to read", labels},
+                figures.stuck);
+  for (const auto& [reason, count] : figures.stuck_by_reason) {
+    set_lag_gauge(metrics,
+                  {"muster_group_stuck_reasons", "Stuck partitions to which a known reason applies",
+                   labels + "," + metric_label("reason", reason)},
+                  count);
+  }
+  set_lag_gauge(metrics,
+                {"muster_group_blocked_partitions",
+                 "Partitions whose offset stands still before an open transaction", labels},
+                figures.blocked);
+  set_lag_gauge(metrics,
+                {"muster_group_deleted_records",
+                 "Records between the group's offsets and the logs' starts", labels},
+                figures.deleted);
+}
+
 void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_t rebalancing_ms) {
   const std::string group = metric_label("group", figures.group->id) + ",";
   const std::string labels = group + metric_label("type", figures.group->kind->type);
@@ -80,20 +102,17 @@ void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_
     set_lag_gauge(metrics,
                   {"muster_group_max_lag", "The largest lag of any partition of the group", labels},
                   figures.max_lag);
-    set_lag_gauge(
-        metrics,
-        {"muster_group_partitions", "Partitions for which the group has an offset", labels},
-        figures.partitions);
+    set_lag_gauge(metrics,
+                  {"muster_group_partitions",
+                   "Partitions for which the group has an offset or a lag", labels},
+                  figures.partitions);
+    add_standstill_series(metrics, figures, labels);
   }
   if (figures.lag_ms) {
     set_lag_gauge(
         metrics,
         {"muster_group_lag_seconds", "The age of the group's oldest unread record", labels},
         *figures.lag_ms, 1000);
-    set_lag_gauge(metrics,
-                  {"muster_group_stuck_partitions",
-                   "Partitions with an owner and a backlog whose offset stands still", labels},
-                  figures.stuck);
   }
   for (const auto& [topic, lag] : figures.topic_lags) {
     set_lag_gauge(metrics,
@@ -150,11 +169,19 @@ LagExport::LagExport(std::vector<GroupFigures> all, const GroupListing& listing,
   for (const GroupFigures& one : groups) rebalancing_ms.push_back(watch.elapsed_ms(one.group->id));
 }
 
+void LagExport::update(std::vector<GroupFigures> again, std::size_t limit) {
+  for (const GroupFigures& one : groups) shards[one.group->shard].lag -= one.lag.value_or(0);
+  groups = std::move(again);
+  for (const GroupFigures& one : groups) shards[one.group->shard].lag += one.lag.value_or(0);
+  keep_notable_topics(groups, limit * topics_per_group);
+}
+
 // A registry of its own makes the series of earlier surveys end.
 std::string LagExport::text(const std::vector<bool>& own_shards) const {
   Metrics metrics;
   std::int64_t total = 0;
   std::int64_t omitted = 0;
+  std::int64_t untimed = 0;
   bool has_all = is_complete;
   for (std::size_t i = 0; i < shards.size(); ++i) {
     if (!own_shards[i]) continue;
@@ -166,11 +193,15 @@ std::string LagExport::text(const std::vector<bool>& own_shards) const {
     if (!own_shards[groups[i].group->shard]) continue;
     add_group_series(metrics, groups[i], rebalancing_ms[i]);
     --omitted;
+    untimed += groups[i].untimed;
   }
   set_lag_gauge(metrics, {"muster_total_lag", "The lag of all groups of this host"}, total);
   set_lag_gauge(metrics,
                 {"muster_lag_groups_omitted", "Groups of this host without series of their own"},
                 omitted);
+  set_lag_gauge(metrics,
+                {"muster_lag_partitions_untimed", "Partitions whose lag in seconds is unknown"},
+                untimed);
   set_lag_gauge(metrics,
                 {"muster_lag_survey_complete", "1 if the survey could read all groups and offsets"},
                 has_all ? 1 : 0);

@@ -37,6 +37,9 @@ struct LagExport {
   LagExport(std::vector<GroupFigures> all, const GroupListing& listing,
             const std::vector<bool>& own_shards, const RebalanceWatch& watch, std::size_t limit);
 
+  // Replaces `groups` with a later reading of them.
+  void update(std::vector<GroupFigures> again, std::size_t limit);
+
   // Returns the metrics in the Prometheus text format, without the shards that have moved away.
   [[nodiscard]] std::string text(const std::vector<bool>& own_shards) const;
 

@@ -2,8 +2,7 @@
 
 #include "admin/inspect/descriptions.hpp"
 #include "admin/inspect/group_inspection.hpp"
-#include "admin/inspect/group_reading.hpp"
-#include "admin/inspect/lag_times.hpp"
+#include "admin/inspect/group_lag.hpp"
 #include "admin/inspect/log_offsets.hpp"
 #include "admin/inspect/plugin_report.hpp"
 
@@ -11,9 +10,6 @@
 #include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
-
-#include <map>
-#include <set>
 
 namespace muster::host {
 namespace {
@@ -31,9 +27,9 @@ class LagBatch {
   BatchResult finish(const ApiContext* timing);
 
  private:
-  struct Position {
+  struct Read {
     GroupFigures* figures;
-    OffsetRow row;
+    GroupDescription description = {};
   };
 
   static std::vector<std::string_view> ids_of(const std::vector<GroupFigures*>& groups) {
@@ -54,8 +50,11 @@ class LagBatch {
         return result_.note("a response lacks the offsets of group '" + id + "'");
       }
       if (!is_usable(*groups[i], entries[i].error)) continue;
+      const GroupKind& kind = *groups[i]->group->kind;
+      GroupDescription& description = read_.emplace_back(Read{groups[i]}).description;
+      description.group = {id, kind.type, kind.protocol_type, kind.state};
       for (const PartitionOffset& at : entries[i].partitions) {
-        if (is_usable(*groups[i], at.error)) positions_.push_back({groups[i], OffsetRow::of(at)});
+        if (is_usable(*groups[i], at.error)) description.offsets.push_back(OffsetRow::of(at));
       }
     }
   }
@@ -70,11 +69,11 @@ class LagBatch {
     return error == 0;
   }
 
-  void read_ends();
-  void read_times(const ApiContext& context);
+  // Returns false if the request failed as a whole.
+  bool read_ends();
 
   Client& client_;
-  std::vector<Position> positions_;  // those of one group and topic are adjacent
+  std::vector<Read> read_;
   BatchResult result_;
 };
 
@@ -94,72 +93,54 @@ void LagBatch::read_share_starts(const std::vector<GroupFigures*>& groups) {
   add(client_.ask<protocol::DescribeShareGroupOffsetsResponse>(request), groups);
 }
 
-void LagBatch::read_ends() {
-  TopicPartitions asked;
-  for (const auto& [figures, row] : positions_) {
-    if (!row.told_lag) asked[row.topic].push_back(row.partition);
+bool LagBatch::read_ends() {
+  std::vector<OffsetRow*> rows;
+  for (Read& one : read_) {
+    for (OffsetRow& row : one.description.offsets) rows.push_back(&row);
   }
-  for (auto& [topic, partitions] : asked) {
-    std::ranges::sort(partitions);
-    partitions.erase(std::ranges::unique(partitions).begin(), partitions.end());
+  result_.items += rows.size();
+  const auto read = read_log_ranges(client_, rows);
+  if (!read) result_.note("cannot read end offsets: " + read.error().what);
+  for (const OffsetRow* row : rows) {
+    if (row->end || row->lacks_partition()) continue;
+    result_.note("cannot read the end offset of " + row->topic + "-" +
+                 std::to_string(row->partition) + ": " + row->end.error().what);
   }
-  const auto ends = list_offsets(client_, asked, latest_timestamp);
-  if (!ends) return result_.note("cannot read end offsets: " + ends.error().what);
-  for (auto& [figures, row] : positions_) {
-    if (row.told_lag) continue;
-    const auto end = ends->find({row.topic, row.partition});
-    row.end = end != ends->end() ? end->second : std::unexpected(Failure{"the response lacks it"});
-    if (row.end || row.lacks_partition()) continue;
-    result_.note("cannot read the end offset of " + row.topic + "-" +
-                 std::to_string(row.partition) + ": " + row.end.error().what);
-  }
+  return read.has_value();
 }
 
-void LagBatch::read_times(const ApiContext& context) {
-  std::vector<OffsetRow*> rows;
-  rows.reserve(positions_.size());
-  for (Position& position : positions_) rows.push_back(&position.row);
-  result_.note(context.record_times->read(client_, rows, context.wall_ms()));
-  std::map<GroupFigures*, GroupDescription> suspects;
-  std::set<GroupFigures*> partly_read;
-  for (const auto& [figures, row] : positions_) {
-    figures->lag_ms = std::max(figures->lag_ms, row.lag_ms);
-    if (row.lag() > 0 && !row.lag_ms) partly_read.insert(figures);
-    if (may_be_stuck(row) && figures->group->kind->state != "Empty")
-      suspects[figures].offsets.push_back(row);
+// The rows of a topic are adjacent.
+void sum_up_rows(const std::vector<OffsetRow>& rows, GroupFigures& figures) {
+  for (const OffsetRow& row : rows) {
+    const std::optional<std::int64_t> lag = row.lag();
+    if (!lag) continue;
+    ++figures.partitions;
+    figures.lag = figures.lag.value_or(0) + *lag;
+    figures.max_lag = std::max(figures.max_lag, *lag);
+    auto& topics = figures.topic_lags;
+    if (topics.empty() || topics.back().first != row.topic) topics.emplace_back(row.topic, 0);
+    topics.back().second += *lag;
+    figures.lag_ms = std::max(figures.lag_ms, row.lag_ms);
+    figures.deleted += row.deleted();
+    if (row.is_untimed()) ++figures.untimed;
+    if (row.is_blocked) ++figures.blocked;
+    if (!row.stuck_ms) continue;
+    ++figures.stuck;
+    for (const auto& [name, text] : row.reasons()) ++figures.stuck_by_reason[name];
   }
   // A group with a backlog of unknown age must not look as if it had caught up.
-  for (GroupFigures* figures : partly_read) {
-    if (figures->lag_ms == 0) figures->lag_ms.reset();
-  }
-  for (auto& [figures, description] : suspects) {
-    const auto& kind = *figures->group->kind;
-    description.group = {figures->group->id, kind.type, kind.protocol_type, kind.state};
-    read_members(client_, description);
-    find_owners(description);
-    find_stuck(client_, description);
-    figures->stuck = std::ranges::count_if(
-        description.offsets, [](const OffsetRow& row) { return row.stuck_ms.has_value(); });
-    result_.items += 10 + description.members.size();
-  }
-  result_.items += 10 * static_cast<std::size_t>(std::ranges::count_if(
-                            rows, [](const OffsetRow* row) { return row->lag() > 0; }));
+  if (figures.untimed > 0 && figures.lag_ms == 0) figures.lag_ms.reset();
 }
 
 BatchResult LagBatch::finish(const ApiContext* timing) {
-  read_ends();
-  if (timing != nullptr) read_times(*timing);
-  for (const auto& [figures, row] : positions_) {
-    const std::optional<std::int64_t> lag = row.lag();
-    if (!lag) continue;
-    ++figures->partitions;
-    figures->lag = figures->lag.value_or(0) + *lag;
-    figures->max_lag = std::max(figures->max_lag, *lag);
-    auto& topics = figures->topic_lags;
-    if (topics.empty() || topics.back().first != row.topic) topics.emplace_back(row.topic, 0);
-    topics.back().second += *lag;
+  if (read_ends() && timing != nullptr) {
+    std::vector<GroupDescription*> groups;
+    groups.reserve(read_.size());
+    for (Read& one : read_) groups.push_back(&one.description);
+    LagFindings found = read_group_lags(client_, *timing->record_times, groups, timing->wall_ms());
+    result_.add({found.items, std::move(found.problem)});
   }
-  result_.items += positions_.size();
+  for (const Read& one : read_) sum_up_rows(one.description.offsets, *one.figures);
   return std::move(result_);
 }
 

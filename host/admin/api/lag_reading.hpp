@@ -14,9 +14,13 @@ struct GroupFigures {
   std::int64_t max_lag = 0;
   std::vector<std::pair<std::string, std::int64_t>> topic_lags = {};
   std::optional<std::int64_t> members = {};
-  std::int64_t partitions = 0;              // with an offset
+  std::int64_t partitions = 0;              // with a lag, even of 0
   std::optional<std::int64_t> lag_ms = {};  // the largest that is known
   std::int64_t stuck = 0;                   // partitions
+  std::int64_t blocked = 0;                 // partitions, by an open transaction
+  std::int64_t untimed = 0;                 // partitions whose lag in seconds is unknown
+  std::int64_t deleted = 0;                 // records
+  std::map<std::string_view, std::int64_t> stuck_by_reason = {};
 };
 
 struct BatchResult {
@@ -44,8 +48,8 @@ bool each_batch(std::span<GroupFigures> groups, Read read) {
   return true;
 }
 
-// Sets all but `members`. Partitions without an offset and deleted ones do not count. Without
-// `timing`, it leaves out `lag_ms` and `stuck`, which cost the upstream more.
+// Sets all but `members`. Deleted partitions do not count. Without `timing`, it leaves out what
+// costs more: lag in seconds, standstills, and partitions without a commit.
 [[nodiscard]] BatchResult read_lags(Client& client, std::span<GroupFigures> batch,
                                     const ApiContext* timing);
 // Sets `members`, unless the group's protocol does not report it.

@@ -652,6 +652,11 @@ components:
               lag_seconds: {$ref: "#/components/schemas/LagSeconds"}
               member: {$ref: "#/components/schemas/Text", description: Several are separated by commas.}
               stuck_seconds: {type: [number, "null"], description: How long its offset has stood. Null unless it is stuck.}
+              deleted: {type: integer, description: Records that were deleted before the group read them. `lag` leaves them out.}
+              reasons:
+                type: array
+                description: What is known to explain the lag.
+                items: {enum: [restarts, open_transaction, no_commit, records_deleted, nothing_to_read]}
               error: {type: string, description: Why `end` is null.}
     History:
       type: object

@@ -120,20 +120,13 @@ bool LagSurvey::read_lags_paced(bool with_times, std::span<GroupFigures> groups,
   return read_paced(read, true, groups, result);
 }
 
-// Keeping the offsets of all groups would take much memory, so those with a lag are read again.
-bool LagSurvey::add_times(std::span<GroupFigures> groups, BatchResult& result) {
-  std::vector<GroupFigures> lagging;
-  for (const GroupFigures& figures : groups) {
-    if (figures.lag > 0) lagging.push_back({figures.group});
-  }
-  if (!read_lags_paced(true, lagging, result)) return false;
-  auto next = lagging.begin();
-  for (GroupFigures& figures : groups) {
-    if (figures.lag == 0) figures.lag_ms = 0;
-    if (figures.lag <= 0) continue;
-    figures.lag_ms = next->lag_ms;
-    figures.stuck = (next++)->stuck;
-  }
+// Keeping the offsets of all groups would take much memory, so those with series are read again.
+bool LagSurvey::add_times(LagExport& found, BatchResult& result) {
+  std::vector<GroupFigures> again;
+  again.reserve(found.groups.size());
+  for (const GroupFigures& figures : found.groups) again.push_back({figures.group});
+  if (!read_lags_paced(true, again, result)) return false;
+  found.update(std::move(again), most_groups_);
   return true;
 }
 
@@ -172,7 +165,7 @@ void LagSurvey::survey(ListScope scope) {
              own_shards});
   LagExport& found = scrape->found;
   pace_.charge(Pace::capped(Pace::Clock::now() - started, listing.groups.size()));
-  if (!exports_all && !add_times(found.groups, result)) return;
+  if (!exports_all && !add_times(found, result)) return;
   if (!read_paced(read_member_counts, false, found.groups, result)) return;
   found.is_complete = result.problem.empty();
   started = Pace::Clock::now();

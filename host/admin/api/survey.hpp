@@ -46,7 +46,7 @@ class LagSurvey {
   bool read_paced(const ReadBatch& read, bool asks_upstream, std::span<GroupFigures> groups,
                   BatchResult& result);
   bool read_lags_paced(bool with_times, std::span<GroupFigures> groups, BatchResult& result);
-  bool add_times(std::span<GroupFigures> groups, BatchResult& result);
+  bool add_times(LagExport& found, BatchResult& result);
   bool rest();
 
   const ApiContext& context_;

@@ -105,9 +105,29 @@ OffsetRow OffsetRow::of(const PartitionOffset& found) {
 }
 
 std::optional<std::int64_t> OffsetRow::lag() const {
-  if (told_lag) return told_lag;
-  if (!committed || !end) return std::nullopt;
-  return lag_between(*committed, *end);
+  const auto from = position();
+  if (!from || !end) return told_lag;
+  const std::int64_t left = lag_between(std::max(*from, start), *end);
+  if (!committed && left == 0 && deleted() == 0) return std::nullopt;
+  return std::min(left, told_lag.value_or(left));
+}
+
+std::int64_t OffsetRow::deleted() const { return lag_between(position().value_or(start), start); }
+
+std::vector<std::pair<std::string_view, std::string>> OffsetRow::reasons() const {
+  std::vector<std::pair<std::string_view, std::string>> all;
+  if (has_restarts && stuck_ms) all.emplace_back("restarts", "members restart");
+  if (backlog == Backlog::open_transaction) {
+    all.emplace_back("open_transaction", "waits for an open transaction");
+  }
+  if (!committed && lag()) all.emplace_back("no_commit", "no commit yet");
+  if (const std::int64_t count = deleted(); count > 0) {
+    all.emplace_back(
+        "records_deleted",
+        std::to_string(count) + (count == 1 ? " record" : " records") + " deleted unread");
+  }
+  if (backlog == Backlog::none && lag() > 0) all.emplace_back("nothing_to_read", "nothing to read");
+  return all;
 }
 
 }  // namespace muster::host

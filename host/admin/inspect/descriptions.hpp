@@ -108,9 +108,25 @@ struct OffsetRow {
   std::optional<std::int64_t> told_lag = {};  // where records behind the offset may be done with
   std::optional<std::int64_t> lag_ms = {};    // the age of the oldest unread record; 0 without one
   std::optional<std::int64_t> stuck_ms = {};  // if it is stuck, since how long
+  // Without a commit: the log's end when the partition was created or first assigned.
+  std::optional<std::int64_t> origin = {};
+  std::int64_t start = 0;  // of the log; it is read only if the group is behind
+  Backlog backlog = Backlog::unknown;
+  bool reads_uncommitted = false;  // false if the isolation level is unknown
+  bool has_restarts = false;       // of members, while the offset has stood still
+  bool is_blocked = false;         // by an open transaction, for the stuck timeout or longer
 
   [[nodiscard]] static OffsetRow of(const PartitionOffset& found);
+  [[nodiscard]] std::optional<std::int64_t> position() const {
+    return committed ? committed : origin;
+  }
+  // Without a commit it is never 0, because older records may be unread too.
   [[nodiscard]] std::optional<std::int64_t> lag() const;
+  // The offsets that were deleted before the group got to them.
+  [[nodiscard]] std::int64_t deleted() const;
+  [[nodiscard]] bool is_untimed() const { return lag() > 0 && !lag_ms; }
+  // What is known to explain the lag: each reason's name in JSON, and its text.
+  [[nodiscard]] std::vector<std::pair<std::string_view, std::string>> reasons() const;
   [[nodiscard]] bool lacks_partition() const {
     return !end && end.error().kafka_error == code_of(Error::unknown_topic_or_partition);
   }

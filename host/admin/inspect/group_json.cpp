@@ -66,7 +66,10 @@ void to_json(ordered_json& json, const OffsetRow& row) {
           {"lag", json_or_null(row.lag())},
           {"member", json_or_null(row.member)},
           {"lag_seconds", seconds_or_null(row.lag_ms)},
-          {"stuck_seconds", seconds_or_null(row.stuck_ms)}};
+          {"stuck_seconds", seconds_or_null(row.stuck_ms)},
+          {"deleted", row.deleted()},
+          {"reasons", ordered_json::array()}};
+  for (const auto& [name, text] : row.reasons()) json["reasons"].push_back(name);
   if (!row.end && !row.end.error().what.empty()) json["error"] = row.end.error().what;
 }
 

@@ -84,16 +84,12 @@ void read_offsets(Client& client, GroupDescription& description) {
     return;
   }
   add_owners(description, *rows);
-  TopicPartitions asked;
-  for (const auto& [key, row] : *rows) asked[key.first].push_back(key.second);
-  const auto ends = list_offsets(client, asked, latest_timestamp);
-  if (!ends) description.ends_unknown = ends.error().what;
+  std::vector<OffsetRow*> asked;
+  for (auto& [key, row] : *rows) asked.push_back(&row);
+  if (const auto read = read_log_ranges(client, asked); !read) {
+    description.ends_unknown = read.error().what;
+  }
   for (auto& [key, row] : *rows) {
-    if (!ends) {
-      row.end = std::unexpected(Failure{"not told"});
-    } else if (const auto at = ends->find(key); at != ends->end()) {
-      row.end = at->second;
-    }
     // An input topic can have fewer partitions than its sub-topology has tasks.
     if (group.type == "streams" && !row.committed && row.lacks_partition()) continue;
     description.offsets.push_back(std::move(row));

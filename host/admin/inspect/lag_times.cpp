@@ -3,14 +3,11 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/first_readable.hpp"
 #include "admin/inspect/log_offsets.hpp"
-#include "config/muster_apis.hpp"
 
-#include <muster/protocol/crc32c.hpp>
 #include <muster/protocol/messages/fetch_request.hpp>
 #include <muster/protocol/messages/fetch_response.hpp>
-#include <muster/protocol/messages/inspect_groups_request.hpp>
-#include <muster/protocol/messages/inspect_groups_response.hpp>
-#include <muster/protocol/record_batch.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
 
 #include <algorithm>
 #include <deque>
@@ -25,21 +22,10 @@ constexpr std::size_t partitions_per_fetch = 64;
 // So the limit starts small, and grows for a partition that got nothing.
 constexpr std::int32_t first_limit_bytes = 2 << 10;
 constexpr std::int32_t response_bytes = 2 << 20;
-constexpr int most_fetches_of_a_row = 8;
-// A topic can be created again, so no timestamp is trusted for longer.
+constexpr int most_fetches_of_a_row = 8;  // that bring it no further
+// Compaction can remove a record, so no timestamp is trusted for longer.
 constexpr std::int64_t known_lifetime_ms = 300'000;
 constexpr std::size_t most_known = 100'000;
-
-// The first record of a compressed batch stands for all, so that nothing is decompressed.
-std::int64_t timestamp_at(const protocol::RecordBatchView& batch, std::int64_t offset) {
-  if (batch.compression() == protocol::Compression::none) {
-    protocol::RecordReader reader(batch.records(), batch.record_count());
-    for (protocol::Record record; reader.next(record);) {
-      if (batch.offset_of(record) >= offset) return batch.timestamp_of(record);
-    }
-  }
-  return batch.has_delete_horizon() ? batch.max_timestamp() : batch.timestamp_of({});
-}
 
 }  // namespace
 }  // namespace lag_times
@@ -51,21 +37,21 @@ class RecordTimes::Reading {
 
   std::string read(std::span<OffsetRow* const> rows) {
     for (OffsetRow* row : rows) {
-      if (row->lag() == 0) row->lag_ms = 0;
-      if (row->lag() > 0 && row->committed) open_.push_back({row, *row->committed, &client_});
-    }
-    std::ranges::stable_sort(open_, std::greater{}, [](const Open& one) { return one.row->lag(); });
-    while (true) {
-      std::map<Place, Open> batch = take_batch();
-      if (batch.empty()) break;
-      if (times_.charge(0) <= 0) {
-        note("the budget for reading records is used up");
-        break;
+      if (row->lag() == 0) finish(*row, Backlog::none);
+      if (row->lag() > 0) {
+        open_.push_back({row, std::max(row->position().value_or(0), row->start), &client_});
       }
+    }
+    find_topic_ids();
+    for (Open& one : open_) one.is_overdue = times_.was_postponed(one.first_position());
+    std::ranges::stable_sort(open_, std::greater{}, [](const Open& one) {
+      return std::pair(one.is_overdue, one.row->lag());
+    });
+    for (auto batch = take_batch(); !batch.empty(); batch = take_batch()) {
       times_.charge(least_request_bytes);
       fetch(batch);
     }
-    return problem_.empty() ? problem_ : "some lag in seconds is missing: " + problem_;
+    return problem_.empty() ? problem_ : std::string(lag_times_missing) + problem_;
   }
 
  private:
@@ -74,11 +60,44 @@ class RecordTimes::Reading {
     OffsetRow* row;
     std::int64_t offset;
     Client* broker;
+    protocol::Uuid topic_id = {};
     std::int32_t limit_bytes = lag_times::first_limit_bytes;
     int fetches = 0;
+    bool is_overdue = false;
 
-    [[nodiscard]] Position position() const { return {row->topic, row->partition, offset}; }
+    [[nodiscard]] Position position() const {
+      return {row->topic, topic_id, row->partition, offset, row->reads_uncommitted};
+    }
+    [[nodiscard]] Position first_position() const {
+      return {row->topic, topic_id, row->partition, row->position().value_or(0), false};
+    }
+    [[nodiscard]] bool shares_fetch_with(const Open& other) const {
+      return broker == other.broker && row->reads_uncommitted == other.row->reads_uncommitted;
+    }
   };
+
+  // For a row with nothing that the group could read now.
+  static void finish(OffsetRow& row, Backlog backlog) {
+    row.backlog = backlog;
+    row.lag_ms = 0;
+  }
+
+  // What is remembered of a topic must not pass to a new one of the same name.
+  void find_topic_ids() {
+    std::map<std::string_view, protocol::Uuid> ids;
+    for (const Open& one : open_) ids.try_emplace(one.row->topic);
+    if (ids.empty()) return;
+    protocol::MetadataRequest request;
+    request.allow_auto_topic_creation = false;
+    for (const auto& [name, id] : ids) request.topics->emplace_back().name = name;
+    const auto reply = client_.ask<protocol::MetadataResponse>(request);
+    if (!reply) {
+      open_.clear();
+      return note(reply.error().what);
+    }
+    for (const auto& topic : reply->message.topics) ids[topic.name.value_or("")] = topic.topic_id;
+    for (Open& one : open_) one.topic_id = ids[one.row->topic];
+  }
 
   void note(std::string why) {
     if (problem_.empty()) problem_ = std::move(why);
@@ -89,7 +108,7 @@ class RecordTimes::Reading {
 
   // Returns whether what is known settles the row.
   bool settle(Open& one) {
-    // A share group reports its lag without an end.
+    // A share group reports its lag even without an end.
     const std::int64_t end = one.row->end.value_or(INT64_MAX);
     while (one.offset < end) {
       const auto found = times_.find(one.position());
@@ -98,14 +117,13 @@ class RecordTimes::Reading {
         one.offset = found->next;
         continue;
       }
-      if (*found->timestamp_ms < 0) {
-        fail(one, "its record has no timestamp");
-      } else {
+      one.row->backlog = Backlog::readable;
+      if (*found->timestamp_ms >= 0) {
         one.row->lag_ms = std::max<std::int64_t>(now_ms_ - *found->timestamp_ms, 0);
       }
       return true;
     }
-    one.row->lag_ms = 0;
+    finish(*one.row, Backlog::none);
     return true;
   }
 
@@ -117,13 +135,17 @@ class RecordTimes::Reading {
       Open one = open_.front();
       open_.pop_front();
       if (settle(one)) continue;
+      if (times_.charge(0) <= (one.is_overdue ? -overdraft_bytes : 0)) {
+        times_.postpone(one.first_position());
+        continue;
+      }
       // A partition whose batches are that large fills a response by itself.
       const bool is_large = one.limit_bytes == lag_times::response_bytes;
       if (is_large && !batch.empty()) {
         later.push_back(one);
       } else if (one.fetches++ == lag_times::most_fetches_of_a_row) {
         fail(one, "no record was found");
-      } else if ((!batch.empty() && batch.begin()->second.broker != one.broker) ||
+      } else if ((!batch.empty() && !batch.begin()->second.shares_fetch_with(one)) ||
                  !batch.try_emplace({one.row->topic, one.row->partition}, one).second) {
         --one.fetches;
         later.push_back(one);
@@ -137,6 +159,9 @@ class RecordTimes::Reading {
 
   void fetch(std::map<Place, Open>& batch) {
     protocol::FetchRequest request;
+    request.isolation_level = static_cast<std::int8_t>(batch.begin()->second.row->reads_uncommitted
+                                                           ? ReadIsolation::read_uncommitted
+                                                           : ReadIsolation::read_committed);
     request.max_bytes = lag_times::response_bytes;
     for (const auto& [place, one] : batch) {
       if (request.topics.empty() || request.topics.back().topic != place.first) {
@@ -168,30 +193,41 @@ class RecordTimes::Reading {
         } else if (partition.error_code != 0) {
           fail(one, error_name(partition.error_code));
           batch.erase(asked);
-        } else {
-          take(one, partition.records.value_or(protocol::Bytes{}));
+        } else if (!take(one, partition)) {
+          batch.erase(asked);
         }
       }
     }
     skip_to_starts(truncated, batch);
     find_leaders(elsewhere, batch);
-    for (const auto& [place, one] : batch) open_.push_back(one);
+    // These go first, so that the budget is not spent on first attempts alone.
+    for (const auto& [place, one] : batch) open_.push_front(one);
   }
 
-  // Transaction markers are no records: some consumers never commit the offset after one.
-  void take(Open& one, protocol::Bytes records) {
+  // Returns whether the row is still open.
+  bool take(Open& one, const protocol::FetchResponse::PartitionData& fetched) {
+    const protocol::Bytes records = fetched.records.value_or(protocol::Bytes{});
     times_.charge(std::ssize(records));
-    Found found{std::nullopt, one.offset};
-    for (const protocol::RecordBatchView& batch : protocol::Batches(records)) {
-      if (batch.next_offset() <= found.next) continue;
-      if (!batch.is_control() && batch.record_count() > 0) {
-        found.timestamp_ms = lag_times::timestamp_at(batch, one.offset);
-        break;
-      }
-      found.next = batch.next_offset();
+    OffsetRow& row = *one.row;
+    const Readable found = readable_in(fetched, one.offset);
+    const std::int64_t end = row.reads_uncommitted || fetched.last_stable_offset < 0
+                                 ? fetched.high_watermark
+                                 : fetched.last_stable_offset;
+    if (found.batch) {
+      times_.keep(one.position(), {found.timestamp_ms});
+    } else if (found.offset > one.offset) {
+      times_.keep(one.position(), {std::nullopt, found.offset});
+      one.fetches = 0;
+    } else if (row.committed > end && end < fetched.high_watermark) {
+      row.reads_uncommitted = true;  // It has passed the start of an open transaction.
+    } else if (one.offset >= end) {
+      finish(row, end < fetched.high_watermark ? Backlog::open_transaction : Backlog::none);
+      return false;
+    } else if (records.empty() && one.limit_bytes == lag_times::response_bytes) {
+      times_.keep(one.position(), {std::nullopt, end});  // Compaction has left nothing.
     }
-    if (found.timestamp_ms || found.next > one.offset) return times_.keep(one.position(), found);
     one.limit_bytes = std::min(one.limit_bytes * 16, lag_times::response_bytes);
+    return true;
   }
 
   void skip_to_starts(const TopicPartitions& partitions, std::map<Place, Open>& batch) {
@@ -257,39 +293,15 @@ std::int64_t RecordTimes::charge(std::int64_t bytes) {
   return budget_ -= bytes;
 }
 
-// A consumer that keeps up commits within this time.
-bool may_be_stuck(const OffsetRow& row) { return row.lag_ms >= 10'000; }
-
-void find_stuck(Client& client, GroupDescription& description) {
-  protocol::InspectGroupsRequest request;
-  request.group_ids = {description.group.id};
-  std::vector<OffsetRow*> watched;
-  for (OffsetRow& row : description.offsets) {
-    if (!may_be_stuck(row) || row.member.empty() || watched.size() == inspected_positions_max)
-      continue;
-    const std::string owner = row.topic + " " + std::to_string(row.partition) + " " + row.member;
-    const std::uint64_t checksum =
-        protocol::crc32c({reinterpret_cast<const std::uint8_t*>(owner.data()), owner.size()});
-    request.positions.push_back(static_cast<std::int64_t>(checksum << 32U) ^
-                                row.committed.value_or(0));
-    watched.push_back(&row);
-  }
-  if (watched.empty()) return;
-  const auto reply = client.ask<protocol::InspectGroupsResponse>(request);
-  if (!reply || reply->message.groups.empty()) return;
-  const auto& stuck_ms = reply->message.groups.front().stuck_ms;
-  for (std::size_t i = 0; i < std::min(stuck_ms.size(), watched.size()); ++i) {
-    if (stuck_ms[i] >= 0) watched[i]->stuck_ms = stuck_ms[i];
-  }
+void RecordTimes::postpone(Position position) {
+  const std::lock_guard lock(mutex_);
+  if (postponed_.size() >= lag_times::most_known) postponed_.clear();
+  postponed_.insert(std::move(position));
 }
 
-void read_lag_times(Client& client, RecordTimes& times, GroupDescription& description,
-                    std::int64_t now_ms) {
-  std::vector<OffsetRow*> rows;
-  rows.reserve(description.offsets.size());
-  for (OffsetRow& row : description.offsets) rows.push_back(&row);
-  description.lag_times_unknown = times.read(client, rows, now_ms);
-  find_stuck(client, description);
+bool RecordTimes::was_postponed(const Position& position) {
+  const std::lock_guard lock(mutex_);
+  return postponed_.erase(position) != 0;
 }
 
 }  // namespace muster::host

@@ -78,4 +78,33 @@ Outcome<PartitionOffsets> list_offsets(Client& client, const TopicPartitions& pa
   return offsets;
 }
 
+TopicPartitions partitions_in(std::span<OffsetRow* const> rows) {
+  TopicPartitions all;
+  for (const OffsetRow* row : rows) all[row->topic].push_back(row->partition);
+  for (auto& [topic, partitions] : all) {
+    std::ranges::sort(partitions);
+    partitions.erase(std::ranges::unique(partitions).begin(), partitions.end());
+  }
+  return all;
+}
+
+Reading offset_of(const PartitionOffsets& offsets, const OffsetRow& row) {
+  const auto found = offsets.find({row.topic, row.partition});
+  return found != offsets.end() ? found->second : std::unexpected(Failure{"not in the response"});
+}
+
+Outcome<void> read_log_ranges(Client& client, std::span<OffsetRow* const> rows) {
+  const auto ends = list_offsets(client, partitions_in(rows), latest_timestamp);
+  std::vector<OffsetRow*> behind;
+  for (OffsetRow* row : rows) {
+    row->end = ends ? offset_of(*ends, *row) : std::unexpected(Failure{"not told"});
+    if (row->end && row->position().value_or(0) < *row->end) behind.push_back(row);
+  }
+  if (!ends) return std::unexpected(ends.error());
+  const auto starts = list_offsets(client, partitions_in(behind), earliest_timestamp);
+  if (!starts) return std::unexpected(starts.error());
+  for (OffsetRow* row : behind) row->start = offset_of(*starts, *row).value_or(0);
+  return {};
+}
+
 }  // namespace muster::host

@@ -4,6 +4,8 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/descriptions.hpp"
 
+#include <span>
+
 namespace muster::host {
 
 using PartitionOffsets = std::map<std::pair<std::string, std::int32_t>, Reading>;
@@ -16,5 +18,12 @@ using PartitionOffsets = std::map<std::pair<std::string, std::int32_t>, Reading>
 [[nodiscard]] Outcome<PartitionOffsets> list_offsets(Client& client,
                                                      const TopicPartitions& partitions,
                                                      std::int64_t timestamp);
+
+// Names each partition once.
+[[nodiscard]] TopicPartitions partitions_in(std::span<OffsetRow* const> rows);
+[[nodiscard]] Reading offset_of(const PartitionOffsets& offsets, const OffsetRow& row);
+
+// Sets the rows' `end` and `start`. A partition's own error goes into its `end`.
+[[nodiscard]] Outcome<void> read_log_ranges(Client& client, std::span<OffsetRow* const> rows);
 
 }  // namespace muster::host
