@@ -4,6 +4,7 @@
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_filter.hpp"
+#include "admin/inspect/group_lag.hpp"
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/lag_times.hpp"
 #include "cli/group_fleet.hpp"
