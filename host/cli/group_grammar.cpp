@@ -5,6 +5,7 @@
 #include "cli/group_export.hpp"
 #include "cli/group_history.hpp"
 #include "cli/group_reset_command.hpp"
+#include "cli/group_skip_command.hpp"
 #include "cli/group_steer_command.hpp"
 
 namespace muster::host {
@@ -19,6 +20,7 @@ struct GroupArguments {
   GroupConfigOptions group_config;
   RebalanceOptions rebalance;
   ResetFlags reset;
+  SkipOrder skip;
   std::uint32_t sample_ms = 1000;
   SteerFlags steer;
   bool cancel = false;
@@ -203,6 +205,27 @@ void add_group_steering(Grammar& grammar, CLI::App& group, GroupArguments& args)
       ->option_text(" ");
 }
 
+void add_group_skip(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  SkipOrder& order = args.skip;
+  CLI::App* skip = group.add_subcommand("skip", "Skip a record that a group cannot process");
+  skip->add_option("ID", args.id)->required()->option_text(" ");
+  skip->add_option("--topic", order.topic, "The record's partition, such as orders:3")
+      ->required()
+      ->option_text("NAME:PARTITION");
+  skip->add_option_function<std::string>(
+          "--offset", [&order](const std::string& typed) { order.offset = typed; },
+          "The record (default: the next); all but share groups also skip those before it")
+      ->option_text("N");
+  skip->add_option("--revoke-timeout", order.revoke_timeout,
+                   "How long members may take to give up the partition (default: 1m)")
+      ->option_text("DURATION");
+  skip->add_flag("--dry-run", order.dry_run, "Show the record, but change nothing");
+  add_remote_options(*skip, args.remote);
+  grammar.on(*skip, [&args](const Streams& streams) {
+    return group_skip_command(args.remote, args.id, args.skip, streams);
+  });
+}
+
 void add_group_export(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   CLI::App* command = group.add_subcommand("export", "Print a group as input for `muster assign`");
   command->add_option("ID", args.id)->required()->option_text(" ");
@@ -254,6 +277,7 @@ void add_group_commands(Grammar& grammar) {
   add_group_config(grammar, *group, args);
   add_group_rebalance(grammar, *group, args);
   add_group_reset(grammar, *group, args);
+  add_group_skip(grammar, *group, args);
   add_group_steering(grammar, *group, args);
   add_group_export(grammar, *group, args);
 }

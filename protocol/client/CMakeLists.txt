@@ -21,3 +21,5 @@ file(GLOB sources CONFIGURE_DEPENDS oauth/*.cpp)
 muster_plugin_library(muster_oauth ${sources})
 target_link_libraries(muster_oauth
   PUBLIC muster_client PRIVATE Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
+
+add_subdirectory(codecs)

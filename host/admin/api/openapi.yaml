@@ -232,6 +232,20 @@ paths:
       responses:
         "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/Reset"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/skip:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Skips a record, as `muster group skip` does. To confirm a dry run, send its `offset` and `old_offset`.
+      security: [{token: []}]
+      parameters:
+        - {name: topic, in: query, required: true, description: "One partition, such as `orders:3`.", schema: {type: string}}
+        - {name: offset, in: query, description: "The record's offset. The default is the group's next record.", schema: {type: string}}
+        - {name: old_offset, in: query, description: "The skip is refused if the group's offset is lower.", schema: {type: integer, minimum: -1, default: -1}}
+        - {name: revoke_timeout_s, in: query, description: "How long members may take to give up the partition.", schema: {type: integer, minimum: 0, maximum: 40, default: 30}}
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The record., content: {application/json: {schema: {$ref: "#/components/schemas/Skip"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{key}/configs:
     parameters: [{$ref: "#/components/parameters/key"}]
     get:
@@ -667,7 +681,7 @@ components:
             required: [at_ms, action, by, subject, from, to]
             properties:
               at_ms: {type: integer}
-              action: {type: string, description: "pause, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed or config."}
+              action: {type: string, description: "pause, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed, skip, skip-undo, skip-failed or config."}
               by: {$ref: "#/components/schemas/Text"}
               subject: {$ref: "#/components/schemas/Text"}
               from: {$ref: "#/components/schemas/Text"}
@@ -879,6 +893,23 @@ components:
               new_lag: {$ref: "#/components/schemas/Number"}
               clamped: {$ref: "#/components/schemas/Text", description: "`start` or `end`."}
               error: {$ref: "#/components/schemas/Text", description: Why this offset was not stored.}
+    Skip:
+      type: object
+      required: [id, type, dry_run, topic, partition, offset, timestamp_ms, bytes, old_offset, new_offset, also_skipped_from, notes, warning]
+      properties:
+        id: {type: string}
+        type: {type: string}
+        dry_run: {type: boolean}
+        topic: {type: string}
+        partition: {type: integer}
+        offset: {type: integer, description: The record's offset.}
+        timestamp_ms: {$ref: "#/components/schemas/Number"}
+        bytes: {type: integer, description: "The uncompressed size of its key, value and headers."}
+        old_offset: {$ref: "#/components/schemas/Number", description: "The group's committed offset, or a share group's start offset."}
+        new_offset: {type: integer}
+        also_skipped_from: {$ref: "#/components/schemas/Number", description: The records from this offset up to `offset` go too.}
+        notes: {type: array, items: {type: string}}
+        warning: {$ref: "#/components/schemas/Text"}
     Configs:
       type: object
       required: [id, configs]

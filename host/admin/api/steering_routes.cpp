@@ -3,6 +3,7 @@
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "admin/inspect/group_skip.hpp"
 #include "admin/inspect/group_steering.hpp"
 #include "admin/inspect/reset_request.hpp"
 
@@ -80,6 +81,17 @@ Outcome<Json> reset_offsets(Client& client, const GroupRow& group, const Query& 
   return reset_json(*reset, *plan, flags.execute);
 }
 
+Outcome<Json> skip(Client& client, const GroupRow& group, const Query& query) {
+  SkipOrder order{.topic = query.text("topic"),
+                  .revoke_timeout = query.text("revoke_timeout_s") + "s",
+                  .dry_run = is_set(query, "dry_run")};
+  if (!query.text("offset").empty()) order.offset = query.text("offset");
+  if (query.integer("old_offset") >= 0) order.old_offset = query.integer("old_offset");
+  const auto report = skip_record(client, group, order);
+  if (!report) return std::unexpected(report.error());
+  return Json(*report);
+}
+
 Outcome<Json> read_configs(Client& client, const GroupRow& group, const Query& /*query*/) {
   auto rows = describe_configs(client, ConfigResource::group, group.id);
   if (!rows) return std::unexpected(rows.error());
@@ -142,6 +154,10 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
        flag("undo"), text_parameter("topic"), flag("live"),
        integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
       reset_offsets);
+  add(post, "skip",
+      {text_parameter("topic"), text_parameter("offset"), integer_parameter("old_offset", -1, -1),
+       integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
+      skip);
   add(HttpMethod::get, "configs", {}, read_configs);
   add(post, "set-config", {text_parameter("name"), text_parameter("value"), flag("delete")},
       change_config);

@@ -239,6 +239,8 @@ export interface Steering {
 
 export interface Reset { offsets: { topic: string; partition: number; old_offset: Count; new_offset: number }[] }
 
+export interface Skip { offset: number; timestamp_ms: Count; bytes: number; old_offset: Count; notes: string[] }
+
 export interface Config { name: string; value: Text; set_on_group: boolean }
 
 export interface Rebalance {

@@ -1,6 +1,7 @@
 #include "admin/inspect/group_reset.hpp"
 
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/group_skip.hpp"
 #include "admin/inspect/group_steering.hpp"
 #include "admin/inspect/log_offsets.hpp"
 #include "admin/inspect/topic_lookup.hpp"
@@ -258,7 +259,7 @@ protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPl
       static_cast<std::int8_t>(plan.is_live ? SteerAction::reset : SteerAction::note_reset);
   const bool shifts = plan.is_live && reset.kind == OffsetReset::Kind::shift;
   if (shifts) request.shift = reset.value;
-  if (plan.is_live) request.duration_ms = reset.live.value().count();
+  if (plan.is_live) request.duration_ms = reset.live.value_or(std::chrono::milliseconds{}).count();
   for (const ResetRow& row : plan.rows) {
     if (!row.error.empty()) continue;
     const bool is_to_end = reset.kind == OffsetReset::Kind::timestamp && row.offset() == row.end &&
@@ -270,6 +271,7 @@ protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPl
                                             : row.offset(),
                                   row.old.committed.value_or(-1)});
   }
+  if (plan.skip) add_skip(plan, request);
   return request;
 }
 
@@ -291,14 +293,17 @@ Outcome<void> reset_live(Client& client, const OffsetReset& reset, ResetPlan& pl
   const auto has_ended = [&](const SteeringReport& now) {
     return now.state.reset_id != id || !has_reset(now.state);
   };
-  const auto ended = await_steering(
-      client, *begun, std::chrono::steady_clock::now() + reset.live.value() + write_patience,
-      has_ended);
+  const auto ended =
+      await_steering(client, *begun,
+                     std::chrono::steady_clock::now() +
+                         reset.live.value_or(std::chrono::milliseconds{}) + write_patience,
+                     has_ended);
   if (!ended) return open_outcome(ended.error());
   const protocol::GroupSteering& state = ended->state;
   if (state.last_reset_id != id) {
     if (state.reset_id != id || has_reset(state))
       return open_outcome({"cannot confirm the reset of group '" + plan.group.id + "'"});
+    if (reset.skip) return skip_refusal(plan.group.id, std::string(state.reset_failure));
     return reset_refusal(plan.group.id,
                          std::string(state.reset_failure) + "; it reads on from its old offsets");
   }
@@ -365,6 +370,8 @@ Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
     return std::unexpected(set.error());
   }
   plan.is_live = !description.members.empty();
+  if (auto planned = plan_skip(client, reset, plan); !planned)
+    return std::unexpected(planned.error());
   if (!plan.is_live) return plan;
   auto request = live_request(reset, plan);
   request.dry_run = true;

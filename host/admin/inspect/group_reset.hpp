@@ -5,7 +5,16 @@
 #include "admin/inspect/descriptions.hpp"
 #include "admin/inspect/reset_arguments.hpp"
 
+#include <muster/protocol/steering.hpp>
+
 namespace muster::host {
+
+// Makes the reset of one partition the skip of a record, or the undo of one in a share group.
+struct RecordSkip {
+  protocol::SkipKind kind = protocol::SkipKind::skip;
+  std::int64_t offset = 0;
+  std::int64_t from = -1;  // the lowest offset that may go with it
+};
 
 struct OffsetReset {
   // A timestamp is ListOffsets': a time, earliest_timestamp or latest_timestamp.
@@ -18,6 +27,7 @@ struct OffsetReset {
   std::string create;                  // the group's type if it does not exist; empty: it must
   // If set, the group may have members, which get this long to give up the partitions.
   std::optional<std::chrono::milliseconds> live = {};
+  std::optional<RecordSkip> skip = {};
 };
 
 struct ResetRow {
@@ -46,6 +56,7 @@ struct ResetPlan {
   bool is_live = false;        // the group has members
   bool takes_over = false;     // it is a classic group, which is converted meanwhile
   std::string warning = {};
+  std::optional<RecordSkip> skip = {};
 };
 
 // Changes nothing. Fails as a whole if any offset cannot be determined, or the group has members

@@ -37,7 +37,8 @@ std::string cannot(const Request& request) {
                                    "cancel the drain of",
                                    "remove a member of",
                                    "reset the offsets of",
-                                   "record the reset of"};
+                                   "record the reset of",
+                                   "skip a record for"};
   return std::string("cannot ") + verbs[request.action] + " group '" +
          std::string(request.group_id) + "'";
 }
@@ -46,7 +47,8 @@ std::string cannot(const Request& request) {
 Outcome<Reply<Response>> ask(Client& client, const Request& request) {
   // An error of the coordinator leaves the outcome open, and a reset must not happen twice.
   const bool may_repeat =
-      request.dry_run || request.action != static_cast<std::int8_t>(SteerAction::reset);
+      request.dry_run || (request.action != static_cast<std::int8_t>(SteerAction::reset) &&
+                          request.action != static_cast<std::int8_t>(SteerAction::skip));
   const auto until = std::chrono::steady_clock::now() + rebalance_patience;
   for (;; std::this_thread::sleep_for(poll_interval)) {
     auto reply = client.ask_loaded<Response>(request, [&](const Response& message) {

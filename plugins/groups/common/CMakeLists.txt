@@ -6,5 +6,5 @@ muster_plugin_library(group_common assignor_choice.cpp assignor_requests.cpp com
   member_tags.cpp member_timing.cpp scheduler.cpp subscriptions.cpp
   classic_answers.cpp classic_records.cpp classic_requests.cpp embedded_protocol.cpp
   blockers.cpp
-  steering/drains.cpp steering/live_reset.cpp steering/requests.cpp steering/state.cpp steering/steerer.cpp)
+  steering/drains.cpp steering/live_reset.cpp steering/requests.cpp steering/skip.cpp steering/state.cpp steering/steerer.cpp)
 target_link_libraries(group_common PUBLIC muster::sdk muster::protocol muster_base assignor_pools)

@@ -34,6 +34,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void remove_member(std::string_view member) override;
   [[nodiscard]] std::optional<std::int64_t> own_offset(
       const groups::NamedPartition& at) const override;
+  [[nodiscard]] std::string choose_skip(groups::Steering::ResetPartition& skip) const override;
   void write_own_offsets(std::span<const groups::Steering::ResetPartition> partitions,
                          sdk::Decision& decision) override;
 

@@ -3,8 +3,37 @@
 
 #include "draft.hpp"
 #include "membership/leave.hpp"
+#include "state/skipped_record.hpp"
 
 namespace muster::share {
+namespace {
+
+const StoredState* stored_state_of(const Draft& draft, const groups::NamedPartition& at) {
+  const auto topic = draft.context.metadata().by_name(at.topic);
+  if (!topic) return nullptr;
+  return draft.context.state.stored().find(draft.group_id,
+                                           {protocol::Uuid{topic->id().bytes}, at.partition});
+}
+
+ChangedState state_after_skip(const Draft& draft, const groups::Steering::ResetPartition& skip) {
+  const StoredState* stored = stored_state_of(draft, {skip.topic, skip.index});
+  if (stored == nullptr) return std::unexpected("the group does not read the partition");
+  StoredState state = *stored;
+  // The start offset is stored only with the first acknowledgement or release.
+  if (state.start_offset < 0) {
+    if (draft.context.settings.auto_offset_reset(draft.group_id) != "earliest") {
+      return std::unexpected(
+          "the group has no start offset there until it accepts or releases a record, or a lock "
+          "expires");
+    }
+    state.start_offset = 0;
+  }
+  return skip_kind(skip) == protocol::SkipKind::skip
+             ? archive_record(std::move(state), skip.skip_from, skipped_offset(skip))
+             : restore_record(std::move(state), skipped_offset(skip));
+}
+
+}  // namespace
 
 std::vector<std::string_view> Draft::topics_of(std::string_view member) const {
   std::vector<std::string_view> topics;
@@ -29,12 +58,15 @@ std::vector<groups::NamedPartition> Draft::held_by(std::string_view member) cons
 void Draft::remove_member(std::string_view member) { share::remove_member(*this, member); }
 
 std::optional<std::int64_t> Draft::own_offset(const groups::NamedPartition& at) const {
-  const auto topic = context.metadata().by_name(at.topic);
-  const StoredState* stored =
-      topic
-          ? context.state.stored().find(group_id, {protocol::Uuid{topic->id().bytes}, at.partition})
-          : nullptr;
+  const StoredState* stored = stored_state_of(*this, at);
   return stored == nullptr ? -1 : first_unsettled(*stored);
+}
+
+std::string Draft::choose_skip(groups::Steering::ResetPartition& skip) const {
+  const ChangedState state = state_after_skip(*this, skip);
+  if (!state) return state.error();
+  skip.new_offset = state->start_offset;
+  return {};
 }
 
 void Draft::write_own_offsets(std::span<const groups::Steering::ResetPartition> partitions,
@@ -44,6 +76,12 @@ void Draft::write_own_offsets(std::span<const groups::Steering::ResetPartition> 
   for (const auto& one : partitions) {
     const protocol::Uuid id{context.metadata().by_name(one.topic).value().id().bytes};
     writes.initialize({id, one.index}, {epoch(), one.new_offset});
+    if (is_skip(one)) {
+      // The initialization drops the partition's delivery state, which is then loaded from this.
+      const StoredState kept = state_after_skip(*this, one).value();
+      writes.update({id, one.index},
+                    {kept.start_offset, kept.delivery_complete_count, kept.batches});
+    }
     add(topics, groups::TopicId::of(id), {std::string(one.topic), {one.index}});
   }
   writes.emit(decision);

@@ -70,6 +70,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   [[nodiscard]] std::vector<groups::NamedPartition> held_by(std::string_view member) const override;
   void remove_member(std::string_view member) override;
   [[nodiscard]] std::string reset_obstacle(std::string_view topic, bool rewinds) const override;
+  [[nodiscard]] std::string skip_obstacle(std::string_view topic) const override;
 
  private:
   void bump_epoch() override { bump(); }

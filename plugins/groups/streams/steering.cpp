@@ -91,4 +91,12 @@ std::string Draft::reset_obstacle(std::string_view topic, bool rewinds) const {
                    "kafka-streams-application-reset.sh; skipping forward is allowed.");
 }
 
+// A bad record can also stop a task that reads a repartition topic.
+std::string Draft::skip_obstacle(std::string_view topic) const {
+  const auto reader = group.readers.find(topic);
+  const bool is_repartition = reader != group.readers.end() &&
+                              std::ranges::count(reader->second->source_topics, topic) == 0;
+  return is_repartition ? "" : reset_obstacle(topic, false);
+}
+
 }  // namespace muster::streams

@@ -39,6 +39,8 @@ std::vector<ResetPartition> partitions_of(const SteerRequest& message) {
   out.reserve(message.partitions.size());
   for (const auto& one : message.partitions) {
     out.push_back({one.topic, one.index, one.min, one.max, one.old, one.min});
+    out.back().skip = one.skip;
+    out.back().skip_from = one.skip_from;
   }
   std::ranges::sort(out, {}, protocol::place_of);
   out.erase(std::ranges::unique(out, {}, protocol::place_of).begin(), out.end());
@@ -91,12 +93,13 @@ std::optional<Refusal> Steerer::begin_reset(const SteerRequest& message) {
   }
   if (message.partitions.empty()) return Refusal{Error::invalid_request, "No partition is named."};
   next_.resetting = partitions_of(message);
-  for (const ResetPartition& one : next_.resetting) {
+  for (ResetPartition& one : next_.resetting) {
     if (one.min < -1 || one.min > one.max) {
       return Refusal{Error::invalid_request, "An offset is out of range."};
     }
     std::string obstacle =
         draft_->reset_obstacle(one.topic, new_offset_of(one, message.shift) < one.old_offset);
+    if (is_skip(one)) obstacle = draft_->choose_skip(one);
     if (!obstacle.empty()) return Refusal{Error::policy_violation, std::move(obstacle)};
   }
   next_.reset_id = std::max(context_.now_ms(), next_.reset_id + 1);
@@ -164,6 +167,7 @@ bool Steerer::choose_offsets() {
   for (ResetPartition& one : next_.resetting) {
     one.new_offset = new_offset_of(one, next_.reset_shift);
     std::string obstacle = draft_->reset_obstacle(one.topic, one.new_offset < one.old_offset);
+    if (is_skip(one)) obstacle = draft_->choose_skip(one);
     if (!context_.metadata().by_name(one.topic)) {
       obstacle = sdk::text("topic ", one.topic, " was deleted");
     }
@@ -228,7 +232,8 @@ void Steerer::end_reset(std::string failure) {
   next_.reset_failure = keep(std::move(failure));
   std::vector<ResetPartition> partitions = std::exchange(next_.resetting, {});
   if (!next_.reset_failure.empty()) {
-    return record({"reset-failed", next_.reset_by, next_.reset_failure});
+    const bool skips = std::ranges::any_of(partitions, protocol::is_skip);
+    return record({skips ? "skip-failed" : "reset-failed", next_.reset_by, next_.reset_failure});
   }
   next_.last_reset = std::move(partitions);
   next_.last_reset_id = next_.reset_id;
@@ -242,6 +247,7 @@ void Steerer::record_last_reset() {
   std::string from;
   std::string to;
   const auto& all = next_.last_reset;
+  if (!all.empty() && is_skip(all.front())) return record_skip(all.front());
   for (const ResetPartition& one : std::span(all).first(std::min(all.size(), most_listed))) {
     const std::string_view gap = places.empty() ? "" : " ";
     places += sdk::text(gap, one.topic, '-', one.index);

@@ -7,37 +7,11 @@
 namespace muster::share {
 namespace {
 
-using protocol::Buffer;
 using protocol::Bytes;
 using protocol::RecordBatchView;
 
 // One Fetch unpacks about this many times what the dead-letter topic takes in a batch.
 constexpr std::size_t unpack_factor = 8;
-
-// Nothing: it cannot be, or is larger than that.
-std::optional<Buffer> unpack(const RecordBatchView& batch, std::size_t max_bytes) {
-  const auto source =
-      codecs::open_stream(static_cast<std::uint8_t>(batch.compression()), batch.records());
-  if (source == nullptr) return std::nullopt;
-  Buffer out;
-  for (;;) {
-    const auto piece = source->next();
-    if (!piece || out.size() + piece->size() > max_bytes) return std::nullopt;
-    if (piece->empty()) return out;
-    out.insert(out.end(), piece->begin(), piece->end());
-  }
-}
-
-std::size_t size_of(const std::optional<Bytes>& bytes) { return bytes ? bytes->size() : 0; }
-
-// Up to a few bytes of lengths what the record takes in a batch.
-std::size_t size_of(const protocol::Record& record) {
-  std::size_t size = size_of(record.key) + size_of(record.value);
-  for (const protocol::RecordHeader& header : record.headers) {
-    size += header.key.size() + size_of(header.value);
-  }
-  return size;
-}
 
 }  // namespace
 
@@ -70,7 +44,7 @@ bool SourceRecords::is_wanted(std::int64_t offset) {
 bool SourceRecords::collect(const RecordBatchView& batch) {
   Bytes block = batch.records();
   if (batch.compression() != protocol::Compression::none) {
-    auto unpacked = unpack(batch, max_bytes_);
+    auto unpacked = codecs::unpack(batch, max_bytes_);
     unpacked_bytes_ += unpacked ? unpacked->size() : max_bytes_;
     if (!unpacked) return true;
     block = unpacked_.emplace_back(*std::move(unpacked));
@@ -85,7 +59,7 @@ bool SourceRecords::collect(const RecordBatchView& batch) {
 bool SourceRecords::collect(const RecordBatchView& batch, const protocol::Record& record) {
   const std::int64_t offset = batch.offset_of(record);
   if (!is_wanted(offset)) return true;
-  const std::size_t size = size_of(record);
+  const std::size_t size = codecs::content_size(record);
   if (size > max_bytes_) return true;
   if (bytes_ + size > max_bytes_) {
     known_to_ = std::max(known_to_, offset - 1);

@@ -20,6 +20,7 @@ enum class SteerAction : std::uint8_t {
   remove_member,
   reset,
   note_reset,  // the sender has moved the offsets of an empty group from Old to Min
+  skip,        // a reset whose partition has a SkipKind, which an older host would ignore
 };
 
 enum class ResetPhase : std::uint8_t { none, revoking, writing, undoing };
@@ -49,6 +50,14 @@ inline bool is_listed(std::span<const GroupSteering::ResetPartition> partitions,
                       std::string_view topic, std::int32_t partition) {
   return std::ranges::binary_search(partitions, std::pair(topic, partition), {}, place_of);
 }
+
+enum class SkipKind : std::uint8_t { none, skip, restore };  // A share group's undo restores.
+
+inline SkipKind skip_kind(const GroupSteering::ResetPartition& of) {
+  return static_cast<SkipKind>(of.skip);
+}
+inline bool is_skip(const GroupSteering::ResetPartition& of) { return of.skip != 0; }
+inline std::int64_t skipped_offset(const GroupSteering::ResetPartition& of) { return of.min - 1; }
 
 // Whether no member may have the partition.
 inline bool is_withheld(const GroupSteering& state, std::string_view topic,

@@ -29,6 +29,7 @@ import { redraw } from "../../state.js";
  * @property {Field[]} fields
  * @property {(values: Values) => Values | null} query Null while a required value is missing.
  * @property {(result: any) => Content} forecast
+ * @property {(result: any) => Values} [pin] The values that bind the request to what its dry run showed.
  * @property {string} done
  */
 
@@ -94,7 +95,7 @@ function form(context, order) {
     redraw();
   };
   const confirm = () => {
-    Object.assign(order, { step: "sent", result: undefined });
+    Object.assign(order, { step: "sent", values: { ...values, ...action.pin?.(result) }, result: undefined });
     redraw();
     void send(context, order, false);
   };

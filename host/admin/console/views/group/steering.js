@@ -1,11 +1,11 @@
 // Pausing, draining and resetting a running group, and the notices that it is so.
-import { count, number, time } from "../../format.js";
+import { count, number, sentence, time } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { button, commas, name, notice } from "../../parts/basics.js";
 import { ask } from "./orders.js";
 
-/** @import {Reset, Steering} from "../../types.js" */
+/** @import {Reset, Skip, Steering} from "../../types.js" */
 /** @import {Context} from "./context.js" */
 /** @import {Action} from "./orders.js" */
 
@@ -84,6 +84,20 @@ const reset = {
     html`${name(one.topic)} ${one.partition} from ${number(one.old_offset)} to ${number(one.new_offset)}`),
 };
 
+/** @type {Action} */
+const skip = {
+  title: "Skip a record", route: "skip", done: "The record was skipped.",
+  about: "The group goes on after a record that it cannot process.",
+  fields: [{ id: "topic", label: "Topic and partition", example: "orders:3" },
+    { id: "offset", label: "Offset", example: "The group's next record" }],
+  query: (values) => (values.topic ? values : null),
+  pin: (/** @type {Skip} */ shown) => ({ offset: String(shown.offset), old_offset: String(shown.old_offset ?? "") }),
+  forecast(/** @type {Skip} */ { offset, timestamp_ms: ms, bytes, notes }) {
+    const when = ms == null || Number.isNaN(new Date(ms).getTime()) ? "" : `, from ${time(ms)}`;
+    return [`it skips offset ${number(offset)} (${count(bytes, "byte")}${when}).`, ...notes.map(sentence)].join(" ");
+  },
+};
+
 /** @param {Context} context @param {Action} action @param {import("./orders.js").Values} [values] */
 const opens = (context, action, values) => context.acceptsChanges &&
   button(`${action.title}…`, () => ask(context, action, values),
@@ -91,7 +105,7 @@ const opens = (context, action, values) => context.acceptsChanges &&
 
 /** @param {Context} context */
 export const steeringButtons = (context) => context.acceptsChanges &&
-  html`<div class="tools steering">${[pause, reset, drain, removeMember]
+  html`<div class="tools steering">${[pause, skip, reset, drain, removeMember]
     .map((action) => opens(context, action))}</div>`;
 
 /** @param {Context} context */

@@ -145,7 +145,7 @@ class ShardCore {
   void decide_steering(const sdk::Request& request, sdk::Decision& decision,
                        const auto& adopt) const {
     const auto context = self().context();
-    const auto message = parse<SteerRequest>(request);
+    const auto message = parse_steer_request(request);
     if (const auto refusal = check_steering_rights(context.host, request, message)) {
       return decision.respond(refuse_steer_request(*refusal));
     }

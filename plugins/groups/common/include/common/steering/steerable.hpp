@@ -59,6 +59,9 @@ class Steerable {
                                                    bool /*rewinds*/) const {
     return {};
   }
+  [[nodiscard]] virtual std::string skip_obstacle(std::string_view /*topic*/) const { return {}; }
+  // Sets a skip's new offset from its old one, or returns why it must not happen.
+  [[nodiscard]] virtual std::string choose_skip(Steering::ResetPartition& skip) const;
   // A type that keeps its offsets itself overrides both. -1 stands for no offset.
   [[nodiscard]] virtual std::optional<std::int64_t> own_offset(const NamedPartition&) const {
     return std::nullopt;

@@ -27,6 +27,8 @@ using SteerRequest = protocol::SteerGroupRequest;
 constexpr muster_api_claim steer_group_claim(bool creates) {
   return {SteerRequest::api_key, 0, 0, 0, MUSTER_SCOPE_GROUP, static_cast<std::uint16_t>(creates)};
 }
+// [any] Returns a skip as the reset that it is.
+SteerRequest parse_steer_request(const sdk::Request& request);
 // [any] Returns the response body.
 protocol::Buffer refuse_steer_request(const Refusal& refusal);
 
@@ -103,6 +105,9 @@ class Steerer {
   void on_committed(const sdk::Reply& reply);
   void end_reset(std::string failure);
   void record_last_reset();
+
+  // skip.cpp
+  void record_skip(const Steering::ResetPartition& skip) const;
 
   // steerer.cpp
   void end_drains();

@@ -7,8 +7,9 @@
 #include <cstdint>
 #include <expected>
 #include <memory>
+#include <optional>
 
-#include <muster/protocol/types.hpp>
+#include <muster/protocol/record_batch.hpp>
 
 namespace muster::codecs {
 
@@ -33,5 +34,12 @@ class ByteSource {
 
 // `compressed` must outlive the source. Null for a codec that Kafka does not have.
 std::unique_ptr<ByteSource> open_stream(std::uint8_t codec, protocol::Bytes compressed);
+
+// Returns the batch's block for a RecordReader, or nothing if it is corrupt or exceeds `max_bytes`.
+std::optional<protocol::Buffer> unpack(const protocol::RecordBatchView& batch,
+                                       std::size_t max_bytes);
+
+// The bytes of a record's key, value and headers.
+std::size_t content_size(const protocol::Record& record);
 
 }  // namespace muster::codecs

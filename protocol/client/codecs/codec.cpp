@@ -199,4 +199,25 @@ std::unique_ptr<ByteSource> open_stream(std::uint8_t codec, Bytes compressed) {
   return nullptr;
 }
 
+std::optional<protocol::Buffer> unpack(const protocol::RecordBatchView& batch,
+                                       std::size_t max_bytes) {
+  const auto source = open_stream(static_cast<std::uint8_t>(batch.compression()), batch.records());
+  if (source == nullptr) return std::nullopt;
+  protocol::Buffer out;
+  for (;;) {
+    const auto piece = source->next();
+    if (!piece || out.size() + piece->size() > max_bytes) return std::nullopt;
+    if (piece->empty()) return out;
+    out.insert(out.end(), piece->begin(), piece->end());
+  }
+}
+
+std::size_t content_size(const protocol::Record& record) {
+  std::size_t size = record.key.value_or(Bytes{}).size() + record.value.value_or(Bytes{}).size();
+  for (const protocol::RecordHeader& header : record.headers) {
+    size += header.key.size() + header.value.value_or(Bytes{}).size();
+  }
+  return size;
+}
+
 }  // namespace muster::codecs

@@ -1,4 +1,4 @@
-# Compression and decompression of record batches. This library is linked into each plugin that uses it.
+# Compression and decompression of record batches. This library is linked into the host and each plugin that uses it.
 find_package(ZLIB REQUIRED GLOBAL)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(snappy REQUIRED IMPORTED_TARGET GLOBAL snappy)
