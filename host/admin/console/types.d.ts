@@ -242,6 +242,8 @@ export interface Reset {
   warning: Text;
 }
 
+export interface Skip { offset: number; timestamp_ms: Count; bytes: number; old_offset: Count; notes: string[] }
+
 export interface Config { name: string; value: Text; set_on_group: boolean }
 
 export interface Rebalance {

@@ -1,6 +1,7 @@
 #include "admin/inspect/group_reset.hpp"
 
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/group_skip.hpp"
 #include "admin/inspect/group_steering.hpp"
 #include "admin/inspect/log_offsets.hpp"
 #include "admin/inspect/steering_wait.hpp"
@@ -268,7 +269,7 @@ protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPl
       static_cast<std::int8_t>(plan.is_live ? SteerAction::reset : SteerAction::note_reset);
   const bool shifts = plan.is_live && reset.kind == OffsetReset::Kind::shift;
   if (shifts) request.shift = reset.value;
-  if (plan.is_live) request.duration_ms = reset.live.value().count();
+  if (plan.is_live) request.duration_ms = reset.live.value_or(std::chrono::milliseconds{}).count();
   for (const ResetRow& row : plan.rows) {
     if (!row.error.empty()) continue;
     const bool is_to_end = reset.kind == OffsetReset::Kind::timestamp && row.offset() == row.end &&
@@ -280,6 +281,7 @@ protocol::SteerGroupRequest live_request(const OffsetReset& reset, const ResetPl
                                             : row.offset(),
                                   row.old.committed.value_or(-1)});
   }
+  if (plan.skip) add_skip(plan, request);
   return request;
 }
 
@@ -358,6 +360,8 @@ Outcome<ResetPlan> plan_reset(Client& client, const OffsetReset& reset) {
     return std::unexpected(set.error());
   }
   plan.is_live = !description.members.empty();
+  if (auto planned = plan_skip(client, reset, plan); !planned)
+    return std::unexpected(planned.error());
   if (!plan.is_live) {
     // Kafka and older hosts close the connection instead.
     if (const auto steering = read_steering(client, reset.group_id))

@@ -187,13 +187,14 @@ Outcome<SteeringReport> run_live_reset(Client& client, const protocol::SteerGrou
   if (!ended) return wait::open_outcome(ended.error());
   const protocol::GroupSteering& state = ended->state;
   if (state.last_reset_id == id) return ended;
+  const bool skips = request.action == static_cast<std::int8_t>(SteerAction::skip);
   if (state.reset_id != id || has_reset(state)) {
     return wait::open_outcome({"cannot confirm the reset of group '" + begun->id + "'"});
   }
-  return std::unexpected(
-      Failure{"cannot reset the offsets of group '" + begun->id +
-              "': " + std::string(state.reset_failure) + "; it reads on from its old offsets" +
-              (wait::Clock::now() + std::chrono::seconds(1) < timeout ? "" : remedy)});
+  return std::unexpected(Failure{
+      std::string(skips ? "cannot skip a record for" : "cannot reset the offsets of") + " group '" +
+      begun->id + "': " + std::string(state.reset_failure) + "; it reads on from its old offsets" +
+      (wait::Clock::now() + std::chrono::seconds(1) < timeout ? "" : remedy)});
 }
 
 Outcome<SteeringReport> cancel_live_reset(Client& client, const std::string& group, bool dry_run,
