@@ -8,6 +8,7 @@ const message = "Users' text must only become text nodes.";
 export default [
   { ignores: ["console/vendor/"] },
   js.configs.recommended,
+  { files: ["members/*.mjs"], languageOptions: { globals: globals.node } },
   {
     files: ["console/**/*.js"],
     languageOptions: { ecmaVersion: 2022, globals: globals.browser },

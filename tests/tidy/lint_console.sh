@@ -1,5 +1,6 @@
 #!/bin/bash
 # Checks host/admin/console as a whole, with ESLint and TypeScript, and that its libraries are unmodified. Run by lint.sh.
+# ESLint also checks the trial's member program for Node.js.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # These versions run on Debian 12's Node.js.
@@ -22,7 +23,7 @@ diff -rq -x fetch.sh -x packages.txt "$installed/vendor" $vendor
 # A copy below node_modules' folder finds the packages. In it, each library gives way to its declarations.
 work=$(mktemp -d "$installed/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-cp -r host/admin/console tests/tidy/eslint.config.mjs "$work"
+cp -r host/admin/console tests/system/trial/members tests/tidy/eslint.config.mjs "$work"
 cd "$work"
 echo 'export * from "@dagrejs/dagre";' >console/vendor/dagre/dagre.esm.d.ts
 echo 'export { default } from "htm";' >console/vendor/htm/htm.module.d.ts

@@ -1,0 +1,6 @@
+# Random actions against real clients. `./dev soak trial` runs further seeds.
+add_test(NAME trial.checks COMMAND ${muster_python} -m system.trial.checks_test)
+set_tests_properties(trial.checks PROPERTIES LABELS trial)
+
+add_test(NAME trial.seeds COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 2-4)
+set_tests_properties(trial.seeds PROPERTIES LABELS "full;trial;clients" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 4)

@@ -1,0 +1,352 @@
+"""The rules that a group's history must obey. A rule's method `on_TYPE` sees each event of that type before the view does.
+
+Beside the events of programs.py, link.py and traffic.py, the history has what the trial did:
+
+    action                 `what` it is about to do, which may be `confined_to` some partitions
+    closing, reloading     it is about to close `member`, or to change the hosts' default assignor
+    crashed, suspect       it has crashed `member`, or is about to hang or remove it
+    outage, recovered      a host or broker is about to fail, or is ready again
+    paused, resuming       `pause --wait` has succeeded for `partitions`, or they are about to be resumed
+    drained                `drain --wait` has succeeded for `member`
+    moving, moved          a reset or skip with this `id` begins or has ended; see Move
+    recreating, recreated  the topic is about to be deleted, or is new and no member of the old one is left
+    warm, cold             in between, each task that moves has a running owner
+    settled, end           the group is as settling.py demands, in the second case for the last time
+"""
+import math
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+
+from system.cluster.faults.history import Event
+from system.trial import known_faults
+from system.trial.view import Finding, View, pod_of
+from system.trial.workloads import ACCEPTABLE_LAG, CLASSIC, RETENTION_S, Workload
+
+ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
+
+
+@dataclass
+class Move:
+    """What a reset or skip did to one partition."""
+
+    partition: int
+    old: int | None
+    new: int | None  # None if an outage has hidden it.
+    began: float
+    ended: float
+    is_certain: bool  # Whether the command exited with 0. Otherwise it was cut short, and may still have had its effect.
+    is_skip: bool
+    used: set[int] = field(default_factory=set)  # The offsets whose reading it has explained.
+
+    def leads_to(self, offset: int) -> bool:
+        return self.new in (None, offset)
+
+    def passes(self, offset: int) -> bool:
+        return self.is_certain and self.old is not None and self.new is not None and self.old <= offset < self.new
+
+
+class Rule:
+    name: str
+    types: tuple[str, ...] = ("consumer", "share", "streams")
+
+    def __init__(self, workload: Workload, view: View, findings: list[Finding]) -> None:
+        self.workload, self.view, self._findings = workload, view, findings
+        self.begin()
+
+    def begin(self) -> None:
+        """Sets up the state for a new topic."""
+
+    def on_recreated(self, _: Event) -> None:
+        self.begin()
+
+    def report(self, text: str, known: str = "") -> None:
+        self._findings.append(Finding(self.name, f"at {self.view.now:.2f}, {text}", known))
+
+
+class OneReader(Rule):
+    name, types = "one reader", ("consumer", "streams")
+
+    def on_read(self, event: Event) -> None:
+        member, partition = event["member"], event["partition"]
+        others = [owner for owner in self.view.owners(partition) if owner != member and not self.view.is_suspect(owner)]
+        if others and not self.view.is_suspect(member):
+            self.report(f"{member} read partition {partition}, which {others[0]} owned")
+
+
+class Unharmed(Rule):
+    """A healthy member does not fail, is not fenced, and is not kept in a loop of refused commits."""
+
+    name = "unharmed"
+    MAX_REFUSALS = 200
+
+    def begin(self) -> None:
+        self._refusals: Counter[str] = Counter()
+
+    def _is_healthy(self, member: str) -> bool:
+        return not self.view.is_suspect(member) and not self.view.had_outage()
+
+    def on_lost(self, event: Event) -> None:
+        if self.view.owned[event["member"]] & set(event["partitions"]) and self._is_healthy(event["member"]):
+            self.report(f"{event['member']} lost the partitions {event['partitions']}")
+
+    def on_failed(self, event: Event) -> None:
+        member = event["member"]
+        # KIP-848 refuses an instance id until the session of a predecessor that did not leave has ended.
+        earlier = [name for name in self.view.ended if pod_of(name) == pod_of(member)]
+        is_early = "unreleased" in event["why"].lower() and earlier and self.view.is_suspect(earlier[-1])
+        if self._is_healthy(member) and not is_early:
+            self.report(f"{member} failed: {event['why']}")
+
+    def on_commit(self, event: Event) -> None:
+        member, errors = event["member"], {error for _, _, error in event["results"] if error}
+        self._refusals[member] = self._refusals[member] + 1 if errors and not self.view.had_outage() else 0
+        if self._refusals[member] == self.MAX_REFUSALS:
+            self.report(f"{self.MAX_REFUSALS} commits of {member} in a row were refused with {errors}")
+
+
+class GivenUp(Rule):
+    """What `pause --wait` and `drain --wait` promise."""
+
+    name = "given up"
+
+    def begin(self) -> None:
+        self._paused: dict[int, float] = {}
+
+    def on_paused(self, event: Event) -> None:
+        self._paused |= dict.fromkeys(event["partitions"], event["time"])
+
+    def on_resuming(self, event: Event) -> None:
+        for partition in event["partitions"]:
+            self._paused.pop(partition, None)
+
+    def on_read(self, event: Event) -> None:
+        # A share consumer revokes nothing, and may still hold records that it acquired before.
+        when = event["sent" if self.workload.type == "share" else "time"]
+        if when > self._paused.get(event["partition"], math.inf) and not self.view.is_suspect(event["member"]):
+            self.report(f"{event['member']} read the paused partition {event['partition']}")
+
+    def on_drained(self, event: Event) -> None:
+        if (owned := self.view.owned[event["member"]]) and not self.view.is_suspect(event["member"]):
+            self.report(f"the drained {event['member']} still owned {sorted(owned)}")
+
+
+class Confined(Rule):
+    """A pause or reset of a settled group stops no other partition, unless the members are eager."""
+
+    name, types = "confined", ("consumer", "streams")
+
+    def begin(self) -> None:
+        self._action: Event = {}
+        self._reloaded = -math.inf
+
+    def on_action(self, event: Event) -> None:
+        self._action = event
+
+    def on_reloading(self, event: Event) -> None:
+        self._reloaded = event["time"]
+
+    def on_revoke(self, event: Event) -> None:
+        named, member = self._action.get("confined_to"), event["member"]
+        if not named or self.workload.protocol == "eager" or self.view.had_outage() or self._reloaded + 10 > self._action["time"]:
+            return
+        if others := self.view.owned[member] & set(event["partitions"]) - set(named):
+            self.report(f"`{self._action['what']}` took the partitions {sorted(others)} from {member}")
+
+
+class Positions(Rule):
+    """An owner reads in order, and starts where the previous owner stopped or a reset has put it."""
+
+    name, types = "positions", ("consumer",)
+
+    def begin(self) -> None:
+        self._next: dict[tuple[str, int], int] = {}  # Of owners that have read since they got the partition.
+        self._unread: Counter[int] = Counter()  # The first offset that nobody has read.
+        self._stored: dict[int, tuple[int, float]] = {}  # The last offset that was committed or set, and when.
+        self._commit_error: dict[tuple[str, int], int] = {}
+        self._moves: defaultdict[int, list[Move]] = defaultdict(list)  # Those that may yet show.
+        self._last_read: dict[int, Event] = {}
+
+    def on_revoke(self, event: Event) -> None:
+        for partition in event["partitions"]:
+            self._next.pop((event["member"], partition), None)
+
+    on_lost = on_revoke
+
+    def on_commit(self, event: Event) -> None:
+        for partition, offset, error in event["results"]:
+            self._commit_error[event["member"], partition] = error
+            if not error:
+                self._stored[partition] = offset, event["time"]
+
+    def on_moving(self, event: Event) -> None:
+        for move in event["moves"]:
+            self._moves[move.partition].append(move)
+
+    def _may_repeat(self, read: Event) -> bool:
+        """Whether there is a reason why this read was not committed. Kafka, too, refuses classic commits in a rebalance."""
+        error = self._commit_error.get((read["member"], read["partition"]))
+        return (self.workload.commits == "never" or self.view.is_suspect(read["member"], read["time"])
+                or self.view.had_outage(read["time"])
+                or self.workload.protocol in CLASSIC and error in (ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS))
+
+    def _start(self, partition: int, offset: int, now: float) -> str:
+        """Takes an owner's first read, and returns what is wrong with it."""
+        if moves := [move for move in self._moves[partition] if move.leads_to(offset)]:
+            for move in moves:
+                move.used.add(offset)
+            self._unread[partition], self._stored[partition] = offset, (offset, moves[-1].began)
+            return ""
+        stored, stored_at = self._stored.get(partition, (0, now))
+        if offset > self._unread[partition]:
+            return f"so the records from {self._unread[partition]} are lost"
+        has_expired = self.workload.commits == "never" and now > stored_at + RETENTION_S
+        if offset < stored and not has_expired:
+            return f"although {stored} was committed"
+        last = self._last_read.get(partition)
+        if last and offset <= last["offset"] and not self._may_repeat(last):
+            return f"although {last['member']} had read {last['offset']} and did not crash"
+        return ""
+
+    def _missed_move(self, partition: int, now: float) -> str:
+        """The last successful move must have shown by now, or one that may have come after it."""
+        moves = self._moves[partition]
+        done = [move for move in moves if move.is_certain and move.ended < now]
+        if not done:
+            return ""
+        self._moves[partition] = [move for move in moves if move.ended >= now or not move.is_certain]
+        has_shown = any(move.used for move in moves if move.ended > done[-1].began)
+        return "" if has_shown else f"although a command had moved the offset to {done[-1].new}"
+
+    def on_read(self, event: Event) -> None:
+        member, partition, offset = event["member"], event["partition"], event["offset"]
+        if (expected := self._next.get((member, partition))) is None:
+            wrong = self._start(partition, offset, event["time"])
+        else:
+            wrong = "" if offset == expected else f"instead of {expected}, while it owned the partition"
+        if not self.view.is_suspect(member) and (wrong := self._missed_move(partition, event["time"]) or wrong):
+            self.report(f"{member} read offset {offset} of partition {partition} {wrong}")
+        self._next[member, partition] = offset + 1
+        self._unread[partition] = max(self._unread[partition], offset + 1)
+        self._last_read[partition] = event
+
+
+class Deliveries(Rule):
+    """A share group delivers each record once, and again after a rewind."""
+
+    name, types = "deliveries", ("share",)
+
+    def begin(self) -> None:
+        self._reads: defaultdict[int, dict[int, Event]] = defaultdict(dict)
+        self._moves: defaultdict[int, list[Move]] = defaultdict(list)
+        self._held: dict[tuple[int, int], str] = {}
+
+    def on_moving(self, event: Event) -> None:
+        for move in event["moves"]:
+            self._moves[move.partition].append(move)
+
+    def on_renewing(self, event: Event) -> None:
+        self._held[event["partition"], event["offset"]] = event["member"]
+
+    def on_renewed(self, event: Event) -> None:
+        self._held.pop((event["partition"], event["offset"]), None)
+
+    def _may_repeat(self, read: Event) -> bool:
+        member, partition, offset = read["member"], read["partition"], read["offset"]
+        was_abandoned = self._held.get((partition, offset)) == member and ("closing", member) in self.view.latest
+        if was_abandoned or self.view.is_suspect(member, read["time"]) or self.view.had_outage(read["time"]):
+            return True
+        for move in self._moves[partition]:
+            if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended:
+                move.used.add(offset)
+                return True
+        return False
+
+    def on_read(self, event: Event) -> None:
+        member, partition, offset = event["member"], event["partition"], event["offset"]
+        earlier, moves = self._reads[partition].get(offset), self._moves[partition]
+        if not self.view.is_suspect(member):
+            if earlier and not self._may_repeat(earlier):
+                self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
+            if moves and moves[-1].passes(offset) and moves[-1].ended < event["time"]:
+                self.report(f"{member} got the skipped offset {offset} of partition {partition}")
+        self._reads[partition][offset] = event
+
+    def _is_lost(self, partition: int, offset: int) -> bool:
+        read, moves = self._reads[partition].get(offset), self._moves[partition]
+        due = max((move.began for move in moves if move.is_certain and not move.is_skip and (move.new or 0) <= offset), default=0)
+        return not (read and read["time"] > due) and not any(
+            move.ended > due and (move.new is None or (offset == move.old if move.is_skip else offset < move.new)) for move in moves)
+
+    def on_end(self, event: Event) -> None:
+        for partition, end in event["ends"]:
+            if lost := [offset for offset in range(end) if self._is_lost(partition, offset)]:
+                self.report(f"the offsets {lost[:10]} of partition {partition} were not delivered, or not again after a rewind")
+
+
+class ExactlyOnce(Rule):
+    """The committed output has each input once, with the right count, whatever has crashed."""
+
+    name, types = "exactly once", ("streams",)
+
+    def begin(self) -> None:
+        self._moves: list[Move] = []
+
+    def on_moving(self, event: Event) -> None:
+        self._moves += event["moves"]
+
+    def on_output(self, event: Event) -> None:
+        partition, offset = event["partition"], event["offset"]
+        last = self.view.latest.get(("output", partition), {"offset": -1, "count": 0})
+        moves = [move for move in self._moves if move.partition == partition]
+        has_skipped = offset > last["offset"] and any(move.leads_to(offset) for move in moves)
+        if offset != last["offset"] + 1 and not has_skipped:
+            self.report(f"offset {offset} of partition {partition} came out after {last['offset']}")
+        elif event["count"] != last["count"] + 1:
+            self.report(f"the count of partition {partition} went from {last['count']} to {event['count']}")
+        elif any(move.passes(offset) for move in moves):
+            self.report(f"the skipped offset {offset} of partition {partition} came out")
+
+
+class WarmMoves(Rule):
+    """A task whose owner is running does not stand still while its state is restored."""
+
+    name, types = "warm moves", ("streams",)
+
+    def begin(self) -> None:
+        self._warm: Event | None = None
+
+    def on_warm(self, event: Event) -> None:
+        self._warm = event
+
+    def on_cold(self, _: Event) -> None:
+        self._warm = None
+
+    def on_restored(self, event: Event) -> None:
+        # The margin is for what the owner writes between the last report and the move.
+        if self._warm and event["records"] > 1.5 * ACCEPTABLE_LAG and not self.view.had_outage(self._warm["time"]):
+            self.report(f"task {event['partition']} stood still while {event['member']} restored {event['records']} records",
+                        known_faults.SKIPPED_WARMUP if event["member"] in self._warm["silent"] else "")
+
+
+RULES: list[type[Rule]] = [OneReader, Unharmed, GivenUp, Confined, Positions, Deliveries, ExactlyOnce, WarmMoves]
+
+
+def check(workload: Workload, events: list[Event]) -> list[Finding]:
+    view, findings = View(), list[Finding]()
+    rules = [rule(workload, view, findings) for rule in RULES if workload.type in rule.types]
+    results = {event["id"]: event for event in events if event["type"] == "moved"}
+    is_recreating = False
+    for event in events:
+        kind = event["type"]
+        if kind == "moving":  # Members can follow a move before its command returns.
+            result = results[event["id"]]
+            event = {**event, "moves": [Move(partition, old, new, event["time"], result["time"], result["certain"], result["skip"])
+                                        for partition, old, new in result["offsets"]]}
+        # Clients that outlive their topic mix up the offsets of the old and the new one.
+        is_recreating = kind == "recreating" or is_recreating and kind != "recreated"
+        view.now = max(view.now, event["time"])
+        for rule in rules:
+            if not is_recreating and (handle := getattr(rule, f"on_{kind}", None)):
+                handle(event)
+        view.add(event)
+    return findings

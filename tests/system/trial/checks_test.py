@@ -1,0 +1,215 @@
+"""Shows that each rule of checker.py and each condition of settling.py can fail, and that what excuses it does so narrowly."""
+import unittest
+from dataclasses import replace
+from random import Random
+
+from system.trial import checker, known_faults, settling, workloads
+from system.trial.view import View
+from system.trial.workloads import Workload
+
+A, B = "g0-pod0-000", "g0-pod1-001"
+CONSUMER, EAGER, SHARE, STREAMS = (Workload("java", protocol) for protocol in ("consumer", "eager", "share", "streams"))
+
+
+def event(kind, member=None, **fields):
+    return [{"type": kind, **({"member": member} if member else {}), **fields}]
+
+
+def read(member, *offsets):
+    return [one for offset in offsets for one in event("read", member, partition=0, offset=offset, sent=0)]
+
+
+def takes(member, *offsets):
+    return event("assign", member, partitions=[0]) + read(member, *offsets)
+
+
+def revoke(member):
+    return event("revoke", member, partitions=[0])
+
+
+def commit(member, offset, error=0):
+    return event("commit", member, results=[(0, offset, error)])
+
+
+def move(old, new, meanwhile=(), certain=True, skip=False):
+    return event("moving", id=new) + list(meanwhile) + event("moved", id=new, offsets=[(0, old, new)], certain=certain, skip=skip)
+
+
+def output(*pairs):
+    return [one for offset, count in pairs for one in event("output", partition=0, offset=offset, count=count)]
+
+
+def check(events, workload):
+    return checker.check(workload, [{"time": second, **one} for second, one in enumerate(events, 1)])
+
+
+OUTAGE = event("outage") + event("recovered")
+LATER = event("nothing") * 100
+
+
+class Rules(unittest.TestCase):
+    def right(self, events, workload=CONSUMER):
+        self.assertEqual(check(events, workload), [])
+
+    def wrong(self, text, events, workload=CONSUMER, known=""):
+        findings = check(events, workload)
+        self.assertEqual([(text in finding.text, finding.known) for finding in findings], [(True, known)], findings)
+
+    def test_a_partition_has_one_reader_unless_the_other_hangs(self):
+        self.wrong(f"which {A} owned", takes(A, 0) + takes(B, 1))
+        self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
+        self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled") + takes(B, 1))
+
+    def test_a_member_is_fenced_only_around_an_outage(self):
+        self.right(takes(A) + OUTAGE + event("lost", A, partitions=[0]))
+        self.wrong("lost the partitions", takes(A) + OUTAGE + LATER + event("lost", A, partitions=[0]))
+
+    def test_an_instance_id_is_refused_only_after_a_crash(self):
+        refusal = event("failed", "g0-pod0-002", why="UnreleasedInstanceIdException")
+        self.right(event("crashed", A) + refusal)
+        self.wrong("failed", event("closed", A) + refusal)
+
+    def test_commits_are_not_refused_in_a_loop(self):
+        self.wrong("in a row", commit(A, 0, 113) * 200)
+        self.right((commit(A, 0, 113) + commit(A, 0)) * 200)
+
+    def test_a_paused_partition_is_not_read(self):
+        pause = event("paused", partitions=[0])
+        self.wrong("paused", pause + takes(A, 0))
+        self.right(pause + event("resuming", partitions=[0]) + takes(A, 0))
+        self.right(pause + read(A, 0), SHARE)
+        self.wrong("paused", pause + event("read", A, partition=0, offset=0, sent=2), SHARE)
+
+    def test_a_drained_member_owns_nothing(self):
+        self.wrong("still owned", takes(A) + event("drained", A))
+        self.right(takes(A) + revoke(A) + event("drained", A))
+
+    def test_a_pause_stops_no_other_partition(self):
+        events = takes(A) + event("action", what="pause", confined_to=[1]) + revoke(A)
+        self.wrong("took the partitions [0]", events)
+        self.right(events, EAGER)
+
+    def test_an_owner_reads_in_order(self):
+        self.wrong("instead of 2", takes(A, 0, 1, 0), replace(CONSUMER, commits="never"))
+        self.wrong("instead of 1", takes(A, 0, 2))
+
+    def test_no_crash_explains_a_lost_record_or_commit(self):
+        crash = takes(A, 0, 1) + commit(A, 1) + event("crashed", A) + OUTAGE
+        self.right(crash + takes(B, 1))
+        self.wrong("from 2 are lost", crash + takes(B, 3))
+        self.wrong("1 was committed", crash + takes(B, 0))
+
+    def test_a_repetition_needs_a_reason(self):
+        events = takes(A, 0) + commit(A, 1, checker.REBALANCE_IN_PROGRESS) + revoke(A) + takes(B, 0)
+        self.wrong("did not crash", events)
+        self.right(events, EAGER)
+        self.right(events, replace(CONSUMER, commits="never"))
+
+    def test_a_successful_reset_shows_once(self):
+        before = takes(A, 0, 1, 2) + commit(A, 3) + revoke(A)
+        self.right(before + move(3, 1) + takes(A, 1, 2))
+        self.right(before + move(3, 1, takes(A, 1)) + read(A, 2))
+        self.right(before + move(3, 1, certain=False) + takes(A, 3))
+        self.wrong("moved the offset to 1", before + move(3, 1) + takes(A, 3, 4))
+        self.wrong("moved the offset to 2", before + move(3, 1) + move(1, 2) + takes(A, 1))
+        self.wrong("2 was committed", before + move(3, 1) + takes(A, 1) + commit(A, 2) + revoke(A) + takes(B, 1))
+
+    def test_a_new_topic_is_read_from_its_start(self):
+        before = takes(A, 0) + commit(A, 1) + event("closed", A) + event("recreating") + event("recreated")
+        self.right(before + takes(B, 0))
+        self.wrong("are lost", before + takes(B, 1))
+
+    def test_a_share_group_delivers_each_record_once(self):
+        self.wrong("had got", read(A, 0) + read(B, 0), SHARE)
+        self.wrong("had got", read(A, 0) + event("renewing", A, partition=0, offset=0) + read(B, 0), SHARE)
+        self.right(read(A, 0) + event("crashed", A) + read(B, 0), SHARE)
+        self.wrong("[1]", read(A, 0, 2) + event("end", ends=[(0, 3)]), SHARE)
+
+    def test_a_share_group_follows_rewinds_and_skips(self):
+        end = event("end", ends=[(0, 3)])
+        self.right(read(A, 0, 1, 2) + move(3, 1) + read(B, 1, 2) + end, SHARE)
+        self.wrong("[1, 2]", read(A, 0, 1, 2) + move(3, 1) + end, SHARE)
+        self.right(read(A, 0, 2) + move(1, 2, skip=True) + end, SHARE)
+        self.wrong("had got", read(A, 0, 2) + move(1, 2, skip=True) + read(A, 2), SHARE)
+        self.wrong("skipped", move(0, 1, skip=True) + read(A, 0), SHARE)
+
+    def test_streams_output_has_each_input_once(self):
+        self.right(output((0, 1)) + move(1, 5) + output((5, 2), (6, 3)), STREAMS)
+        self.wrong("after 0", output((0, 1)) + OUTAGE + output((0, 2)), STREAMS)
+        self.wrong("after 0", output((0, 1), (2, 2)), STREAMS)
+        self.wrong("from 1 to 3", output((0, 1), (1, 3)), STREAMS)
+        self.wrong("skipped", move(0, 5) + output((0, 1)), STREAMS)
+
+    def test_a_task_moves_warm(self):
+        restored = event("restored", B, partition=0, records=1000)
+        self.wrong("stood still", event("warm", silent=[A]) + restored, STREAMS)
+        self.wrong("stood still", event("warm", silent=[B]) + restored, STREAMS, known_faults.SKIPPED_WARMUP)
+        self.right(event("warm", silent=[]) + event("cold") + restored, STREAMS)
+
+
+def state(owned, workload=CONSUMER, warming=(), **changes):
+    """A group on four partitions whose members read what they own, and whose description agrees."""
+    view, rows = View(), []
+    for member, partitions in zip((A, B), owned):
+        events = event("assign", member, partitions=partitions) + event("queried", member, keys=[(key, "found") for key in range(4)])
+        for partition in partitions:
+            events += event("read", member, partition=partition, sent=2) + event("output", partition=partition, sent=2)
+        for one in events:
+            view.add({"time": 2, **one})
+        rows.append({"client_id": member, "tasks": {"active": {"0": partitions}, "warmup": {"0": warming}}})
+    steering = {"paused": changes.get("paused"), "drains": changes.get("drained")}
+    described = {"state": "Stable", "members": rows, "offsets": [], "steering": steering}
+    return replace(settling.State(workload, view, 1, 4, [A, B], set(), set(), described), **changes)
+
+
+class Settling(unittest.TestCase):
+    EVEN, LOPSIDED = ([0, 1], [2, 3]), ([0, 1, 2, 3], [])
+
+    def expect(self, group, *obstacles):
+        self.assertEqual({finding.known or finding.rule for finding in settling.obstacles(group)}, set(obstacles))
+
+    def test_new_records_are_read(self):
+        self.expect(state(self.EVEN))
+        self.expect(state(self.EVEN, since=3), "reading")
+
+    def test_exactly_the_paused_partitions_have_no_owner(self):
+        self.expect(state(([0, 1], []), paused={2, 3}))
+        self.expect(state(self.EVEN, paused={3}), "assigned")
+        self.expect(state(([0, 1], [1, 2]), paused={3}), "assigned")
+
+    def test_exactly_the_drained_members_have_no_work(self):
+        self.expect(state(self.LOPSIDED, drained={B}))
+        self.expect(state(self.LOPSIDED), "balanced")
+        self.expect(state(self.EVEN, drained={B}), "balanced")
+
+    def test_the_description_agrees(self):
+        rows = state(self.EVEN).described["members"]
+        for change in ({"state": "Reconciling"}, {"members": rows * 2}, {"steering": {"drains": [A]}},
+                       {"members": state(self.LOPSIDED).described["members"]}):
+            group = state(self.EVEN)
+            group.described |= change
+            self.expect(group, "described")
+        group = state(self.EVEN, committed={0: 5})
+        group.view.add({"time": 2, **commit(A, 5)[0]})
+        self.expect(group, "described")
+
+    def test_an_endless_warm_up_is_known_only_with_an_empty_changelog(self):
+        self.expect(state(self.LOPSIDED, STREAMS, [2]), "balanced")
+        self.expect(state(self.LOPSIDED, replace(STREAMS, unused_store=True)), "balanced")
+        self.expect(state(self.LOPSIDED, replace(STREAMS, unused_store=True), [2]), known_faults.ENDLESS_WARMUP)
+
+    def test_a_failed_query_is_known_only_if_a_pause_misroutes_it(self):
+        for result, obstacle in (((3, "missing"), "queryable"), ((0, "missing"), known_faults.MISROUTED_QUERY)):
+            group = state(([0], [2, 3]), STREAMS, paused={1})
+            group.view.latest["queried", A]["keys"][3] = result
+            self.expect(group, obstacle)
+
+
+class Seeds(unittest.TestCase):
+    def test_thirty_seeds_have_every_client_on_each_of_its_protocols(self):
+        drawn = {(one.client, one.protocol) for seed in range(1, 31) for one in workloads.draw_all(Random(seed))}
+        self.assertEqual(drawn, {(client, protocol) for client, protocols in workloads.PROTOCOLS.items() for protocol in protocols})
+
+
+if __name__ == "__main__":
+    unittest.main()

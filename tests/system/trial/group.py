@@ -1,0 +1,221 @@
+"""One group with a topic of the same name: its members, the commands that steer it, and what they should have led to."""
+import itertools
+import json
+import signal
+import subprocess
+import threading
+import time
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from support.host import MUSTER
+from support.wait import NotYet, TimedOut, wait_for
+from system.cluster.faults.history import Event, Failure, History
+from system.trial import settling, workloads
+from system.trial.programs import Program
+from system.trial.servers import Servers
+from system.trial.traffic import Traffic
+from system.trial.view import Finding, View, pod_of
+
+PATIENCE_S = 90  # Far above anything that works, so that a busy machine fails no seed.
+KNOWN_FAULT_S = 8 * workloads.REPORT_INTERVAL_S  # How long a known fault must last to count.
+
+
+class Interrupted(NotYet):
+    """A command has failed during an outage, so nobody knows whether it had its effect."""
+
+
+class Refused(Failure):
+    """A command has failed without an outage."""
+
+
+class Events:
+    """Sorts the history by group. An event without a group or member concerns all."""
+
+    def __init__(self, history: History) -> None:
+        self.groups: dict[str, Group] = {}
+        self._history = history
+        self._lock = threading.Lock()  # Guards the reading of the history, and each group's events and view.
+
+    @contextmanager
+    def current(self) -> Iterator[None]:
+        with self._lock:
+            for event in self._history.read():
+                name = event.get("group") or event.get("member", "").partition("-")[0]
+                for group in [self.groups[name]] if name else self.groups.values():
+                    group.events.append(event)
+                    group.view.add(event)
+            yield
+
+
+class Group:
+    traffic: Traffic
+
+    def __init__(self, name: str, workload: workloads.Workload, servers: Servers, program: Program, events: Events, work: Path) -> None:
+        self.name, self.workload, self.servers = name, workload, servers
+        self.events: list[Event] = []
+        self.view = View()
+        self.findings: list[Finding] = []
+        self.pods: dict[str, str] = {}  # Those that should run, each with its present member.
+        self.reserved: set[str] = set()  # Pods that a situation needs, and that other actions must not take away.
+        self.paused: set[int] = set()
+        self.pauses_topic = False  # Whether the pause covers partitions that are added.
+        self.drains: set[str] = set()  # Of pods for a duration, or of members.
+        self.incidents = 0  # The group cannot settle during one.
+        self.is_settled = False  # Whether nothing was done since it settled.
+        self.described: Any = None
+        self.serials = itertools.count()
+        self._pod_numbers = itertools.count()
+        self._state_dirs: dict[str, Path] = {}
+        self._program, self._all_events, self._work = program, events, work
+        events.groups[name] = self
+
+    def record(self, kind: str, **fields: object) -> None:
+        self.servers.history.record(kind, group=self.name, **fields)
+
+    def announce(self, what: str, confined_to: Iterable[int] = ()) -> None:
+        was_settled, self.is_settled = self.is_settled, False
+        self.record("action", what=what, confined_to=sorted(confined_to) if was_settled else [])
+
+    def sees(self, condition: Callable[[View], object]) -> bool:
+        with self._all_events.current():
+            return bool(condition(self.view))
+
+    # Commands
+
+    def muster(self, *words: object, interrupt_after_s: float | None = None) -> Any:
+        """Returns the JSON output of a command that exits with 0."""
+        began, line = time.monotonic(), " ".join(map(str, words))
+        with subprocess.Popen([MUSTER, *map(str, words), "--json", "--server", self.servers.bootstrap],
+                              stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+            if interrupt_after_s is not None:
+                time.sleep(interrupt_after_s)
+                process.send_signal(signal.SIGINT)
+            try:
+                out, errors = process.communicate(timeout=2 * PATIENCE_S)
+            except subprocess.TimeoutExpired:
+                process.kill()
+                raise Failure(f"`{line}` did not end") from None
+        if process.returncode == 0:
+            return json.loads(out)
+        text = f"`{line}` exited with {process.returncode}: {errors.strip() or out}"
+        self.record("refusal", what=text)
+        raise (Interrupted if self.servers.outage_ended + 2 > began else Refused)(text)
+
+    def steer(self, command: str, *words: object, confined_to: Iterable[int] = (), interrupt_after_s: float | None = None) -> Any:
+        self.announce(" ".join(map(str, [command, *words])), confined_to)
+        target = [] if "--all-groups" in words else [self.name]
+        patience = ["--wait-timeout", f"{PATIENCE_S}s"] if "--wait" in words else []
+        return self.muster("group", command, *target, *words, *patience, interrupt_after_s=interrupt_after_s)
+
+    def insist(self, command: Callable[[], Any], done: str | None = None) -> Any:
+        """Repeats a command that an outage interrupts. A repetition may be refused with the text `done`."""
+        attempts = itertools.count()
+
+        def attempt() -> Any:
+            is_repetition = next(attempts) > 0
+            try:
+                return command()
+            except Refused as refusal:
+                if not is_repetition or done is None or done not in str(refusal):
+                    raise
+
+        return wait_for("the end of an outage", attempt, 2 * PATIENCE_S, until=lambda _: True, pause=1)
+
+    def describe(self) -> Any:
+        return self.insist(lambda: self.muster("group", "describe", self.name))
+
+    def await_no_reset(self) -> None:
+        """The coordinator finishes or undoes a reset by itself."""
+        wait_for("a reset to end", lambda: not (self.describe()["steering"] or {}).get("reset"), PATIENCE_S, pause=1)
+
+    def create_topic(self, name: str, partitions: int) -> None:
+        self.insist(lambda: self.muster("topic", "create", name, "--partitions", partitions), "exists")
+
+    def start_traffic(self, partitions: int) -> None:
+        self.traffic = Traffic(self.servers.bootstrap, self.servers.history, self.name, self.workload, partitions)
+        wait_for("the first records", lambda: min(self.traffic.ends[each] for each in self.traffic.busy) >= workloads.BACKLOG,
+                 PATIENCE_S, pause=0.2)
+
+    # Members
+
+    def new_pod(self) -> str:
+        return f"{self.name}-pod{next(self._pod_numbers)}"
+
+    def start(self, pod: str) -> str:
+        """Returns the name of the new member, which is also its client id."""
+        member = f"{pod}-{next(self.serials):03}"
+        self.announce(f"start {member}")
+        self.servers.link.delays_s[member] = self.workload.delay_ms / 1000
+        self._program.send("start", member, **vars(self.workload), bootstrap=self.servers.bootstrap, group=self.name,
+                           instance=pod if self.workload.static else "", session_ms=workloads.SESSION_MS,
+                           poll_ms=workloads.POLL_MS, lock_ms=workloads.LOCK_MS, metadata_ms=workloads.METADATA_MS,
+                           history=str(self.servers.history.path), state_dir=str(self._state_dirs.setdefault(pod, self._work / "state" / member)))
+        return member
+
+    def run(self, *pods: str) -> None:
+        self.pods |= {pod: self.start(pod) for pod in pods}
+
+    def tell(self, command: str, member: str) -> None:
+        self.announce(f"{command} {member}")
+        self._program.send(command, member)
+
+    def stop(self, *pods: str, gap_s: float = 0) -> None:
+        members = [self.pods.pop(pod) for pod in pods]
+        for member in members:
+            self.record("closing", member=member)
+            self.tell("close", member)
+            time.sleep(gap_s)
+        wait_for(f"{members} to close", lambda: self.sees(lambda view: view.ended.keys() >= set(members)), PATIENCE_S, pause=0.1)
+
+    def crash(self, member: str) -> None:
+        self.announce(f"crash {member}")
+        self.record("crashed", member=member)
+        self.servers.link.cut(member)
+        self._program.send("close", member)
+        del self._state_dirs[pod_of(member)]  # The client keeps its lock on it for a while.
+
+    def restart_failed(self) -> None:
+        """Does the job of a supervisor. The checker judges the failures."""
+        for pod, member in list(self.pods.items()):
+            if self.sees(lambda view: (failure := view.latest.get(("failed", member))) and failure["time"] + 2 < time.monotonic()):
+                self.run(pod)
+
+    # Settling
+
+    def _obstacles(self, since: float) -> list[Finding]:
+        self.restart_failed()
+        state = settling.State(self.workload, self.view, since, self.traffic.partitions, list(self.pods.values()), self.paused,
+                               {member for pod, member in self.pods.items() if self.drains & {pod, member}})
+        with self._all_events.current():
+            if found := list(settling.reading(state)):
+                return found
+            state.committed = dict(self.view.committed)
+        state.described = self.described = self.describe()
+        with self._all_events.current():
+            return settling.obstacles(state)
+
+    def settle(self) -> None:
+        """Waits until the group is as the actions should have left it. It does nothing during an incident."""
+        if self.incidents or self.is_settled:
+            return
+        since = time.monotonic()
+        found: list[Finding] = []
+        first_seen = {finding.known: 0.0 for finding in self.findings}
+
+        def is_settled() -> bool:
+            found[:] = self._obstacles(since)
+            now = time.monotonic()
+            return all(one.known and now > first_seen.setdefault(one.known, now) + KNOWN_FAULT_S for one in found)
+
+        try:
+            wait_for("the group to settle", is_settled, PATIENCE_S, pause=1)
+        except TimedOut:
+            self.record("described", description=self.describe())
+            raise Failure(f"it has not settled {PATIENCE_S} s after {since:.2f}") from None
+        finally:
+            self.findings += found
+        self.record("settled", seconds=round(time.monotonic() - since, 1))
+        self.is_settled = True

@@ -1,0 +1,79 @@
+"""Runs seeds of the trial, several at once. Start it with run.sh."""
+import argparse
+import multiprocessing
+import os
+import shutil
+import signal
+import sys
+import tempfile
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from multiprocessing.connection import Connection
+from pathlib import Path
+
+from system.trial import actions, programs, seed
+
+
+def seed_list(text: str) -> list[int]:
+    ranges = [part.split("-", 1) for part in text.split(",")]
+    if not (seeds := [number for ends in ranges for number in range(int(ends[0]), int(ends[-1]) + 1)]):
+        raise ValueError(text)
+    return list(dict.fromkeys(seeds))
+
+
+def child(results: Connection, number: int, work: Path, built: programs.Programs, only: list[str]) -> None:
+    """A signal ends the seed's servers and clients too. Its threads are not waited for."""
+    for ending in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(ending, signal.default_int_handler)
+    try:
+        results.send(seed.run(number, work, built, only))
+    finally:
+        os._exit(0)
+
+
+def run_seed(number: int, built: programs.Programs, only: list[str]) -> seed.Result:
+    began, work = time.monotonic(), Path(tempfile.mkdtemp(prefix=f"muster-trial-{number}-"))
+    receiver, sender = multiprocessing.Pipe(duplex=False)
+    with sender:
+        multiprocessing.get_context("spawn").Process(target=child, args=(sender, number, work, built, only)).start()
+    try:
+        result: seed.Result = receiver.recv()
+    except EOFError:
+        result = seed.Result(f"seed {number}, whose process has died", failed=True)
+    result.title += f", {time.monotonic() - began:.0f} s"
+    shutil.rmtree(work / "state", ignore_errors=True)
+    if result.failed or os.environ.get("KEEP"):
+        result.lines.append(f"  the history and the logs are in {work}")
+    else:
+        shutil.rmtree(work)
+    return result
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser("run.sh BUILD", description=__doc__)
+    parser.add_argument("seeds", type=seed_list, help="such as 7 or 1-30,42")
+    parser.add_argument("--jobs", type=int, default=min(12, 2 * len(os.sched_getaffinity(0)) + 1), help="how many seeds run at once")
+    parser.add_argument("--group", action="append", default=[], help="run only this group of each seed, such as g3")
+    arguments = parser.parse_args()
+    failed = []
+    drawn = Counter({action.run.__name__: 0 for table in (actions.SITUATIONS, actions.STEPS) for action in table})
+    with tempfile.TemporaryDirectory(prefix="muster-trial-programs-") as folder, programs.built(Path(folder)) as built:
+        pool = ThreadPoolExecutor(arguments.jobs)
+        runs = {pool.submit(run_seed, number, built, arguments.group): number for number in arguments.seeds}
+        try:
+            for done in as_completed(runs):
+                result = done.result()
+                print(f"{'FAIL' if result.failed else 'PASS'} {result.title}", *result.lines, sep="\n", flush=True)
+                drawn.update(result.drawn)
+                if result.failed:
+                    failed.append(runs[done])
+        finally:
+            pool.shutdown(cancel_futures=True)
+    print("actions:", ", ".join(f"{name} {count}" for name, count in drawn.items()))
+    print(f"{len(runs) - len(failed)} of {len(runs)} seeds passed" + (f"; failed: {sorted(failed)}" if failed else ""))
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,101 @@
+// The member program for the Java clients. ../programs.py describes its input and output.
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.locks.LockSupport;
+
+public abstract class Member {
+    static final Duration POLL = Duration.ofMillis(500);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    final JsonNode spec;
+    final String name;
+    final String group;
+    final Properties settings = new Properties();
+    volatile String command = "start";
+
+    Member(JsonNode spec) {
+        this.spec = spec;
+        name = text("member");
+        group = text("group");
+        settings.putAll(Map.of("bootstrap.servers", text("bootstrap"), "client.id", name, "enable.metrics.push", "false",
+                "metadata.max.age.ms", text("metadata_ms"), "max.poll.interval.ms", text("poll_ms"), "metric.reporters", ""));
+    }
+
+    /** Returns when the client is closed. */
+    abstract void consume();
+
+    final String text(String field) {
+        return spec.get(field).asText();
+    }
+
+    final void say(String type, Map<String, ?> fields) {
+        ObjectNode event = JSON.createObjectNode().put("type", type).put("time", System.nanoTime() / 1e9).put("member", name);
+        event.setAll(JSON.<ObjectNode>valueToTree(fields));
+        try {
+            Files.writeString(Path.of(text("history")), event + "\n", StandardOpenOption.APPEND);
+        } catch (IOException failure) {
+            System.err.println(name + " has outlived its seed: " + failure);
+        }
+    }
+
+    final void read(int partition, long offset, String value) {
+        say("read", Map.of("partition", partition, "offset", offset, "sent", Double.valueOf(value)));
+    }
+
+    /** Blocks while the member is to hang. */
+    final boolean mayPoll() {
+        if (command.equals("hang")) {
+            say("hanging", Map.of());
+        }
+        while (command.equals("hang")) {
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+        return !command.equals("close");
+    }
+
+    private void run() {
+        try {
+            consume();
+            say("closed", Map.of());
+        } catch (RuntimeException failure) {
+            failure.printStackTrace();
+            Throwable cause = failure;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            say("failed", Map.of("why", cause.toString()));
+        }
+    }
+
+    public static void main(String[] args) throws IOException {
+        Map<String, Member> members = new HashMap<>();
+        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            JsonNode request = JSON.readTree(line);
+            String name = request.get("member").asText();
+            if (!members.containsKey(name)) {
+                Member member = switch (request.get("protocol").asText()) {
+                    case "streams" -> new StreamsMember(request);
+                    case "share" -> new RenewingMember(request);
+                    default -> new ConsumerMember(request);
+                };
+                members.put(name, member);
+                new Thread(member::run, name).start();
+            }
+            members.get(name).command = request.get("command").asText();
+        }
+        Runtime.getRuntime().halt(0);
+    }
+}

@@ -1,0 +1,70 @@
+// The member program for KafkaJS. ../programs.py describes its input and output.
+import { writeSync } from "node:fs";
+import { createRequire } from "node:module";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+
+// Unlike import, require searches NODE_PATH.
+const { Kafka, logLevel } = createRequire(import.meta.url)("kafkajs");
+
+async function run(spec) {
+  const say = (type, fields) => {
+    const time = Number(process.hrtime.bigint()) / 1e9;
+    writeSync(1, `${JSON.stringify({ type, time, member: spec.member, ...fields })}\n`);
+  };
+  const consumer = new Kafka({
+    brokers: [spec.bootstrap],
+    clientId: spec.member,
+    connectionTimeout: spec.session_ms,
+    logLevel: logLevel.WARN,
+    logCreator: () => (entry) => console.error(spec.member, JSON.stringify(entry.log)),
+  }).consumer({
+    groupId: spec.group,
+    sessionTimeout: spec.session_ms,
+    heartbeatInterval: spec.heartbeat_ms,
+    rebalanceTimeout: spec.poll_ms,
+    metadataMaxAge: spec.metadata_ms,
+    maxWaitTimeInMs: 500,
+    retry: { retries: 5, restartOnFailure: async () => false },
+  });
+
+  // KafkaJS has no rebalance callbacks. It emits these events after it has stopped fetching.
+  let owned = [];
+  let failure;
+  const giveUp = (type) => owned.length && say(type, { partitions: owned.splice(0) });
+  consumer.on(consumer.events.REBALANCING, () => giveUp("revoke"));
+  consumer.on(consumer.events.CRASH, (event) => (failure = event.payload.error));
+  consumer.on(consumer.events.GROUP_JOIN, (event) => {
+    giveUp("revoke");
+    owned = [...(event.payload.memberAssignment[spec.group] ?? [])];
+    say("assign", { partitions: owned });
+  });
+
+  async function eachMessage({ partition, message }) {
+    say("read", { partition, offset: Number(message.offset), sent: Number(message.value) });
+    if (spec.command === "hang") say("hanging");
+    while (spec.command === "hang") await sleep(200);
+  }
+  try {
+    await consumer.connect();
+    await consumer.subscribe({ topic: spec.group, fromBeginning: true });
+    await consumer.run({ autoCommit: spec.commits !== "never", eachMessage });
+    while (spec.command !== "close" && !failure) await sleep(200);
+    await consumer.disconnect();
+  } catch (error) {
+    failure = error;
+  }
+  say(failure ? "failed" : "closed", { why: failure?.toString() });
+}
+
+process.on("unhandledRejection", (error) => console.error(error));
+const members = new Map();
+for await (const line of createInterface({ input: process.stdin })) {
+  const request = JSON.parse(line);
+  if (request.command === "start") {
+    members.set(request.member, request);
+    run(request);
+  }
+  members.get(request.member).command = request.command;
+}
+process.exit(0);

@@ -1,0 +1,134 @@
+"""The member program for librdkafka and kafka-python. ../programs.py describes its input and output."""
+import json
+import logging
+import os
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterable
+from contextlib import closing, suppress
+from typing import Any
+
+import confluent_kafka  # type: ignore[import-not-found]
+import kafka  # type: ignore[import-not-found]
+from kafka.coordinator.assignors import cooperative_sticky  # type: ignore[import-not-found]
+
+POLL_S = 0.3
+
+
+class Member:
+    def __init__(self, spec: dict[str, Any]) -> None:
+        self.spec = spec
+        self.command = "start"
+
+    def say(self, kind: str, **fields: object) -> None:
+        event = {"type": kind, "time": time.monotonic(), "member": self.spec["member"], **fields}
+        os.write(1, f"{json.dumps(event)}\n".encode())
+
+    def callback(self, kind: str) -> Callable[[object, Iterable[Any]], None]:
+        return lambda _, changed: self.say(kind, partitions=[each.partition for each in changed])
+
+    def may_poll(self) -> bool:
+        if self.command == "hang":
+            self.say("hanging")
+        while self.command == "hang":
+            time.sleep(POLL_S)
+        return self.command != "close"
+
+    def run(self) -> None:
+        try:
+            (librdkafka if self.spec["client"] == "librdkafka" else kafka_python)(self)
+            self.say("closed")
+        except Exception as failure:
+            logging.exception(self.spec["member"])
+            self.say("failed", why=repr(failure))
+
+
+def librdkafka(member: Member) -> None:
+    spec = member.spec
+    settings = {"bootstrap.servers": spec["bootstrap"], "group.id": spec["group"], "client.id": spec["member"],
+                "topic.metadata.refresh.interval.ms": spec["metadata_ms"], "metadata.max.age.ms": 900000,
+                "max.poll.interval.ms": spec["poll_ms"], "reconnect.backoff.max.ms": 1000}
+
+    def report(record: Any) -> bool:
+        if error := record.error():
+            if error.fatal() or error.code() == confluent_kafka.KafkaError._FATAL:
+                raise confluent_kafka.KafkaException(error)
+            logging.warning("%s: %s", spec["member"], error)
+            return False
+        member.say("read", partition=record.partition(), offset=record.offset(), sent=float(record.value()))
+        return True
+
+    if spec["protocol"] == "share":
+        with confluent_kafka.ShareConsumer(settings) as consumer:
+            consumer.subscribe([spec["group"]])
+            while member.may_poll():
+                try:
+                    for record in consumer.poll(POLL_S):
+                        report(record)
+                except confluent_kafka.KafkaException as failure:
+                    if failure.args[0].fatal():
+                        raise
+                    logging.warning("%s: %s", spec["member"], failure)
+        return
+
+    settings |= {"auto.offset.reset": "earliest", "enable.auto.commit": spec["commits"] != "never"}
+    if spec["instance"]:
+        settings["group.instance.id"] = spec["instance"]
+    if spec["protocol"] == "consumer":
+        settings["group.protocol"] = "consumer"
+    else:
+        settings |= {"session.timeout.ms": spec["session_ms"], "heartbeat.interval.ms": spec["heartbeat_ms"],
+                     "partition.assignment.strategy": "range" if spec["protocol"] == "eager" else "cooperative-sticky"}
+    with closing(confluent_kafka.Consumer(settings)) as consumer:
+        consumer.subscribe([spec["group"]], **{f"on_{kind}": member.callback(kind) for kind in ("assign", "revoke", "lost")})
+        has_read = False
+        while member.may_poll():
+            if (record := consumer.poll(0 if has_read else POLL_S)) is not None:
+                has_read |= report(record)
+            elif has_read:
+                has_read = False
+                if spec["commits"] == "each-poll":
+                    with suppress(confluent_kafka.KafkaException):
+                        consumer.commit(asynchronous=False)
+
+
+def kafka_python(member: Member) -> None:
+    class Listener(kafka.ConsumerRebalanceListener):  # type: ignore[misc]
+        on_partitions_assigned = member.callback("assign")
+        on_partitions_revoked = member.callback("revoke")
+        on_partitions_lost = member.callback("lost")
+
+    spec = member.spec
+    settings = {"bootstrap_servers": spec["bootstrap"], "group_id": spec["group"], "client_id": spec["member"],
+                "group_instance_id": spec["instance"] or None, "auto_offset_reset": "earliest", "metrics_enabled": False,
+                "enable_auto_commit": spec["commits"] != "never", "metadata_max_age_ms": spec["metadata_ms"],
+                "session_timeout_ms": spec["session_ms"], "heartbeat_interval_ms": spec["heartbeat_ms"],
+                "max_poll_interval_ms": spec["poll_ms"], "reconnect_backoff_max_ms": 1000}
+    if spec["protocol"] == "cooperative":
+        settings["partition_assignment_strategy"] = [cooperative_sticky.CooperativeStickyAssignor]
+    with closing(kafka.KafkaConsumer(**settings)) as consumer:
+        consumer.subscribe([spec["group"]], listener=Listener())
+        while member.may_poll():
+            records = [record for some in consumer.poll(1000 * POLL_S).values() for record in some]
+            for record in records:
+                member.say("read", partition=record.partition, offset=record.offset, sent=float(record.value))
+            if records and spec["commits"] == "each-poll":
+                with suppress(kafka.errors.KafkaError):
+                    consumer.commit()
+
+
+def main() -> None:
+    logging.basicConfig(format="%(asctime)s %(threadName)s %(message)s")
+    members = {}
+    for request in map(json.loads, sys.stdin):
+        name = request["member"]
+        if request["command"] == "start":
+            members[name] = Member(request)
+            threading.Thread(target=members[name].run, name=name).start()
+        members[name].command = request["command"]
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,122 @@
+"""Runs one seed: its groups play their rounds side by side, while faults hit the servers."""
+import itertools
+import logging
+import threading
+import time
+import traceback
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from pathlib import Path
+from random import Random
+
+from support.wait import TimedOut
+from system.cluster.faults.history import Failure, History
+from system.trial import actions, checker, workloads
+from system.trial.group import Events, Group
+from system.trial.programs import Program, Programs
+from system.trial.servers import FAULTS, MODES, Servers
+from system.trial.view import Finding
+
+ROUNDS, ROUNDS_WHEN_OLD = 5, 3
+
+
+@dataclass
+class Result:
+    title: str
+    failed: bool = False
+    lines: list[str] = field(default_factory=list)
+    drawn: Counter[str] = field(default_factory=Counter)
+
+
+def set_up(group: Group) -> None:
+    workload = group.workload
+    group.create_topic(group.name, workload.partitions)
+    group.steer("config", "--set", "lag.stuck.timeout.ms=10000")
+    if workload.type == "share":
+        group.steer("config", "--set", "share.auto.offset.reset=earliest")
+    if workload.type == "streams":
+        group.create_topic(f"{group.name}-out", 1)
+        group.steer("config", "--set", f"streams.num.standby.replicas={workload.standbys}")
+    group.start_traffic(workload.partitions)
+
+
+def play(group: Group, seed: int, faults_ended: threading.Event) -> None:
+    try:
+        group.run(*(group.new_pod() for _ in range(group.workload.members)))
+        if group.workload.client == "java":  # On a busy machine, they may hang while the JVM loads their classes.
+            for member in group.pods.values():
+                group.record("suspect", member=member)
+        group.settle()
+        if group.workload.old:
+            actions.grow_old(group, Random(f"{seed} {group.name}"))
+        for number in range(ROUNDS_WHEN_OLD if group.workload.old else ROUNDS):
+            actions.play_round(group, Random(f"{seed} {group.name} {number}"))
+        faults_ended.wait()
+        ends = list(group.traffic.ends.items())
+        group.announce("end")
+        if group.workload.type == "share":
+            time.sleep(2 * workloads.LOCK_MS / 1000)
+        group.settle()
+        group.record("end", ends=ends)
+    except (Failure, TimedOut) as failure:
+        group.findings.append(Finding("ended early", str(failure)))
+    except Exception:
+        group.findings.append(Finding("error in the trial", traceback.format_exc()))
+    finally:
+        group.record("over")
+        for member in group.pods.values():
+            group.tell("close", member)
+        group.traffic.close()
+
+
+def judge(group: Group, result: Result) -> None:
+    events = list(itertools.takewhile(lambda event: event["type"] != "over", group.events))
+    findings = checker.check(group.workload, events) + group.findings
+    result.drawn.update(event["name"] for event in events if event["type"] == "drawn")
+    if findings:
+        result.lines.append(f"  {group.name}: {group.workload}")
+    shown: Counter[str] = Counter()
+    for finding in findings:
+        shown[label := f"KNOWN ({finding.known})" if finding.known else f"WRONG ({finding.rule})"] += 1
+        if shown[label] <= (1 if finding.known else 3):
+            result.lines.append(f"    {label}: {finding.text}")
+    if not all(finding.known for finding in findings):
+        result.failed = True
+        result.lines += [f"      {event['time']:.2f} {event['what']}" for event in events if "what" in event]
+
+
+def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
+    random = Random(seed)
+    mode = MODES[seed % len(MODES)]
+    real_kafka = seed % 15 in (4, 8)  # The others have a cheaper upstream: a Muster with the embedded broker.
+    result = Result(f"seed {seed}, {mode}{' on Kafka' * real_kafka}")
+    drawn = {f"s{seed}g{number}": workload for number, workload in enumerate(workloads.draw_all(random))
+             if not only or f"g{number}" in only}
+    logging.basicConfig(filename=work / "trial.log", format="%(asctime)s %(message)s")
+    history, faults_ended = History(work / "history.jsonl"), threading.Event()
+    history.record("begin", utc=time.time(), groups={name: vars(workload) for name, workload in drawn.items()})
+    events = Events(history)
+    try:
+        with ExitStack() as cleanup:
+            servers = Servers(work, history, cleanup, mode, real_kafka)
+            programs = {client: Program(built, client, history.path, cleanup) for client in {workload.client for workload in drawn.values()}}
+            groups = [Group(name, workload, servers, programs[workload.client], events, work) for name, workload in drawn.items()]
+            pool = ThreadPoolExecutor(len(groups))
+            list(pool.map(set_up, groups))
+            playing = pool.map(lambda group: play(group, seed, faults_ended), groups)
+            for fault in random.sample(FAULTS, len(FAULTS)):
+                time.sleep(random.uniform(15, 30))
+                servers.check()
+                fault(servers, random)
+            faults_ended.set()
+            list(playing)
+            servers.check()
+        with events.current():
+            for group in groups:
+                judge(group, result)
+    except Exception:
+        result.failed = True
+        result.lines += [traceback.format_exc(), *(line for line in history.path.read_text().splitlines() if '"what"' in line)]
+    return result

@@ -1,0 +1,141 @@
+"""The hosts of one seed, their upstream, and the faults that hit all groups at once."""
+import json
+import math
+import os
+import signal
+import socket
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+from random import Random
+
+from support.host import CHECKOUT, MUSTER, Host
+from support.wait import wait_for
+from system.cluster.faults.history import Failure, History
+from system.trial import workloads
+from system.trial.link import Link
+
+MODES = ("embedded", "gateway", "hosts")
+SHARDS = 6
+# A seed's ports: five for the link, five for each host, and 30 for the upstream.
+PORTS = range(21000, 22000, 50)
+
+BROKER_SETTINGS = {"auto.create.topics.enable": "false", "offsets.topic.num.partitions": SHARDS,
+                   "offsets.retention.minutes": workloads.RETENTION_S // 60, "offsets.retention.check.interval.ms": 2000,
+                   "transaction.abort.timed.out.transaction.cleanup.interval.ms": 1000}
+GATEWAY_SETTINGS = {"offsets.topic.num.partitions": SHARDS, "offsets.retention.check.interval.ms": 2000,
+                    "upstream.topic.deletion.delay.ms": 2000, "upstream.offsets.session.timeout.ms": 45000}
+GROUP_SETTINGS = {
+    **{f"group.{kind}.{bound}session.timeout.ms": workloads.SESSION_MS
+       for kind in ("consumer", "share", "streams") for bound in ("", "min.")},
+    **{f"group.share.{bound}record.lock.duration.ms": workloads.LOCK_MS for bound in ("", "min.")},
+    **{f"group.streams.{bound}task.offset.interval.ms": 1000 * workloads.REPORT_INTERVAL_S for bound in ("", "min.")},
+    "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG, "group.share.delivery.count.limit": 10,
+    "group.initial.rebalance.delay.ms": 500}
+
+
+def reserve_ports(cleanup: ExitStack) -> int:
+    """Returns the first of a free block. A port that the link does not need serves as the block's lock."""
+    for first in PORTS:
+        with suppress(OSError), ExitStack() as lock:
+            lock.enter_context(socket.create_server(("127.0.0.1", first + 4)))
+            for port in range(first, first + PORTS.step):
+                if port != first + 4:
+                    socket.create_server(("127.0.0.1", port)).close()
+            cleanup.push(lock.pop_all())
+            return first
+    raise Failure(f"no {PORTS.step} free ports from {PORTS.start} to {PORTS.stop}")
+
+
+class Servers:
+    def __init__(self, work: Path, history: History, cleanup: ExitStack, mode: str, real_kafka: bool) -> None:
+        self.history = history
+        self.outage_ended = -math.inf  # It is infinite during an outage.
+        self._work, self._cleanup = work, cleanup
+        first = reserve_ports(cleanup)
+        self.bootstrap = f"127.0.0.1:{first}"
+        ports = [first + 5, first + 10, first + 15][:3 if mode == "hosts" else 1]
+        self.link = Link(history, {first + node: [port + node for port in ports] for node in range(3)})
+        self._configure(["uniform", "range"])
+        self._upstream_pid = None if mode == "embedded" else self._start_upstream(first + 20, real_kafka)
+        upstream = ["--upstream", f"127.0.0.1:{first + 20}"] if self._upstream_pid else []
+        self.hosts = []
+        for number, port in enumerate(ports, 1):
+            settings = {**GROUP_SETTINGS, **(GATEWAY_SETTINGS if upstream else BROKER_SETTINGS),
+                        "listener.bind": f"127.0.0.1:{port}", "listener.advertised": self.bootstrap}
+            if mode == "hosts":
+                settings |= {"cluster.name": "trial", "peer.bind": f"127.0.0.1:{port + 4}"}
+            self.hosts.append(Host(work, settings, [*upstream, work / "muster.toml"], name=f"host{number}").start())
+            cleanup.callback(self.hosts[-1].kill)
+        self._await_ready()
+
+    def _start_upstream(self, port: int, real_kafka: bool) -> int:
+        if not real_kafka:
+            host = Host(self._work, {**BROKER_SETTINGS, "listener.bind": f"127.0.0.1:{port}"}, name="upstream").start()
+            self._cleanup.callback(host.kill)
+            host.await_ready()
+            return host.process.pid
+
+        def cluster(*words: object) -> bytes:
+            return subprocess.check_output([CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, words)])
+
+        self._cleanup.callback(cluster, "remove", port)
+        cluster("start", "4.4.0", 1, port, "transaction.state.log.num.partitions=1",
+                *(f"{name}={value}" for name, value in BROKER_SETTINGS.items()))
+        return int(cluster("pid", port, 1))
+
+    def _configure(self, assignors: list[str]) -> None:
+        (self._work / "muster.toml").write_text(f"[options]\ngroup.consumer.assignors = {json.dumps(assignors)}\n")
+
+    def _await_ready(self) -> None:
+        for host in self.hosts:
+            host.await_ready()
+        share = f'\nmuster_shards_active{{space="groups"}} {SHARDS // len(self.hosts)}\n'
+        wait_for("the hosts to share the shards", lambda: all(share in host.http("GET", "/metrics").text for host in self.hosts),
+                 pause=0.5)
+
+    def check(self) -> None:
+        for host in self.hosts:
+            if host.process.poll() is not None:
+                raise Failure(f"{host.name} has ended by itself with status {host.process.returncode}")
+
+    @contextmanager
+    def _outage(self, what: str) -> Iterator[None]:
+        self.outage_ended = math.inf
+        self.history.record("action", what=what)
+        self.history.record("outage")
+        try:
+            yield
+            self._await_ready()
+        finally:
+            self.history.record("recovered")
+            self.outage_ended = time.monotonic()
+
+    def kill_host(self, random: Random) -> None:
+        host = random.choice(self.hosts)
+        with self._outage(f"kill {host.name}"):
+            host.kill()
+            time.sleep(random.uniform(0, 2))
+            host.start()
+
+    def freeze_broker(self, random: Random) -> None:
+        pid, seconds = self._upstream_pid or self.hosts[0].process.pid, random.randint(2, 5)
+        with self._outage(f"freeze the broker for {seconds} s"):
+            os.kill(pid, signal.SIGSTOP)
+            time.sleep(seconds)
+            os.kill(pid, signal.SIGCONT)
+
+    def reload(self, random: Random) -> None:
+        assignors = random.sample(["uniform", "range", "spread"], 3)
+        self.history.record("action", what=f"reload with the assignors {assignors}")
+        self.history.record("reloading")
+        self._configure(assignors)
+        for host in self.hosts:
+            done = subprocess.run([MUSTER, "reload", "--data-dir", host.data_dir], capture_output=True, text=True, check=False)
+            if done.returncode:
+                raise Failure(f"{host.name} did not reload: {done.stderr}")
+
+
+FAULTS: list[Callable[[Servers, Random], None]] = [Servers.kill_host, Servers.freeze_broker, Servers.reload]

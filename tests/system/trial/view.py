@@ -1,0 +1,76 @@
+"""What a group's clients have reported so far, and what the trial has done to them."""
+import math
+from collections import defaultdict
+from dataclasses import dataclass
+
+from system.cluster.faults.history import Event
+from system.trial.workloads import SESSION_MS
+
+
+@dataclass(frozen=True)
+class Finding:
+    rule: str
+    text: str
+    known: str = ""  # The entry of known_faults.py that it matches.
+
+
+def pod_of(client_id: str) -> str:
+    """The members s7g1-pod2-003 and s7g1-pod2-007 are runs of the pod s7g1-pod2, which is a static member's instance id."""
+    return "-".join(client_id.split("-")[:2])
+
+
+class View:
+    def __init__(self) -> None:
+        self.now = 0.0
+        self.owned: defaultdict[str, set[int]] = defaultdict(set)
+        self.ended: dict[str, str] = {}  # closed, failed or crashed
+        self.latest: dict[tuple[str, str | int], Event] = {}  # By type, and member or partition.
+        self.committed: dict[int, int] = {}  # Only where nothing may have changed the offset since its commit.
+        self._suspect_until: dict[str, float] = {}
+        self._outage_until = -math.inf
+
+    def is_suspect(self, member: str, since: float | None = None) -> bool:
+        """Whether it has crashed, or has hung or been removed since the group last settled."""
+        return self._suspect_until.get(member, -math.inf) >= (self.now if since is None else since)
+
+    def had_outage(self, since: float | None = None) -> bool:
+        """Clients get one session timeout to find their way back after an outage."""
+        return self._outage_until >= (self.now if since is None else since)
+
+    def owners(self, partition: int) -> list[str]:
+        return [member for member, partitions in self.owned.items() if partition in partitions]
+
+    def add(self, event: Event) -> None:
+        kind, member = event["type"], event.get("member", "")
+        self.now = max(self.now, event["time"])
+        if member in self.ended:
+            return
+        self.latest[kind, member] = event
+        if "partition" in event:
+            self.latest[kind, event["partition"]] = event
+        match kind:
+            case "assign":
+                self.owned[member].update(event["partitions"])
+            case "revoke" | "lost":
+                self.owned[member].difference_update(event["partitions"])
+            case "closed" | "failed" | "crashed":
+                self.ended[member] = kind
+                self.owned.pop(member, None)
+                if kind != "closed":
+                    self._suspect_until[member] = math.inf
+            case "suspect":
+                self._suspect_until[member] = math.inf
+            case "settled":
+                self._suspect_until |= {name: min(until, self.now) for name, until in self._suspect_until.items()
+                                        if name not in self.ended}
+            case "outage":
+                self._outage_until = math.inf
+            case "recovered":
+                self._outage_until = self.now + SESSION_MS / 1000
+            case "committing":
+                for partition, _ in event["offsets"]:
+                    self.committed.pop(partition, None)
+            case "commit":
+                self.committed |= {partition: offset for partition, offset, error in event["results"] if not error}
+            case "moved" | "recreated":
+                self.committed.clear()

@@ -1,0 +1,60 @@
+"""The kinds of groups that a seed draws from, and the timers that they share with the hosts."""
+from dataclasses import dataclass
+from random import Random
+
+SESSION_MS, POLL_MS, LOCK_MS, METADATA_MS = 10000, 15000, 8000, 4000
+RETENTION_S = 60  # The shortest that offsets.retention.minutes allows, and the longest of the timers.
+REPORT_INTERVAL_S, ACCEPTABLE_LAG = 2, 300
+BACKLOG = 10  # Every partition starts with at least so many records.
+
+CLASSIC = ("eager", "cooperative")
+PROTOCOLS = {"java": (*CLASSIC, "consumer", "share", "streams"), "librdkafka": (*CLASSIC, "consumer", "share"),
+             "franz-go": (*CLASSIC, "consumer", "share"), "sarama": CLASSIC, "kafka-python": CLASSIC, "kafkajs": ("eager",)}
+
+
+@dataclass(frozen=True)
+class Workload:
+    client: str
+    protocol: str
+    members: int = 2
+    partitions: int = 6
+    static: bool = False
+    commits: str = "auto"  # Or never, or each-poll, which comes on top of the automatic commits.
+    delay_ms: int = 0  # Of the link, in each direction.
+    heartbeat_ms: int = 3000  # Of classic members.
+    old: bool = False  # Whether it outlives every timer before its first round.
+    standbys: int = 0
+    idle_partition: int | None = None
+    unused_store: bool = False
+
+    @property
+    def type(self) -> str:
+        """The prefix of its group configs."""
+        return "consumer" if self.protocol in CLASSIC else self.protocol
+
+    @property
+    def max_members(self) -> int:
+        return 8 if self.type == "consumer" else 3
+
+    def __str__(self) -> str:
+        plain = vars(Workload(self.client, self.protocol))
+        return " ".join([self.client, self.protocol, *(f"{name}={value}" for name, value in vars(self).items() if value != plain[name])])
+
+
+def draw(random: Random, protocol: str) -> Workload:
+    client = random.choice([client for client, protocols in PROTOCOLS.items() if protocol in protocols])
+    delay_ms, old = random.choice([0, 0, 10, 50]), random.random() < 0.25
+    if protocol == "share":
+        return Workload(random.choice([client, "java"]), protocol, delay_ms=delay_ms, old=old)
+    if protocol == "streams":
+        return Workload(client, protocol, delay_ms=min(delay_ms, 10), old=old, standbys=random.randint(0, 1),
+                        idle_partition=random.choice([None, None, 5]), unused_store=random.random() < 0.3)
+    members, partitions = random.choice([(1, 2), (2, 4), (3, 6), (6, 18)])
+    return Workload(client, protocol, members, partitions, static=random.random() < 0.4 and client != "kafkajs",
+                    commits=random.choice(["auto", "each-poll", "never"]), delay_ms=delay_ms,
+                    heartbeat_ms=random.choice([1000, 3000]), old=old)
+
+
+def draw_all(random: Random) -> list[Workload]:
+    protocols = ["consumer", "consumer", "eager", "eager", "cooperative", random.choice(["share", "streams"])]
+    return [draw(random, protocol) for protocol in protocols]
