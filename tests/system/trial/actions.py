@@ -159,11 +159,21 @@ def crash_loop(group: Group, random: Random) -> Iterator[None]:
     group.incidents -= 1
 
 
+@contextmanager
+def stalled_link(group: Group, random: Random) -> Iterator[None]:
+    """The members are late to hear of the next step, but far from any timeout of Kafka's."""
+    seconds = random.uniform(1, 2.5)
+    group.announce(f"stall the link for {seconds:.1f} s")
+    group.servers.link.stalled_until |= dict.fromkeys(group.pods.values(), time.monotonic() + seconds)
+    yield
+
+
 SITUATIONS: list[Action[AbstractContextManager[None]]] = [
     Action(paused, 3, lambda group: not group.paused),
     Action(drained, 4, lambda group: len(free_pods(group)) > 1 and not group.drains),
     Action(hanging, 1, lambda group: len(free_pods(group)) > 1),
     Action(crash_loop, 1, is_calm),
+    Action(stalled_link, 1),
 ]
 
 
@@ -338,7 +348,7 @@ def recreate_topic(group: Group, random: Random) -> None:
     if is_live:
         time.sleep(3)
         group.stop(*pods)
-        group.insist(lambda: reset_to(group, list(range(partitions)), 0))
+        group.insist(lambda: group.describe()["state"] == "Dead" or reset_to(group, list(range(partitions)), 0))
     group.record("recreated")
     group.run(*pods)
     group.settle()

@@ -14,6 +14,7 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     settled, end           the group is as settling.py demands, in the second case for the last time
 """
 import math
+import re
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
@@ -93,7 +94,7 @@ class Unharmed(Rule):
         member = event["member"]
         # KIP-848 refuses an instance id until the session of a predecessor that did not leave has ended.
         earlier = [name for name in self.view.ended if pod_of(name) == pod_of(member)]
-        is_early = "unreleased" in event["why"].lower() and earlier and self.view.is_suspect(earlier[-1])
+        is_early = re.search("Unreleased|still used by another", event["why"]) and earlier and self.view.is_suspect(earlier[-1])
         if self._is_healthy(member) and not is_early:
             self.report(f"{member} failed: {event['why']}")
 

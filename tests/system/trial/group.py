@@ -27,6 +27,10 @@ class Interrupted(NotYet):
     """A command has failed during an outage, so nobody knows whether it had its effect."""
 
 
+class Expired(Interrupted):
+    """The group was deleted in a moment in which it had neither members nor offsets."""
+
+
 class Refused(Failure):
     """A command has failed without an outage."""
 
@@ -102,7 +106,18 @@ class Group:
             return json.loads(out)
         text = f"`{line}` exited with {process.returncode}: {errors.strip() or out}"
         self.record("refusal", what=text)
-        raise (Interrupted if self.servers.outage_ended + 2 > began else Refused)(text)
+        if self.servers.outage_ended + 2 > began:
+            raise Interrupted(text)
+        if "there is no group" in text and not self.has_offsets():
+            raise Expired(text)
+        raise Refused(text)
+
+    def has_offsets(self) -> bool:
+        """Whether a member has committed since the topic was created."""
+        def time_of(kind: str) -> float:
+            return max((event["time"] for (latest, _), event in self.view.latest.items() if latest == kind), default=0)
+
+        return self.sees(lambda _: time_of("commit") > time_of("recreated") >= time_of("recreating"))
 
     def steer(self, command: str, *words: object, confined_to: Iterable[int] = (), interrupt_after_s: float | None = None) -> Any:
         self.announce(" ".join(map(str, [command, *words])), confined_to)
@@ -125,7 +140,13 @@ class Group:
         return wait_for("the end of an outage", attempt, 2 * PATIENCE_S, until=lambda _: True, pause=1)
 
     def describe(self) -> Any:
-        return self.insist(lambda: self.muster("group", "describe", self.name))
+        def attempt() -> Any:
+            try:
+                return self.muster("group", "describe", self.name)
+            except Expired:
+                return {"state": "Dead", "members": [], "offsets": [], "steering": None}
+
+        return self.insist(attempt)
 
     def await_no_reset(self) -> None:
         """The coordinator finishes or undoes a reset by itself."""

@@ -1,6 +1,6 @@
 """The network between the clients and the hosts: a TCP balancer that knows each connection's member by its client id.
 
-It delays or cuts the connections of single members. It also records their commits, which most libraries do not
+It delays, stalls or cuts the connections of single members. It also records their commits, which most libraries do not
 report, and for the reader of a failed run their other group requests.
 """
 import asyncio
@@ -85,6 +85,7 @@ class Link:
     def __init__(self, history: History, routes: dict[int, list[int]]) -> None:
         """`routes` has the ports to listen on, each with the hosts' ports that it leads to."""
         self.delays_s = {"": 0.0}  # Of the members that may connect. The empty name stands for all other clients.
+        self.stalled_until: dict[str, float] = {}
         self._history = history
         self._writers: defaultdict[str, set[asyncio.StreamWriter]] = defaultdict(set)
         self._turns = itertools.count()
@@ -109,15 +110,18 @@ class Link:
                 return await asyncio.open_connection("127.0.0.1", port)
         raise ConnectionRefusedError
 
-    async def _carry(self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, delay_s: float,
+    async def _carry(self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, member: str,
                      tap: Callable[[bytes], None], frame: bytes = b"") -> None:
         def deliver(data: bytes) -> None:
             if not sink.is_closing():
                 sink.write(data)
 
+        delay_s = self.delays_s.get(member, 0)
         with suppress(OSError, EOFError):
             while frame := frame or await read_frame(source):
                 tap(frame)
+                if (stall_s := self.stalled_until.get(member, 0) - self._loop.time()) > 0:
+                    await asyncio.sleep(stall_s)
                 if delay_s:
                     self._loop.call_later(delay_s, deliver, frame)
                 else:
@@ -138,9 +142,9 @@ class Link:
             if member not in self.delays_s:
                 await asyncio.sleep(2)  # Slows down its attempts.
             else:
-                tap, delay_s = Tap(self._history, member), self.delays_s[member]
-                await asyncio.gather(self._carry(reader, host_writer, delay_s, tap.request, first),
-                                     self._carry(host_reader, writer, delay_s, tap.response))
+                tap = Tap(self._history, member)
+                await asyncio.gather(self._carry(reader, host_writer, member, tap.request, first),
+                                     self._carry(host_reader, writer, member, tap.response))
         self._writers[member] -= writers
         for one in writers:
             one.close()

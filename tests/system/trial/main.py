@@ -54,13 +54,13 @@ def main() -> int:
     parser = argparse.ArgumentParser("run.sh BUILD", description=__doc__)
     parser.add_argument("seeds", type=seed_list, help="such as 7 or 1-30,42")
     parser.add_argument("--jobs", type=int, default=min(12, 2 * len(os.sched_getaffinity(0)) + 1), help="how many seeds run at once")
-    parser.add_argument("--group", action="append", default=[], help="run only this group of each seed, such as g3")
+    parser.add_argument("--groups", type=lambda text: text.split(","), default=[], help="run only these, such as s7g3,s7g4")
     arguments = parser.parse_args()
     failed = []
     drawn = Counter({action.run.__name__: 0 for table in (actions.SITUATIONS, actions.STEPS) for action in table})
     with tempfile.TemporaryDirectory(prefix="muster-trial-programs-") as folder, programs.built(Path(folder)) as built:
         pool = ThreadPoolExecutor(arguments.jobs)
-        runs = {pool.submit(run_seed, number, built, arguments.group): number for number in arguments.seeds}
+        runs = {pool.submit(run_seed, number, built, arguments.groups): number for number in arguments.seeds}
         try:
             for done in as_completed(runs):
                 result = done.result()

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs the trial, which README.md describes: run.sh BUILD SEEDS [--jobs N] [--group NAME]...
+# Runs the trial, which README.md describes: run.sh BUILD SEEDS [--jobs N] [--groups NAME,...]
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 [ $# -ge 2 ] || { sed -n '2s/^.*: //p' "$0" >&2; exit 2; }

@@ -19,8 +19,6 @@ from system.trial.programs import Program, Programs
 from system.trial.servers import FAULTS, MODES, Servers
 from system.trial.view import Finding
 
-ROUNDS, ROUNDS_WHEN_OLD = 5, 3
-
 
 @dataclass
 class Result:
@@ -51,7 +49,7 @@ def play(group: Group, seed: int, faults_ended: threading.Event) -> None:
         group.settle()
         if group.workload.old:
             actions.grow_old(group, Random(f"{seed} {group.name}"))
-        for number in range(ROUNDS_WHEN_OLD if group.workload.old else ROUNDS):
+        for number in range(group.workload.rounds):
             actions.play_round(group, Random(f"{seed} {group.name} {number}"))
         faults_ended.wait()
         ends = list(group.traffic.ends.items())
@@ -93,7 +91,7 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     real_kafka = seed % 15 in (4, 8)  # The others have a cheaper upstream: a Muster with the embedded broker.
     result = Result(f"seed {seed}, {mode}{' on Kafka' * real_kafka}")
     drawn = {f"s{seed}g{number}": workload for number, workload in enumerate(workloads.draw_all(random))
-             if not only or f"g{number}" in only}
+             if not only or f"s{seed}g{number}" in only}
     logging.basicConfig(filename=work / "trial.log", format="%(asctime)s %(message)s")
     history, faults_ended = History(work / "history.jsonl"), threading.Event()
     history.record("begin", utc=time.time(), groups={name: vars(workload) for name, workload in drawn.items()})

@@ -36,6 +36,11 @@ class Workload:
     def max_members(self) -> int:
         return 8 if self.type == "consumer" else 3
 
+    @property
+    def rounds(self) -> int:
+        """So many that all groups of a seed take about the same time."""
+        return 3 if self.old or self.type == "streams" else 5
+
     def __str__(self) -> str:
         plain = vars(Workload(self.client, self.protocol))
         return " ".join([self.client, self.protocol, *(f"{name}={value}" for name, value in vars(self).items() if value != plain[name])])

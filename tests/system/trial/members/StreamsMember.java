@@ -37,7 +37,7 @@ final class StreamsMember extends Member implements StateRestoreListener {
         super(spec);
         settings.putAll(Map.of("application.id", group, "group.protocol", "streams", "application.server", name + ":1",
                 "processing.guarantee", "exactly_once_v2", "commit.interval.ms", "1000", "state.dir", text("state_dir"),
-                "poll.ms", "500", "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
+                "poll.ms", "200", "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
     }
 
     /** A task owns its partition from init() to close(). */
