@@ -195,6 +195,7 @@ groups:
           max without (instance) (muster_group_lag) > 0
             and max without (instance) (muster_group_members) == 0
             and max without (instance) (max_over_time(muster_group_members[6h])) > 0
+            unless max without (instance) (muster_group_lag_seconds) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -206,6 +207,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} makes no progress on {{ $value }} of its partitions.
+
+      - alert: MusterPartitionsBlocked
+        expr: max without (instance) (muster_group_blocked_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} waits for an open transaction on {{ $value }} of its partitions.
+
+      # One offset in each partition may have been a transaction marker.
+      - alert: MusterUnreadRecordsDeleted
+        expr: |
+          max without (instance) (muster_group_deleted_records) - min without (instance) (min_over_time(muster_group_deleted_records[1h]))
+            > max without (instance) (muster_group_partitions)
+            and max without (instance) (max_over_time(muster_group_members[6h])) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} records were deleted before group {{ $labels.group }} read them."
 
       - alert: MusterGroupSteered
         expr: max without (instance) (muster_group_steered) > 0

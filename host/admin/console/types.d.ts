@@ -201,6 +201,8 @@ export interface OffsetList extends Page {
     lag_seconds: Count;
     member: Text;
     stuck_seconds: Count;
+    deleted: number;
+    reasons: string[];
     error?: string;
   }[];
 }

@@ -73,6 +73,15 @@ def a_config_is_edited_and_recorded(console: Console) -> None:
     console.check_view("steering-history")
 
 
+def offsets_name_the_reasons_for_lag(console: Console, host: Host) -> None:
+    member = host.consumer("newcomers", ["orders"])
+    wait_for("the member", lambda: member.owned)
+    host.produce("orders", {0: 3})
+    console.open("groups/newcomers/offsets")
+    expect(console.panel("Offsets")).to_contain_text("no commit yet")
+    console.check_view("steering-reasons")
+
+
 def steer(console: Console, host: Host) -> None:
     host.produce("orders", dict.fromkeys(range(4), 10), int(time.time() - 7300) * 1000)
     pair = start_pair(host, "readers")
@@ -81,6 +90,7 @@ def steer(console: Console, host: Host) -> None:
     offsets_are_reset(console)
     a_member_is_drained_and_removed(console, pair)
     a_config_is_edited_and_recorded(console)
+    offsets_name_the_reasons_for_lag(console, host)
 
 
 if __name__ == "__main__":

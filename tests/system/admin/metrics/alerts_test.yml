@@ -189,6 +189,9 @@ tests:
       - {series: 'muster_group_members{instance="a", group="g"}', values: 2 0x19}
       - {series: 'muster_group_lag{instance="a", group="done"}', values: 0x20}
       - {series: 'muster_group_members{instance="a", group="done"}', values: 2 0x19}
+      - {series: 'muster_group_lag{instance="a", group="aborted-tail"}', values: 5x20}
+      - {series: 'muster_group_lag_seconds{instance="a", group="aborted-tail"}', values: 0x20}
+      - {series: 'muster_group_members{instance="a", group="aborted-tail"}', values: 2 0x19}
       - {series: 'muster_group_lag{instance="a", group="assigns-by-hand"}', values: 5x20}
       - {series: 'muster_group_members{instance="a", group="assigns-by-hand"}', values: 0x20}
     alert_rule_test:
@@ -209,6 +212,36 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, group: g}
             exp_annotations: {summary: "Group g makes no progress on 2 of its partitions."}
+  - name: MusterPartitionsBlocked
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_blocked_partitions{instance="a", group="g"}', values: 2x10}
+      - {series: 'muster_group_blocked_partitions{instance="a", group="h"}', values: 1 1 0x8}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MusterPartitionsBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Group g waits for an open transaction on 2 of its partitions."}
+  - name: MusterUnreadRecordsDeleted
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_deleted_records{instance="a", group="g"}', values: 0 995x70}
+      - {series: 'muster_group_partitions{instance="a", group="g"}', values: 2x70}
+      - {series: 'muster_group_members{instance="a", group="g"}', values: 1x70}
+      - {series: 'muster_group_deleted_records{instance="a", group="markers"}', values: 0 2x70}
+      - {series: 'muster_group_partitions{instance="a", group="markers"}', values: 2x70}
+      - {series: 'muster_group_members{instance="a", group="markers"}', values: 1x70}
+      - {series: 'muster_group_deleted_records{instance="a", group="abandoned"}', values: 0+100x70}
+      - {series: 'muster_group_partitions{instance="a", group="abandoned"}', values: 2x70}
+      - {series: 'muster_group_members{instance="a", group="abandoned"}', values: 0x70}
+    alert_rule_test:
+      - {eval_time: 65m, alertname: MusterUnreadRecordsDeleted}
+      - eval_time: 5m
+        alertname: MusterUnreadRecordsDeleted
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "995 records were deleted before group g read them."}
   - name: MusterGroupSteered
     interval: 1m
     input_series:

@@ -7,6 +7,8 @@ from confluent_kafka import Producer, TopicPartition
 from steered_groups import SETTINGS, TOKEN, SteeringTest, commit_as
 from support.wait import wait_for
 from system.admin.admin_host import Host, group_path
+from system.admin.survey.lagging_groups import Scrape, commit
+from system.admin.wire_members import join_consumer_group
 
 HOUR_MS = 3_600_000
 
@@ -64,7 +66,7 @@ class Lag(SteeringTest):
             future.result()
         self.host.commit("g", "orders", {0: 1, 1: 0})
         rows = self.json("offsets", "g")
-        self.assertEqual(([row["lag"] for row in rows["offsets"]], self.hours(rows)), ([1, 2], [0, 2]))
+        self.assertEqual(([row["lag"] for row in rows["offsets"]], self.hours(rows)), ([1, 1], [0, 2]))
 
     def test_a_share_group_has_it_too(self):
         self.start(partitions=1, records=0)
@@ -86,6 +88,42 @@ class Lag(SteeringTest):
         owner = self.json("describe", "g")["members"][0]
         self.assertEqual(commit_as(self.host.connect(), owner["id"], owner["epoch"], 3), 0)
         self.assertEqual(self.host.get(group_path("g", "offsets"))["stuck_count"], 0)
+
+    def test_a_backlog_without_a_commit_survives_a_restart_of_the_host(self):
+        self.start(partitions=1)
+        self.run_ok("config", "g", "--set", "lag.stuck.timeout.ms=500")
+        member = self.host.consumer("g", ["orders"], config={"topic.metadata.refresh.interval.ms": 200})
+        wait_for("the member", lambda: member.owned)
+        self.host.command("topic", "add-partitions", "orders", "--total", "2").check_returncode()
+        wait_for("the new partition", lambda: len(member.owned) == 2)
+        self.host.produce("orders", {0: 3})
+        self.host.produce("orders", {1: 4}, hours_ago(1))
+        self.host.crash_and_restart()
+        wait_for("the metric", lambda: Scrape(self.host).by_group("muster_group_stuck_partitions") == {"g": 2})
+        self.assertEqual([row["lag"] for row in self.json("offsets", "g")["offsets"]], [3, 4])
+
+    def test_a_used_up_budget_neither_fails_the_survey_nor_hides_a_stuck_partition(self):
+        self.start(partitions=81, records=0)
+        producer = Producer({"bootstrap.servers": self.host.bootstrap, "linger.ms": 5000})
+        producer.list_topics("orders")
+        for partition in range(80):
+            for _ in range(900):
+                producer.produce("orders", bytes(1000), partition=partition)
+        producer.produce("orders", bytes(900_000), partition=80)
+        producer.flush()
+        self.host.commit("g", "orders", {80: 0})
+        self.run_ok("config", "g", "--set", "lag.stuck.timeout.ms=500")
+        connection, offsets = self.host.connect(), iter(range(900))
+        join_consumer_group(connection, "g", "m", "orders")
+
+        def scrape_after_progress():
+            self.assertTrue(commit(connection, "busy", {"orders": dict.fromkeys(range(80), next(offsets))}))
+            return Scrape(self.host)
+        scrape = wait_for("the stuck partition", scrape_after_progress,
+                          until=lambda scrape: scrape.by_group("muster_group_stuck_partitions").get("g"))
+        self.assertGreater(scrape.value("muster_lag_partitions_untimed"), 0)
+        self.assertEqual(scrape.value("muster_lag_survey_complete"), 1)
+        self.assertIn("budget", self.host.command("group", "offsets", "busy").stderr)
 
 
 if __name__ == "__main__":

@@ -84,7 +84,7 @@ class SmallHost(unittest.TestCase):
         self.host.admin_client().delete_topics(["gone"])["gone"].result()
         self.host.admin_client().delete_consumer_groups(["ahead"])["ahead"].result()
         scrape = Scrape(self.host)
-        self.assertEqual(scrape.by_labels("muster_group_topic_lag"), {(odd, "orders"): 18})
+        self.assertEqual(scrape.by_labels("muster_group_topic_lag"), {(odd, "orders"): 18, ("no-offsets", "orders"): 5})
         self.assertNotIn('"ahead"', scrape.text)
         self.assertEqual(scrape.value("muster_lag_survey_complete"), 1)
 

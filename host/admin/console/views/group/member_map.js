@@ -19,6 +19,10 @@ const byName = new Intl.Collator("en", { numeric: true });
 const marks = { owned: "", unowned: "", gaining: "+", losing: "−" };
 const meanings = { owned: "", unowned: ", no owner", gaining: ", only in the target", losing: ", to be given up" };
 
+/** @param {Placement[]} placements */
+const stuckBadge = (placements) =>
+  placements.some(({ stuck }) => stuck) && html`<div class="below">${badge("bad", "stuck")}</div>`;
+
 /** The share of its changelogs that a task has restored, or null. @param {Placement} placement */
 export const restoredPercent = ({ restored, restore_end: end }) =>
   (restored == null || end == null ? null : restored >= end ? 100 : Math.floor(100 * Math.max(restored, 0) / end));
@@ -97,7 +101,7 @@ function memberSummary(context, member) {
     ${opener(member.id, memberLabel(context.memory, member.id))}
     <small class="below">${current !== target && `${number(current)} → `}${count(target, context.unit)}</small>
     ${blocks && html`<div class="below">${badge("busy", "awaited")}</div>`}
-    ${member.placements.some(({ stuck }) => stuck) && html`<div class="below">${badge("bad", "stuck")}</div>`}`;
+    ${stuckBadge(member.placements)}`;
 }
 
 /** @param {Context} context @param {MemberList} list */
@@ -123,6 +127,7 @@ function map(context, list) {
       <div class="unowned-row">
         <div class="member">
           ${opener("", "No owner")}<small class="below">${count(list.unowned_count, context.unit)}</small>
+          ${stuckBadge(list.unowned)}
         </div>
         <div>${cells(context, "", list.unowned, list.unowned_count)}</div>
       </div>`}`;

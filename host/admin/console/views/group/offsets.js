@@ -1,5 +1,5 @@
 // A group's offsets and lag by partition.
-import { number, sentence } from "../../format.js";
+import { count, number, sentence } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { badge, commas, empty, loaded, name, panel } from "../../parts/basics.js";
@@ -9,6 +9,15 @@ import { memberLink } from "./context.js";
 
 const limit = 100;
 const mostMembers = 5;
+
+/** @param {string} reason @param {number} deleted */
+const reasonText = (reason, deleted) => ({
+  restarts: "members restart",
+  open_transaction: "waits for an open transaction",
+  no_commit: "no commit yet",
+  records_deleted: `${count(deleted, "record")} deleted unread`,
+  nothing_to_read: "nothing to read",
+})[reason] ?? reason;
 
 /** @param {import("./context.js").Context} context @param {string | null} member */
 function owners(context, member) {
@@ -33,8 +42,10 @@ export function offsetsTab(context) {
           cell: ({ committed }) => number(committed) },
         { title: "End", kind: "number", cell: ({ end }) => number(end) },
         { title: "Lag", kind: "number", sort: "lag", cell: lagFigure },
-        { title: "Member", cell: ({ member, stuck_seconds: stuck }) => html`
-          ${owners(context, member)} ${stuck != null && badge("bad", `stuck for ${lagTime(stuck)}`)}` },
+        { title: "Member", cell: ({ member, stuck_seconds: stuck, reasons, deleted }) => html`
+          ${owners(context, member)} ${stuck != null && badge("bad", `stuck for ${lagTime(stuck)}`)}
+          ${reasons.length > 0 && html`
+            <small class="below">${reasons.map((reason) => reasonText(reason, deleted)).join("; ")}</small>`}` },
         { title: "Metadata", kind: "muted", cell: ({ metadata, error }) => html`
           ${metadata && html`<p class="clipped" title=${metadata}>${name(metadata)}</p>`}${error && sentence(error)}` },
       ]))));
