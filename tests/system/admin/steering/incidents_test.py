@@ -249,7 +249,7 @@ class Traces(Incident):
                     self.run_ok("pause", group)
                 self.run_ok("reset-offsets", group, "--to-earliest", "--execute")
                 self.run_ok("delete", group)
-                self.assertNotIn(group, [row["id"] for row in self.json("list")["groups"]])
+                self.assertNotIn(group, [row["id"] for row in self.json("list")])
                 self.host.commit(group, "orders", {0: 3})
                 self.refused("no reset of the last 7 days", "reset-offsets", group, "--undo")
 
