@@ -363,6 +363,7 @@ Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order)
   auto groups = read_groups(client, {});
   if (!groups) return std::unexpected(groups.error());
   std::erase_if(*groups, [&](const GroupRow& group) {
+    if (group.protocol_type == "muster") return true;  // the group of Muster's hosts
     return drains ? group.state == "Empty" : group.type == "classic";
   });
   FleetSteering fleet;

@@ -80,13 +80,16 @@ std::optional<CurrentAssignment> next_step(const Draft& draft, const Advance& st
   return reconcile(input);
 }
 
-// An eager member lists nothing when it rejoins, but some keep their positions until a SyncGroup
-// takes the partition away. So what is withheld stays the member's until then.
-void hold_until_sync(const Draft& draft, const CurrentAssignment& before, CurrentAssignment& next) {
+// An eager member lists nothing when it rejoins, but some keep their positions until they apply an
+// assignment without the partition. So what is withheld stays the member's until then.
+void hold_until_applied(const Draft& draft, const CurrentAssignment& before,
+                        CurrentAssignment& next) {
   const groups::Steering& steering = draft.steering();
   if (!is_steered(steering)) return;
   const Partitions held = next.held();
   for (const AssignedPartitions* part : {&before.assigned, &before.pending_revocation}) {
+    // A cooperative member has listed these before, and no longer does.
+    if (part != &before.assigned && before.state == MemberState::unrevoked_partitions) break;
     for (const AssignedPartition& one : *part) {
       const auto topic = draft.context.metadata().by_id(one.topic.as<sdk::Uuid>());
       if (topic && is_withheld(steering, topic->name(), one.partition) &&
@@ -150,7 +153,7 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   // A member's first list cannot be the repetition of an older one.
   auto next = next_step(draft, step, before, had_listed_nothing && lists_some);
   if (!next) return next;
-  if (step.metadata.classic) hold_until_sync(draft, step.current, *next);
+  if (step.metadata.classic) hold_until_applied(draft, step.current, *next);
   const bool has_moved = *next != step.current;
   if (has_moved) draft.records.current(step.member_id, *next);
   if (step.metadata.classic) return next;  // revokes by rejoining, which has timers of its own

@@ -67,11 +67,13 @@ void tell_host(const Context& context, std::string_view id, const Group& group, 
                holds ? metadata.classic->session_timeout_ms : 0);
 }
 
-// The member has revoked them before it joined, and learns now that they do not come back.
+// A heartbeat after the SyncGroup proves that an eager member has applied its assignment.
 void release_withheld(Draft& draft, const Found& found) {
   const CurrentAssignment& current = found.member->current;
   if (current.state == MemberState::unrevoked_partitions || current.pending_revocation.empty())
     return;
+  const TimerKey sync{Timer::sync, draft.group_id, found.id};
+  if (draft.context.shard.timer_due_ms(groups::to_text(sync))) return;
   CurrentAssignment next = current;
   next.pending_revocation.clear();
   draft.records.current(found.id, next);
@@ -111,7 +113,6 @@ void sync(const Context& context, const sdk::Request& request, const SyncRequest
     respond(decision, request, SyncRefusal{Error::rebalance_in_progress});
   } else {
     draft.cancel_timer(Timer::sync, found->id);
-    release_withheld(draft, *found);
     draft.start_session(found->id, found->member->metadata);
     tell_host(context, message.group_id, *group, *found, false);
     groups::respond_synced(decision, request, message, assignment_of(context, *found->member));
@@ -128,6 +129,7 @@ void beat(const Context& context, const sdk::Request& request, const BeatRequest
   if (!found) return respond(decision, request, BeatAnswer{found.error()});
   Draft draft(context, message.group_id, *group);
   draft.start_session(found->id, found->member->metadata);
+  release_withheld(draft, *found);
   keep_target_current(draft);
   const bool rejoins = must_rejoin(draft, *found);
   if (rejoins) draft.ask_to_rejoin(found->id, found->member->metadata);

@@ -92,6 +92,11 @@ class Waits(Incident):
         member.connection = self.host.connect()
         synced = member.sync()
         self.assertEqual((synced["ErrorCode"], b"orders" in synced["Assignment"]), (0, False))
+        # kafka-python may drop that response, and then joins again.
+        member.join()
+        self.assertNotIn(b"orders", member.sync()["Assignment"])
+        self.assertEqual(self.committed("g"), [9])
+        member.connection.call("Heartbeat", member.names | {"GenerationId": member.generation}, version=1)
         self.ends(command, 0)
         self.assertEqual(self.committed("g"), [0])
 
