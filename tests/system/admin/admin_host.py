@@ -55,6 +55,7 @@ class Member:
     def __init__(self, config: Mapping[str, Any], topics: Sequence[str], share: bool) -> None:
         self.owned: frozenset[tuple[str, int]] = frozenset()  # Stays empty in a share group.
         self.received = 0
+        self.errors: list[str] = []  # Those that a poll has returned.
         self.offsets: dict[int, list[int]] = {}  # Those that it has received, by partition.
         self.may_revoke = threading.Event()
         self.may_revoke.set()
@@ -86,6 +87,8 @@ class Member:
             for record in records:
                 if record.error() is None:
                     self.offsets.setdefault(record.partition(), []).append(record.offset())
+                else:
+                    self.errors.append(record.error().str())
             self.received += sum(record.error() is None for record in records)
         self.client.close()
 

@@ -135,6 +135,7 @@ class Remedies(Incident):
         self.run_ok("resume", "g")
         self.await_type("classic")
         wait_for("all partitions", lambda: len(restarted.owned) == 4)
+        self.assertEqual(restarted.errors, [])
 
     def test_a_classic_group_can_be_paused_in_its_first_rebalance(self):
         self.start(settings={"group.initial.rebalance.delay.ms": 200_000})
