@@ -16,7 +16,7 @@ add_executable(simulation_test
   consumer_member_answers.cpp deployment.cpp hand_over_test.cpp
   main.cpp member.cpp offset_ledger.cpp simulation_test.cpp streams_app.cpp
   streams_checks.cpp streams_member.cpp streams_member_answers.cpp waiting_test.cpp world.cpp world_checks.cpp
-  world_assignors.cpp world_happenings.cpp world_steering.cpp world_streams.cpp
+  world_assignors.cpp world_happenings.cpp world_settling.cpp world_steering.cpp world_streams.cpp
   hosts/hosts_test.cpp hosts/peer_links.cpp hosts/request_audit.cpp hosts/several_hosts.cpp
   hosts/several_hosts_faults.cpp hosts/several_hosts_owners.cpp
   share/queue_model.cpp share/share_member.cpp share/share_world.cpp)

@@ -86,6 +86,14 @@ std::uint32_t StreamsApp::tasks_of(const Part& part, const Topics& topics) const
   return count;
 }
 
+std::vector<std::string> StreamsApp::input_topics(const Task& task) const {
+  const auto part = std::ranges::find(parts(newest_), task.first, &Part::id);
+  if (part == parts(newest_).end()) return {};
+  std::vector<std::string> names = part->sources;
+  if (!part->repartition.empty()) names.push_back(part->repartition);
+  return names;
+}
+
 bool StreamsApp::mend_sources(Topics& topics) const {
   bool has_mended = false;
   const auto put = [&](const std::string& name, std::uint32_t partitions) {

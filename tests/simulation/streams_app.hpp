@@ -34,6 +34,8 @@ class StreamsApp {
   protocol::StreamsGroupHeartbeatRequest::Topology topology(std::int32_t epoch) const;
   // What a task of that topology reads, as far as it is there.
   Partitions inputs(const Task& task, std::int32_t epoch, const Topics& topics) const;
+  // What its sub-topology reads in the newest topology, also if the task has no partition of it.
+  std::vector<std::string> input_topics(const Task& task) const;
 
   // Makes the newest topology able to run: first its sources; then internal topics that do not fit
   // them go. True, or names: there was something to do.

@@ -104,14 +104,8 @@ void World::check_streams_group(const std::string& group) {
                                                      std::to_string(members.size()));
   if (members.empty()) return require(view.state.empty() || view.state == "Empty", view.state);
   require(view.state == "Stable", "it is " + view.state);
-  TaskSet running;
-  for (const StreamsMember* member : members) {
-    check_streams_member(*member, view);
-    running.insert(member->tasks().active.begin(), member->tasks().active.end());
-  }
-  const TaskSet wanted = apps_.at(group).tasks(topics_);
-  require(running == wanted, text(running) + " runs, " + text(wanted) + " is wanted");
-  check_replicas(group, members);
+  for (const StreamsMember* member : members) check_streams_member(*member, view);
+  check_settled(group, members);
 }
 
 void World::check_streams_member(const StreamsMember& member, const StreamsView& view) {
@@ -124,7 +118,6 @@ void World::check_streams_member(const StreamsMember& member, const StreamsView&
   const StreamsMemberView& known = found->second;
   require(known.tasks == member.tasks(),
           "it has " + member.tasks().text() + ", the coordinator says " + known.tasks.text());
-  require(known.target == known.tasks, "it is to have " + known.target.text());
   require(known.epoch == member.epoch(), "the coordinator has it at another epoch");
   require(member.epoch() == view.epoch, "it lags behind");
   require(known.topology_epoch == member.spec().streams.topology_epoch,

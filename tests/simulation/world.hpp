@@ -109,8 +109,16 @@ class World {
   // Returns the group's state, or nothing after a refusal. Only while it is quiet.
   std::optional<host::Buffer> steer_and_wait(const protocol::SteerGroupRequest& message);
   void steer(const protocol::SteerGroupRequest& message);
+  // Returns a GroupSteering. Only while it is quiet.
+  host::Buffer read_steering(const std::string& group);
+  void restart_under_drain(Member& member);
+  void check_steered_groups();
   void check_and_end_steering();
   void check_live_reset();
+
+  // world_settling.cpp: who must have what, once it is quiet.
+  void check_settled(const std::string& group, const std::vector<const Member*>& members);
+  void check_settled(const std::string& group, const std::vector<const StreamsMember*>& members);
 
   // world_streams.cpp: what happens to Streams applications.
   bool is_streams(const std::string& group) const { return apps_.contains(group); }
@@ -145,7 +153,6 @@ class World {
   bool is_newest_view(const std::string& group);
   void check_converged();
   void check_group(const std::string& group);
-  void check_balance(const std::vector<const Member*>& members, const std::string& group);
   void check_reload();
   void check_listing();
   void check_rolling_restart();

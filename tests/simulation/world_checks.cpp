@@ -12,8 +12,6 @@
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
-#include <re2/re2.h>
-
 #include <algorithm>
 
 namespace muster::simulation {
@@ -215,8 +213,6 @@ void World::check_group(const std::string& group) {
     return require(has_ended, view.state);
   }
   require(view.state == "Stable", "it is " + view.state);
-  Partitions owned;
-  std::set<std::string> regexes;
   for (const Member* member : members) {
     const MemberSpec& spec = member->spec();
     const auto found = view.members.find(member->known_as());
@@ -232,41 +228,8 @@ void World::check_group(const std::string& group) {
       require(inherits || known.regex == spec.regex.value_or(""),
               spec.id + " has another regular expression");
     }
-    if (!known.regex.empty()) regexes.insert(known.regex);
-    owned.insert(member->owned().begin(), member->owned().end());
   }
-  Partitions wanted;
-  for (const auto& [name, topic] : topics_.all()) {
-    if (std::ranges::none_of(members, [&](auto* member) { return member->subscribes(name); }) &&
-        std::ranges::none_of(regexes, [&](auto& regex) { return RE2::FullMatch(name, regex); })) {
-      continue;
-    }
-    for (std::uint32_t i = 0; i < topic.partitions; ++i) {
-      wanted.emplace(topic.id, static_cast<std::int32_t>(i));
-    }
-  }
-  require(owned == wanted,
-          topics_.text(owned) + " is owned, " + topics_.text(wanted) + " is wanted");
-  // A member whose pattern matches no topic joins without a new epoch, so no assignor has run.
-  if (wanted.empty()) return;
-  const bool is_uniform = !view.is_classic && check_assignor(group) == "uniform";
-  if (is_uniform && regexes.empty()) check_balance(members, group);
-}
-
-// The uniform assignor spreads what all subscribe as evenly as can be.
-void World::check_balance(const std::vector<const Member*>& members, const std::string& group) {
-  const MemberSpec& first = members.front()->spec();
-  const bool is_plain = std::ranges::all_of(members, [&](const Member* member) {
-    const MemberSpec& spec = member->spec();
-    return spec.topics == first.topics && spec.assignor != "range" &&
-           spec.speaks == Speaks::consumer;
-  });
-  if (!is_plain) return;
-  const auto sizes =
-      std::ranges::minmax(members, {}, [](auto* one) { return one->owned().size(); });
-  if (sizes.max->owned().size() > sizes.min->owned().size() + 1) {
-    host_.trace.violated(group + " is out of balance");
-  }
+  check_settled(group, members);
 }
 
 // Every host lists every group that has members, whichever shard it is in.

@@ -15,6 +15,7 @@ using protocol::SteerAction;
 using protocol::SteerGroupRequest;
 
 constexpr std::int64_t steering_quiet_ms = 150'000;
+constexpr std::int64_t settling_ms = 90'000;  // A slow member takes 40 s for each revocation.
 
 SteerGroupRequest order(std::string_view group, SteerAction action) {
   SteerGroupRequest message;
@@ -56,7 +57,9 @@ std::optional<host::Buffer> World::steer_and_wait(const SteerGroupRequest& messa
 
 void World::happen_to_steering() {
   if (members_.empty()) return;
-  const Member& someone = *members_[random_.below(members_.size())];
+  Member& someone = *members_[random_.below(members_.size())];
+  if (!someone.is_gone() && someone.spec().instance && random_.chance(300))
+    return restart_under_drain(someone);
   const std::string id = someone.known_as();
   SteerGroupRequest message =
       order(someone.spec().group, static_cast<SteerAction>(random_.between(1, 6)));
@@ -84,29 +87,61 @@ void World::happen_to_steering() {
   steer(message);
 }
 
-// Whatever was interrupted, nobody has a paused partition, and no reset is left half done.
+host::Buffer World::read_steering(const std::string& group) {
+  host::Buffer none = encode_message(protocol::GroupSteering{}, 0);
+  if (!has_steering_) return none;
+  const auto bytes = steer_and_wait(order(group, SteerAction::describe));
+  if (!bytes) {
+    host_.trace.violated(group + " does not describe its steering");
+  } else if (has_reset(protocol::decode<protocol::GroupSteering>(*bytes, 0).value())) {
+    host_.trace.violated(group + " is still being reset");
+  }
+  return bytes.value_or(none);
+}
+
+// As a pre-stop hook does. A timed drain outlasts the restart, and any other ends with it.
+void World::restart_under_drain(Member& member) {
+  host_.trace.add(member.spec().id + " restarts under a drain");
+  SteerGroupRequest message = order(member.spec().group, SteerAction::drain);
+  message.member = member.spec().instance.value();
+  message.force = random_.chance(200);
+  message.duration_ms = random_.chance(300) ? random_.between(1, 400'000) : 0;
+  steer(message);
+  if (!is_chaos_) quiet(random_.between(0, 20'000));
+  if (member.is_gone()) return;
+  member.leave(true);
+  come_back(member.spec());
+}
+
+// The end of a timed drain counts as an action, so no check is made soon after one.
+void World::check_steered_groups() {
+  for (bool is_near_an_end = true; is_near_an_end && !failed();) {
+    const auto all_steering = [this] {
+      return std::array{read_steering("g0"), read_steering("g1"), read_steering("g2")};
+    };
+    const auto before = all_steering();
+    quiet(settling_ms);
+    wait_for_warmups();
+    is_near_an_end = all_steering() != before;
+  }
+  if (!failed()) check_converged();
+}
+
+// A later rebalance would hide what an action has left wrong, so each is checked by itself.
 void World::check_and_end_steering() {
+  check_steered_groups();
   for (const std::string group : {"g0", "g1", "g2"}) {
-    const auto bytes = steer_and_wait(order(group, SteerAction::describe));
-    if (!bytes) continue;
-    const auto state = protocol::decode<protocol::GroupSteering>(*bytes, 0).value();
-    if (has_reset(state)) host_.trace.violated(group + " is still being reset");
-    for (const auto& member : members_) {
-      if (member->is_gone() || member->spec().group != group) continue;
-      // A drained member keeps the tasks that wait for warm-ups.
-      const bool is_drained =
-          !is_streams(group) && std::ranges::count(state.drained, member->known_as()) != 0;
-      for (const TopicPartition& one : member->owned()) {
-        if (!topics_.exists(one.first)) continue;
-        if (is_drained || is_withheld(state, topics_.name_of(one.first), one.second)) {
-          host_.trace.violated(member->spec().id + " still has " + topics_.text({one}));
-        }
-      }
-    }
+    const auto member = std::ranges::find_if(members_, [&](const auto& one) {
+      return !one->is_gone() && one->spec().group == group && one->spec().instance;
+    });
+    if (member != members_.end()) restart_under_drain(**member);
+  }
+  check_steered_groups();
+  for (const std::string group : {"g0", "g1", "g2"}) {
     steer_and_wait(order(group, SteerAction::resume));
     steer_and_wait(order(group, SteerAction::cancel_drain));
   }
-  quiet(steering_quiet_ms);
+  check_steered_groups();
 }
 
 // Faults and late commits leave either all the new offsets or none, as the coordinator reports.
@@ -129,10 +164,8 @@ void World::check_live_reset() {
   }
   calm_down();
   quiet(steering_quiet_ms);
-  const auto bytes = steer_and_wait(order(group, SteerAction::describe));
-  if (!bytes) return host_.trace.violated(group + " does not describe its steering");
-  const auto state = protocol::decode<protocol::GroupSteering>(*bytes, 0).value();
-  if (has_reset(state)) host_.trace.violated(group + " is still being reset");
+  const host::Buffer bytes = read_steering(group);
+  const auto state = protocol::decode<protocol::GroupSteering>(bytes, 0).value();
   const bool is_done = !state.last_reset.empty() && state.last_reset.front().new_offset == offset;
 
   protocol::OffsetFetchRequest fetch;
