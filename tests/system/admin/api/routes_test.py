@@ -369,6 +369,7 @@ class Steering(unittest.TestCase):
         self.assertEqual(preview("pause", topic="orders:1")["paused"]["text"], "orders:1")
         self.assertIsNone(preview("resume", topic="orders:1")["paused"])
         preview("remove-member", member=member)
+        self.assertEqual(preview("skip", topic="orders:0", offset=9, old_offset=-1, revoke_timeout_s=1)["new_offset"], 10)
         for path in (group_path("steered", "drain"), "/api/v1/drain"):
             host.post(path, dry_run="true", member=member, force="true", **{"for": "1m"})
             host.post(path, dry_run="true", cancel="true")

@@ -48,6 +48,18 @@ def offsets_are_reset(console: Console) -> None:
     console.check_view("steering-offsets")
 
 
+def the_record_that_was_shown_is_skipped(console: Console, host: Host) -> None:
+    console.button("Skip a record…").click()
+    dialog = console.page.get_by_role("dialog")
+    dialog.get_by_label("Topic and partition").fill("orders:2")
+    expect(dialog).to_contain_text("it skips offset 7 (1 byte")
+    host.command("group", "skip", "readers", "--topic", "orders:2").check_returncode()
+    dialog.get_by_role("button", name="Skip a record", exact=True).click()
+    expect(console.page.get_by_text("has passed offset 7")).to_be_visible()
+    fill_and_confirm(console, "Skip a record", {"Topic and partition": "orders:2"}, "it skips offset 8")
+    expect(console.rows("Offsets").nth(2).locator("td").nth(2)).to_have_text("9")
+
+
 def a_member_is_drained_and_removed(console: Console, pair: list[Member]) -> None:
     console.open("groups/readers")
     fill_and_confirm(console, "Drain", {"Instance id": "east"}, "it drains 1 member")
@@ -88,6 +100,7 @@ def steer(console: Console, host: Host) -> None:
     host.set_group_config("readers", "lag.stuck.timeout.ms", "1000")
     a_pause_shows_everywhere(console, pair)
     offsets_are_reset(console)
+    the_record_that_was_shown_is_skipped(console, host)
     a_member_is_drained_and_removed(console, pair)
     a_config_is_edited_and_recorded(console)
     offsets_name_the_reasons_for_lag(console, host)

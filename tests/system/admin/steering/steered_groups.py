@@ -18,11 +18,11 @@ def numbers(member: Member) -> list[int]:
     return sorted(partition for _, partition in member.owned)
 
 
-def commit_as(connection: Connection, member: str, epoch: int, offset: int) -> int:
-    """Commits partition 0 for the group "g", and returns the error code."""
+def commit_as(connection: Connection, member: str, epoch: int, offset: int, group: str = "g", topic: str = "orders") -> int:
+    """Commits partition 0, and returns the error code."""
     response = connection.call("OffsetCommit", {
-        "GroupId": "g", "MemberId": member, "GenerationIdOrMemberEpoch": epoch,
-        "Topics": [{"Name": "orders", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": offset}]}]}, version=9)
+        "GroupId": group, "MemberId": member, "GenerationIdOrMemberEpoch": epoch,
+        "Topics": [{"Name": topic, "Partitions": [{"PartitionIndex": 0, "CommittedOffset": offset}]}]}, version=9)
     return int(response["Topics"][0]["Partitions"][0]["ErrorCode"])
 
 

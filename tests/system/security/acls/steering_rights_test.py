@@ -6,6 +6,7 @@ import unittest
 from pathlib import Path
 
 from support.host import MUSTER, Host
+from system.gateway.relay.processes_test import BATCH
 from world import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC, World, acl
 
 RIGHTS = {
@@ -74,6 +75,20 @@ class SteeringRights(unittest.TestCase):
         result = self.run_as('rewinder', 'reset-offsets', 'other', *words)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(self.actions('other'), [('reset', self.by('rewinder'))])
+
+    def test_a_skip_needs_the_same_and_shows_no_record_without_them(self):
+        topic = self.world.name('open')
+        self.world.must('Produce', {'Acks': 1, 'TopicData': [{'Name': topic, 'PartitionData': [{'Records': BATCH}]}]}, 9)
+        self.world.must('ConsumerGroupHeartbeat', self.world.heartbeat('Consumer', 'other', 'member') | {
+            'SubscribedTopicNames': [self.world.name('hidden')]})
+        words = ['--topic', f'{topic}:0', '--offset', '0']
+        for user, why in ('consumer', 'ALTER_CONFIGS'), ('group-reader', 'TOPIC_AUTHORIZATION_FAILED'):
+            result = self.run_as(user, 'skip', 'other', *words, '--dry-run')
+            self.assertIn(why, result.stderr)
+            self.assertEqual(result.stdout, '')
+        result = self.run_as('rewinder', 'skip', 'other', *words)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertEqual(self.actions('other'), [('skip', self.by('rewinder'))])
 
 
 if __name__ == '__main__':
