@@ -100,10 +100,10 @@ TEST(SimulationReach, EverythingThatMayHappenToApplicationsDoes) {
 
 TEST(SimulationReach, GroupsAreSteeredInEveryWay) {
   for (const Populace populace : {Populace::consumers, Populace::streams}) {
-    expect_to_see(
-        {"action=pause", "action=resume", "action=drain ", "action=drain-ended",
-         "action=remove-member", "action=reset ", "action=reset-failed", "restarts under a drain"},
-        populace);
+    expect_to_see({"action=pause", "action=resume", "action=drain ", "action=drain-ended",
+                   "action=remove-member", "action=reset ", "action=reset-failed",
+                   "restarts under a drain", "reset was cancelled"},
+                  populace);
   }
 }
 

@@ -61,6 +61,7 @@ void World::happen_to_steering() {
   if (!someone.is_gone() && someone.spec().instance && random_.chance(300))
     return restart_under_drain(someone);
   const std::string id = someone.known_as();
+  if (random_.chance(100)) return steer(order(someone.spec().group, SteerAction::cancel_reset));
   SteerGroupRequest message =
       order(someone.spec().group, static_cast<SteerAction>(random_.between(1, 6)));
   switch (static_cast<SteerAction>(message.action)) {
@@ -144,7 +145,8 @@ void World::check_and_end_steering() {
   check_steered_groups();
 }
 
-// Faults and late commits leave either all the new offsets or none, as the coordinator reports.
+// Faults, late commits and a cancellation leave either all the new offsets or none, as the
+// coordinator reports.
 void World::check_live_reset() {
   const auto apples = topics_.all().find("apples");
   if (apples == topics_.all().end() || failed()) return;
@@ -158,7 +160,9 @@ void World::check_live_reset() {
   }
   steer(reset_order(group, partitions, offset, 10'000));
   host_.start_chaos();
+  const std::int64_t cancels_at = random_.chance(400) ? random_.between(0, 150) : -1;
   for (int i = 0; i < 300 && !failed(); ++i) {
+    if (i == cancels_at) steer(order(group, SteerAction::cancel_reset));
     if (random_.chance(15)) host_.inject_fault();
     step();
   }
