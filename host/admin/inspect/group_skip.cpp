@@ -3,8 +3,10 @@
 #include "admin/inspect/first_readable.hpp"
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "admin/inspect/group_lag.hpp"
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/group_steering.hpp"
+#include "admin/inspect/lag_times.hpp"
 #include "admin/inspect/topic_lookup.hpp"
 
 #include <base/ascii.hpp>
@@ -176,12 +178,26 @@ class Skip {
       return refusal("only aborted records are left; if it reads those, add --offset " +
                      to_string(first.offset));
     }
-    if (committed_ || is_share_) return **record;
+    if (committed_ || is_share_ || began_by((*record)->offset)) return **record;
     // If the clients began at the log's end, an offset near its start would rewind them.
     return refusal(
         "it has committed no offset there, so only its clients know where they are. If "
         "they fail at the partition's first record, add --offset " +
         to_string((*record)->offset));
+  }
+
+  // Whether the group had the partition before the record at `offset` arrived.
+  bool began_by(std::int64_t offset) {
+    GroupDescription description;
+    description.group = group_;
+    read_members(client_, description);
+    read_offsets(client_, description);
+    RecordTimes times;
+    const auto now = std::chrono::floor<Instant::duration>(std::chrono::system_clock::now());
+    read_lag_times(client_, times, description, now.time_since_epoch().count());
+    return std::ranges::any_of(description.offsets, [&](const OffsetRow& row) {
+      return std::pair(row.topic, row.partition) == place_ && row.origin && *row.origin <= offset;
+    });
   }
 
   void add_notes(SkipReport& report, std::int64_t first_offset) const {
@@ -264,8 +280,9 @@ Outcome<void> plan_skip(Client& client, const OffsetReset& reset, ResetPlan& pla
   ResetRow& row = plan.rows.front();
   const std::int64_t old = row.old.committed.value_or(-1);
   if (!is_share && (old < plan.skip->from || old > plan.skip->offset)) {
-    return skip_refusal(plan.group.id,
-                        "it has moved to offset " + std::to_string(old) + " meanwhile");
+    return std::unexpected(Failure{"cannot skip a record for group '" + plan.group.id +
+                                   "': it has moved to offset " + std::to_string(old) +
+                                   " meanwhile"});
   }
   const bool has_members = std::exchange(plan.is_live, true);
   protocol::SteerGroupRequest request;
@@ -296,10 +313,6 @@ void add_skip(const ResetPlan& plan, protocol::SteerGroupRequest& request) {
     one.skip = static_cast<std::int8_t>(skip.kind);
     one.skip_from = skip.from;
   }
-}
-
-std::unexpected<Failure> skip_refusal(const std::string& group, const std::string& why) {
-  return std::unexpected(Failure{"group '" + group + "' has skipped nothing: " + why});
 }
 
 }  // namespace muster::host

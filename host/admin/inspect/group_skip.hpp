@@ -48,7 +48,5 @@ void to_json(nlohmann::ordered_json& json, const SkipReport& report);
 [[nodiscard]] Outcome<void> plan_skip(Client& client, const OffsetReset& reset, ResetPlan& plan);
 // Turns the request for the plan's reset, or for its note, into that for its skip.
 void add_skip(const ResetPlan& plan, protocol::SteerGroupRequest& request);
-[[nodiscard]] std::unexpected<Failure> skip_refusal(const std::string& group,
-                                                    const std::string& why);
 
 }  // namespace muster::host

@@ -154,6 +154,17 @@ class Skips:
         self.assertIsNone(self.skip("--offset", "0")["old_offset"])
         wait_for("the next record", lambda: application.done == [1])
 
+    def test_without_a_commit_the_first_record_of_a_new_partition_goes(self):
+        self.create()
+        member = self.host.consumer(self.name, [self.name])
+        self.addCleanup(member.close)
+        wait_for("the partition", lambda: member.owned)
+        self.put(BAD, GOOD)
+        self.assertEqual(self.skip()["offset"], 0)
+        self.assertEqual(self.committed(self.name), [1])
+        self.undo("--live")
+        self.assertIsNone(self.json("offsets", self.name)["offsets"][0]["committed"])
+
     def test_an_offset_names_a_record_and_what_else_goes(self):
         self.create()
         producer = self.put_transactions()

@@ -89,6 +89,7 @@ class SteeringRights(unittest.TestCase):
         result = self.run_as('rewinder', 'skip', 'other', *words)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(self.actions('other'), [('skip', self.by('rewinder'))])
+        self.assertIsNone(json.loads(self.run_as('blind', 'history', 'other', '--json').stdout)['actions'][0]['subject'])
 
 
 if __name__ == '__main__':
