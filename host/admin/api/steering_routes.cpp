@@ -172,7 +172,8 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
     return json_of(cancel_live_reset(client, group.id, is_set(query, "dry_run")));
   });
   add(post, "skip",
-      {text_parameter("topic"), text_parameter("offset"), integer_parameter("old_offset", -1, -1),
+      {text_parameter("topic"), text_parameter("offset"),
+       integer_parameter("old_offset", -1, -1, INT64_MAX),
        integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
       skip);
   add(HttpMethod::get, "configs", {}, read_configs);
