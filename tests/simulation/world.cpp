@@ -14,6 +14,8 @@ constexpr std::int64_t quiet_ms = 150000;  // sessions, rebalances and back-offs
 constexpr std::int64_t longest_lie_ms = 20000;
 constexpr int assignor_faults_a_run = 7;
 
+bool is_steered_seed(std::uint64_t seed) { return seed % 4 == 2; }
+
 host::OffloadJob* assignor_job(const std::shared_ptr<host::Job>& job) {
   auto* const offload = dynamic_cast<host::OffloadJob*>(job.get());
   return offload != nullptr && offload->lane().assignor != nullptr ? offload : nullptr;
@@ -32,8 +34,8 @@ SimSettings World::settings_of(std::uint64_t seed, Hosts hosts) {
   settings.adapts_timing = seed % 25 == 7;  // Such a run has twenty times the heartbeats.
   // A group gets a new epoch when a refresh drops a deleted topic from a regular expression's
   // matches, and a load brings that refresh forward. With this interval it is done before the
-  // rolling restart, in which no epoch may change.
-  if (hosts != Hosts::one) {
+  // rolling restart, in which no epoch may change, and before the checks of steered groups.
+  if (hosts != Hosts::one || is_steered_seed(seed)) {
     settings.values = {number("group.consumer.regex.refresh.interval.ms", 60'000)};
   }
   return settings;
@@ -52,7 +54,7 @@ World::World(std::uint64_t seed, Populace populace, bool is_loud, Hosts hosts)
       populace_(populace) {
   host_.trace.is_loud = is_loud;
   connect_observer();
-  has_steering_ = seed % 4 == 2;
+  has_steering_ = is_steered_seed(seed);
   has_swaps_ = random_.chance(500);
   has_slow_assignors_ = random_.chance(600);
   faults_left_ = random_.chance(500) ? assignor_faults_a_run : 0;
