@@ -250,7 +250,7 @@ paths:
       parameters:
         - {name: topic, in: query, required: true, description: "One partition, such as `orders:3`.", schema: {type: string}}
         - {name: offset, in: query, description: "The record's offset. The default is the group's next record.", schema: {type: string}}
-        - {name: old_offset, in: query, description: "The skip is refused if the group's offset is lower.", schema: {type: integer, minimum: -1, default: -1}}
+        - {name: old_offset, in: query, description: "The skip is refused if the group's offset is lower.", schema: {type: integer, minimum: -1, maximum: 9223372036854775807, default: -1}}
         - {name: revoke_timeout_s, in: query, description: "How long members may take to give up the partition.", schema: {type: integer, minimum: 0, maximum: 40, default: 30}}
         - $ref: "#/components/parameters/dry_run"
       responses:

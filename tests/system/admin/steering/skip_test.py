@@ -13,7 +13,7 @@ from system.admin.admin_host import Host, group_path
 from system.admin.wire_members import StreamsMember
 
 GOOD, BAD = b"good" * 50, b"poison" * 50
-BROKER = {**SETTINGS, "log.cleaner.backoff.ms": 100, "transaction.state.log.num.partitions": 1}
+BROKER = {**SETTINGS, "log.cleaner.backoff.ms": 100}
 
 
 class Application(threading.Thread):
@@ -183,7 +183,8 @@ class Skips:
         producer.abort_transaction(TIMEOUT_S)
         self.undo()
         self.assertEqual(self.committed(self.name), [1])
-        self.host.admin_client().delete_records([TopicPartition(self.name, 0, 5)]).popitem()[1].result(TIMEOUT_S)
+        for deletion in self.host.admin_client().delete_records([TopicPartition(self.name, 0, 5)]).values():
+            deletion.result(TIMEOUT_S)
         self.assertEqual(self.skip()["offset"], 6)
 
     def test_mistakes_are_refused(self):
@@ -323,7 +324,9 @@ class Hosts(Skips, SteeringTest):
     @classmethod
     def setUpClass(cls):
         arguments = ["--upstream", cls.enterClassContext(Host(BROKER)).bootstrap]
-        settings = {"offsets.topic.num.partitions": 2, "cluster.name": "skips", "peer.bind": "127.0.0.1:0"}
+        # The host that has not relayed a topic's creation learns of it only at this interval.
+        settings = {"offsets.topic.num.partitions": 2, "cluster.name": "skips", "peer.bind": "127.0.0.1:0",
+                    "upstream.metadata.interval.ms": 50}
         hosts = [cls.enterClassContext(Host(settings, token=TOKEN, arguments=arguments)) for _ in range(2)]
         wait_for("a shard on each host", lambda: all(
             '\nmuster_shards_active{space="groups"} 1\n' in host.get("/metrics") for host in hosts))
