@@ -1,6 +1,6 @@
 # See README.md.
 muster_tests_of(sockets_kit)
-set(releases 7fe69bc a4d2570)
+set(releases 7fe69bc a4d2570 7be8ed3e)
 
 add_library(released_state STATIC access.cpp state.cpp)
 target_link_libraries(released_state PUBLIC sockets_kit PRIVATE muster_warnings)
@@ -40,3 +40,5 @@ endforeach()
 list(JOIN releases "\",\"" quoted)
 target_compile_definitions(released_test PRIVATE "RELEASES=\"${quoted}\"")
 gtest_discover_tests(released_test TEST_PREFIX "released." PROPERTIES LABELS sockets TIMEOUT 120)
+add_test(NAME released.steering COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/steering_test.py" 7be8ed3e)
+set_tests_properties(released.steering PROPERTIES LABELS sockets TIMEOUT 120)

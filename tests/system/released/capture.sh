@@ -20,6 +20,11 @@ fill() {
 fill TERM TERM ''
 fill KILL KILL ''
 fill ACCESS TERM access --set authorizer.class.name=standard --set super.users=User:ANONYMOUS
-tar -C "$work" --numeric-owner --exclude='*.sock' -cJf "$out/data.tar.xz" TERM KILL ACCESS
-"$muster" state export "$out/TERM.state" --data-dir "$work/TERM"
-chmod 644 "$out/TERM.state"
+cp -a "$work/TERM" "$work/STEERED"
+launch_host STEERED "$muster" serve "${free_ports[@]}" --data-dir "$work/STEERED"
+tests/support/python.sh tests/system/released/write_steering.py "$muster" "${host_address[STEERED]}"
+stop_host STEERED
+tar -C "$work" --numeric-owner --exclude='*.sock' -cJf "$out/data.tar.xz" TERM KILL ACCESS STEERED
+for name in TERM STEERED; do "$muster" state export "$out/$name.state" --data-dir "$work/$name"; done
+MUSTER_BUILD=${muster%/bin/muster} tests/support/python.sh tests/system/released/write_partial.py "$out/PARTIAL.state"
+chmod 644 "$out"/*.state

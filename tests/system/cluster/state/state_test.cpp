@@ -169,11 +169,15 @@ TEST_P(ReleasedState, MovesToANewStoreAfterACrash) {
   expect_restored("file", "KILL");
 }
 
-INSTANTIATE_TEST_SUITE_P(, ReleasedState, ::testing::Values("7fe69bc", "a4d2570"));
+INSTANTIATE_TEST_SUITE_P(, ReleasedState, ::testing::Values("7fe69bc", "a4d2570", "7be8ed3e"));
 
 TEST_F(State, AFileOfVersion1IsImported) {
-  unpack("a4d2570");
-  expect_restored(testing::source_path("tests/system/released/a4d2570/TERM.state"), "TERM");
+  for (const std::string release : {"a4d2570", "7be8ed3e"}) {
+    fs::remove_all(path("TERM"));
+    unpack(release);
+    expect_restored(testing::source_path("tests/system/released/" + release + "/TERM.state"),
+                    "TERM");
+  }
 }
 
 TEST_F(State, RecordsKeepTheirOrderInShardsLargerThanABatch) {
