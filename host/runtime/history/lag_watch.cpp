@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <ranges>
+#include <set>
 #include <utility>
 
 namespace muster::host {
@@ -35,6 +36,8 @@ class LagWatch::Visit {
   using Standstill = protocol::InspectGroupsResponse::Standstill;
   // A classic consumer finds a new topic within its metadata.max.age.ms.
   static constexpr std::int64_t discovery_ms = 300'000;
+  // A gateway polls for topics, so one that appears this soon after a join may be older than it.
+  static constexpr std::int64_t metadata_delay_ms = 10'000;
 
   [[nodiscard]] std::int64_t monotonic(std::int64_t wall_ms) const {
     return now_.monotonic_ms - (now_.wall_ms - std::clamp<std::int64_t>(wall_ms, 0, now_.wall_ms));
@@ -63,7 +66,7 @@ class LagWatch::Visit {
     Topic& topic = at->second;
     if (const auto id = std::bit_cast<TopicId>(current->id); std::exchange(topic.id, id) != id) {
       watch_.items_ -= std::exchange(topic.partitions, {}).size();
-      topic.first_new = INT32_MAX;
+      topic.first_new = topic.is_subscribed ? 0 : INT32_MAX;
     }
     return &topic;
   }
@@ -80,7 +83,8 @@ class LagWatch::Visit {
     for (const Growth& growth : watch_.growths_ | std::views::reverse) {
       const bool is_earlier = growth.wall_ms < since_wall_ms;
       if (is_earlier && !group_.has_lost_start) break;
-      if (growth.topic != topic.id || (is_earlier && growth.first_new == 0)) continue;
+      const bool may_be_earlier = growth.wall_ms - metadata_delay_ms < since_wall_ms;
+      if (growth.topic != topic.id || (may_be_earlier && growth.first_new == 0)) continue;
       topic.first_new = std::min(topic.first_new, growth.first_new);
     }
   }
@@ -89,9 +93,13 @@ class LagWatch::Visit {
   bool read_history() {
     if (now_.past == nullptr) return false;
     const auto before = std::pair(group_.next_start, group_.next_result);
+    std::int64_t previous_ms = 0;
     for (const auto& entry : now_.past->entries) {
       if (entry->index >= group_.next_start) read_start(*entry);
-      if (entry->index >= group_.next_result && entry->result.is_known()) read_result(*entry);
+      if (entry->index >= group_.next_result && entry->result.is_known()) {
+        read_result(*entry, previous_ms);
+      }
+      previous_ms = entry->at_ms;
     }
     for (const auto& entry : now_.past->actions.entries) {
       const std::string_view kind = entry->action->texts[entry->action->kind];
@@ -116,26 +124,29 @@ class LagWatch::Visit {
     group_.most_members = std::max(group_.most_members, start.member_count);
   }
 
-  void read_result(const History::Entry& entry) {
+  void read_result(const History::Entry& entry, std::int64_t previous_ms) {
     const RebalanceResult& result = entry.result;
     const std::string_view cause = entry.start.texts[entry.start.cause];
     group_.next_result = entry.index + 1;
+    // With these causes, the members were already waiting for the topics that they now get.
+    const bool has_waited = cause == "metadata" || cause == "rejoin";
+    const std::int64_t since_ms =
+        has_waited ? std::max(previous_ms, std::max(entry.at_ms, discovery_ms) - discovery_ms)
+                   : entry.at_ms;
     if (result.moves_tasks || result.move_count != std::ssize(result.moves)) {
-      group_.unlisted_wall_ms = group_.unlisted_wall_ms.value_or(entry.at_ms);
+      group_.unlisted_wall_ms = group_.unlisted_wall_ms.value_or(since_ms);
     }
     if (result.moves_tasks) return;
+    std::set<const Topic*> gained;
     for (const RebalanceResult::Move& move : result.moves) {
       Topic* const topic = topic_named(result.texts[move.topic]);
       if (topic == nullptr) continue;
       topic->last_known = group_.activity;
       if (result.texts[move.to].empty()) continue;
-      if (topic->assigned_wall_ms == 0 && (cause == "metadata" || cause == "rejoin")) {
-        find_new_partitions(*topic, entry.at_ms - discovery_ms);
-      }
-      subscribe(*topic, entry.at_ms);
+      if (topic->assigned_wall_ms == 0) gained.insert(topic);
+      subscribe(*topic, since_ms);
       // Unlike the list of growths, this survives a restart of the host.
-      if (cause == "metadata" && topic->assigned_wall_ms < entry.at_ms &&
-          result.texts[move.from].empty()) {
+      if (cause == "metadata" && !gained.contains(topic) && result.texts[move.from].empty()) {
         topic->first_new = std::min(topic->first_new, move.partition);
       }
     }

@@ -139,6 +139,25 @@ TEST_F(WatchedLag, AnAddedPartitionIsNewEvenIfTheHistoryHasOverflowed) {
   EXPECT_EQ(ask({}).read_topics.at(0).first_new, 1);
 }
 
+TEST_F(WatchedLag, ATopicThatAppearsRightAfterTheJoinMayBeOlder) {
+  for (const std::int64_t delay_ms : {std::int64_t{3000}, minute}) {
+    const muster_topic* const none = nullptr;
+    const muster_topic_change deletion{name, {{1}}, MUSTER_TOPIC_DELETED};
+    metadata.on_change(nullptr);
+    metadata.events()->changed(metadata.events()->self, &none, &deletion, 1);
+    history.forget("g");
+    watch.forget("g");
+    const std::int64_t joined_ms = now_ms;
+    history.start("g", RebalanceStart({0, ++epoch, {}, {}, {}, {}, 1}), joined_ms);
+    now_ms += delay_ms;
+    grow(1);
+    rebalance("metadata", 1);
+    const auto topic = ask({}).read_topics.at(0);
+    EXPECT_EQ(topic.assigned_ms, joined_ms);
+    EXPECT_EQ(topic.first_new == 0, delay_ms == minute);
+  }
+}
+
 TEST_F(WatchedLag, ASettledGroupIsDescribedOnce) {
   state = "Stable";
   EXPECT_TRUE(ask({}).needs_members);

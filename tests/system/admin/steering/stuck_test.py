@@ -9,10 +9,11 @@ from steered_groups import SETTINGS
 from support.wait import wait_for
 from system.admin.admin_host import Host, group_path
 from system.admin.survey.lagging_groups import Scrape
-from system.admin.wire_members import join_streams_group
+from system.admin.wire_members import StreamsMember
 
 TIMEOUT_MS = 500
-LONG_AGO, FAR_AHEAD, NO_TIMESTAMP = 1000, 2**42, -1
+LONG_AGO, NO_TIMESTAMP = 1000, -1
+FAR_AHEAD = int(time.time() + 3500) * 1000  # A broker accepts up to an hour.
 
 
 class Embedded(unittest.TestCase):
@@ -85,7 +86,7 @@ class Embedded(unittest.TestCase):
         self.expect((4, True, "restarts"), (3, True, "restarts", "no_commit"))
         self.assertRegex(self.group("describe"), r"STUCK for \d+ s +members restart; no commit yet\n")
         self.assertRegex("".join(Scrape(host).text for host in self.hosts),
-                         rf'stuck_reasons{{group="{self.name}".*reason="restarts"}} 2\n')
+                         rf'stuck_reasons{{group="{self.name}".*reason="restarts".*}} 2\n')
         self.set_timeout(1)
         self.expect((4, False))
 
@@ -127,7 +128,8 @@ class Embedded(unittest.TestCase):
 
     def test_a_streams_task_without_a_commit(self):
         self.host.produce(self.name, {0: 7})
-        join_streams_group(self.host, self.name, "m", "0", self.name)
+        member = StreamsMember(self.host.connect(), self.name, "m", [{"SubtopologyId": "0", "SourceTopics": [self.name]}])
+        wait_for("its tasks", lambda: member.heartbeat() or any(row["member"] for row in self.rows()))
         self.host.produce(self.name, {0: 2, 1: 1})
         self.expect((2, True, "no_commit"), (1, True, "no_commit"))
         self.assertEqual(self.host.get(group_path(self.name, "members"))["stuck_count"], 2)
@@ -208,7 +210,7 @@ class Gateway(Embedded):
 class Hosts(Embedded):
     @classmethod
     def start_hosts(cls, broker):
-        settings = SETTINGS | {"cluster.name": "stuck", "peer.bind": "127.0.0.1:0"}
+        settings = {"offsets.topic.num.partitions": 2, "cluster.name": "stuck", "peer.bind": "127.0.0.1:0"}
         hosts = [cls.enterClassContext(Host(settings, arguments=["--upstream", broker.bootstrap])) for _ in range(2)]
         wait_for("each host to have a shard", lambda: all(
             Scrape(host).value('muster_shards_active{space="groups"}') == 1 for host in hosts))
