@@ -34,7 +34,7 @@ class LagWatch::Visit {
 
  private:
   using Standstill = protocol::InspectGroupsResponse::Standstill;
-  // A classic consumer finds a new topic within its metadata.max.age.ms.
+  // A client that assigns finds a new topic within its metadata.max.age.ms.
   static constexpr std::int64_t discovery_ms = 300'000;
   // A gateway polls for topics, so one that appears this soon after a join may be older than it.
   static constexpr std::int64_t metadata_delay_ms = 10'000;
@@ -156,7 +156,7 @@ class LagWatch::Visit {
     if (group_.members >= 0 && group_.members != query.members && now_.state == "Stable") {
       group_.activity.restarted_ms = now_.monotonic_ms;
     }
-    // During a rebalance, a classic group's description has no topics.
+    // In these states, a group's description has no topics.
     group_.members = now_.state.ends_with("Rebalance") ? -1 : query.members;
     if (query.topics.empty()) return;
     const std::int64_t since_ms = group_.unlisted_wall_ms.value_or(now_.wall_ms);

@@ -32,7 +32,7 @@ class LagWatch {
   struct Situation {
     const MetadataSnapshot& metadata;
     const History::Group* past;  // may be null
-    std::string_view state;      // as in ListGroups
+    std::string_view state;      // as it is listed
     std::int64_t timeout_ms;
     std::int64_t wall_ms;
     std::int64_t monotonic_ms;
