@@ -71,14 +71,17 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
   }
   if (is_qualified(interface_id, wanted)) return std::string(wanted);
   std::string valid;
+  std::vector<std::string> names;
   if (of_interface != names_.end()) {
     for (const auto& [known, definitions] : of_interface->second) {
       valid += (valid.empty() ? "; the valid names are " : ", ") + known;
+      names.push_back(known);
     }
   }
   for (const auto& [id, qualified] : qualified_) {
     if (id == interface_id) valid += ", " + qualified;
   }
+  valid += did_you_mean(wanted, names);
   return std::unexpected("no loaded plugin exports '" + std::string(name) + "' as " +
                          std::string(interface_id) + valid);
 }

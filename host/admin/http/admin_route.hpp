@@ -116,8 +116,7 @@ struct AdminRoute {
   // It may contain "{key}" once, as in "/api/v1/groups/{key}/members".
   std::string path;
   std::vector<QueryParameter> parameters = {};
-  // For probes, scrapes and files, whose callers add parameters of their own. A body is ignored
-  // too.
+  // For routes that only read, and ignored the query and the body in a release: they accept any.
   bool ignores_query = false;
   // For the console's files: they need no token, and their handlers run on the listener's thread
   // and must not block.

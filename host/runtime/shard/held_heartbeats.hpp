@@ -1,7 +1,7 @@
 // The heartbeats whose responses are withheld, so that a change of their group can be told at once.
 // A released one is decided again, because a late confirmation would let the client trust its
-// session for longer than the coordinator does. A connection has at most one. The Heartbeat or
-// SyncGroup of a client that is settling is held likewise, to tell it of a change later.
+// session for longer than the coordinator does. A connection has at most one. A request
+// of a client that is settling is held likewise, to tell it of a change later.
 #pragma once
 
 #include <map>

@@ -15,6 +15,8 @@ TOKEN = "test-token-" * 3
 TIMEOUT = "consumer.session.timeout.ms"
 ROUTES = [(method.upper(), path.replace("{key}", "billing"), [resolved(one) for one in item[method].get("parameters", [])])
           for path, item in SPEC["paths"].items() if path.startswith("/api/") for method in ("get", "post") if method in item]
+# The first release ignored the query of these two, which only read.
+STRICT_ROUTES = [route for route in ROUTES if route[1] not in ("/api/v1/plugins", "/api/v1/groups/billing")]
 
 
 class Mistakes(unittest.TestCase):
@@ -30,7 +32,7 @@ class Mistakes(unittest.TestCase):
 
     def tearDown(self):
         actions = self.host.get(group_path("billing", "history"))["actions"]
-        self.assertEqual([action["kind"] for action in actions], ["drain", "config"])
+        self.assertEqual([action["action"] for action in actions], ["drain", "config"])
 
     def send(self, method, target, body=None):
         """A body that is a list is sent in chunks."""
@@ -49,14 +51,14 @@ class Mistakes(unittest.TestCase):
         return subprocess.run([MUSTER, *words], capture_output=True, text=True, timeout=TIMEOUT_S, check=False, cwd=self.work)
 
     def test_no_route_takes_a_body(self):
-        for method, path, _ in ROUTES:
+        for method, path, _ in STRICT_ROUTES:
             for body in (b"dry_run=true", [b'{"dry_run": true}']):
                 self.assert_refused(method, path, "cannot have a body", body)
         for empty in (b"", []):
             self.assertEqual(self.send("POST", group_path("billing", "pause?dry_run=true"), empty)[0], 200)
 
     def test_no_route_takes_an_unknown_or_empty_parameter(self):
-        for method, path, parameters in ROUTES:
+        for method, path, parameters in STRICT_ROUTES:
             self.assert_refused(method, f"{path}?dryrun=true", "unknown query parameter 'dryrun'")
             for name in {parameter["name"] for parameter in parameters} - {"search", "value"}:
                 for rest in ("", "=", "=+"):
