@@ -106,6 +106,7 @@ class Uncommitted(unittest.TestCase):
             await_reading(readers[:2], PARTITIONS - 6)
             for partition in range(5):
                 steer(f"resume?topic=t:{partition}")
+            steer("reset-offsets?topic=t:22-23&to_earliest=true&live=true")
             steer(f"drain?member={kind}-1")
             steer("resume")
             await_reading(readers[:1], PARTITIONS)
