@@ -14,6 +14,7 @@ namespace {
 
 // A request that follows a response this closely has waited for it.
 constexpr std::int64_t prompt_request_ms = 50;
+constexpr std::int64_t trial_hold_ms = 500;
 
 std::uint16_t to_timing(std::int64_t ms) {
   return static_cast<std::uint16_t>(std::max<std::int64_t>(ms, 0));
@@ -49,40 +50,45 @@ ReplyTiming ClientTiming::on_request(const muster_request& request, std::int64_t
   ReplyTiming timing{.round_trip_ms = to_timing(round_trip_ms_)};
   if (key == protocol::api::consumer_group_heartbeat) {
     timing.is_settling = lookup_.is_possible(now_ms);
-    return timing;
-  }
-  if (key == protocol::api::sync_group) {
+  } else if (key == protocol::api::sync_group) {
     last_ms_ = now_ms;
     is_off_rhythm_ = true;
-  } else if (key == protocol::api::heartbeat && pipelining_ != Pipelining::absent) {
-    timing.hold_ms = to_timing(heartbeat_hold_ms(request, now_ms));
-  } else {
-    return timing;
+    timing.hold_ms = to_timing(lookup_.remaining_ms(now_ms));
+    timing.is_settling = timing.hold_ms != 0;
+  } else if (key == protocol::api::heartbeat) {
+    time_heartbeat(request, now_ms, timing);
+    if (timing.hold_ms != 0) held_since_ms_ = now_ms;
   }
-  if (const std::int64_t remaining_ms = lookup_.remaining_ms(now_ms); remaining_ms > 0) {
-    timing.hold_ms = to_timing(remaining_ms);
-    timing.is_settling = is_off_rhythm_ = true;
-  }
-  if (key == protocol::api::heartbeat && timing.hold_ms != 0) held_since_ms_ = now_ms;
   return timing;
 }
 
-std::int64_t ClientTiming::heartbeat_hold_ms(const muster_request& request, std::int64_t now_ms) {
+void ClientTiming::time_heartbeat(const muster_request& request, std::int64_t now_ms,
+                                  ReplyTiming& timing) {
   constexpr std::int64_t longest_hold_ms = 2900;
   // The response must arrive before the next heartbeat is due.
   constexpr std::int64_t margin_ms = 100;
-  constexpr std::int64_t trial_hold_ms = 200;
-  const bool is_first = is_off_rhythm_ && interval_ms_ == 0;
-  if (last_ms_ && (!is_off_rhythm_ || is_first)) interval_ms_ = now_ms - *last_ms_;
-  last_ms_ = now_ms;
+  // A rebalance interrupts the rhythm, and so does a hold that was longer than the interval.
+  const bool is_overdue =
+      last_ms_ && last_hold_ms_ > interval_ms_ && now_ms - *last_ms_ < 2 * last_hold_ms_;
+  if (last_ms_ && !is_overdue && (!is_off_rhythm_ || interval_ms_ == 0))
+    interval_ms_ = now_ms - *last_ms_;
   is_off_rhythm_ = false;
-  if (software_ == Software::java && closes_without_leaving(request)) return 0;
-  if (lookup_.is_imminent()) return 0;
-  // The OffsetFetch for its first partitions shows whether it pipelines, before a commit has to.
-  if (is_first && software_ == Software::librdkafka && pipelining_ == Pipelining::unknown) {
-    return trial_hold_ms;
+  last_hold_ms_ = 0;
+  last_ms_ = now_ms;
+  const std::int64_t running_ms = lookup_.remaining_ms(now_ms);
+  std::int64_t expected_ms = lookup_.expected_ms(now_ms);
+  timing.is_settling = running_ms > 0 || expected_ms > 0;
+  if (pipelining_ == Pipelining::absent ||
+      (software_ == Software::java && closes_without_leaving(request)))
+    return;
+  if (!timing.is_settling) {
+    timing.hold_ms =
+        to_timing(std::min(interval_ms_ - margin_ms - round_trip_ms_, longest_hold_ms));
+  } else if (!lookup_.has_fetch_in_flight()) {
+    // The OffsetFetch for its first partitions shows whether it pipelines, before a commit has to.
+    if (pipelining_ == Pipelining::unknown) expected_ms = std::min(expected_ms, trial_hold_ms);
+    timing.hold_ms = to_timing(std::max(running_ms, expected_ms));
   }
-  return std::min(interval_ms_ - margin_ms - round_trip_ms_, longest_hold_ms);
 }
 
 // With max.in.flight=1, a request cannot end a hold, and arrives just after the hold has run out.
@@ -92,7 +98,9 @@ void ClientTiming::watch_pipelining(std::int16_t api_key, std::int64_t now_ms) {
     pipelining_ = Pipelining::seen;
   } else if (pipelining_ == Pipelining::unknown && api_key != protocol::api::heartbeat &&
              ended_ms && now_ms - *ended_ms <= prompt_request_ms + round_trip_ms_) {
-    pipelining_ = Pipelining::absent;
+    // After one short hold, that can be chance.
+    blocked_ms_ += last_hold_ms_;
+    if (blocked_ms_ >= trial_hold_ms) pipelining_ = Pipelining::absent;
   }
 }
 
@@ -116,6 +124,7 @@ void ClientTiming::on_response(std::int16_t api_key, std::int16_t version, Bytes
     lookup_.on_response(api_key, version, body, now_ms);
   } else if (const auto since_ms = std::exchange(held_since_ms_, std::nullopt);
              since_ms && now_ms - *since_ms > prompt_request_ms) {
+    last_hold_ms_ = now_ms - *since_ms;
     // Every client reacts promptly to an error.
     const auto response = decode_small<protocol::HeartbeatResponse>(body, version);
     if (response && response->error_code == 0) hold_ended_ms_ = now_ms;

@@ -18,6 +18,8 @@ class ClientTiming {
   void on_response(std::int16_t api_key, std::int16_t version, Bytes body, std::int64_t now_ms);
   // Whether `on_response` has a use for the responses of this API.
   [[nodiscard]] bool follows(std::int16_t api_key) const;
+  // Whether the last request is one whose hold the next request ends.
+  [[nodiscard]] bool holds_until_next_request() const { return held_since_ms_.has_value(); }
 
  private:
   enum class Software : std::uint8_t { other, java, librdkafka };
@@ -26,13 +28,15 @@ class ClientTiming {
 
   static Software software_of(const muster_request& request);
   void watch_pipelining(std::int16_t api_key, std::int64_t now_ms);
-  [[nodiscard]] std::int64_t heartbeat_hold_ms(const muster_request& request, std::int64_t now_ms);
+  void time_heartbeat(const muster_request& request, std::int64_t now_ms, ReplyTiming& timing);
 
   OffsetLookup lookup_;
   std::optional<std::int64_t> versions_sent_ms_;
   std::optional<std::int64_t> last_ms_;        // of the last Heartbeat or SyncGroup
   std::optional<std::int64_t> held_since_ms_;  // of a heartbeat in flight that may be held
   std::optional<std::int64_t> hold_ended_ms_;  // until the next request
+  std::int64_t last_hold_ms_ = 0;
+  std::int64_t blocked_ms_ = 0;  // the sum of the holds for which a request seems to have waited
   std::int64_t round_trip_ms_ = 0;
   std::int64_t interval_ms_ = 0;
   Software software_ = Software::other;

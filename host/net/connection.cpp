@@ -295,7 +295,7 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
                                             ordered,
                                             guard_.login().expects_token()});
   tally_.received(key);
-  if (timing.hold_ms != 0) held_slot_ = slot;
+  if (timing.hold_ms != 0 && timing_.holds_until_next_request()) held_slot_ = slot;
   ReplyTo to{shared_from_this(), slot, timing};
   const auto verdict = guard_.admit(request, to);
   if (verdict != LoginGuard::Verdict::serve) return verdict == LoginGuard::Verdict::answered;

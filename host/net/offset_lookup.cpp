@@ -5,6 +5,7 @@
 #include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+#include <muster/protocol/messages/sync_group_response.hpp>
 
 #include <algorithm>
 
@@ -43,6 +44,14 @@ FetchedOffsets fetched_offsets(Bytes body, std::int16_t version) {
   return found;
 }
 
+bool assigns_nothing(Bytes body, std::int16_t version) {
+  const auto response = decode_small<protocol::SyncGroupResponse>(body, version);
+  if (!response) return false;
+  protocol::Reader in(response->assignment);
+  in.read_int16();  // the version, before the number of topics
+  return in.read_int32() <= 0 || !in.ok();
+}
+
 }  // namespace
 
 std::size_t FetchWaits::index_of(const muster_request& request) const {
@@ -69,7 +78,7 @@ std::int64_t FetchWaits::longest_ms(const muster_request& request, std::int64_t 
 
 void OffsetLookup::on_request(const muster_request& request, std::int64_t round_trip_ms,
                               std::int64_t now_ms) {
-  // The client backs off for 100 ms, and may have to connect and log in.
+  // The client may have to connect and log in.
   constexpr std::int64_t unhindered_ms = 200;
   constexpr std::int64_t margin_ms = 500;
   constexpr std::int64_t round_trips = 6;
@@ -78,6 +87,7 @@ void OffsetLookup::on_request(const muster_request& request, std::int64_t round_
     duration_ms_ = (may_fetch_ ? waits_.longest_ms(request, now_ms) + margin_ms : unhindered_ms) +
                    round_trips * round_trip_ms;
   }
+  if (request.api_key == protocol::api::offset_commit) has_commits_ = true;
   if (request.api_key == protocol::api::offset_fetch) ++fetches_in_flight_;
   if (request.api_key == protocol::api::consumer_group_heartbeat) on_heartbeat(request, now_ms);
 }
@@ -100,7 +110,9 @@ void OffsetLookup::on_heartbeat(const muster_request& request, std::int64_t now_
 void OffsetLookup::on_response(std::int16_t api_key, std::int16_t version, Bytes body,
                                std::int64_t now_ms) {
   if (api_key == protocol::api::sync_group) {
+    constexpr std::int64_t next_poll_ms = 1000;
     deadline_ms_ = now_ms + longest_ms;
+    presumed_until_ms_ = has_commits_ || assigns_nothing(body, version) ? 0 : now_ms + next_poll_ms;
   } else if (api_key == protocol::api::consumer_group_heartbeat) {
     const auto response = decode_small<protocol::ConsumerGroupHeartbeatResponse>(body, version);
     if (!response || response->error_code != 0) {
@@ -112,7 +124,7 @@ void OffsetLookup::on_response(std::int16_t api_key, std::int16_t version, Bytes
     --fetches_in_flight_;
     if (now_ms >= deadline_ms_) return;
     const FetchedOffsets found = fetched_offsets(body, version);
-    has_found_all_ = !found.lacks_some;
+    has_commits_ = !found.lacks_some;
     if (found.lacks_some) running_until_ms_ = std::min(now_ms + duration_ms_, deadline_ms_);
     if (!found.has_error) presumed_until_ms_ = 0;
   }
@@ -128,6 +140,10 @@ void OffsetLookup::on_assignment(std::size_t count, std::int64_t now_ms) {
 
 std::int64_t OffsetLookup::remaining_ms(std::int64_t now_ms) const {
   return std::max<std::int64_t>(running_until_ms_ - now_ms, 0);
+}
+
+std::int64_t OffsetLookup::expected_ms(std::int64_t now_ms) const {
+  return std::max<std::int64_t>(presumed_until_ms_ - now_ms, 0);
 }
 
 bool OffsetLookup::is_possible(std::int64_t now_ms) const {

@@ -49,8 +49,8 @@ class OffsetLookup {
   // Whether a lookup may run, or may start before a KIP-848 member applies its next assignment.
   [[nodiscard]] bool is_possible(std::int64_t now_ms) const;
   [[nodiscard]] bool has_fetch_in_flight() const { return fetches_in_flight_ > 0; }
-  // Whether an OffsetFetch is in flight, and the previous one has not found all offsets.
-  [[nodiscard]] bool is_imminent() const { return fetches_in_flight_ > 0 && !has_found_all_; }
+  // For how long a classic member that is not known to have commits is expected to start one.
+  [[nodiscard]] std::int64_t expected_ms(std::int64_t now_ms) const;
 
  private:
   void on_heartbeat(const muster_request& request, std::int64_t now_ms);
@@ -65,8 +65,8 @@ class OffsetLookup {
   std::int64_t presumed_until_ms_ = 0;
   int fetches_in_flight_ = 0;
   bool awaits_acknowledgement_ = false;
-  bool has_found_all_ = false;
-  bool may_fetch_ = true;  // false until a new member gets its second partition
+  bool has_commits_ = false;  // as far as its last OffsetFetch or OffsetCommit shows
+  bool may_fetch_ = true;     // false until a new member gets its second partition
 };
 
 }  // namespace muster::host

@@ -393,6 +393,17 @@ TEST_F(HandOver, AClassicMemberThatIsSettlingHearsOfARebalanceAfterwards) {
   EXPECT_EQ(classic_result(member), Error::rebalance_in_progress);
 }
 
+TEST_F(HandOver, AHoldThatEndsWhileItsMemberIsSettlingReportsNoRebalance) {
+  start();
+  const ClientPtr member = classic_group(1)[0];
+  send_classic_join(connect());
+  member->timing.is_settling = true;
+  send_classic_beat(member, 700);
+  host->dispatcher().release_heartbeat(member->connection, member->touched);
+  host->settle();
+  EXPECT_EQ(classic_result(member), Error::none);
+}
+
 TEST_F(HandOver, TheSyncGroupOfAMemberThatIsSettlingSucceedsAfterwards) {
   start();
   const ClientPtr member = classic_group(1)[0];

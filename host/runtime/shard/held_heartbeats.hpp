@@ -89,10 +89,10 @@ class HeldHeartbeats {
   void serve(std::uint64_t connection, bool may_hold) {
     auto held = take(connection);
     if (!held) return;
-    const std::int64_t left_ms = may_hold ? held->until_ms - shard_.space.clock->monotonic_ms() : 0;
-    held->request.pending.to.timing.hold_ms =
-        static_cast<std::uint16_t>(std::max<std::int64_t>(left_ms, 0));
-    if (left_ms <= 0) held->request.pending.to.timing.is_settling = false;
+    const std::int64_t left_ms = held->until_ms - shard_.space.clock->monotonic_ms();
+    ReplyTiming& timing = held->request.pending.to.timing;
+    timing.hold_ms = static_cast<std::uint16_t>(may_hold && left_ms > 0 ? left_ms : 0);
+    if (left_ms <= 0) timing.is_settling = false;
     serve_(std::move(held->request));
   }
 

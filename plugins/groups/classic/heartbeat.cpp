@@ -44,9 +44,10 @@ void heartbeat(const Context& context, const sdk::Request& request, const Heartb
     std::string key;
     append_key(key, {Timer::session, message.group_id, member.id});
     decision.timer(key, static_cast<std::uint32_t>(member.session_timeout_ms));
-    if (group->header.is(GroupState::preparing_rebalance)) error = Error::rebalance_in_progress;
-    const bool may_hold =
-        group->header.is(GroupState::stable) || context.settings.timing.is_settling();
+    const bool is_settling = context.settings.timing.is_settling();
+    if (group->header.is(GroupState::preparing_rebalance) && !is_settling)
+      error = Error::rebalance_in_progress;
+    const bool may_hold = group->header.is(GroupState::stable) || is_settling;
     context.settings.timing.heard(
         {message.group_id, key, group->roster.members().size(), member.instance_id.has_value()},
         may_hold ? member.session_timeout_ms : 0);

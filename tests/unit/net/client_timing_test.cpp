@@ -72,7 +72,10 @@ class Timed {
   }
   void sync() {
     at(0, api::sync_group);
-    respond(0, protocol::SyncGroupResponse{});
+    const Buffer one_topic{0, 0, 0, 0, 0, 1};
+    protocol::SyncGroupResponse response;
+    response.assignment = one_topic;
+    respond(0, response);
   }
 
   std::string_view client_id = "reader";
@@ -144,10 +147,10 @@ TEST(ClientTiming, AShortFirstHoldShowsWhetherAClientPipelines) {
   for (const bool pipelines : {false, true}) {
     Timed client("librdkafka");
     client.sync();
-    EXPECT_EQ(client.at(1, api::heartbeat).hold_ms, 200);
+    EXPECT_EQ(client.at(1, api::heartbeat).hold_ms, 500);
     if (pipelines) client.fetch_offset(190, 7);
-    client.respond(201, protocol::HeartbeatResponse{});
-    client.fetch_offset(202, 7);
+    client.respond(501, protocol::HeartbeatResponse{});
+    client.fetch_offset(502, 7);
     EXPECT_EQ(client.at(3001, api::heartbeat).hold_ms, pipelines ? 2900 : 0);
   }
 }
@@ -214,6 +217,24 @@ TEST(ClientTiming, AClassicMembersRequestsAreHeldUntilItsLookupHasEnded) {
   EXPECT_EQ(client.at(100, api::heartbeat), (ReplyTiming{900, 0, true}));
   EXPECT_EQ(client.at(300, api::sync_group), (ReplyTiming{700, 0, true}));
   EXPECT_EQ(client.at(1000, api::sync_group), ReplyTiming{});
+}
+
+TEST(ClientTiming, AClassicMemberSettlesBeforeItsOffsetFetchUnlessItHasCommitted) {
+  for (const bool has_committed : {false, true}) {
+    Timed client("librdkafka");
+    if (has_committed) client.at(0, api::offset_commit);
+    client.sync();
+    EXPECT_EQ(client.at(1, api::heartbeat).is_settling, !has_committed);
+  }
+}
+
+TEST(ClientTiming, AClientThatDoesNotPipelineSettlesWithoutAHold) {
+  Timed client("librdkafka");
+  client.sync();
+  client.at(1, api::heartbeat);
+  client.respond(501, protocol::HeartbeatResponse{});
+  client.fetch_offset(502, -1);
+  EXPECT_EQ(client.at(600, api::heartbeat), (ReplyTiming{0, 0, true}));
 }
 
 }  // namespace muster::host::client_timing_test

@@ -131,7 +131,8 @@ void beat(const Context& context, const sdk::Request& request, const BeatRequest
   draft.start_session(found->id, found->member->metadata);
   release_withheld(draft, *found);
   keep_target_current(draft);
-  const bool rejoins = must_rejoin(draft, *found);
+  const bool rejoins =
+      must_rejoin(draft, *found) && !context.settings.classic_timing().is_settling();
   if (rejoins) draft.ask_to_rejoin(found->id, found->member->metadata);
   tell_host(context, message.group_id, *group, *found, !rejoins);
   draft.emit(decision);
