@@ -68,8 +68,9 @@ struct RevocationNote {
   std::string_view member;
   groups::Revocation revocation;
   bool has_listed_nothing = false;
+  std::uint64_t connection = 0;
   static auto fields(auto& self) {
-    return std::tie(self.member, self.revocation, self.has_listed_nothing);
+    return std::tie(self.member, self.revocation, self.has_listed_nothing, self.connection);
   }
 };
 // The newest metadata that brought a new topic.

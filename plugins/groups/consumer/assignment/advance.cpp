@@ -161,9 +161,13 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   const groups::Revocation after = before.after(
       listed, step.origin, step_between(step.current, *next), draft.context.monotonic_ms());
   const bool has_listed_nothing = (step.origin.joins || had_listed_nothing) && !lists_some;
-  if (after != before || has_listed_nothing != had_listed_nothing) {
-    draft.note(
-        Notes::encode(draft.group_id, RevocationNote{step.member_id, after, has_listed_nothing}));
+  const std::uint64_t connection =
+      draft.context.settings.timing().shortens_heartbeats(draft.group_id) ? step.origin.connection
+                                                                          : 0;
+  if (after != before || has_listed_nothing != had_listed_nothing ||
+      (member != nullptr && member->connection != connection)) {
+    draft.note(Notes::encode(
+        draft.group_id, RevocationNote{step.member_id, after, has_listed_nothing, connection}));
   }
   if (!has_moved && after.released_since_ms == before.released_since_ms) return next;
   // A member that says that it has revoked owes nothing more, even if that is no proof yet.

@@ -118,6 +118,7 @@ void Group::put_revocation(const RevocationNote& noted) {
   Member& of = member(noted.member);
   of.revocation = noted.revocation;
   of.has_listed_nothing = noted.has_listed_nothing;
+  of.connection = noted.connection;
 }
 
 GroupState state_of(const Group& group) {

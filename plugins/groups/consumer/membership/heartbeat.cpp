@@ -52,6 +52,12 @@ Refusal not_a_consumer_group(std::string_view group) {
   return {Error::group_id_not_found, sdk::text("Group ", group, " is not a consumer group.")};
 }
 
+// librdkafka waits only one interval for a response. It then repeats the heartbeat unchanged on a
+// new connection, where other clients send every field.
+bool may_have_missed_response(const Member* member, const sdk::Request& request) {
+  return member != nullptr && member->connection != 0 && member->connection != request.connection();
+}
+
 // A load forgets a list that was no proof yet, and a client that has not noticed the load would not
 // repeat it. This error makes it send every field. It is asked once.
 std::optional<Refusal> ask_for_list(Draft& draft, const Subject& subject,
@@ -131,6 +137,7 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
   if (member == nullptr || message_.member_epoch != member->current.epoch ||
       !member->current.is_reconciled_to(group.assignment_epoch) || sends_everything() ||
       (message_.topic_partitions && !member->revocation.has_listed_all) ||
+      may_have_missed_response(member, request_) ||
       !brings_nothing_new(message_, request_, member->metadata)) {
     return false;
   }
@@ -187,7 +194,8 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const Group& group = *basis->group;
   if (renew_steady(group, decision)) return std::nullopt;
 
-  const auto subject = find_subject(context_, group, message_);
+  const bool may_repeat = may_have_missed_response(group.find_member(message_.member_id), request_);
+  const auto subject = find_subject(context_, group, message_, may_repeat);
   if (!subject) return subject.error();
   MemberMetadata after = updated(subject->member.metadata);
   if (subject->is_new_to(group)) after.joined_ms = context_.now_ms();
@@ -211,7 +219,8 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   }
 
   WaitingHeartbeat waiting;
-  waiting.wants_assignment = message_.member_epoch == join_epoch || sends_everything();
+  waiting.wants_assignment =
+      message_.member_epoch == join_epoch || sends_everything() || may_repeat;
   waiting.version = request_.version();
   // Clients send every field after a timeout or an error.
   waiting.origin = {request_.connection(), !sends_everything(), message_.member_epoch == join_epoch,

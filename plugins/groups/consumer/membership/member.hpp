@@ -102,6 +102,7 @@ struct Member {
   std::string session_key;  // of its timer; made once, since every heartbeat needs it
   groups::Revocation revocation;
   bool has_listed_nothing = false;  // since it joined; false if that is unknown
+  std::uint64_t connection = 0;     // of its last heartbeat at a shortened interval, or 0
 };
 
 inline const ClassicMemberMetadata* classic_of(const Member& member) {

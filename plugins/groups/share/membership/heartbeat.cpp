@@ -198,8 +198,12 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   draft.heard(id, false);
   draft.overtake_waiting(id);
   ask_for_state(draft, group.subscribed_topics().after(change_of(member.metadata, after)));
-  const bool wants_assignment =
-      message_.member_epoch == join_epoch || message_.subscribed_topic_names.has_value();
+  // After a timeout, librdkafka repeats its heartbeat unchanged.
+  const bool has_missed_response =
+      message_.member_epoch != member.current.epoch &&
+      context_.settings.timing().shortens_heartbeats(message_.group_id);
+  const bool wants_assignment = has_missed_response || message_.member_epoch == join_epoch ||
+                                message_.subscribed_topic_names.has_value();
   std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
   if (message_.member_epoch != join_epoch) {
     wait_ms = context_.settings.timing().limit_wait_ms(message_.group_id, wait_ms);
