@@ -36,6 +36,10 @@ TEST_P(ClassicMemberJoins, WhoWasRemovedAndStillOwnsSomethingIsUnknown) {
   EXPECT_EQ(rig.join(join_of("c1")), "c1 at 3 by range");
 }
 
+TEST_P(ClassicMemberJoins, WhoHasNoIdButListsLostPartitionsIsAdmittedAtOnce) {
+  EXPECT_THAT(rig.join(join_of("").owning("foo:0")), ::testing::EndsWith(" at 3 by range"));
+}
+
 TEST_P(ClassicMemberJoins, ItIsAssignedByTheServerAndHasNoLeader) {
   EXPECT_EQ(rig.send_join(join_of("c1").with_protocols({"range", "cooperative"})), "");
   EXPECT_EQ(rig.stored(), (Lines{"5 c1 [foo] classic", "3 epoch 3"}));

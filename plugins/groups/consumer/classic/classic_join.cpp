@@ -25,6 +25,11 @@ bool is_supported(const Group& group, const JoinRequest& join) {
   });
 }
 
+bool claims_partitions(const protocol::JoinGroupRequest& join) {
+  const auto subscription = read_subscription(join.protocols.front().metadata);
+  return subscription && !subscription->owned_partitions.empty();
+}
+
 JoinRefusal to_join_refusal(const Refusal& refusal) { return {refusal.error, {}}; }
 
 }  // namespace
@@ -54,7 +59,10 @@ void ClassicJoin::decide(sdk::Decision& decision) const {
   const std::string member_id = message_.member_id.empty() ? groups::new_member_id(context_.host)
                                                            : std::string(message_.member_id);
   JoinRefusal refusal = check(*group);
-  if (refusal.error == Error::none && groups::needs_member_id(message_, request_.version())) {
+  // kafka-python still lists the partitions that it has lost. It is admitted at once, because its
+  // second join would look like that of a removed member.
+  if (refusal.error == Error::none && groups::needs_member_id(message_, request_.version()) &&
+      !claims_partitions(message_)) {
     refusal = {Error::member_id_required, member_id};
   }
   if (refusal.error != Error::none) return respond(decision, refusal);
@@ -91,8 +99,7 @@ bool ClassicJoin::needs_no_common_protocol(const Group& group) const {
 bool ClassicJoin::is_lost(const Group& group) const {
   if (message_.member_id.empty() || message_.group_instance_id) return false;
   if (group.find_member(message_.member_id) != nullptr) return false;
-  const auto subscription = read_subscription(message_.protocols.front().metadata);
-  return subscription && !subscription->owned_partitions.empty();
+  return claims_partitions(message_);
 }
 
 std::optional<MemberMetadata> ClassicJoin::updated(const MemberMetadata& before) const {
