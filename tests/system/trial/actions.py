@@ -323,6 +323,8 @@ def swap_assignor(group: Group, random: Random) -> None:
 
 def grow_topic(group: Group, random: Random) -> None:
     total = group.traffic.partitions + random.randint(1, 3)
+    if group.workload.restarts_unseen:
+        group.settle()
     group.announce(f"grow the topic to {total} partitions")
     group.insist(lambda: group.muster("topic", "add-partitions", group.name, "--total", total), "already")
     group.traffic.close()
@@ -331,6 +333,8 @@ def grow_topic(group: Group, random: Random) -> None:
         group.paused = set(range(total))
     if group.workload.client == "kafkajs":  # Its leader looks for new partitions only in a rebalance.
         restart(group, random)
+    if group.workload.restarts_unseen:
+        group.settle()
 
 
 def recreate_topic(group: Group, random: Random) -> None:
@@ -349,6 +353,8 @@ def recreate_topic(group: Group, random: Random) -> None:
         time.sleep(3)
         group.stop(*pods)
         group.insist(lambda: group.describe()["state"] == "Dead" or reset_to(group, list(range(partitions)), 0))
+    if group.workload.restarts_unseen:
+        wait_for("the sessions to end", lambda: group.describe()["members"] == [], PATIENCE_S, pause=1)
     group.record("recreated")
     group.run(*pods)
     group.settle()
@@ -378,7 +384,7 @@ STEPS: list[Action[None]] = [
     Action(skip_ahead, 2),
     Action(dry_runs, 0.5, lambda group: group.is_settled),
     Action(swap_assignor, 1.5),
-    Action(grow_topic, 1, is_stateless),
+    Action(grow_topic, 1, lambda group: is_stateless(group) and (is_calm(group) or not group.workload.restarts_unseen)),
     Action(recreate_topic, 1.5, lambda group: is_stateless(group) and is_untouched(group)),
     Action(downtime, 1, lambda group: is_calm(group) and not group.reserved),
 ]

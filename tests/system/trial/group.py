@@ -24,7 +24,7 @@ KNOWN_FAULT_S = 8 * workloads.REPORT_INTERVAL_S  # How long a known fault must l
 
 
 class Interrupted(NotYet):
-    """A command has failed during an outage, so nobody knows whether it had its effect."""
+    """A command has failed during an outage, or has said that it does not know whether it had its effect."""
 
 
 class Expired(Interrupted):
@@ -106,7 +106,7 @@ class Group:
             return json.loads(out)
         text = f"`{line}` exited with {process.returncode}: {errors.strip() or out}"
         self.record("refusal", what=text)
-        if self.servers.outage_ended + 2 > began:
+        if self.servers.outage_ended + 2 > began or "cannot confirm" in text:
             raise Interrupted(text)
         if "there is no group" in text and not self.has_offsets():
             raise Expired(text)

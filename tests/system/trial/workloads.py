@@ -37,6 +37,11 @@ class Workload:
         return 8 if self.type == "consumer" else 3
 
     @property
+    def restarts_unseen(self) -> bool:
+        """As on Kafka, a static classic leader that restarts keeps the assignment, even if the topic has changed meanwhile."""
+        return self.static and self.protocol in CLASSIC
+
+    @property
     def rounds(self) -> int:
         """So many that all groups of a seed take about the same time."""
         return 3 if self.old or self.type == "streams" else 5
