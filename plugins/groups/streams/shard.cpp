@@ -126,9 +126,12 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
     throw sdk::Failure(MUSTER_UNAVAILABLE, "the group's topology is no longer ready");
   }
   const Draft draft(context, key.group, group);
+  const groups::Steering& steering = draft.steering();
+  // Nobody runs a withheld task, so only the target knows its owner.
+  const bool withholds = has_pause(steering) || has_reset(steering) || steering.drains_all;
   const GroupTaskView view({key.group, group, *configured, settings_, context.now_ms(),
-                            groups::keeps_owners(key, group.schedule),
-                            find_drained(draft.steering(), draft).omitted});
+                            withholds || groups::keeps_owners(key, group.schedule),
+                            find_drained(steering, draft).omitted});
   muster_task_assignor_view table = view.table();
   if (const auto replicas = previews.options_of(key).standby_replicas) {
     table.num_standby_replicas = *replicas;
