@@ -18,6 +18,7 @@
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/offset_delete_response.hpp>
 #include <muster/protocol/messages/share_group_describe_response.hpp>
+#include <muster/protocol/messages/steer_group_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
@@ -336,7 +337,9 @@ void UpstreamFixture::absorb(const testing::Outcome& outcome) {
     responses[done.token] = done.body;
   }
   for (const testing::Call& call : outcome.calls) {
-    EXPECT_TRUE(call.to_broker);
+    const bool is_notice = call.api_key == protocol::SteerGroupRequest::api_key;
+    EXPECT_EQ(call.to_broker, !is_notice);
+    if (is_notice) continue;
     flights.push_back({call, std::nullopt});
   }
 }
