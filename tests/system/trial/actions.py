@@ -50,7 +50,8 @@ def is_stateless(group: Group) -> bool:
     return group.workload.type != "streams"
 
 
-def together(*jobs: Callable[[], object]) -> None:
+def together(group: Group, *jobs: Callable[[], object]) -> None:
+    group.announce("at once:")
     with ThreadPoolExecutor(len(jobs)) as pool:
         for result in [pool.submit(job) for job in jobs]:
             result.result()
@@ -248,7 +249,7 @@ def rewind_twice_at_once(group: Group, random: Random) -> None:
             refusals.append(refusal)
 
     first, second = some_partitions(group, random), some_partitions(group, random)
-    together(lambda: attempt(first, 3), lambda: attempt(second, 7))
+    together(group, lambda: attempt(first, 3), lambda: attempt(second, 7))
     if len(refusals) == 2:
         raise refusals[0]
 
@@ -263,7 +264,7 @@ def rewind_beside_another(group: Group, random: Random) -> None:
             with paused(group, random):
                 time.sleep(random.uniform(0, 2))
 
-    together(other, lambda: reset_to(group, partitions, offset))
+    together(group, other, lambda: reset_to(group, partitions, offset))
 
 
 def call_off_rewind(group: Group, random: Random) -> None:
@@ -283,7 +284,7 @@ def call_off_rewind(group: Group, random: Random) -> None:
         group.announce(f"press Ctrl-C after {delay_s:.1f} s")
         reset(delay_s)
     else:
-        together(reset, cancel)
+        together(group, reset, cancel)
 
 
 def skip_ahead(group: Group, random: Random) -> None:

@@ -216,6 +216,8 @@ class Group:
             state.committed = dict(self.view.committed)
         state.described = self.described = self.describe()
         with self._all_events.current():
+            if not (self.described["steering"] or {}).get("drains"):  # A drain without a duration ends with the membership.
+                state.drained -= self.drains & self.view.replaced
             return settling.obstacles(state)
 
     def settle(self) -> None:

@@ -1,7 +1,7 @@
 """The network between the clients and the hosts: a TCP balancer that knows each connection's member by its client id.
 
 It delays, stalls or cuts the connections of single members. It also records their commits, which most libraries do not
-report, and for the reader of a failed run their other group requests.
+report, each `rejoining` as a new member, and for the reader of a failed run their other group requests.
 """
 import asyncio
 import io
@@ -18,6 +18,7 @@ from support.kafka_wire import Codec, Message, api_key, skip_tags
 from system.cluster.faults.history import History
 
 MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
+UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH = 25, 110
 HEARTBEAT = api_key("ConsumerGroupHeartbeat")
 RECORDED = {api_key(api): api for api in ("OffsetCommit", "JoinGroup", "SyncGroup", "LeaveGroup")}
 
@@ -62,12 +63,14 @@ class Tap:
                 self._record("committing", offsets=list(by_partition(request, "CommittedOffset").items()),
                              epoch=request["GenerationIdOrMemberEpoch"])
             else:
-                self._record("request", api=api)
+                self._record("request" if request.get("MemberId") or api != "JoinGroup" else "rejoining", api=api)
 
     def response(self, frame: bytes) -> None:
         if frame[4:8] == self._heartbeat[0] and frame[8:] != self._last_heartbeat:
             self._last_heartbeat = frame[8:]
             told = decode("ConsumerGroupHeartbeatResponse", self._heartbeat[1], frame[8:])
+            if told["ErrorCode"] in (UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH):
+                self._record("rejoining")
             self._record("heartbeat", error=told["ErrorCode"], epoch=told["MemberEpoch"], interval_ms=told["HeartbeatIntervalMs"],
                          assignment=told["Assignment"] and [topic["Partitions"] for topic in told["Assignment"]["TopicPartitions"]])
         elif awaited := self._awaited.pop(frame[4:8], None):

@@ -26,6 +26,7 @@ class View:
         self.ended: dict[str, str] = {}  # closed, failed or crashed
         self.latest: dict[tuple[str, str | int], Event] = {}  # By type, and member or partition.
         self.committed: dict[int, int] = {}  # Only where nothing may have changed the offset since its commit.
+        self.replaced: set[str] = set()  # Members that an outage has cost their membership.
         self._suspect_until: dict[str, float] = {}
         self._outage_until = -math.inf
 
@@ -58,6 +59,8 @@ class View:
                 self.owned.pop(member, None)
                 if kind != "closed":
                     self._suspect_until[member] = math.inf
+            case "rejoining" if self.had_outage() and ("assign", member) in self.latest:
+                self.replaced.add(member)
             case "suspect":
                 self._suspect_until[member] = math.inf
             case "settled":

@@ -11,6 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 final class ConsumerMember extends Member implements ConsumerRebalanceListener {
+    private KafkaConsumer<String, String> consumer;
+
     ConsumerMember(JsonNode spec) {
         super(spec);
         settings.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest",
@@ -31,19 +33,24 @@ final class ConsumerMember extends Member implements ConsumerRebalanceListener {
 
     @Override
     void consume() {
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var opened = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer = opened;
             consumer.subscribe(List.of(group), this);
             while (mayPoll()) {
                 var records = consumer.poll(POLL);
                 records.forEach(record -> read(record.partition(), record.offset(), record.value()));
-                try {
-                    if (!records.isEmpty() && text("commits").equals("each-poll")) {
-                        consumer.commitSync();
-                    }
-                } catch (KafkaException refused) {
-                    System.err.println(name + ": " + refused);
+                if (!records.isEmpty() && text("commits").equals("each-poll")) {
+                    commit();
                 }
             }
+        }
+    }
+
+    private void commit() {
+        try {
+            consumer.commitSync();
+        } catch (KafkaException refused) {
+            System.err.println(name + ": " + refused);
         }
     }
 
@@ -58,6 +65,10 @@ final class ConsumerMember extends Member implements ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        // A cooperative member reads on after the automatic commit that precedes its join.
+        if (text("protocol").equals("cooperative") && !text("commits").equals("never")) {
+            commit();
+        }
         changed("revoke", partitions);
     }
 
