@@ -57,10 +57,9 @@ public final class Member implements ConsumerRebalanceListener {
         say(name, word, partitions);
     }
 
-    private void read(int partition, long offset) {
+    private void read(int partition) {
         if (unread.remove(partition)) {
             say(name, "read", List.of(partition));
-            say(name, "offset", List.of(partition, (int) offset));
         }
     }
 
@@ -81,19 +80,17 @@ public final class Member implements ConsumerRebalanceListener {
 
     /** A Streams task owns its partition from init() to close(). */
     private final class Task implements Processor<byte[], byte[], Void, Void> {
-        private ProcessorContext<Void, Void> context;
         private int partition;
 
         @Override
         public void init(ProcessorContext<Void, Void> context) {
-            this.context = context;
             partition = context.taskId().partition();
             changed("assign", List.of(partition));
         }
 
         @Override
         public void process(Record<byte[], byte[]> record) {
-            read(partition, context.recordMetadata().orElseThrow().offset());
+            read(partition);
         }
 
         @Override
@@ -107,8 +104,7 @@ public final class Member implements ConsumerRebalanceListener {
         try (var consumer = new KafkaConsumer<>(settings, BYTES, BYTES)) {
             consumer.subscribe(List.of(topic), this);
             while (!closing.isDone()) {
-                var records = consumer.poll(POLL);
-                records.partitions().forEach(at -> read(at.partition(), records.records(at).get(0).offset()));
+                numbers(consumer.poll(POLL).partitions()).forEach(this::read);
             }
         }
     }
@@ -121,8 +117,6 @@ public final class Member implements ConsumerRebalanceListener {
                 var records = consumer.poll(POLL);
                 if (!records.isEmpty()) {
                     say(name, "read", numbers(records.partitions()));
-                    records.partitions().forEach(
-                            at -> say(name, "offset", List.of(at.partition(), (int) records.records(at).get(0).offset())));
                 }
             }
         }

@@ -46,7 +46,6 @@ def consume(member: str, settings: dict[str, str], topic: str, closing: threadin
         if record is not None and (first := partitions_of([record]) & unread):
             unread.difference_update(first)
             say(member, "read", first)
-            say(member, "offset", [record.partition(), record.offset()])
     consumer.close()
     say(member, "closed")
 

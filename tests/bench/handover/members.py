@@ -11,7 +11,6 @@ A member program takes the bootstrap address as its argument, and ends when its 
     ready                 the process takes commands; MEMBER is `-`
     assign, revoke, lost  a rebalance callback ran
     read                  the first record since the partition was assigned; in a share group, every record
-    offset                a partition and the offset of that record
     closed                close() returned
 """
 import re
@@ -130,13 +129,9 @@ class Group:
         self.name, self.protocol, self.topic, self.partitions = name, protocol, topic, partitions
         self.members: dict[str, MemberProcess] = {}  # The running members, oldest first.
         self.history: list[Report] = []
-        self.offsets: list[Report] = []
         self._last_reader: dict[int, str] = {}
 
     def record(self, report: Report) -> None:
-        if report.word == "offset":
-            self.offsets.append(report)
-            return
         if self.protocol != "share" or report.word != "read":
             self.history.append(report)
             return

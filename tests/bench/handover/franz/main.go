@@ -58,7 +58,6 @@ func run(open context.Context, member, protocol, group, topic string) {
 		fetches.EachRecord(func(record *kgo.Record) {
 			if protocol == "share" || unread.CompareAndSwap(record.Partition, true, false) {
 				say(member, "read", record.Partition)
-				say(member, "offset", record.Partition, int32(record.Offset))
 			}
 		})
 	}
