@@ -25,6 +25,7 @@ async function run(spec) {
     rebalanceTimeout: spec.poll_ms,
     metadataMaxAge: spec.metadata_ms,
     maxWaitTimeInMs: 500,
+    // The trial restarts it instead, since KafkaJS's own restart would outlive a close.
     retry: { retries: 5, restartOnFailure: async () => false },
   });
 
@@ -54,7 +55,7 @@ async function run(spec) {
   } catch (error) {
     failure = error;
   }
-  say(failure ? "failed" : "closed", { why: failure?.toString() });
+  say(failure ? "failed" : "closed", { why: failure?.toString(), retriable: failure?.retriable });
 }
 
 process.on("unhandledRejection", (error) => console.error(error));
