@@ -1,7 +1,6 @@
 #include "admin/inspect/steering_wait.hpp"
 
 #include "admin/inspect/client.hpp"
-#include "admin/inspect/group_reading.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -56,14 +55,9 @@ Outcome<SteeringReport> poll(Client& client, Request order, Clock::time_point de
   return report;
 }
 
-const State::Drain* find_drain(const State& state, std::string_view pattern) {
-  const auto found = std::ranges::find(state.drains, pattern, &State::Drain::pattern);
-  return found == state.drains.end() ? nullptr : &*found;
-}
-
 bool is_in_force(const Request& order, const State& state) {
   if (order.action == static_cast<std::int8_t>(SteerAction::drain)) {
-    return find_drain(state, order.member) != nullptr;
+    return std::ranges::count(state.drains, order.member, &State::Drain::pattern) != 0;
   }
   if (order.partitions.empty()) return state.pauses_all && state.topics.empty();
   return std::ranges::all_of(order.partitions, [&](const Request::Partition& one) {
@@ -73,21 +67,11 @@ bool is_in_force(const Request& order, const State& state) {
   });
 }
 
-// A drain without a duration also ends because all its members have left.
-bool have_left(Client& client, const std::string& id, const State::Drain* drain) {
-  if (drain == nullptr || drain->until_ms != 0) return false;
-  // A classic group is handed back at this moment, so it may change its type between two requests.
-  for (std::string type;;) {
-    const auto group = find_group(client, id);
-    if (!group || std::exchange(type, group->type) == group->type) return false;
-    GroupDescription description;
-    description.group = *group;
-    read_members(client, description);
-    if (!description.members_unknown.empty()) continue;
-    return std::ranges::none_of(description.members, [&](const MemberRow& member) {
-      return std::ranges::binary_search(drain->member_ids, std::string_view(member.id));
-    });
-  }
+// A drain also ends because its members have left. A replacement of one of them has work again.
+bool matches_nobody(Client& client, Request drain) {
+  drain.dry_run = true;
+  const auto trial = send_steering(client, drain);
+  return !trial && trial.error().kafka_error == code_of(Error::unknown_member_id);
 }
 
 std::string shell_word(const std::string& text) {
@@ -151,10 +135,10 @@ Outcome<void> await_order(Client& client, const SteerOrder& order, SteeringRepor
   } else if (order.action == SteerAction::pause) {
     why += "failed: the pause was ended before the members had given up the partitions";
   } else {
-    if (wait::have_left(client, report.id, wait::find_drain(begun.state, order.member))) return {};
+    if (wait::matches_nobody(client, *request)) return {};
     why +=
-        "failed: the drain has run out or was cancelled before its members had given up their "
-        "partitions";
+        "failed: the drain has run out or was cancelled, or a member was replaced, before the "
+        "partitions were given up";
   }
   report.has_failed = true;
   return std::unexpected(Failure{why});

@@ -69,6 +69,15 @@ class Waits(Incident):
         self.run_ok("resume", "g", "--topic", "orders:0-2")
         self.ends(command, 1, "the pause was ended")
 
+    def test_one_fails_if_a_replacement_has_the_work(self):
+        self.start()
+        pods = [self.host.consumer("g", ["orders"], "classic", {"group.instance.id": f"pod-{number}"}) for number in range(2)]
+        wait_for("the group", lambda: [len(pod.owned) for pod in pods] == [2, 2])
+        pods[1].close()
+        command = self.begin("drains", "drain", "g", "--member", "pod-1", "--wait")
+        self.host.consumer("g", ["orders"], "classic", {"group.instance.id": "pod-1"})
+        self.ends(command, 1, "a member was replaced")
+
     def test_one_ignores_other_orders_and_ends_with_its_members(self):
         self.start()
         east, west = self.pair("g")
