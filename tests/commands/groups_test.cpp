@@ -125,7 +125,9 @@ TEST_F(Groups, AreResetToOffsetsWithinTheLog) {
   EXPECT_EQ(
       group({"reset-offsets", "simple", "--to-offset", "7", "--topic", "t:1", "--json"}).json(),
       nlohmann::json::parse(R"({"id": "simple", "type": "classic", "dry_run": true,
-        "live": false, "takes_over": false, "warning": null,
+        "live": false, "takes_over": false, "warning": "a client at /127.0.0.1 has lately )"
+                            R"(committed offsets without being a member. Such commits cannot )"
+                            R"(be fenced, so the next one may undo the reset",
         "new_group": false, "time": null, "offsets": [{"topic": "t", "partition": 1, "start": 0,
         "end": 0, "old_offset": null, "new_offset": 0, "old_lag": null, "new_lag": 0,
         "clamped": "end", "error": null}]})"));

@@ -14,7 +14,8 @@ refused() {
 
 mkdir projects
 cd projects
-for name in "" MyAssignor 2fast a/b ../up "a b" a--b a- ü "$(printf 'a%.0s' {1..65})"; do
+refused 2 "NAME is empty" ""
+for name in MyAssignor 2fast a/b ../up "a b" a--b a- ü "$(printf 'a%.0s' {1..65})"; do
   refused 2 "is not a valid name" "$name"
 done
 refused 2 "is a Rust keyword" match --lang rust

@@ -359,6 +359,14 @@ class Contract(RouteTest):
 
 
 class Steering(unittest.TestCase):
+    def test_a_reset_that_waits_is_cancelled(self):
+        join_consumer_group(host.connect(), "cancelled", "m", "orders")
+        with ThreadPoolExecutor() as pool:
+            reset = pool.submit(host.request, "POST", group_path("cancelled", "reset-offsets?topic=orders&to_latest=true&live=true"))
+            wait_for("the reset", lambda: host.post(group_path("cancelled", "cancel-reset"), dry_run="true")["reset"])
+            self.assertIsNone(host.post(group_path("cancelled", "cancel-reset"))["reset"])
+        self.assertIn("the reset was cancelled by admin API", reset.result().text)
+
     def test_dry_runs_change_nothing(self):
         start_group("steered", 2)
         member = members("steered")["members"][0]["id"]
