@@ -101,7 +101,7 @@ typedef struct muster_listed_sink {
 } muster_listed_sink;
 
 #define MUSTER_EXPIRES_NEVER 0
-#define MUSTER_EXPIRES_FROM_COMMIT 1 /* retention counts from the commit */
+#define MUSTER_EXPIRES_FROM_COMMIT 1 /* retention counts from the commit, or a later `from_ms` */
 #define MUSTER_EXPIRES_FROM_TIME 2   /* retention counts from `from_ms` */
 
 /* The group facet: what cross-cutting APIs ask the owner of a group id. All [shard], called from
@@ -124,8 +124,8 @@ typedef struct muster_group_facet_v1 {
   /* Whether the group's offsets expire: -> MUSTER_EXPIRES_...; from_ms: since 1970, with
    * MUSTER_EXPIRES_FROM_TIME; unsubscribed_only 1: only of topics it does not subscribe. */
   int32_t (*expires)(void* shard, muster_str group, int64_t* from_ms, int32_t* unsubscribed_only);
-  /* The group as its own records, as if written now; completes its waiting joins and syncs through
-   * the decision, even if the conversion that asked is then refused. */
+  /* The group as its own records, as if written now; may complete its waiting joins and syncs
+   * through the decision, even if the conversion that asked is then refused. */
   muster_code (*export_group)(void* shard, muster_str group, const muster_decision* decision,
                               const muster_record_sink* out);
   /* (optional) Writes protocol-specific details of the group as a JSON object for the admin API.

@@ -47,7 +47,7 @@ typedef struct muster_sessions_v1 {
   int32_t (*has_disconnected)(void* self);
   /* Optional. In decide: returns 1 if the client may still be looking up where to start in its new
    * partitions, so that a change of its assignment could make it repeat or skip records. That lasts
-   * at most 5 s. For a Heartbeat or SyncGroup, `longest_hold_ms` then always takes effect. */
+   * at most 5 s. For a SyncGroup, `longest_hold_ms` then always takes effect. */
   int32_t (*is_settling)(void* self);
 } muster_sessions_v1;
 
