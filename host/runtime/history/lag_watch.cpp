@@ -129,7 +129,7 @@ class LagWatch::Visit {
     const std::string_view cause = entry.start.texts[entry.start.cause];
     group_.next_result = entry.index + 1;
     // With these causes, the members were already waiting for the topics that they now get.
-    // A streams group has no entry before its topics are known, so nothing tells since when.
+    // Without an earlier entry, nothing tells since when.
     const bool has_waited = entry.index > 0 && (cause == "metadata" || cause == "rejoin");
     const std::int64_t since_ms =
         has_waited ? std::max(previous_ms, std::max(entry.at_ms, discovery_ms) - discovery_ms)
