@@ -127,7 +127,7 @@ void describe(const History::Entry& entry, const MayDescribe& may_describe, auto
 // Only topics' names need rights beyond the group's, and only these actions list any.
 bool names_topics(std::string_view kind) {
   return kind.starts_with("pause") || kind == "resume" || kind.starts_with("reset") ||
-         kind.starts_with("skip");
+         kind.starts_with("skip") || kind.starts_with("topology-");
 }
 
 void describe_actions(const History::Group& past, bool shows_topics, Response::Group& out) {

@@ -195,7 +195,10 @@ void StreamsStory::end_call() {
   const testing::Call call = std::move(calls_.front());
   calls_.pop_front();
   const std::uint8_t how = choices_.below(4);
-  const auto request = protocol::decode<CreateTopicsRequest>(call.body, call.version);
+  // A lookup of changelogs gets the response to no topics, which is an empty one of its own too.
+  const auto request = call.api_key == CreateTopicsRequest::api_key
+                           ? protocol::decode<CreateTopicsRequest>(call.body, call.version)
+                           : CreateTopicsRequest{};
   if (!request) throw std::logic_error("topics are asked for in an unreadable way");
   CreateTopicsResponse response;
   for (const auto& topic : request->topics) {

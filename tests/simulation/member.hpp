@@ -45,8 +45,7 @@ struct StreamsSpec {
   std::int32_t topology_epoch = 0;
   std::string zone;  // a client tag; empty: none
   bool has_endpoint = false;
-  bool reports_offsets = true;
-  std::int16_t api_version = 1;
+  std::int16_t api_version = 1;  // clients of version 0 report no offsets
 };
 
 struct MemberSpec {

@@ -49,7 +49,7 @@ SimBroker::SimBroker() {
     if (!message) throw std::logic_error("topics are asked for in an unreadable way");
     Asked asked{{}, answer};
     for (const auto& topic : message->topics) {
-      asked.topics.emplace_back(topic.name, topic.num_partitions);
+      if (!message->validate_only) asked.topics.emplace_back(topic.name, topic.num_partitions);
     }
     broker.asked_.push_back(std::move(asked));
   };

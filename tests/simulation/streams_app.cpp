@@ -12,8 +12,11 @@ StreamsApp::StreamsApp(std::string group, std::size_t shape) : group_(std::move(
     make_join();
   } else if (shape == 1) {
     make_copartitioned();
-  } else {
+  } else if (shape == 2) {
     make_stateless();
+  } else {
+    make_renumbered();
+    sends_epochs_ = shape == 3;
   }
 }
 
@@ -38,13 +41,19 @@ void StreamsApp::make_stateless() {
   parts_[1] = {parts_[0][0], {"2", {"plums", "peaches"}, false, {}, {}, {}}};
 }
 
+void StreamsApp::make_renumbered() {
+  const std::string changelog = group_ + "-counts-changelog";
+  parts_[0] = {{"0", {"apples"}, false, {}, {}, changelog}};
+  parts_[1] = {{"0", {"pears"}, false, {}, {}, {}}, {"1", {"apples"}, false, {}, {}, changelog}};
+}
+
 void StreamsApp::roll() {
   if (accepted_ == newest_) ++newest_;
 }
 
 Topology StreamsApp::topology(std::int32_t epoch) const {
   Topology out;
-  out.epoch = epoch;
+  out.epoch = sent_epoch(epoch);
   for (const Part& part : parts(epoch)) {
     auto& to = out.subtopologies.emplace_back();
     to.subtopology_id = part.id;

@@ -18,7 +18,14 @@ using TaskSet = std::set<Task>;
 
 class StreamsApp {
  public:
-  static constexpr std::size_t shapes = 3;
+  static constexpr std::size_t shapes = 5;
+
+  // Every changelog has this many records in a partition.
+  static std::int64_t changelog_size(std::int32_t partition) {
+    return partition % 3 == 2 ? 0 : 60'000;
+  }
+  // Like Kafka Streams, one shape sends each of its topologies with epoch 0.
+  std::int32_t sent_epoch(std::int32_t epoch) const { return sends_epochs_ ? epoch : 0; }
 
   StreamsApp(std::string group, std::size_t shape);
   StreamsApp(const StreamsApp&) = delete;
@@ -58,11 +65,13 @@ class StreamsApp {
   void make_join();
   void make_copartitioned();
   void make_stateless();
+  void make_renumbered();
   const std::vector<Part>& parts(std::int32_t epoch) const { return parts_[epoch % 2]; }
   std::uint32_t tasks_of(const Part& part, const Topics& topics) const;
 
   std::string group_;
   std::vector<Part> parts_[2];  // of even and of odd epochs
+  bool sends_epochs_ = true;
   std::int32_t newest_ = 0;
   std::int32_t accepted_ = -1;
 };

@@ -106,6 +106,31 @@ void World::check_streams_group(const std::string& group) {
   require(view.state == "Stable", "it is " + view.state);
   for (const StreamsMember* member : members) check_streams_member(*member, view);
   check_settled(group, members);
+  if (!failed()) check_routes(group, members);
+}
+
+// Whoever answers queries knows every input partition, and where it is served.
+void World::check_routes(const std::string& group,
+                         const std::vector<const StreamsMember*>& members) {
+  const StreamsApp& app = apps_.at(group);
+  StreamsMember::Routes expected;
+  const auto put = [&](const TaskSet& tasks, const std::string& host) {
+    for (const Task& task : tasks) {
+      for (const std::string& topic : app.input_topics(task)) {
+        if (std::cmp_less(task.second, topics_.all().at(topic).partitions))
+          expected[{topic, task.second}] = host;
+      }
+    }
+  };
+  put(app.tasks(topics_), "unavailable");
+  for (const StreamsMember* member : members) {
+    if (member->spec().streams.has_endpoint)
+      put(member->tasks().active, member->spec().streams.process);
+  }
+  for (const StreamsMember* member : members) {
+    if (member->spec().streams.has_endpoint && member->routes() != expected)
+      host_.trace.violated(member->spec().id + " misroutes queries");
+  }
 }
 
 void World::check_streams_member(const StreamsMember& member, const StreamsView& view) {
@@ -120,7 +145,8 @@ void World::check_streams_member(const StreamsMember& member, const StreamsView&
           "it has " + member.tasks().text() + ", the coordinator says " + known.tasks.text());
   require(known.epoch == member.epoch(), "the coordinator has it at another epoch");
   require(member.epoch() == view.epoch, "it lags behind");
-  require(known.topology_epoch == member.spec().streams.topology_epoch,
+  require(known.topology_epoch ==
+              apps_.at(member.spec().group).sent_epoch(member.spec().streams.topology_epoch),
           "the coordinator thinks it has another topology");
   for (const int status : member.statuses()) {
     require(status == missing_client_tags, "it is told status " + std::to_string(status));

@@ -8,8 +8,7 @@ namespace {
 
 using Request = protocol::StreamsGroupHeartbeatRequest;
 
-constexpr std::int64_t end_offset = 1'000'000;
-constexpr std::int64_t restored_a_report = 20'000;
+constexpr std::int64_t restored_per_ms = 5;
 
 std::vector<Request::TaskIds> to_ids(const TaskSet& tasks) {
   std::vector<Request::TaskIds> out;
@@ -58,6 +57,7 @@ void StreamsMember::on_new_connection() {
 
 void StreamsMember::own_tasks(OwnedTasks tasks) {
   if (tasks == tasks_) return;
+  restore();
   tasks_ = std::move(tasks);
   ++around_.ownership_changes;
   tell("has " + tasks_.text());
@@ -100,23 +100,40 @@ void StreamsMember::introduce(Request& message) const {
   endpoint.port = 8080;
 }
 
-// Of all that it has state of: what it restores comes nearer, what lies on its disk falls behind.
-void StreamsMember::report_offsets(Request& message) {
-  for (const TaskSet* restored : {&tasks_.standby, &tasks_.warmup}) {
-    for (const Task& task : *restored) {
-      lags_.try_emplace(task, around_.random.between(0, 3) * restored_a_report);
+void StreamsMember::restore() {
+  const std::int64_t records = (now() - std::exchange(restored_at_, now())) * restored_per_ms;
+  for (const TaskSet* role : {&tasks_.active, &tasks_.standby, &tasks_.warmup}) {
+    for (const Task& task : *role) {
+      std::int64_t& offset = restored_[task];
+      offset = std::min(offset + records, StreamsApp::changelog_size(task.second));
     }
   }
-  message.task_offsets.emplace();
-  message.task_end_offsets.emplace();
-  for (auto& [task, lag] : lags_) {
-    const bool is_restored = tasks_.standby.contains(task) || tasks_.warmup.contains(task);
-    lag = is_restored ? std::max<std::int64_t>(lag - restored_a_report, 0)
-                      : lag + restored_a_report / 2;
-    if (tasks_.active.contains(task)) lag = 0;
-    message.task_offsets->push_back({task.first, task.second, end_offset - lag});
-    message.task_end_offsets->push_back({task.first, task.second, end_offset});
+}
+
+// The client leaves out running tasks, and sends a list only if it has changed. It knows an end
+// only while it restores, and only with a record from each changelog; odd tasks have an empty one.
+void StreamsMember::report_offsets(Request& message) {
+  restore();
+  Offsets offsets = restored_;
+  std::erase_if(offsets, [&](const auto& one) { return tasks_.active.contains(one.first); });
+  Offsets ends;
+  bool is_due = message.active_tasks || now() >= reported_at_ + report_interval_ms_;
+  for (const auto& [task, offset] : offsets) {
+    if (!tasks_.standby.contains(task) && !tasks_.warmup.contains(task)) continue;
+    ends[task] =
+        offset == 0 || task.second % 2 == 1 ? INT64_MAX : StreamsApp::changelog_size(task.second);
+    is_due = is_due || (tasks_.warmup.contains(task) && ends[task] - offset <= acceptable_lag_);
   }
+  if (!is_due) return;
+  const auto send = [&](const Offsets& newest, std::optional<Offsets>& sent, auto& field) {
+    if (sent == newest && !sends_everything_) return;
+    field.emplace();
+    for (const auto& [task, offset] : sent.emplace(newest))
+      field->push_back({task.first, task.second, offset});
+    reported_at_ = now();
+  };
+  send(offsets, sent_offsets_, message.task_offsets);
+  send(ends, sent_ends_, message.task_end_offsets);
 }
 
 void StreamsMember::act() {
@@ -131,8 +148,8 @@ void StreamsMember::act() {
     message.warmup_tasks = to_ids(tasks_.warmup);
     sent.told = tasks_;
   }
-  if (!joins && spec_.streams.reports_offsets && now() >= reports_at_) report_offsets(message);
-  message.shutdown_application = std::exchange(shuts_down_, false);
+  if (spec_.streams.api_version >= 1) report_offsets(message);
+  message.shutdown_application = shuts_down_;
   sends_everything_ = tells_owned_ = false;
   if (!unsure_since_) unsure_since_ = now();
   is_waiting_ = true;

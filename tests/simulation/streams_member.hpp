@@ -33,6 +33,8 @@ class StreamsMember final : public Member {
   bool is_stale() const { return spec().streams.topology_epoch < app_.newest(); }
   // What its last answer said besides tasks: the statuses' codes.
   const std::set<int>& statuses() const { return statuses_; }
+  using Routes = std::map<std::pair<std::string, std::int32_t>, std::string>;  // hosts by partition
+  const Routes& routes() const { return routes_; }
 
  private:
   using Request = protocol::StreamsGroupHeartbeatRequest;
@@ -63,6 +65,7 @@ class StreamsMember final : public Member {
 
   Request basic_request() const;
   void introduce(Request& message) const;
+  void restore();
   void report_offsets(Request& message);
   void own_tasks(OwnedTasks tasks);
 
@@ -87,8 +90,16 @@ class StreamsMember final : public Member {
   std::optional<OwnedTasks> pending_;  // assigned, but first the others must be given up
   std::int64_t revoked_at_ = 0;        // when `pending_` is taken
   std::set<int> statuses_;
-  std::map<Task, std::int64_t> lags_;  // of state on its disk
-  std::int64_t reports_at_ = 0;
+  Routes routes_;
+  using Offsets = std::map<Task, std::int64_t>;
+  Offsets restored_;  // of the state on its disk
+  std::optional<Offsets> sent_offsets_;
+  std::optional<Offsets> sent_ends_;
+  std::int64_t restored_at_ = 0;
+  std::int64_t reported_at_ = 0;
+  std::int64_t report_interval_ms_ = 0;
+  std::int64_t acceptable_lag_ = 0;
+
   std::int64_t last_good_sent_at_ = 0;
   bool is_waiting_ = false;                   // for an answer
   bool has_missed_answers_ = false;           // since the last success

@@ -10,6 +10,7 @@ namespace {
 using protocol::Error;
 using Response = protocol::StreamsGroupHeartbeatResponse;
 
+constexpr int stale_topology = 0;
 constexpr int shutdown_application = 4;
 
 TaskSet to_set(const std::vector<Response::TaskIds>& ids) {
@@ -20,6 +21,17 @@ TaskSet to_set(const std::vector<Response::TaskIds>& ids) {
     }
   }
   return out;
+}
+
+StreamsMember::Routes to_routes(const std::vector<Response::EndpointToPartitions>& endpoints) {
+  StreamsMember::Routes routes;
+  for (const auto& at : endpoints) {
+    for (const auto& of : at.active_partitions) {
+      for (const std::int32_t partition : of.partitions)
+        routes[{std::string(of.topic), partition}] += at.user_endpoint.host;
+    }
+  }
+  return routes;
 }
 
 }  // namespace
@@ -48,9 +60,10 @@ void StreamsMember::on_beat(host::Bytes body, const Sent& sent) {
     told.assigned = {to_set(*answer->active_tasks), to_set(*answer->standby_tasks),
                      to_set(*answer->warmup_tasks)};
   }
-  if (spec_.streams.reports_offsets && now() >= reports_at_) {
-    reports_at_ = now() + answer->task_offset_interval_ms;
-  }
+  report_interval_ms_ = answer->task_offset_interval_ms;
+  acceptable_lag_ = answer->acceptable_recovery_lag;
+  if (answer->partitions_by_user_endpoint)
+    routes_ = to_routes(*answer->partitions_by_user_endpoint);
   endpoint_epoch_ = answer->endpoint_information_epoch;
   next_at_ = now() + answer->heartbeat_interval_ms;
   on_success(told, sent);
@@ -67,7 +80,7 @@ void StreamsMember::on_success(const Answered& answer, const Sent& sent) {
   }
   if (epoch_ == join_epoch) {
     if (!answer.assigned) around_.host.trace.violated(spec_.id + " joined without an assignment");
-    app_.accepted(spec_.streams.topology_epoch);
+    if (!statuses_.contains(stale_topology)) app_.accepted(spec_.streams.topology_epoch);
   }
   highest_epoch_ = epoch_ = answer.epoch;
   last_good_sent_at_ = counts_from(sent.at);
@@ -107,7 +120,6 @@ void StreamsMember::rejoin() {
   unsure_since_.reset();
   epoch_ = join_epoch;
   highest_epoch_ = 0;
-  endpoint_epoch_ = -1;
   sends_everything_ = true;
   retry_in(around_.random.between(0, 200));
 }
@@ -126,7 +138,9 @@ void StreamsMember::on_error(std::int16_t code, std::string_view why) {
   const bool is_sure_member = is_joined() && is_sure() && !spec_.instance;
   switch (error) {
     case Error::unknown_member_id:
-      if (is_sure_member) around_.host.trace.violated(spec_.id + " is forgotten while it beats");
+      // A switch of the topology makes instances join again, but only those without tasks.
+      if (is_sure_member && (app_.newest() == 0 || tasks_ != OwnedTasks{}))
+        around_.host.trace.violated(spec_.id + " is forgotten while it beats");
       return rejoin();
     case Error::fenced_member_epoch:
       if (is_sure_member && !has_missed_answers_) {
@@ -137,6 +151,9 @@ void StreamsMember::on_error(std::int16_t code, std::string_view why) {
     case Error::fenced_instance_id: return die("another has its instance id");
     case Error::streams_topology_fenced:
       if (is_stale()) return die("its topology is too old");
+      break;
+    case Error::streams_invalid_topology:
+      if (app_.newest() > 0) return die(std::string(why));
       break;
     case Error::invalid_request:
       // It owns a task whose topic is another now.

@@ -38,6 +38,10 @@ SimSettings World::settings_of(std::uint64_t seed, Hosts hosts) {
   if (hosts != Hosts::one || is_steered_seed(seed)) {
     settings.values = {number("group.consumer.regex.refresh.interval.ms", 60'000)};
   }
+  host::ConfiguredValue& replace = settings.values.emplace_back();
+  replace.name = "group.streams.topology.replace";
+  replace.kind = host::ValueKind::string;
+  replace.text = "rolling";
   return settings;
 }
 
@@ -86,9 +90,9 @@ void World::set_faults() {
 }
 
 void World::set_faults(SimHost& host) {
-  // The response to ListOffsets is malformed, so assignors that want loads get no end offsets.
-  host.broker.logs = [](const muster_request&, const muster_answer* answer) {
-    answer->body(answer->self, {});
+  host.broker.logs = [this](const muster_request& request, const muster_answer* answer) {
+    const host::Buffer body = list_changelog_offsets(request);
+    answer->body(answer->self, {body.data(), body.size()});
   };
   host.store.at_once = [this] { return random_.chance(is_chaos_ ? 300 : 1000); };
   host.store.load_fails = [this] { return is_chaos_ && random_.chance(250); };

@@ -129,12 +129,14 @@ class World {
   void renew_instance(MemberSpec& spec);
   void mend_topics();
   void roll_instances();
+  host::Buffer list_changelog_offsets(const muster_request& request);
   void wait_for_warmups();
 
   // streams_checks.cpp: what must hold of them.
   void check_tasks();
   void describe_streams(const std::string& group);
   void on_streams_described(host::Bytes body);
+  void check_routes(const std::string& group, const std::vector<const StreamsMember*>& members);
   void check_streams_group(const std::string& group);
   void check_streams_member(const StreamsMember& member, const StreamsView& view);
   void check_replicas(const std::string& group, const std::vector<const StreamsMember*>& members);

@@ -3,6 +3,8 @@
 
 #include <muster/protocol/messages/incremental_alter_configs_request.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_response.hpp>
+#include <muster/protocol/messages/list_offsets_request.hpp>
+#include <muster/protocol/messages/list_offsets_response.hpp>
 
 #include <algorithm>
 
@@ -31,7 +33,6 @@ void World::become_instance(MemberSpec& spec) {
   streams.topology_epoch = apps_.at(spec.group).newest();
   if (random_.chance(600)) streams.zone = std::string(1, static_cast<char>('a' + random_.below(3)));
   streams.has_endpoint = random_.chance(400);
-  streams.reports_offsets = random_.chance(800);
   streams.api_version = random_.chance(800) ? 1 : 0;
 }
 
@@ -97,6 +98,26 @@ void World::set_config(const std::string& group, const std::string& name,
                            std::string(answer->responses.front().error_message.value_or("")));
     }
   });
+}
+
+// Any other response is malformed, so assignors that want loads get no end offsets.
+host::Buffer World::list_changelog_offsets(const muster_request& request) {
+  if (request.api_key != protocol::ListOffsetsRequest::api_key) return {};
+  const auto asked = protocol::decode<protocol::ListOffsetsRequest>(
+                         {request.body.data, request.body.size}, request.version)
+                         .value();
+  protocol::ListOffsetsResponse response;
+  for (const auto& topic : asked.topics) {
+    if (!topic.name.ends_with("-changelog") || (is_chaos_ && random_.chance(100))) return {};
+    auto& listed = response.topics.emplace_back();
+    listed.name = topic.name;
+    for (const auto& one : topic.partitions) {
+      auto& partition = listed.partitions.emplace_back();
+      partition.partition_index = one.partition_index;
+      partition.offset = one.timestamp == -1 ? StreamsApp::changelog_size(one.partition_index) : 0;
+    }
+  }
+  return protocol::encode_message(response, request.version);
 }
 
 // What no application could go on with is put right by whoever runs it.

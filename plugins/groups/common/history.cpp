@@ -9,10 +9,10 @@ namespace muster::groups {
 namespace {
 
 constexpr std::string_view cause_names[] = {
-    "other",    "join",      "leave",           "timeout",   "member-change", "metadata",
-    "config",   "warmup",    "assignor-change", "fallback",  "recovery",      "load",
-    "periodic", "user-data", "operator",        "disconnect"};
-static_assert(std::size(cause_names) == static_cast<std::size_t>(Cause::disconnect) + 1);
+    "other",    "join",      "leave",           "timeout",    "member-change", "metadata",
+    "config",   "warmup",    "assignor-change", "fallback",   "recovery",      "load",
+    "periodic", "user-data", "operator",        "disconnect", "topology"};
+static_assert(std::size(cause_names) == static_cast<std::size_t>(Cause::topology) + 1);
 
 std::string_view timeout_detail(const Trigger& trigger) {
   if (trigger.cause == Cause::disconnect) return disconnect_detail;

@@ -10,9 +10,9 @@
 namespace muster::groups {
 namespace {
 
-constexpr std::string_view timer_prefixes[] = {"session ", "rebalance ", "join ",       "sync ",
-                                               "convert ", "delay ",     "initialize ", "review ",
-                                               "adopt ",   "settle ",    "steer "};
+constexpr std::string_view timer_prefixes[] = {
+    "session ",    "rebalance ", "join ",  "sync ",   "convert ", "delay ",
+    "initialize ", "review ",    "adopt ", "settle ", "steer ",   "topology "};
 constexpr std::string_view offload_prefixes[] = {"assign",    "trial",   "shadow",
                                                  "rebalance", "preview", "regex"};
 

@@ -144,9 +144,9 @@ void Scheduler::on_user_data(std::string_view member, bool was_asked) {
   draft_.start_timer(Timer::review, {}, 0);
 }
 
-void Scheduler::reassign() {
+void Scheduler::reassign(Cause cause, std::string_view member) {
   draft_.bump_epoch();
-  draft_.explain(Cause::operator_request);
+  draft_.explain(cause, member);
   context_.rebalances.add(1);
   if (draft_.is_assignable()) request(/*skips_interval=*/true);
 }

@@ -18,6 +18,15 @@ constexpr muster_option without_repetition(muster_option list) {
   return list;
 }
 
+constexpr sdk::DeclaredOption replace_option(const char* name) {
+  return sdk::string_option(name)
+      .one_of("never,empty,rolling")
+      .doc(
+          "When another topology of the same epoch replaces a group's: never, while the group is "
+          "empty, or also once most instances have it.")
+      .since(since_first);
+}
+
 inline constexpr muster_option declared_options[] = {
     sdk::int_option("group.streams.session.timeout.ms")
         .by_default("45000")
@@ -156,6 +165,7 @@ inline constexpr muster_option declared_options[] = {
         .doc("Whether a newer topology replaces the group's topology, as in KIP-1071, or is "
              "rejected.")
         .since(since_first),
+    replace_option("group.streams.topology.replace").by_default("empty"),
     sdk::string_option("streams.topology.descriptions")
         .by_default("keep")
         .one_of("keep,none")
@@ -241,6 +251,15 @@ inline constexpr muster_option declared_options[] = {
         .range("0", long_max)
         .doc("Maximum lag at which a task's state counts as caught up, so that the task can become "
              "active.")
+        .since(since_first),
+    replace_option("streams.topology.replace")
+        .per_group()
+        .default_of("group.streams.topology.replace"),
+    sdk::list_option("streams.topology.approved")
+        .per_group()
+        .by_default("")
+        .doc("Fingerprints of topologies that may replace the group's although they seem to lose "
+             "state or to belong to another application.")
         .since(since_first),
     sdk::int_option("streams.task.offset.interval.ms")
         .per_group()

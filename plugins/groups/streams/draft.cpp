@@ -45,9 +45,11 @@ const Creation* Draft::creation(std::string_view topic) const {
 
 void Draft::emit(sdk::Decision& decision) const {
   GroupDraft::emit(decision);
+  if (held_back_) groups::emit(decision, Notes::encode(group_id, HeldBackNote{*held_back_}));
   for (const Call& one : calls_) {
-    decision.call({one.token, true, one.api_key, one.version, one.body,
-                   upstream::charged_client_id(one.client_id)});
+    sdk::Call call{one.token, true, one.api_key, one.version, one.body};
+    if (one.client_id) call.client_id = upstream::charged_client_id(*one.client_id);
+    decision.call(call);
   }
 }
 

@@ -29,6 +29,13 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   // The group epoch moves on: a new assignment is due.
   void bump();
 
+  // Has the endpoints sent again, after a change that Kafka does not announce.
+  void outdate_endpoints() {
+    const bool is_expected = !context.settings.imitates_kafka() || group.classic_members() > 0;
+    if (is_expected && (group.has_endpoints() || !group.waiting_instances.empty()))
+      ++notes.endpoint_epoch;
+  }
+
   void cancel_timers(std::string_view member);
   using GroupDraft::start_session;
   // A classic member's session lasts as long as it asked for, the others' as the group says.
@@ -40,6 +47,19 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
     note(Notes::encode(group_id, SilenceNote{member, since_ms}));
   }
   void put_offsets(std::string_view member, TaskOffsets offsets);
+  // As they will be. A large group can have many, so they are copied only for a change.
+  [[nodiscard]] const HeldBackTasks& held_back() const {
+    return held_back_ ? *held_back_ : group.held_back;
+  }
+  HeldBackTasks& edit_held_back() {
+    return held_back_ ? *held_back_ : held_back_.emplace(group.held_back);
+  }
+  void put_held_back(HeldBackTasks tasks) {
+    if (!tasks.empty() || !held_back().empty()) held_back_ = std::move(tasks);
+  }
+  void put_instance(std::string_view member, std::optional<WaitingInstance> instance) {
+    note(Notes::encode(group_id, InstanceNote{member, std::move(instance)}));
+  }
   void put_configured(TopicCounts counts) {
     note(Notes::encode(group_id, ConfiguredNote{std::move(counts)}));
   }
@@ -47,13 +67,13 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   void put_creation(std::string_view topic, std::optional<Creation> creation);
   // What the group will know of a topic's creation; NULL: nothing.
   [[nodiscard]] const Creation* creation(std::string_view topic) const;
-  // A request in the host's name that counts against the quota of `client_id`.
+  // A request in the host's name that counts against the quota of `client_id`, if any.
   struct Call {
     std::uint64_t token;
     std::int16_t api_key;
     std::int16_t version;
     protocol::Buffer body;
-    std::string client_id;
+    std::optional<std::string> client_id;
   };
   void call(Call call) { calls_.push_back(std::move(call)); }
   void emit(sdk::Decision& decision) const;
@@ -81,6 +101,7 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
 
   std::map<std::string, std::optional<Creation>, std::less<>> creations_;
   std::vector<Call> calls_;
+  std::optional<HeldBackTasks> held_back_;
 };
 
 // Returns the part of `target` that its member may have, which is `target` itself or in `room`. A

@@ -31,15 +31,63 @@ struct DescriptionAsked {
   friend bool operator==(const DescriptionAsked&, const DescriptionAsked&) = default;
 };
 
+// Sums over those changelogs of a task that have records.
+struct Changelogs {
+  std::int64_t end = 0;
+  std::int64_t records = 0;  // at most; compaction leaves gaps
+
+  static auto fields(auto& self) { return std::tie(self.end, self.records); }
+};
+
 // A task that is to move to another process and stays where it is until its state is there.
 struct HeldBackTask : TaskId {
   std::string member_id;  // that shall run it
   std::int64_t since_ms = 0;
+  std::int64_t progress_ms = 0;  // when its warm-up began or its lag reached `least_lag`
+  std::int64_t least_lag = INT64_MAX;
+  bool is_queued = false;  // it waits for another warm-up to end
+  std::optional<Changelogs> changelogs = {};
 
   static auto fields(auto& self) {
-    return std::tie(self.subtopology, self.partition, self.member_id, self.since_ms);
+    return std::tie(self.subtopology, self.partition, self.member_id, self.since_ms,
+                    self.progress_ms, self.least_lag, self.is_queued, self.changelogs);
   }
-  friend bool operator==(const HeldBackTask&, const HeldBackTask&) = default;
+};
+using HeldBackTasks = std::vector<HeldBackTask>;  // ascending
+
+// Where an instance of the application answers interactive queries.
+struct UserEndpoint {
+  std::string host;
+  std::uint16_t port = 0;
+
+  static auto fields(auto& self) { return std::tie(self.host, self.port); }
+  friend auto operator<=>(const UserEndpoint&, const UserEndpoint&) = default;
+};
+
+// Instances of the same version agree on what each task id means.
+struct TopologyVersion {
+  std::int32_t epoch = 0;
+  std::string fingerprint;
+
+  static auto fields(auto& self) { return std::tie(self.epoch, self.fingerprint); }
+  friend auto operator<=>(const TopologyVersion&, const TopologyVersion&) = default;
+};
+
+// A stream thread that waits outside the group until its topology is the group's.
+struct WaitingInstance {
+  TopologyVersion version;
+  std::string process_id;
+  std::string client_id;
+  std::optional<UserEndpoint> endpoint;
+  std::int64_t since_ms = 0;
+  std::int64_t heard_ms = 0;
+  std::uint64_t check_token = 0;  // of the call that validates its missing internal topics
+  std::string obstacle = {};      // why they cannot be created
+
+  static auto fields(auto& self) {
+    return std::tie(self.version, self.process_id, self.client_id, self.endpoint, self.since_ms,
+                    self.heard_ms, self.check_token, self.obstacle);
+  }
 };
 
 // What decides which tasks warm up, besides who shall run them.
@@ -61,17 +109,21 @@ struct GroupNotes {
   bool refresh_wanted = true;  // the metadata hash may be out of date
   bool is_delayed = false;     // the first assignment waits for more members
   std::int32_t endpoint_epoch = 0;
-  std::string shutdown_requested_by;  // empty: by nobody
+  std::string shutdown_requested_by;       // empty: by nobody
+  std::vector<std::string> shutting_down;  // the members that the request concerns, ascending
   DescriptionAsked description_asked;
   Subtopologies former_topologies;
-  bool knows_held_back = false;  // after a load only its target says what warms up
-  std::vector<HeldBackTask> held_back;
-  WarmupRules warmup_rules;  // by which they were held back
+  bool knows_held_back = false;    // after a load only its target says what warms up
+  WarmupRules warmup_rules;        // by which tasks were held back
+  std::int64_t lookup_due_ms = 0;  // for their changelogs
+  bool has_lookup_failed = false;
+  std::optional<TopologyVersion> switches_to;
 
   static auto fields(auto& self) {
     return std::tie(self.refresh_wanted, self.is_delayed, self.endpoint_epoch,
                     self.shutdown_requested_by, self.description_asked, self.former_topologies,
-                    self.knows_held_back, self.held_back, self.warmup_rules);
+                    self.knows_held_back, self.warmup_rules, self.shutting_down, self.lookup_due_ms,
+                    self.has_lookup_failed, self.switches_to);
   }
   friend bool operator==(const GroupNotes&, const GroupNotes&) = default;
 };
@@ -100,12 +152,19 @@ struct TaskOffset : TaskId {
   static auto fields(auto& self) { return std::tie(self.subtopology, self.partition, self.offset); }
   friend bool operator==(const TaskOffset&, const TaskOffset&) = default;
 };
+// Whether a client reports offsets. One that does sends them when it joins and after an error, and
+// otherwise only when they change.
+enum class Reports : std::uint8_t { unknown, was_asked, offsets, nothing };
+
 struct TaskOffsets {
   std::vector<TaskOffset> current;  // ascending
   std::vector<TaskOffset> end;
   std::int64_t reported_at_ms = 0;  // 0: never in this life
+  Reports reports = Reports::unknown;
 
-  static auto fields(auto& self) { return std::tie(self.current, self.end, self.reported_at_ms); }
+  static auto fields(auto& self) {
+    return std::tie(self.current, self.end, self.reported_at_ms, self.reports);
+  }
   friend bool operator==(const TaskOffsets&, const TaskOffsets&) = default;
 };
 
@@ -158,8 +217,21 @@ struct ConfiguredNote {
   static auto fields(auto& self) { return std::tie(self.counts); }
 };
 
-using Notes = groups::NoteCodec<std::variant<OffsetsNote, CreationNote, ConfiguredNote,
-                                             ProgressNote, SilenceNote, RevocationNote>,
-                                groups::first_protocol_note>;
+struct HeldBackNote {
+  HeldBackTasks tasks;
+
+  static auto fields(auto& self) { return std::tie(self.tasks); }
+};
+struct InstanceNote {
+  std::string_view member;
+  std::optional<WaitingInstance> instance;  // nothing if it no longer waits
+
+  static auto fields(auto& self) { return std::tie(self.member, self.instance); }
+};
+
+using Notes =
+    groups::NoteCodec<std::variant<OffsetsNote, CreationNote, ConfiguredNote, ProgressNote,
+                                   SilenceNote, RevocationNote, HeldBackNote, InstanceNote>,
+                      groups::first_protocol_note>;
 
 }  // namespace muster::streams

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "state.hpp"
+#include "topology/changes.hpp"
 #include "topology/description_record.hpp"
 
 namespace muster::streams {
@@ -180,6 +181,11 @@ void State::replay_note(const sdk::Replayed& in) {
     group->put_silence(silence->member, silence->since_ms);
   } else if (const auto* noted = std::get_if<RevocationNote>(&change)) {
     group->put_revocation(noted->member, noted->revocation);
+  } else if (auto* held = std::get_if<HeldBackNote>(&change)) {
+    group->held_back = std::move(held->tasks);
+  } else if (auto* one = std::get_if<InstanceNote>(&change)) {
+    group->waiting_instances.erase(std::string(one->member));
+    if (one->instance) group->waiting_instances.emplace(one->member, std::move(*one->instance));
   } else if (auto* configured = std::get_if<ConfiguredNote>(&change)) {
     group->configured_with = std::move(configured->counts);
   } else if (auto& note = std::get<CreationNote>(change); note.creation) {
@@ -198,6 +204,7 @@ void State::put_topology(std::string_view id, Group& group, std::shared_ptr<cons
     for (const auto& topic : sorted_required_topics(*next)) topic_index().add(topic, id);
   }
   group.readers = next ? index_by_source(*next) : SubtopologyIndex{};
+  group.version = next ? version_of(*next) : TopologyVersion{};
   group.topology = std::move(next);
 }
 

@@ -6,10 +6,13 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <optional>
+#include <ranges>
 #include <utility>
 #include <vector>
 
+#include "assignment/warmup_progress.hpp"
 #include "shard.hpp"
 
 namespace muster::streams {
@@ -48,9 +51,9 @@ void fill_unreconciled(const Member& member, const TasksByRole& target, groups::
 
 std::vector<groups::WarmingUp> find_warming_up(const Group& group) {
   std::vector<groups::WarmingUp> out;
-  for (const HeldBackTask& task : group.notes.held_back) {
+  for (const HeldBackTask& task : group.held_back) {
     const Member* member = group.find_member(task.member_id);
-    if (member == nullptr || !member->metadata) continue;
+    if (member == nullptr || !member->metadata || task.is_queued) continue;
     out.push_back(
         {task.member_id, member->metadata->client_id, {task.subtopology, task.partition}});
   }
@@ -116,6 +119,48 @@ void report_statuses(sdk::JsonWriter& json, const Context& context, std::string_
   json.end_array();
 }
 
+constexpr std::size_t max_listed = 100;
+
+// Lists the running warm-ups before the queued ones.
+void report_warmups(sdk::JsonWriter& json, const Group& group, std::int64_t now_ms) {
+  if (group.held_back.empty()) return;
+  json.field("warmup_count", group.held_back.size()).key("warmups").begin_array();
+  std::size_t listed = 0;
+  for (const bool is_queued : {false, true}) {
+    for (const HeldBackTask& task : group.held_back) {
+      const Member* member = group.find_member(task.member_id);
+      if (task.is_queued != is_queued || member == nullptr || !member->metadata ||
+          ++listed > max_listed)
+        continue;
+      json.begin_object().field("subtopology", task.subtopology).field("partition", task.partition);
+      json.field("member", task.member_id).field("client_id", member->metadata->client_id);
+      json.field("state", is_queued ? "queued" : "restoring")
+          .field("waited_ms", now_ms - task.since_ms);
+      if (const auto lag = lag_of(member->offsets, task)) json.field("lag", *lag);
+      json.end_object();
+    }
+  }
+  json.end_array();
+}
+
+void report_topologies(sdk::JsonWriter& json, const Group& group, std::int64_t now_ms) {
+  if (group.topology) json.field("topology_fingerprint", group.version.fingerprint);
+  if (const auto& next = group.notes.switches_to) json.field("switching_to", next->fingerprint);
+  if (group.waiting_instances.empty()) return;
+  std::map<std::pair<std::string_view, std::string_view>, const WaitingInstance*> processes;
+  for (const auto& [id, one] : group.waiting_instances) {
+    const WaitingInstance*& latest = processes[{one.version.fingerprint, one.process_id}];
+    if (latest == nullptr || one.heard_ms > latest->heard_ms) latest = &one;
+  }
+  json.field("waiting_instance_count", processes.size()).key("waiting_instances").begin_array();
+  for (const auto& [key, one] : processes | std::views::take(max_listed)) {
+    json.begin_object().field("fingerprint", key.first).field("process_id", key.second);
+    json.field("client_id", one->client_id).field("waited_ms", now_ms - one->since_ms);
+    json.field("silent_ms", now_ms - one->heard_ms).end_object();
+  }
+  json.end_array();
+}
+
 }  // namespace
 
 void Shard::report(std::string_view id, sdk::BytesSink& out) const {
@@ -123,6 +168,8 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   sdk::Report report(group.members().size(), group.metadata.epoch, group.assignment_epoch);
   groups::report_blockers(report, shard_, id, groups::find_unreconciled(group, fill_unreconciled),
                           find_warming_up(group));
+  report_warmups(report.json(), group, context().monotonic_ms());
+  report_topologies(report.json(), group, context().monotonic_ms());
   report_statuses(report.json(), context(), id, group);
   previews.measurements.write(id, report.json());
   report.write(out);

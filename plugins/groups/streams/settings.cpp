@@ -49,7 +49,9 @@ Settings::Settings(const sdk::Host& host, const sdk::Options& options)
       recovery_lag_(options, "streams.acceptable.recovery.lag"),
       standby_replicas_(options, "streams.num.standby.replicas"),
       warmup_replicas_(options, "streams.num.warmup.replicas"),
-      rack_aware_tags_(options, "streams.rack.aware.assignment.tags") {
+      rack_aware_tags_(options, "streams.rack.aware.assignment.tags"),
+      topology_replace_(options, "streams.topology.replace"),
+      approved_topologies_(options, "streams.topology.approved") {
   groups::check_bounds(options, prefix, "heartbeat.interval.ms");
   groups::check_bounds(options, prefix, "session.timeout.ms");
   groups::check_bounds(options, prefix, "assignment.interval.ms");
@@ -65,6 +67,17 @@ Settings::Settings(const sdk::Host& host, const sdk::Options& options)
     groups::require(std::ranges::count(listed, name) == 1,
                     sdk::text("group.streams.assignors names ", name, " more than once"));
   }
+}
+
+TopologyReplace Settings::topology_replace(std::string_view group) const {
+  const std::string_view value = topology_replace_(group);
+  if (groups::same_ignoring_case(value, "rolling")) return TopologyReplace::rolling;
+  return groups::same_ignoring_case(value, "never") ? TopologyReplace::never
+                                                    : TopologyReplace::empty;
+}
+
+bool Settings::is_approved(std::string_view group, std::string_view fingerprint) const {
+  return std::ranges::count(approved_topologies_(group), fingerprint) != 0;
 }
 
 std::vector<std::string_view> Settings::rack_aware_tags(std::string_view group) const {

@@ -17,12 +17,17 @@
 
 namespace muster::streams {
 
+enum class TopologyReplace : std::uint8_t { never, empty, rolling };
+
 class Settings : public groups::GroupSettings, public groups::MigrationSettings {
  public:
   Settings(const sdk::Host& host, const sdk::Options& options);
 
   [[nodiscard]] bool enabled() const { return in_protocols_ && feature_level_() >= 1; }
   [[nodiscard]] TopologyUpdates topology_updates() const { return topology_updates_; }
+  [[nodiscard]] bool imitates_kafka() const { return topology_updates_ == TopologyUpdates::kafka; }
+  [[nodiscard]] TopologyReplace topology_replace(std::string_view group) const;
+  [[nodiscard]] bool is_approved(std::string_view group, std::string_view fingerprint) const;
   // Whether descriptions of topologies (KIP-1331) are asked for and kept.
   [[nodiscard]] bool keeps_descriptions() const { return keeps_descriptions_; }
 
@@ -67,6 +72,8 @@ class Settings : public groups::GroupSettings, public groups::MigrationSettings 
   sdk::Int64Option standby_replicas_;
   sdk::Int64Option warmup_replicas_;
   sdk::ListOption rack_aware_tags_;
+  sdk::StringOption topology_replace_;
+  sdk::ListOption approved_topologies_;
 };
 
 }  // namespace muster::streams

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "assignment/advance.hpp"
+#include "assignment/changelogs.hpp"
 #include "assignment/task_view.hpp"
 #include "classic/classic_member.hpp"
 #include "membership/describe.hpp"
@@ -14,6 +15,7 @@
 #include "streams_groups.hpp"
 #include "topology/description.hpp"
 #include "topology/internal_topics.hpp"
+#include "topology/switching.hpp"
 
 namespace muster::streams {
 
@@ -46,7 +48,14 @@ void Shard::arm_timers(std::string_view id, const Group& group, sdk::Decision& d
 
 void Shard::on_loaded(sdk::Decision& decision) const {
   ShardCore::on_loaded(decision);
-  for (const auto& [id, group] : state_.groups()) arm_timers(id, *group, decision);
+  for (const auto& [id, group] : state_.groups()) {
+    arm_timers(id, *group, decision);
+    if (!group->has_endpoints() || settings_.imitates_kafka()) continue;
+    // Counting from 0 again could reach the number under which a member has older endpoints.
+    edit(id, decision, [](Draft& draft) {
+      draft.notes.endpoint_epoch = static_cast<std::int32_t>(draft.context.now_ms() & 0x3fffffff);
+    });
+  }
 }
 
 void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision) const {
@@ -54,6 +63,7 @@ void Shard::on_owner(std::string_view group, bool mine, sdk::Decision& decision)
     arm_timers(group, existing(group), decision);
   } else {
     configured_.forget(group);
+    memory_.waiting_gauges.erase(std::string(group));
     previews.measurements.forget(group);
   }
 }
@@ -112,6 +122,7 @@ std::string_view reason(Timer timer) {
 
 void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision&) {
   if (key.timer == Timer::delay) return end_delay(draft);
+  if (key.timer == Timer::topology) return review_switch(draft);
   const Member* member = draft.group.find_member(key.member);
   if (member == nullptr || !is_still_due(key.timer, *member)) return;
   if (draft.times_out(key, reason(key.timer))) remove_members(draft, {key.member});
@@ -141,6 +152,10 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const {
   if (on_steering_reply(token, reply, decision)) return;
+  if (const auto lookup = memory_.lookups.extract(token)) {
+    return edit(lookup.mapped().group, decision,
+                [&](Draft& draft) { note_changelogs(draft, lookup.mapped(), reply); });
+  }
   const auto found = std::ranges::find_if(
       state_.groups(), [&](const auto& entry) { return waits_for(*entry.second, token); });
   if (found == state_.groups().end()) return;  // gone meanwhile

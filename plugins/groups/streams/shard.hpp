@@ -41,7 +41,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   friend ShardCore;
 
   [[nodiscard]] Context context() const {
-    return {{host_, shard_, rebalances_}, state_, settings_, configured_};
+    return {{host_, shard_, rebalances_}, state_, settings_, configured_, memory_};
   }
   void arm_timers(std::string_view id, const Group& group, sdk::Decision& decision) const;
   void write_view(const groups::OffloadKey& key, const Group& group, sdk::InputSink& out) const;
@@ -54,6 +54,7 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   State state_;
   // Memory of what was worked out, and room for the next answer; no state.
   mutable ConfiguredTopologies configured_;
+  mutable ShardMemory memory_;
   mutable protocol::Buffer body_;
 };
 

@@ -14,6 +14,10 @@ namespace {
 using protocol::Error;
 
 void add_noted(groups::Digest& digest, const std::string& id, const Group& group) {
+  digest.add(Notes::encode(id, HeldBackNote{group.held_back}));
+  for (const auto& [member_id, instance] : group.waiting_instances) {
+    digest.add(Notes::encode(id, InstanceNote{member_id, instance}));
+  }
   for (const auto& [topic, creation] : group.creations) {
     digest.add(Notes::encode(id, CreationNote{topic, creation}));
   }
@@ -43,10 +47,14 @@ std::int16_t Shard::check_fetch(const sdk::Fetcher& who) const {
 
 bool Shard::subscribes(std::string_view id, std::string_view topic) const {
   const Group& group = existing(id);
-  return !group.members().empty() && group.readers.contains(topic);
+  const bool is_in_use = !group.members().empty() || !group.waiting_instances.empty();
+  return is_in_use && group.readers.contains(topic);
 }
 
 std::int16_t Shard::remove(std::string_view id, sdk::Decision& decision) const {
+  if (const Group* group = state_.find(id); group != nullptr && !group->waiting_instances.empty()) {
+    return protocol::code(Error::non_empty_group);
+  }
   return remove_if_empty(id, decision, [](Draft& draft) {
     draft.records.remove_whole_group(draft.group);
     if (draft.group.notes.is_delayed) draft.cancel_timer(Timer::delay, {});

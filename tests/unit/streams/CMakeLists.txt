@@ -13,7 +13,7 @@ add_executable(streams_test
   garbage_test.cpp handing_over_test.cpp kafka_steps_test.cpp kafka_topologies_test.cpp joining_test.cpp tools_test.cpp topology_updates_test.cpp
   member_test.cpp metadata_hash_test.cpp owners_test.cpp reconciliation_test.cpp random_walk_test.cpp records_test.cpp remembered_test.cpp
   settings_test.cpp status_test.cpp steady_test.cpp topology_test.cpp validation_test.cpp warmups_test.cpp
-  report_test.cpp)
+  report_test.cpp application.cpp queries_test.cpp state_placement_test.cpp topology_changes_test.cpp)
 target_link_libraries(streams_test PRIVATE
   streams_test_kit muster_host_config muster::sdk_testing muster::protocol muster_test_allocations muster_warnings GTest::gmock_main ZLIB::ZLIB)
 muster_doors_of(streams_test streams)

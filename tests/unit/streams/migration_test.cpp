@@ -257,6 +257,7 @@ TEST_F(StreamsMigration, AWarmUpOfAClassicMemberIsAStandbyUntilItsOffsetsCatchUp
       {a.member_id, "A0:0 A0:1 A1:1"}, {b.member_id, "A0:2 A1:2"}, {c.member_id, "A1:0"}};
   const auto settle_with_deal = [&] {
     for (int round = 0; round < 30; ++round) {
+      world.measure_changelog(50'000);
       while (!world.streams.runs.empty()) world.streams.finish(dealt(deal));
       for (AppThread* thread : {&a, &b, &c}) world.step(*thread);
       if (world.streams.runs.empty()) world.step(*std::next(world.threads.begin(), 2));

@@ -374,7 +374,15 @@ void MigrationWorld::step(AppThread& thread, bool loses_response) {
 }
 
 void MigrationWorld::run_assignors() {
-  while (!streams.runs.empty()) streams.finish();
+  do {
+    while (!streams.runs.empty()) streams.finish();
+    measure_changelog(0);
+  } while (!streams.runs.empty());
+}
+
+void MigrationWorld::measure_changelog(std::int64_t records) {
+  const Subtopology& stateful = migrating_topology().subtopologies.at(1);
+  streams.list_offsets({{stateful.state_changelog_topics.at(0).name, {0, records}}});
 }
 
 void MigrationWorld::settle() {

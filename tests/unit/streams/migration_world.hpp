@@ -64,6 +64,7 @@ class MigrationWorld {
   void step(AppThread& thread, bool loses_response = false);
   Answer heartbeat(const Beat& beat);
   void run_assignors();
+  void measure_changelog(std::int64_t records);
   // Lets all threads take steps until nothing more can happen without time passing.
   void settle();
   void pass_seconds(int seconds);

@@ -73,7 +73,8 @@ class StreamsGroupWalk : public ::testing::TestWithParam<Door> {
   void send(int number, bool answer_is_lost) {
     const bool joins = clients[number].epoch == 0;
     const auto answer = rig.send(beat_of(number));
-    if (joins && (!answer || answer->error == 0)) is_known_ = true;
+    const bool is_admitted = !answer || (answer->error == 0 && answer->text() != "1 [] 0");
+    if (joins && is_admitted) is_known_ = true;
     if (!answer) return;
     if (answer->error != 0) {
       // Whoever is not known, or is behind, starts anew.

@@ -20,6 +20,8 @@ const Topology stateful{0, {Shape("0").reads({"a"}).keeps("log")}};
 class StreamsGroupMemory : public ::testing::TestWithParam<Door> {
  protected:
   void SetUp() override {
+    rig.set("streams.topology.updates", "kafka");
+    rig.open();
     rig.topic("a", 2);
     rig.topic("log", 2);
   }
@@ -33,7 +35,7 @@ class StreamsGroupMemory : public ::testing::TestWithParam<Door> {
     return topology->subtopologies->at(0).state_changelog_topics.at(0).partitions;
   }
 
-  StreamsRig rig{GetParam()};
+  StreamsRig rig{GetParam(), false};
 };
 BOTH_DOORS(StreamsGroupMemory);
 

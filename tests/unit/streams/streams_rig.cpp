@@ -2,7 +2,10 @@
 #include "streams_rig.hpp"
 
 #include <muster/protocol/codec.hpp>
+#include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
+#include <muster/protocol/messages/list_offsets_request.hpp>
+#include <muster/protocol/messages/list_offsets_response.hpp>
 #include <muster/protocol/messages/streams_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/streams_group_heartbeat_response.hpp>
 #include <muster/testing/task_result.hpp>
@@ -135,7 +138,9 @@ void StreamsRig::deny(std::int32_t operation, std::int32_t resource_type,
 void StreamsRig::take(testing::Outcome outcome) {
   last = std::move(outcome);
   if (last.code != MUSTER_OK) throw std::logic_error("a slot failed: " + last.error);
-  for (const testing::Call& call : last.calls) calls.push_back(call);
+  for (const testing::Call& call : last.calls) {
+    (call.api_key == CreateTopicsRequest::api_key ? calls : lookups).push_back(call);
+  }
   for (const testing::Offload& task : last.offloads) {
     InputSink sink{&runs, task};
     const muster_input_sink table_of{
@@ -293,6 +298,29 @@ void StreamsRig::fail_topics(std::int16_t error, std::string_view message) {
 }
 
 void StreamsRig::lose_call(std::int16_t kafka_error) { reply(kafka_error, {}); }
+
+void StreamsRig::list_offsets(
+    const std::map<std::string_view, std::pair<std::int64_t, std::int64_t>>& logs) {
+  while (!lookups.empty()) {
+    const testing::Call& call = calls.emplace_front(std::move(lookups.front()));
+    lookups.pop_front();
+    const auto request = protocol::decode<protocol::ListOffsetsRequest>(call.body, call.version);
+    protocol::ListOffsetsResponse response;
+    for (const auto& topic : request.value().topics) {
+      response.topics.emplace_back().name = topic.name;
+      for (const auto& one : topic.partitions) {
+        auto& partition = response.topics.back().partitions.emplace_back();
+        partition.partition_index = one.partition_index;
+        if (const auto log = logs.find(topic.name); log != logs.end()) {
+          partition.offset = one.timestamp == -1 ? log->second.second : log->second.first;
+        } else {
+          partition.error_code = protocol::code(protocol::Error::not_leader_or_follower);
+        }
+      }
+    }
+    reply(0, protocol::encode_message(response, call.version));
+  }
+}
 
 void StreamsRig::reply(std::int16_t kafka_error, const testing::Buffer& body) {
   const std::uint64_t token = calls.front().token;

@@ -28,8 +28,9 @@ class StreamsRig : public testing::ProtocolRig {
   explicit StreamsRig(Door door, bool opened = true);
   ~StreamsRig();
 
-  std::deque<TaskRun> runs;  // assignors asked for
-  std::deque<testing::Call> calls;
+  std::deque<TaskRun> runs;                      // assignors asked for
+  std::deque<testing::Call> calls;               // CreateTopics
+  std::deque<testing::Call> lookups;             // ListOffsets
   std::map<std::uint64_t, std::int16_t> parked;  // token -> version
   testing::Outcome last;                         // what the newest slot did
 
@@ -64,6 +65,8 @@ class StreamsRig : public testing::ProtocolRig {
   void create_topics();
   void fail_topics(std::int16_t error, std::string_view message = {});
   void lose_call(std::int16_t kafka_error);
+  // Responds to all lookups with each topic's start and end, and with an error for other topics.
+  void list_offsets(const std::map<std::string_view, std::pair<std::int64_t, std::int64_t>>& logs);
 
   // What the newest slot stored: types of records, "-17" is a tombstone.
   [[nodiscard]] std::string stored() const;

@@ -243,7 +243,10 @@ TEST_P(StreamsGroupTools, AGroupSubscribesToWhatItReadsWhileItHasMembers) {
   EXPECT_FALSE(subscribes("a"));
 }
 
-TEST_P(StreamsGroupTools, EndpointsAreToldWhenTheirEpochIsNotKnown) {
+TEST_P(StreamsGroupTools, InKafkasWayEndpointsAreToldWhenTheirEpochIsNotKnown) {
+  rig.close();
+  rig.set("streams.topology.updates", "kafka");
+  rig.open();
   rig.topic("b", 3);
   const Topology both{0, {Shape("0").reads({"a", "b"}).keeps("big")}};
   rig.topic("big", 3);

@@ -50,12 +50,14 @@ TEST_P(StreamsGroupTopology, TheSameOneAtTheSameEpochIsJoined) {
   EXPECT_EQ(beat(joins("m2", first)), "3 []");
 }
 
-TEST_P(StreamsGroupTopology, AnotherOneAtTheSameEpochIsRefusedEvenIfTheGroupIsEmpty) {
+TEST_P(StreamsGroupTopology, AnotherOneAtTheSameEpochCanBeRefusedEvenIfTheGroupIsEmpty) {
+  rig.set("streams.topology.replace", "never", "g");
   rig.beat(joins("m1", first));
   const Beat other = joins("m2", of_epoch(0, {Shape("0").reads({"b"})}));
   EXPECT_EQ(refusal(other),
             "error 131: The topology differs from the group's topology with the same epoch 0: the "
-            "source topics of subtopology 0 differ.");
+            "source topics of subtopology 0 differ. To allow that, set the group config "
+            "streams.topology.replace to empty or rolling.");
   rig.beat(leaves("m1"));
   EXPECT_EQ(beat(other), "error 131");
   rig.remove_group();
@@ -70,7 +72,8 @@ TEST_P(StreamsGroupTopology, AnOlderOneIsFencedAndOneTooFarAheadIsRefused) {
 
 TEST_P(StreamsGroupTopology, TheNextOneReplacesItWhileOthersWorkOn) {
   rig.beat(joins("m1", of_epoch(0, {Shape("0").reads({"a"}), Shape("1").reads({"b"})})));
-  const Topology next{1, {Shape("0").reads({"a"}), Shape("2").reads({"b"})}};
+  rig.topic("c", 2);
+  const Topology next{1, {Shape("0").reads({"a"}), Shape("2").reads({"c"})}};
   EXPECT_EQ(beat(joins("m2", next)), "3 [A2:0 A2:1]");
   EXPECT_EQ(rig.stored(), "21 21 20 22");
   const Answer stale = rig.beat(beats("m1", 2));
@@ -85,14 +88,14 @@ TEST_P(StreamsGroupTopology, TheNextOneReplacesItWhileOthersWorkOn) {
 TEST_P(StreamsGroupTopology, TheNextOneIsValidatedAndItsTopicsAreCreated) {
   rig.beat(joins("m1", first));
   const Topology reads_missing{1, {Shape("0").reads({"a"}).keeps("log"), Shape("1").reads({"x"})}};
-  EXPECT_EQ(beat(joins("m2", reads_missing)), "3 [] 1");
-  EXPECT_EQ(rig.state(), "NotReady");
+  EXPECT_EQ(beat(joins("m2", reads_missing)), "error 130");
+  EXPECT_EQ(rig.state(), "Stable");
   rig.topic("x", 1);
-  EXPECT_EQ(beat(beats("m2", 3)), "4 3");
+  EXPECT_EQ(beat(joins("m2", reads_missing)), "3 [] 3");
   EXPECT_EQ(rig.wanted_topics(), "log=2");
   rig.create_topics();
   EXPECT_EQ(beat(leaves("m1")), "-1");
-  EXPECT_EQ(beat(beats("m2", 4)), "6 [A0:0 A0:1 A1:0]");
+  EXPECT_EQ(beat(beats("m2", 3)), "5 [A0:0 A0:1 A1:0]");
   EXPECT_EQ(rig.state(), "Stable");
 }
 

@@ -142,7 +142,8 @@ TEST_P(StreamsGroupWarmups, AReloadNeitherForgetsAWarmupNorEndsIt) {
   two_members();
   rig.reload();
   EXPECT_EQ(beat(beats("m1", 3)), "3");
-  EXPECT_EQ(beat(beats("m2", 3)), "3");
+  EXPECT_EQ(beat(beats("m2", 3)), "error 14") << "which makes it repeat its offsets";
+  EXPECT_EQ(beat(reporting(beats("m2", 3))), "3");
   EXPECT_THAT(rig.runs, IsEmpty());
   EXPECT_EQ(beat(reporting(beats("m2", 3), {{"0:2", 9}}, {{"0:2", 9}})), "4");
   EXPECT_EQ(beat(beats("m1", 3)), "3 [A0:0 A0:1 A0:3]");
@@ -153,7 +154,7 @@ TEST_P(StreamsGroupWarmups, WhoTakesTheInstanceOfAMemberThatWarmsUpGetsItsTaskOn
   EXPECT_EQ(beat(reporting(joins("m2", stateful).on("p").with_instance("i"))), "3 [W0:2 W0:3]");
   beat(beats("m1", 2));
   beat(beats("m2", -2).with_instance("i"));
-  EXPECT_EQ(beat(joins("m3", stateful).on("p").with_instance("i")), "3 [W0:2 W0:3]");
+  EXPECT_EQ(beat(reporting(joins("m3", stateful).on("p").with_instance("i"))), "3 [W0:2 W0:3]");
   EXPECT_EQ(beat(reporting(beats("m3", 3), {{"0:2", 9}}, {{"0:2", 9}})), "4");
   EXPECT_EQ(beat(beats("m1", 3)), "3 [A0:0 A0:1 A0:3]");
 }

@@ -1,5 +1,6 @@
 #include "fetching/start_offset.hpp"
 
+#include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/messages/list_offsets_response.hpp>
 
@@ -37,8 +38,7 @@ protocol::Buffer list_offsets_body(std::span<const TopicPartition> ids, std::int
 }
 
 OffsetsReply::OffsetsReply(const sdk::Reply& reply, const sdk::Metadata& metadata) {
-  protocol::Buffer body;
-  for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
+  const protocol::Buffer body = groups::joined_body(reply);
   const auto response = protocol::decode<ListOffsetsResponse>(body, list_offsets_version);
   if (reply.kafka_error() != 0 || !response) {
     failed_ = Error::offset_not_available;

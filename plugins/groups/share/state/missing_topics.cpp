@@ -1,6 +1,7 @@
 #include "state/missing_topics.hpp"
 
 #include <common/note_codec.hpp>
+#include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
@@ -21,8 +22,7 @@ constexpr std::int64_t deleted_after_ms = 30'000;
 
 std::set<protocol::Uuid> unknown_topic_ids(const sdk::Reply& reply) {
   if (reply.kafka_error() != 0) return {};
-  protocol::Buffer body;
-  for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
+  const protocol::Buffer body = groups::joined_body(reply);
   const auto response = protocol::decode<protocol::MetadataResponse>(body, first_metadata_by_id);
   if (!response) return {};
   std::set<protocol::Uuid> unknown;

@@ -6,7 +6,9 @@
 #include <common/member_tags.hpp>
 
 #include "assignment/reconcile.hpp"
+#include "assignment/warmup_progress.hpp"
 #include "membership/check_member.hpp"
+#include "membership/shutdown.hpp"
 #include "topology/description.hpp"
 
 namespace muster::streams {
@@ -15,35 +17,19 @@ namespace {
 using groups::Listed;
 using protocol::Error;
 
-// Everybody's, in Kafka's order: the others', then the member's own as it is from now on.
-std::vector<EndpointPartitions> endpoints_of(const Draft& draft, const Answering& of) {
-  const sdk::Metadata metadata = draft.context.metadata();
-  const PartitionCounts counts = counts_of(metadata);
-  std::vector<EndpointPartitions> out;
-  const auto add = [&](const Member& member) {
-    auto endpoint = partitions_at_endpoint(member, of.configured, counts);
-    if (endpoint) out.push_back(std::move(*endpoint));
-  };
-  for (const auto* entry : groups::in_kafka_order(draft.group.members())) {
-    if (entry->first == of.member_id) continue;
-    if (of.replaces != nullptr && entry->first == *of.replaces) continue;
-    add(entry->second);
-  }
-  Member self;
-  self.metadata = of.metadata;
-  self.current = of.next;
-  add(self);
-  return out;
-}
-
 void tell_endpoints(Draft& draft, const Answering& of, HeartbeatAnswer& answer) {
   std::int32_t& epoch = draft.notes.endpoint_epoch;
   const std::int32_t before = epoch;
+  const bool imitates_kafka = draft.context.settings.imitates_kafka();
   if (of.endpoints_changed) ++epoch;
-  if (epoch != of.endpoint_epoch) answer.endpoints = endpoints_of(draft, of);
+  // A client keeps its endpoint epoch when it joins again, even if the group is a new one.
+  const bool is_due = of.endpoints_changed && !imitates_kafka;
+  if (is_due || epoch != of.endpoint_epoch) answer.endpoints = endpoints_of(draft, of);
   // As in Kafka what the very first heartbeat of a group counts is lost.
-  if (of.makes_group) epoch = before;
+  if (of.makes_group && (imitates_kafka || draft.makes_group())) epoch = before;
   answer.endpoint_epoch = epoch;
+  // The list lacks what this decision has done to other members.
+  if (!imitates_kafka && before != draft.group.notes.endpoint_epoch) ++epoch;
 }
 
 // Whether the member owns other tasks than it has been given, since the answer that told it was
@@ -136,12 +122,38 @@ std::optional<CurrentAssignment> advance(Draft& draft, const Advance& step) {
   return next;
 }
 
+std::vector<EndpointPartitions> endpoints_of(const Draft& draft, const Answering& of) {
+  const sdk::Metadata metadata = draft.context.metadata();
+  const PartitionCounts counts = counts_of(metadata);
+  std::vector<const Member*> members;
+  for (const auto* entry : groups::in_kafka_order(draft.group.members())) {
+    if (entry->first == of.member_id) continue;
+    if (of.replaces == nullptr || entry->first != *of.replaces) members.push_back(&entry->second);
+  }
+  Member self;
+  self.metadata = of.metadata;
+  self.current = of.next;
+  members.push_back(&self);
+  if (!draft.context.settings.imitates_kafka() || is_steered(draft.steering())) {
+    return routing_table(members, of.configured, counts);
+  }
+  std::vector<EndpointPartitions> out;
+  for (const Member* member : members) {
+    if (auto at = partitions_at_endpoint(*member, of.configured, counts))
+      out.push_back(std::move(*at));
+  }
+  return out;
+}
+
 HeartbeatAnswer make_answer(Draft& draft, const Answering& of) {
   const Settings& settings = draft.context.settings;
   HeartbeatAnswer answer;
   answer.member_id = of.member_id;
   answer.member_epoch = of.next.epoch;
   answer.task_offset_interval_ms = settings.task_offset_interval_ms(draft.group_id);
+  if (!draft.held_back().empty()) {
+    answer.task_offset_interval_ms = std::min(answer.task_offset_interval_ms, warmup_interval_ms);
+  }
   answer.acceptable_recovery_lag = settings.acceptable_recovery_lag(draft.group_id);
   if (of.tells_tasks || has_missed_tasks(draft, of)) answer.tasks = &of.next.assigned;
   tell_endpoints(draft, of, answer);
@@ -154,7 +166,7 @@ namespace {
 
 void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Status>& statuses) {
   const std::string& requested_by = draft.notes.shutdown_requested_by;
-  if (!requested_by.empty()) statuses.push_back(shutdown_application(requested_by));
+  if (must_shut_down(draft, of.member_id)) statuses.push_back(shutdown_application(requested_by));
   if (of.version < 1) return;
   const Settings& settings = draft.context.settings;
   auto wanted = settings.rack_aware_tags(draft.group_id);
@@ -195,9 +207,9 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
   const WaitingHeartbeat& waiting = group.waiting.at(token);
   const Member* member = group.find_member(waiting.member_id);
   // Gone meanwhile, or for a while. One that was gone for a while may come back in another name.
-  const bool has_left = member != nullptr && member->current.epoch == static_leave_epoch &&
-                        waiting.member_epoch != static_leave_epoch;
-  if (member == nullptr || !member->metadata || has_left) {
+  const bool is_away =
+      member != nullptr && has_left(*member) && waiting.member_epoch != static_leave_epoch;
+  if (member == nullptr || !member->metadata || is_away) {
     return draft.complete(
         token, to_body({Error::unknown_member_id,
                         sdk::text("Member ", waiting.member_id, " is not a member of group ",
@@ -224,8 +236,7 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
                      waiting.version,
                      waiting.joins || is_outdated || tasks_changed,
                      waiting.makes_group,
-                     !is_outdated && (waiting.endpoint_changed ||
-                                      (tasks_changed && member->metadata->user_endpoint)),
+                     waiting.endpoint_changed || (tasks_changed && member->metadata->user_endpoint),
                      waiting.endpoint_epoch,
                      waiting.owned ? &*waiting.owned : nullptr,
                      nullptr};

@@ -8,28 +8,11 @@
 #include <set>
 #include <vector>
 
+#include "assignment/changelogs.hpp"
 #include "assignment/warmups.hpp"
 
 namespace muster::streams {
 namespace {
-
-// While topics are missing nobody is given anything.
-void assign_nothing(Draft& draft, const Subject* subject) {
-  const Group& group = draft.group;
-  std::set<std::string_view> ids;
-  for (const auto& [id, member] : group.members()) ids.insert(id);
-  if (subject != nullptr) {
-    if (subject->replaces != nullptr) ids.erase(*subject->replaces);
-    ids.insert(subject->id);
-  }
-  for (const std::string_view id : ids) {
-    const bool is_moved = subject != nullptr && id == subject->id;
-    const auto known = group.targets().find(is_moved ? subject->target_holder() : id);
-    if (known == group.targets().end() || !known->second.empty()) draft.records.target(id, {});
-  }
-  draft.records.target_metadata(draft.epoch(), draft.context.now_ms());
-  draft.notes.held_back.clear();
-}
 
 Tasks tasks_at(const sdk::TaskView& view, sdk::TaskView::Indexes numbers) {
   Tasks out;
@@ -48,6 +31,23 @@ Tasks tasks_at(const sdk::TaskView& view, sdk::TaskView::Indexes numbers) {
 
 }  // namespace
 
+void assign_nothing(Draft& draft, const Subject* subject) {
+  const Group& group = draft.group;
+  std::set<std::string_view> ids;
+  for (const auto& [id, member] : group.members()) ids.insert(id);
+  if (subject != nullptr) {
+    if (subject->replaces != nullptr) ids.erase(*subject->replaces);
+    ids.insert(subject->id);
+  }
+  for (const std::string_view id : ids) {
+    const bool is_moved = subject != nullptr && id == subject->id;
+    const auto known = group.targets().find(is_moved ? subject->target_holder() : id);
+    if (known == group.targets().end() || !known->second.empty()) draft.records.target(id, {});
+  }
+  draft.records.target_metadata(draft.epoch(), draft.context.now_ms());
+  draft.put_held_back({});
+}
+
 Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopology& configured) {
   const Group& group = draft.group;
   if (draft.notes.is_delayed) {
@@ -57,7 +57,7 @@ Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopolog
   if (group.assignment_epoch >= draft.epoch()) return target;
   if (!groups::Scheduler(draft).is_due()) {
     target.delayed = delayed_by_assignment_interval();
-  } else if (!configured.is_ready()) {
+  } else if (!configured.is_ready() || draft.notes.switches_to) {
     assign_nothing(draft, &subject);
     return {draft.epoch(), {}, std::nullopt, false};
   } else if (groups::Scheduler(draft).request()) {
@@ -131,6 +131,7 @@ void Draft::write_targets(const sdk::TaskResult& result) {
     set_target(ids[member],
                {tasks_at(view, of.active), tasks_at(view, of.standby), tasks_at(view, of.warmup)});
   }
+  measure_changelogs(*this);
 }
 
 }  // namespace muster::streams

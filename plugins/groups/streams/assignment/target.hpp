@@ -26,7 +26,10 @@ struct Target {
 // give out, else an assignor is asked.
 Target next_target(Draft& draft, const Subject& subject, const ConfiguredTopology& configured);
 
-// The same when the first assignment has waited long enough, for all members that have come.
+// Empties every target, as long as topics are missing or the group switches its topology.
+void assign_nothing(Draft& draft, const Subject* subject);
+
+// As next_target when the first assignment has waited long enough, for all members that have come.
 void assign_after_delay(Draft& draft, const ConfiguredTopology& configured);
 
 }  // namespace muster::streams

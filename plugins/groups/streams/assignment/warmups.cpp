@@ -4,57 +4,17 @@
 #include <muster/abi/task_assignor.h>
 
 #include <algorithm>
-#include <limits>
 #include <map>
-#include <optional>
+#include <set>
+#include <tuple>
 #include <utility>
+
+#include "assignment/warmup_progress.hpp"
 
 namespace muster::streams {
 namespace {
 
 using Numbers = std::vector<std::uint32_t>;
-
-// In the place of an offset: the client does not know it.
-constexpr std::int64_t unknown_offset = std::numeric_limits<std::int64_t>::max();
-// Whoever reports nothing for so many intervals is taken not to report at all.
-constexpr std::int64_t patient_intervals = 3;
-
-std::optional<std::int64_t> offset_of(const std::vector<TaskOffset>& offsets, const TaskId& task) {
-  const TaskOffset* found = find(offsets, task);
-  if (found == nullptr || found->offset == unknown_offset) return std::nullopt;
-  return found->offset;
-}
-
-// Whether the reported state of the task is near enough to its end.
-bool is_near(const TaskOffsets& offsets, const TaskId& task, std::int64_t acceptable_lag) {
-  const auto current = offset_of(offsets.current, task);
-  const auto end = offset_of(offsets.end, task);
-  return current && end && *end - *current <= acceptable_lag;
-}
-
-// A classic member reports no end offsets, so the furthest offset that any member has reported
-// takes their place. Without one the lag is unknown, and waiting would not reveal it.
-bool is_caught_up(const Group& group, const Member* member, const TaskOffsets& offsets,
-                  const TaskId& task, std::int64_t acceptable_lag) {
-  if (member == nullptr || classic_of(*member) == nullptr)
-    return is_near(offsets, task, acceptable_lag);
-  const std::int64_t reached = offset_of(offsets.current, task).value_or(0);
-  return std::ranges::none_of(group.members(), [&](const auto& entry) {
-    const TaskOffsets& other = entry.second.offsets;
-    const std::int64_t end = std::max(offset_of(other.current, task).value_or(0),
-                                      offset_of(other.end, task).value_or(0));
-    return end - reached > acceptable_lag;
-  });
-}
-
-std::int64_t patience_ms(const Draft& draft) {
-  return patient_intervals *
-         std::int64_t{draft.context.settings.task_offset_interval_ms(draft.group_id)};
-}
-
-bool is_recent(const Draft& draft, std::int64_t at_ms) {
-  return at_ms != 0 && draft.context.monotonic_ms() - at_ms <= patience_ms(draft);
-}
 
 // Collects changes to sorted lists of tasks, so that each list is rewritten once.
 class ListEdits {
@@ -85,12 +45,6 @@ class ListEdits {
 
 Numbers to_numbers(sdk::TaskView::Indexes tasks) { return {tasks.begin(), tasks.end()}; }
 
-WarmupRules configured_rules(const Draft& draft) {
-  const Settings& settings = draft.context.settings;
-  return {settings.num_warmup_replicas(draft.group_id),
-          settings.acceptable_recovery_lag(draft.group_id)};
-}
-
 // The result of one run on its way into targets.
 class Refinement {
  public:
@@ -98,7 +52,6 @@ class Refinement {
       : draft_(draft), result_(result), view_(result.input()), ids_(ids) {
     draft.notes.warmup_rules = configured_rules(draft);
     most_warmups_ = static_cast<std::size_t>(draft.notes.warmup_rules.most);
-    acceptable_lag_ = draft.notes.warmup_rules.acceptable_lag;
     for (std::uint32_t member = 0; member < view_.member_count(); ++member) {
       TaskNumbers& of = out_.emplace_back();
       of.active = to_numbers(result.active(member));
@@ -115,11 +68,17 @@ class Refinement {
       find_processes();
       find_moves();
       // What warms up already goes on.
-      std::ranges::stable_partition(moves_, [&](const Move& move) { return has_warm(move); });
-      for (const Move& move : moves_) apply(move);
+      std::ranges::stable_partition(moves_, [&](const Move& move) {
+        return contains(draft_.group.target_of(ids_[move.to]).warmup, move.held);
+      });
+      for (Move& move : moves_) apply(move);
       edits_.apply();
     }
-    note_held_back();
+    HeldBackTasks noted;
+    noted.reserve(moves_.size());
+    for (Move& move : moves_) noted.push_back(std::move(move.held));
+    std::ranges::sort(noted, comes_before);
+    draft_.put_held_back(std::move(noted));
     return std::move(out_);
   }
 
@@ -128,6 +87,13 @@ class Refinement {
     std::uint32_t task;
     std::uint32_t from;
     std::uint32_t to;
+    HeldBackTask held;
+  };
+  // The members of the view that have to do with one task's state.
+  struct Copies {
+    Numbers present;   // they have a standby or warm-up, or have reported an offset
+    Numbers standbys;  // in the result
+    Numbers warmups;   // in the result
   };
 
   [[nodiscard]] const Member* member(std::uint32_t index) const {
@@ -138,18 +104,41 @@ class Refinement {
     return {std::string(view_.subtopology_ids()[subtopology]),
             static_cast<std::int32_t>(task - view_.task_first()[subtopology])};
   }
-  // By task: who runs it now, or MUSTER_NONE. Not who is giving it up.
+  template <class Entry>
+  void each_number(const std::vector<Entry>& tasks, const auto& visit) const {
+    for (const TaskId& task : tasks) {
+      if (const std::uint32_t number = number_of(task); number != MUSTER_NONE) visit(number);
+    }
+  }
+
   void find_owners() {
     owners_.assign(view_.task_count(), MUSTER_NONE);
+    targeted_ = owners_;
     for (std::uint32_t index = 0; index < ids_.size(); ++index) {
       const Member* of = member(index);
       if (of == nullptr) continue;
-      for (const ActiveTask& task : of->current.assigned.active) {
-        const std::uint32_t number = number_of(task);
-        if (number != MUSTER_NONE) owners_[number] = index;
-      }
+      each_number(of->current.assigned.active, [&](std::uint32_t task) { owners_[task] = index; });
+      each_number(draft_.group.target_of(ids_[index]).active,
+                  [&](std::uint32_t task) { targeted_[task] = index; });
     }
   }
+
+  void find_copies() {
+    copies_.resize(view_.task_count());
+    for (std::uint32_t index = 0; index < view_.member_count(); ++index) {
+      for (const std::uint32_t task : out_[index].standby) copies_[task].standbys.push_back(index);
+      for (const std::uint32_t task : out_[index].warmup) copies_[task].warmups.push_back(index);
+      const Member* of = member(index);
+      if (of == nullptr || has_left(*of)) continue;
+      const auto add = [&](std::uint32_t task) {
+        if (may_run(index, task)) copies_[task].present.push_back(index);
+      };
+      each_number(of->current.assigned.standby, add);
+      each_number(of->current.assigned.warmup, add);
+      each_number(of->offsets.current, add);
+    }
+  }
+
   [[nodiscard]] std::uint32_t number_of(const TaskId& task) const {
     const std::span<const muster_str> ids = view_.subtopology_ids().raw();
     const auto found =
@@ -162,7 +151,7 @@ class Refinement {
   }
 
   [[nodiscard]] std::uint32_t process_of(std::uint32_t index) const { return processes_[index]; }
-  // By process: its members. The processes that the view lacks count as one.
+  // The processes that the view lacks count as one.
   void find_processes() {
     processes_.assign(view_.member_processes().begin(), view_.member_processes().end());
     const std::span<const muster_str> known = view_.process_ids().raw();
@@ -172,79 +161,118 @@ class Refinement {
           metadata ? std::ranges::find(known, metadata->process_id, sdk::to_view) : known.end();
       processes_.push_back(static_cast<std::uint32_t>(found - known.begin()));
     }
-    members_of_.resize(view_.process_count() + 1);
-    for (std::uint32_t index = 0; index < ids_.size(); ++index) {
-      members_of_[process_of(index)].push_back(index);
-    }
   }
+
+  [[nodiscard]] bool is_beside(std::uint32_t one, std::uint32_t other) const {
+    return one != MUSTER_NONE && process_of(one) == process_of(other);
+  }
+  [[nodiscard]] bool may_run(std::uint32_t index, std::uint32_t task) const {
+    return index >= view_.member_count() || view_.runs(index, view_.subtopology_of(task));
+  }
+  [[nodiscard]] bool stands_by(std::uint32_t index, const TaskId& task) const {
+    return contains(member(index)->current.assigned.standby, task);
+  }
+
   void find_moves() {
     for (std::uint32_t task = 0; task < view_.task_count(); ++task) {
       const std::uint32_t to = result_.active_member()[task];
-      const std::uint32_t from = owners_[task];
-      if (to == MUSTER_NONE || from == MUSTER_NONE || process_of(to) == process_of(from)) continue;
-      const std::uint32_t subtopology = view_.subtopology_of(task);
-      const bool runs = from >= view_.member_count() || view_.runs(from, subtopology);
-      if (!view_.is_stateful(subtopology) || !runs) continue;
-      if (must_wait({task, from, to})) moves_.push_back({task, from, to});
+      if (to == MUSTER_NONE || is_beside(owners_[task], to) || is_beside(targeted_[task], to) ||
+          !view_.is_stateful(view_.subtopology_of(task)) || member(to) == nullptr ||
+          member(to)->offsets.reports == Reports::nothing) {
+        continue;
+      }
+      if (copies_.empty()) find_copies();
+      Move move{task, MUSTER_NONE, to, held_for(to, id_of(task))};
+      if (must_wait(move)) move.from = keeper_of(move);
+      if (move.from != MUSTER_NONE) moves_.push_back(std::move(move));
     }
-  }
-  // State lies with the process: what any of its members has reported counts.
-  [[nodiscard]] bool must_wait(const Move& move) const {
-    if (member(move.to) == nullptr || !reports(move)) return false;
-    const TaskId task = id_of(move.task);
-    for (const std::uint32_t index : members_of_[process_of(move.to)]) {
-      const Member* of = member(index);
-      if (of != nullptr && is_caught_up(draft_.group, of, of->offsets, task, acceptable_lag_))
-        return false;
-    }
-    return true;
-  }
-  [[nodiscard]] bool reports(const Move& move) const {
-    if (classic_of(*member(move.to)) != nullptr) return true;  // it can be asked to rejoin
-    if (is_recent(draft_, member(move.to)->offsets.reported_at_ms)) return true;
-    const HeldBackTask* held = held_back(move);
-    return held != nullptr && is_recent(draft_, held->since_ms);
-  }
-  [[nodiscard]] const HeldBackTask* held_back(const Move& move) const {
-    const TaskId task = id_of(move.task);
-    const auto found = std::ranges::find_if(draft_.notes.held_back, [&](const HeldBackTask& one) {
-      return is_same_task(one, task) && one.member_id == ids_[move.to];
-    });
-    return found == draft_.notes.held_back.end() ? nullptr : &*found;
-  }
-  [[nodiscard]] bool has_warm(const Move& move) const {
-    return contains(member(move.to)->current.assigned.warmup, id_of(move.task));
   }
 
-  // The owner goes on, in whatever role its process was to have the task.
-  void apply(const Move& move) {
-    for (const std::uint32_t index : members_of_[process_of(move.from)]) {
-      edits_.take(out_[index].standby, move.task);
-      if (std::ranges::binary_search(out_[index].warmup, move.task)) --warmups_;
+  [[nodiscard]] HeldBackTask held_for(std::uint32_t to, const TaskId& task) const {
+    const HeldBackTask* known = find(draft_.held_back(), task);
+    if (known != nullptr && known->member_id == ids_[to]) return *known;
+    const std::int64_t now_ms = draft_.context.monotonic_ms();
+    HeldBackTask held{task, std::string(ids_[to]), now_ms, now_ms};
+    if (known != nullptr) held.changelogs = known->changelogs;
+    return held;
+  }
+
+  // State lies with the process: what any of its members has reported counts.
+  [[nodiscard]] bool must_wait(const Move& move) const {
+    const auto has_state = [&](std::uint32_t index) {
+      return is_beside(index, move.to) && is_near(draft_, member(index)->offsets, move.held);
+    };
+    return !has_stalled(draft_, move.held) && !has_state(move.to) &&
+           std::ranges::none_of(copies_[move.task].present, has_state);
+  }
+
+  // Returns the member that runs the task meanwhile, or MUSTER_NONE if none is ahead of its target.
+  [[nodiscard]] std::uint32_t keeper_of(const Move& move) const {
+    const std::uint32_t owner = owners_[move.task];
+    if (owner != MUSTER_NONE && may_run(owner, move.task)) return owner;
+    // The task is paused or on its way. A drained member does not get back what it has given up.
+    const std::uint32_t targeted = targeted_[move.task];
+    if (targeted < view_.member_count() && may_run(targeted, move.task)) return targeted;
+
+    const auto rank = [&](std::uint32_t index) {
+      const TaskOffsets& offsets = member(index)->offsets;
+      const bool is_standby = stands_by(index, move.held);
+      // A standby is taken to be current unless its member has said otherwise.
+      const bool is_current = is_near(draft_, offsets, move.held) ||
+                              (is_standby && offsets.reports != Reports::offsets);
+      return std::tuple(is_current, offset_of(offsets.current, move.held).value_or(0), is_standby,
+                        is_beside(index, move.to));
+    };
+    std::uint32_t best = move.to;
+    for (const std::uint32_t index : copies_[move.task].present) {
+      if (rank(index) > rank(best)) best = index;
+    }
+    return is_beside(best, move.to) ? MUSTER_NONE : best;
+  }
+
+  void apply(Move& move) {
+    const Copies& copies = copies_[move.task];
+    std::set<std::uint32_t> occupied{process_of(move.from), process_of(move.to)};
+    for (const std::uint32_t index : copies.warmups) {
+      if (occupied.insert(process_of(index)).second) continue;
       edits_.take(out_[index].warmup, move.task);
+      --warmups_;
     }
     edits_.take(out_[move.to].active, move.task);
     edits_.put(out_[move.from].active, move.task);
-    if (warmups_ < most_warmups_) {
+    const bool warms_up = warmups_ < most_warmups_;
+    if (warms_up) {
       edits_.put(out_[move.to].warmup, move.task);
       ++warmups_;
-      warming_.push_back(move);
-    } else if (contains(member(move.to)->current.assigned.standby, id_of(move.task))) {
-      edits_.put(out_[move.to].standby, move.task);
+      has_started_warmup_ = true;
+    } else {
+      occupied.erase(process_of(move.to));
     }
+    // The assignor's own warm-ups may never end, so no task queues behind those alone.
+    if (std::exchange(move.held.is_queued, !warms_up && has_started_warmup_)) {
+      move.held.progress_ms = draft_.context.monotonic_ms();
+    }
+    if (!move.held.changelogs) draft_.notes.lookup_due_ms = 0;
+    place_standbys(move, occupied);
   }
 
-  void note_held_back() {
-    std::vector<HeldBackTask> noted;
-    for (const Move& move : warming_) {
-      const HeldBackTask* known = held_back(move);
-      HeldBackTask one{id_of(move.task), std::string(ids_[move.to]),
-                       known != nullptr ? known->since_ms : draft_.context.monotonic_ms()};
-      noted.push_back(std::move(one));
+  // The task has as many standbys as in the result, and first those that it has now.
+  void place_standbys(const Move& move, std::set<std::uint32_t>& occupied) {
+    const Copies& copies = copies_[move.task];
+    std::size_t missing = copies.standbys.size();
+    const auto offer = [&](std::uint32_t index) {
+      if (missing == 0 || !occupied.insert(process_of(index)).second) return;
+      edits_.put(out_[index].standby, move.task);
+      --missing;
+    };
+    for (const std::uint32_t index : copies.present) {
+      if (stands_by(index, move.held)) offer(index);
     }
-    std::ranges::sort(noted, comes_before);
-    draft_.notes.held_back = std::move(noted);
-    draft_.notes.knows_held_back = true;
+    for (const std::uint32_t index : copies.standbys) {
+      edits_.take(out_[index].standby, move.task);
+      offer(index);
+    }
+    offer(move.to);
   }
 
   Draft& draft_;
@@ -252,13 +280,14 @@ class Refinement {
   const sdk::TaskView& view_;
   std::span<const std::string_view> ids_;
   std::size_t most_warmups_ = 0;
-  std::int64_t acceptable_lag_ = 0;
   std::size_t warmups_ = 0;  // in `out_`
+  bool has_started_warmup_ = false;
+  // By task, or MUSTER_NONE: who runs it and is not giving it up, and who has it in the old target.
   Numbers owners_;
-  Numbers processes_;  // by member
-  std::vector<Numbers> members_of_;
+  Numbers targeted_;
+  std::vector<Copies> copies_;  // by task; empty until a task moves
+  Numbers processes_;           // by member
   std::vector<Move> moves_;
-  std::vector<Move> warming_;
   std::vector<TaskNumbers> out_;
   ListEdits edits_;  // of `out_`
 };
@@ -269,46 +298,6 @@ std::vector<TaskNumbers> hold_back(Draft& draft, const sdk::TaskAssignment& resu
                                    std::span<const std::string_view> ids) {
   recall_held_back(draft);
   return Refinement(draft, result, ids).run();
-}
-
-void recall_held_back(Draft& draft) {
-  GroupNotes& notes = draft.notes;
-  if (notes.knows_held_back) return;
-  notes.knows_held_back = true;
-  notes.warmup_rules = configured_rules(draft);
-  for (const auto& [id, target] : draft.group.targets()) {
-    for (const TaskId& task : target.warmup) {
-      notes.held_back.push_back({task, id, draft.context.monotonic_ms()});
-    }
-  }
-  std::ranges::sort(notes.held_back, comes_before);
-}
-
-void inherit_held_back(Draft& draft, std::string_view from, std::string_view to) {
-  for (HeldBackTask& one : draft.notes.held_back) {
-    if (one.member_id == from) one.member_id = to;
-  }
-}
-
-bool take_new_warmup_rules(Draft& draft) {
-  if (draft.notes.held_back.empty()) return false;
-  const WarmupRules rules = configured_rules(draft);
-  if (draft.notes.warmup_rules == rules) return false;
-  draft.notes.warmup_rules = rules;
-  return true;
-}
-
-bool may_promote(const Draft& draft, std::string_view member_id, const TaskOffsets& offsets) {
-  if (draft.notes.held_back.empty() || state_of(draft.group) != GroupState::stable) return false;
-  const std::int64_t acceptable_lag =
-      draft.context.settings.acceptable_recovery_lag(draft.group_id);
-  return std::ranges::any_of(draft.notes.held_back, [&](const HeldBackTask& one) {
-    if (one.member_id != member_id) return false;
-    const std::int64_t heard_ms = std::max(one.since_ms, offsets.reported_at_ms);
-    return is_caught_up(draft.group, draft.group.find_member(member_id), offsets, one,
-                        acceptable_lag) ||
-           !is_recent(draft, heard_ms);
-  });
 }
 
 }  // namespace muster::streams

@@ -7,6 +7,7 @@
 #include "assignment/advance.hpp"
 #include "classic/translation.hpp"
 #include "membership/check_member.hpp"
+#include "membership/shutdown.hpp"
 
 namespace muster::streams {
 namespace {
@@ -55,6 +56,10 @@ class ClassicJoin {
     }
     if (!context_.settings.classic_members_allowed()) {
       return refuse_protocol("group.streams.migration.policy is disabled");
+    }
+    if (!group_.waiting_instances.empty()) {
+      return refuse_protocol(
+          "instances with another topology are waiting; finish that rollout first");
     }
     auto subscribed = read_subscribed(
         groups::ClassicMemberMetadata::of(message_.session_timeout_ms, message_.protocols), group_);
@@ -124,12 +129,11 @@ class ClassicJoin {
     if (!next) return refuse(Error::unknown_member_id, message_.member_id);
 
     if (after.user_endpoint != subject.metadata.user_endpoint ||
-        (after.user_endpoint && next->assigned != subject.current.assigned)) {
+        (after.user_endpoint &&
+         (subject.replaces != nullptr || next->assigned != subject.current.assigned))) {
       ++draft.notes.endpoint_epoch;
     }
-    if (subscribed.requests_shutdown && draft.notes.shutdown_requested_by.empty()) {
-      draft.notes.shutdown_requested_by = subject.id;
-    }
+    if (subscribed.requests_shutdown) request_shutdown(draft, subject.id, subject.replaces);
     draft.put_progress(subject.id, {});
     draft.start_session(subject.id, after);
     draft.cancel_timer(Timer::join, subject.id);
@@ -162,7 +166,7 @@ void join_classic(const Context& context, const sdk::Request& request,
   if (group->members().empty() && is_steered(context.state.steering().of(message.group_id))) {
     return groups::respond(decision, request, JoinRefusal{Error::coordinator_load_in_progress, {}});
   }
-  if (group->members().empty()) return decision.hand_on();
+  if (group->members().empty() && group->waiting_instances.empty()) return decision.hand_on();
   ClassicJoin(context, request, message, *group).decide(decision);
 }
 

@@ -12,6 +12,7 @@
 #include "classic/downgrade.hpp"
 #include "classic/translation.hpp"
 #include "membership/leave.hpp"
+#include "membership/shutdown.hpp"
 #include "topology/internal_topics.hpp"
 
 namespace muster::streams {
@@ -42,9 +43,7 @@ bool can_advance(const Group& group, const Member& member, const Target& target)
 bool has_stale_host_maps(const Draft& draft, const Member& member) {
   const std::int32_t told = member.progress.endpoint_epoch;
   if (told != -1) return told != draft.notes.endpoint_epoch;
-  return std::ranges::any_of(draft.group.members(), [](const auto& entry) {
-    return entry.second.metadata && entry.second.metadata->user_endpoint;
-  });
+  return draft.group.has_endpoints();
 }
 
 // Only JoinGroup reports how far a warm-up task has come.
@@ -75,7 +74,7 @@ Error renew(Draft& draft, const sdk::Request& request, std::string_view id, cons
   const bool has_news = member.progress.is_asked_to_rejoin ||
                         can_advance(draft.group, member, target) ||
                         has_stale_host_maps(draft, member) || owes_offsets(draft, member) ||
-                        !draft.notes.shutdown_requested_by.empty();
+                        must_shut_down(draft, id);
   return has_news ? ask_to_rejoin(draft, id, member) : Error::none;
 }
 
@@ -93,11 +92,10 @@ Error classic_beat(const Context& context, const sdk::Request& request, sdk::Dec
   return error;
 }
 
-protocol::Buffer classic_assignment(const Draft& draft, const Member& member) {
+protocol::Buffer classic_assignment(const Draft& draft, std::string_view id, const Member& member) {
   const Group& group = draft.group;
   const protocol::Bytes subscription = classic_of(member)->first_protocol().metadata;
-  if (!group.notes.shutdown_requested_by.empty())
-    return AssignmentWriter::write_shutdown(subscription);
+  if (must_shut_down(draft, id)) return AssignmentWriter::write_shutdown(subscription);
   const sdk::Metadata topics = draft.context.metadata();
   const auto& configured = draft.context.configured.of(draft.group_id, group.topology, topics);
   return AssignmentWriter(configured ? &*configured : nullptr, counts_of(topics))
@@ -137,7 +135,8 @@ void classic_sync(const Context& context, const sdk::Request& request, sdk::Deci
   } else {
     draft.put_progress(message.member_id,
                        {member.progress.is_asked_to_rejoin, group->notes.endpoint_epoch});
-    groups::respond_synced(decision, request, message, classic_assignment(draft, member));
+    groups::respond_synced(decision, request, message,
+                           classic_assignment(draft, message.member_id, member));
   }
   draft.emit(decision);
 }

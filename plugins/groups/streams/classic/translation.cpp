@@ -65,12 +65,12 @@ void add_partitions(const std::vector<PartitionsOfTopic>& topics, PartitionsByTo
 // rejoins at once. The threads of an instance share an entry.
 void add_host_maps(const Group& group, const ConfiguredTopology& topology,
                    const PartitionCounts& existing, AssignmentInfo& info) {
-  for (const auto& [id, member] : group.members()) {
-    const auto at = partitions_at_endpoint(member, topology, existing);
-    if (!at) continue;
-    const HostInfo host{at->endpoint.host, at->endpoint.port};
-    add_partitions(at->active, info.partitions_by_host[host]);
-    add_partitions(at->standby, info.standby_partitions_by_host[host]);
+  std::vector<const Member*> members;
+  for (const auto& [id, member] : group.members()) members.push_back(&member);
+  for (const EndpointPartitions& at : routing_table(members, topology, existing)) {
+    const HostInfo host{at.endpoint.host, at.endpoint.port};
+    add_partitions(at.active, info.partitions_by_host[host]);
+    add_partitions(at.standby, info.standby_partitions_by_host[host]);
   }
 }
 

@@ -55,8 +55,9 @@ class Conversion {
     metadata.rebalance_timeout_ms = member.rebalance_timeout;
     metadata.joined_ms = exported_.joined_ms(member.member_id, context_.now_ms());
     group_.put_metadata(member.member_id, std::move(metadata));
-    group_.put_offsets(member.member_id,
-                       {std::move(subscribed->offsets), {}, context_.monotonic_ms()});
+    group_.put_offsets(
+        member.member_id,
+        {std::move(subscribed->offsets), {}, context_.monotonic_ms(), Reports::offsets});
     claimants_.push_back(
         {std::move(assigned->active), std::move(subscribed->owned), subscribed->owned_generation});
     standbys_.push_back(std::move(assigned->standby));

@@ -127,7 +127,8 @@ std::optional<Refusal> check_size(const Group& group, const HeartbeatRequest& he
   if (heartbeat.instance_id && group.static_member(*heartbeat.instance_id) != nullptr) {
     return std::nullopt;
   }
-  if (static_cast<std::int64_t>(group.members().size()) < max_size ||
+  if (std::ssize(group.members()) + std::ssize(group.waiting_instances) < max_size ||
+      group.waiting_instances.contains(heartbeat.member_id) ||
       group.find_member(heartbeat.member_id) != nullptr) {
     return std::nullopt;
   }

@@ -2,6 +2,7 @@
 #include "membership/endpoints.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace muster::streams {
@@ -52,6 +53,42 @@ std::optional<EndpointPartitions> partitions_at_endpoint(const Member& member,
   return EndpointPartitions{*member.metadata->user_endpoint,
                             partitions_of(held.active, topology, existing),
                             partitions_of(waiting, topology, existing)};
+}
+
+std::vector<EndpointPartitions> routing_table(std::span<const Member* const> members,
+                                              const ConfiguredTopology& topology,
+                                              const PartitionCounts& existing) {
+  const auto append = [](Tasks& to, const auto& more) {
+    to.insert(to.end(), more.begin(), more.end());
+  };
+  std::map<UserEndpoint, TasksByRole> by_endpoint;
+  Tasks served;
+  for (const Member* member : members) {
+    if (!member->metadata || !member->metadata->user_endpoint || has_left(*member)) continue;
+    const HeldTasks& held = member->current.assigned;
+    TasksByRole& at = by_endpoint[*member->metadata->user_endpoint];
+    append(served, held.active);
+    append(at.active, held.active);
+    append(at.standby, held.standby);
+    append(at.standby, held.warmup);
+  }
+  if (by_endpoint.empty()) return {};
+
+  normalise(served);
+  const UserEndpoint nowhere{"unavailable", 0};  // the client's own name for an unknown host
+  for (const ConfiguredSubtopology& of : topology.subtopologies) {
+    for (TaskId task{of.id, 0}; task.partition < of.number_of_tasks; ++task.partition) {
+      if (!contains(served, task)) by_endpoint[nowhere].active.push_back(task);
+    }
+  }
+  std::vector<EndpointPartitions> out;
+  for (auto& [endpoint, tasks] : by_endpoint) {
+    normalise(tasks.active);
+    normalise(tasks.standby);
+    out.push_back({endpoint, partitions_of(tasks.active, topology, existing),
+                   partitions_of(tasks.standby, topology, existing)});
+  }
+  return out;
 }
 
 }  // namespace muster::streams

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,6 @@ struct PartitionsOfTopic {
   friend bool operator==(const PartitionsOfTopic&, const PartitionsOfTopic&) = default;
 };
 
-// Of one member; another one with the same endpoint has an entry of its own.
 struct EndpointPartitions {
   UserEndpoint endpoint;
   std::vector<PartitionsOfTopic> active;
@@ -37,5 +37,12 @@ std::vector<PartitionsOfTopic> input_partitions(const Tasks& tasks,
 std::optional<EndpointPartitions> partitions_at_endpoint(const Member& member,
                                                          const ConfiguredTopology& topology,
                                                          const PartitionCounts& existing);
+
+// Lists every input partition as active exactly once, because clients count those to find a key's
+// partition. What no endpoint serves is listed under `unavailable:0`. Threads share one entry,
+// since Kafka Streams 4.2 reads only an endpoint's last. Empty if no member has an endpoint.
+std::vector<EndpointPartitions> routing_table(std::span<const Member* const> members,
+                                              const ConfiguredTopology& topology,
+                                              const PartitionCounts& existing);
 
 }  // namespace muster::streams

@@ -24,6 +24,7 @@ void Group::count(const MemberMetadata& of, std::ptrdiff_t by) {
     if ((counts[key] += by) == 0) counts.erase(key);
   };
   if (of.classic) classic_members_ += static_cast<std::size_t>(by);
+  if (of.user_endpoint) endpoints_ += by;
   add(topology_epochs_, of.topology_epoch);
   for (const auto& [key, value] : of.client_tags) add(tag_keys_, key);
 }

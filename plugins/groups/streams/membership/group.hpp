@@ -42,6 +42,7 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   GroupMetadata metadata;
   std::shared_ptr<const Topology> topology;  // NULL: none yet
   SubtopologyIndex readers;                  // index_by_source(*topology)
+  TopologyVersion version;                   // of `topology`
   // The value of its record (KIP-1331); NULL: none.
   std::shared_ptr<const protocol::Buffer> description;
 
@@ -49,10 +50,15 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
   // or loaded.
   std::optional<TopicCounts> configured_with;
   Creations creations;  // of internal topics
+  HeldBackTasks held_back;
+  std::map<std::string, WaitingInstance, std::less<>> waiting_instances;  // by member id
 
   [[nodiscard]] const TaskOwners& owners() const { return owners_; }
 
   [[nodiscard]] std::size_t classic_members() const { return classic_members_; }
+  [[nodiscard]] bool has_endpoints() const { return endpoints_ != 0; }
+  // False if a warm-up or a switch of the topology will lead to another target.
+  [[nodiscard]] bool is_target_final() const { return held_back.empty() && !notes.switches_to; }
   // Of the members; nothing if there are none.
   [[nodiscard]] std::optional<std::int32_t> oldest_topology_epoch() const;
   [[nodiscard]] bool all_have_tag(std::string_view key) const;
@@ -75,6 +81,7 @@ class Group : public groups::GroupCore<Member, TasksByRole, GroupNotes, WaitingH
 
   TaskOwners owners_;
   std::size_t classic_members_ = 0;
+  std::ptrdiff_t endpoints_ = 0;
   // How many members have each.
   std::map<std::int32_t, std::ptrdiff_t> topology_epochs_;
   std::map<std::string, std::ptrdiff_t, std::less<>> tag_keys_;

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 
-#include "assignment/warmups.hpp"
+#include "assignment/changelogs.hpp"
+#include "assignment/warmup_progress.hpp"
 #include "membership/check_member.hpp"
+#include "membership/shutdown.hpp"
 #include "topology/metadata_hash.hpp"
 
 namespace muster::streams {
@@ -23,6 +25,7 @@ struct SettledTopology {
 void replace(Draft& draft, const Subject& subject) {
   draft.records.remove_member(*subject.replaces);
   draft.cancel_timers(*subject.replaces);
+  end_shutdown_of(draft, *subject.replaces);
   draft.records.member_metadata(subject.id, subject.metadata);
   draft.records.target(subject.id, draft.group.target_of(*subject.replaces));
   draft.records.current(subject.id, subject.current);
@@ -43,8 +46,15 @@ void remember_topology(Draft& draft, const Topology& old) {
   });
 }
 
-std::expected<SettledTopology, Refusal> settle_topology(Draft& draft,
-                                                        const HeartbeatRequest& heartbeat) {
+// A topology of the same epoch would otherwise pass for the one that was described.
+void forget_description(Draft& draft) {
+  draft.metadata.stored_description_topology_epoch = -1;
+  draft.metadata.failed_description_topology_epoch = -1;
+  draft.notes.description_asked = {};
+}
+
+std::expected<SettledTopology, Refusal> settle_topology(Draft& draft, const MemberUpdate& update) {
+  const HeartbeatRequest& heartbeat = update.heartbeat;
   const Group& group = draft.group;
   const TopologyUpdates updates = draft.context.settings.topology_updates();
   if (!heartbeat.topology) {
@@ -53,18 +63,18 @@ std::expected<SettledTopology, Refusal> settle_topology(Draft& draft,
   }
   Topology sent = to_topology(*heartbeat.topology);
   if (auto refusal = check_topology(sent, updates)) return std::unexpected(std::move(*refusal));
-  const auto step = compare_topology(group.topology.get(), sent, updates);
+  const auto step = update.replaces_topology
+                        ? TopologyStep::replace
+                        : compare_topology(group.topology.get(), sent, updates);
   if (!step) return std::unexpected(step.error());
   if (*step == TopologyStep::keep || *step == TopologyStep::stale) {
     return SettledTopology{group.topology, false};
   }
-  if (group.classic_members() > 0) {
-    return std::unexpected(Refusal{Error::streams_invalid_topology_epoch,
-                                   "The topology cannot be updated while the group has members "
-                                   "that use the classic protocol. Finish the migration first."});
-  }
   draft.records.topology(sent);
-  if (*step == TopologyStep::replace) remember_topology(draft, *group.topology);
+  if (*step == TopologyStep::replace) {
+    remember_topology(draft, *group.topology);
+    forget_description(draft);
+  }
   return SettledTopology{std::make_shared<const Topology>(std::move(sent)), true};
 }
 
@@ -88,9 +98,10 @@ void remember_counts(Draft& draft, const Topology& topology, const sdk::Metadata
   if (draft.group.configured_with != counts) draft.put_configured(std::move(counts));
 }
 
-// Whether offsets are lost, as in Kafka: with the heartbeat that makes the group, or that removes a
-// static member to put it in its own place.
+// Kafka loses the offsets of the heartbeat that makes the group, or that removes a static member to
+// put it in its own place.
 bool loses_offsets(const Draft& draft, const Subject& subject) {
+  if (!draft.context.settings.imitates_kafka()) return false;
   return draft.makes_group() || (subject.replaces != nullptr && *subject.replaces == subject.id);
 }
 
@@ -99,11 +110,17 @@ std::expected<TaskOffsets, Refusal> update_offsets(Draft& draft, const MemberUpd
   const HeartbeatRequest& heartbeat = update.heartbeat;
   if (auto refusal = check_task_offsets(heartbeat)) return std::unexpected(std::move(*refusal));
   TaskOffsets offsets = update.subject.offsets;
-  if (loses_offsets(draft, update.subject)) return offsets;
-  const bool has_current = take_offsets(offsets.current, heartbeat.task_offsets);
-  const bool has_end = take_offsets(offsets.end, heartbeat.task_end_offsets);
-  if (has_current || has_end) offsets.reported_at_ms = draft.context.monotonic_ms();
-  if (has_current || has_end) draft.put_offsets(update.subject.id, offsets);
+  if (heartbeat.task_offsets) {
+    offsets.reports = Reports::offsets;
+  } else if (heartbeat.topology || offsets.reports == Reports::was_asked) {
+    offsets.reports = Reports::nothing;
+  }
+  if (!loses_offsets(draft, update.subject)) {
+    const bool has_current = take_offsets(offsets.current, heartbeat.task_offsets);
+    const bool has_end = take_offsets(offsets.end, heartbeat.task_end_offsets);
+    if (has_current || has_end) offsets.reported_at_ms = draft.context.monotonic_ms();
+  }
+  if (offsets != update.subject.offsets) draft.put_offsets(update.subject.id, offsets);
   return offsets;
 }
 
@@ -126,7 +143,8 @@ void delay_first_assignment(Draft& draft) {
 void bump_if_changed(Draft& draft, const ConfiguredTopology& configured, bool wanted) {
   const Settings& settings = draft.context.settings;
   GroupMetadata& metadata = draft.metadata;
-  const std::int32_t validated = configured.is_ready() ? configured.epoch : -1;
+  const std::int32_t validated =
+      configured.is_ready() && !draft.notes.switches_to ? configured.epoch : -1;
   const bool is_due =
       wanted || metadata.metadata_hash != draft.group.metadata.metadata_hash ||
       validated != metadata.validated_topology_epoch ||
@@ -154,13 +172,16 @@ std::expected<GroupUpdate, Refusal> update_group(Draft& draft, const MemberUpdat
   const Context& context = draft.context;
   if (subject.replaces != nullptr) replace(draft, subject);
   if (update.after != subject.metadata) draft.records.member_metadata(subject.id, update.after);
-  const auto settled = settle_topology(draft, update.heartbeat);
+  const auto settled = settle_topology(draft, update);
   if (!settled) return std::unexpected(settled.error());
   const sdk::Metadata metadata = context.metadata();
   const bool is_due = settled->is_other || draft.notes.refresh_wanted;
   if (is_due) {
     draft.metadata.metadata_hash = metadata_hash(*settled->topology, metadata);
     draft.notes.refresh_wanted = false;
+    if (settled->is_other || draft.metadata.metadata_hash != draft.group.metadata.metadata_hash) {
+      draft.outdate_endpoints();
+    }
   }
   const auto& configured = context.configured.of(draft.group_id, settled->topology, metadata);
   if (!configured) return std::unexpected(configured.error());
@@ -182,7 +203,9 @@ std::expected<GroupUpdate, Refusal> update_group(Draft& draft, const MemberUpdat
   const bool by_instance = update.heartbeat.instance_id.has_value();
   const bool member_changed =
       settled->is_other || wants_rebalance(subject.metadata, update.after, by_instance);
-  const bool wanted = member_changed || has_new_rules || may_promote(draft, subject.id, *offsets);
+  const bool wanted =
+      follow_warmups(draft, subject.id, *offsets) || member_changed || has_new_rules;
+  measure_changelogs(draft);
   if (member_changed) {
     draft.explain(subject.is_new ? Cause::join : Cause::member_change, subject.id);
   } else if (wanted) {

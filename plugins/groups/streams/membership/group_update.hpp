@@ -22,6 +22,7 @@ struct MemberUpdate {
   const Subject& subject;
   const MemberMetadata& after;
   const HeartbeatRequest& heartbeat;
+  bool replaces_topology = false;  // as admit() has decided
 };
 
 std::expected<GroupUpdate, Refusal> update_group(Draft& draft, const MemberUpdate& update);

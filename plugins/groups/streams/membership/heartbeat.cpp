@@ -5,12 +5,15 @@
 #include <muster/sdk/restore.hpp>
 
 #include "classic/upgrade.hpp"
+#include "membership/admission.hpp"
 #include "membership/check_member.hpp"
 #include "membership/leave.hpp"
+#include "membership/shutdown.hpp"
 #include "membership/task_report.hpp"
 #include "membership/validate.hpp"
 #include "topology/description.hpp"
 #include "topology/internal_topics.hpp"
+#include "topology/switching.hpp"
 
 namespace muster::streams {
 namespace {
@@ -91,7 +94,7 @@ bool Heartbeat::is_steady(const Group& group) const {
   return group.topology && group.configured_with &&
          group.metadata.epoch == group.assignment_epoch &&
          group.metadata.validated_topology_epoch == group.topology->epoch &&
-         !notes.refresh_wanted && notes.knows_held_back && notes.held_back.empty() &&
+         !notes.refresh_wanted && notes.knows_held_back && group.held_back.empty() &&
          !notes.is_delayed && notes.shutdown_requested_by.empty() &&
          notes.endpoint_epoch == message_.endpoint_information_epoch &&
          !wants_description(context_, group, request_.version()) &&
@@ -137,10 +140,19 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
   return true;
 }
 
+bool Heartbeat::answer_if_waiting(const Group& group, sdk::Decision& decision) const {
+  if (joins() || !group.waiting_instances.contains(message_.member_id)) return false;
+  Draft draft(context_, message_.group_id, group);
+  answer_instance(draft, request_, message_, body_);
+  draft.emit(decision);
+  return true;
+}
+
 std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   const auto basis = find_basis();
   if (!basis) return basis.error();
-  if (renew_steady(*basis->group, decision)) return std::nullopt;
+  if (renew_steady(*basis->group, decision) || answer_if_waiting(*basis->group, decision))
+    return std::nullopt;
   const auto subject = find_subject(context_, *basis->group, message_);
   if (!subject) return subject.error();
   Draft draft(context_, message_.group_id, *basis->group);
@@ -148,11 +160,17 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
     draft.emit(decision);
     return retry;
   }
+  const auto admission = admit(draft, request_, message_, body_);
+  if (!admission) return admission.error();
+  if (*admission == Admission::answered) {
+    draft.emit(decision);
+    return std::nullopt;
+  }
   if (basis->emptied) draft.take_over(*basis->emptied);
   if (basis->upgraded) write_upgraded(draft);
   MemberMetadata after = updated(subject->metadata, message_, request_);
   if (subject->is_new) after.joined_ms = context_.now_ms();
-  const MemberUpdate update{*subject, after, message_};
+  const MemberUpdate update{*subject, after, message_, *admission == Admission::replaces};
   const auto group = update_group(draft, update);
   if (!group) {
     if (!joins()) leave_configured(context_, message_.group_id, *basis->group, decision);
@@ -161,6 +179,7 @@ std::optional<Refusal> Heartbeat::beat(sdk::Decision& decision) const {
   }
   const auto moved = move(draft, update, *group);
   if (!moved) return moved.error();
+  if (update.replaces_topology) record_change(draft, *group->topology, after.client_id);
   if (basis->upgraded) {
     context_.host.info("group ", message_.group_id, " is upgraded to a streams group");
   }
@@ -175,9 +194,12 @@ WaitingHeartbeat Heartbeat::to_waiting(const Draft& draft, const MemberUpdate& u
   waiting.member_epoch = update.subject.current.epoch;
   waiting.joins = joins();
   waiting.makes_group = draft.makes_group();
+  const bool replaces = update.subject.replaces != nullptr;
+  const bool imitates_kafka = context_.settings.imitates_kafka();
   // Kafka takes the departed member out before it puts its heir in: a group of one is empty then.
-  waiting.ends_shutdown = update.subject.replaces != nullptr && draft.group.members().size() == 1;
-  waiting.endpoint_changed = update.after.user_endpoint != update.subject.metadata.user_endpoint;
+  waiting.ends_shutdown = imitates_kafka && replaces && draft.group.members().size() == 1;
+  waiting.endpoint_changed = update.after.user_endpoint != update.subject.metadata.user_endpoint ||
+                             (!imitates_kafka && replaces && update.after.user_endpoint);
   waiting.endpoint_epoch = message_.endpoint_information_epoch;
   waiting.owned = owned_tasks(message_);
   waiting.version = request_.version();
@@ -192,9 +214,7 @@ std::expected<bool, Refusal> Heartbeat::move(Draft& draft, const MemberUpdate& u
   draft.start_session(subject.id);
   draft.heard(subject.id, update.after.instance_id.has_value());
   draft.overtake_waiting(subject.id);
-  if (message_.shutdown_application && draft.notes.shutdown_requested_by.empty()) {
-    draft.notes.shutdown_requested_by = subject.id;
-  }
+  if (message_.shutdown_application) request_shutdown(draft, subject.id, subject.replaces);
   WaitingHeartbeat waiting = to_waiting(draft, update);
   const std::uint32_t wait_ms = context_.settings.assignor_wait_ms();
   if (target.is_asked_for && wait_ms > 0) {
@@ -239,12 +259,11 @@ std::optional<Refusal> Heartbeat::leave(sdk::Decision& decision) const {
   const auto basis = find_basis();
   if (!basis) return basis.error();
   const Group& group = *basis->group;
+  if (answer_if_waiting(group, decision)) return std::nullopt;
   const auto member = find_leaving(group, message_);
   if (!member) return member.error();
   Draft draft(context_, message_.group_id, group);
-  if (message_.shutdown_application && draft.notes.shutdown_requested_by.empty()) {
-    draft.notes.shutdown_requested_by = message_.member_id;
-  }
+  if (message_.shutdown_application) request_shutdown(draft, message_.member_id);
   if (message_.instance_id && message_.member_epoch == static_leave_epoch) {
     leave_for_a_while(draft, message_.member_id);
   } else {

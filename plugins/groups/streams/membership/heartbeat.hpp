@@ -36,6 +36,8 @@ class Heartbeat {
   bool is_steady(const Group& group) const;
   bool says_nothing_new(const Member& member) const;
   bool renew_steady(const Group& group, sdk::Decision& decision) const;
+  // Returns false unless the heartbeat is from an instance that waits outside the group.
+  bool answer_if_waiting(const Group& group, sdk::Decision& decision) const;
   std::optional<Refusal> beat(sdk::Decision& decision) const;
   // False: it waits for an assignor.
   std::expected<bool, Refusal> move(Draft& draft, const MemberUpdate& update,

@@ -20,14 +20,6 @@ inline constexpr std::int32_t join_epoch = 0;
 using groups::leave_epoch;
 inline constexpr std::int32_t static_leave_epoch = -2;
 
-// Where an instance of the application answers interactive queries.
-struct UserEndpoint {
-  std::string host;
-  std::uint16_t port = 0;
-
-  friend bool operator==(const UserEndpoint&, const UserEndpoint&) = default;
-};
-
 struct MemberMetadata {
   std::optional<std::string> instance_id;
   std::optional<std::string> rack_id;
@@ -82,6 +74,9 @@ struct Member {
   std::optional<std::int64_t> silent_since_ms;
   groups::Revocation revocation;
 };
+
+// Whether it is a static member that has announced its restart.
+inline bool has_left(const Member& member) { return member.current.epoch == static_leave_epoch; }
 
 // Null for a member of the streams protocol.
 inline const groups::ClassicMemberMetadata* classic_of(const Member& member) {

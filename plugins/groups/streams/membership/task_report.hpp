@@ -1,8 +1,9 @@
-// Gets a report of its tasks from a member that is to revoke some and says nothing. [shard]
+// Gets a report from a member that says nothing although the group waits for one. [shard]
 //
 // The Java client lists its tasks only if they differ from its last list. If it gains and revokes a
 // task between two heartbeats, it never confirms the revocation, and the task stands still until
-// the rebalance timeout. Any error makes the client send its whole state again.
+// the rebalance timeout. Nor does it repeat unchanged offsets to a new coordinator. Any error makes
+// the client send its whole state again.
 #pragma once
 
 #include "draft.hpp"

@@ -1,6 +1,7 @@
 // Creating internal topics. [shard]
 #include "topology/internal_topics.hpp"
 
+#include <common/parse.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
@@ -20,22 +21,6 @@ constexpr std::int16_t request_version = CreateTopicsRequest::max_version;
 constexpr std::int32_t creation_timeout_ms = 30'000;
 constexpr std::string_view cluster_name = "kafka-cluster";
 
-TopicNames forbidden(const Draft& draft, const TopicCreation& creation) {
-  const sdk::Host& host = draft.context.host;
-  TopicNames out;
-  if (host.allowed(creation.asked_by, sdk::Operation::create, sdk::Resource::cluster,
-                   cluster_name)) {
-    return out;
-  }
-  for (const InternalTopic& topic : creation.topics) {
-    if (!host.allowed(creation.asked_by, sdk::Operation::create, sdk::Resource::topic,
-                      topic.name)) {
-      out.push_back(topic.name);
-    }
-  }
-  return out;
-}
-
 // Views into the topic.
 CreateTopicsRequest::CreatableTopic to_creatable(const InternalTopic& topic) {
   CreateTopicsRequest::CreatableTopic out;
@@ -53,19 +38,20 @@ bool is_under_way(const Draft& draft, const InternalTopic& topic) {
          (known->token != 0 || known->expires_ms > draft.context.monotonic_ms());
 }
 
+void send(Draft& draft, const TopicCreation& creation, CreateTopicsRequest& request) {
+  request.timeout_ms = creation_timeout_ms;
+  draft.call({creation.token, CreateTopicsRequest::api_key, request_version,
+              encode_message(request, request_version), std::string(creation.client_id)});
+}
+
 void ask(Draft& draft, const TopicCreation& creation) {
   CreateTopicsRequest request;
-  request.timeout_ms = creation_timeout_ms;
   for (const InternalTopic& topic : creation.topics) {
     if (is_under_way(draft, topic)) continue;
     request.topics.push_back(to_creatable(topic));
     draft.put_creation(topic.name, Creation{creation.token, {}, 0});
   }
-  if (request.topics.empty()) return;
-  protocol::Buffer body;
-  protocol::encode(request, request_version, body);
-  draft.call({creation.token, CreateTopicsRequest::api_key, request_version, std::move(body),
-              std::string(creation.client_id)});
+  if (!request.topics.empty()) send(draft, creation, request);
 }
 
 std::string text_of(Error error, const std::optional<std::string_view>& message) {
@@ -79,11 +65,51 @@ std::int64_t error_expires_ms(const Draft& draft) {
          2 * std::int64_t{draft.context.settings.heartbeat_interval_ms(draft.group_id)};
 }
 
+// A failure that may pass, such as a timeout, is no obstacle.
+std::string obstacle_in(const CreateTopicsResponse& response) {
+  constexpr Error lasting[] = {Error::invalid_replication_factor,
+                               Error::invalid_partitions,
+                               Error::invalid_config,
+                               Error::invalid_topic_exception,
+                               Error::policy_violation,
+                               Error::topic_authorization_failed};
+  for (const auto& result : response.topics) {
+    const auto error = static_cast<Error>(result.error_code);
+    if (std::ranges::count(lasting, error) == 0) continue;
+    return sdk::text("The internal topic ", result.name,
+                     " cannot be created: ", text_of(error, result.error_message));
+  }
+  return {};
+}
+
 }  // namespace
+
+TopicNames forbidden_topics(const Draft& draft, const TopicCreation& creation) {
+  const sdk::Host& host = draft.context.host;
+  TopicNames out;
+  if (host.allowed(creation.asked_by, sdk::Operation::create, sdk::Resource::cluster,
+                   cluster_name)) {
+    return out;
+  }
+  for (const InternalTopic& topic : creation.topics) {
+    if (!host.allowed(creation.asked_by, sdk::Operation::create, sdk::Resource::topic,
+                      topic.name)) {
+      out.push_back(topic.name);
+    }
+  }
+  return out;
+}
+
+void validate_topics(Draft& draft, const TopicCreation& creation) {
+  CreateTopicsRequest request;
+  request.validate_only = true;
+  for (const InternalTopic& topic : creation.topics) request.topics.push_back(to_creatable(topic));
+  send(draft, creation, request);
+}
 
 void create_topics(Draft& draft, const TopicCreation& creation, std::vector<Status>& statuses) {
   if (creation.topics.empty()) return;
-  if (const TopicNames names = forbidden(draft, creation); !names.empty()) {
+  if (const TopicNames names = forbidden_topics(draft, creation); !names.empty()) {
     return add_unauthorized(statuses, names);
   }
   std::vector<std::pair<std::string_view, std::string_view>> errors;
@@ -101,18 +127,26 @@ void create_topics(Draft& draft, const TopicCreation& creation, std::vector<Stat
 
 bool waits_for(const Group& group, std::uint64_t token) {
   return std::ranges::any_of(group.creations,
-                             [&](const auto& entry) { return entry.second.token == token; });
+                             [&](const auto& entry) { return entry.second.token == token; }) ||
+         std::ranges::any_of(group.waiting_instances,
+                             [&](const auto& entry) { return entry.second.check_token == token; });
 }
 
 void note_created(Draft& draft, std::uint64_t token, const sdk::Reply& reply) {
   const Error failed = static_cast<Error>(reply.kafka_error());
-  protocol::Buffer body;
-  for (const sdk::Bytes part : reply.parts()) body.insert(body.end(), part.begin(), part.end());
+  const protocol::Buffer body = groups::joined_body(reply);
   CreateTopicsResponse response;
   if (failed == Error::none) {
     auto decoded = protocol::decode<CreateTopicsResponse>(body, request_version);
     if (!decoded) throw sdk::Failure(MUSTER_CORRUPT, std::string(decoded.error().what));
     response = std::move(*decoded);
+  }
+  for (const auto& [id, instance] : draft.group.waiting_instances) {
+    if (instance.check_token != token) continue;
+    WaitingInstance checked = instance;
+    checked.check_token = 0;
+    checked.obstacle = obstacle_in(response);
+    draft.put_instance(id, std::move(checked));
   }
   std::map<std::string_view, const CreateTopicsResponse::CreatableTopicResult*> results;
   for (const auto& result : response.topics) results.emplace(result.name, &result);

@@ -24,6 +24,12 @@ struct TopicCreation {
 // adds to the statuses what is known of their creation.
 void create_topics(Draft& draft, const TopicCreation& creation, std::vector<Status>& statuses);
 
+// Those of the topics that the caller may not create.
+std::vector<std::string_view> forbidden_topics(const Draft& draft, const TopicCreation& creation);
+
+// Asks whether the topics could be created, for the waiting instance that has this token.
+void validate_topics(Draft& draft, const TopicCreation& creation);
+
 // Whether the group waits for this call.
 bool waits_for(const Group& group, std::uint64_t token);
 

@@ -119,9 +119,9 @@ class GroupDraft : public DraftCore {
   }
 
   // `member` is the first of the `count` members for which the epoch was bumped.
-  void explain_removal(std::string_view member, std::size_t count = 1) {
+  void explain_removal(std::string_view member, std::size_t count = 1, Cause cause = Cause::leave) {
     const Cause timed_out = has_disconnected() ? Cause::disconnect : Cause::timeout;
-    explain(expired_ ? timed_out : Cause::leave, member);
+    explain(expired_ ? timed_out : cause, member);
     if (expired_) next.schedule.pending.expired = *expired_;
     const auto& metadata = group.find_member(member)->metadata;
     if constexpr (requires { metadata.client_id; }) {

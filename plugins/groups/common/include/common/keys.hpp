@@ -19,6 +19,7 @@ enum class Timer : std::uint8_t {
   adopt,       // the stored target does not name its assignor
   settle,      // the members may all have reached the target
   steer,       // a drain or a live reset may have work to do
+  topology,    // instances wait outside a streams group, which may have to switch its topology
 };
 
 // "session 8 my-group member", where the number is the size of the group id.

@@ -31,6 +31,7 @@ enum class Cause : std::uint8_t {
   user_data,
   operator_request,
   disconnect,
+  topology,
 };
 
 struct Trigger {

@@ -49,8 +49,8 @@ class Scheduler {
   // A classic member has rejoined with other user data. `was_asked`: it did so for a rebalance.
   void on_user_data(std::string_view member, bool was_asked);
 
-  // An operator has changed which members the assignor sees.
-  void reassign();
+  // Starts a new epoch and its assignment at once, as when an operator has drained a member.
+  void reassign(Cause cause = Cause::operator_request, std::string_view member = {});
 
   void on_loaded();
   void on_reconfigured(bool is_group_config);

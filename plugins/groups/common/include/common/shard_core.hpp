@@ -238,6 +238,9 @@ class ShardCore {
   void record_if_settled(std::string_view id) const {
     const auto* group = table().find(id);
     if (group == nullptr) return;
+    if constexpr (requires { group->is_target_final(); }) {
+      if (!group->is_target_final()) return;
+    }
     const auto is_behind = [&](const auto& entry) {
       return !entry.second.current.is_reconciled_to(group->assignment_epoch);
     };

@@ -1,0 +1,97 @@
+#include "assignment/warmup_progress.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace muster::streams {
+
+std::optional<std::int64_t> offset_of(const std::vector<TaskOffset>& offsets, const TaskId& task) {
+  const TaskOffset* found = find(offsets, task);
+  if (found == nullptr || found->offset < 0 || found->offset == INT64_MAX) return std::nullopt;
+  return found->offset;
+}
+
+// The client's own end offset comes first, because it is as old as the position beside it.
+std::optional<std::int64_t> lag_of(const TaskOffsets& offsets, const HeldBackTask& task) {
+  const auto reached = offset_of(offsets.current, task);
+  const auto end = offset_of(offsets.end, task);
+  if (reached && end) return std::max<std::int64_t>(*end - *reached, 0);
+  if (!task.changelogs) return std::nullopt;
+  return std::clamp<std::int64_t>(task.changelogs->end - reached.value_or(0), 0,
+                                  task.changelogs->records);
+}
+
+bool is_near(const Draft& draft, const TaskOffsets& offsets, const HeldBackTask& task) {
+  const auto lag = lag_of(offsets, task);
+  return lag && *lag <= draft.notes.warmup_rules.acceptable_lag;
+}
+
+bool has_stalled(const Draft& draft, const HeldBackTask& task) {
+  constexpr std::int64_t patient_intervals = 3;
+  const Context& context = draft.context;
+  return !task.is_queued &&
+         context.monotonic_ms() - task.progress_ms >
+             patient_intervals * context.settings.task_offset_interval_ms(draft.group_id);
+}
+
+WarmupRules configured_rules(const Draft& draft) {
+  const Settings& settings = draft.context.settings;
+  return {settings.num_warmup_replicas(draft.group_id),
+          settings.acceptable_recovery_lag(draft.group_id)};
+}
+
+void recall_held_back(Draft& draft) {
+  if (std::exchange(draft.notes.knows_held_back, true)) return;
+  draft.notes.warmup_rules = configured_rules(draft);
+  const std::int64_t now_ms = draft.context.monotonic_ms();
+  HeldBackTasks tasks;
+  for (const auto& [id, target] : draft.group.targets()) {
+    for (const TaskId& task : target.warmup) tasks.push_back({task, id, now_ms, now_ms});
+  }
+  normalise(tasks);
+  draft.put_held_back(std::move(tasks));
+}
+
+void inherit_held_back(Draft& draft, std::string_view from, std::string_view to) {
+  if (draft.held_back().empty()) return;
+  for (HeldBackTask& one : draft.edit_held_back()) {
+    if (one.member_id != from) continue;
+    one.member_id = to;
+    one.least_lag = INT64_MAX;
+  }
+}
+
+bool take_new_warmup_rules(Draft& draft) {
+  if (draft.held_back().empty()) return false;
+  const WarmupRules rules = configured_rules(draft);
+  return std::exchange(draft.notes.warmup_rules, rules) != rules;
+}
+
+bool follow_warmup(Draft& draft, std::size_t index, const TaskOffsets& offsets) {
+  const HeldBackTask* task = &draft.held_back()[index];
+  if (const auto lag = lag_of(offsets, *task); !task->is_queued && lag && *lag < task->least_lag) {
+    HeldBackTask& advanced = draft.edit_held_back()[index];
+    advanced.least_lag = *lag;
+    advanced.progress_ms = draft.context.monotonic_ms();
+    task = &advanced;
+  }
+  if (draft.assignment_epoch() < draft.epoch()) return false;  // one is on its way
+  if (offsets.reports == Reports::nothing || is_near(draft, offsets, *task)) return true;
+  if (!has_stalled(draft, *task)) return false;
+  draft.context.host.warn(
+      "group ", draft.group_id, ": task ", task->subtopology, '_', task->partition,
+      " moves before member ", task->member_id, " has caught up, because its lag ",
+      task->least_lag == INT64_MAX ? "is unknown"
+                                   : sdk::text("does not fall below ", task->least_lag));
+  return true;
+}
+
+bool follow_warmups(Draft& draft, std::string_view member_id, const TaskOffsets& offsets) {
+  bool is_due = false;
+  for (std::size_t i = 0; i < draft.held_back().size(); ++i) {
+    if (draft.held_back()[i].member_id == member_id) is_due |= follow_warmup(draft, i, offsets);
+  }
+  return is_due;
+}
+
+}  // namespace muster::streams
