@@ -233,6 +233,13 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} has been {{ $labels.state }} for 30 minutes.
 
+      - alert: MusterTopologyWaiting
+        expr: max without (instance) (muster_group_waiting_instances) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Instances of {{ $labels.group }} have waited with another topology for 15 minutes. Finish or undo the rollout.
+
       - alert: MusterRebalanceStuck
         expr: max without (instance) (muster_group_rebalancing_seconds) > 360
         labels: {severity: warning}

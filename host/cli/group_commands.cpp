@@ -8,6 +8,7 @@
 #include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/lag_times.hpp"
 #include "cli/group_fleet.hpp"
+#include "cli/group_progress.hpp"
 #include "cli/group_report.hpp"
 #include "cli/group_steer_command.hpp"
 #include "cli/plugin_lookup.hpp"
@@ -35,7 +36,8 @@ using protocol::DeleteGroupsResponse;
 Form form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
 
 Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& id,
-                                   std::optional<SteeringReport>& steering, std::ostream& err) {
+                                   std::optional<SteeringReport>& steering, std::ostream& err,
+                                   nlohmann::ordered_json* streams_progress = nullptr) {
   auto client = connect(scope);
   if (!client) return std::unexpected(client.error());
   auto group = find_group(*client, id);
@@ -59,6 +61,17 @@ Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& 
   read_lag_times(*client, times, description, now.time_since_epoch().count());
   if (!description.lag_times_unknown.empty())
     err << "note: " << printable(description.lag_times_unknown) << "\n";
+  // Only Muster describes an assignor. Kafka would log an error for the request.
+  if (streams_progress != nullptr && description.group.type == "streams" &&
+      description.assignor_status) {
+    auto progress = read_streams_progress(*client, id);
+    if (progress) {
+      *streams_progress = std::move(*progress);
+    } else {
+      err << "note: warm-ups and waiting instances are not shown: "
+          << printable(progress.error().what) << "\n";
+    }
+  }
   return description;
 }
 
@@ -179,9 +192,10 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
 ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
                                 const Streams& streams) {
   std::optional<SteeringReport> steering;
-  const auto description = describe(scope, id, steering, streams.err);
+  auto progress = nlohmann::ordered_json::object();
+  const auto description = describe(scope, id, steering, streams.err, &progress);
   if (!description) return complain(description.error(), streams);
-  print(*description, form_of(scope), streams.out, steering ? &*steering : nullptr);
+  print(*description, form_of(scope), streams.out, steering ? &*steering : nullptr, &progress);
   return ExitCode::ok;
 }
 

@@ -1,6 +1,7 @@
 #include "cli/group_report.hpp"
 
 #include "admin/inspect/group_json.hpp"
+#include "cli/group_progress.hpp"
 #include "cli/group_steer_command.hpp"
 #include "cli/text_table.hpp"
 
@@ -294,7 +295,7 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
 }
 
 void print(const GroupDescription& description, Form form, std::ostream& out,
-           const SteeringReport* steering) {
+           const SteeringReport* steering, const Json* streams_progress) {
   const GroupRow& group = description.group;
   if (form == Form::json) {
     Json json = group;
@@ -309,6 +310,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["assignor_warning"] = json_or_null(status.warning);
     json["assignor_shadow"] = shadow_json(status.shadow);
     json["steering"] = steering != nullptr ? Json(*steering) : Json();
+    if (streams_progress != nullptr) json.update(*streams_progress);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
     print_json(json, out);
@@ -323,6 +325,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
   }
   print_assignor(description, out);
   print_members(description, out);
+  if (streams_progress != nullptr) print_streams_progress(*streams_progress, out);
   out << "\n";
   print_offset_table(description, out);
 }

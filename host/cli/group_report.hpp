@@ -4,6 +4,8 @@
 #include "admin/inspect/assignor_census.hpp"
 #include "cli/topic_report.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 namespace muster::host {
 
 // "orders 0-3,5; clicks 1"
@@ -20,7 +22,8 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
            std::ostream& out);
 struct SteeringReport;
 void print(const GroupDescription& description, Form form, std::ostream& out,
-           const SteeringReport* steering = nullptr);
+           const SteeringReport* steering = nullptr,
+           const nlohmann::ordered_json* streams_progress = nullptr);
 void print(const GroupConfigs& group, Form form, std::ostream& out);
 void print(const RebalanceReport& report, Form form, std::ostream& out);
 void print_offsets(const GroupDescription& description, Form form, std::ostream& out);

@@ -551,6 +551,36 @@ components:
           type: array
           description: What a streams group tells its members, such as MISSING_SOURCE_TOPICS.
           items: {type: object, required: [code, detail], properties: {code: {type: string}, detail: {type: string}}}
+        warmup_count: {type: integer}
+        warmups:
+          type: array
+          description: The first 100 tasks of a streams group that move once `member` has restored their state.
+          items:
+            type: object
+            required: [subtopology, partition, member, client_id, state, waited_ms]
+            properties:
+              subtopology: {type: string}
+              partition: {type: integer}
+              member: {type: string}
+              client_id: {type: string}
+              state: {enum: [restoring, queued]}
+              waited_ms: {type: integer, description: It starts again when the shard is loaded.}
+              lag: {type: integer, description: "The records left to restore, if that is known."}
+        topology_fingerprint: {type: string}
+        switching_to: {type: string, description: The fingerprint of the topology that is about to replace it.}
+        waiting_instance_count: {type: integer}
+        waiting_instances:
+          type: array
+          description: The first 100 processes that wait outside a streams group with another topology.
+          items:
+            type: object
+            required: [fingerprint, process_id, client_id, waited_ms, silent_ms]
+            properties:
+              fingerprint: {type: string}
+              process_id: {type: string}
+              client_id: {type: string}
+              waited_ms: {type: integer}
+              silent_ms: {type: integer, description: The time since its last heartbeat.}
         share_partition_count: {type: integer}
         share_partitions:
           type: array
@@ -696,7 +726,7 @@ components:
             required: [at_ms, action, by, subject, from, to]
             properties:
               at_ms: {type: integer}
-              action: {type: string, description: "pause, pause-ended, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed, skip, skip-undo, skip-failed or config."}
+              action: {type: string, description: "pause, pause-ended, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed, skip, skip-undo, skip-failed, topology, topology-orphans, topology-configs or config."}
               by: {$ref: "#/components/schemas/Text"}
               subject: {$ref: "#/components/schemas/Text"}
               from: {$ref: "#/components/schemas/Text"}

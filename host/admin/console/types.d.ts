@@ -130,6 +130,17 @@ export interface Report {
   assignment_epoch?: number;
   blocker_count?: number;
   blockers?: Blocker[];
+  warmup_count?: number;
+  warmups?: {
+    subtopology: string; partition: number; member: string; client_id: string; state: string; waited_ms: number;
+    lag?: number;
+  }[];
+  topology_fingerprint?: string;
+  switching_to?: string;
+  waiting_instance_count?: number;
+  waiting_instances?: {
+    fingerprint: string; process_id: string; client_id: string; waited_ms: number; silent_ms: number;
+  }[];
   status?: { code: string; detail: string }[];
   share_partition_count?: number;
   share_partitions?: SharePartition[];

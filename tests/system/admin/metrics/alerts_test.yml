@@ -253,6 +253,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, group: g, state: paused}
             exp_annotations: {summary: "Group g has been paused for 30 minutes."}
+  - name: MusterTopologyWaiting
+    interval: 1m
+    input_series:
+      - {series: 'muster_group_waiting_instances{instance="a", group="g"}', values: 1x20}
+      - {series: 'muster_group_waiting_instances{instance="a", group="h"}', values: 2x5 stale}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: MusterTopologyWaiting
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g}
+            exp_annotations: {summary: "Instances of g have waited with another topology for 15 minutes. Finish or undo the rollout."}
   - name: MusterRebalanceStuck
     interval: 1m
     input_series:

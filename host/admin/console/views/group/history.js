@@ -22,6 +22,7 @@ const memberCauses = new Map([
 ]);
 const groupCauses = new Map([
   ["metadata", "Topics changed"],
+  ["topology", "The group switched its topology"],
   ["config", "A config changed"],
   ["assignor-change", "The assignor changed"],
   ["fallback", "The assignor failed, and a fallback took over"],

@@ -1,5 +1,5 @@
 // A streams group's status, topology, standby tasks and warm-up progress.
-import { number } from "../../format.js";
+import { duration, number } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { badge, empty, loaded, name, notice, opener, panel } from "../../parts/basics.js";
@@ -14,13 +14,48 @@ import { outputTopics, topologyGraph } from "./topology_graph.js";
 
 const mostRows = 500;
 
-/** @param {Context} context */
-export const streamsStatus = ({ report }) => report.status?.map(({ code, detail }) =>
-  notice(code === "ASSIGNMENT_DELAYED" ? "busy" : "bad", html`<strong>${code}</strong> ${name(detail)}`));
+/** @param {number} total @param {number} listed */
+const overflow = (total, listed = mostRows) =>
+  total > listed && html`<div class="pager">This lists ${number(listed)} of ${number(total)}.</div>`;
 
-/** @param {number} total */
-const overflow = (total) =>
-  total > mostRows && html`<div class="pager">This lists ${number(mostRows)} of ${number(total)}.</div>`;
+/** @param {Context} context */
+function waitingPanel({ report }) {
+  const { waiting_instances: rows = [], waiting_instance_count: total = 0, switching_to: next } = report;
+  const note = next ? `The group is switching to topology ${next}.`
+    : `The group runs topology ${report.topology_fingerprint} until another one has more instances.`;
+  return rows.length > 0 && panel({ title: "Instances that wait with another topology", note }, html`
+    ${table(rows, { key: (row) => row.fingerprint + row.process_id }, [
+      { title: "Topology", cell: (row) => name(row.fingerprint) },
+      { title: "Client", cell: (row) => name(row.client_id) },
+      { title: "Waited", kind: "number", cell: (row) => duration(row.waited_ms) },
+      { title: "Silent for", kind: "number", cell: (row) => duration(row.silent_ms) },
+    ])}
+    ${overflow(total, rows.length)}`);
+}
+
+/** @param {Context} context */
+function warmupPanel(context) {
+  const { warmups: rows = [], warmup_count: total = 0 } = context.report;
+  for (const row of rows) context.memory.addName(row.member, row.client_id);
+  /** @param {typeof rows[0]} row */
+  const task = (row) => `${row.subtopology}_${row.partition}`;
+  return rows.length > 0 && panel({ title: "Tasks that wait for their state" }, html`
+    ${table(rows, { key: task }, [
+      { title: "Task", cell: (row) => name(task(row)) },
+      { title: "Moves to", cell: (row) => memberLink(context, row.member) },
+      { title: "State", cell: ({ state }) => badge(state === "queued" ? "idle" : "busy", state) },
+      { title: "Lag", kind: "number", cell: (row) => number(row.lag) },
+      { title: "Waited", kind: "number", cell: (row) => duration(row.waited_ms) },
+    ])}
+    ${overflow(total, rows.length)}`);
+}
+
+/** @param {Context} context */
+export const streamsStatus = (context) => html`
+  ${context.report.status?.map(({ code, detail }) =>
+    notice(code === "ASSIGNMENT_DELAYED" ? "busy" : "bad", html`<strong>${code}</strong> ${name(detail)}`))}
+  ${waitingPanel(context)}
+  ${warmupPanel(context)}`;
 
 /** @param {string[]} names */
 const lines = (names) => (names.length === 0 ? "–" : names.map((text) => html`<p>${name(text)}</p>`));
@@ -89,7 +124,7 @@ export function streamsTab(context) {
   const epoch = reading.data?.epoch;
   const tools = html`
     ${context.report.status?.length === 0 && badge("good", "No problems reported")}
-    <span class="muted">${epoch != null && `topology epoch ${epoch}`}</span>`;
+    <span class="muted">${epoch != null && `topology epoch ${epoch}`} ${context.report.topology_fingerprint}</span>`;
   const options = { limit: membersPerPage, noun: "members", none: empty("The group has no members") };
   return html`
     ${streamsStatus(context)}
