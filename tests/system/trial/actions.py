@@ -16,7 +16,7 @@ from system.cluster.faults.history import Failure
 from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
 from system.trial.moves import build_has, move, reset_to, selector, undo
 from system.trial.view import pod_of
-from system.trial.workloads import BACKLOG, RETENTION_S
+from system.trial.workloads import BACKLOG, RETENTION_S, TOPOLOGIES
 
 T = TypeVar("T")
 ASSIGNORS = {"consumer": ["uniform", "range", "spread"], "share": ["simple"], "streams": ["sticky", "rack-aware"]}
@@ -63,9 +63,7 @@ def warm_moves(group: Group) -> Iterator[None]:
     if is_stateless(group) or not group.is_settled or group.paused:
         yield
         return
-    copies = {pod_of(row["client_id"]): {task for tasks in row["tasks"]["standby"].values() for task in tasks}
-              for row in group.described["members"]}
-    group.record("warm", silent=[member for pod, member in group.pods.items() if not copies[pod] & group.traffic.busy])
+    group.record("warm")
     yield
     group.settle()
     group.record("cold")
@@ -103,8 +101,7 @@ def drained(group: Group, random: Random) -> Iterator[None]:
     group.reserved.add(pod)
     with warm_moves(group):
         group.drains = {pod if is_timed else member}
-        # With an empty changelog, a wait would run into known_faults.ENDLESS_WARMUP, which settling recognizes.
-        if group.workload.unused_store or group.workload.idle_partition is not None or random.random() < 0.2:
+        if random.random() < 0.2:
             group.insist(lambda: group.steer("drain", *words))
         else:
             group.insist(lambda: group.steer("drain", *words, "--wait"))
@@ -361,8 +358,29 @@ def recreate_topic(group: Group, random: Random) -> None:
     group.settle()
 
 
+def roll_to(group: Group, topology: str, surges: bool, between: Callable[[], object]) -> None:
+    group.announce(f"roll to the topology {topology}")
+    group.topology = topology
+    for pod in sorted(group.pods):
+        if surges:
+            group.run(group.new_pod())
+            between()
+            group.stop(pod)
+        else:
+            group.stop(pod)
+            group.run(pod)
+        between()
+
+
+def change_topology(group: Group, random: Random) -> None:
+    topology = random.choice([name for name in [*TOPOLOGIES, "renumbered"] if name != group.topology])
+    roll_to(group, topology, random.random() < 0.5, lambda: group.settle() if random.random() < 0.3 else time.sleep(random.uniform(0, 4)))
+
+
 def downtime(group: Group, random: Random) -> None:
     pods = sorted(group.pods)
+    if not is_stateless(group):
+        group.topology = random.choice(sorted(TOPOLOGIES))
     group.stop(*pods)
     with suppress(Interrupted):
         if is_stateless(group) and group.workload.commits != "never" and random.random() < 0.5:
@@ -387,6 +405,7 @@ STEPS: list[Action[None]] = [
     Action(swap_assignor, 1.5),
     Action(grow_topic, 1, lambda group: is_stateless(group) and (is_calm(group) or not group.workload.restarts_unseen)),
     Action(recreate_topic, 1.5, lambda group: is_stateless(group) and is_untouched(group)),
+    Action(change_topology, 8, lambda group: not is_stateless(group) and not group.reserved),
     Action(downtime, 1, lambda group: is_calm(group) and not group.reserved),
 ]
 

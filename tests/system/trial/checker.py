@@ -19,7 +19,6 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
 from system.cluster.faults.history import Event
-from system.trial import known_faults
 from system.trial.view import Finding, View, pod_of
 from system.trial.workloads import ACCEPTABLE_LAG, CLASSIC, RETENTION_S, Workload
 
@@ -60,8 +59,8 @@ class Rule:
     def on_recreated(self, _: Event) -> None:
         self.begin()
 
-    def report(self, text: str, known: str = "") -> None:
-        self._findings.append(Finding(self.name, f"at {self.view.now:.2f}, {text}", known))
+    def report(self, text: str) -> None:
+        self._findings.append(Finding(self.name, f"at {self.view.now:.2f}, {text}"))
 
 
 class OneReader(Rule):
@@ -327,8 +326,7 @@ class WarmMoves(Rule):
     def on_restored(self, event: Event) -> None:
         # The margin is for what the owner writes between the last report and the move.
         if self._warm and event["records"] > 1.5 * ACCEPTABLE_LAG and not self.view.had_outage(self._warm["time"]):
-            self.report(f"task {event['partition']} stood still while {event['member']} restored {event['records']} records",
-                        known_faults.SKIPPED_WARMUP if event["member"] in self._warm["silent"] else "")
+            self.report(f"task {event['partition']} stood still while {event['member']} restored {event['records']} records")
 
 
 RULES: list[type[Rule]] = [OneReader, Unharmed, GivenUp, Confined, Positions, Deliveries, ExactlyOnce, WarmMoves]

@@ -3,7 +3,7 @@ import unittest
 from dataclasses import replace
 from random import Random
 
-from system.trial import checker, known_faults, settling, workloads
+from system.trial import checker, settling, workloads
 from system.trial.view import View
 from system.trial.workloads import Workload
 
@@ -51,9 +51,9 @@ class Rules(unittest.TestCase):
     def right(self, events, workload=CONSUMER):
         self.assertEqual(check(events, workload), [])
 
-    def wrong(self, text, events, workload=CONSUMER, known=""):
+    def wrong(self, text, events, workload=CONSUMER):
         findings = check(events, workload)
-        self.assertEqual([(text in finding.text, finding.known) for finding in findings], [(True, known)], findings)
+        self.assertEqual([text in finding.text for finding in findings], [True], findings)
 
     def test_a_partition_has_one_reader_unless_the_other_hangs(self):
         self.wrong(f"which {A} owned", takes(A, 0) + takes(B, 1))
@@ -147,12 +147,11 @@ class Rules(unittest.TestCase):
 
     def test_a_task_moves_warm(self):
         restored = event("restored", B, partition=0, records=1000)
-        self.wrong("stood still", event("warm", silent=[A]) + restored, STREAMS)
-        self.wrong("stood still", event("warm", silent=[B]) + restored, STREAMS, known_faults.SKIPPED_WARMUP)
-        self.right(event("warm", silent=[]) + event("cold") + restored, STREAMS)
+        self.wrong("stood still", event("warm") + restored, STREAMS)
+        self.right(event("warm") + event("cold") + restored, STREAMS)
 
 
-def state(owned, workload=CONSUMER, warming=(), **changes):
+def state(owned, workload=CONSUMER, **changes):
     """A group on four partitions whose members read what they own, and whose description agrees."""
     view, rows = View(), []
     for member, partitions in zip((A, B), owned):
@@ -161,7 +160,7 @@ def state(owned, workload=CONSUMER, warming=(), **changes):
             events += event("read", member, partition=partition, sent=2) + event("output", partition=partition, sent=2)
         for one in events:
             view.add({"time": 2, **one})
-        rows.append({"client_id": member, "tasks": {"active": {"0": partitions}, "warmup": {"0": warming}}})
+        rows.append({"client_id": member, "tasks": {"active": {"0": partitions}}})
     steering = {"paused": changes.get("paused"), "drains": changes.get("drained")}
     described = {"state": "Stable", "members": rows, "offsets": [], "steering": steering}
     return replace(settling.State(workload, view, 1, 4, [A, B], set(), set(), described), **changes)
@@ -171,7 +170,7 @@ class Settling(unittest.TestCase):
     EVEN, LOPSIDED = ([0, 1], [2, 3]), ([0, 1, 2, 3], [])
 
     def expect(self, group, *obstacles):
-        self.assertEqual({finding.known or finding.rule for finding in settling.obstacles(group)}, set(obstacles))
+        self.assertEqual({finding.rule for finding in settling.obstacles(group)}, set(obstacles))
 
     def test_new_records_are_read(self):
         self.expect(state(self.EVEN))
@@ -190,6 +189,7 @@ class Settling(unittest.TestCase):
     def test_the_description_agrees(self):
         rows = state(self.EVEN).described["members"]
         for change in ({"state": "Reconciling"}, {"members": rows * 2}, {"steering": {"drains": [A]}},
+                       {"warmups": [{"partition": 2}]}, {"waiting_instances": [{"client_id": B}]},
                        {"members": state(self.LOPSIDED).described["members"]}):
             group = state(self.EVEN)
             group.described |= change
@@ -198,16 +198,14 @@ class Settling(unittest.TestCase):
         group.view.add({"time": 2, **commit(A, 5)[0]})
         self.expect(group, "described")
 
-    def test_an_endless_warm_up_is_known_only_with_an_empty_changelog(self):
-        self.expect(state(self.LOPSIDED, STREAMS, [2]), "balanced")
-        self.expect(state(self.LOPSIDED, replace(STREAMS, unused_store=True)), "balanced")
-        self.expect(state(self.LOPSIDED, replace(STREAMS, unused_store=True), [2]), known_faults.ENDLESS_WARMUP)
-
-    def test_a_failed_query_is_known_only_if_a_pause_misroutes_it(self):
-        for result, obstacle in (((3, "missing"), "queryable"), ((0, "missing"), known_faults.MISROUTED_QUERY)):
+    def test_a_query_fails_loudly_exactly_for_a_paused_partition(self):
+        for key, result, obstacles in ((3, (3, "found"), []), (3, (3, "missing"), ["queryable"]), (3, (0, "found"), ["queryable"]),
+                                       (1, (1, "missing"), ["queryable"])):
             group = state(([0], [2, 3]), STREAMS, paused={1})
-            group.view.latest["queried", A]["keys"][3] = result
-            self.expect(group, obstacle)
+            for member in (A, B):
+                group.view.latest["queried", member]["keys"][1] = 1, "unavailable"
+            group.view.latest["queried", A]["keys"][key] = result
+            self.expect(group, *obstacles)
 
 
 class Seeds(unittest.TestCase):

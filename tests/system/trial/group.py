@@ -20,7 +20,6 @@ from system.trial.traffic import Traffic
 from system.trial.view import Finding, View, pod_of
 
 PATIENCE_S = 90  # Far above anything that works, so that a busy machine fails no seed.
-KNOWN_FAULT_S = 8 * workloads.REPORT_INTERVAL_S  # How long a known fault must last to count.
 
 
 class Interrupted(NotYet):
@@ -70,6 +69,8 @@ class Group:
         self.incidents = 0  # The group cannot settle during one.
         self.is_settled = False  # Whether nothing was done since it settled.
         self.described: Any = None
+        self.topology = "first"  # Of the Streams instances that start from now on.
+        self.topologies: dict[str, str] = {}  # By pod.
         self.serials = itertools.count()
         self._pod_numbers = itertools.count()
         self._state_dirs: dict[str, Path] = {}
@@ -165,12 +166,14 @@ class Group:
     def new_pod(self) -> str:
         return f"{self.name}-pod{next(self._pod_numbers)}"
 
-    def start(self, pod: str) -> str:
+    def start(self, pod: str, topology: str = "") -> str:
         """Returns the name of the new member, which is also its client id."""
         member = f"{pod}-{next(self.serials):03}"
-        self.announce(f"start {member}")
+        self.announce(f"start {member} {topology}".strip())
+        self.topologies[pod] = topology or self.topology
         self.servers.link.delays_s[member] = self.workload.delay_ms / 1000
         self._program.send("start", member, **vars(self.workload), bootstrap=self.servers.bootstrap, group=self.name,
+                           topology=self.topologies[pod],
                            instance=pod if self.workload.static else "", session_ms=workloads.SESSION_MS,
                            poll_ms=workloads.POLL_MS, lock_ms=workloads.LOCK_MS, metadata_ms=workloads.METADATA_MS,
                            history=str(self.servers.history.path), state_dir=str(self._state_dirs.setdefault(pod, self._work / "state" / member)))
@@ -206,6 +209,14 @@ class Group:
 
     # Settling
 
+    def _find_waiting(self, state: settling.State) -> None:
+        """Either topology may win a tie, so the description tells which one runs."""
+        ids = {pod: workloads.TOPOLOGIES[self.topologies[pod]] for pod in self.pods}
+        for row in (self.described["members"] or [])[:1]:
+            state.subtopology = ids.get(pod_of(row["client_id"]), workloads.TOPOLOGIES[self.topology])
+        state.waiting = [member for pod, member in self.pods.items() if ids[pod] != state.subtopology]
+        state.members = [member for member in state.members if member not in state.waiting] or state.members
+
     def _obstacles(self, since: float) -> list[Finding]:
         self.restart_failed()
         state = settling.State(self.workload, self.view, since, self.traffic.partitions, list(self.pods.values()), self.paused,
@@ -215,6 +226,7 @@ class Group:
                 return found
             state.committed = dict(self.view.committed)
         state.described = self.described = self.describe()
+        self._find_waiting(state)
         with self._all_events.current():
             if not (self.described["steering"] or {}).get("drains"):  # A drain without a duration ends with the membership.
                 state.drained -= self.drains & self.view.replaced
@@ -226,12 +238,10 @@ class Group:
             return
         since = time.monotonic()
         found: list[Finding] = []
-        first_seen = {finding.known: 0.0 for finding in self.findings}
 
         def is_settled() -> bool:
             found[:] = self._obstacles(since)
-            now = time.monotonic()
-            return all(one.known and now > first_seen.setdefault(one.known, now) + KNOWN_FAULT_S for one in found)
+            return not found
 
         try:
             wait_for("the group to settle", is_settled, PATIENCE_S, pause=1)

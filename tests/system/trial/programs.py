@@ -45,6 +45,15 @@ def running(command: Sequence[str], log: Path, stdin: int, stdout: IO[bytes] | N
             process.kill()
 
 
+def older_streams(cache: Path) -> str:
+    """Returns the class path of Kafka Streams 4.2."""
+    for name in ("kafka-clients", "kafka-streams"):
+        if not (cache / f"{name}-4.2.0.jar").exists():
+            subprocess.run(["mvn", "-q", "-B", "dependency:copy", f"-Dartifact=org.apache.kafka:{name}:4.2.0", f"-DoutputDirectory={cache}"],
+                           check=True)
+    return f"{cache}/*"
+
+
 @contextmanager
 def built(folder: Path) -> Iterator[Programs]:
     """Also starts the Java program. All seeds share it, because a JVM's warm-up costs more than its members do."""
@@ -62,7 +71,8 @@ def built(folder: Path) -> Iterator[Programs]:
     java = ["java", "-Xms512m", "-Xmx2g", *jvm, f"-Djava.io.tmpdir={folder}", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
             "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
             "-cp", f"{folder}:{jars}", "Member"]
-    programs = Programs({"librdkafka": python, "kafka-python": python, "franz-go": go, "sarama": go, "kafkajs": node},
+    older_java = [*java[:-2], f"{older_streams(libs.with_name('streams-4.2.0'))}:{java[-2]}", "Member"]
+    programs = Programs({"librdkafka": python, "kafka-python": python, "franz-go": go, "sarama": go, "kafkajs": node, "java-4.2": older_java},
                         folder / "java.in", folder / "java.log")
     os.mkfifo(programs.java_input)
     with programs.java_input.open("r+b", 0), programs.java_input.open("rb") as pipe, running(java, programs.java_log, pipe.fileno()):

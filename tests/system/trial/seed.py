@@ -13,7 +13,7 @@ from random import Random
 
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, workloads
+from system.trial import actions, checker, rollouts, workloads
 from system.trial.group import Events, Group
 from system.trial.programs import Program, Programs
 from system.trial.servers import FAULTS, MODES, Servers
@@ -36,21 +36,26 @@ def set_up(group: Group) -> None:
         group.steer("config", "--set", "share.auto.offset.reset=earliest")
     if workload.type == "streams":
         group.create_topic(f"{group.name}-out", 1)
-        group.steer("config", "--set", f"streams.num.standby.replicas={workload.standbys}")
+        group.create_topic(f"{group.name}-other", 1)
+        group.steer("config", "--set", f"streams.num.standby.replicas={workload.standbys}", "--set", "streams.topology.replace=rolling")
     group.start_traffic(workload.partitions)
 
 
-def play(group: Group, seed: int, faults_ended: threading.Event) -> None:
+def play_rounds(group: Group, seed: int) -> None:
+    if group.workload.old:
+        actions.grow_old(group, Random(f"{seed} {group.name}"))
+    for number in range(group.workload.rounds):
+        actions.play_round(group, Random(f"{seed} {group.name} {number}"))
+
+
+def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -> None:
     try:
         group.run(*(group.new_pod() for _ in range(group.workload.members)))
-        if group.workload.client == "java":  # On a busy machine, they may hang while the JVM loads their classes.
+        if group.workload.client.startswith("java"):  # On a busy machine, they may hang while the JVM loads their classes.
             for member in group.pods.values():
                 group.record("suspect", member=member)
         group.settle()
-        if group.workload.old:
-            actions.grow_old(group, Random(f"{seed} {group.name}"))
-        for number in range(group.workload.rounds):
-            actions.play_round(group, Random(f"{seed} {group.name} {number}"))
+        script(group)
         faults_ended.wait()
         ends = list(group.traffic.ends.items())
         group.announce("end")
@@ -77,10 +82,10 @@ def judge(group: Group, result: Result) -> None:
         result.lines.append(f"  {group.name}: {group.workload}")
     shown: Counter[str] = Counter()
     for finding in findings:
-        shown[label := f"KNOWN ({finding.known})" if finding.known else f"WRONG ({finding.rule})"] += 1
-        if shown[label] <= (1 if finding.known else 3):
-            result.lines.append(f"    {label}: {finding.text}")
-    if not all(finding.known for finding in findings):
+        shown[finding.rule] += 1
+        if shown[finding.rule] <= 3:
+            result.lines.append(f"    WRONG ({finding.rule}): {finding.text}")
+    if findings:
         result.failed = True
         result.lines += [f"      {event['time']:.2f} {event['what']}" for event in events if "what" in event]
 
@@ -90,8 +95,9 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     mode = MODES[seed % len(MODES)]
     real_kafka = seed % 15 in (4, 8)  # The others have a cheaper upstream: a Muster with the embedded broker.
     result = Result(f"seed {seed}, {mode}{' on Kafka' * real_kafka}")
-    drawn = {f"s{seed}g{number}": workload for number, workload in enumerate(workloads.draw_all(random))
-             if not only or f"s{seed}g{number}" in only}
+    plan = rollouts.SEEDS.get(seed) or [(one, lambda group: play_rounds(group, seed)) for one in workloads.draw_all(random)]
+    scripts = {f"s{seed}g{number}": script for number, (_, script) in enumerate(plan)}
+    drawn = {name: workload for name, (workload, _) in zip(scripts, plan) if not only or name in only}
     logging.basicConfig(filename=work / "trial.log", format="%(asctime)s %(message)s")
     history, faults_ended = History(work / "history.jsonl"), threading.Event()
     history.record("begin", utc=time.time(), groups={name: vars(workload) for name, workload in drawn.items()})
@@ -103,8 +109,8 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
             groups = [Group(name, workload, servers, programs[workload.client], events, work) for name, workload in drawn.items()]
             pool = ThreadPoolExecutor(len(groups))
             list(pool.map(set_up, groups))
-            playing = pool.map(lambda group: play(group, seed, faults_ended), groups)
-            for fault in random.sample(FAULTS, len(FAULTS)):
+            playing = pool.map(lambda group: play(group, scripts[group.name], faults_ended), groups)
+            for fault in [] if seed in rollouts.SEEDS else random.sample(FAULTS, len(FAULTS)):
                 time.sleep(random.uniform(15, 30))
                 servers.check()
                 fault(servers, random)

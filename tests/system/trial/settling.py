@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from system.trial import known_faults
 from system.trial.view import Finding, View, pod_of
 from system.trial.workloads import Workload
 
@@ -20,26 +19,29 @@ class State:
     drained: set[str]
     described: Any = None  # The output of `muster group describe --json`.
     committed: dict[int, int] = field(default_factory=dict)  # The view's offsets before that command.
+    waiting: list[str] = field(default_factory=list)  # Streams instances that have another topology than the members.
+    subtopology: str = "0"  # The one that reads the topic.
 
     @property
     def wanted(self) -> set[int]:
         return set(range(self.partitions)) - self.paused
 
-    def listed(self, member: str, role: str = "active") -> set[int]:
-        """Returns the member's partitions or tasks as the host describes them."""
-        return {partition for row in self.described["members"] if pod_of(row["client_id"]) == pod_of(member)
-                for some in (row["tasks"][role] if "tasks" in row else row["assigned"]).values() for partition in some}
+    def _rows(self, member: str) -> list[Any]:
+        return [row for row in self.described["members"] if pod_of(row["client_id"]) == pod_of(member)]
+
+    def listed(self, member: str) -> set[int]:
+        """Returns the member's partitions as the host describes them."""
+        return {partition for row in self._rows(member)
+                for some in ([row["tasks"]["active"].get(self.subtopology, [])] if "tasks" in row else row["assigned"].values())
+                for partition in some}
+
+    def other_tasks(self, member: str) -> int:
+        return sum(len(tasks) for row in self._rows(member) if "tasks" in row
+                   for subtopology, tasks in row["tasks"]["active"].items() if subtopology != self.subtopology)
 
     def owned(self, member: str) -> set[int]:
         """Share consumers do not reveal their assignment."""
         return self.listed(member) - self.paused if self.workload.type == "share" else self.view.owned[member]
-
-    def known_warmup(self) -> str:
-        if self.workload.type != "streams":
-            return ""
-        warming = {task for member in self.members for task in self.listed(member, "warmup")}
-        is_endless = warming and (self.workload.unused_store or warming == {self.workload.idle_partition})
-        return known_faults.ENDLESS_WARMUP if is_endless else ""
 
 
 def reading(state: State) -> Iterator[Finding]:
@@ -62,11 +64,11 @@ def assigned(state: State) -> Iterator[Finding]:
 def balanced(state: State) -> Iterator[Finding]:
     """Paused partitions still count for their owners. Drained members work only if no other is left."""
     workers = [member for member in state.members if member not in state.drained] or state.members
-    counts = {member: len(state.owned(member)) for member in state.members}
-    share = state.partitions / len(workers)
+    counts = {member: len(state.owned(member)) + state.other_tasks(member) for member in state.members}
+    share = (state.partitions + sum(map(state.other_tasks, state.members))) / len(workers)
     missing = sum(max(0, math.floor(share) - counts[member]) for member in workers)
     if missing > len(state.paused) or any(count > (math.ceil(share) if member in workers else 0) for member, count in counts.items()):
-        yield Finding("balanced", f"the partitions per member are {counts}, with {sorted(state.drained)} drained", state.known_warmup())
+        yield Finding("balanced", f"the partitions per member are {counts}, with {sorted(state.drained)} drained")
 
 
 def described(state: State) -> Iterator[Finding]:
@@ -74,6 +76,11 @@ def described(state: State) -> Iterator[Finding]:
     pods = sorted(pod_of(row["client_id"]) for row in group["members"])
     if group["state"] != "Stable" or pods != sorted(map(pod_of, state.members)):
         yield Finding("described", f"the group is {group['state']} with {pods}, and {state.members} are running")
+    waiting = sorted(pod_of(row["client_id"]) for row in group.get("waiting_instances", []))
+    if waiting != sorted(map(pod_of, state.waiting)) or len(waiting) > len(pods):
+        yield Finding("described", f"{waiting} wait for {pods}, and {state.waiting} have another topology")
+    if group.get("warmups"):
+        yield Finding("described", f"these warm-ups have not ended: {group['warmups']}")
     for member in state.members:
         if state.workload.type != "share" and state.listed(member) != state.owned(member):
             yield Finding("described", f"{member} owns {sorted(state.owned(member))}, not {sorted(state.listed(member))}")
@@ -87,17 +94,16 @@ def described(state: State) -> Iterator[Finding]:
 
 
 def queryable(state: State) -> Iterator[Finding]:
-    for member in state.members if state.workload.type == "streams" else []:
+    for member in state.members + state.waiting if state.workload.type == "streams" else []:
         query = state.view.latest.get(("queried", member))
         if not query or query["time"] < state.since:
             yield Finding("queryable", f"{member} has made no query")
             continue
         for key, (partition, result) in enumerate(query["keys"]):
             right = key % state.partitions
-            if right in state.wanted and (partition, result) != (right, "missing" if right == state.workload.idle_partition else "found"):
-                is_known = partition != right and partition == key % len(state.wanted)
-                yield Finding("queryable", f"key {key} of partition {right} is {result} in {partition} for {member}",
-                              known_faults.MISROUTED_QUERY if is_known else "")
+            expected = "unavailable" if right in state.paused else "missing" if right == state.workload.idle_partition else "found"
+            if (partition, result) != (right, expected):
+                yield Finding("queryable", f"key {key} of partition {right} is {result} in {partition} for {member}")
 
 
 CONDITIONS: list[Callable[[State], Iterator[Finding]]] = [reading, assigned, balanced, described, queryable]

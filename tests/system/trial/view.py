@@ -11,7 +11,6 @@ from system.trial.workloads import SESSION_MS
 class Finding:
     rule: str
     text: str
-    known: str = ""  # The entry of known_faults.py that it matches.
 
 
 def pod_of(client_id: str) -> str:

@@ -5,6 +5,8 @@ from random import Random
 SESSION_MS, POLL_MS, LOCK_MS, METADATA_MS = 10000, 15000, 8000, 4000
 RETENTION_S = 60  # The shortest that offsets.retention.minutes allows, and the longest of the timers.
 REPORT_INTERVAL_S, ACCEPTABLE_LAG = 2, 300
+# The topologies of StreamsMember.java that can replace each other, with the id of the sub-topology that reads the group's topic.
+TOPOLOGIES = {"first": "0", "retention": "0", "renumbered": "1"}
 BACKLOG = 10  # Every partition starts with at least so many records.
 
 CLASSIC = ("eager", "cooperative")

@@ -21,6 +21,7 @@ import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.QueryableStoreTypes;
+import org.apache.kafka.streams.state.StoreBuilder;
 import org.apache.kafka.streams.state.Stores;
 
 final class StreamsMember extends Member implements StateRestoreListener {
@@ -38,6 +39,9 @@ final class StreamsMember extends Member implements StateRestoreListener {
         settings.putAll(Map.of("application.id", group, "group.protocol", "streams", "application.server", name + ":1",
                 "processing.guarantee", "exactly_once_v2", "commit.interval.ms", "1000", "state.dir", text("state_dir"),
                 "poll.ms", "200", "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
+        if (!text("instance").isEmpty()) {
+            settings.put("group.instance.id", text("instance"));
+        }
     }
 
     /** A task owns its partition from init() to close(). */
@@ -87,15 +91,33 @@ final class StreamsMember extends Member implements StateRestoreListener {
         }
     }
 
+    private Topology topology(String version) {
+        var topology = new Topology();
+        if (Set.of("renumbered", "misspelt").contains(version)) {
+            topology.addSource("first", group + (version.equals("misspelt") ? "-otehr" : "-other"))
+                    .addSink("copy", group + "-out", "first");
+        }
+        topology.addSource("in", version.equals("foreign") ? group + "-other" : group).addProcessor("count", Counter::new, "in")
+                .addSink("out", group + "-out", "count");
+        if (version.equals("foreign")) {
+            return topology;
+        }
+        // A longer grace period changes the same config.
+        topology.addStateStore(store("counts", version.equals("retention") ? "99999999" : "88888888"), "count");
+        if (spec.get("unused_store").asBoolean()) {
+            topology.addStateStore(store(version.equals("renamed") ? "shifted" : "unused", "-1"), "count");
+        }
+        return version.equals("uncreatable") ? topology.addStateStore(store("more", "a week"), "count") : topology;
+    }
+
+    private static StoreBuilder<?> store(String name, String retention) {
+        return Stores.keyValueStoreBuilder(Stores.persistentKeyValueStore(name), Serdes.String(), Serdes.Long())
+                .withLoggingEnabled(Map.of("retention.ms", retention));
+    }
+
     @Override
     void consume() {
-        var topology = new Topology().addSource("in", group).addProcessor("count", Counter::new, "in")
-                .addSink("out", group + "-out", "count");
-        for (String store : spec.get("unused_store").asBoolean() ? List.of("counts", "unused") : List.of("counts")) {
-            topology.addStateStore(
-                    Stores.keyValueStoreBuilder(Stores.persistentKeyValueStore(store), Serdes.String(), Serdes.Long()), "count");
-        }
-        try (var streams = new KafkaStreams(topology, settings)) {
+        try (var streams = new KafkaStreams(topology(text("topology")), settings)) {
             streams.setGlobalStateRestoreListener(this);
             streams.setUncaughtExceptionHandler(thrown -> {
                 failure = thrown;
