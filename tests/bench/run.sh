@@ -31,3 +31,4 @@ python3 "$here/assignors/compare.py" "$build/bin/task_assignors_bench" --filter 
 "$build/bin/isolation_bench"
 "$here/bridges.sh"
 "$here/streams.sh"
+"$here/streams-rollout.sh"
