@@ -21,11 +21,11 @@ class StreamsMember:
 
     ROLES = ("ActiveTasks", "StandbyTasks", "WarmupTasks")
 
-    def __init__(self, connection: Connection, group: str, member: str, subtopologies: list[Message]) -> None:
+    def __init__(self, connection: Connection, group: str, member: str, subtopologies: list[Message], **fields: Any) -> None:
         self._connection = connection
         self._state: Message = {"GroupId": group, "MemberId": member, **{role: [] for role in self.ROLES}}
         self.heartbeat(RebalanceTimeoutMs=300_000, ProcessId=f"process-{member}",
-                       Topology={"Subtopologies": subtopologies})
+                       Topology={"Subtopologies": subtopologies}, **fields)
 
     def heartbeat(self, **fields: Any) -> None:
         response = checked(self._connection.call("StreamsGroupHeartbeat", self._state | fields))

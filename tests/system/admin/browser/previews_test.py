@@ -3,8 +3,9 @@ import re
 
 from browser import TOKEN, Console, chromium
 from playwright.sync_api import expect
-from system.admin.admin_host import Host
+from system.admin.admin_host import Host, group_path
 from system.admin.previewed_groups import start_host, start_pair, warming_group
+from system.admin.wire_members import join_streams_group
 
 ASSIGNORS = "Assignors side by side"
 
@@ -63,6 +64,16 @@ def warm_ups_are_shown_apart(console: Console) -> None:
     console.check_view("warm-up-previews")
 
 
+def what_waits_is_listed(console: Console, host: Host) -> None:
+    host.set_group_config("app", "streams.topology.replace", "rolling")
+    topic = host.get(group_path("app", "topology"))["subtopologies"][0]["source_topics"][0]
+    join_streams_group(host, "app", "<b>canary", "renumbered", topic)
+    console.open("groups/app/topology")
+    expect(console.rows("Tasks that wait for their state", "restoring")).to_have_count(2)
+    expect(console.rows("Instances that wait with another topology", "<b>canary")).to_have_count(1)
+    console.check_view("streams-progress")
+
+
 def main() -> None:
     with chromium() as browser, start_host(TOKEN) as host:
         start_pair(host, "readers")
@@ -72,6 +83,7 @@ def main() -> None:
             lists_show_a_fallback_and_a_shadow(console, host)
             a_classic_group_is_compared_on_one_reading_of_lag(console, host)
             warm_ups_are_shown_apart(console)
+            what_waits_is_listed(console, host)
 
 
 if __name__ == "__main__":
