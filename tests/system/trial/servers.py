@@ -33,7 +33,7 @@ GROUP_SETTINGS = {
     **{f"group.share.{bound}record.lock.duration.ms": workloads.LOCK_MS for bound in ("", "min.")},
     **{f"group.streams.{bound}task.offset.interval.ms": 1000 * workloads.REPORT_INTERVAL_S for bound in ("", "min.")},
     "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG, "group.share.delivery.count.limit": 10,
-    "group.initial.rebalance.delay.ms": 500}
+    "group.initial.rebalance.delay.ms": 500, "group.streams.assignors": "sticky,rack-aware"}
 
 
 def reserve_ports(cleanup: ExitStack) -> int:
