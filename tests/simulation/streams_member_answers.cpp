@@ -153,7 +153,7 @@ void StreamsMember::on_error(std::int16_t code, std::string_view why) {
       if (is_stale()) return die("its topology is too old");
       break;
     case Error::streams_invalid_topology:
-      if (app_.newest() > 0) return die(std::string(why));
+      if (app_.newest() > 0 && why.contains(" cannot run, ")) return die(std::string(why));
       break;
     case Error::invalid_request:
       // It owns a task whose topic is another now.
