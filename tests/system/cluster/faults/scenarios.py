@@ -66,8 +66,11 @@ def run_faults(deployment: Deployment, plan: list[tuple[str, bool]], rng: random
         print(run_fault(deployment, name, rng, outlast))
 
 
-def roll(deployment: Deployment) -> None:
-    """Restarts each host as an operator would: the next one goes as soon as the last one is ready."""
+def roll(deployment: Deployment, is_upgrade: bool) -> None:
+    """Restarts each host as an operator would: the next one goes as soon as the last one is ready.
+
+    In an upgrade, each mixture of releases must first serve the clients, through every host.
+    """
     seen = [deployment.ask("epochs")]
 
     def unstable() -> object:
@@ -81,6 +84,10 @@ def roll(deployment: Deployment) -> None:
         with terminate(deployment, host):
             host.use(MUSTER)
         deployment.wait(host.why_unready)
+        if is_upgrade:
+            deployment.await_progress()
+            for each in deployment.hosts:
+                deployment.ask("audit", each.address)
     deployment.await_owners(deployment.hosts)
     deployment.await_progress()
     end = time.monotonic()
@@ -101,7 +108,7 @@ def play(deployment: Deployment, arguments: argparse.Namespace) -> None:
             host.use(os.environ["RELEASED_MUSTER"])
     deployment.start()
     if arguments.scenario in ROLLING:
-        roll(deployment)
+        roll(deployment, arguments.scenario == "upgrade")
     elif arguments.scenario == "unleased":
         stay_with_owners(deployment)
         # Only a shard without a workload is sure to be idle.

@@ -62,10 +62,10 @@ class Shard:
         data = io.BytesIO(value)
         magic, version, kind = HEADER.unpack(take(data, HEADER.size))
         # A reader would skip a foreign record, but in this test only Muster writes to the topic.
-        if magic != MAGIC or version != 1 or kind not in (0, 1):
+        if magic != MAGIC or version != 1 or kind not in (0, 1, 2, 3):
             raise Corrupt(f"the record at {offset} is foreign")
-        if kind == 0:
-            self.claims += 1
+        if kind != 1:
+            self.claims += kind == 0
             return
         expected, previous, floor = WRITE.unpack(take(data, WRITE.size))
         if expected != offset:
