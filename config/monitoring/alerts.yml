@@ -1,17 +1,36 @@
-# Prometheus alerting rules for Muster; see docs/metrics.md. They expect a scrape job named "muster".
+# Prometheus alerting rules for Muster; see docs/metrics.md. They expect a scrape job named "muster",
+# or the labels of the Helm chart's pods.
 # The thresholds are starting points.
 groups:
   - name: muster-hosts
     rules:
       - alert: MusterDown
-        expr: up{job="muster"} == 0
+        expr: (up{job="muster"} or up{app_kubernetes_io_name="muster"}) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: Prometheus cannot scrape Muster on {{ $labels.instance }}.
 
+      # A pod that is deleted or cannot be scheduled is no target, so it has no `up` that could be 0.
+      - alert: MusterAbsent
+        expr: |
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_ready[6h]))
+            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (up)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus finds no Muster host in the job {{ $labels.job }} any more.
+
+      - alert: MusterInternalErrors
+        expr: increase(muster_internal_errors_total[30m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has caught an unexpected exception. The log has its text."
+
       - alert: MusterRestarting
-        expr: changes(process_start_time_seconds{job="muster"}[30m]) > 2
+        expr: |
+          changes(process_start_time_seconds{job="muster"}[30m]) > 2
+            or changes(process_start_time_seconds{app_kubernetes_io_name="muster"}[30m]) > 2
         labels: {severity: warning}
         annotations:
           summary: Muster on {{ $labels.instance }} restarted {{ $value }} times in 30 minutes.
@@ -69,11 +88,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the connections that it accepts."
 
+      # Bundles of CAs keep some that expired long ago.
       - alert: MusterCertificateExpiring
-        expr: muster_tls_certificate_expiry_seconds - time() < 14 * 86400
+        expr: |
+          muster_tls_certificate_expiry_seconds - time() < 14 * 86400
+            unless time() - muster_tls_certificate_expiry_seconds{use="trusted"} > 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} has under 14 days left.
+          summary: >-
+            The certificate {{ with $labels.listener }}of listener {{ . }}{{ else }}{{ $labels.subject }} in {{ $labels.file }}{{ end }}
+            on {{ $labels.instance }} has under 14 days left.
 
       - alert: MusterUpstreamDown
         expr: muster_gateway_upstream_up == 0
@@ -177,14 +201,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no recent complete backup."
 
-  # These aggregate the instance away, so that an alert continues when its group moves to another host.
+  # These aggregate the host's labels away, so that an alert continues when its group moves to another host.
   - name: muster-groups
     rules:
       - alert: MusterGroupLagGrowing
         expr: |
-          max without (instance) (muster_group_lag) > 10000
-            and max without (instance) (muster_group_lag) > max without (instance) (muster_group_lag offset 10m)
-            and max without (instance) (muster_group_members) > 0
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag) > 10000
+            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag)
+              > max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag offset 10m)
+            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_members) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -192,24 +217,24 @@ groups:
 
       - alert: MusterGroupLostItsMembers
         expr: |
-          max without (instance) (muster_group_lag) > 0
-            and max without (instance) (muster_group_members) == 0
-            and max without (instance) (max_over_time(muster_group_members[6h])) > 0
-            unless max without (instance) (muster_group_lag_seconds) == 0
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag) > 0
+            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_members) == 0
+            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_members[6h])) > 0
+            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_lag_seconds) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} has records to read, but no members any more.
 
       - alert: MusterPartitionsStuck
-        expr: max without (instance) (muster_group_stuck_partitions) > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_stuck_partitions) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} makes no progress on {{ $value }} of its partitions.
 
       - alert: MusterPartitionsBlocked
-        expr: max without (instance) (muster_group_blocked_partitions) > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_blocked_partitions) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -218,30 +243,31 @@ groups:
       # One offset in each partition may have been a transaction marker.
       - alert: MusterUnreadRecordsDeleted
         expr: |
-          max without (instance) (muster_group_deleted_records) - min without (instance) (min_over_time(muster_group_deleted_records[1h]))
-            > max without (instance) (muster_group_partitions)
-            and max without (instance) (max_over_time(muster_group_members[6h])) > 0
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_deleted_records)
+            - min without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (min_over_time(muster_group_deleted_records[1h]))
+            > max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_partitions)
+            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (max_over_time(muster_group_members[6h])) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} records were deleted before group {{ $labels.group }} read them."
 
       - alert: MusterGroupSteered
-        expr: max without (instance) (muster_group_steered) > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_steered) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} has been {{ $labels.state }} for 30 minutes.
 
       - alert: MusterTopologyWaiting
-        expr: max without (instance) (muster_group_waiting_instances) > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_waiting_instances) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Instances of {{ $labels.group }} have waited with another topology for 15 minutes. Finish or undo the rollout.
 
       - alert: MusterRebalanceStuck
-        expr: max without (instance) (muster_group_rebalancing_seconds) > 360
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (muster_group_rebalancing_seconds) > 360
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} has been rebalancing for {{ $value | humanizeDuration }}. The console shows for whom it waits.

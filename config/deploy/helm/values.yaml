@@ -4,6 +4,7 @@ image:
   # Required. No image is published, so build one from config/deploy/Dockerfile.
   repository: ""
   tag: ""  # the chart's appVersion by default
+  digest: ""  # sha256:..., which takes the place of the tag
   pullPolicy: IfNotPresent
   pullSecrets: []
 
@@ -44,6 +45,11 @@ admin:
 
 # Further Secrets. Each is mounted at /etc/muster/secrets/NAME, for the options to refer to.
 secrets: []
+
+# Further variables, volumes and mounts of the host's container, as Kubernetes writes them.
+env: []
+volumes: []
+volumeMounts: []
 
 # The [options] table of the configuration, with whole names as keys.
 options: {}

@@ -14,4 +14,6 @@ add_test(NAME packaging.service_config COMMAND muster check "${PROJECT_SOURCE_DI
 set_tests_properties(packaging.service_config PROPERTIES LABELS unit)
 
 add_test(NAME packaging.helm COMMAND env "MUSTER_BUILD=${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/helm/run.sh")
-set_tests_properties(packaging.helm PROPERTIES LABELS "full;cluster" TIMEOUT 1200 SKIP_RETURN_CODE 77)
+add_test(NAME packaging.helm.alerts COMMAND env "MUSTER_BUILD=${CMAKE_BINARY_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/helm/run.sh" alerts)
+set_tests_properties(packaging.helm packaging.helm.alerts PROPERTIES
+  RESOURCE_LOCK kubernetes_tools LABELS "full;cluster" TIMEOUT 1200 SKIP_RETURN_CODE 77)

@@ -59,7 +59,11 @@ spec:
   {{- end }}
   containers:
     - name: muster
+      {{- if .Values.image.digest }}
+      image: {{ printf "%s@%s" .Values.image.repository .Values.image.digest | quote }}
+      {{- else }}
       image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+      {{- end }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args: [serve, /etc/muster/config/muster.toml]
       env:
@@ -77,6 +81,9 @@ spec:
           value: 0.0.0.0:9645
         - name: MUSTER_PEER_ADVERTISED
           value: $(POD_IP):9645
+        {{- end }}
+        {{- with .Values.env }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       ports:
         - {name: kafka, containerPort: 9092}
@@ -121,6 +128,9 @@ spec:
         {{- range $index, $directory := keys $secrets | sortAlpha }}
         - {name: secret-{{ $index }}, mountPath: /etc/muster/{{ $directory }}, readOnly: true}
         {{- end }}
+        {{- with .Values.volumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumes:
     - name: config
       configMap:
@@ -138,5 +148,8 @@ spec:
       secret:
         secretName: {{ get $secrets $directory | quote }}
         defaultMode: 0440
+    {{- end }}
+    {{- with .Values.volumes }}
+    {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end -}}

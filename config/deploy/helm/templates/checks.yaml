@@ -6,6 +6,9 @@
 {{- if not .Values.image.repository -}}
   {{- fail "set image.repository to an image that was built from config/deploy/Dockerfile" -}}
 {{- end -}}
+{{- if contains "@" .Values.image.repository -}}
+  {{- fail "image.repository must not contain a digest; set image.digest" -}}
+{{- end -}}
 {{- if and (gt (int .Values.hosts) 1) (not .Values.clusterName) -}}
   {{- fail "several hosts need a clusterName, or each would coordinate every group" -}}
 {{- end -}}
@@ -38,6 +41,32 @@
 {{- range $upstream.brokerIds -}}
   {{- if or (has (add 9093 .) (list (int64 9644) (int64 9645))) (gt (add $listener.port 1 .) 65535) -}}
     {{- fail (printf "there is no port for broker %d; use listener.nodeHosts" (int .)) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- /* The rendered pod has both the chart's own entries and the further ones. */ -}}
+{{- $pod := (include "muster.pod" . | fromYaml).spec -}}
+{{- $container := first $pod.containers -}}
+{{- $taken := ternary (list "volumes: data") list (empty .Values.clusterName) -}}
+{{- range $kind, $entries := dict "env" $container.env "volumes" $pod.volumes "volumeMounts" $container.volumeMounts -}}
+  {{- range $entries -}}
+    {{- $key := printf "%s: %s" $kind (.mountPath | default .name | clean) -}}
+    {{- if has $key $taken -}}
+      {{- fail (printf "%s is given twice, or the chart sets it itself" $key) -}}
+    {{- end -}}
+    {{- $taken = append $taken $key -}}
+  {{- end -}}
+{{- end -}}
+{{- $mounted := list -}}
+{{- range .Values.volumeMounts -}}
+  {{- $mounted = append $mounted .name -}}
+  {{- if not (has (printf "volumes: %s" .name) $taken) -}}
+    {{- fail (printf "volumeMounts refers to the volume %s, so add that to volumes" .name) -}}
+  {{- end -}}
+{{- end -}}
+{{- range .Values.volumes -}}
+  {{- if not (has .name $mounted) -}}
+    {{- fail (printf "the volume %s is not used, so add it to volumeMounts" .name) -}}
   {{- end -}}
 {{- end -}}
 

@@ -46,6 +46,8 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  # The alert rules expect the job "muster".
+  jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:
       {{- include "muster.selector" . | nindent 6 }}

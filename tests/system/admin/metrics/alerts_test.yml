@@ -14,6 +14,31 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, job: muster}
             exp_annotations: {summary: "Prometheus cannot scrape Muster on a."}
+  - name: MusterAbsent
+    interval: 1m
+    input_series:
+      - {series: 'muster_ready{job="muster", instance="a"}', values: 1 stale}
+      - {series: 'up{job="muster", instance="a"}', values: 1 stale}
+      - {series: 'up{job="muster", instance="b"}', values: _ 1x4 stale}
+      - {series: 'up{job="other", instance="c"}', values: 1x10}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: MusterAbsent}
+      - eval_time: 10m
+        alertname: MusterAbsent
+        exp_alerts:
+          - exp_labels: {severity: critical, job: muster}
+            exp_annotations: {summary: "Prometheus finds no Muster host in the job muster any more."}
+  - name: MusterInternalErrors
+    interval: 1m
+    input_series:
+      - {series: 'muster_internal_errors_total{instance="a"}', values: 0 0 1}
+      - {series: 'muster_internal_errors_total{instance="b"}', values: 1 1 1}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MusterInternalErrors
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has caught an unexpected exception. The log has its text."}
   - name: MusterRestarting
     interval: 1m
     input_series:
@@ -134,12 +159,16 @@ tests:
     input_series:
       - {series: 'muster_tls_certificate_expiry_seconds{instance="a", listener="SSL"}', values: 1200000x1}
       - {series: 'muster_tls_certificate_expiry_seconds{instance="b", listener="SSL"}', values: 1300000x1}
+      - {series: 'muster_tls_certificate_expiry_seconds{instance="a", file="ca.pem", subject="CN=ca", use="trusted"}', values: 0x1}
+      - {series: 'muster_tls_certificate_expiry_seconds{instance="a", file="ca.pem", subject="CN=old", use="trusted"}', values: -1300000x1}
     alert_rule_test:
       - eval_time: 1m
         alertname: MusterCertificateExpiring
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, listener: SSL}
             exp_annotations: {summary: "The certificate of listener SSL on a has under 14 days left."}
+          - exp_labels: {severity: warning, instance: a, file: ca.pem, subject: CN=ca, use: trusted}
+            exp_annotations: {summary: "The certificate CN=ca in ca.pem on a has under 14 days left."}
   - name: MusterUpstreamDown
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 """Hosts in each mode, traffic that gives their metrics values, and a parser for their scrapes."""
 # mypy: disable-error-code="import-not-found,import-untyped"
+import os
 import re
 import shutil
 import subprocess
@@ -15,6 +16,8 @@ FEW_SHARDS = {"offsets.topic.num.partitions": 4}
 
 
 def require(*programs: str) -> None:
+    # ./dev unpacks Prometheus there, but ctest may run without ./dev.
+    os.environ["PATH"] += f":{os.environ.get('MUSTER_CACHE') or os.path.expanduser('~/.cache/muster')}/prometheus/usr/bin"
     for program in programs:
         if shutil.which(program) is None:
             sys.exit(subprocess.call([CHECKOUT / "tests/skip.sh", f"no {program}; install Debian's prometheus"]))
@@ -88,7 +91,8 @@ def start_tls_host(stack: ExitStack, beside: Any) -> Any:
     certificates = beside.work / "certificates"
     subprocess.run([CHECKOUT / "tests/system/security/certificates.sh", certificates], check=True)
     return stack.enter_context(Host(FEW_SHARDS | {"listener.security": "SSL", "listener.key": certificates / "server.key",
-                                                  "listener.certificate": certificates / "server.pem"}))
+                                                  "listener.certificate": certificates / "server.pem",
+                                                  "listener.client_ca": certificates / "ca.pem"}))
 
 
 def start_all_modes(stack: ExitStack) -> list[Any]:

@@ -22,7 +22,8 @@ RULES = CHECKOUT / "config/monitoring/alerts.yml"
 class Prometheus:
     def __init__(self, stack, work, hosts):
         config = {"global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": [str(RULES)],
-                  "scrape_configs": [{"job_name": "muster", "static_configs": [{"targets": [host.admin for host in hosts]}]}]}
+                  "scrape_configs": [{"job_name": "muster", "static_configs": [
+                      {"targets": [host.admin for host in hosts], "labels": {"app_kubernetes_io_name": "muster"}}]}]}
         (work / "prometheus.yml").write_text(yaml.safe_dump(config))
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.address = f"127.0.0.1:{free.getsockname()[1]}"
@@ -92,7 +93,8 @@ class Monitoring(unittest.TestCase):
                 wait_for(selector, lambda: self.prometheus.series(selector))
 
     def test_the_manuals_keda_queries_return_one_number_unless_the_group_is_paused(self):
-        triggers = yaml.safe_load(re.search(r"```yaml\n(triggers:.*?)```", (CHECKOUT / "docs/metrics.md").read_text(), re.DOTALL)[1])
+        triggers = yaml.safe_load(re.search(r"```yaml\n(maxReplicaCount:.*?)```", (CHECKOUT / "docs/metrics.md").read_text(), re.DOTALL)[1])
+        self.assertGreater(triggers["maxReplicaCount"], 0)
         for trigger in triggers["triggers"]:
             for group in ("later", "share"):
                 query = trigger["metadata"]["query"].replace("billing", group)

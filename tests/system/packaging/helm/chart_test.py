@@ -159,6 +159,16 @@ class Chart(unittest.TestCase):
         self.assertEqual(self.pods[0].get("admin", "/metrics")[0], 401)
         self.assertEqual(self.pods[0].get("admin", "/metrics", {"Authorization": "Bearer " + "t" * 32})[0], 200)
 
+    def test_a_host_gets_further_variables_and_volumes_and_an_image_by_its_digest(self):
+        digest = "sha256:" + "0" * 64
+        (self.claims["assignors"] / "token").write_text("t" * 32)
+        self.install({"image": {"repository": "muster", "digest": digest},
+                      "env": [{"name": "MUSTER_ADMIN_TOKEN_FILE", "value": "/mnt/more/token"}],
+                      "volumes": [{"name": "more", "persistentVolumeClaim": {"claimName": "assignors"}}],
+                      "volumeMounts": [{"name": "more", "mountPath": "/mnt/more"}]})
+        self.assertEqual(self.pods[0].container["image"], f"muster@{digest}")
+        self.assertEqual(self.pods[0].get("admin", "/metrics")[0], 401)
+
     def test_the_service_monitor_sends_the_admin_token(self):
         values = IMAGE | {"metrics": {"serviceMonitor": {"enabled": True}}, "admin": {"tokenSecret": "admin"}}
         rendered = self.server.helm("template", CHART, values=values).stdout
@@ -172,6 +182,14 @@ class Chart(unittest.TestCase):
         tls = {"security": "SSL", "tlsSecret": "tls"}
         for text, values in [
             ("set image.repository", {"image": {"repository": ""}}),
+            ("digest", {"image": {"repository": "muster", "digest": "abc"}}),
+            ("set image.digest", {"image": {"repository": "muster@sha256"}}),
+            ("env", {"env": [{"name": "A", "value": 1}]}),
+            ("env: MUSTER_LISTENER_BIND is given twice", {"env": [{"name": "MUSTER_LISTENER_BIND", "value": "x"}]}),
+            ("volumes: data is given twice", {"volumes": [{"name": "data", "emptyDir": {}}]}),
+            ("volumeMounts: /tmp is given twice", {"volumeMounts": [{"name": "data", "mountPath": "/tmp/"}]}),
+            ("add that to volumes", {"volumeMounts": [{"name": "more", "mountPath": "/more"}]}),
+            ("add it to volumeMounts", {"volumes": [{"name": "more", "emptyDir": {}}]}),
             ("replicas", {"replicas": 3}),
             ("nodehosts", {"listener": {"nodehosts": "b{node}.test"}}),
             ("hosts", {"hosts": 0}),
