@@ -567,6 +567,7 @@ components:
               waited_ms: {type: integer, description: It starts again when the shard is loaded.}
               lag: {type: integer, description: "The records left to restore, if that is known."}
         topology_fingerprint: {type: string}
+        topics: {type: array, description: Those of the topology., items: {type: object, properties: {topic: {type: string}}}}
         switching_to: {type: string, description: The fingerprint of the topology that is about to replace it.}
         waiting_instance_count: {type: integer}
         waiting_instances:
