@@ -94,9 +94,7 @@ class Unharmed(Rule):
         # KIP-848 refuses an instance id until the session of a predecessor that did not leave has ended.
         earlier = [name for name in self.view.ended if pod_of(name) == pod_of(member)]
         is_early = re.search("Unreleased|still used by another", event["why"]) and earlier and self.view.is_suspect(earlier[-1])
-        # KafkaJS retries a join by restarting the consumer.
-        is_retry = event.get("retriable") and not self.view.owned[member]
-        if self._is_healthy(member) and not is_early and not is_retry:
+        if self._is_healthy(member) and not is_early:
             self.report(f"{member} failed: {event['why']}")
 
     def on_commit(self, event: Event) -> None:

@@ -69,10 +69,8 @@ class Rules(unittest.TestCase):
         self.right(event("crashed", A) + refusal)
         self.wrong("failed", event("closed", A) + refusal)
 
-    def test_a_retry_may_restart_only_a_member_without_partitions(self):
-        retry = event("failed", A, why="loading", retriable=True)
-        self.right(retry)
-        self.wrong("failed", takes(A) + retry)
+    def test_a_member_without_partitions_may_not_fail_either(self):
+        self.wrong("failed", event("failed", A, why="loading"))
 
     def test_commits_are_not_refused_in_a_loop(self):
         self.wrong("in a row", commit(A, 0, 113) * 200)

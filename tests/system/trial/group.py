@@ -58,6 +58,7 @@ class Group:
 
     def __init__(self, name: str, workload: workloads.Workload, servers: Servers, program: Program, events: Events, work: Path) -> None:
         self.name, self.workload, self.servers = name, workload, servers
+        self.bootstrap = servers.upstream_address if workload.starts_direct else servers.bootstrap  # Of new members.
         self.events: list[Event] = []
         self.view = View()
         self.findings: list[Finding] = []
@@ -172,7 +173,7 @@ class Group:
         self.announce(f"start {member} {topology}".strip())
         self.topologies[pod] = topology or self.topology
         self.servers.link.delays_s[member] = self.workload.delay_ms / 1000
-        self._program.send("start", member, **vars(self.workload), bootstrap=self.servers.bootstrap, group=self.name,
+        self._program.send("start", member, **vars(self.workload), bootstrap=self.bootstrap, group=self.name,
                            topology=self.topologies[pod],
                            instance=pod if self.workload.static else "", session_ms=workloads.SESSION_MS,
                            poll_ms=workloads.POLL_MS, lock_ms=workloads.LOCK_MS, metadata_ms=workloads.METADATA_MS,

@@ -7,7 +7,7 @@ the history, each with one write, so that the order of the file is the order of 
     assign, revoke, lost   `partitions` of a rebalance callback
     read                   `partition`, `offset`, and the time at which the record was `sent`
     hanging                the application has stopped polling
-    closed, failed         the client is closed, in the second case after the error `why`, which may be `retriable`
+    closed, failed         the client is closed, in the second case after the error `why`
     renewing, renewed      a share consumer has begun or finished its long work on `partition` and `offset`
     unacknowledged         a share consumer's acknowledgements for `partition` have failed with `why`
     restored               an active task of `partition` has restored so many `records`

@@ -56,11 +56,12 @@ class Servers:
         self._work, self._cleanup = work, cleanup
         first = reserve_ports(cleanup)
         self.bootstrap = f"127.0.0.1:{first}"
+        self.upstream_address = f"127.0.0.1:{first + 20}"
         ports = [first + 5, first + 10, first + 15][:3 if mode == "hosts" else 1]
         self.link = Link(history, {first + node: [port + node for port in ports] for node in range(3)})
         self._configure(["uniform", "range"])
         self._upstream_pid = None if mode == "embedded" else self._start_upstream(first + 20, real_kafka)
-        upstream = ["--upstream", f"127.0.0.1:{first + 20}"] if self._upstream_pid else []
+        upstream = ["--upstream", self.upstream_address] if self._upstream_pid else []
         self.hosts = []
         for number, port in enumerate(ports, 1):
             settings = {**GROUP_SETTINGS, **(GATEWAY_SETTINGS if upstream else BROKER_SETTINGS),

@@ -28,6 +28,8 @@ class Workload:
     standbys: int = 0
     idle_partition: int | None = None
     unused_store: bool = False
+    classic_streams: bool = False
+    starts_direct: bool = False  # Whether its first members connect to the upstream.
 
     @property
     def type(self) -> str:

@@ -114,7 +114,11 @@ func (m *member) runFranz() error {
 	return nil
 }
 
-func (*member) Setup(sarama.ConsumerGroupSession) error   { return nil }
+func (m *member) Setup(sarama.ConsumerGroupSession) error {
+	m.say("assign", fields{"partitions": []int32{}})
+	return nil
+}
+
 func (*member) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 
 // ConsumeClaim runs for as long as a sarama member owns the partition.

@@ -39,6 +39,9 @@ final class StreamsMember extends Member implements StateRestoreListener {
         settings.putAll(Map.of("application.id", group, "group.protocol", "streams", "application.server", name + ":1",
                 "processing.guarantee", "exactly_once_v2", "commit.interval.ms", "1000", "state.dir", text("state_dir"),
                 "poll.ms", "200", "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
+        if (spec.get("classic_streams").asBoolean()) {
+            settings.putAll(Map.of("group.protocol", "classic", "session.timeout.ms", text("session_ms")));
+        }
         if (!text("instance").isEmpty()) {
             settings.put("group.instance.id", text("instance"));
         }
@@ -119,6 +122,11 @@ final class StreamsMember extends Member implements StateRestoreListener {
     void consume() {
         try (var streams = new KafkaStreams(topology(text("topology")), settings)) {
             streams.setGlobalStateRestoreListener(this);
+            streams.setStateListener((state, before) -> {
+                if (state == KafkaStreams.State.RUNNING) {
+                    say("assign", Map.of("partitions", List.of()));
+                }
+            });
             streams.setUncaughtExceptionHandler(thrown -> {
                 failure = thrown;
                 return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;

@@ -55,7 +55,7 @@ async function run(spec) {
   } catch (error) {
     failure = error;
   }
-  say(failure ? "failed" : "closed", { why: failure?.toString(), retriable: failure?.retriable });
+  say(failure ? "failed" : "closed", { why: failure?.toString() });
 }
 
 process.on("unhandledRejection", (error) => console.error(error));
