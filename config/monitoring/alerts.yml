@@ -106,6 +106,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach its upstream Kafka cluster."
 
+      - alert: MusterGroupsBlocked
+        expr: muster_upstream_placeholders{state="blocked"} > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Groups on {{ $labels.instance }} cannot start, because the upstream refuses their placeholders."
+
       - alert: MusterShardsUnavailable
         expr: muster_shards_unavailable > 0
         for: 2m

@@ -446,6 +446,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "The assignors of a differ from those of other hosts, so no stable group moves to a new one."}
+  - name: MusterGroupsBlocked
+    interval: 1m
+    input_series:
+      - {series: 'muster_upstream_placeholders{instance="a",state="blocked"}', values: 1x40}
+      - {series: 'muster_upstream_placeholders{instance="b",state="blocked"}', values: 0x20 1x20}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterGroupsBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, state: blocked}
+            exp_annotations: {summary: "Groups on a cannot start, because the upstream refuses their placeholders."}
   - name: MusterBackupOverdue
     interval: 1m
     input_series:
