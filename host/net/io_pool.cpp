@@ -4,6 +4,8 @@
 #include "net/worker_pool.hpp"
 #include "runtime/shard.hpp"
 
+#include <base/survival.hpp>
+
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
@@ -93,7 +95,7 @@ void IoPool::start() {
   for (auto& context : impl_->contexts.all) {
     impl_->threads.emplace_back([&context] {
       IoContexts::current() = &context;
-      context.run();
+      base::keep_running("an I/O thread", [&context] { context.run(); });
     });
   }
 }
@@ -148,7 +150,7 @@ void IoPool::Impl::arm() {
   armed_for = at;
   timer.expires_at(std::chrono::steady_clock::time_point(std::chrono::milliseconds(at)));
   timer.async_wait([this](const boost::system::error_code& error) {
-    if (!error) fired();
+    if (!error && !base::survive("a timer", [this] { fired(); })) arm();
   });
 }
 

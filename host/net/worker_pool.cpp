@@ -1,5 +1,7 @@
 #include "net/worker_pool.hpp"
 
+#include <base/survival.hpp>
+
 #include <algorithm>
 #include <iterator>
 #include <ranges>
@@ -81,7 +83,7 @@ void WorkerPool::work() {
     job = std::move(ready_.front());
     ready_.pop_front();
     lock.unlock();
-    job->run();
+    base::survive("a worker's job", [&job] { job->run(); });
     lock.lock();
     release(*job);
   }

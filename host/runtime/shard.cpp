@@ -15,7 +15,7 @@ Shard::Shard(const SpaceContext& its_space, std::uint32_t its_index)
 void Shard::submit(const muster_request& request, const ApiClaimants& api, ReplyTo to) {
   const Pace pace = request.body.size >= large_request_bytes ? Pace::slow : Pace::quick;
   if (queue.enter(pace)) {
-    handle({{&request, nullptr, std::move(to)}, &api});
+    queue.attempt([&] { handle({{&request, nullptr, std::move(to)}, &api}); });
     return queue.leave();
   }
   ShardRequest copy{{&request, nullptr, std::move(to)}, &api};
@@ -261,6 +261,14 @@ void Shard::fail(muster_code code, std::string_view why) {
   log(has_moved ? MUSTER_LOG_INFO : MUSTER_LOG_ERROR,
       (has_moved ? "closed, because it moved to another owner: " : "closed: ") + std::string(why));
   unload(code);
+}
+
+void Shard::recover() {
+  if (!life_ && state_ != State::loading) return;
+  log(MUSTER_LOG_ERROR, "closed after an unexpected exception");
+  loader_.cancel();
+  unload(MUSTER_INTERNAL);
+  handle_awaiting_load();
 }
 
 void Shard::unload(muster_code code) {

@@ -77,6 +77,7 @@ class Shard final : private ShardCore {
     refuse(request.pending, *request.api, error, why);
   }
   void fail(muster_code code, std::string_view why) override;
+  void recover() override;
 
   void handle(ShardRequest request);
   void refuse_for_state(const ShardRequest& request) const;

@@ -2,6 +2,8 @@
 // demand. Each lane has its own threads, so a task that hangs delays only that lane. [any]
 #pragma once
 
+#include <base/survival.hpp>
+
 #include <condition_variable>
 #include <deque>
 #include <functional>
@@ -61,7 +63,7 @@ class ControlThreads : public std::enable_shared_from_this<ControlThreads> {
       std::function<void()> task = std::move(lane.tasks.front());
       lane.tasks.pop_front();
       lock.unlock();
-      task();
+      base::survive("a control task", task);
       task = nullptr;  // releasing its captures may post another task
       lock.lock();
     }

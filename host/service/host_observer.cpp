@@ -71,6 +71,16 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
       failed_commits_(commit_failures(metrics, "cause=error")),
       fenced_commits_(commit_failures(metrics, "cause=fenced")),
       process_(metrics) {
+  Counter& survived = metrics.counter(
+      {"muster_internal_errors_total", "Unexpected exceptions after which the host went on"});
+  exceptions_ = std::make_shared<const base::ExceptionObserver>(
+      [this, &survived](const char* activity, const char* what) {
+        survived.add();
+        if (!exception_log_.allows(SystemClock().monotonic_ms())) return;
+        log_.error("host", "an unexpected exception was caught",
+                   {{"in", activity}, {"what", what}});
+      });
+  base::observe_exceptions(exceptions_);
   const std::string abi = std::to_string(MUSTER_ABI_MAJOR) + "." + std::to_string(MUSTER_ABI_MINOR);
   metrics
       .gauge({"muster_build_info", "Always 1; the labels describe the build",

@@ -8,6 +8,7 @@
 #include "observe/process_metrics.hpp"
 
 #include <base/log_throttle.hpp>
+#include <base/survival.hpp>
 
 #include <map>
 #include <mutex>
@@ -86,6 +87,8 @@ class HostObserver : public Observer, public NetObserver {
   std::map<std::string, Refusals> refusals_;          // by listener and reason; guarded by mutex_
   std::map<std::string, Refusals> version_refusals_;  // by request and client id; guarded by mutex_
   base::LogThrottle version_log_{20, 10'000};
+  base::LogThrottle exception_log_{5, 10'000};
+  std::shared_ptr<const base::ExceptionObserver> exceptions_;
 };
 
 }  // namespace muster::host

@@ -1,5 +1,7 @@
 #include <base/threads.hpp>
 
+#include <base/survival.hpp>
+
 #include <algorithm>
 #include <chrono>
 
@@ -16,7 +18,7 @@ bool sleep_unless_stopped(const std::stop_token& stop, std::int64_t duration_ms)
 std::jthread start_periodic_thread(std::int64_t pause_ms,
                                    std::function<void(const std::stop_token&)> work) {
   return std::jthread([pause_ms, work = std::move(work)](const std::stop_token& stop) {
-    while (sleep_unless_stopped(stop, pause_ms)) work(stop);
+    while (sleep_unless_stopped(stop, pause_ms)) survive("a periodic task", [&] { work(stop); });
   });
 }
 
@@ -54,7 +56,7 @@ void TaskQueue::work(const std::stop_token& stop) {
     waiting_.pop_front();
     ++running_;
     lock.unlock();
-    task();
+    survive("a background task", task);
     task = nullptr;
     lock.lock();
     --running_;

@@ -2,6 +2,8 @@
 
 #include "admin/inspect/client.hpp"
 
+#include <base/survival.hpp>
+
 #include <chrono>
 #include <new>
 #include <utility>
@@ -49,11 +51,9 @@ void AssignorSurvey::run(const std::shared_ptr<const GroupListing>& listing) {
   lower_thread_priority();
   const auto started = Pace::Clock::now();
   std::shared_ptr<const AssignorCensus> census;
-  try {
-    census = std::make_shared<const AssignorCensus>(take(listing));
-  } catch (const std::bad_alloc&) {
-    census = nullptr;  // callers are told that it is unknown
-  }
+  // After a failure, callers are told that it is unknown.
+  base::survive("the survey of assignors",
+                [&] { census = std::make_shared<const AssignorCensus>(take(listing)); });
   const std::lock_guard lock(mutex_);
   ended_at_ = Pace::Clock::now();
   pace_.charge(Pace::capped(ended_at_ - started, census ? census->asked : 0));

@@ -2,6 +2,8 @@
 
 #include "admin/inspect/client.hpp"
 
+#include <base/survival.hpp>
+
 #include <functional>
 
 namespace muster::host {
@@ -71,9 +73,7 @@ void LagSurvey::run(std::stop_token stop) {
     ++begun_;
     begun_at_ = Pace::Clock::now();
     lock.unlock();
-    try {
-      survey(scope);
-    } catch (const std::bad_alloc&) {
+    if (!base::survive("the lag survey", [&] { survey(scope); })) {
       // The last result stays, and its age shows that.
       pace_.charge(survey_patience);
     }

@@ -2,6 +2,7 @@
 // stream operations would take this file a quarter of a minute to compile).
 #include "admin/http/admin_server.hpp"
 
+#include <base/survival.hpp>
 #include <base/threads.hpp>
 #include <client/stream.hpp>
 
@@ -340,8 +341,8 @@ struct AdminServer::Impl {
         again.async_wait([this](error_code) { accept(); });
         return;
       }
-      admit(std::move(socket));
       accept();
+      admit(std::move(socket));
     });
   }
 
@@ -367,7 +368,9 @@ std::expected<std::unique_ptr<AdminServer>, std::string> AdminServer::start(
                            ": " + error.code().message());
   }
   impl->accept();
-  impl->thread = std::thread([context = &impl->context] { context->run(); });
+  impl->thread = std::thread([context = &impl->context] {
+    base::keep_running("the admin listener", [context] { context->run(); });
+  });
   return std::unique_ptr<AdminServer>(new AdminServer(std::move(impl)));
 }
 

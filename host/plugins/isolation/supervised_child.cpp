@@ -6,6 +6,7 @@
 #include "runtime/bytes.hpp"
 
 #include <base/subprocess.hpp>
+#include <base/survival.hpp>
 
 #include <sys/socket.h>
 
@@ -66,11 +67,13 @@ class SupervisedChild::Supervisor {
     };
     const Patience patience{idle_tick, keep_waiting};
     std::expected<void, ChannelError> served;
-    while (served) {
-      const auto call = background_.receive(patience);
-      served = call ? serve(background_, *call, patience) : std::unexpected(call.error());
-    }
-    const Fault end = fail(served.error()).error();
+    const bool is_sound = base::survive("the supervision of an assignor process", [&] {
+      while (served) {
+        const auto call = background_.receive(patience);
+        served = call ? serve(background_, *call, patience) : std::unexpected(call.error());
+      }
+    });
+    const Fault end = fail(is_sound ? served.error() : ChannelError::malformed).error();
     process_.reap();
     on_tick(&end);
   }
@@ -148,7 +151,7 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, OnTick on_tick) : settin
     }
     ++unreaped_children;
     spawned.set_value();
-    supervisor->run(on_tick);
+    base::survive("the end of an assignor process", [&] { supervisor->run(on_tick); });
     --unreaped_children;
   }).detach();
   outcome.get();

@@ -63,7 +63,7 @@ void SerialQueue::run() {
     Task task = std::move(lane.front().task);
     lane.pop_front();
     lock.unlock();
-    task();
+    attempt(task);
   }
   turn_posted_ = true;
   const auto go_on = [this] {

@@ -4,6 +4,8 @@
 // runs.
 #pragma once
 
+#include <base/survival.hpp>
+
 #include <atomic>
 #include <deque>
 #include <mutex>
@@ -20,11 +22,18 @@ class SerialQueue {
   // A busy shard must not starve the connections of the thread that happens to be inside.
   static constexpr int events_per_turn = 64;
 
-  explicit SerialQueue(Executor& executor) : executor_(executor) {}
+  // `recover` runs in the turn after an event has thrown.
+  SerialQueue(Executor& executor, Task recover)
+      : executor_(executor), recover_(std::move(recover)) {}
 
   // [any] Takes the turn without a lock, if nobody is inside and nothing is queued.
   bool enter(Pace pace);
   void leave();
+  // Runs an event in the turn, which an exception must not leave taken.
+  void attempt(auto&& event) {
+    if (!base::survive("an event of a shard", event))
+      base::survive("the unloading of a shard", recover_);
+  }
   void push(Lane lane, Task task, Pace pace = Pace::quick);  // [any]
   // [control] Takes the turn for good and drops all events. Returns false if it was closed before.
   bool close();
@@ -49,6 +58,7 @@ class SerialQueue {
   void run();
 
   Executor& executor_;
+  Task recover_;
   std::mutex mutex_;  // guards the two lanes and `closed_`
   std::deque<Event> urgent_;
   std::deque<Event> ordinary_;

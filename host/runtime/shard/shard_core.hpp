@@ -28,8 +28,8 @@ class ShardCore {
   ShardCore(const SpaceContext& its_space, std::uint32_t its_index, Shard& shard)
       : space(its_space),
         index(its_index),
-        queue(*its_space.executor),
-        deadlines(its_space, shard) {}
+        queue(*its_space.executor, [this] { recover(); }),
+        deadlines(its_space, shard, queue) {}
   virtual ~ShardCore() = default;
 
   // Returns the incarnation, or null unless the shard is active.
@@ -37,6 +37,8 @@ class ShardCore {
   virtual void refuse(const ShardRequest& request, Error error, std::string_view why) const = 0;
   // Unloads the shard, which destroys its Life and every ProtocolShard.
   virtual void fail(muster_code code, std::string_view why) = 0;
+  // After an exception, the state in memory may be half changed, so it is loaded again.
+  virtual void recover() = 0;
   // Carries out what a callback without a request has decided. Returns false if the decision was
   // rejected, or if the shard has failed.
   virtual bool carry_out(ProtocolShard& by, const char* callback) = 0;

@@ -26,7 +26,8 @@ class ShardLoader {
   struct Load : Job {
     Load(ShardLoader& by, std::unique_ptr<Life> empty) : loader(by), life(std::move(empty)) {}
     void run() override {
-      LoadResult result = life->load();
+      LoadResult result{MUSTER_INTERNAL, "the load failed unexpectedly"};
+      base::survive("the load of a shard", [&] { result = life->load(); });
       Task event = [&by = loader, loaded = std::move(life), how = std::move(result)]() mutable {
         by.finish(std::move(loaded), how);
       };
@@ -37,9 +38,9 @@ class ShardLoader {
   };
 
   void run() {
-    is_running_ = true;
     shard_.space.executor->run(std::make_shared<Load>(
         *this, std::make_unique<Life>(shard_.space, shard_.index, number_, *wanted_epoch_)));
+    is_running_ = true;
   }
   void finish(std::unique_ptr<Life> life, const LoadResult& result) {
     is_running_ = false;

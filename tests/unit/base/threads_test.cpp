@@ -1,3 +1,4 @@
+#include <base/survival.hpp>
 #include <base/threads.hpp>
 
 #include <gtest/gtest.h>
@@ -25,6 +26,24 @@ TEST(PeriodicThread, PausesBeforeItsFirstRound) {
   bool worked = false;
   (void)start_periodic_thread(INT64_MAX, [&](const std::stop_token&) { worked = true; });
   EXPECT_FALSE(worked);
+}
+
+TEST(BackgroundThreads, ReportAnExceptionAndGoOn) {
+  std::vector<std::string> reports;
+  const auto observer = std::make_shared<const ExceptionObserver>(
+      [&](const char*, const char* what) { reports.emplace_back(what); });
+  observe_exceptions(observer);
+  std::promise<void> went_on;
+  TaskQueue queue(1, 2);
+  const std::jthread thread =
+      start_periodic_thread(0, [&, rounds = 0](const std::stop_token& stop) mutable {
+        if (++rounds == 1) throw std::runtime_error("round");
+        EXPECT_TRUE(queue.post([] { throw 1; }));
+        EXPECT_TRUE(queue.post([&] { went_on.set_value(); }));
+        sleep_unless_stopped(stop, INT64_MAX);
+      });
+  went_on.get_future().wait();
+  EXPECT_EQ(reports, (std::vector<std::string>{"round", "an exception of an unknown type"}));
 }
 
 TEST(TaskQueue, RunsTasksInOrderAfterItsStartFunction) {

@@ -136,6 +136,19 @@ TEST(Shard, AnExceptionOutOfReplayClosesTheShardAndNotTheHost) {
   EXPECT_EQ(rig.ask("state"), "|");
 }
 
+TEST(Shard, AnExceptionInTheHostsOwnCodeLoadsItAnew) {
+  RuntimeRig rig;
+  rig.open();
+  rig.ask("record k v\nnote n v\nrespond ok");
+
+  rig.shard().visit([](host::Life*) { throw std::bad_alloc(); });
+  EXPECT_EQ(rig.ask("state"), "refused 14");
+
+  rig.advance(100);
+  rig.executor.settle();
+  EXPECT_EQ(rig.ask("state"), "g/k=v;|");
+}
+
 TEST(Shard, AnExceptionWhileLoadingIsALoadThatFails) {
   RuntimeRig rig;
   rig.kept()[rig.a.key("g", "k")] = {1, "throw"};

@@ -1,6 +1,8 @@
 // See fetch_waits.hpp.
 #include "apis/fetch_waits.hpp"
 
+#include <base/survival.hpp>
+
 #include <algorithm>
 #include <vector>
 
@@ -8,8 +10,12 @@ namespace muster::embedded {
 
 FetchWaits::FetchWaits()
     : sleeps_until_(Deadline::max()),
-      thread_([this](const std::stop_token& stop) { run(stop); }),
-      reader_([this](const std::stop_token& stop) { read_due(stop); }) {}
+      thread_([this](const std::stop_token& stop) {
+        base::keep_running("the expiry of fetches", [&] { run(stop); });
+      }),
+      reader_([this](const std::stop_token& stop) {
+        base::keep_running("a waiting fetch", [&] { read_due(stop); });
+      }) {}
 
 FetchWaits::~FetchWaits() {
   reader_.request_stop();

@@ -1,6 +1,7 @@
 // Background threads. Each is a std::jthread, which stops and joins when it is destroyed or
 // assigned to, so declare it after everything that it uses. A thread that waits for a condition of
-// its own passes its stop token to a std::condition_variable_any.
+// its own passes its stop token to a std::condition_variable_any. A round or a task that throws is
+// reported as in survival.hpp, and the thread goes on.
 #pragma once
 
 #include <condition_variable>
@@ -29,7 +30,7 @@ class TaskQueue {
   TaskQueue(std::size_t threads, std::size_t capacity, void (*on_start)() = nullptr);
   ~TaskQueue() { stop(); }
 
-  // [any] Returns false if the queue is full or has stopped. `task` must not throw.
+  // [any] Returns false if the queue is full or has stopped.
   [[nodiscard]] bool post(Task task);
   // Drops the tasks that wait, and waits for those that run. One caller at a time.
   void stop();
