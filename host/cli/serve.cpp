@@ -8,7 +8,10 @@
 #include "service/allocator.hpp"
 #include "service/crash_report.hpp"
 #include "service/host.hpp"
+#include "service/orphans.hpp"
 #include "service/rehearsal.hpp"
+
+#include <base/threads.hpp>
 
 #include <atomic>
 #include <csignal>
@@ -23,6 +26,7 @@ namespace {
 constexpr std::int64_t drain_deadline_ms = 10000;
 constexpr std::int64_t stop_deadline_ms = 2000;
 
+constexpr std::int64_t reap_interval_ms = 1000;
 constexpr int ended_by_signal = 128;  // plus its number, as shells have it
 
 // The first SIGTERM or SIGINT asks a serving host to end; any other one ends the process at once,
@@ -31,6 +35,7 @@ constexpr int ended_by_signal = 128;  // plus its number, as shells have it
 struct Signals {
   static constexpr unsigned end = 1;
   static constexpr unsigned reload = 2;
+  static constexpr unsigned reap = 4;
 
   void ask(unsigned what) {
     asked |= what;
@@ -38,8 +43,12 @@ struct Signals {
   }
   // Waits for a signal. Returns false if the host is to end.
   bool await_reload() {
-    asked.wait(0);
-    return asked.exchange(0) == reload;
+    for (;;) {
+      asked.wait(0);
+      const unsigned what = asked.exchange(0);
+      if ((what & reap) != 0) reap_orphans();
+      if (what != reap) return (what & end) == 0;
+    }
   }
 
   std::atomic<bool> serving{false};
@@ -109,6 +118,12 @@ int serve(const HostConfig& config) {
     std::printf("admin on %s\n", host_and_port({config.admin->host, host.admin_port()}).c_str());
   }
   std::fflush(stdout);
+  // Waiting for SIGCHLD would need it blocked, which every child would inherit.
+  std::jthread reaping;
+  if (inherits_orphans()) {
+    reaping = base::start_periodic_thread(reap_interval_ms,
+                                          [signals](const auto&) { signals->ask(Signals::reap); });
+  }
   while (signals->await_reload()) host.reload();
   host.drain(drain_deadline_ms);
   // A service manager must not restart it: a new process would adopt a replaced state topic.
