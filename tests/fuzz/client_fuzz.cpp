@@ -47,7 +47,10 @@ void parse_oauth(std::string_view text) {
   require(!whole || whole->has_value());
   const auto early = parse_token_response(text, false, {});
   if (early && *early) require(whole && (*whole)->value == (*early)->value);
-  if (!whole) return;
+  if (!whole) {
+    const std::chrono::seconds pause = whole.error().retry_after;
+    return require(pause.count() >= 0 && pause <= TokenFailure::longest_pause);
+  }
   require(std::ranges::count(oauth_message(**whole, {}), '\x01') == 3);
   require((*whole)->lifetime.value_or(std::chrono::seconds(1)).count() > 0);
 }

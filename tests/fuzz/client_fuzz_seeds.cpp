@@ -34,5 +34,9 @@ int main(int argc, char** argv) {
                                   << R"({"access_token":"a.eyJleHAiOjk5fQ.c","expires_in":"60"})";
   std::ofstream(folder / "refusal")
       << "HTTP/1.1 401 No\r\nTransfer-Encoding: chunked\r\n\r\nd\r\n{\"error\":\"x\"}\r\n0\r\n\r\n";
+  std::ofstream(folder / "pause")
+      << "HTTP/1.1 100 Go\r\n\r\nHTTP/1.1 429 No\r\nRetry-After: 12\r\n\r\n";
+  std::ofstream(folder / "dates") << "HTTP/1.1 503 No\r\nDate: Mon Jan  1 00:00:00 2024\r\n"
+                                     "Retry-After: Mon, 01 Jan 2024 00:00:09 GMT\r\n\r\n";
   return 0;
 }

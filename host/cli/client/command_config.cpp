@@ -21,7 +21,7 @@ const std::vector<std::string>& client_property_names() {
       "https.ca.location,sasl.oauthbearer.client.credentials.client.id,"
       "sasl.oauthbearer.client.credentials.client.secret,sasl.oauthbearer.client.id,"
       "sasl.oauthbearer.client.secret,sasl.oauthbearer.extensions,sasl.oauthbearer.scope,"
-      "sasl.oauthbearer.token.endpoint.url,"
+      "sasl.oauthbearer.header.urlencode,sasl.oauthbearer.token.endpoint.url,"
       "sasl.jaas.config,sasl.mechanism,sasl.mechanisms,sasl.password,sasl.username,"
       "security.protocol,ssl.ca.location,ssl.ca.pem,ssl.certificate.location,ssl.certificate.pem,"
       "ssl.crl.location,ssl.endpoint.identification.algorithm,ssl.key.location,ssl.key.password,"
@@ -290,6 +290,12 @@ class CommandConfigReader {
         {"sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.client.secret"},
         "clientSecret");
     oauth.scope = either({"sasl.oauthbearer.scope"}, "scope");
+    if (const Property* const encodes = find({"sasl.oauthbearer.header.urlencode"})) {
+      const std::string word = base::upper_case(encodes->value);
+      oauth.urlencodes_header = word == "TRUE";
+      if (word != "TRUE" && word != "FALSE")
+        refuse(*encodes, encodes->name + " must be true or false");
+    }
     oauth.ca = either({"https.ca.location"}, "ssl.truststore.location");
     oauth.ca.password = options["ssl.truststore.password"];
     if (oauth.ca.path == "probe") oauth.ca = {};

@@ -66,12 +66,14 @@ void read_oauth(const sdk::Options& options, Access& settings) {
   oauth.client_id = text_of("client.id");
   settings.client_secret_file = text_of("client.secret.file");
   oauth.scope = text_of("scope");
+  oauth.urlencodes_header = sdk::BoolOption(options, prefix + "header.urlencode")();
   oauth.ca = text_of("ca.location");
   oauth.token_file = text_of("token.file");
   for (const std::string_view extension : sdk::ListOption(options, prefix + "extensions")()) {
     oauth.extensions.emplace_back(extension);
   }
   const bool has_issuer =
+      oauth.urlencodes_header ||
       !(url + oauth.client_id + settings.client_secret_file + oauth.scope + oauth.ca.path).empty();
   if (!settings.tokens) {
     if (!has_issuer && oauth.token_file.empty() && oauth.extensions.empty()) return;

@@ -11,13 +11,19 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ctime>
 
 namespace muster::client {
 namespace {
 
+namespace http = boost::beast::http;
+using HttpResponse = http::response<http::string_body>;
 using WallTime = std::chrono::system_clock::time_point;
 
 constexpr std::chrono::seconds issuer_timeout{5};
+// Issuers lock a client out that keeps sending a wrong secret.
+constexpr std::chrono::seconds token_refusal_pause{30};
+constexpr std::string_view status_prefix = "(HTTP status ";
 constexpr std::uint32_t token_response_bytes_max = 256 * 1024;
 
 bool is_one_word(std::string_view text) {
@@ -77,30 +83,114 @@ Result<Token> checked_token(std::string value, std::optional<double> expires_in,
   return Token{std::move(value), lifetime};
 }
 
-Failure issuer_refusal(unsigned status, const nlohmann::json& body) {
+// Seconds since 1970, of a date in one of the three formats of RFC 9110.
+std::optional<std::int64_t> http_date(const std::string& text) {
+  for (const char* format : {"%a, %d %b %Y %T GMT", "%a, %d-%b-%y %T GMT", "%a %b %e %T %Y"}) {
+    std::tm parts{};
+    const char* const end = ::strptime(text.c_str(), format, &parts);
+    if (end != nullptr && *end == '\0') return ::timegm(&parts);
+  }
+  return std::nullopt;
+}
+
+// A date counts from the issuer's own clock, if the response shows that.
+std::chrono::seconds retry_after_in(const HttpResponse& response, WallTime now) {
+  const std::string text(response[http::field::retry_after]);
+  const std::int64_t longest = TokenFailure::longest_pause.count();
+  std::int64_t seconds = 0;
+  if (const auto date = http_date(text)) {
+    seconds = *date - http_date(std::string(response[http::field::date]))
+                          .value_or(std::chrono::system_clock::to_time_t(now));
+  } else if (text.find_first_not_of("0123456789") == std::string::npos) {
+    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), seconds);
+    if (parsed.ec == std::errc::result_out_of_range) seconds = longest;
+  }
+  return std::chrono::seconds(std::clamp<std::int64_t>(seconds, 0, longest));
+}
+
+// Only the issuer's verdict on the credentials is final. A proxy in front of an issuer that is
+// being deployed may respond with any other status.
+TokenFailure issuer_refusal(unsigned status, const nlohmann::json& body,
+                            std::chrono::seconds retry_after) {
   constexpr std::size_t quoted_max = 300;
-  std::string said = "HTTP status " + std::to_string(status);
+  std::string said = std::string(status_prefix) + std::to_string(status);
   for (const char* const name : {"error", "error_description"}) {
     const std::string text = text_member(body, name);
     if (!text.empty()) said.append(", ").append(text, 0, quoted_max);
   }
+  said += ')';
   std::ranges::replace_if(said, [](char c) { return c < ' ' || c > '~'; }, ' ');
-  if (status == 400 || status == 401 || status == 403) {
-    return {Cause::login, "refused the client id, secret or scope (" + said + ")"};
+  const std::string code = text_member(body, "error");
+  TokenFailure failure(Failure{Cause::unreachable, "is not available " + said});
+  failure.retry_after = retry_after;
+  if (retry_after.count() > 0) {
+    failure.what += " and asks for a pause of " + std::to_string(retry_after.count()) + " s";
+    return failure;
   }
-  if (status == 408 || status == 429 || status >= 500) {
-    return {Cause::unreachable, "is not available (" + said + ")"};
+  if (status == 408 || status == 429 || status >= 500 || code == "temporarily_unavailable" ||
+      code == "server_error") {
+    return failure;
   }
-  return {Cause::settings, "gave no token (" + said + "); check that this is its token endpoint"};
+  if (status == 401 || ((status == 400 || status == 403) && !code.empty())) {
+    failure.cause = Cause::login;
+    failure.what = "refused the client id, secret or scope " + said;
+    failure.retry_after = token_refusal_pause;
+  } else {
+    failure.what = "gave no token " + said + "; check that this is its token endpoint";
+  }
+  return failure;
 }
 
-// As in Kafka's clients, the id and the secret are sent without URL encoding.
+// Takes one response from the front of `bytes`. Returns nothing while more must come.
+Result<std::optional<HttpResponse>> take_response(std::string_view& bytes, bool ended) {
+  http::response_parser<http::string_body> parser;
+  parser.header_limit(token_response_bytes_max);
+  parser.body_limit(token_response_bytes_max);
+  boost::system::error_code error;
+  try {
+    while (!error && !bytes.empty() && !parser.is_done()) {
+      bytes.remove_prefix(parser.put(boost::asio::const_buffer(bytes.data(), bytes.size()), error));
+    }
+  } catch (const std::length_error&) {
+    error = http::error::header_limit;  // Beast throws for a field of 64 KiB.
+  }
+  if (error && error != http::error::need_more) {
+    return fail(Cause::unreachable, "sent no valid HTTP response: " + error.message());
+  }
+  if (!parser.is_done()) {
+    if (!ended) return std::nullopt;
+    if (!parser.is_header_done() || !parser.need_eof()) {
+      return fail(Cause::unreachable, "closed the connection before the end of its response");
+    }
+  }
+  return parser.release();
+}
+
+std::string basic_credentials(const OAuthSettings& settings, bool is_encoded) {
+  return to_base64(is_encoded ? form_encoded(settings.client_id) + ":" +
+                                    form_encoded(settings.client_secret)
+                              : settings.client_id + ":" + settings.client_secret);
+}
+
+// An issuer's description may repeat what it was sent, also decoded or cut short.
+void hide_secret(const OAuthSettings& settings, std::string& what) {
+  constexpr std::size_t telling_bytes = 8;
+  std::string decoded = settings.client_secret;
+  std::ranges::replace(decoded, '+', ' ');
+  for (const std::string& secret :
+       {settings.client_secret, form_encoded(settings.client_secret), decoded,
+        basic_credentials(settings, settings.urlencodes_header)}) {
+    const std::size_t at =
+        what.find(secret.substr(0, telling_bytes), what.find(',', what.find(status_prefix)));
+    if (at != std::string::npos) what.replace(at, std::string::npos, "[hidden])");
+  }
+}
+
 std::string token_request(const OAuthSettings& settings) {
   std::string form = "grant_type=client_credentials";
   if (!settings.scope.empty()) form += "&scope=" + form_encoded(settings.scope);
   return "POST " + settings.endpoint.target + " HTTP/1.1\r\nHost: " + settings.endpoint.authority +
-         "\r\nAuthorization: Basic " +
-         to_base64(settings.client_id + ":" + settings.client_secret) +
+         "\r\nAuthorization: Basic " + basic_credentials(settings, settings.urlencodes_header) +
          "\r\nUser-Agent: muster\r\nAccept: application/json\r\nConnection: close\r\n"
          "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " +
          std::to_string(form.size()) + "\r\n\r\n" + form;
@@ -122,9 +212,10 @@ Result<Stream> connect_to_issuer(const OAuthSettings& settings, const std::stop_
   return stream;
 }
 
-Result<Token> ask_issuer(const OAuthSettings& settings, const std::stop_token& stop) {
+TokenResult<Token> ask_issuer(const OAuthSettings& settings, const std::stop_token& stop) {
   const auto unusable = [](const Failure& failure) {
-    return fail(failure.cause, "cannot be used: " + failure.what);
+    return fail(failure.cause == Cause::protocol ? Cause::unreachable : failure.cause,
+                "cannot be used: " + failure.what);
   };
   auto stream = connect_to_issuer(settings, stop);
   if (!stream) return unusable(stream.error());
@@ -206,49 +297,39 @@ Result<void> check_extensions(const std::vector<std::string>& extensions) {
   return {};
 }
 
-Result<std::optional<Token>> parse_token_response(std::string_view bytes, bool ended,
-                                                  WallTime now) {
-  namespace http = boost::beast::http;
+TokenResult<std::optional<Token>> parse_token_response(std::string_view bytes, bool ended,
+                                                       WallTime now) {
   if (bytes.size() > token_response_bytes_max) {
-    return fail(Cause::protocol, "sent a response of more than 256 KiB");
+    return fail(Cause::unreachable, "sent a response of more than 256 KiB");
   }
-  http::response_parser<http::string_body> parser;
-  parser.header_limit(token_response_bytes_max);
-  parser.body_limit(token_response_bytes_max);
-  boost::system::error_code error;
-  while (!error && !bytes.empty() && !parser.is_done()) {
-    bytes.remove_prefix(parser.put(boost::asio::const_buffer(bytes.data(), bytes.size()), error));
-  }
-  if (error && error != http::error::need_more) {
-    return fail(Cause::protocol, "sent no valid HTTP response: " + error.message());
-  }
-  if (!parser.is_done()) {
-    if (!ended) return std::nullopt;
-    if (!parser.is_header_done() || !parser.need_eof()) {
-      return fail(Cause::unreachable, "closed the connection before the end of its response");
+  for (;;) {
+    const auto taken = take_response(bytes, ended);
+    if (!taken) return std::unexpected(taken.error());
+    if (!*taken) return std::nullopt;
+    const HttpResponse& response = **taken;
+    const unsigned status = response.result_int();
+    if (status / 100 == 1) continue;  // an interim response
+    const auto body = nlohmann::json::parse(response.body(), nullptr, false);
+    std::string value = text_member(body, "access_token");
+    if (status != 200 || value.empty()) {
+      return std::unexpected(issuer_refusal(status, body, retry_after_in(response, now)));
     }
+    auto token = checked_token(std::move(value), number_member(body, "expires_in"), now);
+    if (!token) return fail(Cause::unreachable, token.error().what);
+    return std::move(*token);
   }
-  const auto body = nlohmann::json::parse(parser.get().body(), nullptr, false);
-  const unsigned status = parser.get().result_int();
-  if (status != 200) return std::unexpected(issuer_refusal(status, body));
-  std::string value = text_member(body, "access_token");
-  if (value.empty()) {
-    return fail(Cause::settings, "sent no access_token; check that this is its token endpoint");
-  }
-  auto token = checked_token(std::move(value), number_member(body, "expires_in"), now);
-  if (!token) return std::unexpected(token.error());
-  return std::move(*token);
 }
 
-Result<Token> fetch_token(const OAuthSettings& settings, const std::stop_token& stop) {
+TokenResult<Token> fetch_token(const OAuthSettings& settings, const std::stop_token& stop) {
   if (!settings.token_file.empty()) return read_token_file(settings.token_file);
   auto token = ask_issuer(settings, stop);
   if (token) return token;
   std::string& what = token.error().what;
-  // An issuer's description may repeat what it refused.
-  if (const std::size_t at = what.find(settings.client_secret, what.find('('));
-      token.error().cause == Cause::login && at != std::string::npos) {
-    what.replace(at, std::string::npos, "[hidden])");
+  hide_secret(settings, what);
+  if (token.error().cause == Cause::login &&
+      basic_credentials(settings, true) != basic_credentials(settings, false)) {
+    what += "; if they are right, try sasl.oauthbearer.header.urlencode=";
+    what += settings.urlencodes_header ? "false" : "true";
   }
   what.insert(0, "the token issuer " + settings.endpoint.text() + " ");
   return token;

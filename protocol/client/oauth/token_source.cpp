@@ -1,12 +1,13 @@
 // Renews a token in the background.
 #include <client/oauth.hpp>
 
+#include <base/survival.hpp>
+#include <base/threads.hpp>
+
 namespace muster::client {
 namespace {
 
 constexpr std::chrono::seconds token_retry_pause{2};
-// Issuers lock a client out that keeps sending a wrong secret.
-constexpr std::chrono::seconds token_refusal_pause{30};
 // For a token that does not state its lifetime.
 constexpr std::chrono::seconds token_blind_renewal{60};
 
@@ -14,14 +15,19 @@ constexpr std::chrono::seconds token_blind_renewal{60};
 
 Result<void> TokenSource::use(OAuthSettings settings) {
   const Clock::time_point asked = Clock::now();
-  const Result<Token> token = fetch_token(settings);
+  const TokenResult<Token> token = fetch_token(settings);
   if (!token && token.error().cause != Cause::unreachable) return std::unexpected(token.error());
   const std::scoped_lock lock(mutex_);
   settings_ = std::move(settings);
   keep(token, asked);
   rescheduled_.notify_all();
   if (!thread_.joinable()) {
-    thread_ = std::jthread([this](const std::stop_token& stop) { renew_until(stop); });
+    thread_ = std::jthread([this](const std::stop_token& stop) {
+      while (
+          !base::survive("the renewal of a token", [&] { renew_until(stop); }) &&
+          base::sleep_unless_stopped(stop, std::chrono::milliseconds(token_retry_pause).count())) {
+      }
+    });
   }
   return {};
 }
@@ -38,12 +44,11 @@ Result<std::string> TokenSource::message() const {
               trouble_.empty() ? "the token expired before it was renewed" : trouble_);
 }
 
-void TokenSource::keep(const Result<Token>& token, Clock::time_point asked) {
+void TokenSource::keep(const TokenResult<Token>& token, Clock::time_point asked) {
   const bool is_file = !settings_.token_file.empty();
   if (!token) {
     trouble_ = token.error().what;
-    const bool is_refusal = token.error().cause == Cause::login;
-    renewal_ = Clock::now() + (is_refusal ? token_refusal_pause : token_retry_pause);
+    renewal_ = Clock::now() + std::max(token.error().retry_after, token_retry_pause);
     return;
   }
   trouble_.clear();
@@ -63,7 +68,7 @@ void TokenSource::renew_until(const std::stop_token& stop) {
     const OAuthSettings settings = settings_;
     lock.unlock();
     const Clock::time_point asked = Clock::now();
-    const Result<Token> token = fetch_token(settings, stop);
+    const TokenResult<Token> token = fetch_token(settings, stop);
     lock.lock();
     if (stop.stop_requested()) return;
     if (renewal_ != due) continue;  // `use` has replaced the settings meanwhile

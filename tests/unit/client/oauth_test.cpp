@@ -22,7 +22,7 @@ std::string jwt(int expiry) {
   return "a." + claims + ".c";
 }
 
-Result<std::optional<Token>> parse(const std::string& token, const std::string& more = {}) {
+TokenResult<std::optional<Token>> parse(const std::string& token, const std::string& more = {}) {
   return parse_token_response(response(200, R"({"access_token":")" + token + '"' + more + "}"),
                               false, now);
 }
@@ -64,19 +64,51 @@ TEST(OAuth, AResponseCountsOnlyWhenItIsWhole) {
   EXPECT_EQ(parse_token_response(chunked, false, now).value().value().value, "t");
 }
 
-TEST(OAuth, OnlyAnOutageOfTheIssuerMayPassByItself) {
-  const auto failure = [](const std::string& bytes) {
-    return parse_token_response(bytes, true, now).error();
-  };
-  EXPECT_EQ(failure(response(503, "<html>")).cause, Cause::unreachable);
-  EXPECT_EQ(failure(response(429, "")).cause, Cause::unreachable);
-  EXPECT_EQ(failure(response(302, "")).cause, Cause::settings);
-  EXPECT_EQ(failure(response(200, "[1]")).cause, Cause::settings);
-  EXPECT_EQ(failure("SSH-2.0\r\n\r\n").cause, Cause::protocol);
-  EXPECT_EQ(failure(response(200, std::string(300'000, ' '))).cause, Cause::protocol);
+TokenFailure failure(const std::string& bytes) {
+  return parse_token_response(bytes, true, now).error();
+}
+
+TEST(OAuth, InterimResponsesArePassedOver) {
+  const std::string bytes =
+      "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Hints\r\nLink: </a>\r\n\r\n" +
+      response(200, R"({"access_token":"t"})");
+  for (std::size_t size = 0; size < bytes.size(); ++size) {
+    EXPECT_FALSE(parse_token_response(bytes.substr(0, size), false, now).value()) << size;
+    EXPECT_THAT(failure(bytes.substr(0, size)).what, HasSubstr("closed the connection"));
+  }
+  EXPECT_EQ(parse_token_response(bytes, false, now).value().value().value, "t");
+}
+
+TEST(OAuth, OnlyARefusalOfTheCredentialsIsFinal) {
+  const std::string huge(70'000, 'x');
+  for (const std::string& bytes :
+       {response(503, "<html>"), response(429, ""), response(302, ""), response(404, ""),
+        response(403, "<html>"), response(400, R"({"error":"temporarily_unavailable"})"),
+        response(200, "[1]"), response(200, R"({"access_token":"t\u0001a=b"})"),
+        response(200, std::string(300'000, ' ')), response(200, std::string(200'000, '[')),
+        std::string("SSH-2.0\r\n\r\n"), "HTTP/1.1 200 OK\r\nA: " + huge + "\r\n\r\n",
+        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n" + huge + ": a\r\n\r\n"}) {
+    EXPECT_EQ(failure(bytes).cause, Cause::unreachable) << bytes.substr(0, 80);
+  }
+  EXPECT_EQ(failure(response(401, "")).cause, Cause::login);
+  EXPECT_EQ(failure(response(401, "")).retry_after, seconds(30));
   EXPECT_EQ(failure(response(400, R"({"error":"invalid\nscope"})")).what,
             "refused the client id, secret or scope (HTTP status 400, invalid scope)");
-  EXPECT_EQ(parse(R"(t\u0001a=b)").error().cause, Cause::settings);
+}
+
+TEST(OAuth, RetryAfterIsSecondsOrADateWithinALimit) {
+  const auto pause = [](const std::string& value) {
+    return failure("HTTP/1.1 429 X\r\nretry-after: " + value + "\r\n\r\n").retry_after.count();
+  };
+  EXPECT_EQ(pause("7"), 7);
+  EXPECT_EQ(pause("Thu, 01 Jan 1970 00:17:00 GMT"), 20);
+  EXPECT_EQ(pause("Thursday, 01-Jan-70 00:17:00 GMT"), 20);
+  EXPECT_EQ(pause("Thu Jan  1 00:17:00 1970"), 20);
+  EXPECT_EQ(pause("Mon, 01 Jan 2024 00:00:09 GMT\r\nDate: Mon, 01 Jan 2024 00:00:00 GMT"), 9);
+  EXPECT_EQ(pause("86400"), 900);
+  EXPECT_EQ(pause(std::string(30, '9')), 900);
+  for (const char* value : {"", "-5", "soon", "Thu, 01 Jan 1970 00:00:00 GMT"})
+    EXPECT_EQ(pause(value), 0) << value;
 }
 
 }  // namespace muster::client::oauth_test

@@ -1,7 +1,8 @@
 // Tokens for SASL OAUTHBEARER (RFC 7628): from an issuer with client credentials (RFC 6749), or
 // from a file. The library is muster_oauth.
 //
-// A failure has Cause::unreachable if it may pass by itself, as when the issuer is down.
+// A failure has Cause::unreachable if it may pass by itself, as when the issuer is down or a proxy
+// responds in its place.
 #pragma once
 
 #include <client/socket.hpp>
@@ -35,6 +36,7 @@ struct OAuthSettings {
   std::string client_id{};
   std::string client_secret{};
   std::string scope{};
+  bool urlencodes_header = false;  // whether the id and the secret are form-encoded
 };
 
 [[nodiscard]] Result<void> check_extensions(const std::vector<std::string>& extensions);
@@ -44,16 +46,26 @@ struct Token {
   std::optional<std::chrono::seconds> lifetime;  // positive; nothing if it is not stated
 };
 
+struct TokenFailure : Failure {
+  static constexpr std::chrono::seconds longest_pause{900};
+
+  TokenFailure(Failure failure) : Failure(std::move(failure)) {}
+
+  std::chrono::seconds retry_after{};  // the least pause before the next request
+};
+template <class Value>
+using TokenResult = std::expected<Value, TokenFailure>;
+
 // Reads an issuer's HTTP response, of which `bytes` have arrived. Returns nothing while more must
 // come, which is never once the connection has `ended`. A failure's text lacks its subject, the
 // issuer. Pure.
-[[nodiscard]] Result<std::optional<Token>> parse_token_response(
+[[nodiscard]] TokenResult<std::optional<Token>> parse_token_response(
     std::string_view bytes, bool ended, std::chrono::system_clock::time_point now);
 
 // Blocks while the issuer's name is resolved, and then for up to 5 s for each of the connect and
 // the exchange.
-[[nodiscard]] Result<Token> fetch_token(const OAuthSettings& settings,
-                                        const std::stop_token& stop = {});
+[[nodiscard]] TokenResult<Token> fetch_token(const OAuthSettings& settings,
+                                             const std::stop_token& stop = {});
 
 // The client's only SASL message.
 [[nodiscard]] std::string oauth_message(const Token& token, const OAuthSettings& settings);
@@ -78,7 +90,7 @@ class TokenSource {
 
   void renew_until(const std::stop_token& stop);
   // The caller holds the mutex.
-  void keep(const Result<Token>& token, Clock::time_point asked);
+  void keep(const TokenResult<Token>& token, Clock::time_point asked);
 
   mutable std::mutex mutex_;  // guards the members below
   std::condition_variable_any rescheduled_;

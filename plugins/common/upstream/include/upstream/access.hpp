@@ -52,6 +52,10 @@ inline constexpr muster_option access_options[] = {
     sdk::string_option("upstream.sasl.oauthbearer.client.secret.file")
         .doc("File whose only line is the secret of that client id.")
         .since("0.1.0"),
+    sdk::bool_option("upstream.sasl.oauthbearer.header.urlencode")
+        .by_default("false")
+        .doc("Whether the client id and secret are URL-encoded, as RFC 6749 and Keycloak expect.")
+        .since("0.1.0"),
     sdk::string_option("upstream.sasl.oauthbearer.scope")
         .doc("The scope to ask the token issuer for.")
         .since("0.1.0"),
