@@ -22,6 +22,7 @@ class CertificateSet {
   // `intermediates`. Expiry and constraints do not count.
   [[nodiscard]] bool chains_to(const CertificateSet& anchors,
                                const CertificateSet& intermediates) const;
+  [[nodiscard]] const std::vector<std::shared_ptr<x509_st>>& all() const { return certificates_; }
   bool operator==(const CertificateSet& other) const;
 
  private:

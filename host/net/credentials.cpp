@@ -5,6 +5,7 @@
 #include <base/ascii.hpp>
 #include <client/secret.hpp>
 #include <client/settings.hpp>
+#include <client/subject.hpp>
 
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
@@ -13,6 +14,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <span>
 
 namespace muster::host {
 namespace {
@@ -34,10 +36,41 @@ struct CertificateTime {
   std::string text;
 };
 
+std::string serial_of(const X509* certificate) {
+  const ASN1_INTEGER* const number = X509_get0_serialNumber(certificate);
+  const std::span bytes(ASN1_STRING_get0_data(number),
+                        static_cast<std::size_t>(ASN1_STRING_length(number)));
+  std::string text;
+  for (const std::uint8_t byte : bytes) text += base::hex_byte(byte);
+  return base::upper_case(text);
+}
+
+void note_expiries(std::span<const std::shared_ptr<X509>> certificates, const std::string& file,
+                   bool is_trusted, std::int64_t now_s, Credentials& all) {
+  for (const auto& certificate : certificates) {
+    const CertificateTime until(X509_get0_notAfter(certificate.get()));
+    CertificateExpiry expiry{
+        file, is_trusted,
+        client::java_subject(X509_get_subject_name(certificate.get())).value_or(""),
+        serial_of(certificate.get()), until.seconds};
+    if (std::ranges::count(all.expiries, expiry) != 0) continue;
+    // Bundles of CAs keep some that nobody has used for years.
+    const bool is_retired =
+        is_trusted && certificates.size() > 1 && until.seconds + expiry_warning_s < now_s;
+    if (now_s + expiry_warning_s > until.seconds && !is_retired) {
+      all.warnings.push_back("the certificate '" + expiry.subject + "' in '" + file +
+                             (now_s > until.seconds ? "' expired on " : "' expires on ") +
+                             until.text);
+    }
+    all.expiries.push_back(std::move(expiry));
+  }
+}
+
 std::expected<ServerCertificate, std::string> read_certificate(const std::string& user,
                                                                const TlsConfig& config,
                                                                std::int64_t now_s,
-                                                               std::vector<std::string>& warnings) {
+                                                               Credentials& all) {
+  std::vector<std::string>& warnings = all.warnings;
   client::TlsFiles files{config.client_ca.string(), config.certificate.string(),
                          config.key.string()};
   if (config.client_auth == ClientAuth::requested) files.client_auth = client::ClientAuth::optional;
@@ -55,6 +88,9 @@ std::expected<ServerCertificate, std::string> read_certificate(const std::string
   if (now_s + expiry_warning_s > until.seconds) {
     warnings.push_back(subject + "expires on " + until.text);
   }
+  const CertificateSet chain = CertificateSet::presented_by(*context);
+  note_expiries(std::span(chain.all()).subspan(1), files.certificate.path, false, now_s, all);
+  note_expiries(CertificateSet::trusted_by(*context).all(), files.ca.path, true, now_s, all);
   return ServerCertificate{std::move(*context), until.seconds};
 }
 
@@ -94,13 +130,20 @@ bool can_read_again(const std::string& file) {
   return std::filesystem::is_regular_file(file, ignored);
 }
 
-void read_upstream_files(const UpstreamFiles& files, Credentials& all) {
+void read_upstream_files(const UpstreamFiles& files, std::int64_t now_s, Credentials& all) {
   for (const auto& [option, file] : files) {
     if (!can_read_again(file)) continue;
     const std::string text = client::read_small_file(file, "file").value_or("");
     std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
     SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
     all.upstream_digests[option].assign(digest.begin(), digest.end());
+    if (const bool is_ca = option.ends_with(".ca.location");
+        is_ca || option.ends_with(".certificate.location")) {
+      // Loading a file as CAs yields all its certificates, and needs no key.
+      const auto context = client::TlsContext::load(client::TlsRole::client, {.ca = file});
+      if (context)
+        note_expiries(CertificateSet::trusted_by(*context).all(), file, is_ca, now_s, all);
+    }
     if (option != upstream_password_option) continue;
     const std::string_view stray = client::stray_text(client::read_secret(file).value_or(""));
     if (stray.empty()) continue;
@@ -199,7 +242,7 @@ std::expected<Credentials, std::string> read_credentials(const HostConfig& confi
   if (auto why = check_client_auth(config, upstream); !why.empty()) return std::unexpected(why);
   Credentials all;
   const auto read = [&](const std::string& user, const TlsConfig& files) {
-    return read_certificate(user, files, wall_ms / 1000, all.warnings);
+    return read_certificate(user, files, wall_ms / 1000, all);
   };
   for (const ListenerConfig& listener : config.listeners) {
     all.listeners.emplace_back();
@@ -230,7 +273,7 @@ std::expected<Credentials, std::string> read_credentials(const HostConfig& confi
     if (!token) return std::unexpected(token.error());
     all.admin_token = *token;
   }
-  read_upstream_files(upstream, all);
+  read_upstream_files(upstream, wall_ms / 1000, all);
   return all;
 }
 

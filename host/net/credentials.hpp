@@ -34,6 +34,15 @@ class AdminToken {
   std::array<unsigned char, 32> digest_{};
 };
 
+struct CertificateExpiry {
+  std::string file;
+  bool is_trusted = false;  // whether it verifies others, or else is presented to them
+  std::string subject;
+  std::string serial;
+  std::int64_t expiry_s = 0;
+  bool operator==(const CertificateExpiry&) const = default;
+};
+
 struct Credentials {
   std::vector<std::optional<ServerCertificate>> listeners;  // as HostConfig::listeners
   std::optional<ServerCertificate> admin;
@@ -41,6 +50,7 @@ struct Credentials {
   std::optional<client::TlsContext> peer_client;  // the same files, for links that this host dials
   std::optional<AdminToken> admin_token;
   std::map<std::string, std::string> upstream_digests;  // of the upstream's files, by option
+  std::vector<CertificateExpiry> expiries;  // of every certificate but the listeners' own
   std::vector<std::string> warnings;
 };
 

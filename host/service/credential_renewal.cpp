@@ -51,8 +51,38 @@ std::expected<std::vector<std::string>, std::string> CredentialRenewal::apply(
     if (auto good = parts_.deployment.reload_store(); !good) return std::unexpected(good.error());
     parts_.listeners.use_credentials(std::move(*credentials));
   }
+  show_expiries();
   renewal_failed_.set(0);
   return changes;
+}
+
+// Only the plugins' table can drop the series of a certificate that was replaced.
+void CredentialRenewal::show_expiries() {
+  constexpr std::string_view name = "muster_tls_certificate_expiry_seconds";
+  constexpr std::string_view help = "Unix time at which a certificate expires";
+  const muster_metrics_v1& metrics = *parts_.metrics.service();
+  const auto credentials = parts_.listeners.credentials();
+  std::map<std::string, std::int64_t> wanted;
+  for (const CertificateExpiry& one : credentials->expiries) {
+    const std::string labels =
+        metric_label("file", one.file) + ',' + metric_label("subject", one.subject) + ',' +
+        metric_label("serial", one.serial) + (one.is_trusted ? ",use=trusted" : ",use=presented");
+    wanted[labels] = std::max(wanted[labels], one.expiry_s);
+  }
+  std::erase_if(expiry_series_, [&](const auto& series) {
+    if (wanted.contains(series.first)) return false;
+    metrics.drop(metrics.self, series.second.handle);
+    return true;
+  });
+  for (const auto& [labels, expiry_s] : wanted) {
+    ExpirySeries& series = expiry_series_[labels];
+    if (series.handle < 0) {
+      series.handle =
+          metrics.gauge(metrics.self, to_abi(name), to_abi(help), to_abi(std::string_view(labels)));
+    }
+    metrics.add(metrics.self, series.handle,
+                static_cast<double>(expiry_s - std::exchange(series.expiry_s, expiry_s)));
+  }
 }
 
 void CredentialRenewal::poll() {

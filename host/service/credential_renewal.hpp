@@ -29,11 +29,19 @@ class CredentialRenewal {
       std::vector<std::string>& warnings);
   // Call it every `poll_ms`. It applies changed files, and logs the result.
   void poll();
+  // Exports Credentials::expiries. Call it once the listeners are open; `apply` repeats it.
+  void show_expiries();
 
  private:
+  struct ExpirySeries {
+    std::int32_t handle = -1;
+    std::int64_t expiry_s = 0;
+  };
+
   Parts parts_;
   Gauge& renewal_failed_;
   FileWatch files_;
+  std::map<std::string, ExpirySeries> expiry_series_;  // by labels
 };
 
 }  // namespace muster::host

@@ -298,6 +298,7 @@ void Reloader::serve_named(Bytes body, ReplyTo to, bool may_pass_on) {
 }
 
 void Reloader::watch_credentials() {
+  thread_->post(this, [this] { credentials_.show_expiries(); });
   watcher_ = base::start_periodic_thread(CredentialRenewal::poll_ms, [this](const auto&) {
     thread_->post(this, [this] {
       if (!stopped_) credentials_.poll();
