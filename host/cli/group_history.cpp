@@ -75,6 +75,13 @@ void print_actions(const std::vector<PastAction>& actions, std::ostream& out) {
                or_dash(one.from), or_dash(one.to)});
   }
   table.print(out << "\n");
+  const auto is_hidden = [](const PastAction& one) {
+    return one.subject.empty() && one.kind != "drain-cancel";
+  };
+  if (std::ranges::any_of(actions, is_hidden)) {
+    out << "Some subjects are hidden: configs need DESCRIBE_CONFIGS, topics DESCRIBE, and failures "
+           "DESCRIBE on the cluster.\n";
+  }
 }
 
 Failure history_failure(Client& client, const std::string& id, const Failure& failure) {

@@ -46,6 +46,10 @@ void print_reported(const Json& progress, const std::string& noun, const char* l
 Outcome<nlohmann::ordered_json> read_streams_progress(Client& client, const std::string& group) {
   const auto inspected = inspect_group(client, group, {.report = true});
   if (!inspected) return std::unexpected(inspected.error());
+  if (inspected->report.empty()) {
+    return std::unexpected(Failure{
+        "the group's report requires DESCRIBE_CONFIGS on the group and DESCRIBE on its topics"});
+  }
   const auto is_needed = [](int depth, Json::parse_event_t event, const Json& value) {
     constexpr int depth_of_cells = 3;
     if (depth != 1 || event != Json::parse_event_t::key) return depth <= depth_of_cells;

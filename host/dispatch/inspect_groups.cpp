@@ -1,19 +1,21 @@
 #include "dispatch/inspect_groups.hpp"
 
 #include "config/muster_apis.hpp"
+#include "dispatch/group_viewer.hpp"
 #include "dispatch/own_protocol.hpp"
 #include "runtime/group_reading.hpp"
 #include "runtime/kafka_error.hpp"
 #include "runtime/life.hpp"
 #include "runtime/permissions.hpp"
 
+#include <base/ascii.hpp>
+#include <base/muting.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/messages/inspect_groups_request.hpp>
 #include <muster/protocol/messages/inspect_groups_response.hpp>
 
 #include <algorithm>
 #include <iterator>
-#include <map>
 #include <ranges>
 #include <span>
 
@@ -100,8 +102,7 @@ muster_code refuse(void*, const muster_request* frame, std::int16_t error, muste
   return write(*out, refusal(*frame, request->group_ids, error, from_abi(why)));
 }
 
-template <class MayDescribe>
-void describe(const History::Entry& entry, const MayDescribe& may_describe, auto& out) {
+void describe(const History::Entry& entry, GroupViewer& viewer, auto& out) {
   const RebalanceStart& start = entry.start;
   const RebalanceResult& result = entry.result;
   out.at_ms = entry.at_ms;
@@ -117,24 +118,40 @@ void describe(const History::Entry& entry, const MayDescribe& may_describe, auto
       static_cast<std::int32_t>(result.is_known() ? result.member_count : start.member_count);
   out.move_count = result.move_count;
   out.moves_tasks = result.moves_tasks;
+  bool sees_members = viewer.sees_members(out.group_type);
+  const bool is_classic = out.group_type == "classic";
   for (const RebalanceResult::Move& move : result.moves) {
     const std::string_view topic = result.texts[move.topic];
-    if (!result.moves_tasks && !may_describe(topic)) continue;
-    out.moves.push_back({topic, move.partition, result.texts[move.from], result.texts[move.to]});
+    if (result.moves_tasks ? sees_members : viewer.sees_topic(topic)) {
+      out.moves.push_back({topic, move.partition, result.texts[move.from], result.texts[move.to]});
+    } else {
+      sees_members = is_classic;
+    }
+  }
+  const auto hide = [](std::string_view& text) { text = text.empty() ? "" : "(hidden)"; };
+  if (!sees_members) {
+    for (std::string_view* text : {&out.member_id, &out.detail, &out.assignor}) hide(*text);
+    for (auto& move : out.moves) {
+      hide(move.from);
+      hide(move.to);
+    }
+  }
+  // After a fallback, the detail ends with the configured assignor's name in quotes, and its fault.
+  if (!is_classic && out.detail.contains('\'') && !viewer.sees_configs()) {
+    out.detail = base::trim(out.detail.substr(0, out.detail.find('\'')), "; ");
   }
 }
 
-// Only topics' names need rights beyond the group's, and only these actions list any.
 bool names_topics(std::string_view kind) {
   return kind.starts_with("pause") || kind == "resume" || kind.starts_with("reset") ||
          kind.starts_with("skip") || kind.starts_with("topology-");
 }
 
-void describe_actions(const History::Group& past, bool shows_topics, Response::Group& out) {
+void describe_actions(const History::Group& past, GroupViewer& viewer, Response::Group& out) {
   for (const auto& entry : past.actions.entries | std::views::reverse) {
     const auto& [texts, kind, by, subject, from, to] = *entry->action;
     out.actions.push_back({entry->at_ms, texts[kind], texts[by], {}, {}, {}});
-    if (!shows_topics && names_topics(texts[kind])) continue;
+    if (!viewer.sees_action(*entry->action, out.group_type)) continue;
     out.actions.back().subject = texts[subject];
     out.actions.back().from = texts[from];
     out.actions.back().to = texts[to];
@@ -160,13 +177,14 @@ void find_stuck(const OwnProtocol& own, Life& life, const Request& request, Resp
 }
 
 // A caller can neither learn nor change anything about a topic that it may not describe.
-template <class MayDescribe>
-void watch_lag(const OwnProtocol& own, Life& life, LagWatch::Query query,
-               const MayDescribe& may_describe, Response::Group& out) {
+void watch_lag(const OwnProtocol& own, Life& life, LagWatch::Query query, GroupViewer& viewer,
+               Response::Group& out) {
+  const auto may_describe = [&](std::string_view topic) { return viewer.sees_topic(topic); };
   if (!std::ranges::all_of(query.topics, may_describe)) query.members = -1;
   for (auto& seen : query.offsets) {
     if (!may_describe(seen.topic)) seen.topic = {};
   }
+  if (base::is_plugin_muted) return;  // A verdict was only guessed, so this run is repeated.
   const LagWatch::Situation now{*life.snapshot,
                                 life.history.find(out.group_id),
                                 out.group_state,
@@ -184,12 +202,9 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   const auto refused = [&](Error error, std::string_view why) {
     return refusal(frame, request->group_ids, code_of(error), why);
   };
-  const auto may_describe = [&](std::int32_t acl, std::string_view name) {
-    const auto* const authorize = static_cast<OwnProtocol*>(self)->authorize;
-    return is_allowed(authorize, frame, {describe_operation, acl, name});
-  };
-  if (!may_describe(group_acl, id)) return refused(Error::group_authorization_failed, {});
-  if (request->include_report && !may_describe(cluster_acl, cluster_name)) {
+  GroupViewer viewer(static_cast<OwnProtocol*>(self)->authorize, frame, life, id);
+  if (!viewer.sees_group()) return refused(Error::group_authorization_failed, {});
+  if (request->include_report && !viewer.sees_cluster()) {
     return refused(Error::cluster_authorization_failed,
                    "a group's report requires the DESCRIBE permission on the cluster");
   }
@@ -211,25 +226,21 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   group.group_type = reading->type;
   group.protocol_type = reading->protocol_type;
   group.group_state = reading->state;
-  group.report = from_abi(muster_bytes{
-      reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
+  // A report shows members, topics, offsets and the values of configs.
+  if (request->include_report && viewer.sees_members(group.group_type) && viewer.sees_configs()) {
+    group.report = from_abi(muster_bytes{
+        reinterpret_cast<const std::uint8_t*>(reading->report.data()), reading->report.size()});
+  }
   find_stuck(*static_cast<OwnProtocol*>(self), life, *request, group);
-  std::map<std::string_view, bool> allowed;
-  const auto may_describe_topic = [&](std::string_view topic) {
-    const auto [at, is_new] = allowed.try_emplace(topic);
-    if (is_new) at->second = may_describe(topic_acl, topic);
-    return at->second;
-  };
   if (request->lag_queries.size() == 1) {
-    watch_lag(*static_cast<OwnProtocol*>(self), life, request->lag_queries.front(),
-              may_describe_topic, group);
+    watch_lag(*static_cast<OwnProtocol*>(self), life, request->lag_queries.front(), viewer, group);
   }
   if (const auto* past = request->include_history ? life.history.find(id) : nullptr) {
     group.history_since_ms = past->since_ms;
     group.history_dropped = past->dropped;
-    describe_actions(*past, may_describe(cluster_acl, cluster_name), group);
+    describe_actions(*past, viewer, group);
     for (auto entry = past->entries.rbegin(); entry != past->entries.rend(); ++entry) {
-      describe(**entry, may_describe_topic, group.rebalances.emplace_back());
+      describe(**entry, viewer, group.rebalances.emplace_back());
     }
   }
   return body_for(frame, response);

@@ -53,6 +53,23 @@ std::optional<GroupReading> read_group_of(Life& life, std::string_view id, bool 
   return reading;
 }
 
+std::vector<std::string_view> subscribed_topics_of(Life& life, std::string_view id) {
+  const int owner = life.directory.find(id);
+  if (owner < 0) return {};
+  const ProtocolShard& by = *life.protocols[static_cast<std::size_t>(owner)];
+  const muster_group_facet_v1* facet = facet_of(by);
+  if (facet == nullptr) return {};
+  std::vector<std::string_view> topics;
+  for (const auto& topic : life.snapshot->topics().all()) {
+    // A failure counts as a subscription.
+    const muster_code result = guarded(site(by.protocol.name, "subscribes"), nullptr, [&] {
+      return facet->subscribes(by.object, to_abi(id), to_abi(topic->name()));
+    });
+    if (result != 0) topics.push_back(topic->name());
+  }
+  return topics;
+}
+
 GroupCounts count_groups_of(Life& life) {
   GroupCounts counts;
   life.begin_event();

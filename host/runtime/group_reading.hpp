@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace muster::host {
 
@@ -23,6 +24,9 @@ class Life;
 // callbacks.
 [[nodiscard]] std::optional<GroupReading> read_group_of(Life& life, std::string_view id,
                                                         bool with_report);
+
+// The existing topics to which the group subscribes. It asks the owner about each topic.
+[[nodiscard]] std::vector<std::string_view> subscribed_topics_of(Life& life, std::string_view id);
 
 // By type and state, as they are listed.
 using GroupCounts = std::map<std::pair<std::string, std::string>, std::uint64_t>;

@@ -67,6 +67,21 @@ RebalanceGroupResponse to_response(const Comparison& comparison, const FirstStep
   return out;
 }
 
+// Kafka names the assignor in use to whoever may describe the group's topics. The rest repeats
+// configs, and an assignor's fault may quote both.
+void withhold(DescribeAssignorResponse& response, bool sees_configs, bool sees_topics) {
+  if (sees_configs && sees_topics) return;
+  for (std::string_view* fault : {&response.fault, &response.shadow.fault}) {
+    if (!fault->empty())
+      *fault = "the cause requires DESCRIBE_CONFIGS on the group and DESCRIBE on its topics";
+  }
+  if (!sees_topics) response.warning = {};
+  if (sees_configs) return;
+  if (!sees_topics) response.name = response.plugin_version = {};
+  if (response.wanted != response.name) response.wanted = "(hidden)";
+  response.options = response.wanted_plugin = {};
+}
+
 Refusal not_assignable(std::string_view group) {
   return {Error::invalid_request,
           sdk::text("Group ", group, " has no members or is not ready for an assignment.")};
@@ -160,14 +175,21 @@ std::optional<Refusal> AssignorRequests::serve(const sdk::Request& request) {
     return Refusal{Error::group_id_not_found, sdk::text("Group ", group, why)};
   }
   if (request.api_key() == RebalanceGroupRequest::api_key) return rebalance(request);
-  describe(group, parse<DescribeAssignorRequest>(request).brief);
+  describe(request);
   return std::nullopt;
 }
 
-void AssignorRequests::describe(std::string_view group, bool is_brief) {
+void AssignorRequests::describe(const sdk::Request& request) {
+  const auto message = parse<DescribeAssignorRequest>(request);
+  const std::string_view group = message.group_id;
+  const sdk::Principal who{request.principal(), request.client_host()};
+  const bool sees_configs =
+      context_.host.allowed(who, sdk::Operation::describe_configs, sdk::Resource::group, group);
   DescribeAssignorResponse response;
-  response.shadow.name = settings_.shadow_assignor(group);
-  memory_.measurements.describe_shadow(group, response.shadow);
+  if (sees_configs) {
+    response.shadow.name = settings_.shadow_assignor(group);
+    memory_.measurements.describe_shadow(group, response.shadow);
+  }
   if (draft_ == nullptr) return decision_.respond(body_of(response));
   response.paused = has_pause(draft_->steering());
   response.draining = !draft_->steering().drains.empty();
@@ -185,8 +207,9 @@ void AssignorRequests::describe(std::string_view group, bool is_brief) {
     response.wanted_plugin = wanted.substr(0, wanted.rfind('/'));
   }
   response.fault = choice.fault_of(choice.wanted());
-  const std::string warning = is_brief ? std::string() : draft_->warning(nullptr);
+  const std::string warning = message.brief ? std::string() : draft_->warning(nullptr);
   response.warning = warning;
+  withhold(response, sees_configs, draft_->may_describe_topics(who));
   decision_.respond(body_of(response));
 }
 

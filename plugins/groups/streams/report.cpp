@@ -144,7 +144,14 @@ void report_warmups(sdk::JsonWriter& json, const Group& group, std::int64_t now_
 }
 
 void report_topologies(sdk::JsonWriter& json, const Group& group, std::int64_t now_ms) {
-  if (group.topology) json.field("topology_fingerprint", group.version.fingerprint);
+  if (group.topology) {
+    json.field("topology_fingerprint", group.version.fingerprint);
+    // A status can name any of them, and the host checks the reader's rights on each "topic".
+    json.key("topics").begin_array();
+    for (const std::string_view topic : named_topics(*group.topology))
+      json.begin_object().field("topic", topic).end_object();
+    json.end_array();
+  }
   if (const auto& next = group.notes.switches_to) json.field("switching_to", next->fingerprint);
   if (group.waiting_instances.empty()) return;
   std::map<std::pair<std::string_view, std::string_view>, const WaitingInstance*> processes;

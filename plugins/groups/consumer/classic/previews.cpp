@@ -60,7 +60,7 @@ bool ClassicPreviews::decide(const Context& context, const sdk::Request& request
   std::optional<Refusal> refusal = requests.check_rights(request);
   if (!refusal) {
     if (describes) {
-      requests.describe(id, /*is_brief=*/true);
+      requests.describe(request);
     } else if (groups::parse<RebalanceGroupRequest>(request).shadow) {
       start_shadow(context, id, decision);
       refusal = Refusal{protocol::Error::none, std::nullopt};  // the response is empty

@@ -27,13 +27,7 @@ class Describer {
       : context_(context), message_(message) {}
 
   [[nodiscard]] static bool may_see_topics(const Group& group, const auto& sees) {
-    if (!group.topology) return true;
-    return std::ranges::all_of(group.topology->subtopologies, [&](const Subtopology& of) {
-      return std::ranges::all_of(of.source_topics, sees) &&
-             std::ranges::all_of(of.repartition_sink_topics, sees) &&
-             std::ranges::all_of(of.repartition_source_topics, sees, &TopicInfo::name) &&
-             std::ranges::all_of(of.state_changelog_topics, sees, &TopicInfo::name);
-    });
+    return !group.topology || std::ranges::all_of(named_topics(*group.topology), sees);
   }
 
   [[nodiscard]] std::optional<DescribeResponse::Topology> topology_of(const Group& group) {

@@ -85,6 +85,17 @@ void add_topics(const SubtopologyOf& of, std::vector<std::string_view>& out) {
   for (const auto& topic : of.state_changelog_topics) out.push_back(topic.name);
 }
 
+std::vector<std::string_view> topics_named_in(const auto& topology) {
+  std::vector<std::string_view> out;
+  for (const auto& of : topology.subtopologies) {
+    out.insert(out.end(), of.source_topics.begin(), of.source_topics.end());
+    out.insert(out.end(), of.repartition_sink_topics.begin(), of.repartition_sink_topics.end());
+    for (const auto& topic : of.repartition_source_topics) out.push_back(topic.name);
+    for (const auto& topic : of.state_changelog_topics) out.push_back(topic.name);
+  }
+  return distinct(out);
+}
+
 }  // namespace
 
 Topology to_topology(const HeartbeatRequest::Topology& sent) { return to_owned(sent); }
@@ -137,14 +148,11 @@ std::vector<std::string_view> sorted_required_topics(const Topology& topology) {
 }
 
 std::vector<std::string_view> named_topics(const HeartbeatRequest::Topology& sent) {
-  std::vector<std::string_view> out;
-  for (const auto& of : sent.subtopologies) {
-    out.insert(out.end(), of.source_topics.begin(), of.source_topics.end());
-    out.insert(out.end(), of.repartition_sink_topics.begin(), of.repartition_sink_topics.end());
-    for (const auto& topic : of.repartition_source_topics) out.push_back(topic.name);
-    for (const auto& topic : of.state_changelog_topics) out.push_back(topic.name);
-  }
-  return distinct(out);
+  return topics_named_in(sent);
+}
+
+std::vector<std::string_view> named_topics(const Topology& topology) {
+  return topics_named_in(topology);
 }
 
 SubtopologyIndex index_by_source(const Topology& topology) {

@@ -72,6 +72,7 @@ std::vector<std::string_view> required_topics(const Topology& topology);
 std::vector<std::string_view> sorted_required_topics(const Topology& topology);
 // All topics that are named anywhere, distinct, as they come.
 std::vector<std::string_view> named_topics(const HeartbeatRequest::Topology& sent);
+std::vector<std::string_view> named_topics(const Topology& topology);
 // For each topic that is read, the subtopology whose tasks read it.
 SubtopologyIndex index_by_source(const Topology& topology);
 

@@ -74,7 +74,7 @@ class AssignorRequests {
 
   // The steps of decide(), for a group that another protocol owns.
   [[nodiscard]] std::optional<Refusal> check_rights(const sdk::Request& request) const;
-  void describe(std::string_view group, bool is_brief);
+  void describe(const sdk::Request& request);
   // Requires a draft.
   std::optional<Refusal> rebalance(const sdk::Request& request);
 

@@ -39,15 +39,15 @@ class GroupDraft : public DraftCore {
 
   [[nodiscard]] std::size_t member_count() const override { return group.members().size(); }
   [[nodiscard]] bool is_assignable() const override { return !group.members().empty(); }
-  [[nodiscard]] bool may_describe_topics(
-      [[maybe_unused]] const sdk::Principal& who) const override {
+  [[nodiscard]] bool may_describe_topics(const sdk::Principal& who) const override {
+    const auto sees = [&](std::string_view topic) {
+      return context.host.allowed(who, sdk::Operation::describe, sdk::Resource::topic, topic);
+    };
     if constexpr (requires { group.subscribed_topics(); }) {
-      return std::ranges::all_of(group.subscribed_topics().counts(), [&](const auto& topic) {
-        return context.host.allowed(who, sdk::Operation::describe, sdk::Resource::topic,
-                                    topic.first);
-      });
+      return std::ranges::all_of(group.subscribed_topics().counts(),
+                                 [&](const auto& topic) { return sees(topic.first); });
     } else {
-      return true;  // Tasks are named after sub-topologies.
+      return !group.topology || std::ranges::all_of(named_topics(*group.topology), sees);
     }
   }
   [[nodiscard]] const Steering& steering() const final {

@@ -1,0 +1,51 @@
+#include "dispatch/group_viewer.hpp"
+
+#include "dispatch/named_topics.hpp"
+#include "runtime/group_reading.hpp"
+
+namespace muster::host {
+
+bool GroupViewer::sees_topic(std::string_view topic) {
+  if (authorize_ == nullptr) return true;
+  if (const auto known = topics_.find(topic); known != topics_.end()) return known->second;
+  return topics_.emplace(topic, may({describe_operation, topic_acl, topic})).first->second;
+}
+
+bool GroupViewer::sees_topics(std::span<const std::string_view> topics) {
+  return std::ranges::all_of(topics, [this](std::string_view topic) { return sees_topic(topic); });
+}
+
+bool GroupViewer::sees_topics_of_group() {
+  if (!sees_topics_of_group_) {
+    const auto reading = read_group_of(life_, group_, /*with_report=*/true);
+    // The members of a streams group hold tasks.
+    sees_topics_of_group_ =
+        reading && (reading->type == "streams" || sees_topics(held_in_report(reading->report))) &&
+        sees_topics(topics_in_report(reading->report)) &&
+        sees_topics(subscribed_topics_of(life_, group_));
+  }
+  return *sees_topics_of_group_;
+}
+
+bool GroupViewer::sees_members(std::string_view group_type) {
+  return authorize_ == nullptr || group_type == "classic" || sees_topics_of_group();
+}
+
+bool GroupViewer::sees_action(const OperatorAction& action, std::string_view group_type) {
+  if (authorize_ == nullptr) return true;
+  const std::string_view kind = action.texts[action.kind];
+  const std::string_view subject = action.texts[action.subject];
+  if (kind == "config") return sees_configs();
+  // The reason of a failure is free text, which may name a topic that the group no longer reads.
+  if (kind.ends_with("-failed")) return sees_topics_of_group() && sees_cluster();
+  const auto topics = topics_in_action(kind, subject);
+  if (!topics) return sees_members(group_type);
+  // A subject that was cut may have lost a topic, or end within its name.
+  if (!sees_topics(*topics) || (subject.size() >= history_text_bytes && !sees_topics_of_group()))
+    return false;
+  return kind != "topology-configs" || std::ranges::all_of(*topics, [this](std::string_view topic) {
+           return may({describe_configs_operation, topic_acl, topic});
+         });
+}
+
+}  // namespace muster::host

@@ -1,0 +1,2 @@
+muster_fuzz(named_topics_fuzz 500000)
+target_include_directories(named_topics_fuzz PRIVATE "${PROJECT_SOURCE_DIR}/host")
