@@ -29,6 +29,9 @@ bool is_known(std::uint8_t verdict) {
   return verdict == MUSTER_ALLOWED || verdict == MUSTER_DENIED;
 }
 
+// A list of groups asks for this right, and without it for DESCRIBE on each group.
+constexpr Permission listing_right{describe_operation, cluster_acl, cluster_name};
+
 std::size_t bytes_kept_for(const Question& question) {
   constexpr std::size_t node_bytes = 128;
   return node_bytes + question.resource.size();
@@ -104,14 +107,20 @@ void Verdicts::open(const muster_request& request, std::weak_ptr<VerdictSource> 
 
 bool Verdicts::allows(std::string_view handle, const Permission& wanted) {
   const std::int64_t now_ms = clock_.monotonic_ms();
+  Inquiry* const inquiry = Inquiry::current != nullptr ? Inquiry::current->inquiry_ : nullptr;
   if (const Visit visit(*this, handle); visit.client != nullptr) {
     const auto found = visit.client->kept.find(wanted);
     if (found != visit.client->kept.end()) {
       found->second.used_ms = now_ms;
-      if (now_ms < found->second.end_ms) return found->second.is_allowed;
+      if (now_ms < found->second.end_ms) {
+        // By this verdict the inquiry knows that it is for a list.
+        if (inquiry != nullptr && wanted.acl == cluster_acl) {
+          inquiry->known_[std::string(handle)].emplace(found->first, found->second.is_allowed);
+        }
+        return found->second.is_allowed;
+      }
     }
   }
-  Inquiry* const inquiry = Inquiry::current != nullptr ? Inquiry::current->inquiry_ : nullptr;
   if (inquiry != nullptr) {
     if (const auto own = inquiry->known_.find(handle); own != inquiry->known_.end()) {
       const auto found = own->second.find(wanted);
@@ -328,14 +337,20 @@ void Inquiry::ask_next(Inquiry inquiry, std::move_only_function<void(Inquiry)> d
   Verdicts::Asking asking{{missed.begin(), missed.end()}, false, false, inquiry.deadline_ms_};
   const bool may_ask =
       inquiry.runs_ < most_runs && verdicts.clock_.monotonic_ms() < inquiry.deadline_ms_;
-  auto take = [self = std::move(inquiry), then = std::move(done)](const VerdictList& given,
-                                                                  std::uint32_t) mutable {
+  auto take = [self = std::move(inquiry), then = std::move(done)](
+                  const VerdictList& given, std::uint32_t lifetime_ms) mutable {
     const auto asked = self.misses_.extract(self.misses_.begin());
+    auto& known = self.known_[asked.key()];
+    // Only a response of the upstream has a lifetime. If that leaves a group undecided, a list
+    // omits the group instead of failing for all.
+    const bool omits_groups = lifetime_ms != 0 && (known.contains(listing_right) ||
+                                                   asked.mapped().contains(listing_right));
     auto verdict = given.begin();
     for (const Question& question : asked.mapped()) {
       const std::uint8_t one = verdict != given.end() ? *verdict++ : MUSTER_ASK;
-      if (is_known(one)) {
-        self.known_[asked.key()].emplace(question, one == MUSTER_ALLOWED);
+      if (is_known(one) ||
+          (omits_groups && question.acl == group_acl && question.operation == describe_operation)) {
+        known.emplace(question, one == MUSTER_ALLOWED);
       } else if (self.failed_.insert(asked.key()).second) {
         ++self.verdicts_->counters_.failures;
       }

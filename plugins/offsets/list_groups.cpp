@@ -10,6 +10,8 @@
 #include "answers.hpp"
 #include "shard_view.hpp"
 
+#include <muster/protocol/echoed_text.hpp>
+
 namespace muster::offsets {
 
 namespace {
@@ -47,10 +49,12 @@ void list_groups(const ShardView& view, const sdk::Request& request,
                  protocol::ListGroupsRequest& message, sdk::Decision& out) {
   const ListFilter filter{message};
   const auto visible = may_list(view.caller(request));
-  const std::vector<ListedEntry> listed = entries(view);
+  std::vector<ListedEntry> listed = entries(view);
   protocol::ListGroupsResponse answer;
-  for (const ListedEntry& entry : listed) {
+  for (ListedEntry& entry : listed) {
     if (!filter.passes(entry.listed.type, entry.listed.state) || !visible(entry.group)) continue;
+    // Some clients cannot read a list in which one id is not UTF-8.
+    if (!request.from_host()) entry.group = protocol::echoed_text(entry.group);
     answer.groups.push_back(
         {entry.group, entry.listed.protocol_type, entry.listed.state, entry.listed.type});
   }

@@ -57,6 +57,22 @@ client::Result<client::Connection> connect_locally(const Target& target) {
   return client::Connection::open(client::Stream(std::move(socket)), path, {}, target.patience);
 }
 
+// Starts with the first server that responds soon, so that a silent one costs little time.
+std::vector<client::Address> responsive_first(const Target& target) {
+  constexpr std::chrono::milliseconds soon{1'000};
+  std::vector<client::Address> servers = target.servers;
+  if (servers.size() == 1) return servers;
+  client::ClientSettings no_login = target.settings;
+  no_login.protocol = uses_tls(no_login.protocol) ? client::SecurityProtocol::ssl
+                                                  : client::SecurityProtocol::plaintext;
+  const auto responds = [&](const client::Address& server) {
+    const auto opened = client::Connection::open(server, no_login, std::min(soon, target.patience));
+    return opened || opened.error().cause != Cause::unreachable;
+  };
+  std::ranges::rotate(servers, std::ranges::find_if(servers, responds));
+  return servers;
+}
+
 }  // namespace
 
 std::string Target::text() const {
@@ -70,7 +86,7 @@ Outcome<Client> Client::connect(const Target& target) {
     return Client(std::move(*connection), target);
   }
   Failure all{"", ExitCode::unreachable};
-  for (const client::Address& server : target.servers) {
+  for (const client::Address& server : responsive_first(target)) {
     auto connection = client::Connection::open(server, target.settings, target.patience);
     if (connection) return Client(std::move(*connection), target);
     const Failure failure = connect_failure(connection.error());

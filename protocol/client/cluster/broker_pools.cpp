@@ -5,6 +5,8 @@
 
 #include <boost/asio/post.hpp>
 
+#include <muster/protocol/apis.hpp>
+
 namespace muster::client {
 namespace {
 
@@ -18,13 +20,29 @@ constexpr std::chrono::milliseconds longest_hold{30'000};
 // Clients choose their ids. Beyond these limits an id is not held, and a muted link is closed.
 constexpr std::size_t holds_max = 1024;
 constexpr std::ptrdiff_t muted_links_max = 128;
+// Longer than a poll, so that an idle share group causes no pings.
+constexpr std::chrono::milliseconds quiet_before_ping{600};
+constexpr std::chrono::milliseconds ping_patience{500};
+constexpr std::chrono::seconds suspicion_time{1};
 
 }  // namespace
+
+ClusterCall ping_call() {
+  // These versions have an empty body.
+  return {.api_key = protocol::api::api_versions,
+          .max_version = 2,
+          .write = [](std::int16_t /*version*/, protocol::Buffer& /*out*/) {},
+          .waits_for_throttle = false};
+}
 
 struct BrokerPools::Pending {
   ClusterCall call;
   CallDone done;  // empty once the call has ended
   boost::asio::steady_timer timer;
+  Queue& queue;
+  std::list<std::shared_ptr<Pending>>& calls;
+  std::list<std::shared_ptr<Pending>>::iterator entry{};  // in `calls`
+  SteadyTime started = steady_now();
   Lane lane{call.client_id, call.api_key};
   Queue::Place place{};  // valid while `link` is null
   std::shared_ptr<BrokerLink> link{};
@@ -34,6 +52,8 @@ struct BrokerPools::Pending {
     return call.waits_for_throttle && (call.client_id.empty() || throttle_end < timer.expiry());
   }
   void end(CallResult&& result) {
+    const auto alive = std::move(*entry);
+    calls.erase(entry);
     timer.cancel();
     std::exchange(done, nullptr)(std::move(result));
   }
@@ -42,6 +62,7 @@ struct BrokerPools::Pending {
 BrokerPools::BrokerPools(const Shared& shared, std::int32_t node, const Address& address)
     : shared_(shared), retry_timer_(shared.io), hold_timer_(shared.io) {
   for (const std::size_t size : shared.config.pool_sizes) queues_.emplace_back(size, holds_);
+  queues_.emplace_back(1, holds_);
   publish({node, address, {}});
 }
 
@@ -97,14 +118,84 @@ void BrokerPools::sweep() {
   if (steady_now() - resolved_at_ >= name_lifetime) resolve();
 }
 
+void BrokerPools::suspect() { suspected_until_ = steady_now() + suspicion_time; }
+
+void BrokerPools::heard() {
+  heard_at_ = steady_now();
+  pinged_at_.reset();
+  liveness_ = Liveness::responsive;
+}
+
+bool BrokerPools::is_awaited() const {
+  const SteadyTime now = steady_now();
+  const auto oldest = std::ranges::find_if(
+      calls_, [&](const auto& pending) { return &pending->queue != &queues_.back(); });
+  return now < suspected_until_.load() ||
+         (oldest != calls_.end() && (is_silent() || now - (*oldest)->started >= quiet_before_ping));
+}
+
+void BrokerPools::watch(bool is_listed) {
+  const SteadyTime now = steady_now();
+  if (pinged_at_ && now - *pinged_at_ >= ping_patience) {
+    if (!is_silent()) liveness_ = Liveness::silent;
+    abandon_calls(false, " does not respond");
+  }
+  if (is_pinging_ || now - heard_at_ < quiet_before_ping) return;
+  if (!is_awaited() && !(is_listed && pinged_at_)) {
+    // Without pings, its return would go unnoticed.
+    pinged_at_.reset();
+    liveness_ = Liveness::responsive;
+    return;
+  }
+  is_pinging_ = true;
+  if (!pinged_at_) pinged_at_ = now;
+  const ClusterCall ping = ping_call();
+  enqueue(queues_.back(), ping, now + ping.timeout, [this](const CallResult& result) {
+    is_pinging_ = false;
+    if (!result && (result.error().cause != Cause::unreachable || result.error().is_throttled())) {
+      heard();
+    }
+  });
+}
+
+void BrokerPools::drop() {
+  idle_.clear();
+  if (liveness_.exchange(Liveness::dropped) != Liveness::dropped && shared_.config.on_dropped) {
+    shared_.config.on_dropped(*address_);
+  }
+  abandon_calls(true, " does not respond, and the cluster no longer lists it");
+}
+
+// The newest go first, so that no queued call is sent in the place of one that has ended.
+void BrokerPools::abandon_calls(bool all, std::string_view why) {
+  const Failure failure{Cause::unreachable, address_->address.text() + std::string(why)};
+  for (const auto& pending : std::vector(calls_.rbegin(), calls_.rend())) {
+    const bool stays =
+        &pending->queue == &queues_.back() || (!all && pending->call.waits_for_silent_broker);
+    if (stays || !pending->done) continue;
+    if (const auto link = pending->link) {
+      link->close(failure);
+    } else {
+      pending->queue.remove(pending->lane, pending->place);
+      pending->end(unsent(failure));
+    }
+  }
+}
+
 bool BrokerPools::has_links() const {
   return !idle_.empty() || std::ranges::any_of(queues_, &Queue::any_in_flight);
 }
 
 void BrokerPools::call(ClusterCall call, SteadyTime deadline, CallDone done) {
   Queue& queue = queues_[static_cast<std::size_t>(call.pool)];
+  enqueue(queue, std::move(call), deadline, std::move(done));
+}
+
+void BrokerPools::enqueue(Queue& queue, ClusterCall call, SteadyTime deadline, CallDone done) {
   const auto pending = std::make_shared<Pending>(
-      Pending{std::move(call), std::move(done), boost::asio::steady_timer(shared_.io, deadline)});
+      Pending{std::move(call), std::move(done), boost::asio::steady_timer(shared_.io, deadline),
+              queue, calls_});
+  pending->entry = calls_.insert(calls_.end(), pending);
   std::chrono::milliseconds held{0};
   const auto hold = holds_.find(pending->lane);
   if (hold != holds_.end()) {
@@ -131,8 +222,7 @@ void BrokerPools::expire(const std::shared_ptr<Pending>& pending) {
     avoid();
     return link->close({Cause::unreachable, peer + " did not respond to " + within});
   }
-  const auto removed =
-      queues_[static_cast<std::size_t>(pending->call.pool)].remove(pending->lane, pending->place);
+  const auto removed = pending->queue.remove(pending->lane, pending->place);
   if (removed.throttle.count() > 0) return pending->end(throttled(pending->call, removed.throttle));
   if (!has_links()) avoid();
   pending->end(unsent({Cause::unreachable, "no connection to " + peer + " for " + within}));
@@ -190,11 +280,12 @@ void BrokerPools::send(const Queue::Taken& taken, std::shared_ptr<BrokerLink> li
     idle_.push_back(std::move(link));
     return pending->end(unsent(version.error()));
   }
-  Queue& queue = queues_[static_cast<std::size_t>(call.pool)];
+  Queue& queue = pending->queue;
   pending->link = std::move(link);
   // The timer's handler owns the call until it has ended.
   pending->link->send(call, *version, [this, &queue, &sent = *pending](CallResult&& result) {
     queue.ended(sent.lane);
+    if (result && sent.call.has_response) heard();
     if (result) idle_.push_back(std::move(sent.link));
     if (result && result->throttle.count() > 0) throttle(sent, result->throttle);
     dispatch();
@@ -249,6 +340,7 @@ void BrokerPools::connect() {
     --connecting_;
     if (opened.address().address != address_->address) return dispatch();
     if (!result) return connect_failed(result.error());
+    heard();
     failure_.reset();
     backoff_ = {};
     retry_at_ = {};

@@ -11,6 +11,9 @@
 
 namespace muster::client {
 
+// The cheapest request, which a broker serves by itself.
+[[nodiscard]] ClusterCall ping_call();
+
 class BrokerPools {
  public:
   // What all brokers of a cluster share.
@@ -32,10 +35,20 @@ class BrokerPools {
   void start_afresh();
   // Closes connections that are no longer usable, and resolves the name again if that is due.
   void sweep();
+  // Pings a broker that keeps its callers waiting, and finds out whether it is silent. Call it
+  // several times a second. `is_listed`: by the cluster's metadata.
+  void watch(bool is_listed);
+  // Whether a call or a connection of someone else waits for the broker.
+  [[nodiscard]] bool is_awaited() const;
+  // Fails the calls of a silent broker that the cluster no longer lists.
+  void drop();
 
   // Any thread.
   [[nodiscard]] std::shared_ptr<const BrokerAddress> address() const;
-  [[nodiscard]] bool avoided() const { return steady_now() < avoided_until_.load(); }
+  [[nodiscard]] bool avoided() const { return is_silent() || steady_now() < avoided_until_.load(); }
+  [[nodiscard]] Liveness liveness() const { return liveness_; }
+  [[nodiscard]] bool is_silent() const { return liveness_ != Liveness::responsive; }
+  void suspect();
 
  private:
   struct Pending;
@@ -43,6 +56,9 @@ class BrokerPools {
 
   void publish(BrokerAddress address);
   void resolved(const Address& name, Result<std::vector<Endpoint>> endpoints);
+  void enqueue(Queue& queue, ClusterCall call, SteadyTime deadline, CallDone done);
+  void heard();
+  void abandon_calls(bool all, std::string_view why);
   void dispatch();
   std::shared_ptr<BrokerLink> take_idle();
   void send(const Queue::Taken& taken, std::shared_ptr<BrokerLink> link);
@@ -60,7 +76,13 @@ class BrokerPools {
   std::shared_ptr<const BrokerAddress> address_;
   std::atomic<SteadyTime> avoided_until_{};
   Holds holds_;
-  std::deque<Queue> queues_;  // by Pool
+  std::atomic<SteadyTime> suspected_until_{};
+  std::atomic<Liveness> liveness_{Liveness::responsive};
+  SteadyTime heard_at_;
+  std::optional<SteadyTime> pinged_at_;  // of the first ping since then
+  bool is_pinging_ = false;
+  std::list<std::shared_ptr<Pending>> calls_;  // that have not ended, oldest first
+  std::deque<Queue> queues_;                   // by Pool, and then one for pings
   std::vector<std::shared_ptr<BrokerLink>>
       idle_;  // also muted ones; the last was used most recently
   std::size_t connecting_ = 0;

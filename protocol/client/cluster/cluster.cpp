@@ -8,22 +8,15 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 
-#include "cluster/broker_pools.hpp"
+#include <muster/protocol/messages/metadata_request.hpp>
+#include <muster/protocol/messages/metadata_response.hpp>
+
+#include "cluster/broker_search.hpp"
 
 namespace muster::client {
 
 struct Cluster::Impl {
   using Work = boost::asio::executor_work_guard<boost::asio::io_context::executor_type>;
-
-  // A call for any_node on its way through the candidates.
-  struct Search {
-    ClusterCall call;
-    CallDone done;
-    SteadyTime deadline;
-    std::vector<BrokerPools*> candidates;
-    std::size_t tried = 0;
-    std::optional<CallFailure> failure{};
-  };
 
   explicit Impl(ClusterConfig its_config) : config(std::move(its_config)) {}
 
@@ -32,7 +25,9 @@ struct Cluster::Impl {
   BrokerPools* find(std::int32_t node);
   std::vector<BrokerPools*> candidates();
   std::vector<BrokerPools*> all();
-  void try_next(std::unique_ptr<Search> search);
+  bool has_other_responsive(std::int32_t node);
+  void watch();
+  void drop_unlisted(const CallResult& metadata);
 
   ClusterConfig config;
   // With a concurrency hint of 1, Asio would let other threads' tasks overtake this thread's.
@@ -45,6 +40,7 @@ struct Cluster::Impl {
   std::map<std::int32_t, std::unique_ptr<BrokerPools>> brokers;  // never erased
   std::set<std::int32_t> live;
   std::size_t turn = 0;
+  bool is_listing = false;  // `watch` waits for the list of brokers
   std::atomic<bool> stopped{false};
   std::vector<std::thread> threads;
 };
@@ -102,26 +98,40 @@ std::vector<BrokerPools*> Cluster::Impl::all() {
   return every;
 }
 
-void Cluster::Impl::try_next(std::unique_ptr<Search> search) {
-  const bool late = search->failure && steady_now() >= search->deadline;
-  if (late || search->tried == search->candidates.size()) {
-    return search->done(std::unexpected(
-        search->failure.value_or(CallFailure{{Cause::settings, "there is no bootstrap server"}})));
+bool Cluster::Impl::has_other_responsive(std::int32_t node) {
+  const std::lock_guard lock(mutex);
+  return std::ranges::any_of(
+      live, [&](std::int32_t other) { return other != node && !brokers.at(other)->is_silent(); });
+}
+
+// While a silent broker is awaited, the others are asked whether it is still one of them. Only this
+// thread changes `brokers` and `live`, so it reads them without the lock.
+void Cluster::Impl::watch() {
+  if (live.empty() || brokers.size() < 2) return;
+  bool is_stuck = false;
+  for (const auto& [node, broker] : brokers) {
+    broker->watch(live.contains(node));
+    is_stuck |= broker->is_silent() && broker->is_awaited() && has_other_responsive(node);
   }
-  Search& current = *search;
-  current.candidates[current.tried++]->call(
-      current.call, current.deadline,
-      [this, search = std::move(search)](CallResult&& result) mutable {
-        if (result || result.error().sent || result.error().is_throttled()) {
-          return search->done(std::move(result));
-        }
-        // A refused login or certificate says more than a broker that is down.
-        const bool says_more = search->failure && search->failure->cause == Cause::unreachable &&
-                               result.error().cause != Cause::unreachable;
-        if (!search->failure || says_more) search->failure = std::move(result.error());
-        boost::asio::post(
-            io, [this, search = std::move(search)]() mutable { try_next(std::move(search)); });
-      });
+  if (!is_stuck || std::exchange(is_listing, true)) return;
+  const ClusterCall list =
+      cluster_call(protocol::MetadataRequest{.allow_auto_topic_creation = false}, 4, 12);
+  call_any_broker(io, candidates(), list, steady_now() + list.timeout,
+                  [this](const CallResult& result) {
+                    is_listing = false;
+                    drop_unlisted(result);
+                  });
+}
+
+// A view that lags may lack a healthy broker, so only a silent one is dropped.
+void Cluster::Impl::drop_unlisted(const CallResult& metadata) {
+  const auto response = decode_response<protocol::MetadataResponse>(metadata, "a broker");
+  if (!response || response->brokers.empty()) return;
+  std::set<std::int32_t> listed;
+  for (const auto& broker : response->brokers) listed.insert(broker.node_id);
+  for (const auto& [node, broker] : brokers) {
+    if (broker->is_silent() && !listed.contains(node)) broker->drop();
+  }
 }
 
 Cluster::Cluster(ClusterConfig config) : impl_(std::make_unique<Impl>(std::move(config))) {
@@ -134,6 +144,7 @@ Cluster::Cluster(ClusterConfig config) : impl_(std::make_unique<Impl>(std::move(
   every(std::chrono::seconds(5), [&self] {
     for (BrokerPools* const broker : self.all()) broker->sweep();
   });
+  every(std::chrono::milliseconds(250), [&self] { self.watch(); });
   try {
     // With two resolver threads, one name that does not resolve leaves the others a turn.
     for (auto* const context : {&self.io, &self.resolver, &self.resolver}) {
@@ -158,8 +169,11 @@ void Cluster::call(std::int32_t node, ClusterCall call, CallDone done) {
   const SteadyTime deadline = steady_now() + call.timeout;
   post([&self = *impl_, node, deadline, call = std::move(call), done = std::move(done)]() mutable {
     if (node == any_node) {
-      return self.try_next(std::make_unique<Impl::Search>(
-          Impl::Search{std::move(call), std::move(done), deadline, self.candidates()}));
+      std::vector<BrokerPools*> order = self.candidates();
+      const BrokerPools* const preferred = self.find(call.preferred_node);
+      std::ranges::stable_partition(
+          order, [&](const BrokerPools* each) { return each == preferred && !each->is_silent(); });
+      return call_any_broker(self.io, std::move(order), std::move(call), deadline, std::move(done));
     }
     if (BrokerPools* const broker = self.find(node)) {
       return broker->call(std::move(call), deadline, std::move(done));
@@ -230,6 +244,13 @@ std::shared_ptr<const BrokerAddress> Cluster::address_of(std::int32_t node) {
     if (auto address = broker->address(); !address->resolved.empty()) return address;
   }
   return nullptr;
+}
+
+Liveness Cluster::suspect(std::int32_t node) {
+  BrokerPools* const broker = impl_->find(node);
+  if (broker == nullptr) return Liveness::responsive;
+  broker->suspect();
+  return impl_->has_other_responsive(node) ? broker->liveness() : Liveness::responsive;
 }
 
 void Cluster::avoid(const BrokerAddress& address) {

@@ -158,6 +158,9 @@ void Routes::call_coordinator(std::string group, ClusterCall call, CallDone done
 void Routes::route(const std::shared_ptr<GroupCall>& call) {
   const auto cached = coordinators_.find(call->group);
   if (cached == coordinators_.end()) return look_up(call);
+  if (const auto known = topology(); known && !known->brokers.contains(cached->second)) {
+    return look_up(call);
+  }
   send(call, cached->second, true);
 }
 

@@ -285,6 +285,34 @@ TEST_P(AskedRights, ACallbackThatCannotWaitIsDeniedOnceAndRefuseIsNot) {
   EXPECT_TRUE(may("a"));
 }
 
+TEST_P(AskedRights, AGroupThatTheUpstreamLeavesUndecidedIsOmittedFromAListButNotDenied) {
+  needed = "";
+  ASSERT_EQ(ask(), "ok");
+  prober->is_prompt = false;
+  const auto sees = [&](std::int32_t acl, std::string_view name) {
+    return owner().verdicts.allows(x.principal, {host::describe_operation, acl, name});
+  };
+  // The second list finds the cluster's verdict kept.
+  for (const bool lists : {true, true, false}) {
+    const auto visible = [&] {
+      const bool all = lists && sees(host::cluster_acl, host::cluster_name);
+      return std::vector{all, sees(host::group_acl, "A"), sees(host::group_acl, "B")};
+    };
+    prober->denied = host::cluster_name;
+    host::Inquiry first, settled;
+    first.run(visible);
+    host::Inquiry::settle(std::move(first), [&](host::Inquiry one) { settled = std::move(one); });
+    settle();
+    prober->verdicts.at(0) = MUSTER_ASK;
+    prober->respond();
+    settle();
+    EXPECT_EQ(settled.failed().empty(), lists);
+    EXPECT_THAT(settled.run(visible), ElementsAre(false, false, true));
+    EXPECT_FALSE(settled.has_misses());
+  }
+  EXPECT_THAT(owner().observer.lines, Contains(HasSubstr("no verdict on operation 8 on 'A'")));
+}
+
 TEST_P(AskedRights, AJoinWaitsForTheProtocolThatChecksIt) {
   hold_joins();
   needed = needed_later = "";

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include <muster/protocol/echoed_text.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
@@ -104,7 +105,9 @@ std::optional<Kind> kind_for(const Question& question, const Facts& facts) {
     return std::nullopt;
   }
   switch (question.type) {
-    case Resource::group: return group_kind(operation, facts.has_group_configs);
+    // Kafka has no configs for the empty group id.
+    case Resource::group:
+      return group_kind(operation, facts.has_group_configs && !question.name.empty());
     case Resource::topic:
       if (operation == Operation::create) return Kind::topic_create;
       return facts.has_topic && facts.has_topic(question.name) ? Kind::all_topics
@@ -348,7 +351,8 @@ Verdict verdict_of(Kind kind, Operation operation, Result result) {
     case Kind::topic_read:
       return by_code(error, topic_authorization_failed, {unknown_topic_or_partition});
     case Kind::topic_create:
-      return by_code(error, topic_authorization_failed, {topic_already_exists, invalid_partitions});
+      return by_code(error, topic_authorization_failed,
+                     {topic_already_exists, invalid_partitions, invalid_topic_exception});
     case Kind::cluster:
       return error == none ? by_bit(result.operations, operation) : Verdict::unknown;
     case Kind::cluster_action:
@@ -372,6 +376,7 @@ Plan::Plan(std::vector<Question> questions, const Facts& facts)
     : questions_(std::move(questions)), verdicts_(questions_.size(), Verdict::denied) {
   std::map<Kind, std::vector<std::size_t>> by_kind;
   for (std::size_t at = 0; at < questions_.size(); ++at) {
+    questions_[at].name = protocol::echoed_text(questions_[at].name);
     const auto kind = kind_for(questions_[at], facts);
     if (!kind) continue;
     by_kind[*kind].push_back(at);
@@ -382,11 +387,11 @@ Plan::Plan(std::vector<Question> questions, const Facts& facts)
     named.insert(named.end(), existing.begin(), existing.end());
     existing.clear();
   }
-  for (auto& [kind, asked] : by_kind) add_probes(kind, std::move(asked));
+  for (auto& [kind, asked] : by_kind) add_probes(kind, std::move(asked), names_per_probe(kind));
 }
 
 // Kafka rejects a request that names a resource twice.
-void Plan::add_probes(Kind kind, std::vector<std::size_t> asked) {
+void Plan::add_probes(Kind kind, std::vector<std::size_t> asked, std::size_t names_max) {
   const auto name_of = [this](std::size_t at) -> std::string_view { return questions_[at].name; };
   std::ranges::sort(asked, {}, name_of);
   for (auto next = asked.begin(); next != asked.end();) {
@@ -394,17 +399,18 @@ void Plan::add_probes(Kind kind, std::vector<std::size_t> asked) {
     Names names;
     for (; next != asked.end(); ++next) {
       if (!names.empty() && names.back() == name_of(*next)) continue;
-      if (names.size() == names_per_probe(kind)) break;
+      if (names.size() == names_max) break;
       names.push_back(name_of(*next));
     }
     probes_.push_back(probe_for(kind, names));
-    subjects_.push_back({kind, {first, next}});
+    subjects_.push_back({kind, {first, next}, names.size()});
   }
 }
 
 void Plan::read(std::size_t probe, protocol::Bytes response) {
   const Subject& subject = subjects_.at(probe);
   const Results results = results_in(subject.kind, response);
+  Subject undecided{subject.kind, {}, subject.names};
   for (const std::size_t at : subject.questions) {
     const Question& question = questions_[at];
     const Result result = results.of(question.name);
@@ -413,13 +419,22 @@ void Plan::read(std::size_t probe, protocol::Bytes response) {
         (subject.kind == Kind::named_topics || subject.kind == Kind::all_topics) &&
         result.error == Error::topic_authorization_failed;
     if (is_hidden && question.operation == Operation::read) hidden_reads_.push_back(at);
+    if (verdicts_[at] == Verdict::unknown) undecided.questions.push_back(at);
+  }
+  if (subject.names > 1 && subject.kind != Kind::all_topics && !undecided.questions.empty()) {
+    undecided_.push_back(std::move(undecided));
   }
 }
 
 bool Plan::extend() {
-  if (hidden_reads_.empty()) return false;
+  if (hidden_reads_.empty() && undecided_.empty()) return false;
+  // Three rounds isolate one name of a full batch.
+  constexpr std::size_t parts = 10;
+  for (Subject& rest : std::exchange(undecided_, {})) {
+    add_probes(rest.kind, std::move(rest.questions), (rest.names + parts - 1) / parts);
+  }
   for (const std::size_t at : hidden_reads_) verdicts_[at] = Verdict::unknown;
-  add_probes(Kind::topic_read, std::exchange(hidden_reads_, {}));
+  add_probes(Kind::topic_read, std::exchange(hidden_reads_, {}), names_per_probe_max);
   return true;
 }
 

@@ -57,8 +57,9 @@ class Plan {
   [[nodiscard]] const std::vector<Probe>& probes() const { return probes_; }
   // Takes the body of the response to probes()[probe]. A malformed one decides nothing.
   void read(std::size_t probe, protocol::Bytes response);
-  // Call it when all responses have been read. Appends probes for the denials that may be wrong,
-  // and returns whether there are any. Those verdicts become unknown again.
+  // Call it when all responses have been read. Appends probes for the denials that may be wrong
+  // and for the names that a batch has left unknown, and returns whether there are any. Those
+  // verdicts become unknown again.
   bool extend();
   // One for each question. It is unknown until the response to its probe has been read.
   [[nodiscard]] const std::vector<Verdict>& verdicts() const { return verdicts_; }
@@ -69,15 +70,18 @@ class Plan {
   struct Subject {
     Kind kind;
     std::vector<std::size_t> questions;
+    std::size_t names = 0;
   };
 
-  void add_probes(Kind kind, std::vector<std::size_t> asked);
+  void add_probes(Kind kind, std::vector<std::size_t> asked, std::size_t names_max);
 
   std::vector<Question> questions_;
   std::vector<Verdict> verdicts_;
   // READ on topics that the principal may not describe. It has that right if only DESCRIBE is
   // denied.
   std::vector<std::size_t> hidden_reads_;
+  // What a probe for several names has left unknown. One of the names may have failed them all.
+  std::vector<Subject> undecided_;
   std::vector<Probe> probes_;
   std::vector<Subject> subjects_;  // one for each probe
 };

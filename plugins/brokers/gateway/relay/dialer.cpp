@@ -28,6 +28,7 @@ Dialer::Progress Dialer::advance(std::uint32_t event) {
   if (phase_ == Phase::finding) return try_next();
   const client::Address& address = broker()->address;
   if (event == MUSTER_IO_TIMER) {
+    if (keeps_waiting()) return Progress::waiting;
     ++timeouts_;
     return retry_after(
         sdk::text(phase_ == Phase::connecting ? "connecting to " : "the TLS handshake with ",
@@ -37,11 +38,28 @@ Dialer::Progress Dialer::advance(std::uint32_t event) {
   auto ready = client::finish_connect(stream_.descriptor(), address);
   if (ready && tls_) {
     ready = stream_.start_tls(*tls_, address.host);
-    watch_.set_timer(dial_handshake_timeout_ms);
+    start_timeout(dial_handshake_timeout_ms);
   }
   if (!ready) return retry_after(ready.error().what);
   phase_ = Phase::handshaking;
   return handshake();
+}
+
+void Dialer::start_timeout(std::int64_t timeout_ms) {
+  deadline_ms_ = host_.monotonic_us() / 1000 + timeout_ms;
+  watch_.set_timer(silence_suspicion_ms);
+}
+
+bool Dialer::keeps_waiting() {
+  const client::Liveness liveness = upstream_.suspect(broker()->node);
+  if (liveness == client::Liveness::dropped ||
+      (liveness == client::Liveness::silent && node_ == client::any_node)) {
+    next_endpoint_ = broker()->resolved.size();
+    return false;
+  }
+  if (host_.monotonic_us() / 1000 >= deadline_ms_) return false;
+  watch_.set_timer(silence_check_ms);
+  return true;
 }
 
 Dialer::Progress Dialer::handshake() {
@@ -80,7 +98,7 @@ Dialer::Progress Dialer::try_next() {
   phase_ = Phase::connecting;
   watch_.attach(stream_.descriptor());
   watch_.wait(MUSTER_IO_WRITABLE);
-  watch_.set_timer(dial_connect_timeout_ms);
+  start_timeout(dial_connect_timeout_ms);
   return Progress::waiting;
 }
 

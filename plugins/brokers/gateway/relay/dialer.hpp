@@ -10,17 +10,24 @@
 #include <vector>
 
 #include <client/stream.hpp>
+#include <muster/sdk/host.hpp>
 #include <muster/sdk/io.hpp>
 
 namespace muster::gateway {
+
+// How often a connection that waits for a broker asks whether that is silent.
+inline constexpr std::int64_t silence_check_ms = 250;
+// It first waits for longer than the usual poll.
+inline constexpr std::int64_t silence_suspicion_ms = 750;
 
 class Dialer {
  public:
   enum class Progress : std::uint8_t { waiting, connected, failed };
 
   // The dialer uses the watch's descriptor and timer until it has connected `stream` or failed.
-  Dialer(Upstream& upstream, std::int32_t node, sdk::Watch& watch, client::Stream& stream)
-      : upstream_(upstream), node_(node), watch_(watch), stream_(stream) {}
+  Dialer(const sdk::Host& host, Upstream& upstream, std::int32_t node, sdk::Watch& watch,
+         client::Stream& stream)
+      : host_(host), upstream_(upstream), node_(node), watch_(watch), stream_(stream) {}
 
   // `certificate` is the client's, as DER, or empty.
   [[nodiscard]] Progress start(std::string_view certificate);
@@ -38,7 +45,10 @@ class Dialer {
   bool pick_broker();
   Progress handshake();
   Progress retry_after(std::string_view why);
+  void start_timeout(std::int64_t timeout_ms);
+  bool keeps_waiting();
 
+  const sdk::Host& host_;
   Upstream& upstream_;
   std::int32_t node_;
   sdk::Watch& watch_;
@@ -47,6 +57,7 @@ class Dialer {
   Phase phase_ = Phase::finding;
   std::vector<std::shared_ptr<const client::BrokerAddress>> tried_;
   std::size_t next_endpoint_ = 0;  // of the last broker in `tried_`
+  std::int64_t deadline_ms_ = 0;   // of the phase
   int lookups_ = 0;
   int timeouts_ = 0;
 };

@@ -11,6 +11,8 @@ namespace muster::gateway {
 namespace {
 
 constexpr std::int64_t link_stall_ms = 60'000;
+// A client that has to log in again is not sent away for a broker's short pause.
+constexpr std::int64_t link_login_patience_ms = 3'000;
 constexpr std::int64_t link_linger_ms = 5'000;
 // Kafka closes a connection that sends a request after its session has expired.
 constexpr std::int64_t link_session_margin_ms = 10'000;
@@ -156,8 +158,9 @@ void Link::take_mail() {
 void Link::dial() {
   if (state_ != State::fresh) return;
   state_ = State::dialing;
-  dialer_ = std::make_unique<Dialer>(context_.upstream, node_, *watch_, stream_);
-  on_dialed(dialer_->start(std::exchange(certificate_, {})));
+  dialer_ = std::make_unique<Dialer>(context_.host, context_.upstream, node_, *watch_, stream_);
+  on_dialed(
+      dialer_->start(node_ == client::any_node ? certificate_ : std::exchange(certificate_, {})));
 }
 
 void Link::relay(const Outgoing& request, sdk::Answer answer) {
@@ -197,6 +200,10 @@ void Link::send(const Outgoing& request, std::optional<sdk::Answer> answer) {
   if (gets_response(call, request.body)) {
     pending_.push_back(
         {call, std::exchange(answer, std::nullopt), only_validates(call, request.body), overtaken});
+    if (node_ == client::any_node && client::is_repeatable(call.api_key)) {
+      pending_.back().copy = std::make_unique<CopiedRequest>(request);
+    }
+    watch_broker();
   }
   if (overtaken) watch_->wake();  // see pause_if_client_lags
   write(call, request, std::move(answer));
@@ -207,7 +214,10 @@ void Link::send_probe(const probes::Probe& probe, std::optional<std::string_view
   client::Call call = probe.call;
   call.correlation_id = static_cast<std::int32_t>(++correlation_id_ & INT32_MAX);
   pending_.push_back({.call = call, .answer = std::nullopt, .read = std::move(read)});
-  write(call, {call.api_key, call.version, client_id, probe.body}, std::nullopt);
+  const Outgoing request{call.api_key, call.version, client_id, probe.body};
+  if (node_ == client::any_node) pending_.back().copy = std::make_unique<CopiedRequest>(request);
+  watch_broker();
+  write(call, request, std::nullopt);
 }
 
 void Link::write(const client::Call& call, const Outgoing& request,
@@ -268,6 +278,9 @@ void Link::on_dialed(Dialer::Progress progress) {
   // Attaching again ends the interest in writability, which would cost a wake-up for each response.
   watch_->attach(stream_.descriptor());
   watch_->set_timer(lingering_ ? link_linger_ms : context_.upstream.keep_alive_ms());
+  awaited_ms_ = now_ms();
+  is_watching_ = false;
+  watch_broker();
   on_event(MUSTER_IO_WRITABLE);
 }
 
@@ -301,7 +314,7 @@ void Link::receive() {
       send_inquiries();
       if (state_ != State::open) return;
     }
-    active_ms_ = now_ms();
+    awaited_ms_ = active_ms_ = now_ms();
     if (read.bytes < space.size() && !stream_.pending()) break;
   }
   if (stream_.pending()) return watch_->wake();
@@ -383,11 +396,62 @@ std::unique_ptr<LentResponse> Link::lend(client::Block block) {
   return lent;
 }
 
+// Call it after adding to `pending_`.
+void Link::watch_broker() {
+  if (state_ != State::open || lingering_) return;
+  if (pending_.size() == 1) awaited_ms_ = now_ms();
+  if (std::exchange(is_watching_, true)) return;
+  watch_->set_timer(std::min(silence_suspicion_ms, context_.upstream.keep_alive_ms()));
+}
+
+// Returns whether the link has ended or moved. A client would wait for its own timeout instead.
+bool Link::leave_silent_broker() {
+  const std::int64_t waited_ms = now_ms() - awaited_ms_;
+  if (pending_.empty() || waited_ms < silence_suspicion_ms) return false;
+  const client::Liveness liveness = context_.upstream.suspect(broker_->node);
+  if (liveness == client::Liveness::responsive) return false;
+  const bool any_broker_will_do =
+      node_ == client::any_node && std::ranges::all_of(pending_, [](const Pending& one) {
+        return one.copy != nullptr || is_sasl_api(one.call.api_key);
+      });
+  const bool has_login =
+      login_.in_progress() || login_.established() ||
+      std::ranges::any_of(pending_, [](const Pending& one) { return !one.copy; });
+  if (any_broker_will_do && !has_login && requests_.empty()) {
+    redial();
+    return true;
+  }
+  if (liveness == client::Liveness::silent &&
+      (!any_broker_will_do || waited_ms < link_login_patience_ms)) {
+    return false;
+  }
+  context_.host.debug("closing a relayed connection: ", peer_, " does not respond");
+  end();
+  return true;
+}
+
+void Link::redial() {
+  watch_->detach();
+  stream_ = {};
+  responses_ = {};
+  context_.connections.add(-1);
+  state_ = State::fresh;
+  for (const Pending& one : pending_) write(one.call, one.copy->view(), std::nullopt);
+  dial();
+}
+
 void Link::on_timer() {
   if (lingering_) return end();
+  if (leave_silent_broker()) return;
   const std::int64_t idle_ms = now_ms() - active_ms_;
   const std::int64_t interval_ms = context_.upstream.keep_alive_ms();
-  watch_->set_timer(idle_ms < interval_ms ? interval_ms - idle_ms : interval_ms);
+  std::int64_t next_ms = idle_ms < interval_ms ? interval_ms - idle_ms : interval_ms;
+  is_watching_ = !pending_.empty();
+  if (is_watching_) {
+    next_ms = std::min(next_ms,
+                       std::max(silence_check_ms, awaited_ms_ + silence_suspicion_ms - now_ms()));
+  }
+  watch_->set_timer(next_ms);
   if (idle_ms < interval_ms) return;
   if (pending_.empty() && requests_.empty()) {
     // The host can pass on a part of a config request after it has reported that the client is

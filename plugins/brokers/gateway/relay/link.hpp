@@ -1,7 +1,8 @@
 // One client's connection to the upstream. A link is created at the client's first relayed request
 // or probe, connects, and then passes requests on as they come, without waiting for responses. It
-// ends when either side closes or fails, and then closes the other. It never connects a second
-// time, because the client's login and the order of its requests belong to the first connection.
+// ends when either side closes or fails, and then closes the other. The client's login and the
+// order of its writes belong to that connection. Only a bootstrap link that has neither at stake
+// connects again, to get away from a silent broker.
 //
 // Threads: the public functions may be called from any thread. All else runs on the watch's thread,
 // which is normally that of the client's connection.
@@ -71,6 +72,7 @@ class Link : public std::enable_shared_from_this<Link> {
     bool validate_only = false;
     bool overtaken = false;  // a later request of the client was sent before it
     std::move_only_function<void(sdk::Bytes)> read{};  // takes the response to a probe
+    std::unique_ptr<CopiedRequest> copy{};             // if another broker could respond as well
   };
 
   template <class Step>
@@ -97,6 +99,9 @@ class Link : public std::enable_shared_from_this<Link> {
   void begin_session(const Login::Session& session, sdk::Answer& answer);
   std::unique_ptr<LentResponse> lend(client::Block block);
   void on_timer();
+  void watch_broker();
+  bool leave_silent_broker();
+  void redial();
   bool has_session_for(std::int64_t margin_ms) const;
   bool is_spent() const;
   void fail(std::string_view why);
@@ -107,7 +112,7 @@ class Link : public std::enable_shared_from_this<Link> {
   const std::uint64_t connection_;
   const std::int32_t node_;
   const std::string listener_;
-  std::string certificate_;  // the client's, until the link dials
+  std::string certificate_;  // the client's, while the link may dial
 
   State state_ = State::fresh;
   std::unique_ptr<Dialer> dialer_;
@@ -123,6 +128,8 @@ class Link : public std::enable_shared_from_this<Link> {
   std::int64_t login_ms_ = 0;                // of the latest accepted step of a login
   std::int64_t session_lifetime_ms_ = 0;
   std::int64_t active_ms_ = 0;
+  std::int64_t awaited_ms_ = 0;  // since when the broker has owed a response and sent nothing
+  bool is_watching_ = false;     // the timer is set for `leave_silent_broker`
   std::uint64_t newest_request_ = 0;
   std::uint32_t correlation_id_ = 0;
   bool responded_ = false;    // the upstream has sent a valid response

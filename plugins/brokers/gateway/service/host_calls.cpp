@@ -44,7 +44,6 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     if (node != MUSTER_NO_NODE) return to_node(node);
     if (codec_ != nullptr && codec_->group != nullptr) return to_coordinator();
     if (api_key_ == protocol::api::list_groups) return to_every_broker();
-    if (changes_topics(api_key_)) return to_controller();
     to_node(client::any_node);
   }
 
@@ -74,6 +73,8 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     }
     if (api_key_ == protocol::api::fetch) call.pool = client::Pool::polls;
     if (api_key_ == protocol::api::api_versions) call.timeout = host_versions_timeout;
+    // With ZooKeeper only the controller changes topics. With KRaft any broker will do.
+    if (changes_topics(api_key_)) call.preferred_node = upstream_.routes().topology()->controller;
     return call;
   }
 
@@ -81,17 +82,6 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     upstream_.call(node, upstream_call(), [self = shared_from_this()](client::CallResult&& result) {
       self->finish(std::move(result));
     });
-  }
-
-  // With ZooKeeper only the controller changes topics. With KRaft any broker will do.
-  void to_controller() {
-    upstream_.call(upstream_.routes().topology()->controller, upstream_call(),
-                   [self = shared_from_this()](client::CallResult&& result) {
-                     if (!result && !result.error().sent && !result.error().is_throttled()) {
-                       return self->to_node(client::any_node);
-                     }
-                     self->finish(std::move(result));
-                   });
   }
 
   void to_coordinator() {

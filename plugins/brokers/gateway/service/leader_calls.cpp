@@ -118,6 +118,7 @@ class FetchRound : public std::enable_shared_from_this<FetchRound> {
       };
       // Other members of a share group could not read these partitions while the call waits.
       call.waits_for_throttle = false;
+      call.waits_for_silent_broker = scatter_.parts.size() == 1;
       call.still_wanted = [self] { return !self->closed_; };
       asked_->upstream.call(entry.first, std::move(call),
                             [self, &part](client::CallResult&& result) {

@@ -1,8 +1,10 @@
 #include "service/service_client.hpp"
 
+#include <algorithm>
 #include <future>
 
 #include <base/threads.hpp>
+#include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
 
 #include "relay/apis.hpp"
@@ -13,6 +15,7 @@ namespace {
 // A broker learns of a change a little after the controller has acknowledged it.
 constexpr std::chrono::milliseconds topic_follow_up{500};
 constexpr std::chrono::milliseconds stale_routes_pause{500};
+constexpr std::chrono::milliseconds relay_trial_ping_timeout{2'000};
 constexpr std::int64_t relay_trial_pause_ms = 10'000;
 
 }  // namespace
@@ -81,7 +84,12 @@ client::ClusterConfig ServiceClient::cluster_config(const Settings& settings,
               [this](std::string_view what) { host_.error("an upstream call failed: ", what); },
           .on_throttle =
               [this](const client::BrokerAddress& address, const client::ClusterCall& call,
-                     std::chrono::milliseconds time) { report_throttle(address, call, time); }};
+                     std::chrono::milliseconds time) { report_throttle(address, call, time); },
+          .on_dropped =
+              [this](const client::BrokerAddress& address) {
+                report_connect(address, "it does not respond, and the cluster no longer lists it");
+                routes_.refresh();
+              }};
 }
 
 // A client's throttle concerns only that client, which is told. Muster's own delays all groups.
@@ -176,8 +184,16 @@ std::optional<std::string> ServiceClient::relay_refusal(const std::stop_token& s
   const auto tls = current_relay_tls();
   const auto topology = routes_.topology();
   if (!tls || !topology) return std::nullopt;
+  // A broker that has just responded goes first.
+  client::ClusterCall ping = client::cluster_call(protocol::ApiVersionsRequest{}, 0, 2);
+  ping.timeout = relay_trial_ping_timeout;
+  const client::CallResult pong = cluster_.call_and_wait(client::any_node, std::move(ping));
+  std::vector<std::pair<std::int32_t, client::Topology::Broker>> brokers(topology->brokers.begin(),
+                                                                         topology->brokers.end());
+  std::ranges::stable_partition(brokers,
+                                [&](const auto& one) { return pong && one.first == pong->node; });
   std::optional<std::string> refusal;
-  for (const auto& [node, broker] : topology->brokers) {
+  for (const auto& [node, broker] : brokers) {
     const auto tried = tls->try_at(broker.address);
     if (tried || stop.stop_requested()) return std::nullopt;
     if (tried.error().cause == client::Cause::settings) refusal = tried.error().what;

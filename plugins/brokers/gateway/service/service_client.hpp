@@ -47,6 +47,9 @@ class ServiceClient final : public Upstream {
 
   [[nodiscard]] std::shared_ptr<const client::BrokerAddress> address_of(std::int32_t node) override;
   void connect_failed(const client::BrokerAddress& address, std::string_view why) override;
+  [[nodiscard]] client::Liveness suspect(std::int32_t node) override {
+    return cluster_.suspect(node);
+  }
   [[nodiscard]] client::Result<std::shared_ptr<const client::TlsContext>> client_tls(
       std::string_view certificate) override;
   [[nodiscard]] bool uses_sasl() const override { return uses_sasl_; }

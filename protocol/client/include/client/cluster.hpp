@@ -1,5 +1,5 @@
 // An asynchronous client of a Kafka cluster, with a thread of its own. It connects on demand,
-// keeps a bounded number of connections to each broker, and never resends a request. It honours
+// keeps a bounded number of connections to each broker, and never resends a write. It honours
 // throttle times, and one client id neither waits for another's throttle nor fills a pool.
 #pragma once
 
@@ -38,6 +38,8 @@ struct ClusterConfig {
   // Reports a response with a throttle time.
   std::function<void(const BrokerAddress&, const ClusterCall&, std::chrono::milliseconds)>
       on_throttle{};
+  // Reports that the cluster has dropped a silent broker, whose calls then fail.
+  std::function<void(const BrokerAddress&)> on_dropped{};
 };
 
 // Any thread may call any function. Callbacks run later, one at a time, on the cluster's thread,
@@ -53,7 +55,8 @@ class Cluster {
   void stop();
 
   // For any_node it tries the brokers in turn, and then the bootstrap servers, until one of them
-  // takes the request. Calls to a broker that has just refused a connection fail at once.
+  // takes the request, and does not wait for a silent one. Calls to a broker that has just refused
+  // a connection fail at once.
   void call(std::int32_t node, ClusterCall call, CallDone done);
   // Blocks, so it must not be called on the cluster's thread.
   [[nodiscard]] CallResult call_and_wait(std::int32_t node, ClusterCall call);
@@ -74,6 +77,9 @@ class Cluster {
   [[nodiscard]] std::shared_ptr<const BrokerAddress> address_of(std::int32_t node);
   // Resolves the name again, and makes any_node avoid the address for a while.
   void avoid(const BrokerAddress& address);
+  // Reports that the caller has waited long for this broker, which is then pinged. Returns what is
+  // known so far, so repeat it while the wait lasts.
+  [[nodiscard]] Liveness suspect(std::int32_t node);
 
  private:
   struct Impl;

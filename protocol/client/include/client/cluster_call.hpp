@@ -40,6 +40,19 @@ struct ClusterCall {
   // After a throttled response, calls with that client id and API wait for the throttle's end. If
   // this is false, the call fails at once instead.
   bool waits_for_throttle = true;
+  // If this is false, the call fails once its broker is silent, and not only once it is dropped.
+  bool waits_for_silent_broker = true;
+  // For any_node: the broker to try first.
+  std::int32_t preferred_node = any_node;
+};
+
+// Whether every broker serves this API, and a second copy of a request does no harm.
+[[nodiscard]] bool is_repeatable(std::int16_t api_key);
+
+enum class Liveness : std::uint8_t {
+  responsive,  // as far as is known
+  silent,      // it has not responded to a ping, and there is another broker
+  dropped,     // it is silent, and the cluster no longer lists it
 };
 
 // A call that sends `request`, whose strings and bytes must stay valid until the call has ended.

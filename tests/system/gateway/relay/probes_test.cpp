@@ -14,6 +14,7 @@
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/offset_delete_response.hpp>
+#include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/protocol/messages/read_share_group_state_summary_response.hpp>
 
@@ -71,7 +72,7 @@ std::vector<Row> rows() {
           {{Operation::write, Resource::transactional_id, "n"}, {14, 15, 16, 49}, 53},
           {{Operation::describe, Resource::topic, "n"}, {0, 3, 17}, 29},
           {{Operation::read, Resource::topic, "n"}, {0, 3, 17}, 29},
-          {{Operation::create, Resource::topic, "n"}, {36, 37}, 29},
+          {{Operation::create, Resource::topic, "n"}, {17, 36, 37}, 29},
           {{Operation::describe, Resource::cluster, ""}, {0}, std::nullopt},
           {{Operation::cluster_action, Resource::cluster, ""}, {3, 14, 15, 16}, 31},
           {{Operation::describe_configs, Resource::cluster, ""}, {0}, 31}};
@@ -166,6 +167,51 @@ TEST(Probes, ARightThatNoProbeShowsIsDenied) {
   EXPECT_EQ(plan.verdicts(), Verdicts(4, Verdict::denied));
 }
 
+// The echoes are those of Java 17.
+TEST(Probes, ANameThatIsNotUtf8GetsTheVerdictOfKafkasEcho) {
+  const std::map<std::string, std::string> echoes{{"gr\xF6\xDF", "gr\uFFFD\uFFFD"},
+                                                  {"\xE2\x82-", "\uFFFD-"},
+                                                  {"\xED\xA0\x80", "\uFFFD"},
+                                                  {"\xE0\x80", "\uFFFD\uFFFD"},
+                                                  {"\U0001F600\xF0\x9F\x98", "\U0001F600\uFFFD"}};
+  for (const Row& row : rows()) {
+    const auto& [operation, type, name] = row.question;
+    if (type == Resource::cluster) continue;
+    for (const auto& [bytes, echo] : echoes) {
+      Plan plan({{operation, type, bytes},
+                 {operation, type, echo},
+                 {operation, type, std::string(11'000, '\xFF')}});
+      ASSERT_EQ(plan.probes().size(), 1U);
+      plan.read(0, response_to(plan.probes()[0].call, echo,
+                               static_cast<std::int16_t>(*row.allowing.begin())));
+      EXPECT_EQ(plan.verdicts(), (Verdicts{Verdict::allowed, Verdict::allowed, Verdict::denied}));
+    }
+  }
+}
+
+TEST(Probes, ANameThatFailsItsWholeBatchIsIsolated) {
+  std::vector<Question> questions;
+  while (questions.size() < Plan::names_per_probe_max) {
+    questions.push_back({Operation::describe, Resource::group, sdk::text(questions.size())});
+  }
+  Plan plan(questions);
+  for (std::size_t at = 0; at < plan.probes().size() || plan.extend(); ++at) {
+    const auto request =
+        protocol::decode<protocol::OffsetFetchRequest>(plan.probes()[at].body, 8).value();
+    const bool fails = std::ranges::any_of(
+        request.groups, [](const auto& group) { return group.group_id == "77"; });
+    protocol::OffsetFetchResponse response;
+    for (const auto& group : request.groups) {
+      response.groups.push_back({group.group_id, {}, static_cast<std::int16_t>(fails ? -1 : 0)});
+    }
+    plan.read(at, encoded(response, 8));
+  }
+  Verdicts expected(questions.size(), Verdict::allowed);
+  expected[77] = Verdict::unknown;
+  EXPECT_EQ(plan.verdicts(), expected);
+  EXPECT_EQ(plan.probes().size(), 31U);
+}
+
 class RelayedProbes : public RelayFixture {
  protected:
   void ask(std::vector<Question> questions = {{Operation::read, Resource::group, "a"},
@@ -222,6 +268,48 @@ TEST_F(RelayedProbes, GiveNoVerdictIfTheBrokerClosesOrStaysSilent) {
     closes ? end.close() : host.advance(60'000);
     EXPECT_TRUE(client_was_closed());
     EXPECT_TRUE(verdicts.empty());
+  }
+}
+
+TEST_F(RelayedProbes, MoveToAnotherBrokerWithTheReadsOfABootstrapConnection) {
+  const FakeBroker other;
+  other.listen();
+  upstream.nodes[1] = other.address(1);
+  next.node = client::any_node;
+  const Outcome& relayed = send(api::api_versions, 0, {});
+  ask({{Operation::read, Resource::group, "a"}});
+  BrokerEnd silent(host, broker);
+  EXPECT_EQ(silent.receive().api_key, api::api_versions);
+  EXPECT_EQ(silent.receive().api_key, api::heartbeat);
+  host.advance(1'000);
+  EXPECT_TRUE(silent.is_quiet());
+  upstream.liveness[0] = client::Liveness::silent;
+  host.advance(250);
+  BrokerEnd end(host, other);
+  end.respond(end.receive(), protocol::Buffer{0, 0});
+  respond(end, 25);
+  EXPECT_EQ(finished(relayed), Kind::body);
+  EXPECT_EQ(verdicts, Verdicts{Verdict::allowed});
+  EXPECT_TRUE(silent.is_closed());
+  EXPECT_TRUE(host.closed_connections.empty());
+}
+
+TEST_F(RelayedProbes, BehindAWriteOrOnANodesPortWaitUntilTheBrokerIsDropped) {
+  for (const std::int32_t node : {0, client::any_node}) {
+    host.closed_connections.clear();
+    ++next.connection;
+    next.node = node;
+    send(node == 0 ? api::api_versions : api::delete_topics, 1, {});
+    ask();
+    BrokerEnd end(host, broker);
+    end.receive();
+    upstream.liveness[0] = client::Liveness::silent;
+    host.advance(8'000);
+    EXPECT_TRUE(host.closed_connections.empty());
+    EXPECT_LT(broker.accept().get(), 0);
+    upstream.liveness[0] = client::Liveness::dropped;
+    host.advance(250);
+    EXPECT_TRUE(client_was_closed());
   }
 }
 

@@ -59,6 +59,7 @@ struct FakeUpstream : Upstream {
   void connect_failed(const client::BrokerAddress& address, std::string_view why) override {
     failures.emplace(address.node, why);
   }
+  client::Liveness suspect(std::int32_t node) override { return liveness[node]; }
   bool uses_sasl() const override { return sasl; }
   std::int64_t keep_alive_ms() const override { return keep_alive_interval_ms; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override {
@@ -81,6 +82,7 @@ struct FakeUpstream : Upstream {
   }
 
   std::map<std::int32_t, std::shared_ptr<client::BrokerAddress>> nodes;
+  std::map<std::int32_t, client::Liveness> liveness;
   std::ptrdiff_t turn = 0;
   bool sasl = false;
   std::int64_t keep_alive_interval_ms = longest_keep_alive_ms;

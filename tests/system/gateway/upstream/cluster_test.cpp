@@ -3,6 +3,7 @@
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/heartbeat_request.hpp>
 #include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/metadata_request.hpp>
 
 #include "fake_cluster.hpp"
 #include "hosted_gateway.hpp"
@@ -168,6 +169,80 @@ TEST_F(ClusterClient, ALeaderIsNotTakenBackByABrokerThatLags) {
   EXPECT_EQ(leader_after(1, 4), 2);
   EXPECT_EQ(leader_after(3, 6), 3);
   cluster->stop();
+}
+
+// Longer than a test may run.
+constexpr std::chrono::milliseconds forever = 1h;
+
+// Broker 1 is the bootstrap server too, and has an idle connection when it freezes.
+class SilentBroker : public ClusterClient {
+ protected:
+  void SetUp() override {
+    config.setup_timeout = forever;
+    config.pool_sizes = {2, 1, 1, 1};
+    start();
+    cluster->set_brokers({{1, fake.address(1)}, {2, fake.address(2)}, {3, fake.address(3)}});
+    ASSERT_TRUE(send(1, join()).get());
+    fake.change([](State& state) {
+      for (const auto& [key, version] : state.newest) state.held.emplace(1, key);
+    });
+  }
+  bool becomes(client::Liveness liveness) {
+    return eventually([&] { return cluster->suspect(1) == liveness; });
+  }
+};
+
+TEST_F(SilentBroker, AReadIsRepeatedAtAnotherBroker) {
+  client::ClusterCall read = client::cluster_call(protocol::MetadataRequest{}, 12, 12);
+  read.timeout = forever;
+  read.preferred_node = 1;
+  EXPECT_GT(send(client::any_node, read).get().value().node, 1);
+  EXPECT_TRUE(fake.await([](const State& state) { return state.count(api::metadata, 1) > 0; }));
+}
+
+TEST_F(SilentBroker, AWriteGoesOnlyToABrokerThatHasJustResponded) {
+  client::ClusterCall write = heartbeat(forever);
+  write.preferred_node = 1;
+  EXPECT_GT(send(client::any_node, write).get().value().node, 1);
+  EXPECT_EQ(fake.state().count(api::heartbeat), 1);
+}
+
+TEST_F(SilentBroker, ItsCallsWaitWhileItIsListedAndNewConnectionsAvoidIt) {
+  auto patient = send(1, heartbeat(forever));
+  client::ClusterCall hasty = heartbeat(forever);
+  hasty.waits_for_silent_broker = false;
+  EXPECT_FALSE(send(1, hasty).get());
+  EXPECT_TRUE(becomes(client::Liveness::silent));
+  for (int turn = 0; turn < 3; ++turn) EXPECT_GT(cluster->address_of(client::any_node)->node, 1);
+  release();
+  EXPECT_TRUE(patient.get());
+  EXPECT_TRUE(becomes(client::Liveness::responsive));
+}
+
+TEST_F(SilentBroker, ItsCallsEndWhenTheClusterDropsIt) {
+  auto written = send(1, heartbeat(forever));
+  auto queued = send(1, heartbeat(forever));
+  fake.change([](State& state) { state.fenced = {1}; });
+  const CallResult unknown = written.get(), unsent = queued.get();
+  ASSERT_FALSE(unknown || unsent);
+  EXPECT_THAT(unknown.error().what, HasSubstr("the cluster no longer lists it"));
+  EXPECT_TRUE(unknown.error().sent);
+  EXPECT_FALSE(unsent.error().sent);
+  EXPECT_TRUE(becomes(client::Liveness::dropped));
+  release();
+  EXPECT_TRUE(becomes(client::Liveness::responsive));
+  EXPECT_TRUE(send(1, heartbeat()).get());
+}
+
+TEST_F(SilentBroker, ASlowCallSurvivesAListThatLacksItsHealthyBroker) {
+  fake.change([](State& state) {
+    state.held.emplace(2, api::heartbeat);
+    state.fenced = {1, 2};
+  });
+  auto slow = send(2, heartbeat(forever));
+  EXPECT_FALSE(send(1, heartbeat(forever)).get());
+  release();
+  EXPECT_TRUE(slow.get());
 }
 
 }  // namespace
