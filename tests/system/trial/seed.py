@@ -16,7 +16,7 @@ from system.cluster.faults.history import Failure, History
 from system.trial import actions, checker, rollouts, workloads
 from system.trial.group import Events, Group
 from system.trial.programs import Program, Programs
-from system.trial.servers import FAULTS, MODES, Servers
+from system.trial.servers import MODES, Servers
 from system.trial.view import Finding
 
 
@@ -104,13 +104,13 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     events = Events(history)
     try:
         with ExitStack() as cleanup:
-            servers = Servers(work, history, cleanup, mode, real_kafka)
+            servers = Servers(work, history, cleanup, mode, real_kafka * (1 if seed in rollouts.SEEDS else 3))
             programs = {client: Program(built, client, history.path, cleanup) for client in {workload.client for workload in drawn.values()}}
             groups = [Group(name, workload, servers, programs[workload.client], events, work) for name, workload in drawn.items()]
             pool = ThreadPoolExecutor(len(groups))
             list(pool.map(set_up, groups))
             playing = pool.map(lambda group: play(group, scripts[group.name], faults_ended), groups)
-            for fault in [] if seed in rollouts.SEEDS else random.sample(FAULTS, len(FAULTS)):
+            for fault in [] if seed in rollouts.SEEDS else servers.faults(random):
                 time.sleep(random.uniform(15, 30))
                 servers.check()
                 fault(servers, random)

@@ -11,7 +11,8 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from random import Random
 
-from support.host import CHECKOUT, MUSTER, Host
+from support.host import MUSTER, Host
+from support.kafka_cluster import KafkaCluster
 from support.wait import wait_for
 from system.cluster.faults.history import Failure, History
 from system.trial import workloads
@@ -19,7 +20,7 @@ from system.trial.link import Link
 
 MODES = ("embedded", "gateway", "hosts")
 SHARDS = 6
-# A seed's ports: five for the link, five for each host, and 30 for the upstream.
+# A seed's ports: five for the link, five for each host, 25 for the upstream, and five for the hosts' peers and the lock.
 PORTS = range(21000, 22000, 50)
 
 BROKER_SETTINGS = {"auto.create.topics.enable": "false", "offsets.topic.num.partitions": SHARDS,
@@ -37,55 +38,49 @@ GROUP_SETTINGS = {
 
 
 def reserve_ports(cleanup: ExitStack) -> int:
-    """Returns the first of a free block. A port that the link does not need serves as the block's lock."""
+    """Returns the first of a free block. Its last port serves as the block's lock."""
     for first in PORTS:
         with suppress(OSError), ExitStack() as lock:
-            lock.enter_context(socket.create_server(("127.0.0.1", first + 4)))
-            for port in range(first, first + PORTS.step):
-                if port != first + 4:
-                    socket.create_server(("127.0.0.1", port)).close()
+            lock.enter_context(socket.create_server(("127.0.0.1", first + PORTS.step - 1)))
+            for port in range(first, first + PORTS.step - 1):
+                socket.create_server(("127.0.0.1", port)).close()
             cleanup.push(lock.pop_all())
             return first
     raise Failure(f"no {PORTS.step} free ports from {PORTS.start} to {PORTS.stop}")
 
 
 class Servers:
-    def __init__(self, work: Path, history: History, cleanup: ExitStack, mode: str, real_kafka: bool) -> None:
+    def __init__(self, work: Path, history: History, cleanup: ExitStack, mode: str, kafka_brokers: int) -> None:
         self.history = history
         self.outage_ended = -math.inf  # It is infinite during an outage.
         self._work, self._cleanup = work, cleanup
+        self._kafka: KafkaCluster | None = None
         first = reserve_ports(cleanup)
         self.bootstrap = f"127.0.0.1:{first}"
         self.upstream_address = f"127.0.0.1:{first + 20}"
         ports = [first + 5, first + 10, first + 15][:3 if mode == "hosts" else 1]
-        self.link = Link(history, {first + node: [port + node for port in ports] for node in range(3)})
+        self.link = Link(history, {first + node: [port + node for port in ports] for node in range(5)})
         self._configure(["uniform", "range"])
-        self._upstream_pid = None if mode == "embedded" else self._start_upstream(first + 20, real_kafka)
+        self._upstream_pid = None if mode == "embedded" else self._start_upstream(first + 20, kafka_brokers)
         upstream = ["--upstream", self.upstream_address] if self._upstream_pid else []
         self.hosts = []
         for number, port in enumerate(ports, 1):
             settings = {**GROUP_SETTINGS, **(GATEWAY_SETTINGS if upstream else BROKER_SETTINGS),
                         "listener.bind": f"127.0.0.1:{port}", "listener.advertised": self.bootstrap}
             if mode == "hosts":
-                settings |= {"cluster.name": "trial", "peer.bind": f"127.0.0.1:{port + 4}"}
+                settings |= {"cluster.name": "trial", "peer.bind": f"127.0.0.1:{first + 45 + number}"}
             self.hosts.append(Host(work, settings, [*upstream, work / "muster.toml"], name=f"host{number}").start())
             cleanup.callback(self.hosts[-1].kill)
         self._await_ready()
 
-    def _start_upstream(self, port: int, real_kafka: bool) -> int:
-        if not real_kafka:
+    def _start_upstream(self, port: int, kafka_brokers: int) -> int:
+        if not kafka_brokers:
             host = Host(self._work, {**BROKER_SETTINGS, "listener.bind": f"127.0.0.1:{port}"}, name="upstream").start()
             self._cleanup.callback(host.kill)
             host.await_ready()
             return host.process.pid
-
-        def cluster(*words: object) -> bytes:
-            return subprocess.check_output([CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, words)])
-
-        self._cleanup.callback(cluster, "remove", port)
-        cluster("start", "4.4.0", 1, port, "transaction.state.log.num.partitions=1",
-                *(f"{name}={value}" for name, value in BROKER_SETTINGS.items()))
-        return int(cluster("pid", port, 1))
+        self._kafka = KafkaCluster(self._cleanup, port, kafka_brokers, {**BROKER_SETTINGS, "transaction.state.log.num.partitions": 1})
+        return self._kafka.pid(1)
 
     def _configure(self, assignors: list[str]) -> None:
         (self._work / "muster.toml").write_text(f"[options]\ngroup.consumer.assignors = {json.dumps(assignors)}\n")
@@ -127,6 +122,25 @@ class Servers:
             os.kill(pid, signal.SIGSTOP)
             time.sleep(seconds)
             os.kill(pid, signal.SIGCONT)
+
+    def silence_broker(self, random: Random) -> None:
+        """One of three brokers stays frozen until the cluster has dropped it and the hosts have gone on without it."""
+        assert self._kafka
+        node = random.choice(self._kafka.nodes)
+        with self._outage(f"silence broker {node}"), self._kafka.frozen(node):
+            for host in self.hosts:
+                for target in [("--server", host.bootstrap), ("--data-dir", str(host.data_dir))] * len(self._kafka.nodes):
+                    done = subprocess.run([MUSTER, "topic", "list", *target], capture_output=True, text=True, check=False)
+                    if done.returncode:
+                        raise Failure(f"{host.name} did not list the topics without broker {node}: {done.stderr}")
+            wait_for("the broker to be dropped", lambda: all(host.metric("muster_gateway_upstream_brokers") == 2 for host in self.hosts),
+                     pause=0.5)
+            self._await_ready()
+            time.sleep(random.uniform(0, 10))
+
+    def faults(self, random: Random) -> list[Callable[["Servers", Random], None]]:
+        possible = FAULTS + [Servers.silence_broker] * bool(self._kafka)
+        return random.sample(possible, len(possible))
 
     def reload(self, random: Random) -> None:
         assignors = random.sample(["uniform", "range", "spread"], 3)

@@ -1,0 +1,46 @@
+"""A real Kafka cluster on loopback, and the faults of one of its brokers."""
+import os
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+
+from support.host import CHECKOUT, Settings
+
+
+class KafkaCluster:
+    """Takes 30 ports from `port`, and ends with `cleanup`. A fault lasts for its `with` block."""
+
+    def __init__(self, cleanup: ExitStack, port: int, brokers: int, settings: Settings) -> None:
+        self.nodes = range(1, brokers + 1)
+        self.addresses = [f"127.0.0.1:{port + node - 1}" for node in self.nodes]
+        self._port = port
+        cleanup.callback(self._run, "remove", port)
+        self._run("start", "4.4.0", brokers, port, *(f"{name}={value}" for name, value in settings.items()))
+
+    @staticmethod
+    def _run(*words: object) -> bytes:
+        return subprocess.check_output([CHECKOUT / "tests/peers/kafka/cluster.sh", *map(str, words)])
+
+    def pid(self, node: int) -> int:
+        return int(self._run("pid", self._port, node))
+
+    @contextmanager
+    def frozen(self, node: int) -> Iterator[None]:
+        """Its connections stay open, and new ones are accepted."""
+        pid = self.pid(node)
+        os.kill(pid, signal.SIGSTOP)
+        yield
+        os.kill(pid, signal.SIGCONT)
+
+    @contextmanager
+    def killed(self, node: int) -> Iterator[None]:
+        self._run("kill", self._port, node)
+        yield
+        self._run("restart", self._port, node)
+
+    @contextmanager
+    def restarted(self, node: int) -> Iterator[None]:
+        os.kill(self.pid(node), signal.SIGTERM)
+        yield
+        self._run("restart", self._port, node)
