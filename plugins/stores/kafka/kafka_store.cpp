@@ -25,6 +25,24 @@ Value await(client::Cluster& cluster, Start start) {
   return result.get();
 }
 
+// Repeats a step while its failure may pass, for up to `listing_timeout`.
+template <class Start>
+client::Result<void> await_patiently(client::Cluster& cluster, const Start& start) {
+  const auto deadline = std::chrono::steady_clock::now() + listing_timeout;
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+    auto result = await<client::Result<void>>(cluster, start);
+    if (result || result.error().cause != client::Cause::unreachable ||
+        std::chrono::steady_clock::now() >= deadline) {
+      return result;
+    }
+  }
+}
+
+std::string deleted_text(const StateTopic& topic) {
+  return sdk::text("the state was lost when the topic ", topic.name(), " was deleted; ",
+                   lost_topic_advice);
+}
+
 void require(const client::Result<void>& result) {
   if (result) return;
   const bool is_lasting = result.error().cause == client::Cause::settings;
@@ -180,8 +198,28 @@ void KafkaStore::unreachable(std::string_view id) {
   }
 }
 
+client::Result<void> KafkaStore::recall_id(StateTopic& topic) {
+  const auto added = stored_ids_.try_emplace(&topic, host_, topic, routes_);
+  if (!added.second) return {};
+  return await_patiently(cluster_, [&](auto done) { added.first->second.recall(std::move(done)); });
+}
+
+bool KafkaStore::is_deleted(StateTopic& topic) {
+  const auto exists = [&] {
+    return await<bool>(cluster_, [&](auto done) { done(topic.exists()); });
+  };
+  if (!exists()) {
+    require(
+        await<client::Result<void>>(cluster_, [&](auto done) { topic.refresh(std::move(done)); }));
+  }
+  // An export must work while a group coordinator does not.
+  (void)recall_id(topic);
+  return !exists() && await<bool>(cluster_, [&](auto done) { done(!topic.lost_id().is_zero()); });
+}
+
 StateTopic& KafkaStore::topic_to_read(std::string_view space, std::uint32_t shards) {
   StateTopic& topic = unopened_topic(space);
+  if (is_deleted(topic)) throw sdk::Failure(MUSTER_CORRUPT, deleted_text(topic));
   require(await<client::Result<void>>(cluster_,
                                       [&](auto done) { topic.find(shards, std::move(done)); }));
   return topic;
@@ -237,6 +275,10 @@ void KafkaStore::require_damage(StateTopic& topic, std::uint32_t shard) {
 
 void KafkaStore::replace(const sdk::ShardId& id, std::uint32_t shards,
                          const sdk::Records& records) {
+  if (StateTopic& deleted = unopened_topic(id.space); is_deleted(deleted)) {
+    require(
+        await_patiently(cluster_, [&](auto done) { deleted.prepare(shards, std::move(done)); }));
+  }
   StateTopic& topic = topic_to_read(id.space, shards);
   require(await<client::Result<void>>(cluster_,
                                       [&](auto done) { topic.check_settings(std::move(done)); }));
@@ -305,18 +347,26 @@ bool KafkaStore::is_intact(const sdk::Findings& findings) {
   return intact;
 }
 
-// A host starts without them, so they are no error.
+// A host serves without them, so they are no error unless no other shard is left.
 void KafkaStore::note_unreadable_shards(StateTopic& topic, std::uint32_t shards,
                                         const sdk::Findings& findings) {
+  std::vector<std::string> notes;
+  std::uint32_t damaged = 0;
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
     const auto state = read_shard(topic, shard);
     if (state) continue;
+    if (state.error().cause == LossCause::corrupt && ++damaged == shards) {
+      return findings.damage(
+          sdk::text("all shards are damaged: ", unreadable(topic.name(), shard, state.error()),
+                    "; unless running hosts repair them, ", lost_topic_advice));
+    }
     const bool is_damage = state.error().code() == MUSTER_CORRUPT;
-    findings.note(unreadable(topic.name(), shard, state.error()) +
-                  (is_damage ? "; unless a running host repairs it, its groups are not served"
-                             : "; the later ones were not tried"));
-    if (!is_damage) return;
+    notes.push_back(unreadable(topic.name(), shard, state.error()) +
+                    (is_damage ? "; unless a running host repairs it, its groups are not served"
+                               : "; the later ones were not tried"));
+    if (!is_damage) break;
   }
+  for (const std::string& note : notes) findings.note(note);
 }
 
 void KafkaStore::try_start(std::uint32_t shards, const sdk::Findings& findings) {
@@ -326,8 +376,12 @@ void KafkaStore::try_start(std::uint32_t shards, const sdk::Findings& findings) 
       cluster_, [&](auto done) { topic.rehearse(shards, std::move(done)); });
   if (usable) {
     for (const std::string& drawback : topic.drawbacks()) findings.note(drawback);
-    if (await<bool>(cluster_, [&](auto done) { done(topic.exists()); }))
+    if (const auto recalled = recall_id(topic); !recalled) findings.note(recalled.error().what);
+    if (is_deleted(topic)) {
+      findings.damage(deleted_text(topic));
+    } else if (await<bool>(cluster_, [&](auto done) { done(topic.exists()); })) {
       note_unreadable_shards(topic, shards, findings);
+    }
   } else {
     findings.damage(usable.error().what +
                     (topic.has_other_count() ? "; set offsets.topic.num.partitions" : ""));

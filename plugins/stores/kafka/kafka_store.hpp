@@ -68,6 +68,9 @@ class KafkaStore {
   [[nodiscard]] Space& space_of(const sdk::ShardId& id) const;
   [[nodiscard]] std::vector<Space*> open_spaces() const;
   StateTopic& unopened_topic(std::string_view space);
+  // Returns why the stored id is unknown, if it is. Only the first call for a topic asks.
+  client::Result<void> recall_id(StateTopic& topic);
+  bool is_deleted(StateTopic& topic);
   StateTopic& topic_to_read(std::string_view space, std::uint32_t shards);
   std::expected<StateSnapshot, Loss> read_shard(StateTopic& topic, std::uint32_t shard);
   void require_damage(StateTopic& topic, std::uint32_t shard);
@@ -85,10 +88,11 @@ class KafkaStore {
   client::Routes routes_;
   std::atomic<bool> closing_{false};
 
-  // Callbacks refer to the entries of both lists, so none is erased. Only the control thread
+  // Callbacks refer to the entries of these lists, so none is erased. Only the control thread
   // changes them.
   std::list<Space> spaces_;
   std::map<std::string, StateTopic, std::less<>> read_topics_;  // by space
+  std::map<const StateTopic*, StoredId> stored_ids_;            // of those
   bool has_awaited_owners_ = false;                             // before the first `replace`
 
   mutable std::mutex mutex_;  // guards the next two

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <random>
 
+#include "topic/stored_id.hpp"
 #include "topic/topic_partition.hpp"
 
 namespace muster::kafka_store {
@@ -12,6 +13,9 @@ constexpr std::chrono::milliseconds first_retake_pause{100};
 constexpr std::chrono::milliseconds longest_retake_pause{2'000};
 // For faults that need an operator. Each attempt may read the whole log.
 constexpr std::chrono::milliseconds fault_retake_pause{5'000};
+// A host that stops waits so long for the last check of a log, and for its repair.
+constexpr std::chrono::seconds last_check_wait{1};
+constexpr std::chrono::seconds last_repair_wait{10};
 constexpr std::chrono::seconds steady_ownership{10};
 constexpr std::int64_t failure_log_pause_ms = 30'000;
 constexpr std::uint64_t ticks_per_start_poll = 3;
@@ -40,15 +44,51 @@ void OwnedShards::want(std::uint32_t index, bool wanted) {
   // A shard that is wanted again while it is being released is retaken after its `lost`.
   if (wanted && !shard.log) take(index);
   if (wanted) return;
-  if (shard.is_at_risk()) {
-    metrics_.abandoned_repairs.add(1);
-    host_.error("shard ", index, " has moved before its log in the topic ", topic_.name(),
-                " was repaired, so its state may be lost; restore a backup if groups are missing");
-  }
+  if (!shard.log) abandon_repair(index);
   shard.copy.reset();
-  shard.is_harmed = false;
   set_damaged(index, false);
   if (shard.log && !std::exchange(shard.releasing, true)) shard.log->release();
+}
+
+void OwnedShards::abandon_repair(std::uint32_t index) {
+  if (shards_[index].is_at_risk()) {
+    metrics_.abandoned_repairs.add(1);
+    host_.error("gave shard ", index, " up before its log in the topic ", topic_.name(),
+                " was repaired, so its state may be lost; restore a backup if groups are missing");
+  }
+  shards_[index].is_harmed = false;
+}
+
+void OwnedShards::retire(std::uint32_t index) {
+  shards_[index].gained = false;
+  if (std::exchange(shards_[index].is_served, false)) hooks_.lost(index);
+  if (!is_closing_) host_.info("released shard=", index);
+}
+
+void OwnedShards::release_all(client::Cluster::Task done) {
+  is_closing_ = true;
+  for (std::uint32_t index = 0; index < shards_.size(); ++index) {
+    Shard& shard = shards_[index];
+    if (std::exchange(shard.is_damaged, false)) shard.is_harmed = false;
+    shard.gained = shard.is_served = false;
+    want(index, false);
+  }
+  await_releases(Partition::Clock::now(), std::move(done));
+}
+
+void OwnedShards::await_releases(Lease::Time since, client::Cluster::Task done) {
+  const auto is_awaited = [waited = Partition::Clock::now() - since](const Shard& shard) {
+    return shard.log && waited < (shard.is_at_risk() ? last_repair_wait : last_check_wait);
+  };
+  if (std::ranges::any_of(shards_, is_awaited)) {
+    return topic_.cluster().after(std::chrono::milliseconds(2),
+                                  [this, since, done = std::move(done)]() mutable {
+                                    await_releases(since, std::move(done));
+                                  });
+  }
+  for (std::uint32_t index = 0; index < shards_.size(); ++index) abandon_repair(index);
+  close();
+  done();
 }
 
 void OwnedShards::renew(Lease::Time at, Lease::Time table_at) {
@@ -104,21 +144,24 @@ LogEvents OwnedShards::events_of(std::uint32_t index) {
                   partition](std::string_view message) { host_.warn(partition, ": ", message); },
       .unchallenged = [this, index](Lease::Time at) { shards_[index].lease.log_confirms(at); },
       .repairing =
-          [this, partition](std::string_view harm) {
+          [this, index, partition](std::string_view harm) {
+            shards_[index].is_harmed = true;
             host_.error("writing ", partition, " again from this host's memory: ", harm);
           },
       .repaired =
-          [this, partition] {
+          [this, index, partition] {
+            shards_[index].is_harmed = false;
             metrics_.repairs.add(1);
             host_.info("repaired ", partition);
           },
-      .confirm = hooks_.confirm};
+      .confirm = hooks_.confirm,
+      .retired = [this, index] { retire(index); }};
 }
 
 void OwnedShards::gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Duration elapsed) {
   Shard& shard = shards_[index];
   shard.gained = true;
-  shard.is_harmed = false;
+  shard.is_harmed = shard.log->is_repairing();
   shard.gained_at = Partition::Clock::now();
   shard.lease.claimed(shard.gained_at);
   metrics_.takes.observe(elapsed);
@@ -162,8 +205,10 @@ void OwnedShards::lost(std::uint32_t index, const Loss& loss) {
   if (was_gained && now - shard.gained_at >= steady_ownership) shard.pause = {};
   metrics_.losses[static_cast<std::size_t>(loss.cause)].add(1);
   if (std::exchange(shard.is_served, false)) hooks_.lost(index);
-  if (shard.wanted && loss.cause == LossCause::corrupt) {
-    shard.is_harmed = true;
+  shard.is_harmed |= loss.cause == LossCause::corrupt;
+  if (!shard.wanted) {
+    abandon_repair(index);
+  } else if (loss.cause == LossCause::corrupt) {
     set_damaged(index, !shard.copy);
   }
   report_loss(index, loss, was_gained);
@@ -178,7 +223,9 @@ void OwnedShards::report_loss(std::uint32_t index, const Loss& loss, bool was_ga
   }
   std::string fault = sdk::text(was_gained ? "lost shard " : "cannot take shard ", index,
                                 " in the topic ", topic_.name(), ": ", loss.message);
-  if (shard.is_damaged) {
+  if (shard.is_damaged && loss.is_topic_lost) {
+    fault += sdk::text("; ", lost_topic_advice);
+  } else if (shard.is_damaged) {
     fault += sdk::text("; restore it with `muster state import FILE --shard ", index,
                        "`, or give it up with `muster state discard --shard ", index, "`");
   }
@@ -212,13 +259,16 @@ void OwnedShards::retake(std::uint32_t index, LossCause cause) {
   });
 }
 
-// A claim would interrupt the command that replaces the shard.
+// A claim would interrupt the command that replaces the shard, or the last owner's repair.
 void OwnedShards::await_replacement(std::uint32_t index) {
-  topic_.cluster().after(fault_retake_pause, [this, index, turn = shards_[index].turn] {
+  auto& pause = shards_[index].pause;
+  pause = std::clamp(pause * 2, first_retake_pause, fault_retake_pause);
+  topic_.cluster().after(pause, [this, index, turn = shards_[index].turn] {
     if (shards_[index].turn != turn) return;
     read_state(open_partition(topic_, index), settings_, [this, index, turn](const auto& state) {
       if (shards_[index].turn != turn) return;
       if (state) {
+        shards_[index].pause = {};
         shards_[index].is_harmed = false;
         set_damaged(index, false);
       }

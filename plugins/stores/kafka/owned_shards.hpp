@@ -48,6 +48,8 @@ class OwnedShards {
   void renew(Lease::Time at, Lease::Time table_at);
   // Gives up all shards at once, without an event, and fails their unfinished commits.
   void close();
+  // As `close`, but first gives the logs a moment for their last check, and longer for a repair.
+  void release_all(client::Cluster::Task done);
   // Call it each second. It looks for later claims, for harm to the logs and for ended leases.
   void tick();
   // Writes every owned shard again.
@@ -72,7 +74,7 @@ class OwnedShards {
     bool gained = false;
     bool is_served = false;  // between the hooks `gained` and `lost`
     bool is_damaged = false;
-    bool is_harmed = false;  // the log is known to lack what `copy` has
+    bool is_harmed = false;  // the log is known to lack what this host has in memory
     bool releasing = false;
     std::uint64_t turn = 0;  // rises with each change of `wanted`, which cancels a pending retake
     std::chrono::milliseconds pause{0};  // before the next retake
@@ -85,6 +87,9 @@ class OwnedShards {
   };
 
   void take(std::uint32_t index);
+  void retire(std::uint32_t index);
+  void abandon_repair(std::uint32_t index);
+  void await_releases(Lease::Time since, client::Cluster::Task done);
   LogEvents events_of(std::uint32_t index);
   void gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Duration elapsed);
   void follow_lease(std::uint32_t index);
@@ -103,6 +108,7 @@ class OwnedShards {
   StoreMetrics metrics_;
   std::vector<Shard> shards_;
   std::uint64_t ticks_ = 0;
+  bool is_closing_ = false;
   std::uint32_t scrubbed_ = 0;                                // the last shard
   std::set<std::pair<std::int32_t, Partition::Edge>> polls_;  // ListOffsets in flight, by leader
   std::map<LossCause, base::LogThrottle> failure_logs_;

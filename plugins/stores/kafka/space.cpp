@@ -30,6 +30,7 @@ Space::Space(const sdk::Host& host, client::Cluster& cluster, client::Routes& ro
       topic_(cluster, setup_.topic,
              {.other_cluster = [this](const std::string& why) { refuse({MUSTER_CORRUPT, why}); },
               .deleted = [this](const std::string& why) { topic_deleted(why); }}),
+      stored_id_(host, topic_, routes),
       shards_(host, topic_, setup_.shards, setup_.log, shard_hooks()) {}
 
 OwnedShards::Hooks Space::shard_hooks() {
@@ -72,7 +73,13 @@ void Space::open(Opened done) {
 
 void Space::prepare() {
   if (ended_) return;
-  topic_.prepare(setup_.shards, [this](const client::Result<void>& result) { prepared(result); });
+  topic_.prepare(setup_.shards, [this](const client::Result<void>& result) {
+    if (!result || !setup_.sharing) return prepared(result);
+    stored_id_.recall([this](const client::Result<void>& recalled) {
+      const bool may_pass = !recalled && recalled.error().cause == client::Cause::unreachable;
+      prepared(may_pass ? recalled : client::Result<void>());
+    });
+  });
 }
 
 void Space::prepared(const client::Result<void>& result) {
@@ -146,6 +153,7 @@ void Space::assigned(const Table& table) {
   } else {
     host_.warn("the hosts' group does not admit this host; it gives up its shards and joins again");
   }
+  stored_id_.keep(setup_.shards);
   setup_.sharing->events.assigned(setup_.space, table.generation, peers, table.owners);
   for (std::uint32_t shard = 0; shard < setup_.shards; ++shard) {
     shards_.want(shard, shard < table.owners.size() && is_own(table.owners[shard]));
@@ -181,6 +189,7 @@ void Space::tick() {
     setup_.sharing->events.cut_off(why);
   }
   if (!topic_.exists()) return create_topic_again();
+  if (has_table_) stored_id_.keep(setup_.shards);
   if (++ticks_ % ticks_per_settings_check == 0) check_settings();
 }
 
@@ -238,8 +247,9 @@ void Space::unreachable(const std::string& id) {
 
 void Space::close(client::Cluster::Task done) {
   ended_ = true;
-  shards_.close();
-  membership_ ? membership_->leave(std::move(done)) : done();
+  shards_.release_all([this, done = std::move(done)]() mutable {
+    membership_ ? membership_->leave(std::move(done)) : done();
+  });
 }
 
 void Space::report_open(std::optional<sdk::Failure> failure) {

@@ -18,6 +18,7 @@
 
 #include "hosts/membership.hpp"
 #include "owned_shards.hpp"
+#include "topic/stored_id.hpp"
 
 namespace muster::kafka_store {
 
@@ -54,7 +55,7 @@ class Space {
   // A shared space is open when its topic is usable, or when the upstream has been unreachable for
   // a few seconds. An unshared one is open when it has gained all shards.
   void open(Opened done);
-  // Drops the shards without an event, and leaves the group.
+  // Releases the shards without an event, and leaves the group.
   void close(client::Cluster::Task done);
   void update(const Host& own);
   void unreachable(const std::string& id);
@@ -86,6 +87,7 @@ class Space {
   client::Routes& routes_;
   SpaceSetup setup_;
   StateTopic topic_;
+  StoredId stored_id_;
   OwnedShards shards_;
   std::optional<Membership> membership_;
 

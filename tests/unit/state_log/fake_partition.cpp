@@ -29,6 +29,7 @@ std::expected<protocol::Buffer, PartitionError> Kafka::fetch(std::int64_t offset
 }
 
 void Kafka::delete_records(std::int64_t below) {
+  if (below > end) return;
   start = std::max(start, below);
   batches.erase(batches.begin(), batches.lower_bound(start));
 }
@@ -37,6 +38,12 @@ void Kafka::truncate(std::int64_t new_end) {
   batches.erase(batches.lower_bound(new_end), batches.end());
   end = new_end;
   start = std::min(start, end);
+}
+
+void Kafka::replace_topic() {
+  truncate(0);
+  ++origin.topic.bytes[0];
+  origin.is_replacement = true;
 }
 
 void Kafka::after(Milliseconds delay, std::move_only_function<void()> task) {

@@ -14,13 +14,15 @@ struct Kafka {
   // Like Kafka, it returns the first batch whole and may cut the last one off.
   [[nodiscard]] std::expected<protocol::Buffer, PartitionError> fetch(std::int64_t offset) const;
   void delete_records(std::int64_t below);
-  // As after an unclean leader election. With 0, as if the topic had been created again.
+  // As after an unclean leader election.
   void truncate(std::int64_t new_end);
+  void replace_topic();
 
   void after(Milliseconds delay, std::move_only_function<void()> task);
   void run_for(Milliseconds duration);
 
   std::map<std::int64_t, protocol::Buffer> batches;  // by last offset
+  Origin origin;
   std::int64_t start = 0;
   std::int64_t end = 0;
   int claimants = 0;  // lets tests give each claim a text of its own
@@ -48,6 +50,7 @@ class Connection final : public Partition {
   void list_offset(Edge edge, Done<std::int64_t> done) override;
   void delete_records(std::int64_t offset, Done<void> done) override;
   [[nodiscard]] std::uint64_t max_write_bytes() const override { return kafka_.max_message_bytes; }
+  [[nodiscard]] Origin origin() const override { return kafka_.origin; }
   [[nodiscard]] Clock::time_point now() const override { return kafka_.now; }
   void after(Milliseconds delay, std::move_only_function<void()> task) override {
     kafka_.after(delay, std::move(task));

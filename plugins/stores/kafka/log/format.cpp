@@ -11,6 +11,7 @@ constexpr std::uint32_t state_magic = 0x894D5354;
 constexpr std::int16_t state_version = 1;
 constexpr std::int8_t claim_kind = 0;
 constexpr std::int8_t write_kind = 1;
+constexpr std::int8_t loss_mark_kind = 2;
 
 // An empty value has a type of its own, so that a full commit of two-byte keys takes 24 MiB. With
 // a size byte it would take 32 MiB, and exceed max_record_batch_bytes.
@@ -18,14 +19,14 @@ constexpr std::uint32_t tombstone_type = 0;
 constexpr std::uint32_t empty_value_type = 1;
 constexpr std::uint32_t value_type = 2;
 
-protocol::Buffer encode_state_record(const std::optional<WriteHeader>& header,
+protocol::Buffer encode_state_record(std::int8_t kind, const std::optional<WriteHeader>& header,
                                      protocol::Bytes body) {
   protocol::Buffer value;
   {
     protocol::Writer out(value);
     out.write_uint32(state_magic);
     out.write_int16(state_version);
-    out.write_int8(header ? write_kind : claim_kind);
+    out.write_int8(kind);
     if (header) {
       out.write_int64(header->expected_offset);
       out.write_int64(header->previous);
@@ -67,6 +68,7 @@ std::expected<LogRecord, Loss> parse_state_record(const protocol::RecordBatchVie
   if (!in.ok() || version != state_version) return record;
   if (kind == claim_kind) record.kind = LogRecord::Kind::claim;
   if (kind == write_kind) record.kind = LogRecord::Kind::write;
+  if (kind == loss_mark_kind) record.kind = LogRecord::Kind::loss_mark;
   record.body = in.rest();
   return record;
 }
@@ -79,11 +81,15 @@ std::unexpected<Loss> unreadable_batch(std::int64_t offset, protocol::BatchFault
 }  // namespace
 
 protocol::Buffer encode_claim(std::string_view claimant) {
-  return encode_state_record(std::nullopt, protocol::as_bytes(claimant));
+  return encode_state_record(claim_kind, std::nullopt, protocol::as_bytes(claimant));
+}
+
+protocol::Buffer encode_loss_mark() {
+  return encode_state_record(loss_mark_kind, std::nullopt, {});
 }
 
 protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs) {
-  return encode_state_record(header, runs);
+  return encode_state_record(write_kind, header, runs);
 }
 
 void write_run_start(protocol::Writer& out, std::uint64_t sequence, std::uint32_t count) {

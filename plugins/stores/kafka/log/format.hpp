@@ -23,8 +23,9 @@ struct WriteHeader {
   std::int64_t floor = 0;
 };
 
-// Both return one complete Kafka record batch.
+// These return one complete Kafka record batch.
 protocol::Buffer encode_claim(std::string_view claimant);
+protocol::Buffer encode_loss_mark();
 protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs);
 
 // A run is its start, followed by `count` entries.
@@ -35,7 +36,7 @@ void write_run_entry(protocol::Writer& out, sdk::Bytes key, std::optional<sdk::B
 
 // What one Kafka record batch means to the log.
 struct LogRecord {
-  enum class Kind : std::uint8_t { foreign, claim, write };
+  enum class Kind : std::uint8_t { foreign, claim, write, loss_mark };
   Kind kind = Kind::foreign;
   std::int64_t offset = 0;
   std::uint64_t batch_bytes = 0;

@@ -89,7 +89,8 @@ void LogTask::continue_scan(Scan range, std::expected<protocol::Bytes, Partition
 
 void LogTask::replay(std::int64_t start, std::int64_t until, std::function<void(Replay&)> done,
                      const std::function<void(std::int64_t)>& deleted) {
-  const auto replayed = std::make_shared<Replay>(start, settings.expected_offset_rule);
+  const auto replayed =
+      std::make_shared<Replay>(start, settings.expected_offset_rule, partition->origin());
   scan({.from = start,
         .until = until,
         .visit = [this, replayed](const LogRecord& record) -> std::expected<void, Loss> {
@@ -106,10 +107,65 @@ void LogTask::replay(std::int64_t start, std::int64_t until, std::function<void(
         .deleted = deleted});
 }
 
+// It asks for the end after the start: a trim deletes records only after its floor has counted, so
+// the range then includes the write with that floor.
+void LogTask::replay_all(const Replayed& done, int attempt) {
+  constexpr int max_attempts = 20;
+  if (attempt > max_attempts) {
+    return fail({LossCause::timeout, sdk::text("the owner's trims overtook the read ", max_attempts,
+                                               " times; try again under less load")});
+  }
+  list_offset(Partition::Edge::start, [=, this](std::int64_t start) {
+    list_offset(Partition::Edge::end, [=, this](std::int64_t until) {
+      replay(
+          start, until,
+          [done, start, until](Replay& replayed) {
+            replayed.note_start(start);
+            done(replayed, until);
+          },
+          [=, this](std::int64_t) { replay_all(done, attempt + 1); });
+    });
+  });
+}
+
 namespace {
 
-// Reads without a claim. It asks for the end after the start: a trim deletes records only after its
-// floor has counted, so the range then includes the write with that floor.
+// Releases up to 7be8ed3e skip a loss mark, but notice that the first record is deleted. Neither
+// step harms a repair that runs meanwhile, whose floor lies above its claim.
+class LossMarker final : public LogTask {
+ public:
+  LossMarker(std::shared_ptr<Partition> target, LogSettings options, MarkCallback done)
+      : LogTask(std::move(target), std::move(options)), done_(std::move(done)) {}
+
+  void start() {
+    watch();
+    look();
+  }
+
+ private:
+  void look() {
+    replay_all([this](const Replay& log, std::int64_t) {
+      if (log.state().last_write >= 0 || log.state().start > 0) {
+        end();
+        return done_(log.damage().has_value());
+      }
+      // A mark at offset 0 would be deleted. A broker that compresses makes every mark unreadable.
+      if (log.loss_mark() < 1 && ++marks_ <= 2) {
+        return append(std::make_shared<const protocol::Buffer>(encode_loss_mark()),
+                      [this](std::int64_t) { look(); });
+      }
+      partition->delete_records(1, while_running([this](const auto& deleted) {
+                                  deleted ? look() : retry(deleted.error(), [this] { look(); });
+                                }));
+    });
+  }
+
+  void on_failure(const Loss& loss) override { done_(std::unexpected(loss)); }
+
+  MarkCallback done_;
+  int marks_ = 0;
+};
+
 class StateReader final : public LogTask {
  public:
   StateReader(std::shared_ptr<Partition> target, LogSettings options, StateCallback done,
@@ -120,25 +176,10 @@ class StateReader final : public LogTask {
 
   void start() {
     watch();
-    list_offset(Partition::Edge::start, [this](std::int64_t start) { read_from(start); });
+    replay_all([this](Replay& replayed, std::int64_t) { finish(replayed); });
   }
 
  private:
-  static constexpr int max_attempts = 20;
-
-  void read_from(std::int64_t start) {
-    if (++attempts_ > max_attempts) {
-      return fail(
-          {LossCause::timeout, sdk::text("the owner's trims overtook the read ", max_attempts,
-                                         " times; try again under less load")});
-    }
-    list_offset(Partition::Edge::end, [this, start](std::int64_t until) {
-      replay(
-          start, until, [this](Replay& replayed) { finish(replayed); },
-          [this](std::int64_t later) { read_from(later); });
-    });
-  }
-
   void finish(Replay& replayed) {
     auto state = std::move(replayed).finish();
     if (!state) return fail(state.error());
@@ -156,10 +197,14 @@ class StateReader final : public LogTask {
 
   StateCallback done_;
   std::int64_t known_write_;
-  int attempts_ = 0;
 };
 
 }  // namespace
+
+void mark_if_unwritten(std::shared_ptr<Partition> partition, LogSettings settings,
+                       MarkCallback done) {
+  std::make_shared<LossMarker>(std::move(partition), std::move(settings), std::move(done))->start();
+}
 
 void read_state(std::shared_ptr<Partition> partition, LogSettings settings, StateCallback done,
                 std::int64_t known_write) {

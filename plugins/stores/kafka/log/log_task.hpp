@@ -62,11 +62,15 @@ class LogTask : public std::enable_shared_from_this<LogTask> {
   void replay(std::int64_t start, std::int64_t until, std::function<void(Replay&)> done,
               const std::function<void(std::int64_t start)>& deleted);
 
+  // Replays the whole log without a claim, up to an end that it has during the call.
+  using Replayed = std::function<void(Replay&, std::int64_t until)>;
+  void replay_all(const Replayed& done, int attempt = 1);
+  void retry(const PartitionError& error, Step again);
+
   const std::shared_ptr<Partition> partition;
   const LogSettings settings;
 
  private:
-  void retry(const PartitionError& error, Step again);
   void continue_scan(Scan range, std::expected<protocol::Bytes, PartitionError> fetched);
 
   Partition::Clock::time_point last_progress_;

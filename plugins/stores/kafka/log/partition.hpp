@@ -23,6 +23,13 @@ struct PartitionError {
   std::string message{};
 };
 
+// The topic that a partition is part of.
+struct Origin {
+  protocol::Uuid topic{};
+  // An earlier topic of its name had the state, so a log without a write is damaged, not empty.
+  bool is_replacement = false;
+};
+
 // All calls and callbacks run on one thread. A callback runs at most once, and never inside the
 // call that received it. Each call is one attempt at the partition's leader, with a timeout of a
 // few seconds; the log pauses and retries.
@@ -47,6 +54,7 @@ class Partition {
 
   // The largest record batch that `append` takes now, at most max_record_batch_bytes.
   [[nodiscard]] virtual std::uint64_t max_write_bytes() const = 0;
+  [[nodiscard]] virtual Origin origin() const = 0;
   [[nodiscard]] virtual Clock::time_point now() const = 0;
   virtual void after(std::chrono::milliseconds delay, std::move_only_function<void()> task) = 0;
 };

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "log/format.hpp"
+#include "log/partition.hpp"
 
 namespace muster::kafka_store {
 
@@ -17,6 +18,7 @@ struct LogState {
   std::uint64_t log_bytes = 0;
   std::set<std::string> writers{};  // the claims of the owners whose writes the map includes
   std::set<std::int64_t> floors{};  // of those writes
+  protocol::Uuid topic{};           // to which the offsets refer
 };
 
 // The state that an owner had when it lost the shard, or that of a backup.
@@ -34,18 +36,30 @@ struct Resumption {
 
 class Replay {
  public:
-  Replay(std::int64_t start, bool expected_offset_rule)
-      : state_{.start = start}, expected_offset_rule_(expected_offset_rule) {}
+  Replay(std::int64_t start, bool expected_offset_rule, const Origin& origin = {})
+      : state_{.start = start, .topic = origin.topic},
+        expected_offset_rule_(expected_offset_rule),
+        is_replacement_(origin.is_replacement) {}
 
   // Takes each record from the start offset on, in order. Reading goes on after damage, since the
   // later records show who has written last.
   void add(const LogRecord& record);
   void add_damage(const Loss& damage);
+  // After a replay from the floor, this tells where the log really starts.
+  void note_start(std::int64_t start) { state_.start = start; }
 
   // The offset of the last claim, or -1.
   [[nodiscard]] std::int64_t last_claim() const { return last_claim_; }
   [[nodiscard]] std::int64_t floor() const { return state_.floor; }
   [[nodiscard]] std::optional<Loss> damage() const;
+  [[nodiscard]] const LogState& state() const { return state_; }
+  // The offset of the last loss mark that no write precedes, or -1.
+  [[nodiscard]] std::int64_t loss_mark() const { return loss_mark_; }
+  // Whether this is the record that was added last. Kafka uses offsets again after it has lost
+  // some.
+  [[nodiscard]] bool ends_with(const LogRecord& record) const;
+  // Whether `resume` would choose the copy, which may be null, or why it would fail.
+  [[nodiscard]] std::expected<bool, Loss> needs(const StateCopy* copy) const;
   std::expected<LogState, Loss> finish() &&;
   // For a host whose claim is the last record. `copy` may be null.
   std::expected<Resumption, Loss> resume(const StateCopy* copy) &&;
@@ -58,7 +72,10 @@ class Replay {
   std::optional<std::string> claimant_;  // of the last claim
   std::optional<std::string> writer_;    // of the last claim before the last write that counted
   std::optional<Loss> damage_;
+  std::int64_t loss_mark_ = -1;
+  std::size_t last_record_ = 0;  // its hash
   bool expected_offset_rule_;
+  bool is_replacement_;
 };
 
 }  // namespace muster::kafka_store

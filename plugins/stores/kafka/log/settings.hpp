@@ -61,7 +61,8 @@ constexpr std::string_view name(LossCause cause) {
 
 struct Loss {
   LossCause cause = LossCause::timeout;
-  std::string message{};  // names neither the topic nor the partition
+  std::string message{};       // names neither the topic nor the partition
+  bool is_topic_lost = false;  // the reason for `corrupt`
 
   // The result of the commits and loads that the loss interrupts.
   [[nodiscard]] muster_code code() const {

@@ -24,6 +24,12 @@ std::string printable_claimant(protocol::Bytes claimant) {
   return text;
 }
 
+Loss given_up() { return {LossCause::released, "the host has given the shard up"}; }
+
+std::string deletion_below(std::int64_t start) {
+  return sdk::text("retention or a user has deleted the records below offset ", start);
+}
+
 }  // namespace
 
 EncodedCommit EncodedCommit::of(std::uint64_t sequence, const sdk::Records& records) {
@@ -53,19 +59,20 @@ class ShardLog::Owner final : public LogTask {
         events_(std::move(events)),
         copy_(std::move(copy)) {}
 
+  // A claim on a damaged log would keep its last owner from repairing it, so the read comes first.
   void take() {
     watch();
-    append(std::make_shared<const protocol::Buffer>(encode_claim(settings.claimant)),
-           [this, began = partition->now()](std::int64_t claim) {
-             note_progress();
-             list_offset(Partition::Edge::start,
-                         [this, claim, began](std::int64_t start) { read(start, claim, began); });
-           });
+    taking_since_ = partition->now();
+    replay_all([this](Replay& replayed, std::int64_t until) {
+      const auto needs_copy = replayed.needs(usable_copy());
+      if (!needs_copy) return give_up(needs_copy.error());
+      append_claim(*needs_copy ? nullptr : std::make_shared<Replay>(std::move(replayed)), until);
+    });
   }
 
   void abandon() {
     end();
-    fail_queue({LossCause::released, "the host has given the shard up"});
+    fail_queue(given_up());
   }
 
   void commit(std::uint64_t epoch, EncodedCommit commit, CommitCallback done) {
@@ -118,7 +125,7 @@ class ShardLog::Owner final : public LogTask {
     if (epoch() == 0) return;
     const bool is_harmed = offset > (trim_ && is_repairing_ ? trim_->floor : state_.floor);
     if (!std::exchange(seemed_harmed_, is_harmed) || !is_harmed || offset > next_) return;
-    repair(sdk::text("retention or a user has deleted the records below offset ", offset));
+    repair(deletion_below(offset));
   }
 
   // Its writes count only at their expected offsets, so they cannot cover an unread claim.
@@ -210,6 +217,58 @@ class ShardLog::Owner final : public LogTask {
     if (events_.repairing) events_.repairing(harm);
   }
 
+  [[nodiscard]] const StateCopy* usable_copy() const {
+    return copy_ && settings.repairs ? &*copy_ : nullptr;
+  }
+
+  void give_up(const Loss& loss) {
+    copy_.reset();
+    fail(loss);
+  }
+
+  // `known` is the intact log below `until`, or null.
+  void append_claim(const std::shared_ptr<Replay>& known, std::int64_t until) {
+    append(std::make_shared<const protocol::Buffer>(encode_claim(settings.claimant)),
+           [this, known, until, began = partition->now()](std::int64_t claim) {
+             note_progress();
+             // No write can have followed the read, so its result can mend what is lost from now
+             // on.
+             if (known && claim <= until)
+               copy_ = StateCopy{known->state(), std::max(until, claim + 1)};
+             if (!known || claim < until) return read_again(claim, began);
+             read_rest(known, until, claim, began);
+           });
+  }
+
+  // Begins with the last known record, which shows that this is still the same log.
+  void read_rest(const std::shared_ptr<Replay>& known, std::int64_t until, std::int64_t claim,
+                 Time began) {
+    const auto is_same = std::make_shared<bool>(true);
+    scan({.from = std::max(known->state().start, until - 1),
+          .until = claim + 1,
+          .visit = [=, this](const LogRecord& record) -> std::expected<void, Loss> {
+            note_progress();
+            if (record.offset < until) {
+              *is_same = known->ends_with(record);
+            } else if (record.offset < claim || record.kind == LogRecord::Kind::claim) {
+              known->add(record);
+            }
+            return {};
+          },
+          .skipped = [known](const Loss& damage) { known->add_damage(damage); },
+          .done =
+              [=, this] {
+                if (!*is_same || known->damage()) return read_again(claim, began);
+                choose_state(*known, known->state().start, claim, began);
+              },
+          .deleted = [=, this](std::int64_t start) { read(start, claim, began); }});
+  }
+
+  void read_again(std::int64_t claim, Time began) {
+    list_offset(Partition::Edge::start,
+                [=, this](std::int64_t start) { read(start, claim, began); });
+  }
+
   void read(std::int64_t start, std::int64_t claim, Time began) {
     if (start > claim) return fail_as_overtaken();
     replay(
@@ -226,11 +285,8 @@ class ShardLog::Owner final : public LogTask {
           {LossCause::refused, sdk::text("cannot read this host's own claim at offset ", claim,
                                          "; the topic's compression.type must be 'producer'")});
     }
-    auto resumed = std::move(replayed).resume(copy_ && settings.repairs ? &*copy_ : nullptr);
-    if (!resumed) {
-      copy_.reset();
-      return fail(resumed.error());
-    }
+    auto resumed = std::move(replayed).resume(usable_copy());
+    if (!resumed) return give_up(resumed.error());
     resumed->state.start = start;
     const bool needs_consent = !resumed->harm.empty() && events_.confirm;
     Step go_on = while_running([this, claim, began, with = std::move(*resumed)]() mutable {
@@ -249,7 +305,7 @@ class ShardLog::Owner final : public LogTask {
     // The last owner may have stopped between raising the floor and deleting.
     delete_below(state_.floor, 1);
     report_unchallenged(began);
-    if (events_.gained) events_.gained(epoch_, partition->now() - began);
+    if (events_.gained) events_.gained(epoch_, partition->now() - taking_since_);
     resume();
   }
 
@@ -270,7 +326,8 @@ class ShardLog::Owner final : public LogTask {
     in_callbacks_ = false;
     if (ended()) return;
     if (releasing_ && queue_.empty()) {
-      return fail({LossCause::released, "the host has given the shard up"});
+      if (epoch_ == 0) return fail(given_up());
+      if (!std::exchange(is_retired_, true) && events_.retired) events_.retired();
     }
     if (busy_) return;
     const StateMap& map = *state_.map;
@@ -282,7 +339,25 @@ class ShardLog::Owner final : public LogTask {
       untrimmed_bytes_ = 0;
     }
     if (trim_) give_up_impossible_trim();
+    if (is_retired_ && !is_repairing_) return check_before_release();
+    if (is_retired_ && !trim_) return fail(given_up());
     if (trim_ || !queue_.empty()) send();
+  }
+
+  // A successor's trim also moves the start, but then the check finds its claim.
+  void check_before_release() {
+    busy_ = true;
+    list_offset(Partition::Edge::start, [this](std::int64_t start) {
+      list_offset(Partition::Edge::end, [this, start](std::int64_t until) {
+        if (until < next_) return fail(truncated(until));
+        check(until, [this, start, until] {
+          if (start <= state_.floor || !settings.repairs) return fail(given_up());
+          move_to(until);
+          start_repair(deletion_below(start));
+          resume();
+        });
+      });
+    });
   }
 
   static std::uint64_t rewritten_size(const std::optional<StateEntry>& entry) {
@@ -457,7 +532,8 @@ class ShardLog::Owner final : public LogTask {
     if (epoch_ != 0 && loss.cause != LossCause::internal) copy_ = StateCopy{state_, next_};
     // The event may destroy the log, and the jobs must still get this cause.
     auto jobs = std::exchange(queue_, {});
-    if (events_.lost) events_.lost(loss);
+    const bool has_successor = is_retired_ && loss.cause == LossCause::claimed;
+    if (events_.lost) events_.lost(has_successor ? given_up() : loss);
     queue_ = std::move(jobs);
     fail_queue(loss);
   }
@@ -480,11 +556,13 @@ class ShardLog::Owner final : public LogTask {
   std::uint64_t untrimmed_bytes_ = 0;  // the log's size when a trim was given up
   std::uint64_t epoch_ = 0;
   std::int64_t next_ = 0;
+  Time taking_since_;
   int low_ends_ = 0;
   bool busy_ = true;  // the take, a write or a check is in flight
   bool in_callbacks_ = false;
   bool failed_ = false;  // a commit was refused, and no load has followed
   bool releasing_ = false;
+  bool is_retired_ = false;     // it is releasing, and no commit is left
   bool seemed_harmed_ = false;  // at the last report of the start
   bool must_trim_ = false;      // from the beginning, even if a trim is in progress
   bool is_repairing_ = false;

@@ -1,6 +1,6 @@
 // One shard's log in a Kafka partition. docs/state-topic.md describes the format and the protocol.
 //
-// A ShardLog is one attempt to own the shard. It appends a claim, reads the log into memory and
+// A ShardLog is one attempt to own the shard. It reads the log into memory, claims it and
 // reports `gained`. It then commits, trims and repairs until it reports `lost`, which is final: to
 // take the shard again, make another ShardLog and give it this one's copy of the state. It has no
 // thread, socket or clock. Unless a comment says otherwise, calls and callbacks run on the thread
@@ -48,6 +48,8 @@ struct LogEvents {
   // Runs the task once the hosts' group has confirmed that this host is to own the shard, or never.
   // Without it, nobody is asked.
   std::function<void(std::function<void()>)> confirm{};
+  // After `release`, the last commit has finished. It must not call the log.
+  std::function<void()> retired{};
 };
 
 struct LogSizes {
@@ -93,8 +95,9 @@ class ShardLog {
   // Only inside `lost`. Returns the state for the next ShardLog, if it is still of use.
   [[nodiscard]] std::optional<StateCopy> take_copy();
 
-  // Accepts no more commits, finishes those that are queued, and then reports `lost` with the cause
-  // `released`, perhaps before this returns. Destroy the log to stop waiting.
+  // Accepts no more commits, finishes those that are queued, and writes the state again if records
+  // were deleted. It then reports `lost`, perhaps before this returns: with the cause `released`,
+  // unless it could not check or repair the log. Destroy the log to stop waiting.
   void release();
 
   // The epoch between `gained` and `lost`, and otherwise 0.
@@ -106,6 +109,12 @@ class ShardLog {
   class Owner;
   std::shared_ptr<Owner> owner_;
 };
+
+// For a partition whose topic replaces a lost one. Unless the log has a write, this makes it
+// damaged also for readers that know of no earlier topic. `done` learns whether it is damaged.
+using MarkCallback = std::move_only_function<void(std::expected<bool, Loss>)>;
+void mark_if_unwritten(std::shared_ptr<Partition> partition, LogSettings settings,
+                       MarkCallback done);
 
 // Reads the state as of one moment during the call, and writes nothing. `done` runs once, after
 // this returns, unless the partition drops its timers first. A log that ends before `known_write`

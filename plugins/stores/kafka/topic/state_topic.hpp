@@ -47,6 +47,14 @@ class StateTopic {
   // Looks the leaders up again. Concurrent callers share a request that is sent after their call.
   void refresh(TopicDone done = nullptr);
 
+  // The state is known to have been in the topic with this id.
+  void remember(const protocol::Uuid& id) { remembered_ = id; }
+  // The id of a deleted topic that had the state, or zero.
+  [[nodiscard]] protocol::Uuid lost_id() const {
+    if (!former_ids_.empty()) return former_ids_.back();
+    return remembered_ == id_ ? protocol::Uuid{} : remembered_;
+  }
+
   [[nodiscard]] client::Cluster& cluster() const { return cluster_; }
   [[nodiscard]] const std::string& name() const { return name_; }
   // Why no broker has responded for several seconds, or an empty string.
@@ -87,6 +95,7 @@ class StateTopic {
   std::optional<std::string> cluster_id_;
   protocol::Uuid id_{};  // zero until a broker has listed the topic, and after its deletion
   std::vector<protocol::Uuid> former_ids_;
+  protocol::Uuid remembered_{};
   std::uint32_t shards_ = 0;  // that the topic is known to be for
   std::vector<Leader> leaders_;
   std::size_t replicas_ = 0;

@@ -166,6 +166,9 @@ class TopicPartition final : public Partition {
   }
 
   [[nodiscard]] std::uint64_t max_write_bytes() const override { return topic_.max_write_bytes(); }
+  [[nodiscard]] Origin origin() const override {
+    return {topic_.id(), !topic_.lost_id().is_zero()};
+  }
   [[nodiscard]] Clock::time_point now() const override { return Clock::now(); }
   void after(std::chrono::milliseconds delay, std::move_only_function<void()> task) override {
     topic_.cluster().after(delay, std::move(task));
