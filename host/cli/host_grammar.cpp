@@ -25,6 +25,7 @@ struct HostArguments {
   std::string state_file;
   state::ImportConsent consent;
   std::vector<std::uint32_t> shards;
+  bool all_damaged = false;
   ReloadArguments reload;
 
   [[nodiscard]] ConfigSource source() const {
@@ -169,24 +170,37 @@ void add_state(Grammar& grammar, HostArguments& args) {
         ->delimiter(',')
         ->option_text("N,...");
   };
-  CLI::App& load =
-      add("import", "Fill the store from a file; without --shard, no host may be running");
+  CLI::App& load = add(
+      "import", "Fill the store from a file; without --shard or --damaged, no host may be running");
   CLI::Option* replace =
       load.add_flag("--replace", args.consent.replace, "Delete the state that the store has");
   CLI::Option* partial =
       load.add_flag("--partial", args.consent.partial, "Accept a file that lacks shards");
-  add_shards(load, "Restore only these damaged shards")->excludes(replace)->excludes(partial);
+  load.add_flag("--dry-run", args.consent.dry_run,
+                "Only show the steering and group configs that would change");
+  CLI::Option* listed =
+      add_shards(load, "Restore only these damaged shards")->excludes(replace)->excludes(partial);
+  load.add_flag("--damaged", args.all_damaged, "Restore all damaged shards, and no others")
+      ->excludes(replace)
+      ->excludes(partial)
+      ->excludes(listed);
   grammar.on(load, [&args](const Streams& streams) {
     const std::filesystem::path file = expand_home(args.state_file);
-    return args.shards.empty() ? state_import_command(args.source(), file, args.consent, streams)
-                               : state_restore_command(args.source(), file, args.shards, streams);
+    if (args.shards.empty() && !args.all_damaged)
+      return state_import_command(args.source(), file, args.consent, streams);
+    return state_restore_command(args.source(), {file, args.shards, args.consent.dry_run}, streams);
   });
   CLI::App* discard = state->add_subcommand(
       "discard", "Give up the groups of damaged shards; the hosts may keep running");
   add_source(*discard, args);
-  add_shards(*discard, "The damaged shards")->required();
+  listed = add_shards(*discard, "These damaged shards");
+  discard->add_flag("--damaged", args.all_damaged, "All damaged shards")->excludes(listed);
   grammar.on(*discard, [&args](const Streams& streams) {
-    return state_restore_command(args.source(), std::nullopt, args.shards, streams);
+    if (args.shards.empty() && !args.all_damaged) {
+      streams.err << "--shard or --damaged is required\n";
+      return ExitCode::usage;
+    }
+    return state_restore_command(args.source(), {std::nullopt, args.shards}, streams);
   });
 }
 

@@ -63,9 +63,10 @@ ExitCode state_import_command(const ConfigSource& source, const std::filesystem:
     const std::time_t created = done->header.created_ms / 1000;
     std::tm utc{};
     ::gmtime_r(&created, &utc);
-    streams.out << "imported " << transfer_counts(*done) << ", exported at "
-                << std::put_time(&utc, "%FT%TZ") << ", into the store '"
+    streams.out << (consent.dry_run ? "would import " : "imported ") << transfer_counts(*done)
+                << ", exported at " << std::put_time(&utc, "%FT%TZ") << ", into the store '"
                 << loaded.composition.registry->bound_store().definition << "'\n";
+    for (const std::string& change : done->changes) streams.out << change << "\n";
     for (const auto& [type, count] : done->unclaimed) {
       streams.err << "warning: no plugin of this configuration reads the " << count
                   << " records of type " << type << "; bind the plugin that wrote them\n";
@@ -74,22 +75,23 @@ ExitCode state_import_command(const ConfigSource& source, const std::filesystem:
   });
 }
 
-ExitCode state_restore_command(const ConfigSource& source,
-                               const std::optional<std::filesystem::path>& file,
-                               const std::vector<std::uint32_t>& shards, const Streams& streams) {
+ExitCode state_restore_command(const ConfigSource& source, const state::RestoreOrder& order,
+                               const Streams& streams) {
   bool is_complete = true;
-  const auto report = [&](std::uint32_t shard, const state::Result<std::size_t>& records) {
-    is_complete = is_complete && records;
-    if (!records) {
-      streams.err << records.error() << "\n";
-    } else if (file) {
-      streams.out << "restored shard " << shard << " with " << *records << " records\n";
+  const auto report = [&](std::uint32_t shard, const state::Result<state::Imported>& done) {
+    is_complete = is_complete && done;
+    if (!done) {
+      streams.err << done.error() << "\n";
+    } else if (order.file) {
+      streams.out << (order.dry_run ? "would restore shard " : "restored shard ") << shard
+                  << " with " << done->records << " records\n";
+      for (const std::string& change : done->changes) streams.out << change << "\n";
     } else {
       streams.out << "gave up the groups of shard " << shard << "\n";
     }
   };
   const ExitCode code = run_transfer(source, streams, [&](const LoadedConfig& loaded) {
-    return state::restore_shards(loaded.config, loaded.composition, file, shards, report);
+    return state::restore_shards(loaded.config, loaded.composition, order, report);
   });
   return is_complete ? code : ExitCode::failed;
 }

@@ -12,10 +12,8 @@ namespace muster::host {
 [[nodiscard]] ExitCode state_import_command(const ConfigSource& source,
                                             const std::filesystem::path& file,
                                             state::ImportConsent consent, const Streams& streams);
-// Without a file, it gives the shards up.
 [[nodiscard]] ExitCode state_restore_command(const ConfigSource& source,
-                                             const std::optional<std::filesystem::path>& file,
-                                             const std::vector<std::uint32_t>& shards,
+                                             const state::RestoreOrder& order,
                                              const Streams& streams);
 
 }  // namespace muster::host

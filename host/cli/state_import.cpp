@@ -6,6 +6,7 @@
 // 4. Read them back through a new instance of the store, and only then remove the marks.
 #include "cli/state_import.hpp"
 
+#include "cli/stored_steering.hpp"
 #include "dispatch/configs.hpp"
 #include "dispatch/features.hpp"
 #include "runtime/history/history.hpp"
@@ -90,6 +91,17 @@ std::vector<ShardId> missing_shards(const FileHeader& header) {
   return shards;
 }
 
+Result<std::vector<ShardId>> damaged_among(OfflineStore& store,
+                                           const std::vector<ShardId>& shards) {
+  std::vector<ShardId> damaged;
+  for (const ShardId& shard : shards) {
+    const Result<> read = store.read_shared(shard, [](auto, auto) { return Result<>(); });
+    if (!read && !store.found_damage()) return std::unexpected(read.error());
+    if (!read) damaged.push_back(shard);
+  }
+  return damaged;
+}
+
 class Import {
  public:
   Import(const HostConfig& config, const Composition& composition, std::filesystem::path file)
@@ -102,6 +114,8 @@ class Import {
   Result<> verify_file();
   Result<> write(DataFolder& folder, bool replace);
   Result<> confirm(DataFolder& folder);
+  // Fills the summary as `write` would.
+  Result<> preview(DataFolder& folder, bool replace);
 
   Imported summary;
   // `verify_file` adds the records of the shards that are listed here.
@@ -113,8 +127,10 @@ class Import {
   // Calls `visit` for each record of the reader's current shard.
   Result<> read_shard(FileReader& reader, const std::function<Result<>(Record&)>& visit) const;
   Result<> open(OfflineStore& store) const;
-  Result<> mark_damaged_shards(DataFolder& folder);
-  Result<> check_empty(OfflineStore& store, bool replace) const;
+  Result<> mark_damaged_shards(DataFolder& folder, bool replace);
+  Result<std::vector<ShardId>> replaceable_damage(OfflineStore& store, bool replace) const;
+  using ReadShard = std::function<Result<>(const ShardId&, const OfflineStore::Visit&)>;
+  Result<> compare(const ReadShard& read, bool replace);
   Result<> clear(OfflineStore& store, const ShardId& shard) const;
   [[nodiscard]] Batches batches(OfflineStore& store, const ShardId& shard) const {
     return {store, shard, std::min(max_batch_bytes_, preferred_batch_bytes)};
@@ -129,6 +145,7 @@ class Import {
   const Export& plugin_;
   std::uint64_t max_batch_bytes_;
   std::ifstream in_;
+  StoredSteering steering_;             // of the file
   std::vector<std::string> spaces_;     // those of the file, then those that only the host has
   std::map<ShardId, Digest> expected_;  // for every shard of `spaces_`
 };
@@ -188,6 +205,7 @@ Result<> Import::verify_file() {
       if (protocols.owner_of_type(type) < 0 && type != history_record_type)
         ++summary.unclaimed[type];
       digest.add(record.key, record.value);
+      steering_.add(record.key, record.value);
       if (kept.contains(shard)) kept[shard].push_back({record.key, record.value});
       return {};
     });
@@ -203,18 +221,26 @@ Result<> Import::open(OfflineStore& store) const {
   return store.open(spaces_);
 }
 
-// This also loads every shard, which must precede its first commit.
-Result<> Import::check_empty(OfflineStore& store, bool replace) const {
+// Finds out what the import changes, and whether it may.
+Result<> Import::compare(const ReadShard& read, bool replace) {
   std::uint64_t records = 0;
   bool is_marked = false;
+  StoredSteering present;
   for (const auto& [shard, digest] : expected_) {
-    Result<> loaded = store.load(shard, [&](std::string_view key, std::string_view) {
+    StoredSteering found;
+    bool is_unfinished = false;
+    Result<> loaded = read(shard, [&](std::string_view key, std::string_view value) {
       if (key != restored_mark_key) ++records;
-      is_marked |= key == import_mark_key;
+      is_unfinished |= key == import_mark_key;
+      found.add(key, value);
       return Result<>();
     });
     if (!loaded) return loaded;
+    // What an interrupted import has left was never in force.
+    if (!is_unfinished) present.merge(std::move(found));
+    is_marked |= is_unfinished;
   }
+  summary.changes = present.changes_to(steering_);
   if (records == 0 || replace) return {};
   if (is_marked) return std::unexpected(std::string(unfinished_import));
   return std::unexpected("the store '" + plugin_.definition + "' is not empty: it has " +
@@ -234,30 +260,60 @@ Result<> Import::clear(OfflineStore& store, const ShardId& shard) const {
   return result ? deletions.flush() : result;
 }
 
+// A store that has lost all shards counts as empty.
+Result<std::vector<ShardId>> Import::replaceable_damage(OfflineStore& store, bool replace) const {
+  auto damaged = damaged_among(store, shards_of(spaces_, config_.shard_count));
+  if (!damaged || replace || damaged->empty() || damaged->size() == expected_.size())
+    return damaged;
+  return std::unexpected(
+      damaged->front().text() +
+      " is damaged; add --damaged to restore only such shards, or --replace to restore all");
+}
+
 // A store cannot be opened while it has a damaged shard.
-Result<> Import::mark_damaged_shards(DataFolder& folder) {
+Result<> Import::mark_damaged_shards(DataFolder& folder, bool replace) {
   OfflineStore store(config_, composition_, folder, true);
   if (Result<> opened = open(store); opened || !store.found_damage()) return opened;
-  for (const auto& [shard, digest] : expected_) {
-    Result<> result = store.read_shared(shard, [](auto, auto) { return Result<>(); });
-    if (!result && store.found_damage()) {
-      result = store.replace(shard, {{std::string(import_mark_key), ""}});
-      has_written |= result.has_value();
-    }
-    if (!result) return result;
+  const auto damaged = replaceable_damage(store, replace);
+  if (!damaged) return std::unexpected(damaged.error());
+  for (const ShardId& shard : *damaged) {
+    if (Result<> marked = store.replace(shard, {{std::string(import_mark_key), ""}}); !marked)
+      return marked;
+    has_written = true;
   }
   return {};
+}
+
+Result<> Import::preview(DataFolder& folder, bool replace) {
+  OfflineStore store(config_, composition_, folder);
+  if (shared_store_of(*composition_.registry) == nullptr) {
+    if (Result<> opened = open(store); !opened) return opened;
+    return compare(std::bind_front(&OfflineStore::load, &store), replace);
+  }
+  if (Result<> made = store.create(); !made) return made;
+  if (const auto damaged = replaceable_damage(store, replace); !damaged)
+    return std::unexpected(damaged.error());
+  return compare(
+      [&](const ShardId& shard, const OfflineStore::Visit& visit) {
+        Result<> read = store.read_shared(shard, visit);
+        return store.found_damage() ? Result<>() : read;
+      },
+      replace);
 }
 
 Result<> Import::write(DataFolder& folder, bool replace) {
   auto reader = start_reading();
   if (!reader) return std::unexpected(reader.error());
-  if (replace && shared_store_of(*composition_.registry) != nullptr) {
-    if (Result<> marked = mark_damaged_shards(folder); !marked) return marked;
+  if (shared_store_of(*composition_.registry) != nullptr) {
+    if (Result<> marked = mark_damaged_shards(folder, replace); !marked) return marked;
   }
   OfflineStore store(config_, composition_, folder);
   if (Result<> opened = open(store); !opened) return opened;
-  if (Result<> empty = check_empty(store, replace); !empty) return empty;
+  // This also loads every shard, which must precede its first commit.
+  if (Result<> allowed =
+          compare(std::bind_front(&OfflineStore::load, &store), replace || has_written);
+      !allowed)
+    return allowed;
   has_written = true;
   for (const auto& [shard, digest] : expected_) {
     if (Result<> marked = store.commit(shard, {{std::string(import_mark_key), ""}}); !marked) {
@@ -306,31 +362,47 @@ Result<> Import::confirm(DataFolder& folder) {
 }  // namespace
 
 Result<> restore_shards(
-    const HostConfig& config, const Composition& composition,
-    const std::optional<std::filesystem::path>& file, const std::vector<std::uint32_t>& shards,
-    const std::function<void(std::uint32_t shard, const Result<std::size_t>&)>& report) {
-  Import run(config, composition, file.value_or(""));
-  for (const std::uint32_t shard : shards) {
+    const HostConfig& config, const Composition& composition, const RestoreOrder& order,
+    const std::function<void(std::uint32_t shard, const Result<Imported>&)>& report) {
+  std::vector<ShardId> shards =
+      shards_of({"groups"}, order.shards.empty() ? config.shard_count : 0);
+  for (const std::uint32_t shard : order.shards) {
     if (shard >= config.shard_count) {
       return std::unexpected("there is no shard " + std::to_string(shard) +
                              "; the configuration has " + std::to_string(config.shard_count));
     }
-    run.kept[{"groups", shard}];
-  }
-  if (Result<> intact = file ? run.verify_file() : Result<>(); !intact) return intact;
-  for (const ShardId& shard : missing_shards(run.summary.header)) {
-    if (run.kept.contains(shard))
-      return std::unexpected(file.value_or("").string() + " lacks " + shard.text());
+    shards.push_back({"groups", shard});
   }
   const base::TemporaryDirectory scratch("muster-import");
   DataFolder folder(scratch.path());
   OfflineStore store(config, composition, folder);
   if (Result<> made = store.create(); !made) return made;
+  if (Result<> able = store.can_replace(); !able) return able;
+  const auto damaged = damaged_among(store, shards);
+  if (!damaged) return std::unexpected(damaged.error());
+  if (order.shards.empty()) shards = *damaged;
+  if (shards.empty()) return std::unexpected("no shard is damaged");
+
+  const std::filesystem::path file = order.file.value_or("");
+  Import run(config, composition, file);
+  for (const ShardId& shard : shards) run.kept[shard];
+  if (Result<> intact = order.file ? run.verify_file() : Result<>(); !intact) return intact;
+  for (const ShardId& shard : missing_shards(run.summary.header)) {
+    if (run.kept.contains(shard)) return std::unexpected(file.string() + " lacks " + shard.text());
+  }
   for (auto& [shard, records] : run.kept) {
-    const std::size_t count = records.size();
+    StoredSteering steering;
+    for (const Change& record : records) steering.add(record.key, record.value.value_or(""));
+    Result<Imported> result =
+        Imported{run.summary.header, records.size(), {}, StoredSteering().changes_to(steering)};
     records.push_back({std::string(restored_mark_key), ""});
-    const Result<> replaced = store.replace(shard, records);
-    report(shard.index, replaced ? Result<std::size_t>(count) : std::unexpected(replaced.error()));
+    if (std::ranges::count(*damaged, shard) == 0) {
+      result = std::unexpected("cannot replace " + shard.text() + ": it is not damaged");
+    } else if (!order.dry_run) {
+      if (const Result<> done = store.replace(shard, records); !done)
+        result = std::unexpected(done.error());
+    }
+    report(shard.index, result);
   }
   return {};
 }
@@ -351,11 +423,18 @@ Result<Imported> import_state(const HostConfig& config, const Composition& compo
   const std::string& name = composition.registry->bound_store().definition;
   const bool is_shared = shared_store_of(*composition.registry) != nullptr;
   std::error_code absent;
-  const bool uses_own = !is_shared || std::filesystem::exists(config.data_dir, absent);
+  const bool uses_own = consent.dry_run
+                            ? !is_shared && std::filesystem::exists(config.data_dir / name, absent)
+                            : !is_shared || std::filesystem::exists(config.data_dir, absent);
   const base::TemporaryDirectory scratch("muster-import");
   DataFolder folder(uses_own ? config.data_dir : scratch.path());
   if (std::string why = folder.claim(); !why.empty()) return std::unexpected(std::move(why));
 
+  if (consent.dry_run) {
+    if (const Result<> seen = run.preview(folder, consent.replace); !seen)
+      return std::unexpected(seen.error());
+    return run.summary;
+  }
   Result<> result = run.write(folder, consent.replace);
   if (result) result = run.confirm(folder);
   if (!result) {

@@ -17,11 +17,13 @@ struct Imported {
   std::uint64_t records = 0;
   // How many records of each type no bound plugin reads.
   std::map<std::int16_t, std::uint64_t> unclaimed = {};
+  std::vector<std::string> changes = {};  // of steering and group configs, one line each
 };
 
 struct ImportConsent {
   bool replace = false;  // the store may have records
   bool partial = false;  // the file may lack shards, which are then empty
+  bool dry_run = false;  // no record is written, and the hosts of a shared store may run
 };
 
 // Changes no record unless the whole file is intact and fits the store. If it fails after that,
@@ -31,11 +33,16 @@ struct ImportConsent {
                                             const std::filesystem::path& file,
                                             ImportConsent consent);
 
-// Replaces damaged shards of groups with those of the file, or with empty ones. Hosts may be
-// running. `report` gets each shard's number of records, or why it was not replaced.
+struct RestoreOrder {
+  std::optional<std::filesystem::path> file;  // without one, the shards become empty
+  std::vector<std::uint32_t> shards;          // empty for all that are damaged
+  bool dry_run = false;
+};
+
+// Replaces damaged shards of groups. Hosts may be running. `report` gets each shard's records and
+// changes, or why it was not replaced.
 [[nodiscard]] Result<> restore_shards(
-    const HostConfig& config, const Composition& composition,
-    const std::optional<std::filesystem::path>& file, const std::vector<std::uint32_t>& shards,
-    const std::function<void(std::uint32_t shard, const Result<std::size_t>&)>& report);
+    const HostConfig& config, const Composition& composition, const RestoreOrder& order,
+    const std::function<void(std::uint32_t shard, const Result<Imported>&)>& report);
 
 }  // namespace muster::host::state

@@ -82,6 +82,7 @@ std::expected<fs::path, std::string> DataFolder::folder_of(const std::string& de
   used_.insert(definition);
   if (why.empty() && bound_.contains(definition)) why = check_state(root_, definition, bound_);
   if (why.empty()) why = make(folder);
+  if (why.empty() && !scratch_.empty()) copy_id_files(folder, scratch_ / definition);
   if (why.empty()) return scratch_.empty() ? folder : scratch_ / definition;
   fault_ = why;
   return std::unexpected(why);

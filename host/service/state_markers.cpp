@@ -120,6 +120,14 @@ std::string check_shared_state(const fs::path& root, const std::string& store,
          "; if they are moved already or not needed, move that state out of the data directory";
 }
 
+void copy_id_files(const fs::path& from, const fs::path& to) {
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(from, ignored)) {
+    if (entry.path().extension() == ".id")
+      fs::copy_file(entry, to / entry.path().filename(), ignored);
+  }
+}
+
 base::FileResult mark_store(const fs::path& root, const std::string& store, bool is_shared) {
   std::error_code error;
   for (const fs::path& marker : other_shared_markers(root, {store})) {

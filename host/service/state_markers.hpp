@@ -27,6 +27,9 @@ std::expected<void, std::string> mark_state(const std::filesystem::path& root,
 std::string check_shared_state(const std::filesystem::path& root, const std::string& store,
                                const PluginNames& bound);
 
+// A shared store's files NAME.id say where its state was. This copies them from its subdirectory to
+// the one that a command gives it instead, as far as they can be read.
+void copy_id_files(const std::filesystem::path& from, const std::filesystem::path& to);
 // Records that `store` has the groups from now on.
 std::expected<void, std::string> mark_store(const std::filesystem::path& root,
                                             const std::string& store, bool is_shared);

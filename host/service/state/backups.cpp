@@ -137,7 +137,12 @@ void Backups::prune(const std::filesystem::path& newest) const {
       files(std::string(backup_suffix).append(incomplete_suffix));
   std::erase(old, newest);
   std::vector<std::filesystem::path> complete = files(backup_suffix);
-  const std::size_t kept = parts_.config.backup_keep - std::erase(complete, newest);
+  const bool counts = std::erase(complete, newest) != 0 && !is_empty_export(newest);
+  // An empty backup displaces only empty ones, since the state may have been lost.
+  const auto empty = std::ranges::stable_partition(complete, std::not_fn(is_empty_export));
+  if (newest.extension() == backup_suffix) old.insert(old.end(), empty.begin(), empty.end());
+  complete.erase(empty.begin(), empty.end());
+  const std::size_t kept = parts_.config.backup_keep - (counts ? 1 : 0);
   complete.resize(complete.size() - std::min(complete.size(), kept));
   old.insert(old.end(), complete.begin(), complete.end());
   std::error_code error;

@@ -1,6 +1,7 @@
 #include "service/state/offline_store.hpp"
 
 #include "runtime/protocol_set.hpp"
+#include "service/data_folder.hpp"
 #include "service/offline_services.hpp"
 #include "service/storage.hpp"
 
@@ -87,6 +88,11 @@ OfflineStore::~OfflineStore() {
 
 Result<> OfflineStore::create() {
   const Export& store = composition_.registry->bound_store();
+  const std::filesystem::path own = config_.data_dir / store.definition;
+  if (std::error_code absent;
+      shared_store_of(*composition_.registry) != nullptr && std::filesystem::exists(own, absent)) {
+    if (const auto given = folder_.folder_of(store.definition)) copy_id_files(own, *given);
+  }
   auto made = create_instance(store, *services_->services.host_for(store.definition),
                               *composition_.options->table_for(store.definition));
   // The plugin knows only that it got no directory.
@@ -134,11 +140,17 @@ Result<> OfflineStore::read_shared(const ShardId& shard, const Visit& visit) {
   return reading.result;
 }
 
-Result<> OfflineStore::replace(const ShardId& shard, const std::vector<Change>& records) {
+Result<> OfflineStore::can_replace() const {
   const muster_shared_store_v1* const shared = shared_store_of(*composition_.registry);
   if (shared == nullptr || !offers(shared, &muster_shared_store_v1::replace)) {
     return failure("replace one shard", "stop the host and use `muster data repair`");
   }
+  return {};
+}
+
+Result<> OfflineStore::replace(const ShardId& shard, const std::vector<Change>& records) {
+  if (Result<> able = can_replace(); !able) return able;
+  const muster_shared_store_v1* const shared = shared_store_of(*composition_.registry);
   const std::vector<muster_record> views = records_of(records);
   ErrorText error;
   if (shared->replace(instance_->self, to_abi(shard.space), config_.shard_count, shard.index,

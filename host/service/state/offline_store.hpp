@@ -59,6 +59,7 @@ class OfflineStore {
   [[nodiscard]] Result<> read_shared(const ShardId& shard, const Visit& visit);
   // Makes these records the state of a damaged shard of a shared store whose space is not open.
   [[nodiscard]] Result<> replace(const ShardId& shard, const std::vector<Change>& records);
+  [[nodiscard]] Result<> can_replace() const;
   // Whether the last `open` or `read_shared` failed because of the stored data.
   [[nodiscard]] bool found_damage() const { return last_code_ == MUSTER_CORRUPT; }
   // The shard must have been loaded. Returns when the changes are durable.

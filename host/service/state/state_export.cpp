@@ -78,6 +78,17 @@ std::optional<FileHeader> header_of(const std::filesystem::path& file) {
   return reader ? std::optional(reader->header()) : std::nullopt;
 }
 
+bool is_empty_export(const std::filesystem::path& file) {
+  std::ifstream in(file, std::ios::binary);
+  auto reader = FileReader::open(in);
+  if (!reader) return false;
+  Record record;
+  for (auto left = reader->header().shards * reader->header().spaces.size(); left > 0; --left) {
+    if (reader->next(record).value_or(true)) return false;
+  }
+  return true;
+}
+
 Result<Exported> export_state(const HostConfig& config, const Composition& composition,
                               const std::filesystem::path& file, const std::stop_token& stop) {
   std::optional<base::PendingFile> pending;
@@ -122,6 +133,11 @@ Result<Exported> export_state(const HostConfig& config, const Composition& compo
        result && std::exchange(known, done.gaps.size()) != done.gaps.size();) {
     result = start_file(done.file, pending);
     if (result) result = write_shards(store, is_shared, done, *pending, stop);
+  }
+  if (result && done.records == 0 && header_of(done.file) && !is_empty_export(done.file)) {
+    return std::unexpected(
+        "the store is empty, so " + done.file.string() +
+        ", which has records, was not replaced; delete it or choose another name");
   }
   if (result) result = pending->publish();
   if (!result) return std::unexpected(result.error());
