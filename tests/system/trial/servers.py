@@ -17,6 +17,7 @@ from support.wait import wait_for
 from system.cluster.faults.history import Failure, History
 from system.trial import workloads
 from system.trial.link import Link
+from system.trial.lost_topic import lose_and_restore
 
 MODES = ("embedded", "gateway", "hosts")
 SHARDS = 6
@@ -138,8 +139,12 @@ class Servers:
             self._await_ready()
             time.sleep(random.uniform(0, 10))
 
+    def lose_topic(self, _: Random) -> None:
+        with self._outage("lose the state topic and restore a backup"):
+            lose_and_restore(self.hosts, self.upstream_address, SHARDS)
+
     def faults(self, random: Random) -> list[Callable[["Servers", Random], None]]:
-        possible = FAULTS + [Servers.silence_broker] * bool(self._kafka)
+        possible = FAULTS + [Servers.silence_broker] * bool(self._kafka) + [Servers.lose_topic] * (len(self.hosts) > 1)
         return random.sample(possible, len(possible))
 
     def reload(self, random: Random) -> None:

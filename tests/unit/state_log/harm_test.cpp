@@ -1,9 +1,13 @@
 // Hosts that follow a group's table and hold leases, while seeded faults cut them off from the log
 // or the group, and harm the log from outside.
 //
-// State that is only in memory is lost with its host, so the shard neither moves nor is harmed
-// again until the log is whole. Hosts with stale tables and stale copies go on meanwhile.
-// No harm is done while a claim is under way: that can lose state (docs/state-topic.md#limits).
+// Records or the topic are deleted at any moment, also during a claim, a release or a repair. An
+// owner that keeps the shard must mend that. If it crashes or another host takes over first, the
+// loss must be loud: the shard is damaged until a backup is restored, or a repair warns of the
+// loss.
+//
+// Only the owner can notice that a log has lost its end (docs/limits.md), so it keeps the shard
+// then.
 #include <gtest/gtest.h>
 
 #include <muster/sdk/text.hpp>
@@ -15,6 +19,7 @@
 namespace muster::kafka_store::fake::harm_test {
 
 using Tally = std::map<std::string, int>;
+using Sequences = std::map<std::string, std::uint64_t>;  // by key
 
 class Siege {
  public:
@@ -48,19 +53,28 @@ class Siege {
     bool reaches_group = true;
     int generation = 0;
     bool is_wanted = false;
+    bool finds_damage = false;
+    bool has_backup = false;
+    bool is_retired = false;
     Lease::Time table_at{};
     std::function<void()> unconfirmed{};
     std::optional<StateCopy> copy{};
+    Sequences due{};     // what was acknowledged when its take began
+    std::string harm{};  // why its take uses a copy
     Lease lease{};
     std::unique_ptr<ShardLog> log{};
 
-    [[nodiscard]] std::uint64_t epoch() const { return log ? log->epoch() : 0; }
+    [[nodiscard]] std::uint64_t epoch() const { return log && !is_retired ? log->epoch() : 0; }
   };
+
+  static bool has(const State& state, const Sequences::value_type& known) {
+    return state.contains(known.first) && state.at(known.first).first >= known.second;
+  }
 
   // Whether a new reader would find all that was acknowledged.
   [[nodiscard]] bool is_whole() const {
     for (std::int64_t from = kafka_.start;;) {
-      Replay replay(from, true);
+      Replay replay(from, true, kafka_.origin);
       for (const auto& [offset, batch] : kafka_.batches) {
         (void)visit_batches(batch, std::max(offset, from), offset + 1,
                             [&](const LogRecord& record) -> std::expected<void, Loss> {
@@ -75,9 +89,8 @@ class Siege {
       const auto read = std::move(replay).finish();
       if (!read) return false;
       const State state = to_state(StateSnapshot(read->map));
-      return std::ranges::all_of(acknowledged_, [&](const auto& known) {
-        return state.contains(known.first) && state.at(known.first).first >= known.second;
-      });
+      return std::ranges::all_of(acknowledged_,
+                                 [&](const auto& known) { return has(state, known); });
     }
   }
 
@@ -85,33 +98,71 @@ class Siege {
     Host& any = hosts_.at(random_.below(hosts_.size()));
     if (random_.chance(any.reaches_log ? 5 : 10)) any.reaches_log = !any.reaches_log;
     if (random_.chance(any.reaches_group ? 5 : 10)) any.reaches_group = !any.reaches_group;
-    if (!random_.chance(20) || !is_whole()) return;
-    if (random_.chance(400)) {
+    if (!random_.chance(20)) return;
+    if (is_whole()) {
+      lacks_end_ = false;
+      can_mend_ =
+          owner_->generation == generation_ && owner_ == last_taker_ && owner_->epoch() != 0;
+    } else if (lacks_end_ || !random_.chance(100)) {
+      return;
+    }
+    if (random_.chance(50)) {
+      can_mend_ &= &any != owner_;
+      any.log.reset();
+      any.copy.reset();
+    } else if (random_.chance(400)) {
       if (random_.chance(300)) owner_->reaches_log = owner_->reaches_group = false;
+      can_mend_ &= &any == owner_;
       owner_ = &any;
       ++generation_;
-    } else if (owner_->generation == generation_ && owner_ == last_taker_ && owner_->epoch() != 0) {
+    } else if (can_mend_ || random_.chance(300)) {
       harm();
     }
   }
 
   void harm() {
     const auto is_claiming = [](const Host& host) { return host.log && host.epoch() == 0; };
-    if (std::ranges::any_of(hosts_, is_claiming)) return;
+    if (std::ranges::any_of(hosts_, is_claiming)) ++tally_["harm during a take"];
     const auto some_offset =
         kafka_.start + static_cast<std::int64_t>(random_.below(
                            static_cast<std::uint64_t>(kafka_.end - kafka_.start) + 1));
-    // A log that forgets claims fences nobody, so no other host may believe in its ownership then.
-    const bool is_alone = std::ranges::count(hosts_, true, &Host::is_wanted) == 1;
-    if (is_alone && owner_->reaches_log && random_.chance(500)) {
+    if (can_mend_ && is_alone(*owner_) && random_.chance(500)) {
       ++tally_["truncations"];
-      owner_->log->interrupt({LossCause::corrupt, "truncated"});
-      kafka_.run_for(Milliseconds{10});
+      interrupt_all();
       kafka_.truncate(random_.chance(300) ? 0 : some_offset);
+      lacks_end_ = true;
+    } else if (random_.chance(200)) {
+      ++tally_["lost topics"];
+      interrupt_all();
+      kafka_.replace_topic();
+      mark_if_unwritten(std::make_shared<Connection>(kafka_), {}, [](const auto&) {});
     } else {
       ++tally_["deletions"];
       kafka_.delete_records(random_.chance(500) ? kafka_.end : some_offset);
     }
+  }
+
+  void interrupt_all() {
+    for (const Host& host : hosts_) {
+      if (host.log) host.log->interrupt({LossCause::claimed, "the log is another one"});
+    }
+    kafka_.run_for(Milliseconds{40});
+  }
+
+  [[nodiscard]] bool is_alone(const Host& one) const {
+    return std::ranges::all_of(
+        hosts_, [&](const Host& host) { return &host == &one || (!host.log && !host.copy); });
+  }
+
+  void check_gained_state(Host& host, const State& state) {
+    const auto is_lost = [&](const auto& known) { return !has(state, known); };
+    const bool is_loud = host.has_backup || host.harm.contains("are lost");
+    if (std::ranges::none_of(is_loud ? acknowledged_ : host.due, is_lost)) return;
+    if (!is_loud) violation_ = "state is lost in silence";
+    if (can_mend_) violation_ = "state is lost although its owner had it";
+    ++tally_[host.has_backup ? "backups" : "announced losses"];
+    std::erase_if(acknowledged_, is_lost);
+    for (Host& each : hosts_) std::erase_if(each.due, is_lost);
   }
 
   void act(Host& host, bool commits) {
@@ -132,7 +183,7 @@ class Siege {
     if (std::exchange(host.generation, generation_) != generation_) host.table_at = kafka_.now;
     host.is_wanted = &host == owner_;
     if (!host.is_wanted) {
-      host.log.reset();
+      if (host.log) host.log->release();
       host.copy.reset();
     } else if (!host.log) {
       take(host);
@@ -153,22 +204,35 @@ class Siege {
     settings.claimant = sdk::text(++kafka_.claimants);
     host.lease = Lease(settings.lease);
     host.unconfirmed = nullptr;
+    host.due = acknowledged_;
+    host.harm.clear();
+    if (host.finds_damage && is_alone(host)) host.copy = StateCopy{.is_backup = true};
+    host.has_backup = host.copy && host.copy->is_backup;
+    host.finds_damage = host.is_retired = false;
     host.log = std::make_unique<ShardLog>(
         connection, settings,
         LogEvents{
             .gained =
-                [this, &host](std::uint64_t, auto) {
+                [this, &host](std::uint64_t epoch, auto) {
                   host.lease.claimed(kafka_.now);
                   last_taker_ = &host;
+                  can_mend_ &= &host == owner_;
+                  host.log->load(epoch, [&](const auto& state) {
+                    check_gained_state(host, to_state(state.value()));
+                  });
                 },
             .lost =
-                [&host](const Loss&) {
-                  host.copy = host.log->take_copy();
+                [&host](const Loss& loss) {
+                  if (host.is_wanted) host.copy = host.log->take_copy();
+                  host.finds_damage =
+                      host.is_wanted && loss.cause == LossCause::corrupt && !host.copy;
                   host.log.reset();
                 },
             .unchallenged = [&host](Lease::Time at) { host.lease.log_confirms(at); },
+            .repairing = [&host](std::string_view harm) { host.harm = harm; },
             .repaired = [this] { ++tally_["repairs"]; },
-            .confirm = [&host](std::function<void()> task) { host.unconfirmed = std::move(task); }},
+            .confirm = [&host](std::function<void()> task) { host.unconfirmed = std::move(task); },
+            .retired = [&host] { host.is_retired = true; }},
         std::exchange(host.copy, std::nullopt));
   }
 
@@ -193,7 +257,9 @@ class Siege {
   LogSettings settings_;
   Kafka kafka_;
   std::uint64_t sequence_ = 0;
-  std::map<std::string, std::uint64_t> acknowledged_;  // each key's sequence
+  Sequences acknowledged_;
+  bool can_mend_ = false;  // the owner has had the state since the log was last whole
+  bool lacks_end_ = false;
   std::string violation_;
   std::array<Host, 3> hosts_;
   int generation_ = 1;
@@ -206,8 +272,9 @@ void expect_safe(std::uint64_t seeds) {
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     ASSERT_EQ(Siege(seed, {}, tally).run(), "") << "seed " << seed;
   }
-  for (const char* event : {"deletions", "truncations", "repairs", "overlaps"}) {
-    EXPECT_GT(static_cast<std::uint64_t>(tally[event]), seeds) << event;
+  for (const char* event : {"deletions", "truncations", "lost topics", "harm during a take",
+                            "repairs", "backups", "overlaps"}) {
+    EXPECT_GT(static_cast<std::uint64_t>(tally[event]), seeds / 4) << event;
   }
 }
 
@@ -220,7 +287,7 @@ int failures(const LogSettings& settings, std::string_view violation) {
   return count;
 }
 
-TEST(StateHarm, NothingAcknowledgedIsLostAndLeasesEndInTime) { expect_safe(200); }
+TEST(StateHarm, LossIsMendedOrLoudAndLeasesEndInTime) { expect_safe(200); }
 TEST(StateHarm, Soak) { expect_safe(10'000); }
 TEST(StateHarm, CheckerFailsWithoutRepairs) {
   EXPECT_GE(failures({.repairs = false}, "is lost"), 10);

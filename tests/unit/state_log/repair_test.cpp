@@ -156,6 +156,95 @@ TEST_F(StateRepair, AReaderThatKnowsTheLastWriteNoticesThatItIsUnreadable) {
   EXPECT_EQ(found, "cannot read the write at offset 3");
 }
 
+TEST_F(StateRepair, ASuccessorLeavesADamagedLogToTheOwnerWhoRepairsItBeforeItsRelease) {
+  kafka.delete_records(kafka.end);
+  const Host early(kafka);
+  kafka.run_for(1s);
+  EXPECT_EQ(early.cause(), "corrupt");
+  EXPECT_EQ(kafka.end, kafka.start);
+
+  host.log->release();
+  kafka.run_for(1s);
+  EXPECT_EQ(host.cause(), "released");
+  EXPECT_EQ(read_now(kafka).value(), host.acknowledged);
+}
+
+TEST_F(StateRepair, AReleaseReportsALostEnd) {
+  kafka.truncate(2);
+  host.log->release();
+  kafka.run_for(1s);
+  EXPECT_EQ(host.cause(), "corrupt");
+}
+
+TEST_F(StateRepair, AReleaseTakesASuccessorsTrimForNoHarm) {
+  Host next(kafka, small_trims);
+  kafka.run_for(1s);
+  commit_until_trimmed(next);
+  host.log->release();
+  kafka.run_for(1s);
+  EXPECT_EQ(host.cause(), "released");
+  EXPECT_THAT(host.harms, IsEmpty());
+}
+
+TEST(StateHandOver, NoMomentOfATakeLetsADeletionLoseTheStateOfAnIdleOwner) {
+  for (Milliseconds delay{0}; delay < 20ms; ++delay) {
+    Kafka kafka;
+    Host owner(kafka);
+    kafka.run_for(1s);
+    owner.commit({{"kept", "1"}});
+    Host next(kafka);
+    kafka.run_for(delay);
+    kafka.delete_records(kafka.end);
+    kafka.run_for(1s);
+    owner.log->release();
+    next.log->release();
+    kafka.run_for(1s);
+    const Host again(kafka, {}, next.copy);
+    kafka.run_for(1s);
+    EXPECT_EQ(read_now(kafka).value_or(State{}), owner.acknowledged) << delay.count();
+  }
+}
+
+TEST_F(StateRepair, ASuccessorReadsWhatWasWrittenBetweenItsReadAndItsClaim) {
+  Host next(kafka);
+  next.next_call(Call::append, {.arrival = 1500ms, .response = 1501ms});
+  kafka.run_for(1s);
+  host.commit({{"late", "1"}});
+  EXPECT_TRUE(to_state(next.load()).contains("late"));
+}
+
+TEST_F(StateRepair, ASuccessorDoesNotJoinItsReadToAnotherHistory) {
+  Host next(kafka);
+  next.next_call(Call::append, {.arrival = 6s, .response = 7s});
+  kafka.run_for(1s);
+  kafka.truncate(0);
+  Host other(kafka);
+  kafka.run_for(1s);
+  for (const char* key : {"aa", "bb", "cc", "dd"}) other.commit({{key, "1"}});
+  kafka.run_for(2s);
+  EXPECT_EQ(to_state(next.load()), other.acknowledged);
+}
+
+TEST_F(StateRepair, AMarkShowsEveryReaderALostTopicAndHarmsNoRepairAtAnyMoment) {
+  const StateCopy copy = copy_after_a_timeout();
+  kafka.replace_topic();
+  EXPECT_TRUE(read_now(kafka).error().is_topic_lost);
+  mark_if_unwritten(host.connection, {}, [](const auto&) {});
+  kafka.run_for(1s);
+  kafka.origin.is_replacement = false;
+  EXPECT_TRUE(read_now(kafka).error().is_topic_lost);
+  EXPECT_EQ(kafka.start, 1);
+
+  for (Milliseconds delay{0}; delay < 60ms; ++delay) {
+    kafka.replace_topic();
+    kafka.after(delay, [&] { mark_if_unwritten(host.connection, {}, [](const auto&) {}); });
+    kafka.run_for(30ms);
+    const Host again(kafka, {}, copy);
+    kafka.run_for(1s);
+    EXPECT_EQ(read_now(kafka).value_or(State{}), host.acknowledged) << delay.count();
+  }
+}
+
 TEST_F(StateRepair, ABackupReplacesOnlyADamagedLog) {
   StateCopy backup{.is_backup = true};
   backup.state.map->apply({7, sdk::as_bytes("saved"), sdk::as_bytes("1")});

@@ -158,7 +158,7 @@ TEST_F(StateLog, RefusedWriteLosesTheShardAtOnce) {
 
 TEST_F(StateLog, TakeFailsIfTheBrokerCompressesTheClaim) {
   const Host next(kafka);
-  kafka.run_for(1ms);
+  while (kafka.end == 1) kafka.run_for(1ms);
   kafka.batches.erase(--kafka.end);
   kafka.append(foreign_batch(8));
   kafka.run_for(1s);
@@ -297,6 +297,7 @@ TEST_F(StateTrim, TakeReadsAfreshAfterALateDelete) {
 
 TEST_F(StateTrim, OwnerAndTakerGiveUpIfTheLogStartsPastThem) {
   const Host slow(kafka);
+  while (kafka.end == 1) kafka.run_for(1ms);
   slow.next_call(Call::fetch, {.arrival = 5s, .response = 6s});
   Host next(kafka, small_trims);
   kafka.run_for(1s);
@@ -344,7 +345,11 @@ TEST(StateCrash, NoStepOfATakeOrATrimLosesState) {
       second.log.reset();
       Host third(kafka, small_trims);
       kafka.run_for(1s);
-      ASSERT_EQ(to_state(third.load()), first.acknowledged) << "step " << step;
+      // If the late request is a claim, it may depose the next owner, who takes the shard again.
+      std::optional<Host> again;
+      if (third.cause() == "claimed") again.emplace(kafka, small_trims, third.copy);
+      kafka.run_for(1s);
+      ASSERT_EQ(to_state((again ? *again : third).load()), first.acknowledged) << "step " << step;
       ASSERT_EQ(read_now(kafka).value(), first.acknowledged) << "step " << step;
     }
     EXPECT_GT(step, 10);
