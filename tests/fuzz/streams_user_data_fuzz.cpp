@@ -2,8 +2,8 @@
 // is accepted is encoded and decoded again unchanged.
 #include <cstdlib>
 
-#include "classic/assignment_info.hpp"
-#include "classic/subscription_info.hpp"
+#include <common/assignment_info.hpp>
+#include <common/subscription_info.hpp>
 
 namespace {
 

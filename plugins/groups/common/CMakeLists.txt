@@ -5,7 +5,7 @@ muster_plugin_library(group_common assignor_choice.cpp assignor_requests.cpp com
   group_settings.cpp history.cpp keys.cpp measurements.cpp metadata_hash.cpp partition_view.cpp provenance.cpp
   member_tags.cpp member_timing.cpp scheduler.cpp subscriptions.cpp
   classic_answers.cpp classic_records.cpp classic_requests.cpp embedded_protocol.cpp
-  blockers.cpp
+  assignment_info.cpp subscription_info.cpp blockers.cpp
   steering/drains.cpp steering/live_reset.cpp steering/requests.cpp steering/response.cpp
   steering/skip.cpp steering/state.cpp steering/steerer.cpp)
 target_link_libraries(group_common PUBLIC muster::sdk muster::protocol muster_base assignor_pools)

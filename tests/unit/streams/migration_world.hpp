@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
+#include <common/assignment_info.hpp>
 #include "assignment/tasks.hpp"
-#include "classic/assignment_info.hpp"
 #include "streams_rig.hpp"
 
 namespace muster::streams {

@@ -1,5 +1,5 @@
 muster_tests_of(streams)
 add_executable(streams_user_data_test user_data_test.cpp)
 target_link_libraries(streams_user_data_test PRIVATE
-  streams_static muster::protocol muster_test_support muster_warnings GTest::gtest_main)
+  group_common muster::protocol muster_test_support muster_warnings GTest::gtest_main)
 gtest_discover_tests(streams_user_data_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "classic/assignment_info.hpp"
-#include "classic/subscription_info.hpp"
+#include <common/assignment_info.hpp>
+#include <common/subscription_info.hpp>
 #include "user_data_vectors.hpp"
 
 namespace muster::streams {

@@ -10,8 +10,8 @@
 #include <set>
 #include <utility>
 
-#include "classic/assignment_info.hpp"
-#include "classic/subscription_info.hpp"
+#include <common/assignment_info.hpp>
+#include <common/subscription_info.hpp>
 #include "membership/endpoints.hpp"
 
 namespace muster::streams {

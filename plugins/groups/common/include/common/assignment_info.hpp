@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "classic/subscription_info.hpp"
+#include <common/subscription_info.hpp>
 
 namespace muster::streams {
 

@@ -1,6 +1,6 @@
 // Kafka Streams writes this format with Java's DataOutputStream, so its strings are in modified
 // UTF-8: each UTF-16 unit is encoded by itself, and U+0000 takes two bytes.
-#include "classic/assignment_info.hpp"
+#include <common/assignment_info.hpp>
 
 #include <muster/protocol/java_string.hpp>
 #include <muster/protocol/reader.hpp>

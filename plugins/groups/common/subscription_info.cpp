@@ -1,4 +1,4 @@
-#include "classic/subscription_info.hpp"
+#include <common/subscription_info.hpp>
 
 #include <base/ascii.hpp>
 #include <muster/protocol/reader.hpp>
