@@ -5,6 +5,7 @@
 #include <muster/abi/group_protocol.h>
 #include <muster/abi/loader.h>
 #include <muster/abi/partition_assignor.h>
+#include <muster/abi/screening.h>
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/shared_store.h>
 #include <muster/abi/store.h>
@@ -92,7 +93,8 @@ Verdict check_api(const muster_api_claim& api) {
     return std::unexpected(who + " has an invalid version range: " + std::to_string(api.min) +
                            " to " + std::to_string(api.max));
   }
-  if (api.scope > MUSTER_SCOPE_TRANSACTION || api.creates > 1) {
+  if (api.scope > MUSTER_SCOPE_TRANSACTION ||
+      api.creates > (api.scope == MUSTER_SCOPE_GROUP ? MUSTER_CLAIM_SCREENS : 1)) {
     return std::unexpected(who + " has an unknown scope");
   }
   return {};

@@ -1,5 +1,7 @@
 #include "runtime/protocol_set.hpp"
 
+#include <muster/abi/screening.h>
+
 namespace muster::host {
 
 std::string ProtocolSet::add(Protocol protocol) {
@@ -31,13 +33,20 @@ std::string ProtocolSet::add_apis(const Protocol& protocol, std::size_t index) {
                            !offers(protocol.table, &muster_group_protocol_v1::facet);
   for (std::uint32_t i = 0; i < protocol.table->api_count; ++i) {
     const muster_api_claim& claim = protocol.table->apis[i];
+    const std::string key = "API key " + std::to_string(claim.key);
+    if (claim.creates == MUSTER_CLAIM_SCREENS) {
+      if (is_outsider &&
+          screens_.try_emplace(claim.key, ApiClaimants::Outsider{index, claim}).second)
+        continue;
+      return "'" + protocol.name + "' cannot screen " + key +
+             ": only one plugin may, which has check_join and no facet";
+    }
     if (is_outsider && claim.creates == 0 && claim.scope == MUSTER_SCOPE_GROUP) {
       outsiders_.try_emplace(claim.key, ApiClaimants::Outsider{index, claim});
       continue;
     }
     const auto [found, fresh] = apis_.try_emplace(claim.key);
     ApiClaimants& api = found->second;
-    const std::string key = "API key " + std::to_string(claim.key);
     if (fresh) {
       api.claim = claim;
       api.creator = index;
@@ -59,6 +68,9 @@ std::string ProtocolSet::add_apis(const Protocol& protocol, std::size_t index) {
   }
   for (const auto& [key, outsider] : outsiders_) {
     if (const auto api = apis_.find(key); api != apis_.end()) api->second.outsider = outsider;
+  }
+  for (const auto& [key, screen] : screens_) {
+    if (const auto api = apis_.find(key); api != apis_.end()) api->second.screen = screen;
   }
   return {};
 }

@@ -30,17 +30,19 @@ struct ApiClaimants {
   bool creator_declared = false;     // false: the first claimant stands in
   std::vector<std::uint8_t> claims;  // by protocol index
 
-  // Gets the requests for ids that nobody owns ahead of the creator, in the versions of its claim.
+  // Gets requests ahead of the others, in the versions of its claim: all of them if it screens, and
+  // otherwise those for ids that nobody owns.
   struct Outsider {
     std::size_t protocol = 0;
     muster_api_claim claim{};
+
+    bool serves(std::int16_t version) const { return claim.min <= version && version <= claim.max; }
   };
   std::optional<Outsider> outsider{};
+  std::optional<Outsider> screen{};
 
   std::size_t first_for_unowned(std::int16_t version) const {
-    const bool serves =
-        outsider && outsider->claim.min <= version && version <= outsider->claim.max;
-    return serves ? outsider->protocol : creator;
+    return outsider && outsider->serves(version) ? outsider->protocol : creator;
   }
   bool claimed_by(int protocol) const {
     return protocol >= 0 && static_cast<std::size_t>(protocol) < claims.size() &&
@@ -79,6 +81,7 @@ class ProtocolSet {
   std::map<std::int16_t, Range> types_;  // by first type of the range
   std::map<std::int16_t, ApiClaimants> apis_;
   std::map<std::int16_t, ApiClaimants::Outsider> outsiders_;  // also of APIs that nobody serves
+  std::map<std::int16_t, ApiClaimants::Outsider> screens_;
 };
 
 // Whether the table offers a slot: it is long enough to have it, and it is not NULL.

@@ -20,6 +20,18 @@ bool is_membership_api(std::int16_t key) {
   return key == 11 || key == 68 || key == 76 || key == 88;
 }
 
+// A request with an error of its own gets the same refusal whatever the reason.
+bool has_own_error(const Protocol& creator, const muster_request& frame) {
+  const auto refusal = [&](Error error) {
+    BytesCollector body;
+    const muster_code code = guarded(site(creator.name, "refuse"), nullptr, [&] {
+      return creator.table->refuse(creator.self, &frame, code_of(error), {"", 0}, body.sink());
+    });
+    return code == MUSTER_OK ? std::move(body.buffer()) : Buffer();
+  };
+  return refusal(Error::coordinator_load_in_progress) == refusal(Error::not_coordinator);
+}
+
 constexpr std::int64_t longest_join_hold_ms = 2000;
 
 struct BatchLimit {
@@ -85,8 +97,8 @@ Decider::Step Decider::route(Life& life, Attempt& attempt) {
     return Step::finished;
   }
   const bool has_group = api.claim.scope == MUSTER_SCOPE_GROUP && frame.key.data != nullptr;
-  if (has_group && is_membership_api(frame.api_key)) {
-    if (const Step step = check_join(life, attempt); step != Step::passed) return step;
+  if (has_group) {
+    if (const Step step = admit(life, attempt); step != Step::passed) return step;
   }
   const int owner = has_group ? life.directory.find(from_abi(frame.key)) : GroupDirectory::nobody;
   if (owner == GroupDirectory::unknown) {
@@ -100,7 +112,33 @@ Decider::Step Decider::route(Life& life, Attempt& attempt) {
   return decide(*life.protocols[first], attempt, is_owners ? GroupDirectory::nobody : owner);
 }
 
-Decider::Step Decider::check_join(Life& life, Attempt& attempt) {
+Decider::Step Decider::admit(Life& life, Attempt& attempt) {
+  const ApiClaimants& api = *attempt.request.api;
+  const muster_request& frame = *attempt.request.pending.request;
+  Error verdict = Error::none;
+  if (is_membership_api(frame.api_key)) {
+    if (const Step step = check_join(life, attempt, verdict); step != Step::passed) return step;
+  }
+  if (api.screen && api.screen->serves(frame.version)) {
+    const bool is_invalid = verdict != Error::none && attempt.inquiry.run([&] {
+      return has_own_error(life.space.protocols->at(api.creator), frame);
+    });
+    if (attempt.inquiry.has_misses()) return Step::held;
+    if (is_invalid) return refuse(attempt, Error::coordinator_load_in_progress, "it is invalid");
+    const Step step =
+        decide(*life.protocols[api.screen->protocol], attempt, GroupDirectory::nobody);
+    if (step != Step::passed) return step;
+  }
+  if (verdict == Error::none) return Step::passed;
+  const std::int64_t now_ms = life.space.clock->monotonic_ms();
+  if (attempt.join_deadline_ms == 0) attempt.join_deadline_ms = now_ms + longest_join_hold_ms;
+  if (verdict == Error::coordinator_load_in_progress && now_ms < attempt.join_deadline_ms) {
+    return Step::held;
+  }
+  return refuse(attempt, verdict, "the group cannot take members here now; see Muster's log");
+}
+
+Decider::Step Decider::check_join(Life& life, Attempt& attempt, Error& verdict) {
   const muster_request& frame = *attempt.request.pending.request;
   for (const auto& by : life.protocols) {
     if (!offers(by->protocol.table, &muster_group_protocol_v1::check_join)) continue;
@@ -115,14 +153,8 @@ Decider::Step Decider::check_join(Life& life, Attempt& attempt) {
         !carry_out(*by, "check_join")) {
       return refuse(attempt, Error::coordinator_not_available, "the group could not be checked");
     }
-    if (code == 0) continue;
-    const auto error = static_cast<Error>(code);
-    const std::int64_t now_ms = life.space.clock->monotonic_ms();
-    if (attempt.join_deadline_ms == 0) attempt.join_deadline_ms = now_ms + longest_join_hold_ms;
-    if (error == Error::coordinator_load_in_progress && now_ms < attempt.join_deadline_ms) {
-      return Step::held;
-    }
-    return refuse(attempt, error, "the group cannot take members here now; see Muster's log");
+    verdict = static_cast<Error>(code);
+    if (verdict != Error::none) break;
   }
   return Step::passed;
 }
@@ -149,6 +181,7 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   if (attempt.inquiry.has_misses()) return Step::held;
   if (!decided) return reject({});
   if (decision.reply == Decision::Reply::handed_on) {
+    if (api.screen && by.index == api.screen->protocol) return Step::passed;
     const int found = life.directory.find(from_abi(frame.key));
     const bool creator_owns =
         api.claim.scope == MUSTER_SCOPE_GROUP && found == static_cast<int>(api.creator);
