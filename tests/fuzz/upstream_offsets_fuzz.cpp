@@ -4,6 +4,10 @@
 #include <array>
 #include <cstdlib>
 
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/share_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/sync_group_request.hpp>
+
 #include "damage.hpp"
 #include "unit/offsets/upstream/upstream_fixture.hpp"
 
@@ -47,6 +51,20 @@ RequestSpec any_description(testing::Choices& choices) {
   return spec;
 }
 
+RequestSpec any_member_request(testing::Choices& choices) {
+  const Buffer worker{0, 2, 0, 1, 'u', 0, 0, 0, 0, 0, 0, 0, 7};
+  const protocol::JoinGroupRequest join{
+      .group_id = "x", .protocol_type = "connect", .protocols = {{"sessioned", worker}}};
+  RequestSpec specs[] = {
+      in_any_version(join, choices),
+      in_any_version(protocol::SyncGroupRequest{"x", 1, "waiting-for-upstream-a.00ff"}, choices),
+      in_any_version(protocol::ShareGroupHeartbeatRequest{"x", "m"}, choices)};
+  RequestSpec& spec = specs[choices.below(3)];
+  spec.key = "x";
+  damage(spec.body, choices);
+  return spec;
+}
+
 void run(testing::Choices choices) {
   UpstreamFixture fixture{testing::Door::linked};
   while (!choices.empty()) {
@@ -58,6 +76,7 @@ void run(testing::Choices choices) {
       other.has_direct_members = choices.below(2) == 0;
       fixture.may_join("x");
       fixture.send(any_description(choices));
+      fixture.send(any_member_request(choices));
     }
     RequestSpec spec = any_request(choices);
     damage(spec.body, choices);

@@ -4,11 +4,13 @@
 #include <map>
 #include <set>
 
+#include <muster/protocol/echoed_text.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 
 #include "commit_check.hpp"
 #include "responses.hpp"
+#include "waiting_members.hpp"
 
 namespace muster::upstream_offsets {
 
@@ -154,6 +156,10 @@ Immediate Admission::fetch() {
   const auto respond_with = [&](const offsets::FetchedGroup& result) {
     return respond(offsets::fetched({result}, request_.version));
   };
+  if (group.member_epoch == waiting_epoch) {
+    group.member_id.reset();
+    group.member_epoch = -1;
+  }
   const std::int16_t error = offsets::check_fetch(caller_, group);
   if (error != 0 && error != code(protocol::Error::group_id_not_found)) {
     return respond_with(offsets::fetch_error(group, error, request_.version));
@@ -277,11 +283,13 @@ Immediate Admission::describe_unmoved() {
 // Filters apply only after the merge, in which Muster's entry hides that of its placeholder.
 Immediate Admission::list() {
   decode<protocol::ListGroupsRequest>();
-  const std::vector<offsets::ListedEntry> owned = offsets::owned_groups(turn_.shard);
+  std::vector<offsets::ListedEntry> owned = offsets::owned_groups(turn_.shard);
   const auto visible = offsets::may_list(caller_);
   protocol::ListGroupsResponse part;
-  for (const auto& [group, listed] : owned) {
+  for (auto& [group, listed] : owned) {
     if (!visible(group)) continue;
+    // Some clients cannot read a list in which one id is not UTF-8.
+    if (!request_.client_id.empty()) group = protocol::echoed_text(group);
     part.groups.push_back({group, listed.protocol_type, listed.state, listed.type});
   }
   if (turn_.shard.shard() != 0) return respond(part);

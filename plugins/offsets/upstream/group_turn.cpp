@@ -109,6 +109,7 @@ std::int16_t GroupTurn::check_join() {
   advance();
   constexpr std::int16_t wait = code(protocol::Error::coordinator_load_in_progress);
   if (!placeholder_.exists()) return wait;
+  if (placeholder_.progress().is_confirmed) return 0;
   if (!has_members_) return placeholder_.progress().rival == Rival::empty_share ? 0 : wait;
   if (!placeholder_.has_running_rival()) return 0;
   // Only this error makes a member give up its partitions. Clients retry it without a pause, so a
@@ -131,6 +132,8 @@ void GroupTurn::advance(bool is_tick) {
   const bool may_send = is_bypassed || placeholder_.is(Phase::ready);
   const bool any_unsent = !std::ranges::all_of(queue_, &Queued::sent);
   const bool deletion_waits = may_send && any_unsent && send_unblocked();
+  // A confirmed placeholder has no earlier member id to fence, and none yet to commit with.
+  if (!may_send && placeholder_.progress().is_confirmed) send_unblocked(true);
   if (placeholder_.is(Phase::stale)) return recover();
   if (!placeholder_.is(Phase::ready)) return;
   if ((is_tick || deletion_waits) && !wants_placeholder()) return placeholder_.leave();
@@ -195,12 +198,13 @@ void GroupTurn::recover() {
 }
 
 // Returns true if a deletion waits for nothing but the placeholder's leave.
-bool GroupTurn::send_unblocked() {
+bool GroupTurn::send_unblocked(bool only_fetches) {
   std::ptrdiff_t in_flight = std::ranges::count(queue_, true, &Queued::sent);
   EarlierWrites earlier;
   for (Queued& queued : queue_) {
     if (in_flight >= max_in_flight) break;
-    if (!queued.sent && !earlier.block(*queued.request)) {
+    const bool is_due = !queued.sent && (!only_fetches || queued.request->action == Action::fetch);
+    if (is_due && !earlier.block(*queued.request)) {
       if (queued.request->is_deletion() && !has_members_ && !bypasses_placeholder()) return true;
       send(queued);
       ++in_flight;

@@ -31,6 +31,9 @@ class GroupTurn {
   // Returns the error for a request of a member, or of a client that wants to become one. It needs
   // no call of `advance`.
   std::int16_t check_join();
+  void confirm_join() {
+    if (placeholder_.exists()) placeholder_.confirm_join();
+  }
 
   // Sends what may be sent now. On a tick, it also renews, updates or removes a ready placeholder.
   void advance(bool is_tick = false);
@@ -46,7 +49,7 @@ class GroupTurn {
   void delete_local();
   void recover();
   void review_topics();
-  bool send_unblocked();
+  bool send_unblocked(bool only_fetches = false);
   void send(Queued& queued);
   void refuse_unsent(protocol::Error error, std::optional<Action> only = std::nullopt);
   void remove(const Pending& request);

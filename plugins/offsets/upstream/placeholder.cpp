@@ -68,7 +68,10 @@ void PlaceholderDraft::create() {
 }
 
 void PlaceholderDraft::reserve_until(std::int64_t ms) {
-  if (std::exchange(value_->progress.reserved_until_ms, ms) != ms) set(progress());
+  if (ms == progress().reserved_until_ms) return;
+  if (!is_reserved()) value_->progress.reserved_since_ms = turn_.now_ms;
+  value_->progress.reserved_until_ms = ms;
+  set(progress());
 }
 
 void PlaceholderDraft::describe_share_rival() {
@@ -88,21 +91,55 @@ void PlaceholderDraft::join() {
   store_membership(group_, &membership(), turn_.out);
   OpenCall call = open(Purpose::join);
   if (!is(Phase::outdated)) call.member_id.clear();
-  set({Phase::joining, 0, progress().refusal, progress().rival});
+  set({.phase = Phase::joining,
+       .refusal = progress().refusal,
+       .rival = progress().rival,
+       .join_token = turn_.next_token});
   publish(topics_of(turn_.shard, group_, topics(), Search::full));
+  call.request = turn_.plugin.session_timeout.attempt();
+  send_join(call, call.request);
+  ++turn_.joins;
+  if (is_reserved() && membership().member_id.empty()) confirm_join_soon();
+}
+
+void PlaceholderDraft::confirm_join_soon() {
+  constexpr std::uint32_t pause_ms = 100;
+  turn_.out.timer(sdk::text(confirm_timer, group_), pause_ms);
+}
+
+// A join under a wrong member id changes nothing. The upstream fences it only if all members have
+// this deployment's protocol, and one has the placeholder's instance id.
+void PlaceholderDraft::confirm_join() {
+  if (!turn_.state.calls.contains(progress().join_token)) return;
+  send_join({Purpose::confirm_join, std::string{group_}, progress().join_token, "muster-probe"},
+            turn_.plugin.session_timeout.attempt());
+}
+
+void PlaceholderDraft::on_confirmation(const OpenCall& call, const Reply& reply) {
+  if (!turn_.state.calls.contains(call.request)) return;
+  const std::int16_t error = error_of(reply.decode<protocol::JoinGroupResponse>(join_version));
+  if (error == code(Error::unknown_member_id)) confirm_join_soon();
+  if (error != code(Error::fenced_instance_id)) return;
+  log_acceptance();
+  set({.phase = Phase::joining, .is_confirmed = true});
+}
+
+void PlaceholderDraft::log_acceptance() const {
+  if (progress().refusal == 0) return;
+  turn_.plugin.host.info("the upstream accepted the placeholder member of group '", group_, "'");
+}
+
+void PlaceholderDraft::send_join(const OpenCall& call, std::uint64_t attempt) {
   protocol::JoinGroupRequest request;
   request.group_id = group_;
   request.member_id = call.member_id;
-  call.request = turn_.plugin.session_timeout.attempt();
-  request.session_timeout_ms =
-      static_cast<std::int32_t>(turn_.plugin.session_timeout.ms(call.request));
+  request.session_timeout_ms = static_cast<std::int32_t>(turn_.plugin.session_timeout.ms(attempt));
   request.rebalance_timeout_ms = rebalance_timeout_ms;
   request.group_instance_id = placeholder_instance;
   request.protocol_type = consumer_type;
   const protocol::Buffer subscription = encode_subscription(topics());
   request.protocols.push_back({turn_.plugin.protocol_name, subscription});
   turn_.call(call, request, join_version);
-  ++turn_.joins;
 }
 
 void PlaceholderDraft::review(Search search) {
@@ -138,6 +175,7 @@ void PlaceholderDraft::give_up(std::string_view member_id, const sdk::Metric& re
 bool PlaceholderDraft::on_reply(const OpenCall& call, const Reply& reply, bool is_wanted) {
   switch (call.purpose) {
     case Purpose::join: return on_joined(call, reply);
+    case Purpose::confirm_join: on_confirmation(call, reply); return true;
     case Purpose::sync:
     case Purpose::sync_update: return on_synced(call.purpose, reply);
     case Purpose::leave: return on_left(reply, is_wanted);
@@ -204,9 +242,7 @@ bool PlaceholderDraft::on_synced(Purpose purpose, const Reply& reply) {
     set({Phase::stale, turn_.now_ms + retry_ms});
     return false;
   }
-  if (progress().refusal != 0) {
-    turn_.plugin.host.info("the upstream accepted the placeholder member of group '", group_, "'");
-  }
+  log_acceptance();
   // A new member id causes no rebalance, so the upstream may have kept earlier topics.
   if (Topics kept = decode_assignment(synced->assignment);
       purpose == Purpose::sync && kept != topics()) {
@@ -317,6 +353,7 @@ void PlaceholderDraft::store(const Membership& membership) {
 
 void PlaceholderDraft::set(Progress progress) {
   progress.reserved_until_ms = value_->progress.reserved_until_ms;
+  progress.reserved_since_ms = value_->progress.reserved_since_ms;
   value_->progress = progress;
   note_progress(group_, progress, turn_.out);
 }

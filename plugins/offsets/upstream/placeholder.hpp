@@ -19,6 +19,8 @@ namespace muster::upstream_offsets {
 
 // The pause after a failed attempt.
 inline constexpr std::int64_t retry_ms = 500;
+// Followed by a group id, this is the key of the timer that calls `confirm_join`.
+inline constexpr std::string_view confirm_timer = "confirm ";
 
 class PlaceholderDraft {
  public:
@@ -34,9 +36,7 @@ class PlaceholderDraft {
   // The rest require exists(), except for `create`.
   [[nodiscard]] const Membership& membership() const { return value_->membership; }
   [[nodiscard]] const Progress& progress() const { return value_->progress; }
-  [[nodiscard]] bool has_running_rival() const {
-    return progress().rival == Rival::members || progress().rival == Rival::share_members;
-  }
+  [[nodiscard]] bool has_running_rival() const { return progress().has_running_rival(); }
   [[nodiscard]] bool has_share_rival() const {
     return progress().rival == Rival::share_members || progress().rival == Rival::empty_share;
   }
@@ -47,6 +47,8 @@ class PlaceholderDraft {
   void drop();
   // A stale placeholder gets a new member id. An outdated one keeps its id, and so rebalances.
   void join();
+  // The upstream holds a first join for its initial delay. This asks whether it has taken effect.
+  void confirm_join();
   // Makes a ready placeholder outdated if the group's topics have changed.
   void review(Search search);
   void heartbeat();
@@ -59,6 +61,10 @@ class PlaceholderDraft {
   bool on_reply(const OpenCall& call, const Reply& reply, bool is_wanted);
 
  private:
+  void send_join(const OpenCall& call, std::uint64_t attempt);
+  void confirm_join_soon();
+  void on_confirmation(const OpenCall& call, const Reply& reply);
+  void log_acceptance() const;
   bool on_joined(const OpenCall& call, const Reply& reply);
   bool on_synced(Purpose purpose, const Reply& reply);
   bool on_left(const Reply& reply, bool is_wanted);

@@ -11,6 +11,7 @@
 #include "admission.hpp"
 #include "group_turn.hpp"
 #include "responses.hpp"
+#include "waiting_members.hpp"
 
 namespace muster::upstream_offsets {
 
@@ -143,6 +144,10 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
     return out.hand_on();
   }
   Turn turn{plugin_, host_, state_, notices_, out};
+  if (claim != std::end(UpstreamOffsets::apis) && claim->creates == MUSTER_CLAIM_SCREENS) {
+    const auto response = serve_waiting_member(turn, request);
+    return response ? out.respond(*response) : out.hand_on();
+  }
   Pending pending;
   pending.id = request.id();
   pending.api_key = request.api_key();
@@ -220,6 +225,9 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
 void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
   Turn turn{plugin_, host_, state_, notices_, out};
   if (key == adopt_timer) return adopt_running_groups(turn);
+  if (key.starts_with(confirm_timer)) {
+    return GroupTurn{turn, key.substr(confirm_timer.size())}.confirm_join();
+  }
   if (key == sweep_timer) {
     out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
     out.timer(adopt_timer, 0);

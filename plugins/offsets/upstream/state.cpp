@@ -23,7 +23,8 @@ template <class Value, class Of>
 concept Is = std::same_as<std::remove_const_t<Value>, Of>;
 
 void each_field(Is<Progress> auto& of, auto&& visit) {
-  visit(of.phase, of.due_ms, of.refusal, of.rival, of.reserved_until_ms);
+  visit(of.phase, of.due_ms, of.refusal, of.rival, of.reserved_until_ms, of.reserved_since_ms,
+        of.join_token, of.is_confirmed);
 }
 void each_field(Is<OpenCall> auto& of, auto&& visit) {
   visit(of.purpose, of.group, of.request, of.member_id);

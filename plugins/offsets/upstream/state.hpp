@@ -51,7 +51,13 @@ struct Progress {
   std::int16_t refusal = 0;  // the error with which the upstream refused the last join
   Rival rival = Rival::unknown;
   std::int64_t reserved_until_ms = 0;  // It is wanted until then, for a member that is to join.
+  std::int64_t reserved_since_ms = 0;
+  std::uint64_t join_token = 0;  // of the call, while it is joining
+  bool is_confirmed = false;     // The upstream has made it a member, but still holds its join.
 
+  [[nodiscard]] bool has_running_rival() const {
+    return rival == Rival::members || rival == Rival::share_members;
+  }
   friend bool operator==(const Progress&, const Progress&) = default;
 };
 
@@ -115,6 +121,7 @@ struct Pending {
 enum class Purpose : std::int8_t {
   request,
   join,
+  confirm_join,
   sync,
   sync_update,
   heartbeat,
@@ -130,7 +137,8 @@ enum class Purpose : std::int8_t {
 struct OpenCall {
   Purpose purpose = Purpose::request;
   std::string group;
-  // The request's id, a join's attempt of the SessionTimeout, or a heartbeat's generation.
+  // The request's id, a join's attempt of the SessionTimeout, the token of the join to confirm, or
+  // a heartbeat's generation.
   std::uint64_t request = 0;
   std::string member_id;  // the placeholder's id that it carried, if any
 };

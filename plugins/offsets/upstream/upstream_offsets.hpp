@@ -4,18 +4,27 @@
 // A request is checked when it arrives (admission.hpp), waits in its group's queue (group_turn.hpp)
 // for the placeholder member (placeholder.hpp) and for earlier commits, and is sent upstream once.
 // The reply then completes the response that the checks began (responses.hpp).
+// While the group still runs upstream, the plugin serves its members too (waiting_members.hpp).
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 
+#include <muster/abi/screening.h>
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
+#include <muster/protocol/messages/heartbeat_request.hpp>
+#include <muster/protocol/messages/join_group_request.hpp>
+#include <muster/protocol/messages/leave_group_request.hpp>
 #include <muster/protocol/messages/share_group_describe_request.hpp>
+#include <muster/protocol/messages/share_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
+#include <muster/protocol/messages/streams_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
 #include <muster/sdk/host.hpp>
 #include <upstream/deployment.hpp>
@@ -49,6 +58,14 @@ constexpr muster_api_claim claim_unowned() {
   return claim;
 }
 
+// The same, but this one gets all requests first.
+template <class Request>
+constexpr muster_api_claim screen() {
+  muster_api_claim claim = offsets::claim<Request>();
+  claim.creates = MUSTER_CLAIM_SCREENS;
+  return claim;
+}
+
 class UpstreamOffsets : public offsets::OffsetApis {
  public:
   using Shard = upstream_offsets::Shard;
@@ -65,6 +82,13 @@ class UpstreamOffsets : public offsets::OffsetApis {
       claim_unowned<protocol::ShareGroupDescribeRequest>(),
       claim_unowned<protocol::StreamsGroupDescribeRequest>(),
       claim_unowned<protocol::DescribeShareGroupOffsetsRequest>(),
+      screen<protocol::JoinGroupRequest>(),
+      screen<protocol::SyncGroupRequest>(),
+      screen<protocol::HeartbeatRequest>(),
+      screen<protocol::LeaveGroupRequest>(),
+      screen<protocol::ConsumerGroupHeartbeatRequest>(),
+      screen<protocol::ShareGroupHeartbeatRequest>(),
+      screen<protocol::StreamsGroupHeartbeatRequest>(),
   };
   static constexpr muster_type_claim types[] = {{placeholder_type, placeholder_type}};
   static constexpr const char* shard_space = "groups";

@@ -1,0 +1,18 @@
+// The members that come while the placeholder does not yet keep direct members out. Each is told
+// that it has joined and owns nothing, and later that it must join again. No group exists for them,
+// and nothing is kept: a classic one is known by its member id, any other by its epoch. [shard]
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "turn.hpp"
+
+namespace muster::upstream_offsets {
+
+inline constexpr std::int32_t waiting_epoch = 2'000'000'000;
+
+// For the APIs that the plugin screens. Returns nothing if the request is to be handed on.
+std::optional<protocol::Buffer> serve_waiting_member(Turn& turn, const sdk::Request& request);
+
+}  // namespace muster::upstream_offsets
