@@ -5,3 +5,6 @@ foreach(version 3.9.1 4.4.0)
   set_tests_properties(gateway.faults.${version} PROPERTIES
     LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
 endforeach()
+
+add_test(NAME gateway.faults.pauses COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/pauses.sh" "${CMAKE_BINARY_DIR}")
+set_tests_properties(gateway.faults.pauses PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
