@@ -11,13 +11,11 @@
 
 namespace muster::gateway {
 
-// Without `keys` it reads all. Their text must stay valid until the call has ended.
-inline client::ClusterCall broker_configs_call(
-    std::int32_t node, std::optional<std::vector<std::string_view>> keys = std::nullopt) {
-  const auto write = [name = sdk::text(node), wanted = std::move(keys)](std::int16_t version,
-                                                                        protocol::Buffer& out) {
+inline client::ClusterCall broker_configs_call(std::int32_t node) {
+  const auto write = [name = sdk::text(node)](std::int16_t version, protocol::Buffer& out) {
     constexpr std::int8_t broker_resource = 4;
-    const protocol::DescribeConfigsRequest request{.resources = {{broker_resource, name, wanted}}};
+    const protocol::DescribeConfigsRequest request{
+        .resources = {{broker_resource, name, std::nullopt}}};
     protocol::encode(request, version, out);
   };
   return {protocol::DescribeConfigsRequest::api_key, 1, 4, write};

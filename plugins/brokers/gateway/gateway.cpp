@@ -42,7 +42,6 @@ Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
     : host_(host),
       settings_(checked_settings(host, values)),
       acl_settings_(AclSettings::read(values)),
-      listeners_(host.listeners()),
       cluster_id_file_(cluster_id_path(host)),
       up_(host.gauge("muster_gateway_upstream_up",
                      "1 if the upstream responded to the latest request for metadata")),
@@ -149,13 +148,8 @@ void Gateway::refreshed(const client::Routes::Refresh& result) {
 }
 
 void Gateway::announce(const client::Topology& topology) {
-  // This binds the nodes' ports. Clients return to them without asking for metadata first.
-  for (const sdk::Listener& listener : listeners_) {
-    for (const auto& [node, broker] : topology.brokers)
-      (void)host_.node_address(listener.name, node);
-  }
-  topics_->update(topology);
   broker_watch_.update(topology);
+  topics_->update(topology);
   if (!authorizer_) return;
   const auto nodes = std::views::keys(topology.brokers);
   authorizer_->update({nodes.begin(), nodes.end()});
@@ -209,6 +203,15 @@ void Gateway::try_doubted_right(const sdk::Request& request) {
   relay_.ask(request, {probes::Plan({*right}), std::move(report)});
 }
 
+// A group gets no partitions of a topic that is hidden from the service principal, and no call
+// fails.
+void Gateway::granted_to_client(sdk::Resource type, std::string_view name) const {
+  if (type != sdk::Resource::topic) return;
+  const auto topology = upstream_.routes().topology();
+  if (!topology || topology->find(name) != nullptr) return;
+  upstream_.rights().needed({sdk::Operation::read, type, std::string(name)});
+}
+
 bool Gateway::admits(const sdk::Request& request) const {
   if (!authorizer_) return acls_.admits(request.principal());
   const bool has_handle = sdk::is_handle(request.principal());
@@ -224,7 +227,9 @@ sdk::Verdict Gateway::acls_allow(const sdk::Principal& who, sdk::Operation opera
   }
   if (allows_all()) return sdk::Verdict::allowed;
   if (!sdk::is_handle(who.name)) {
-    return acls_.allows(who, operation, type, name) ? sdk::Verdict::allowed : sdk::Verdict::denied;
+    if (!acls_.allows(who, operation, type, name)) return sdk::Verdict::denied;
+    granted_to_client(type, name);
+    return sdk::Verdict::allowed;
   }
   // The probe for CREATE on a topic covers that right, and Kafka would log this denial.
   const bool creates = type == sdk::Resource::cluster && operation == sdk::Operation::create;
@@ -255,8 +260,12 @@ void Gateway::ask_verdicts(const sdk::Request& client, std::span<const muster_qu
   const probes::Facts facts{authorizer_->has_group_configs(), [&](std::string_view topic) {
                               return topology && topology->find(topic) != nullptr;
                             }};
-  auto give = [sink = std::move(out), lifetime_ms](std::span<const sdk::Verdict> verdicts) mutable {
+  auto give = [this, asked, sink = std::move(out),
+               lifetime_ms](std::span<const sdk::Verdict> verdicts) mutable {
     sink.give(verdicts, lifetime_ms);
+    for (std::size_t at = 0; at < verdicts.size(); ++at) {
+      if (verdicts[at] == sdk::Verdict::allowed) granted_to_client(asked[at].type, asked[at].name);
+    }
   };
   relay_.ask(client, {probes::Plan(std::move(asked), facts), std::move(give), is_refresh});
 }

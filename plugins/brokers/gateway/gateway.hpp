@@ -66,6 +66,7 @@ class Gateway {
   [[nodiscard]] bool may_call_for_client(const sdk::Request& request) const;
   [[nodiscard]] bool admits(const sdk::Request& request) const;
   [[nodiscard]] bool allows_all() const { return authorizer_ && authorizer_->allows_all(); }
+  void granted_to_client(sdk::Resource type, std::string_view name) const;
   void try_doubted_right(const sdk::Request& request);
   void list_configs(const sdk::Request& request, sdk::Answer answer);
 
@@ -78,7 +79,6 @@ class Gateway {
   const sdk::Host host_;
   const Settings settings_;
   const AclSettings acl_settings_;
-  const std::vector<sdk::Listener> listeners_;
   const std::filesystem::path cluster_id_file_;
   const sdk::Metric up_, brokers_;
 
@@ -97,7 +97,7 @@ class Gateway {
 
   OffsetsGuard offsets_guard_{host_};
   mutable ServiceClient upstream_;
-  BrokerWatch broker_watch_{host_, upstream_};
+  BrokerWatch broker_watch_{host_, settings_, upstream_};
   std::optional<AuthorizerWatch> authorizer_;  // set if verdicts are asked for
   mutable UpstreamAcls acls_;
   Relay relay_;

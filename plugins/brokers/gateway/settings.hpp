@@ -66,6 +66,7 @@ struct Settings : upstream::Access {
   bool has_cluster_name = false;
   std::chrono::milliseconds verdict_lifetime{};
   RelayTlsSettings relay_tls{};
+  std::string state_name{};  // of the state topic and the hosts' group, if `has_cluster_name`
 };
 
 }  // namespace muster::gateway

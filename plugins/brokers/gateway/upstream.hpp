@@ -32,6 +32,8 @@ class Upstream {
   // Reports that no connection to `address` could be made. Its name is resolved again, any_node
   // avoids it for a while, and `why` is logged, with a limit on the rate.
   virtual void connect_failed(const client::BrokerAddress& address, std::string_view why) = 0;
+  // Reports that a broker accepted a client's connection, and closed it before any response.
+  virtual void closed_early(const client::BrokerAddress& /*address*/) {}
   // Reports that a connection has waited long for this broker. Repeat it while the wait lasts.
   [[nodiscard]] virtual client::Liveness suspect(std::int32_t /*node*/) {
     return client::Liveness::responsive;

@@ -21,8 +21,14 @@ using PartitionErrors = std::map<PartitionName, std::int16_t>;
 
 constexpr std::int16_t unavailable = code(Error::coordinator_not_available);
 
-// The upstream's coordinator is not the client's, so its moves are none of the client's business.
-std::int16_t for_client(std::int16_t error) { return is_transient(error) ? unavailable : error; }
+// The client's own rights were checked first, so it is the service principal that lacks one, which
+// the gateway reports. The host's own requests are made for an operator, who should see the denial.
+bool is_foreign_denial(const Pending& request, std::int16_t error) {
+  return request.principal != MUSTER_HOST_PRINCIPAL &&
+         (error == code(Error::group_authorization_failed) ||
+          error == code(Error::topic_authorization_failed) ||
+          error == code(Error::transactional_id_authorization_failed));
+}
 
 template <class Topic>
 void restore_ids(const Pending& request, std::vector<Topic>& topics) {
@@ -96,7 +102,7 @@ Completed complete_commit(Turn& turn, const Pending& request, const Reply& reply
     const bool unsent = error == code(Error::throttling_quota_exceeded);
     out.outcome_unknown |=
         (is_transient(error) && !unsent) || error == code(Error::unknown_server_error);
-    partition.error_code = rejected ? unavailable : for_client(error);
+    partition.error_code = rejected ? unavailable : for_client(request, error);
     if (error == 0) ++committed;
   });
   turn.plugin.metrics.commits.add(committed);
@@ -129,7 +135,8 @@ protocol::Buffer complete_fetch(Turn& turn, const Pending& request, const Reply&
   auto response = reply.decode<protocol::OffsetFetchResponse>(by_name_version);
   if (!response || response->groups.size() != 1) return retry_response(request);
   offsets::FetchedGroup& upstream = response->groups.front();
-  if (upstream.error_code != 0) return error_response(request, upstream.error_code);
+  if (upstream.error_code != 0)
+    return error_response(request, for_client(request, upstream.error_code));
   offsets::FetchedGroup result = fetch_draft(request);
   if (request.partitions.empty()) {
     const offsets::Caller caller = turn.caller(request);
@@ -149,7 +156,7 @@ protocol::Buffer complete_fetch(Turn& turn, const Pending& request, const Reply&
   protocol::ResponseBudget budget;
   each_undecided(result.topics, [&](std::string_view topic, offsets::FetchedPartition& partition) {
     const offsets::FetchedPartition* given = found[{topic, partition.partition_index}];
-    is_complete = is_complete && given != nullptr;
+    is_complete = is_complete && given != nullptr && !is_foreign_denial(request, given->error_code);
     if (given != nullptr) partition = *given;
     budget.spend(partition.metadata.value_or("").size());
   });
@@ -166,13 +173,14 @@ protocol::Buffer complete_offset_delete(Turn& turn, const Pending& request, cons
   const bool has_nothing = upstream->error_code == code(Error::group_id_not_found) &&
                            turn.shard.find_group(request.group);
   if (upstream->error_code != 0 && !has_nothing) {
-    return error_response(request, for_client(upstream->error_code));
+    return error_response(request, for_client(request, upstream->error_code));
   }
   const auto errors = errors_of(upstream->topics, [](const auto& topic) { return topic.name; });
   auto response = protocol::decode<protocol::OffsetDeleteResponse>(request.draft, request.version);
   each_undecided(response.value().topics, [&](std::string_view topic, auto& partition) {
     partition.error_code =
-        has_nothing ? std::int16_t{0} : error_at(errors, {topic, partition.partition_index});
+        has_nothing ? std::int16_t{0}
+                    : for_client(request, error_at(errors, {topic, partition.partition_index}));
   });
   return encode_message(*response, request.version);
 }
@@ -180,7 +188,7 @@ protocol::Buffer complete_offset_delete(Turn& turn, const Pending& request, cons
 protocol::Buffer complete_group_delete(Turn& turn, const Pending& request, const Reply& reply) {
   const auto upstream = reply.decode<protocol::DeleteGroupsResponse>(delete_version);
   if (!upstream || upstream->results.size() != 1) return retry_response(request);
-  std::int16_t error = for_client(upstream->results.front().error_code);
+  std::int16_t error = for_client(request, upstream->results.front().error_code);
   const auto owner = turn.shard.find_group(request.group);
   if (owner && owner->has_facet() && (error == 0 || error == code(Error::group_id_not_found))) {
     // If a member has joined meanwhile, the offsets are gone all the same: it joined a new group.
@@ -195,14 +203,15 @@ protocol::Buffer complete_describe(Turn& turn, const Pending& request, const Rep
   auto upstream = reply.decode<protocol::DescribeGroupsResponse>(describe_version);
   if (!upstream || upstream->groups.size() != 1) return retry_response(request);
   offsets::Described& group = upstream->groups.front();
-  if (group.error_code != 0) return error_response(request, for_client(group.error_code));
+  if (group.error_code != 0) return error_response(request, for_client(request, group.error_code));
   return describe_response(turn.caller(request), request, std::move(group));
 }
 
 protocol::Buffer complete_list(Turn& turn, const Pending& request, const Reply& reply) {
   auto upstream = reply.decode<protocol::ListGroupsResponse>(request.upstream_version);
   if (!upstream) return retry_response(request);
-  if (upstream->error_code != 0) return error_response(request, for_client(upstream->error_code));
+  if (upstream->error_code != 0)
+    return error_response(request, for_client(request, upstream->error_code));
   const auto visible = offsets::may_list(turn.caller(request));
   std::erase_if(upstream->groups, [&](const auto& group) { return !visible(group.group_id); });
   protocol::Buffer part = request.draft;
@@ -242,6 +251,15 @@ void copy_throttle_time(const Pending& request, const Reply& reply, protocol::Bu
 }
 
 }  // namespace
+
+std::int16_t for_client(const Pending& request, std::int16_t error) {
+  // The upstream's coordinator is not the client's, so its moves are none of the client's business.
+  if (is_transient(error)) return unavailable;
+  if (!is_foreign_denial(request, error)) return error;
+  // An application waits for the right to return, but a tool should fail at once.
+  const bool waits = request.action == Action::commit || request.action == Action::fetch;
+  return code(waits ? Error::coordinator_load_in_progress : Error::unknown_server_error);
+}
 
 Completed complete_response(Turn& turn, const Pending& request, const Reply& reply,
                             bool sent_as_member) {

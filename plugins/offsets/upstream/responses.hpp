@@ -18,6 +18,9 @@ inline constexpr std::int16_t delete_version = 2;
 inline constexpr std::int16_t describe_version = 5;
 inline constexpr std::int16_t metadata_version = 12;
 
+// The error that the client gets for one of the upstream's.
+std::int16_t for_client(const Pending& request, std::int16_t error);
+
 struct Completed {
   protocol::Buffer response;
   // Of a commit.

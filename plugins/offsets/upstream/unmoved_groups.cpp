@@ -8,6 +8,8 @@
 #include <muster/protocol/messages/share_group_describe_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
 
+#include "responses.hpp"
+
 namespace muster::upstream_offsets {
 
 namespace {
@@ -66,6 +68,13 @@ protocol::Buffer group_error(const Pending& request, std::int16_t error,
   return encode_message(response, request.version);
 }
 
+void replace_denial(const Pending& request, auto& result) {
+  if (is_transient(result.error_code)) return;
+  const std::int16_t error = for_client(request, result.error_code);
+  if (std::exchange(result.error_code, error) == error) return;
+  result.error_message = "Muster's service principal may not describe the group or its topics.";
+}
+
 // Returns nothing if the client should try again.
 template <class Response>
 std::optional<Response> reply_for_one_group(const Pending& request, const Reply& reply) {
@@ -73,6 +82,7 @@ std::optional<Response> reply_for_one_group(const Pending& request, const Reply&
   if (response && (response->groups.size() != 1 || is_transient(response->groups[0].error_code))) {
     response.reset();
   }
+  if (response) replace_denial(request, response->groups.front());
   return response;
 }
 
@@ -108,6 +118,9 @@ protocol::Buffer describe_share_offsets(const offsets::Caller& caller, const Pen
   if (has_no_share_groups) group = {.group_id = request.group};
   std::erase_if(group.topics,
                 [&](const auto& topic) { return !is_visible(caller, topic.topic_name); });
+  for (auto& topic : group.topics) {
+    for (auto& partition : topic.partitions) replace_denial(request, partition);
+  }
   const auto asked = protocol::decode<protocol::DescribeShareGroupOffsetsRequest>(
       request.upstream_body, request.version);
   const auto& named = asked.value().groups.at(0).topics;

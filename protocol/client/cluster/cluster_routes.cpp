@@ -53,7 +53,11 @@ Topology to_topology(const protocol::MetadataResponse& response, const Topology*
         std::optional<std::string>(broker.rack)};
   }
   for (const auto& topic : response.topics) {
-    if (!topic.name || topic.topic_id.is_zero() || topic.partitions.empty()) continue;
+    if (!topic.name || topic.partitions.empty()) continue;
+    if (topic.topic_id.is_zero()) {
+      next.topic_without_id = *topic.name;
+      continue;
+    }
     next.names.emplace(topic.topic_id, *topic.name);
     next.topics.emplace(
         *topic.name, to_topic(topic, before == nullptr ? nullptr : before->find(topic.topic_id)));

@@ -65,6 +65,7 @@ bool Dialer::keeps_waiting() {
 Dialer::Progress Dialer::handshake() {
   const client::IoStatus status = stream_.handshake().status;
   if (status == client::IoStatus::ok) return Progress::connected;
+  if (stream_was_cut(stream_, status)) upstream_.closed_early(*broker());
   if (status == client::IoStatus::closed || status == client::IoStatus::error) {
     return retry_after(sdk::text("the TLS handshake with ", broker()->address.text(),
                                  " failed: ", stream_.failure().what));

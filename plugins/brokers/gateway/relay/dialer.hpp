@@ -20,6 +20,13 @@ inline constexpr std::int64_t silence_check_ms = 250;
 // It first waits for longer than the usual poll.
 inline constexpr std::int64_t silence_suspicion_ms = 750;
 
+// Whether `status` means that the peer has closed or reset the stream without giving a reason.
+inline bool stream_was_cut(const client::Stream& stream, client::IoStatus status) {
+  return status == client::IoStatus::closed ||
+         (status == client::IoStatus::error &&
+          stream.failure().cause == client::Cause::unreachable);
+}
+
 class Dialer {
  public:
   enum class Progress : std::uint8_t { waiting, connected, failed };

@@ -286,6 +286,10 @@ void Link::on_dialed(Dialer::Progress progress) {
 
 void Link::on_status(client::IoStatus status) {
   if (state_ != State::open) return;
+  // Any other first request may itself be the reason, as one without a login is.
+  if (!responded_ && keep_alive_ && stream_was_cut(stream_, status)) {
+    context_.upstream.closed_early(*broker_);
+  }
   switch (status) {
     case client::IoStatus::ok: return;
     case client::IoStatus::want_read: return watch_->wait(MUSTER_IO_READABLE);

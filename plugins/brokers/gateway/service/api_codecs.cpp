@@ -7,8 +7,12 @@
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>
+#include <muster/protocol/messages/create_topics_request.hpp>
+#include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/delete_groups_response.hpp>
+#include <muster/protocol/messages/describe_configs_request.hpp>
+#include <muster/protocol/messages/describe_configs_response.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
@@ -74,22 +78,24 @@ std::optional<std::string> only_group(protocol::Bytes body, std::int16_t version
   return groups.size() == 1 ? std::optional<std::string>(groups.front()) : std::nullopt;
 }
 
-// Looks at every level of a response at which the group APIs report errors.
+// Looks at every level of a response at which these APIs report errors.
 template <class Part>
-bool has_coordinator_error(const Part& part) {
-  const auto in_any = [](const auto& list) {
-    return std::ranges::any_of(list, [](const auto& each) { return has_coordinator_error(each); });
-  };
-  bool found = false;
+void collect_errors(const Part& part, ReportedError place, std::vector<ReportedError>& found) {
+  if constexpr (requires { part.name; }) place.topic = part.name;
+  if constexpr (requires { part.topic_name; }) place.topic = part.topic_name;
+  if constexpr (requires { part.resource_name; }) place.topic = part.resource_name;
+  if constexpr (requires { part.topic_id; }) place.topic_id = part.topic_id;
   if constexpr (requires { part.error_code; }) {
-    found = part.error_code == protocol::code(protocol::Error::not_coordinator) ||
-            part.error_code == protocol::code(protocol::Error::coordinator_not_available);
+    place.error = protocol::Error{part.error_code};
+    if (part.error_code != 0 && (found.empty() || found.back() != place)) found.push_back(place);
   }
-  if constexpr (requires { part.groups; }) found = found || in_any(part.groups);
-  if constexpr (requires { part.results; }) found = found || in_any(part.results);
-  if constexpr (requires { part.topics; }) found = found || in_any(part.topics);
-  if constexpr (requires { part.partitions; }) found = found || in_any(part.partitions);
-  return found;
+  [[maybe_unused]] const auto in_each = [&](const auto& list) {
+    for (const auto& each : list) collect_errors(each, place, found);
+  };
+  if constexpr (requires { part.groups; }) in_each(part.groups);
+  if constexpr (requires { part.results; }) in_each(part.results);
+  if constexpr (requires { part.topics; }) in_each(part.topics);
+  if constexpr (requires { part.partitions; }) in_each(part.partitions);
 }
 
 template <class Request, class Response>
@@ -98,13 +104,21 @@ constexpr ApiCodec broker_codec(std::int16_t oldest, std::int16_t newest) {
 }
 
 template <class Request, class Response>
-constexpr ApiCodec group_codec(std::int16_t oldest, std::int16_t newest) {
+constexpr ApiCodec resource_codec(std::int16_t oldest, std::int16_t newest) {
   ApiCodec codec = broker_codec<Request, Response>(oldest, newest);
-  codec.group = only_group<Request>;
-  codec.coordinator_moved = [](protocol::Bytes body, std::int16_t version) {
+  codec.errors = [](protocol::Bytes body, std::int16_t version) {
+    std::vector<ReportedError> found;
     const auto response = protocol::decode<Response>(body, version);
-    return response && has_coordinator_error(*response);
+    if (response) collect_errors(*response, {}, found);
+    return found;
   };
+  return codec;
+}
+
+template <class Request, class Response>
+constexpr ApiCodec group_codec(std::int16_t oldest, std::int16_t newest) {
+  ApiCodec codec = resource_codec<Request, Response>(oldest, newest);
+  codec.group = only_group<Request>;
   return codec;
 }
 
@@ -129,6 +143,8 @@ constexpr ApiCodec api_codecs[] = {
     broker_codec<protocol::FindCoordinatorRequest, protocol::FindCoordinatorResponse>(4, 6),
     broker_codec<protocol::ListGroupsRequest, protocol::ListGroupsResponse>(4, 5),
     broker_codec<protocol::MetadataRequest, protocol::MetadataResponse>(12, 13),
+    resource_codec<protocol::CreateTopicsRequest, protocol::CreateTopicsResponse>(7, 7),
+    resource_codec<protocol::DescribeConfigsRequest, protocol::DescribeConfigsResponse>(4, 4),
     description_codec<protocol::ConsumerGroupDescribeRequest,
                       protocol::ConsumerGroupDescribeResponse>(),
     description_codec<protocol::DescribeShareGroupOffsetsRequest,

@@ -19,23 +19,6 @@ using Questions = std::vector<Question>;
 
 constexpr std::chrono::milliseconds call_timeout{10'000};
 
-std::string text_of(const Question& question) {
-  const std::map<Operation, std::string_view> operations{
-      {Operation::read, "READ"},
-      {Operation::write, "WRITE"},
-      {Operation::create, "CREATE"},
-      {Operation::remove, "DELETE"},
-      {Operation::describe, "DESCRIBE"},
-      {Operation::describe_configs, "DESCRIBE_CONFIGS"},
-      {Operation::alter_configs, "ALTER_CONFIGS"}};
-  const std::string_view operation = operations.at(question.operation);
-  if (question.type == Resource::cluster) return sdk::text(operation, " on the cluster");
-  const char* const type = question.type == Resource::group   ? "group"
-                           : question.type == Resource::topic ? "topic"
-                                                              : "transactional id";
-  return sdk::text(operation, " on the ", type, " '", question.name, "'");
-}
-
 // Every right that Muster asks about, for the names in `needs`, or else for an invented name.
 Questions every_right(const Questions& needs) {
   using enum Operation;

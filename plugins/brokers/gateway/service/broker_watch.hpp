@@ -1,5 +1,5 @@
-// Tries the brokers at the addresses that they advertise, and reads how long they keep an idle
-// connection. Metadata alone tells neither, because a bootstrap server may have supplied it.
+// Tries the brokers at the addresses that they advertise, which metadata alone does not test, and
+// keeps the obstacles up to date. It also adapts the relay to the brokers' idle limits.
 #pragma once
 
 #include <map>
@@ -8,17 +8,19 @@
 
 #include <muster/sdk/host.hpp>
 
+#include "obstacles/rules.hpp"
 #include "service/service_client.hpp"
 
 namespace muster::gateway {
 
 class BrokerWatch {
  public:
-  BrokerWatch(const sdk::Host& host, ServiceClient& upstream) : host_(host), upstream_(upstream) {}
+  BrokerWatch(const sdk::Host& host, const Settings& settings, ServiceClient& upstream)
+      : host_(host), settings_(settings), listeners_(host.listeners()), upstream_(upstream) {}
 
   // Call it on the service thread with each new topology.
   void update(const client::Topology& topology);
-  // Why no client could produce or fetch, or an empty string. Any thread.
+  // Why no client could produce or fetch, or no group could work, or an empty string. Any thread.
   [[nodiscard]] std::string trouble() const;
 
  private:
@@ -27,20 +29,31 @@ class BrokerWatch {
     bool is_asked = false;  // a call is in flight
     bool is_reached = false;
     std::int64_t due_ms = 0;
-    std::int64_t idle_limit_ms = 0;  // 0 if there is none, or it is unknown
+    std::int64_t denied_until_ms = 0;   // Its configs are not asked for before then.
+    std::int64_t closing_until_ms = 0;  // It counts as closing new connections until then.
   };
 
   void try_broker(std::int32_t node);
-  void read_idle_limit(std::int32_t node);
+  void read_configs(std::int32_t node);
+  void read_quotas(std::int32_t node);
+  void review_ports(const client::Topology& topology);
+  void review_connections();
+  void review_state_rights();
+  [[nodiscard]] std::int64_t now_ms() const { return host_.monotonic_us() / 1000; }
   void finish(std::int32_t node, const std::string& failure);
 
   const sdk::Host host_;
+  const Settings& settings_;
+  const std::vector<sdk::Listener> listeners_;
   ServiceClient& upstream_;
   mutable std::mutex mutex_;  // guards `trouble_`
   std::string trouble_ = "no upstream broker has been reached yet";
   // Only the service thread uses the rest.
   std::map<std::int32_t, Broker> brokers_;
-  bool reads_configs_ = true;  // until that is denied, because the brokers log each denial
+  ConfigsByNode configs_;
+  std::set<std::pair<std::string, std::int32_t>> ports_;  // by listener and node
+  std::int64_t quotas_due_ms_ = 0;
+  std::int64_t state_rights_due_ms_ = 0;
 };
 
 }  // namespace muster::gateway

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <acls/binding.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/list_config_resources_request.hpp>
 #include <muster/protocol/messages/list_config_resources_response.hpp>
@@ -58,19 +59,26 @@ void list_config_resources(ServiceClient& upstream, sdk::Bytes body, std::int16_
     return send_list({.error_code = protocol::code(protocol::Error::cluster_authorization_failed)},
                      version, answer);
   }
-  upstream.call(client::any_node, client::cluster_call(*asked, 0, version),
-                [&upstream, version, types = asked->resource_types,
-                 answer = std::move(answer)](const client::CallResult& result) mutable {
-                  const auto topology = upstream.routes().topology();
-                  if (!result && result.error().cause == client::Cause::too_old) {
-                    return complete_list({}, types, *topology, version, answer);
-                  }
-                  if (!result) return answer.close();
-                  if (result->version == version) return answer.body(result->body());
-                  auto older = protocol::decode<ResourceList>(result->body(), result->version);
-                  if (!older) return answer.close();
-                  complete_list(std::move(*older), types, *topology, version, answer);
-                });
+  upstream.call(
+      client::any_node, client::cluster_call(*asked, 0, version),
+      [&upstream, version, types = asked->resource_types,
+       answer = std::move(answer)](const client::CallResult& result) mutable {
+        const auto topology = upstream.routes().topology();
+        if (!result && result.error().cause == client::Cause::too_old) {
+          return complete_list({}, types, *topology, version, answer);
+        }
+        if (!result) return answer.close();
+        auto list = protocol::decode<ResourceList>(result->body(), result->version);
+        if (!list) return answer.close();
+        using enum protocol::Error;
+        if (list->error_code == code(cluster_authorization_failed)) {
+          upstream.rights().denied({sdk::Operation::describe_configs, sdk::Resource::cluster,
+                                    std::string(acls::cluster_name)});
+          list->error_code = code(unknown_server_error);
+        }
+        if (result->version == version) return send_list(*list, version, answer);
+        complete_list(std::move(*list), types, *topology, version, answer);
+      });
 }
 
 }  // namespace muster::gateway

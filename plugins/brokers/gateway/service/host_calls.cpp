@@ -2,6 +2,7 @@
 
 #include <muster/protocol/apis.hpp>
 #include <muster/protocol/errors.hpp>
+#include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/offset_commit_request.hpp>
 #include <muster/protocol/messages/offset_commit_response.hpp>
@@ -23,6 +24,30 @@ constexpr std::chrono::milliseconds host_versions_timeout{1'000};
 bool changes_topics(std::int16_t api_key) {
   return api_key == protocol::api::create_topics || api_key == protocol::api::delete_topics ||
          api_key == protocol::api::create_partitions;
+}
+
+// The right that an API needs on its group. READ implies DESCRIBE.
+sdk::Operation group_operation(std::int16_t api_key) {
+  const bool deletes =
+      api_key == protocol::api::delete_groups || api_key == protocol::api::offset_delete;
+  return deletes ? sdk::Operation::remove : sdk::Operation::read;
+}
+
+sdk::Operation topic_operation(std::int16_t api_key) {
+  if (api_key == protocol::api::describe_configs) return sdk::Operation::describe_configs;
+  return api_key == protocol::api::create_topics ? sdk::Operation::create : sdk::Operation::read;
+}
+
+// A streams group shows these messages to its members, whose own right has been checked.
+void name_service_principal(client::CallResponse& created) {
+  auto response = protocol::decode<protocol::CreateTopicsResponse>(created.body(), created.version);
+  if (!response) return;
+  for (auto& topic : response->topics) {
+    if (topic.error_code != code(protocol::Error::topic_authorization_failed)) continue;
+    topic.error_message = "Muster's service principal lacks CREATE on the topic.";
+  }
+  created.frame = encode_message(*response, created.version);
+  created.body_offset = 0;
 }
 
 // One request on its way to the upstream and back.
@@ -98,9 +123,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
             return self->answer_.body(self->codec_->unsupported(*group, self->version_));
           }
           self->upstream_.count(result);
-          if (result && self->codec_->coordinator_moved(result->body(), result->version)) {
-            self->upstream_.routes().coordinator_moved(*group);
-          }
+          self->group_ = group;
           self->finish(std::move(result));
         });
   }
@@ -152,6 +175,29 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     answer_.owned(encode_message(response, version_));
   }
 
+  void take_error(const ReportedError& reported) {
+    using enum protocol::Error;
+    const protocol::Error error = reported.error;
+    if (group_ && (error == not_coordinator || error == coordinator_not_available)) {
+      upstream_.routes().coordinator_moved(*group_);
+    }
+    // The user of a command sees the denial, and no client is harmed by it.
+    if (listener_) return;
+    RightsWatch& rights = upstream_.rights();
+    if (error == group_authorization_failed && group_) {
+      rights.denied({group_operation(api_key_), sdk::Resource::group, *group_});
+    } else if (error == topic_authorization_failed) {
+      const std::string topic = reported.topic.empty() ? upstream_.topic_name(reported.topic_id)
+                                                       : std::string(reported.topic);
+      if (!topic.empty()) rights.denied({topic_operation(api_key_), sdk::Resource::topic, topic});
+    } else if (error == transactional_id_authorization_failed) {
+      const auto commit = protocol::decode<protocol::TxnOffsetCommitRequest>(body_, version_);
+      if (!commit) return;
+      rights.denied({sdk::Operation::write, sdk::Resource::transactional_id,
+                     std::string(commit->transactional_id)});
+    }
+  }
+
   void finish(client::CallResult&& result) {
     if (!result && result.error().is_throttled()) {
       if (api_key_ == protocol::api::offset_commit) {
@@ -168,6 +214,10 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
     }
     if (changes_topics(api_key_)) upstream_.topics_changed();
     if (!result) return answer_.close();
+    if (codec_ != nullptr && codec_->errors != nullptr) {
+      for (const auto& error : codec_->errors(result->body(), result->version)) take_error(error);
+    }
+    if (api_key_ == protocol::api::create_topics) name_service_principal(*result);
     if (result->version != version_) {
       client::CallResponse recoded{.version = version_};
       if (!codec_->response(result->body(), result->version, version_, recoded.frame)) {
@@ -186,6 +236,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
   const ApiCodec* const codec_;
   const protocol::Buffer body_;
   const std::string client_id_;
+  std::optional<std::string> group_;     // set once its coordinator has been called
   std::optional<std::string> listener_;  // set for the local socket, whose users get our addresses
   sdk::Answer answer_;
 };

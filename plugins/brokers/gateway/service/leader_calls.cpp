@@ -41,6 +41,7 @@ struct Asked {
   protocol::Buffer body;
   std::string client_id;
   sdk::Answer answer;
+  bool is_command = false;  // from a user of the local socket
   Request request{};
 
   // Every broker that the gateway accepts has the first flexible version.
@@ -51,6 +52,38 @@ struct Asked {
             .write = nullptr,
             .pool = pool,
             .client_id = client_id};
+  }
+
+  // Reports the rights that the service principal lacks. Returns true if `response` has a denial.
+  template <class Response>
+  bool take_denials(Response& response) const {
+    using sdk::Operation;
+    constexpr Operation operation = Request::api_key == protocol::api::produce ? Operation::write
+                                    : Request::api_key == protocol::api::delete_records
+                                        ? Operation::remove
+                                        : Operation::read;
+    bool any = false;
+    for (auto& topic : fields::topics(response)) {
+      for (auto& result : fields::partitions(topic)) {
+        const Error error{result.error_code};
+        const bool is_denied = error == Error::topic_authorization_failed;
+        const bool may_be_hidden =
+            error == Error::unknown_topic_id || error == Error::unknown_topic_or_partition;
+        if (is_command || !(is_denied || may_be_hidden)) continue;
+        probes::Question right{operation, sdk::Resource::topic, std::string(fields::name(topic))};
+        if constexpr (requires { topic.topic_id; }) {
+          if (right.name.empty()) right.name = upstream.topic_name(topic.topic_id);
+        }
+        if (right.name.empty()) continue;
+        is_denied ? upstream.rights().denied(right) : upstream.rights().needed(right);
+        any = any || is_denied;
+        // The client that Muster reads for has the right, so it gets an error that it retries.
+        if (is_denied && operation == Operation::read && !client_id.empty()) {
+          result.error_code = protocol::code(Error::kafka_storage_error);
+        }
+      }
+    }
+    return any;
   }
 
   template <class Response>
@@ -69,6 +102,7 @@ void send_once(const std::shared_ptr<Asked<Request>>& asked) {
   const auto finish = [asked, scatter, has_response] {
     if (!has_response) return asked->answer.none();
     if (scatter->any_result(is_misrouted)) asked->upstream.routes_are_stale();
+    asked->take_denials(scatter->merged);
     asked->respond(scatter->merged);
   };
   if (scatter->parts.empty()) return finish();
@@ -177,8 +211,9 @@ class FetchRound : public std::enable_shared_from_this<FetchRound> {
 
   void respond() {
     constexpr std::int16_t first_with_endpoints = 16;
-    if (scatter_.parts.size() == 1 && scatter_.all_routed && all_responded_ && !is_throttled() &&
-        asked_->version < first_with_endpoints) {
+    const bool is_denied = asked_->take_denials(scatter_.merged);
+    if (!is_denied && scatter_.parts.size() == 1 && scatter_.all_routed && all_responded_ &&
+        !is_throttled() && asked_->version < first_with_endpoints) {
       client::CallResponse& only = scatter_.parts.begin()->second.response;
       if (only.version == asked_->version) return pass_on(std::move(only), asked_->answer);
     }
@@ -221,7 +256,8 @@ void start(ServiceClient& upstream, const sdk::Request& request, sdk::Answer ans
                      request.version(),
                      {request.body().begin(), request.body().end()},
                      upstream_client_id(request),
-                     std::move(answer)});
+                     std::move(answer),
+                     request.connection() != 0});
   auto decoded = protocol::decode<Request>(asked->body, asked->version);
   if (!decoded) return asked->answer.close();
   asked->request = std::move(*decoded);

@@ -155,6 +155,22 @@ void ServiceClient::connect_failed(const client::BrokerAddress& address, std::st
   routes_are_stale();
 }
 
+void ServiceClient::closed_early(const client::BrokerAddress& address) {
+  const std::lock_guard lock(mutex_);
+  early_closes_.insert(address.node);
+}
+
+std::set<std::int32_t> ServiceClient::take_early_closes() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(early_closes_, {});
+}
+
+std::string ServiceClient::topic_name(const protocol::Uuid& id) const {
+  const sdk::AcquiredMetadata snapshot = host_.metadata();
+  const auto topic = (*snapshot).by_id(sdk::Uuid{id.bytes});
+  return topic ? std::string(topic->name()) : std::string();
+}
+
 std::shared_ptr<const RelayTls> ServiceClient::current_relay_tls() const {
   const std::lock_guard lock(mutex_);
   return relay_tls_;

@@ -5,11 +5,13 @@
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <set>
 #include <thread>
 
 #include <base/log_throttle.hpp>
 #include <client/cluster_routes.hpp>
 
+#include "obstacles/rights_watch.hpp"
 #include "settings.hpp"
 #include "upstream.hpp"
 
@@ -26,6 +28,12 @@ class ServiceClient final : public Upstream {
 
   void stop();
   [[nodiscard]] client::Routes& routes() { return routes_; }
+  [[nodiscard]] Obstacles& obstacles() { return obstacles_; }
+  [[nodiscard]] RightsWatch& rights() { return rights_; }
+  // The name under which the host knows a topic, even one that is hidden now, or an empty string.
+  [[nodiscard]] std::string topic_name(const protocol::Uuid& id) const;
+  // Returns the nodes that `closed_early` has named since the last call.
+  [[nodiscard]] std::set<std::int32_t> take_early_closes();
   // Blocks until the upstream has listed its brokers and topics, or has failed to.
   [[nodiscard]] client::Routes::Refresh refresh_and_wait();
   // Until this is called, failures are only returned to the callers. It also starts to repeat
@@ -47,6 +55,7 @@ class ServiceClient final : public Upstream {
 
   [[nodiscard]] std::shared_ptr<const client::BrokerAddress> address_of(std::int32_t node) override;
   void connect_failed(const client::BrokerAddress& address, std::string_view why) override;
+  void closed_early(const client::BrokerAddress& address) override;
   [[nodiscard]] client::Liveness suspect(std::int32_t node) override {
     return cluster_.suspect(node);
   }
@@ -75,7 +84,8 @@ class ServiceClient final : public Upstream {
   const bool uses_sasl_;
   const sdk::Metric calls_, call_failures_, connect_failures_, throttled_calls_;
   base::LogThrottle throttle_log_{1, 60'000};
-  mutable std::mutex mutex_;  // guards the next two
+  mutable std::mutex mutex_;  // guards the next three
+  std::set<std::int32_t> early_closes_;
   std::shared_ptr<const RelayTls> relay_tls_;
   std::string relay_trouble_;
   base::LogThrottle refused_clients_log_{5, 10'000};
@@ -88,6 +98,8 @@ class ServiceClient final : public Upstream {
     bool recovery_due = false;  // the latest line about this address reported a failure
   };
   std::map<client::Address, Outage> outages_;  // only the service thread uses it
+  Obstacles obstacles_{host_};
+  RightsWatch rights_{host_, *this, obstacles_};
   client::Cluster cluster_;
   client::Routes routes_;
   std::jthread relay_trials_;

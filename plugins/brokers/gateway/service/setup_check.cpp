@@ -12,6 +12,8 @@
 #include <muster/protocol/messages/sasl_handshake_response.hpp>
 
 #include "acls/authorizer_watch.hpp"
+#include "broker_configs.hpp"
+#include "obstacles/rules.hpp"
 #include "relay/apis.hpp"
 #include "service/broker_trials.hpp"
 #include "service/rights_check.hpp"
@@ -125,15 +127,30 @@ void check_bootstrap(const Settings& settings, const client::Routes::Refresh& co
   }
 }
 
-void check_node_ports(const sdk::Host& host, const client::Topology& topology,
-                      const sdk::Findings& findings) {
-  for (const sdk::Listener& listener : host.listeners()) {
-    for (const auto& [node, broker] : topology.brokers) {
-      if (host.node_address(listener.name, node)) continue;
-      findings.damage(sdk::text("listener '", listener.name, "' has no port for upstream broker ",
-                                node, ", so clients could not reach it; set its node_ports"));
+void check_obstacles(const sdk::Host& host, const Settings& settings, ServiceClient& upstream,
+                     const client::Topology& reached, const sdk::Findings& findings) {
+  const auto report = [&](const ObstacleList& obstacles) {
+    for (const auto& [severity, text, place] : obstacles) {
+      severity == Obstacle::Severity::warning ? findings.note(place + text)
+                                              : findings.damage(place + text);
     }
+  };
+  const auto topology = upstream.routes().topology();
+  report(port_obstacles(host.listeners(), *topology, [&](const auto& listener, std::int32_t node) {
+    return host.node_address(listener, node).has_value();
+  }));
+  report(topic_id_obstacles(*topology));
+  ConfigsByNode brokers;
+  for (const auto& [node, broker] : reached.brokers) {
+    brokers[node] = BrokerConfigs::read(upstream.call_and_wait(node, broker_configs_call(node)),
+                                        upstream.address_of(node).get());
   }
+  report(config_obstacles(brokers, *topology, settings));
+  const auto readable =
+      std::ranges::find_if(brokers, [](const auto& entry) { return entry.second.failure.empty(); });
+  if (readable == brokers.end()) return;
+  report(quota_obstacles(upstream.call_and_wait(readable->first, quotas_call()),
+                         readable->second.own_ip, settings));
 }
 
 }  // namespace
@@ -187,7 +204,7 @@ void check_upstream(const sdk::Host& host, const Settings& settings,
   check_bootstrap(settings, contact, findings);
   if (!contact) return;
   const client::Topology reached = check_brokers(upstream, **contact, findings);
-  check_node_ports(host, **contact, findings);
+  check_obstacles(host, settings, upstream, reached, findings);
   UpstreamAcls acls(host, acl_settings, upstream);
   AuthorizerWatch authorizer(host, acl_settings, settings.verdict_lifetime, upstream);
   // Only the copy needs rights on the cluster, and it names those that are missing.

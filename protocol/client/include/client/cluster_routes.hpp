@@ -40,6 +40,7 @@ struct Topology {
   std::map<std::int32_t, Broker> brokers;  // those that are up
   std::map<std::string, Topic, std::less<>> topics;
   std::unordered_map<protocol::Uuid, std::string> names;
+  std::string topic_without_id;  // one of those that `topics` lacks for that reason, if any
 };
 
 // Any thread may call any function. Callbacks run on the cluster's thread. Stop the cluster before

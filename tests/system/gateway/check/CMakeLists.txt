@@ -16,3 +16,10 @@ foreach(version 3.9.1 4.4.0)
     ${version} 2 ${run} Clients Brokers)
   set_tests_properties(gateway.check.${version} PROPERTIES LABELS "full;gateway;security" TIMEOUT 900 SKIP_RETURN_CODE 77)
 endforeach()
+
+set(run ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/obstacles_test.py" -v)
+add_test(NAME gateway.obstacles COMMAND ${run} Rights)
+set_tests_properties(gateway.obstacles PROPERTIES LABELS "sockets;gateway;security" TIMEOUT 300)
+add_test(NAME gateway.obstacles.4.4.0 COMMAND "${PROJECT_SOURCE_DIR}/tests/system/gateway/with-kafka.sh" --secured 4.4.0 1
+  ${run} Rights SlowRights Limits)
+set_tests_properties(gateway.obstacles.4.4.0 PROPERTIES LABELS "full;gateway;security" TIMEOUT 900 SKIP_RETURN_CODE 77)

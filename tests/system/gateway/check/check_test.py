@@ -11,6 +11,7 @@ from system.gateway.relay.processes_test import ProcessTest
 TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID = 2, 3, 4, 5
 ALL, READ, WRITE, DESCRIBE, DESCRIBE_CONFIGS = 2, 3, 4, 8, 10
 LITERAL, PREFIXED = 3, 4
+ALLOW = 3
 USAGE, CONFIGURATION = 2, 3
 
 
@@ -51,12 +52,12 @@ class CheckTest(ProcessTest):
     def service_principal(self, user):
         return {"upstream.sasl.username": user, "upstream.sasl.password.file": self.write(f"{user}.password", f"{user}-secret\n")}
 
-    def grant(self, user, kind, name, operation, pattern=LITERAL):
+    def grant(self, user, kind, name, operation, pattern=LITERAL, permission=ALLOW):
         rule = {"ResourceType": kind, "ResourceName": name, "ResourcePatternType": pattern, "Principal": f"User:{user}",
-                "Host": "*", "Operation": operation, "PermissionType": 3}
+                "Host": "*", "Operation": operation, "PermissionType": permission}
         self.assertEqual(self.admins[0].call("CreateAcls", {"Creations": [rule]}, 1)["Results"][0]["ErrorCode"], 0)
         wanted = {"ResourceTypeFilter": kind, "ResourceNameFilter": name, "PatternTypeFilter": pattern, "PrincipalFilter": f"User:{user}",
-                  "HostFilter": None, "Operation": operation, "PermissionType": 3}
+                  "HostFilter": None, "Operation": operation, "PermissionType": permission}
         for admin in self.admins:
             wait_for("the ACL", lambda admin=admin: admin.call("DescribeAcls", wanted, 1)["Resources"])
 

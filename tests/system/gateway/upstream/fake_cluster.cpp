@@ -163,6 +163,13 @@ struct FakeCluster::Session {
     return send(response);
   }
 
+  bool configs() {
+    protocol::DescribeConfigsResponse response;
+    auto& listed = response.results.emplace_back().configs;
+    for (const auto& [name, value] : state.configs[node]) listed.push_back({name, value});
+    return send(response);
+  }
+
   bool log_in(std::int16_t api_key) {
     if (api_key == api::sasl_handshake) {
       const bool plain = read<protocol::SaslHandshakeRequest>().mechanism == "PLAIN";
@@ -198,7 +205,7 @@ struct FakeCluster::Session {
       case api::delete_groups:
         return send(protocol::DeleteGroupsResponse{0, {{"g", group_error()}}});
       case api::list_groups: return send(protocol::ListGroupsResponse{0, 0, {{group}}});
-      case api::describe_configs: return send(protocol::DescribeConfigsResponse{});
+      case api::describe_configs: return configs();
       case api::describe_acls:
         return send(protocol::DescribeAclsResponse{0, code(Error::security_disabled)});
       case api::sasl_handshake:

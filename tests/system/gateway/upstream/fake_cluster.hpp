@@ -35,10 +35,12 @@ class FakeCluster {
     int connection;
     std::string client_id;
   };
+  using Configs = std::map<std::string, std::string>;
   struct State {
     std::string id = "fake-cluster";
     std::map<std::string, Topic, std::less<>> topics;
     std::map<std::int32_t, std::string> racks;
+    std::map<std::int32_t, Configs> configs;
     std::set<std::int32_t> fenced;                           // left out of Metadata responses
     std::map<std::int32_t, std::uint16_t> advertised_ports;  // in place of the true ones
     std::int32_t coordinator = 1;

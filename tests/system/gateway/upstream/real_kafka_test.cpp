@@ -214,7 +214,8 @@ TEST_F(RealRights, EachMissingRightIsNamedUntilAllAreGranted) {
   using enum sdk::Operation;
   using sdk::Resource;
   expect_findings(AllOf(Contains(HasSubstr("lacks READ on groups for every name that was tried")),
-                        Not(Contains(HasSubstr("on the cluster")))));
+                        Contains(HasSubstr("cannot read the configs")),
+                        Not(Contains(AllOf(HasSubstr("error: "), HasSubstr("on the cluster"))))));
   // Only a copy of the ACLs needs rights on the cluster.
   secured.options.set("upstream.authorization", "acls");
   expect_findings(Contains(AllOf(HasSubstr("error: "), HasSubstr("DESCRIBE on the cluster"))));
