@@ -113,6 +113,13 @@ groups:
         annotations:
           summary: "Groups on {{ $labels.instance }} cannot start, because the upstream refuses their placeholders."
 
+      - alert: MusterUpstreamObstacle
+        expr: muster_gateway_obstacles{level="error"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a problem with its upstream's {{ $labels.kind }}. Search its log for `obstacle:`."
+
       - alert: MusterShardsUnavailable
         expr: muster_shards_unavailable > 0
         for: 2m

@@ -180,6 +180,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations: {summary: "a cannot reach its upstream Kafka cluster."}
+  - name: MusterUpstreamObstacle
+    interval: 1m
+    input_series:
+      - {series: 'muster_gateway_obstacles{instance="a",kind="rights",level="error"}', values: 1x3}
+      - {series: 'muster_gateway_obstacles{instance="a",kind="configs",level="warning"}', values: 1x3}
+      - {series: 'muster_gateway_obstacles{instance="b",kind="connections",level="error"}', values: 0 0 0 1}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterUpstreamObstacle
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, kind: rights, level: error}
+            exp_annotations: {summary: "a has a problem with its upstream's rights. Search its log for `obstacle:`."}
   - name: MusterShardsUnavailable
     interval: 1m
     input_series:
