@@ -53,7 +53,7 @@ Deployment::Deployment(Parts parts)
               [this](std::shared_ptr<PeerLink> link) { return router_->accept(std::move(link)); },
               std::bind_front(&Deployment::refused_link, this)}) {
   rollout_ = {sizeof rollout_, this, [](void* self) -> std::int32_t {
-                return static_cast<Deployment*>(self)->assignors_differ_ ? 1 : 0;
+                return static_cast<Deployment*>(self)->assignors_differ() ? 1 : 0;
               }};
   events_ = {sizeof events_,
              this,
@@ -87,6 +87,7 @@ std::string Deployment::prepare(const Composition& composition, Instances& insta
   const Registry& registry = *composition.registry;
   const Options& options = *composition.options;
   details_ = host_details(registry, instances.assignor_instances().in_force(), options);
+  agreement_.set_own(assignors_hash(details_));
   if (options.find(cluster_name_option) != nullptr) name_ = options.string(cluster_name_option);
   store_ = shared_store_of(registry);
   if (store_ == nullptr)
@@ -143,6 +144,7 @@ std::string Deployment::join(Dispatcher& dispatcher, std::function<void(std::str
   ticker_ = base::start_periodic_thread(Router::tick_ms, [this](const auto&) {
     router_->tick();
     if (has_table_) follow_links();
+    compare_assignors(std::unique_lock(mutex_));
   });
   parts_.log.info("cluster", "joining the deployment",
                   {{"name", name_}, {"host", id_}, {"peer", address_}});
@@ -166,7 +168,7 @@ muster_peer Deployment::own_peer() const {
 }
 
 void Deployment::assigned(const muster_ownership& table) {
-  std::vector<std::optional<std::int64_t>> others;
+  std::vector<AssignorAgreement::Other> others;
   bool has_successor = false;
   bool is_unlinked = false;
   for (const muster_peer* peer : std::span(table.peers, table.peer_count)) {
@@ -174,7 +176,8 @@ void Deployment::assigned(const muster_ownership& table) {
       is_unlinked = (peer->flags & MUSTER_PEER_UNLINKED) != 0;
       continue;
     }
-    others.push_back(assignors_hash(from_abi(peer->details)));
+    others.push_back({std::string(from_abi(peer->id)), std::string(from_abi(peer->address)),
+                      assignors_hash(from_abi(peer->details))});
     has_successor |= (peer->flags & MUSTER_PEER_LEAVING) == 0;
   }
   has_successor_ = has_successor;
@@ -183,7 +186,7 @@ void Deployment::assigned(const muster_ownership& table) {
   if (is_sidelined) is_sidelined_ = true;
   if (table.generation != 0) {
     std::unique_lock lock(mutex_);
-    other_assignors_ = std::move(others);
+    agreement_.set_others(std::move(others), parts_.clock.monotonic_ms());
     compare_assignors(std::move(lock));
   }
   router_->assigned(table);
@@ -229,15 +232,19 @@ void Deployment::close_clients(std::string_view why) {
 }
 
 void Deployment::compare_assignors(std::unique_lock<std::mutex> lock) {
-  const auto own = assignors_hash(details_);
-  const bool differ =
-      std::ranges::any_of(other_assignors_, [&](const auto& other) { return other != own; });
-  if (assignors_differ_.exchange(differ) == differ) return;
+  const auto state = agreement_.state(parts_.clock.monotonic_ms());
+  if (assignors_.exchange(state) == state) return;
   lock.unlock();
-  parts_.log.info("cluster",
-                  differ ? "the hosts' assignors differ; stable groups keep their assignments"
-                         : "the hosts' assignors agree again");
-  if (differ) return;
+  if (state == AssignorAgreement::State::differing) {
+    return parts_.log.info("cluster",
+                           "the hosts' assignors differ; stable groups keep their assignments");
+  }
+  if (state == AssignorAgreement::State::awaiting_return) {
+    return parts_.log.info(
+        "cluster", "a host with other assignors has left; stable groups wait for its return",
+        {{"at_most_ms", AssignorAgreement::absence_ms}});
+  }
+  parts_.log.info("cluster", "the hosts' assignors agree again");
   for (const auto& space : parts_.spaces) space->reconfigured({});
 }
 
@@ -246,6 +253,7 @@ void Deployment::describe_as(Buffer details) {
   std::unique_lock lock(mutex_);
   if (details == details_) return;
   details_ = std::move(details);
+  agreement_.set_own(assignors_hash(details_));
   compare_assignors(std::move(lock));
   const muster_peer own = own_peer();
   if (router_) store_->update(store_self_, &own);
@@ -337,7 +345,7 @@ void Deployment::update_metrics() const {
   set_deployment_metrics(parts_.metrics, router_->status(), router_->counters());
   parts_.metrics
       .gauge({"muster_assignors_differ", "1 while the hosts' assignors or their settings differ"})
-      .set(assignors_differ_ ? 1 : 0);
+      .set(assignors_differ() ? 1 : 0);
 }
 
 void Deployment::refused_link(std::string_view remote_host, std::string_view why) {

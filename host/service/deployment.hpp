@@ -9,6 +9,7 @@
 
 #include "dispatch/cluster/router.hpp"
 #include "net/peer_links.hpp"
+#include "service/assignor_agreement.hpp"
 #include "service/instances.hpp"
 #include "service/linkage.hpp"
 #include "service/listeners.hpp"
@@ -63,7 +64,9 @@ class Deployment {
   // The rest is [any].
   [[nodiscard]] const std::string& id() const { return id_; }
   [[nodiscard]] bool is_shared() const { return store_ != nullptr; }
-  [[nodiscard]] bool assignors_differ() const { return assignors_differ_; }
+  [[nodiscard]] bool assignors_differ() const {
+    return assignors_ != AssignorAgreement::State::agreed;
+  }
   // Requires a shared store. A host stays ready while it loads shards that it takes over, or a load
   // balancer would drop all surviving hosts at once.
   [[nodiscard]] std::string not_ready() const;
@@ -101,7 +104,7 @@ class Deployment {
   std::atomic<bool> has_table_{false};
   std::atomic<bool> is_sidelined_{false};   // the table has other hosts, and this one as unlinked
   std::atomic<bool> has_successor_{false};  // another host that is not leaving
-  std::atomic<bool> assignors_differ_{false};
+  std::atomic<AssignorAgreement::State> assignors_{AssignorAgreement::State::agreed};
   std::atomic<std::uint64_t> last_connection_{first_remote_connection};
   base::LogThrottle link_log_{1, link_log_interval_ms};
   // Only the ticker uses these three.
@@ -115,7 +118,7 @@ class Deployment {
   bool is_unlinked_ = true;   // the same
   mutable std::mutex mutex_;  // guards the next four; `details_` is written under both mutexes
   Buffer details_;
-  std::vector<std::optional<std::int64_t>> other_assignors_;
+  AssignorAgreement agreement_;
   std::string link_problem_;
   base::LogThrottle closing_log_{1, link_log_interval_ms};
 

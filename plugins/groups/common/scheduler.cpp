@@ -228,12 +228,17 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
   const bool swaps = state_.made_by ? *state_.made_by != usable.identity : !is_behind();
   const bool has_new_tags =
       !swaps && !is_behind() && state_.made_by->member_tags != member_tags_hash();
-  if (has_new_tags || (swaps && !awaits_rollout())) {
+  // All hosts see a group's config, and one that lacks its assignor keeps the target. So no other
+  // host undoes the swap to that assignor.
+  const bool is_wanted = &usable == &choice().wanted();
+  const bool follows_config =
+      is_wanted && state_.made_by && state_.made_by->name != usable.identity.name &&
+      short_name(settings_.configured_assignor(draft_.group_id)) == short_name(usable.name);
+  if (has_new_tags || (swaps && (follows_config || !awaits_rollout()))) {
     if (schedule_.swap_at_ms == 0) {
       schedule_.swap_at_ms = context_.monotonic_ms() + context_.shard.reserve_reassignment();
     }
     if (has_new_tags) return Plan{schedule_.swap_at_ms, usable.name, Cause::config};
-    const bool is_wanted = &usable == &choice().wanted();
     return Plan{schedule_.swap_at_ms, usable.name,
                 is_wanted ? Cause::assignor_change : Cause::fallback};
   }

@@ -194,6 +194,15 @@ TEST_F(RollOut, AGroupWhoseAssignorIsMissingKeepsItsTargetAndFallsBackForANewEpo
   EXPECT_THAT(runs(), ElementsAre("new"));
 }
 
+TEST_F(RollOut, AGroupGetsTheAssignorOfItsConfigBackButNoOtherBuildOfIt) {
+  options.set("t.assignor.name", "other", "g");
+  load();
+  EXPECT_THAT(runs(), ElementsAre("other"));
+  state.made_by = Provenance{"other", "", 7, ""};
+  load();
+  EXPECT_THAT(runs(), IsEmpty());
+}
+
 // The group's target was made by the third-party assignor "new", which it still wants.
 class NewUserData : public RollOut {
  protected:

@@ -93,11 +93,18 @@ wait_for 60 "the swap to scripted" have_partitions 4 0
 expect_reassignments 1 "by the restarts"
 
 # The reloaded hosts lack the assignor that g0 names, and the restarts move shards in both directions.
-# Host 3 stays up, since the others would agree without it.
+# Then only host 3 has it, and the others must wait for that host after a stop and after a crash.
 "$muster" group config g0 --server "${host_address[1]}" --set consumer.assignor.name=scripted >/dev/null
 reset_counts
 for n in 1 2 3; do
-  [ $n != 3 ] || { restart 1 && restart 2; }
+  if [ $n = 3 ]; then
+    for each in 1 2 3; do restart $each; done
+    kill_host 3
+    await_settled
+    expect_reassignments 0 "while host 3 was down"
+    start 3
+    await_settled
+  fi
   expect_reassignments 0 "before host $n was reloaded"
   configure $n range simple
   reload $n
