@@ -192,6 +192,21 @@ TEST_F(HostsGroup, ALeavingHostHandsOverItsShardsAndThenLeaves) {
   EXPECT_THAT(members(), IsEmpty());
 }
 
+TEST_F(HostsGroup, AHostThatIsRemovedAfterItsHandOverDoesNotJoinAgain) {
+  Process& a = start("a");
+  Process& b = start("b");
+  agree({&a, &b});
+  b.update({.flags = MUSTER_PEER_LEAVING});
+  ASSERT_TRUE(eventually([&] { return agree({&a, &b}) == Owners(6, "a"); }));
+  a.unreachable("b");
+  for (int heartbeats = 1; heartbeats <= 10; ++heartbeats) {
+    a.confirm();
+    ASSERT_TRUE(eventually([&] { return a.told().confirmations == heartbeats; }));
+  }
+  EXPECT_THAT(members(), ElementsAre("a:1"));
+  b.leave();
+}
+
 TEST_F(HostsGroup, AnUpdateDuringAJoinIsPublished) {
   Process& a = start("a");
   agree({&a});

@@ -123,6 +123,7 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
   struct OtherHost {
     std::string member_id;
     bool has_shards = false;
+    bool is_leaving = false;
   };
 
   template <class Response>
@@ -261,7 +262,8 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
       if (table.hosts[index].id == own_.host.id) continue;
       peers_[table.hosts[index].id] = {
           assignment.member_ids[index],
-          std::ranges::count(table.owners, static_cast<std::int32_t>(index)) != 0};
+          std::ranges::count(table.owners, static_cast<std::int32_t>(index)) != 0,
+          (table.hosts[index].flags & MUSTER_PEER_LEAVING) != 0};
     }
     events_.assigned(table);
   }
@@ -289,6 +291,15 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
     }
   }
 
+  // Whether the host is shutting down and has nothing to hand over, or nobody to take it. It then
+  // closes its ports, so another host may remove it before it leaves by itself.
+  [[nodiscard]] bool is_exiting() const {
+    if ((own_.host.flags & (MUSTER_PEER_LEAVING | MUSTER_PEER_UNLINKED)) != MUSTER_PEER_LEAVING)
+      return false;
+    return own_.owned.empty() ||
+           std::ranges::all_of(peers_, [](const auto& peer) { return peer.second.is_leaving; });
+  }
+
   // Returns false after a success. Otherwise it has chosen the next step, which is `retry` unless
   // the error calls for a join.
   template <class Response>
@@ -300,7 +311,10 @@ class Membership::Member : public std::enable_shared_from_this<Member> {
     using enum protocol::Error;
     const protocol::Error error{response->error_code};
     if (error == none) return false;
-    if (error == unknown_member_id) {
+    if (error == unknown_member_id && is_exiting()) {
+      member_id_.clear();
+      stop();
+    } else if (error == unknown_member_id) {
       member_id_.clear();
       later({}, &Member::join);
       stable_ = false;
