@@ -87,6 +87,14 @@ class DueTimes {
     }
   }
 
+  // Makes every deadline from `from` on earlier.
+  void bring_forward(std::int64_t from, std::int64_t by) {
+    for (auto& [key, entry] : entries_) {
+      if (entry.deadline != no_deadline && entry.deadline >= from) entry.deadline -= by;
+    }
+    for (const Slot& slot : std::vector(heap_)) arm(*slot.key, deadline_of(*slot.key));
+  }
+
  private:
   struct Entry {
     std::int64_t deadline = no_deadline;

@@ -5,6 +5,7 @@
 #include "runtime/decision.hpp"
 #include "runtime/due_times.hpp"
 #include "runtime/group_directory.hpp"
+#include "runtime/shard/serial_queue.hpp"
 #include "runtime/space.hpp"
 
 namespace muster::host {
@@ -28,11 +29,12 @@ class Deadlines {
  public:
   using Timer = std::pair<std::uint32_t, std::string>;  // the plugin and its key
 
-  Deadlines(const SpaceContext& space, Shard& shard) : space_(space), shard_(shard) {}
+  Deadlines(const SpaceContext& space, Shard& shard, SerialQueue& queue)
+      : space_(space), shard_(shard), queue_(queue) {}
 
   void set_timers(const Decision& decision) {
     const std::int64_t now = space_.clock->monotonic_ms();
-    const std::int64_t delayed = std::max(now, timeouts_from_ms_.load(std::memory_order_relaxed));
+    const std::int64_t delayed = std::max(now, timeouts_from_ms_);
     for (const Decision::Timer& timer : decision.timers) {
       const TimerView key{timer.plugin, decision.text(timer.key)};
       const bool may_expel = timer.after_ms >= space_.limits.shortest_timeout_ms;
@@ -42,11 +44,22 @@ class Deadlines {
   }
   // For the host's own timers that may expel a member. They pause as the protocols' timers do.
   void set_timeout(const Timer& timer, std::int64_t after_ms) {
-    timers_.arm(timer, std::max(space_.clock->monotonic_ms(), timeouts_from_ms_.load()) + after_ms);
+    timers_.arm(timer, std::max(space_.clock->monotonic_ms(), timeouts_from_ms_) + after_ms);
   }
   void cancel_timer(const Timer& timer) { timers_.cancel(timer); }
-  // [any] Until then, an earlier owner may confirm heartbeats.
-  void start_timeouts_from(std::int64_t at_ms) { timeouts_from_ms_ = at_ms; }
+  // [any] Until then, an earlier owner may confirm heartbeats. If that is sooner than was known,
+  // the timers that `set_timers` has delayed start sooner too. No other timer is as late as they
+  // are.
+  void start_timeouts_from(std::int64_t at_ms) {
+    if (announced_from_ms_.exchange(at_ms) == at_ms) return;
+    queue_.push(SerialQueue::Lane::urgent, [this, at_ms] {
+      const std::int64_t former_ms = std::exchange(timeouts_from_ms_, at_ms);
+      const std::int64_t start_ms = std::max(at_ms, space_.clock->monotonic_ms());
+      if (start_ms >= former_ms) return;
+      timers_.bring_forward(former_ms + space_.limits.shortest_timeout_ms, former_ms - start_ms);
+      ask_for_wake();
+    });
+  }
   // As muster_shard::timer_remaining_ms.
   std::int64_t timer_remaining_ms(std::uint32_t plugin, std::string_view key) const {
     const std::int64_t at_ms = timers_.deadline_of(TimerView{plugin, key});
@@ -92,9 +105,11 @@ class Deadlines {
 
   const SpaceContext& space_;
   Shard& shard_;
+  SerialQueue& queue_;
   DueTimes<Timer, TimerLookup, TimerLookup> timers_;
   DueTimes<ShardToken, ShardToken::Hash, std::equal_to<>> tokens_;
-  std::atomic<std::int64_t> timeouts_from_ms_{INT64_MIN};
+  std::atomic<std::int64_t> announced_from_ms_{INT64_MIN};
+  std::int64_t timeouts_from_ms_ = INT64_MIN;  // follows that in the shard's turn
   std::int64_t reload_at_ = no_deadline;
   std::int64_t wake_asked_ = no_deadline;
 };

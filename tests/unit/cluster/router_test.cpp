@@ -59,6 +59,11 @@ class Forwarding : public ::testing::Test {
     ASSERT_EQ(ask(1, "note on_disconnect note gone %1\nrespond ok"), "ok");
   }
   std::string state_of_y() { return y.response(y.send(1, "state")); }
+  std::string state_after(std::int64_t ms) {
+    advance(ms);
+    y.space->shard(1).wake();
+    return state_of_y();
+  }
 
   ManualClock clock;
   FakeNetwork network;
@@ -89,13 +94,19 @@ TEST_F(Forwarding, AMembersTimeoutStartsWhenEarlierLeasesHaveEnded) {
   shard.leased(clock.now_ms + 60'000, clock.now_ms + 12'000);
   ASSERT_EQ(ask(1, "note on_timer note %1 fired\ntimer delay 3000\ntimer session 6000\nrespond ok"),
             "ok");
-  const auto state_after = [&](std::int64_t ms) {
-    advance(ms);
-    shard.wake();
-    return state_of_y();
-  };
   EXPECT_THAT(state_after(3000), HasSubstr("delay=fired"));
   EXPECT_THAT(state_after(14'950), ::testing::Not(HasSubstr("session=fired")));
+  EXPECT_THAT(state_after(50), HasSubstr("session=fired"));
+}
+
+TEST_F(Forwarding, ADelayedTimeoutStartsWhenTheEarlierOwnerGivesItsLeaseUp) {
+  y.space->shard(1).leased(clock.now_ms + 60'000, clock.now_ms + 12'000);
+  ASSERT_EQ(ask(1, "note on_timer note %1 fired\ntimer session 6000\ntimer delay 5000\nrespond ok"),
+            "ok");
+  advance(1000);
+  y.space->shard(1).leased(clock.now_ms + 60'000, 0);
+  EXPECT_THAT(state_after(3950), ::testing::Not(HasSubstr("=fired")));
+  EXPECT_THAT(state_after(2000), ::testing::Not(HasSubstr("session=fired")));
   EXPECT_THAT(state_after(50), HasSubstr("session=fired"));
 }
 
