@@ -163,9 +163,9 @@ class Chart(unittest.TestCase):
         digest = "sha256:" + "0" * 64
         (self.claims["assignors"] / "token").write_text("t" * 32)
         self.install({"image": {"repository": "muster", "digest": digest},
-                      "env": [{"name": "MUSTER_ADMIN_TOKEN_FILE", "value": "/mnt/more/token"}],
+                      "env": [{"name": "MUSTER_ADMIN_TOKEN_FILE", "value": "/srv/more/token"}],
                       "volumes": [{"name": "more", "persistentVolumeClaim": {"claimName": "assignors"}}],
-                      "volumeMounts": [{"name": "more", "mountPath": "/mnt/more"}]})
+                      "volumeMounts": [{"name": "more", "mountPath": "/srv/more"}]})
         self.assertEqual(self.pods[0].container["image"], f"muster@{digest}")
         self.assertEqual(self.pods[0].get("admin", "/metrics")[0], 401)
 
