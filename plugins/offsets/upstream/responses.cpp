@@ -4,6 +4,7 @@
 #include <map>
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/echoed_text.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/txn_offset_commit_response.hpp>
@@ -337,6 +338,11 @@ protocol::Buffer merge_lists(const sdk::Host& host, const ListQuery& query,
     if (here.error_code != 0) return {part.begin(), part.end()};
     owned.insert(owned.end(), here.groups.begin(), here.groups.end());
     for (const auto& group : upstream.groups) merged.emplace(group.group_id, group);
+  }
+  // The placeholder of an id that is not UTF-8 has another name.
+  for (const auto& group : owned) {
+    const std::string echo = protocol::echoed_text(group.group_id);
+    if (echo != group.group_id) merged.erase(echo);
   }
   for (const auto& group : owned) {
     // Clients ask every node and drop duplicates, so a group without a coordinator is on all.

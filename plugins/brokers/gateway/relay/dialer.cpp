@@ -57,8 +57,9 @@ bool Dialer::keeps_waiting() {
     next_endpoint_ = broker()->resolved.size();
     return false;
   }
-  if (host_.monotonic_us() / 1000 >= deadline_ms_) return false;
-  watch_.set_timer(silence_check_ms);
+  const std::int64_t left_ms = deadline_ms_ - host_.monotonic_us() / 1000;
+  if (left_ms <= 0) return false;
+  watch_.set_timer(std::min(left_ms, silence_check_ms));
   return true;
 }
 

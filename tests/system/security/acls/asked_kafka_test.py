@@ -131,6 +131,18 @@ class AskedOnKafka(unittest.TestCase):
         work(14.5)
         self.assertEqual(work(0.1), {DENIED})
 
+    def test_an_id_that_is_not_utf8_spoils_no_list(self) -> None:
+        self.set_acls([acl('User:alice', (GROUP, LITERAL, '*'), READ, ALLOW), acl('User:bob', (GROUP, LITERAL, 'odd-not'), READ, ALLOW)])
+        alice, bob = (self.gateway.connect().log_in_with_plain(user) for user in ('alice', 'bob'))
+        for group in b'odd-not', b'odd-gr\xf6\xdfe', b'odd-\xe2\x82':
+            join = {'GroupId': group, 'MemberId': 'm', 'RebalanceTimeoutMs': 30_000, 'SubscribedTopicNames': [], 'TopicPartitions': []}
+            wait_for('a member', lambda join=join: alice.call('ConsumerGroupHeartbeat', join, 1),  # type: ignore[misc]
+                     until=lambda response: response['ErrorCode'] == 0)
+        for client, names in (bob, ['odd-not']), (alice, ['odd-gr\ufffd\ufffde', 'odd-not', 'odd-\ufffd']):
+            groups = client.call('ListGroups', {}, 5)['Groups']
+            self.assertEqual(sorted((one['GroupId'], one['GroupType']) for one in groups if one['GroupId'].startswith('odd-')),
+                             [(name, 'consumer') for name in names])
+
     def test_group_configs_need_their_own_right_where_kafka_has_them(self) -> None:
         resource = {'ResourceType': 32, 'ResourceName': 'g', 'Configs': []}
         for operation in ALTER_CONFIGS, DELETE:

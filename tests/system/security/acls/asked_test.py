@@ -97,6 +97,14 @@ class AskedRights(unittest.TestCase):
             listed = self.log_in(user).call('ListConfigResources', {'ResourceTypes': [2]}, 1)
             self.assertEqual(listed['ErrorCode'], error)
 
+    def test_lists_show_an_id_that_is_not_utf8_as_kafka_does(self) -> None:
+        self.serve()
+        join = {'GroupId': b'gr\xf6\xdfe', 'MemberId': 'm', 'RebalanceTimeoutMs': 30_000, 'SubscribedTopicNames': [], 'TopicPartitions': []}
+        alice = self.log_in('alice')
+        wait_for('a member', lambda: alice.call('ConsumerGroupHeartbeat', join, 1), until=lambda response: response['ErrorCode'] == 0)
+        for client in self.admin, alice:
+            self.assertEqual([one['GroupId'] for one in client.call('ListGroups', {}, 5)['Groups']], ['gr\ufffd\ufffde'])
+
     def test_any_other_code_grants_and_denies_nothing(self) -> None:
         self.serve()
         bob = self.log_in('bob')
