@@ -307,6 +307,14 @@ std::string Deployment::not_ready() const {
     return link_problem_.empty() ? "this host waits for its shards"
                                  : "this host gets no shards, since " + link_problem_;
   }
+  const RouterStatus status = router_->status();
+  for (const SpaceStatus& space : status.spaces) {
+    const auto damaged = std::ranges::count(space.shards, ShardState::damaged, &ShardStatus::state);
+    if (damaged == 0 || damaged != std::ssize(space.shards)) continue;
+    return "all shards of '" + space.name +
+           "' are damaged; restore a backup with `muster state import FILE --damaged`, or start "
+           "afresh with `muster state discard --damaged`";
+  }
   std::string why = was_ready_ ? "" : router_->not_ready();
   if (why.empty()) was_ready_ = true;
   return why;

@@ -24,6 +24,8 @@ constexpr std::string_view anchor_topic = "__consumer_offsets";
 constexpr std::chrono::seconds id_commit_interval{30};
 constexpr std::chrono::seconds id_call_timeout{3};
 
+bool is_of_groups(std::string_view topic) { return topic.starts_with("__muster_"); }
+
 template <class Request>
 client::ClusterCall id_call(Request request, std::int16_t version) {
   client::ClusterCall call = client::cluster_call(std::move(request), version, version);
@@ -45,16 +47,27 @@ bool StoredId::read_file() {
   std::string text;
   std::ifstream(file_) >> text;
   const auto id = protocol::Uuid::from_string(text);
-  if (id) topic_.remember(*id);
-  if (std::error_code absent; !id && std::filesystem::exists(file_, absent)) {
-    host_.warn("ignoring ", file_.string(), ", which holds no topic id");
+  if (id) {
+    topic_.remember(*id);
+    return true;
   }
-  return id.has_value();
+  std::error_code unreadable;
+  for (const auto& entry : std::filesystem::directory_iterator(file_.parent_path(), unreadable)) {
+    const std::string name = entry.path().stem();
+    if (entry.path() == file_) {
+      host_.warn("ignoring ", file_.string(), ", which holds no topic id");
+    } else if (entry.path().extension() == ".id" && is_of_groups(name) &&
+               is_of_groups(topic_.name())) {
+      host_.warn("the data directory was used with the topic ", name, ", whose groups are not in ",
+                 topic_.name(), "; check cluster.name");
+    }
+  }
+  return false;
 }
 
 // Looking for a coordinator would create the anchor topic, which a check must not do.
 void StoredId::recall(TopicDone done) {
-  if (read_file()) return done({});
+  if (file_.empty() && read_file()) return done({});
   protocol::MetadataRequest request;
   request.topics->push_back({.name = anchor_topic});
   request.allow_auto_topic_creation = false;

@@ -80,6 +80,11 @@ class LostTopic(LossTest):
         host.stop()
         self.assertEqual(sorted(self.folder.glob("*.state"))[:-1], [good])
 
+    def test_a_changed_cluster_name_is_reported(self):
+        self.start().stop()
+        self.options["cluster.name"] += "-typo"
+        self.start().await_log(f"was used with the topic {self.topic}, whose groups")
+
     def test_a_host_that_stops_first_repairs_deleted_records(self):
         self.start_with_state()
         self.delete_records(range(SHARDS))
@@ -158,8 +163,7 @@ class Steering(LossTest):
         return [" ".join(line.split(", until")[0].split()) for line in re.findall("^group .*", result.stdout, re.M)]
 
     def test_an_import_names_what_it_changes_in_a_shared_store(self):
-        self.options["host.data_dir"] = self.folder / "host"
-        client = self.connect(self.start().port)
+        client = self.connect(self.start("command").port)  # It has the data directory of the commands.
         for kind, group in (("Consumer", "resumed"), ("Consumer", "same"), ("Share", "a\nqueue")):
             join = {"GroupId": group, "MemberId": "m", "RebalanceTimeoutMs": 10_000, "TopicPartitions": [], "SubscribedTopicNames": ["t"]}
             wait_for("the join", lambda kind=kind, join=join: client.call(f"{kind}GroupHeartbeat", join, 1)["ErrorCode"] == 0)
@@ -168,13 +172,13 @@ class Steering(LossTest):
         self.steer("pause", "same")
         self.host.stop()
         self.assert_result(self.run_muster("state", "export", self.backup), 0, "exported")
-        self.start()
+        self.start("command")
         self.steer("resume", "resumed")
         self.steer("drain", "a\nqueue", "--member", "*", "--for", "1h", "--force")
         self.steer("config", "same", "--set", "consumer.assignor.name=range")
         self.host.stop()
 
-        expected = [r"group 'a\nqueue' loses DRAINING *", "group 'resumed' gets PAUSED all",
+        expected = [r"group 'a\x0aqueue' loses DRAINING *", "group 'resumed' gets PAUSED all",
                     "group 'same' loses config consumer.assignor.name=range"]
         self.assertEqual([self.changes("--dry-run"), self.changes(), self.changes()], [expected, expected, []])
 
