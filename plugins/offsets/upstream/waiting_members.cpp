@@ -72,7 +72,7 @@ class WaitingMember {
   Served heartbeat() const;
   Served leave() const;
   template <class Response>
-  Served epoch_heartbeat() const;
+  Served epoch_heartbeat(std::string_view type) const;
 
  private:
   template <class Message>
@@ -149,7 +149,7 @@ Served WaitingMember::leave() const {
 
 // These clients retry a join for ever, so a slow placeholder is no reason to admit them.
 template <class Response>
-Served WaitingMember::epoch_heartbeat() const {
+Served WaitingMember::epoch_heartbeat(std::string_view type) const {
   protocol::Reader in{request_.body()};  // The three requests start alike.
   in.read_string(true);
   const std::string_view member_id = in.read_string(true);
@@ -157,6 +157,9 @@ Served WaitingMember::epoch_heartbeat() const {
   if (!in.ok() || (epoch != waiting_epoch && wait_ != Wait::for_direct_members)) {
     return std::nullopt;
   }
+  // A running group may have reached that epoch, and tells a member that it lacks to join again.
+  const auto listed = listed_here(turn_.shard, request_.key());
+  if (listed && listed->type == type && listed->state != "Empty") return std::nullopt;
   // A command that removes a direct member must not seem to succeed.
   if (epoch < 0 && offsets::SteeringNotices::is_tool(request_)) return std::nullopt;
   Response response;
@@ -186,10 +189,10 @@ Served serve_by_api(const WaitingMember& member, std::int16_t api_key) {
     case HeartbeatRequest::api_key: return member.heartbeat();
     case LeaveGroupRequest::api_key: return member.leave();
     case ConsumerGroupHeartbeatRequest::api_key:
-      return member.epoch_heartbeat<ConsumerGroupHeartbeatResponse>();
+      return member.epoch_heartbeat<ConsumerGroupHeartbeatResponse>("consumer");
     case ShareGroupHeartbeatRequest::api_key:
-      return member.epoch_heartbeat<ShareGroupHeartbeatResponse>();
-    default: return member.epoch_heartbeat<StreamsGroupHeartbeatResponse>();
+      return member.epoch_heartbeat<ShareGroupHeartbeatResponse>("share");
+    default: return member.epoch_heartbeat<StreamsGroupHeartbeatResponse>("streams");
   }
 }
 

@@ -10,7 +10,8 @@
 
 namespace muster::upstream_offsets {
 
-inline constexpr std::int32_t waiting_epoch = 2'000'000'000;
+// librdkafka takes the epoch's first byte for the end of the member id, so that must be zero.
+inline constexpr std::int32_t waiting_epoch = 16'000'000;
 
 // For the APIs that the plugin screens. Returns nothing if the request is to be handed on.
 std::optional<protocol::Buffer> serve_waiting_member(Turn& turn, const sdk::Request& request);

@@ -4,6 +4,7 @@ The expiry test needs a cluster with offsets.retention.minutes=1 and a short che
 """
 import os
 import re
+import socket
 import subprocess
 import sys
 import tempfile
@@ -11,6 +12,8 @@ import time
 import unittest
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
@@ -24,12 +27,16 @@ UPSTREAM = os.environ['KAFKA_UPSTREAM']
 UPSTREAM_PORT = int(UPSTREAM.rpartition(':')[2])
 LOAD_IN_PROGRESS, NOT_AVAILABLE, NOT_COORDINATOR, FENCED_INSTANCE_ID = 14, 15, 16, 82
 INCONSISTENT_PROTOCOL, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND, SUBSCRIBED_TO_TOPIC = 23, 25, 69, 86
+INVALID_REQUEST, FENCED_MEMBER_EPOCH, WAITING_EPOCH = 42, 110, 16_000_000
+
+
+def java_command(*arguments: str) -> list[str]:
+    libs = subprocess.check_output([CHECKOUT / 'tests/peers/kafka/kafka.sh', 'libs'], text=True).strip()
+    return ['java', '-Xmx128m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', f'{libs}/*', *arguments]
 
 
 def java(*arguments: str) -> str:
-    libs = subprocess.check_output([CHECKOUT / 'tests/peers/kafka/kafka.sh', 'libs'], text=True).strip()
-    command = ['java', '-Xmx128m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', f'{libs}/*', *arguments]
-    result = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+    result = subprocess.run(java_command(*arguments), capture_output=True, text=True, timeout=120, check=False)
     assert result.returncode == 0, result.stderr
     return result.stdout
 
@@ -200,9 +207,55 @@ class Fixture(unittest.TestCase):
         self.read(self.consumer(UPSTREAM, direct_protocol), 40)
 
 
+class ConnectWorker:
+    def __init__(self, test: Fixture, address: str) -> None:
+        with socket.create_server(('127.0.0.1', 0)) as unused:
+            self.port = unused.getsockname()[1]
+        settings = {'bootstrap.servers': address, 'group.id': test.group, 'listeners': f'http://127.0.0.1:{self.port}',
+                    'plugin.discovery': 'service_load', 'offset.storage.partitions': 1, 'status.storage.partitions': 1}
+        for part in ('key', 'value'):
+            settings[f'{part}.converter'] = 'org.apache.kafka.connect.storage.StringConverter'
+        for store in ('config', 'offset', 'status'):
+            settings |= {f'{store}.storage.topic': f'{test.group}-{store}', f'{store}.storage.replication.factor': 1}
+        file = test.muster.work / f'worker-{self.port}.properties'
+        file.write_text(''.join(f'{name}={value}\n' for name, value in settings.items()))
+        self.process = subprocess.Popen(java_command('org.apache.kafka.connect.cli.ConnectDistributed', str(file)),
+                                        stdout=subprocess.DEVNULL)
+        test.addCleanup(self.process.kill)
+        wait_for('a healthy worker', lambda: self.health() == 200, 180, pause=1)
+
+    def status(self, method: str, path: str) -> int:
+        with suppress(ConnectionRefusedError), closing(HTTPConnection('127.0.0.1', self.port, timeout=120)) as connection:
+            connection.request(method, path)
+            return connection.getresponse().status
+        return 0
+
+    def health(self) -> int:
+        return self.status('GET', '/health')
+
+    def deletion(self) -> int:
+        return self.status('DELETE', '/connectors/none')
+
+
 class Offsets(Fixture):
     def test_classic_group_moves_to_muster_and_back(self) -> None:
         self.cut_over_and_back('classic')
+
+    def test_first_member_reads_during_the_upstreams_initial_delay(self) -> None:
+        member = EpochMember(self.muster.port, 'Consumer', self.group, self.topic).join()
+        fetched = member.server.call('OffsetFetch', {'GroupId': self.group, 'Topics': None}, 7)
+        self.assertEqual((fetched['ErrorCode'], self.described().state.name), (0, 'PREPARING_REBALANCING'))
+        self.assertEqual(Member(UPSTREAM_PORT, self.group, self.topic).try_join(), INCONSISTENT_PROTOCOL)
+
+    def test_moved_connect_worker_is_healthy_and_leads_after_the_direct_one(self) -> None:
+        direct = ConnectWorker(self, UPSTREAM)
+        moved = ConnectWorker(self, self.muster.bootstrap)
+        # Only a leader may say that a connector does not exist.
+        for _ in range(15):
+            time.sleep(1)
+            self.assertEqual([direct.deletion(), moved.deletion(), moved.health()], [404, 409, 200])
+        direct.process.terminate()
+        wait_for('the moved worker to lead', lambda: moved.deletion() == 404)
 
     def test_way_back_without_muster(self) -> None:
         Member(self.muster.port, self.group, self.topic).join().commit(10)
@@ -334,13 +387,21 @@ class SinceKafka4(Fixture):
                 group = f'{self.group}-{kind}'
                 direct = EpochMember(UPSTREAM_PORT, kind, group, self.topic).join()
                 moved = EpochMember(self.muster.port, kind, group, self.topic)
-                self.assertEqual([moved.heartbeat(), moved.heartbeat()], [LOAD_IN_PROGRESS] * 2)
+                self.assertEqual((moved.join().heartbeat(), moved.epoch), (0, WAITING_EPOCH))
+                invalid = EpochMember(self.muster.port, kind, group, self.topic)
+                invalid.first['RackId'] = ''
+                self.assertEqual(invalid.heartbeat(), INVALID_REQUEST)
                 [described] = moved.server.call(kind + 'GroupDescribe', {'GroupIds': [group]})['Groups']
                 self.assertEqual([member['MemberId'] for member in described['Members']], [direct.identity['MemberId']])
                 direct.leave()
-                moved.join()
+                wait_for('the end of the wait', lambda: moved.heartbeat() == FENCED_MEMBER_EPOCH)
+                moved.epoch = 0
+                self.assertLess(moved.join().epoch, WAITING_EPOCH)
                 if kind != 'Share':
-                    self.assertEqual(EpochMember(UPSTREAM_PORT, kind, group, self.topic).heartbeat(), GROUP_ID_NOT_FOUND)
+                    # During its initial delay, Kafka refuses a direct consumer with another error.
+                    late = EpochMember(UPSTREAM_PORT, kind, group, self.topic)
+                    wait_for('the usual refusal', lambda: late.heartbeat() == GROUP_ID_NOT_FOUND)
+                    self.assertEqual(late.epoch, 0)
 
     def test_placeholder_with_topics_stays_out_of_a_consumer_group(self) -> None:
         moved = EpochMember(self.muster.port, 'Consumer', self.group, self.topic).join()

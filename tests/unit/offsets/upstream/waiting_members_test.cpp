@@ -124,6 +124,16 @@ TEST_F(FirstMembers, OneWithAnEpochIsFencedWhenItsWaitEnds) {
   EXPECT_EQ(consumer_heartbeat(), handed_on);
 }
 
+TEST_F(FirstMembers, TheirEpochSuitsLibrdkafkaAndMayBeARunningGroups) {
+  find_direct_members();
+  ASSERT_EQ(consumer_heartbeat(), Error::none);
+  EXPECT_LT(epoch, 1 << 24);
+  owner.state = "Stable";
+  EXPECT_EQ(consumer_heartbeat(), handed_on);
+  owner.type = "classic";
+  EXPECT_EQ(consumer_heartbeat(), Error::fenced_member_epoch);
+}
+
 TEST_F(FirstMembers, ThoseOfAnEarlierGroupLoseTheirPartitions) {
   find_direct_members();
   epoch = 7;
