@@ -8,5 +8,8 @@ set_tests_properties(trial.seeds PROPERTIES LABELS "full;trial;clients" TIMEOUT 
 add_test(NAME trial.rollouts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9001-9004,9006,9007)
 set_tests_properties(trial.rollouts PROPERTIES LABELS "full;trial;streams" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 4)
 
+add_test(NAME trial.restarts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9200,9203)
+set_tests_properties(trial.restarts PROPERTIES LABELS "full;trial;cluster" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 2)
+
 add_test(NAME trial.adoption COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9094,9098,9109)
 set_tests_properties(trial.adoption PROPERTIES LABELS "full;trial;gateway" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 4)

@@ -9,7 +9,7 @@ from random import Random
 from support.host import CHECKOUT
 from support.wait import wait_for
 from system.cluster.faults.history import Failure
-from system.trial import adoption
+from system.trial import adoption, restarts
 from system.trial.actions import roll_to
 from system.trial.group import PATIENCE_S, Group
 from system.trial.workloads import Workload
@@ -98,4 +98,5 @@ SEEDS: dict[int, list[tuple[Workload, Script]]] = {
     9006: [(ONE, partial(downgrade, "a4d2570"))],
     9007: [(OLDER, kill_at_each_step)],
     **adoption.SEEDS,
+    **restarts.SEEDS,
 }

@@ -54,6 +54,7 @@ class Servers:
     def __init__(self, work: Path, history: History, cleanup: ExitStack, mode: str, kafka_brokers: int) -> None:
         self.history = history
         self.outage_ended = -math.inf  # It is infinite during an outage.
+        self.rolls = 0  # Completed rolling restarts.
         self._work, self._cleanup = work, cleanup
         self._kafka: KafkaCluster | None = None
         first = reserve_ports(cleanup)
@@ -117,6 +118,18 @@ class Servers:
             time.sleep(random.uniform(0, 2))
             host.start()
 
+    def restart_hosts(self, random: Random) -> None:
+        for host in self.hosts:
+            with self._outage(f"restart {host.name}"):
+                earlier = len(host.log())
+                host.stop()
+                if "joins again" in host.log()[earlier:].partition("handed over")[2]:
+                    raise Failure(f"{host.name} joined the hosts' group again while it exited")
+                time.sleep(random.uniform(0, 2))
+                host.start()
+            time.sleep(random.uniform(0, 4))
+        self.rolls += 1
+
     def freeze_broker(self, random: Random) -> None:
         pid, seconds = self._upstream_pid or self.hosts[0].process.pid, random.randint(2, 5)
         with self._outage(f"freeze the broker for {seconds} s"):
@@ -158,4 +171,4 @@ class Servers:
                 raise Failure(f"{host.name} did not reload: {done.stderr}")
 
 
-FAULTS: list[Callable[[Servers, Random], None]] = [Servers.kill_host, Servers.freeze_broker, Servers.reload]
+FAULTS: list[Callable[[Servers, Random], None]] = [Servers.kill_host, Servers.restart_hosts, Servers.freeze_broker, Servers.reload]
