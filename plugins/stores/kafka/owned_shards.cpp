@@ -80,7 +80,9 @@ void OwnedShards::await_releases(Lease::Time since, client::Cluster::Task done) 
   const auto is_awaited = [waited = Partition::Clock::now() - since](const Shard& shard) {
     return shard.log && waited < (shard.is_at_risk() ? last_repair_wait : last_check_wait);
   };
-  if (std::ranges::any_of(shards_, is_awaited)) {
+  const bool is_appending =
+      releases_in_flight_ > 0 && Partition::Clock::now() - since < last_check_wait;
+  if (is_appending || std::ranges::any_of(shards_, is_awaited)) {
     return topic_.cluster().after(std::chrono::milliseconds(2),
                                   [this, since, done = std::move(done)]() mutable {
                                     await_releases(since, std::move(done));
@@ -155,7 +157,14 @@ LogEvents OwnedShards::events_of(std::uint32_t index) {
             host_.info("repaired ", partition);
           },
       .confirm = hooks_.confirm,
-      .retired = [this, index] { retire(index); }};
+      .retired = [this, index] { retire(index); },
+      .relieved =
+          [this, index](Lease::Time at) {
+            shards_[index].lease.relieved(at);
+            if (settings_.leases)
+              host_.info("the previous owner has given up its lease of shard=", index);
+            if (shards_[index].gained) follow_earlier_leases(index);
+          }};
 }
 
 void OwnedShards::gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Duration elapsed) {
@@ -164,6 +173,8 @@ void OwnedShards::gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Du
   shard.is_harmed = shard.log->is_repairing();
   shard.gained_at = Partition::Clock::now();
   shard.lease.claimed(shard.gained_at);
+  if (epoch == 1) shard.lease.relieved(shard.gained_at);  // it is the first owner
+  follow_earlier_leases(index);
   metrics_.takes.observe(elapsed);
   const LogSizes sizes = shard.log->sizes();
   host_.info("took shard=", index, " epoch=", epoch, " keys=", sizes.keys,
@@ -171,6 +182,26 @@ void OwnedShards::gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Du
              " ms=", std::chrono::ceil<std::chrono::milliseconds>(elapsed).count());
   set_damaged(index, false);
   follow_lease(index);
+}
+
+// The host hears of it with the next renewal. Its clock is read last, so that a pause between the
+// two readings makes it wait longer.
+void OwnedShards::follow_earlier_leases(std::uint32_t index) {
+  const auto rest = shards_[index].lease.end_of_earlier_leases() - Partition::Clock::now();
+  shards_[index].earlier_until_us =
+      host_.monotonic_us() + std::chrono::ceil<std::chrono::microseconds>(rest).count();
+}
+
+// If the one attempt fails, the successor waits until the lease has run out.
+void OwnedShards::give_lease_up(std::uint32_t index, const StateCopy& last) {
+  const auto rest = shards_[index].lease.rest_of_earlier_leases(Partition::Clock::now());
+  const auto partition = open_partition(topic_, index);
+  if (!settings_.leases || !rest || partition->origin().topic != last.state.topic) return;
+  // Unlike `lost`, this takes effect before it returns. A host that closes serves nothing.
+  if (!is_closing_) hooks_.leased(index, 0, shards_[index].earlier_until_us);
+  ++releases_in_flight_;
+  partition->append(std::make_shared<const protocol::Buffer>(encode_release({last.next, *rest})),
+                    [this, partition](const auto&) { --releases_in_flight_; });
 }
 
 void OwnedShards::follow_lease(std::uint32_t index) {
@@ -183,9 +214,7 @@ void OwnedShards::follow_lease(std::uint32_t index) {
   };
   const bool is_leased = !settings_.leases || now < shard.lease.end();
   if (settings_.leases) {
-    const bool is_first_owner = shard.log->epoch() == 1;
-    hooks_.leased(index, to_host_time(shard.lease.end()),
-                  is_first_owner ? 0 : to_host_time(shard.lease.end_of_earlier_leases()));
+    hooks_.leased(index, to_host_time(shard.lease.end()), shard.earlier_until_us);
   }
   if (std::exchange(shard.is_served, is_leased) == is_leased) return;
   if (is_leased) return hooks_.gained(index, shard.log->epoch());
@@ -197,7 +226,8 @@ void OwnedShards::follow_lease(std::uint32_t index) {
 
 void OwnedShards::lost(std::uint32_t index, const Loss& loss) {
   Shard& shard = shards_[index];
-  if (shard.wanted) shard.copy = shard.log->take_copy();
+  const std::optional<StateCopy> last = shard.log->take_copy();
+  if (shard.wanted) shard.copy = last;
   // The log still has to fail its commits with the code of the loss.
   topic_.cluster().post([ended = std::move(shard.log)] {});
   const bool was_gained = std::exchange(shard.gained, false);
@@ -211,6 +241,7 @@ void OwnedShards::lost(std::uint32_t index, const Loss& loss) {
   } else if (loss.cause == LossCause::corrupt) {
     set_damaged(index, !shard.copy);
   }
+  if (last && !shard.wanted && loss.code() == MUSTER_FENCED) give_lease_up(index, *last);
   report_loss(index, loss, was_gained);
   if (shard.wanted) retake(index, loss.cause);
 }

@@ -70,6 +70,7 @@ class OwnedShards {
     std::unique_ptr<ShardLog> log;
     std::optional<StateCopy> copy;  // while there is no log
     Lease lease;
+    std::int64_t earlier_until_us = 0;  // the end of earlier leases on the host's clock
     bool wanted = false;
     bool gained = false;
     bool is_served = false;  // between the hooks `gained` and `lost`
@@ -93,6 +94,8 @@ class OwnedShards {
   LogEvents events_of(std::uint32_t index);
   void gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Duration elapsed);
   void follow_lease(std::uint32_t index);
+  void follow_earlier_leases(std::uint32_t index);
+  void give_lease_up(std::uint32_t index, const StateCopy& last);
   void lost(std::uint32_t index, const Loss& loss);
   void report_loss(std::uint32_t index, const Loss& loss, bool was_gained);
   void set_damaged(std::uint32_t index, bool is_damaged);
@@ -108,6 +111,7 @@ class OwnedShards {
   StoreMetrics metrics_;
   std::vector<Shard> shards_;
   std::uint64_t ticks_ = 0;
+  int releases_in_flight_ = 0;
   bool is_closing_ = false;
   std::uint32_t scrubbed_ = 0;                                // the last shard
   std::set<std::pair<std::int32_t, Partition::Edge>> polls_;  // ListOffsets in flight, by leader

@@ -222,7 +222,8 @@ class Siege {
                   });
                 },
             .lost =
-                [&host](const Loss& loss) {
+                [this, &host](const Loss& loss) {
+                  if (!host.is_wanted && loss.code() == MUSTER_FENCED) give_lease_up(host);
                   if (host.is_wanted) host.copy = host.log->take_copy();
                   host.finds_damage =
                       host.is_wanted && loss.cause == LossCause::corrupt && !host.copy;
@@ -232,8 +233,23 @@ class Siege {
             .repairing = [&host](std::string_view harm) { host.harm = harm; },
             .repaired = [this] { ++tally_["repairs"]; },
             .confirm = [&host](std::function<void()> task) { host.unconfirmed = std::move(task); },
-            .retired = [&host] { host.is_retired = true; }},
+            .retired = [&host] { host.is_retired = true; },
+            .relieved =
+                [this, &host](Lease::Time at) {
+                  host.lease.relieved(at);
+                  ++tally_["releases"];
+                }},
         std::exchange(host.copy, std::nullopt));
+  }
+
+  void give_lease_up(Host& host) {
+    const auto last = host.log->take_copy();
+    const auto rest = host.lease.rest_of_earlier_leases(kafka_.now);
+    if (!last || !rest || !host.reaches_log) return;
+    kafka_.after(Milliseconds{random_.below(30)},
+                 [this, release = Release{last->next, *rest}, topic = last->state.topic] {
+                   if (topic == kafka_.origin.topic) kafka_.append(encode_release(release));
+                 });
   }
 
   // Only the host with the last claim can store an expulsion.
@@ -273,7 +289,7 @@ void expect_safe(std::uint64_t seeds) {
     ASSERT_EQ(Siege(seed, {}, tally).run(), "") << "seed " << seed;
   }
   for (const char* event : {"deletions", "truncations", "lost topics", "harm during a take",
-                            "repairs", "backups", "overlaps"}) {
+                            "repairs", "backups", "overlaps", "releases"}) {
     EXPECT_GT(static_cast<std::uint64_t>(tally[event]), seeds / 4) << event;
   }
 }

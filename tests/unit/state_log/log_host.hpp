@@ -31,7 +31,8 @@ struct Host {
                           .confirm =
                               [this](const auto& task) {
                                 if (is_confirmed) task();
-                              }},
+                              },
+                          .relieved = [this](auto at) { earlier_leases = at - kafka.now; }},
                 std::move(given));
   }
 
@@ -73,6 +74,7 @@ struct Host {
   std::vector<std::uint64_t> writes;
   std::vector<std::string> warnings;
   std::vector<std::string> harms;
+  std::optional<LogEvents::Duration> earlier_leases;  // as a release has told
   int trims = 0;
   int repairs = 0;
   bool is_confirmed = true;       // by the hosts' group

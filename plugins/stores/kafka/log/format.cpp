@@ -12,6 +12,7 @@ constexpr std::int16_t state_version = 1;
 constexpr std::int8_t claim_kind = 0;
 constexpr std::int8_t write_kind = 1;
 constexpr std::int8_t loss_mark_kind = 2;
+constexpr std::int8_t release_kind = 3;
 
 // An empty value has a type of its own, so that a full commit of two-byte keys takes 24 MiB. With
 // a size byte it would take 32 MiB, and exceed max_record_batch_bytes.
@@ -65,10 +66,13 @@ std::expected<LogRecord, Loss> parse_state_record(const protocol::RecordBatchVie
   }
   const std::int8_t kind = in.read_int8();
   if (kind == write_kind) record.header = {in.read_int64(), in.read_int64(), in.read_int64()};
+  if (kind == release_kind)
+    record.release = {in.read_int64(), std::chrono::milliseconds(in.read_uint32())};
   if (!in.ok() || version != state_version) return record;
   if (kind == claim_kind) record.kind = LogRecord::Kind::claim;
   if (kind == write_kind) record.kind = LogRecord::Kind::write;
   if (kind == loss_mark_kind) record.kind = LogRecord::Kind::loss_mark;
+  if (kind == release_kind) record.kind = LogRecord::Kind::release;
   record.body = in.rest();
   return record;
 }
@@ -86,6 +90,15 @@ protocol::Buffer encode_claim(std::string_view claimant) {
 
 protocol::Buffer encode_loss_mark() {
   return encode_state_record(loss_mark_kind, std::nullopt, {});
+}
+
+protocol::Buffer encode_release(const Release& release) {
+  protocol::Buffer body;
+  protocol::Writer out(body);
+  out.write_int64(release.next);
+  out.write_uint32(static_cast<std::uint32_t>(release.earlier_leases.count()));
+  out.flush();
+  return encode_state_record(release_kind, std::nullopt, body);
 }
 
 protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs) {

@@ -23,9 +23,16 @@ struct WriteHeader {
   std::int64_t floor = 0;
 };
 
+// An owner's word that it confirms no more heartbeats.
+struct Release {
+  std::int64_t next = 0;  // no other claim lies between the owner's and this offset
+  std::chrono::milliseconds earlier_leases{};  // how much longer those of earlier owners may last
+};
+
 // These return one complete Kafka record batch.
 protocol::Buffer encode_claim(std::string_view claimant);
 protocol::Buffer encode_loss_mark();
+protocol::Buffer encode_release(const Release& release);
 protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs);
 
 // A run is its start, followed by `count` entries.
@@ -36,12 +43,13 @@ void write_run_entry(protocol::Writer& out, sdk::Bytes key, std::optional<sdk::B
 
 // What one Kafka record batch means to the log.
 struct LogRecord {
-  enum class Kind : std::uint8_t { foreign, claim, write, loss_mark };
+  enum class Kind : std::uint8_t { foreign, claim, write, loss_mark, release };
   Kind kind = Kind::foreign;
   std::int64_t offset = 0;
   std::uint64_t batch_bytes = 0;
   WriteHeader header{};
   protocol::Bytes body{};  // a claim's text or a write's runs
+  Release release{};
 };
 
 using LogVisitor = std::function<std::expected<void, Loss>(const LogRecord&)>;

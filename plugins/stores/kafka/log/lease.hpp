@@ -29,14 +29,27 @@ class Lease {
     if (is_confirmed_ && checked_ >= table_at) renewed_ = std::max(*renewed_, at);
   }
 
+  // No lease of an earlier owner lasts beyond `at`.
+  void relieved(Time at) { relieved_ = std::min(relieved_, at); }
+  // For this owner's release: how much longer earlier leases may last. An owner that the group has
+  // not confirmed cannot know that.
+  [[nodiscard]] std::optional<std::chrono::milliseconds> rest_of_earlier_leases(Time now) const {
+    if (!is_confirmed_) return std::nullopt;
+    return std::chrono::ceil<std::chrono::milliseconds>(std::max(now, end_of_earlier_leases()) -
+                                                        now);
+  }
+
   // These two require `claimed`.
   [[nodiscard]] Time end() const { return renewed_.value_or(Time{}) + length_; }
-  [[nodiscard]] Time end_of_earlier_leases() const { return claimed_.value_or(Time{}) + length_; }
+  [[nodiscard]] Time end_of_earlier_leases() const {
+    return std::min(relieved_, claimed_.value_or(Time{}) + length_);
+  }
 
  private:
   std::chrono::milliseconds length_;
   std::optional<Time> renewed_;
   std::optional<Time> claimed_;
+  Time relieved_ = Time::max();
   Time checked_{};
   bool is_confirmed_ = false;  // by the group, since the claim
 };

@@ -28,7 +28,9 @@ void Replay::add(const LogRecord& record) {
   if (record.kind == LogRecord::Kind::loss_mark && state_.last_write < 0)
     loss_mark_ = record.offset;
   state_.log_bytes += record.batch_bytes;
+  if (record.kind == LogRecord::Kind::release) predecessor_.release = record.release;
   if (record.kind == LogRecord::Kind::claim) {
+    if (claimant_ && *claimant_ != protocol::as_text(record.body)) predecessor_.claim = last_claim_;
     last_claim_ = record.offset;
     claimant_ = protocol::as_text(record.body);
   }

@@ -34,10 +34,17 @@ struct Resumption {
   std::string harm{};  // if not empty, why the state is that of the copy and must be written again
 };
 
+// What the log says about the owner before the last claimant.
+struct Predecessor {
+  std::int64_t claim = -1;           // the highest offset that its claim can have
+  std::optional<Release> release{};  // the latest one, which may be that of a still earlier owner
+};
+
 class Replay {
  public:
   Replay(std::int64_t start, bool expected_offset_rule, const Origin& origin = {})
       : state_{.start = start, .topic = origin.topic},
+        predecessor_{start - 1},
         expected_offset_rule_(expected_offset_rule),
         is_replacement_(origin.is_replacement) {}
 
@@ -50,6 +57,7 @@ class Replay {
 
   // The offset of the last claim, or -1.
   [[nodiscard]] std::int64_t last_claim() const { return last_claim_; }
+  [[nodiscard]] const Predecessor& predecessor() const { return predecessor_; }
   [[nodiscard]] std::int64_t floor() const { return state_.floor; }
   [[nodiscard]] std::optional<Loss> damage() const;
   [[nodiscard]] const LogState& state() const { return state_; }
@@ -68,6 +76,7 @@ class Replay {
   [[nodiscard]] bool has_only_writes_of(const StateCopy& copy) const;
 
   LogState state_;
+  Predecessor predecessor_;
   std::int64_t last_claim_ = -1;
   std::optional<std::string> claimant_;  // of the last claim
   std::optional<std::string> writer_;    // of the last claim before the last write that counted

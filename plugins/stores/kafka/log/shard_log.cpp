@@ -211,6 +211,12 @@ class ShardLog::Owner final : public LogTask {
     if (events_.unchallenged) events_.unchallenged(at);
   }
 
+  // A release counts only if nobody else has claimed the shard between its author and this owner.
+  void note_release(const Release& release) const {
+    if (release.next <= predecessor_.claim || std::cmp_greater_equal(release.next, epoch_)) return;
+    if (events_.relieved) events_.relieved(partition->now() + release.earlier_leases);
+  }
+
   void start_repair(std::string_view harm) {
     is_repairing_ = must_trim_ = true;
     seemed_harmed_ = false;
@@ -285,6 +291,7 @@ class ShardLog::Owner final : public LogTask {
           {LossCause::refused, sdk::text("cannot read this host's own claim at offset ", claim,
                                          "; the topic's compression.type must be 'producer'")});
     }
+    predecessor_ = replayed.predecessor();
     auto resumed = std::move(replayed).resume(usable_copy());
     if (!resumed) return give_up(resumed.error());
     resumed->state.start = start;
@@ -305,6 +312,8 @@ class ShardLog::Owner final : public LogTask {
     // The last owner may have stopped between raising the floor and deleting.
     delete_below(state_.floor, 1);
     report_unchallenged(began);
+    if (!resumed.harm.empty()) predecessor_.claim = claim;  // the log may have lost claims
+    if (predecessor_.release) note_release(*predecessor_.release);
     if (events_.gained) events_.gained(epoch_, partition->now() - taking_since_);
     resume();
   }
@@ -443,6 +452,7 @@ class ShardLog::Owner final : public LogTask {
   void check(std::int64_t until, Step done, std::optional<Write> sent = std::nullopt) {
     const auto visit = [this, sent](const LogRecord& record) -> std::expected<void, Loss> {
       if (ended()) return {};
+      if (record.kind == LogRecord::Kind::release) note_release(record.release);
       if (record.kind == LogRecord::Kind::claim) {
         return std::unexpected(
             Loss{LossCause::claimed, sdk::text("'", printable_claimant(record.body),
@@ -551,6 +561,7 @@ class ShardLog::Owner final : public LogTask {
   const LogEvents events_;
   std::optional<StateCopy> copy_;  // before `gained`, and during `lost`
   LogState state_;
+  Predecessor predecessor_;
   std::deque<Job> queue_;
   std::optional<Trim> trim_;
   std::uint64_t untrimmed_bytes_ = 0;  // the log's size when a trim was given up

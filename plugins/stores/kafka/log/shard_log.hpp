@@ -50,6 +50,9 @@ struct LogEvents {
   std::function<void(std::function<void()>)> confirm{};
   // After `release`, the last commit has finished. It must not call the log.
   std::function<void()> retired{};
+  // The previous owner has given its lease up, and all earlier ones end by this time. It may come
+  // just before `gained`, and must not call the log.
+  std::function<void(Partition::Clock::time_point)> relieved{};
 };
 
 struct LogSizes {

@@ -47,7 +47,11 @@ cp "$work/tls/bob.key" "$work/tls/alice.key"
 start_host 2 "${tls[@]}"
 await_settled
 
+given_up() { cat "$work"/*.log | grep -c "has given up its lease" || true; }
+has_given_up() { [ "$(given_up)" -ge "$1" ]; }
+before=$(given_up)
 stop_host 1
+wait_for 60 "a successor to find a lease given up" has_given_up $((before + 1))
 grep -q "handed over shards=2" "$work/1.log" || fail "host 1 exited without a hand-over"
 await_settled
 expect_metric 2 muster_shards_active 3
