@@ -114,7 +114,8 @@ class Damage(OperatorTest):
         self.delete_records([0, 1])
 
     def errors_for_a_newer_group(self):
-        client, member = self.connect(self.host.port), {"GroupId": "newer", "MemberId": "m", "MemberEpoch": 3}
+        group = f"newer-{self.options['cluster.name']}"  # A second deployment would wait for the placeholder of the first.
+        client, member = self.connect(self.host.port), {"GroupId": group, "MemberId": "m", "MemberEpoch": 3}
         commit = member | {"GenerationIdOrMemberEpoch": 3, "Topics": [{"Name": self.topic, "Partitions": [{}]}]}
 
         def errors():
