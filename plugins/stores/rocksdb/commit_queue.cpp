@@ -4,6 +4,7 @@
 #include <new>
 #include <utility>
 
+#include <base/survival.hpp>
 #include <database/faults.hpp>
 
 #include "keys.hpp"
@@ -128,10 +129,10 @@ void CommitQueue::run(const std::stop_token& stop) {
       if (!more_.wait(lock, stop, [this] { return !filling_.waiters.empty(); })) return;
       std::swap(group, filling_);
     }
-    write(group);
+    if (!base::survive("a write to RocksDB", [&] { write(group); }))
+      fail(group, rocksdb::Status::MemoryLimit());
     if (group.batch.Data().capacity() > most_kept_bytes) group.batch = rocksdb::WriteBatch();
     group.batch.Clear();
-    group.waiters.clear();
   }
 }
 
@@ -174,6 +175,7 @@ void CommitQueue::answer(Group& group, muster_code code) {
     const std::lock_guard lock(mutex_);
     for (const Waiter& waiter : group.waiters) --waiter.state->under_way;
   }
+  group.waiters.clear();
   idle_.notify_all();
 }
 
