@@ -4,7 +4,7 @@ import signal
 import subprocess
 import tempfile
 import unittest
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -73,11 +73,11 @@ class Faults(unittest.TestCase):
                               text=True, timeout=TIMEOUT_S, check=False)
 
     @contextmanager
-    def serving(self, plugin: Path, keys: str = "") -> Iterator[Host]:
+    def serving(self, plugin: Path, keys: str = "", prefix: Sequence[str] = ()) -> Iterator[Host]:
         """Serves the assignor `faulty` and the topic `orders`. `keys` are further lines of [[plugin]]."""
         config = self.work / "muster.toml"
         config.write_text(f'[options]\ngroup.consumer.assignors = ["faulty", "uniform"]\n[[plugin]]\npath = "{plugin}"\n{keys}\n')
-        with Host(self.work, arguments=[config]).start() as host:
+        with Host(self.work, arguments=[config], prefix=prefix).start() as host:
             host.await_ready()
             host.connect().call("CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": PARTITIONS, "ReplicationFactor": 1}]})
             yield host

@@ -1,4 +1,5 @@
 """A host with a Python assignor that misbehaves, is edited, or is broken."""
+import sys
 import unittest
 
 from support.wait import wait_for
@@ -45,6 +46,18 @@ class PythonHost(faults.Faults):
 
     def reload(self, host):
         return self.muster("reload", "--data-dir", host.data_dir)
+
+    def test_a_host_that_inherits_orphans_reaps_them_and_still_learns_how_its_children_ended(self):
+        as_subreaper = "import ctypes, os, sys; assert ctypes.CDLL(None).prctl(36, 1, 0, 0, 0) == 0; os.execv(sys.argv[1], sys.argv[1:])"
+        with self.serving(self.write_faulty(), prefix=[sys.executable, "-c", as_subreaper]) as host:
+            replaced = set(faults.descendants(host.process.pid))
+            self.assertGreaterEqual(len(replaced), 2)
+            self.script.write_text(FAULTY + "\nos.system('setsid sleep 0.1 &')\n")
+            self.assertEqual(self.reload(host).returncode, 0)
+            self.join(host, "exits", list(range(faults.PARTITIONS)))
+            self.assertIn("exited with status 3", host.log())
+            wait_for("no zombies", lambda: faults.descendants(host.process.pid),
+                     until=lambda left: replaced.isdisjoint(left) and all(map(faults.is_running, left)))
 
     def test_an_edited_module_takes_effect_at_the_reload(self):
         with self.serving(self.write_faulty()) as host:

@@ -74,11 +74,14 @@ def start_busy_host(stack: ExitStack) -> Any:
     connection = host.connect()
     host.set_group_config("share", "share.auto.offset.reset", "earliest")
     members = [host.consumer(protocol, ["orders"], protocol) for protocol in ("consumer", "classic", "share")]
-    streams = connection.call("StreamsGroupHeartbeat", {
-        "GroupId": "streams", "MemberId": "m", "RebalanceTimeoutMs": 60000, "ProcessId": "p",
-        "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": ["orders"]}]},
-        "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []})
-    assert streams["ErrorCode"] == 0, streams
+    host.set_group_config("streams", "streams.topology.replace", "rolling")
+    for instance in "01":  # The second has another topology, and waits.
+        streams = connection.call("StreamsGroupHeartbeat", {
+            "GroupId": "streams", "MemberId": instance, "RebalanceTimeoutMs": 60000, "ProcessId": instance,
+            "Topology": {"Subtopologies": [{"SubtopologyId": instance, "SourceTopics": ["orders"]}]},
+            "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": []})
+        assert streams["ErrorCode"] == 0 or instance == "1", streams
+    wait_for("the waiting instance", lambda: host.metric("muster_group_waiting_instances"))
     join(connection, "unlucky", "orders", "assign_fails")
     assert host.command("group", "pause", "streams").returncode == 0
     assert connection.call("Heartbeat", {"GroupId": "nobody", "MemberId": "m"})["ErrorCode"] != 0

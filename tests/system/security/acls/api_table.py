@@ -20,7 +20,7 @@ OWN_APIS: dict[str, tuple[int, dict[str, int]]] = {
         ('read', 'write', 'delete', 'alter', 'describe', 'cluster', 'all'), 0)),
     'RebalanceGroup': (GROUP_DENIED, dict.fromkeys(OWNERS, 0) | BLIND),
     'RebalanceGroup/share': (GROUP_DENIED, dict.fromkeys(OWNERS, 0) | BLIND),
-    'RebalanceGroup/streams': (GROUP_DENIED, dict.fromkeys(OWNERS, 0)),
+    'RebalanceGroup/streams': (GROUP_DENIED, dict.fromkeys(OWNERS, 0) | BLIND),
     'DescribeAssignor': (GROUP_DENIED, dict.fromkeys(DESCRIBERS, 0)),
     'InspectGroups': (GROUP_DENIED, dict.fromkeys(DESCRIBERS, 0)),
     'InspectGroups/report': (GROUP_DENIED, dict.fromkeys(DESCRIBERS, 0) | dict.fromkeys(

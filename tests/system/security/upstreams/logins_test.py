@@ -3,6 +3,7 @@
 import base64
 import http.server
 import json
+import re
 import socket
 import socketserver
 import ssl
@@ -14,6 +15,7 @@ import time
 import unittest
 from contextlib import suppress
 from pathlib import Path
+from urllib.parse import unquote_plus
 
 from support.host import MUSTER, Host, command_line
 from support.kafka_wire import Codec, Connection, open_socket, read_frame, trusting
@@ -54,15 +56,20 @@ class LoginTest(unittest.TestCase):
 
 
 class Issuer(http.server.BaseHTTPRequestHandler):
-    """Issues tokens that last 4 s to muster:SECRET."""
+    """Issues tokens that last 4 s to muster:SECRET, once it has sent the test's `raw_responses`."""
 
     def do_POST(self):
         test = self.server.test
         test.forms.append(self.rfile.read(int(self.headers["Content-Length"])).decode())
-        login = base64.b64decode(self.headers["Authorization"].removeprefix("Basic ")).decode()
+        test.asked_at.append(time.monotonic())
+        if test.raw_responses:
+            self.wfile.write(test.raw_responses.pop(0))
+            return
+        self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
+        login = unquote_plus(base64.b64decode(self.headers["Authorization"].removeprefix("Basic ")).decode())
         if self.path != "/token" or test.issuer_is_down:
             status, body = 503 if test.issuer_is_down else 404, {}
-        elif login != f"muster:{SECRET}":
+        elif login not in (f"muster:{SECRET}", f"muster:{SECRET}+/%41"):
             status, body = 401, {"error": "invalid_client", "error_description": f"unknown: {login}"}
         else:
             token = f"token{len(test.forms)}"
@@ -108,6 +115,7 @@ class OAuth(LoginTest):
     def setUp(self):
         super().setUp()
         self.forms, self.logins, self.expiries, self.issuer_is_down = [], [], {}, False
+        self.asked_at, self.raw_responses = [], []
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.folder / "server-store.pem")
         self.url = f"https://{self.listen(Issuer, tls)}/token"
@@ -159,6 +167,18 @@ class OAuth(LoginTest):
         self.issuer_is_down = True
         self.await_not_ready(host, reason)
 
+    def test_a_host_starts_with_a_broken_issuer_and_pauses_as_it_asks(self):
+        self.raw_responses = [b"HTTP/1.1 404 -\r\nRetry-After: 3\r\n\r\n<html>", b"HTTP/1.1 200 -\r\nA: %s\r\n\r\n" % (b"a" * 70_000)]
+        host = self.serve("gateway", self.settings)
+        host.await_ready()
+        self.assertGreaterEqual(self.asked_at[1] - self.asked_at[0], 3)
+        self.assertIn("sent no valid HTTP response", host.log())
+
+    def test_a_secret_can_be_encoded_for_an_issuer_that_decodes_it(self):
+        (self.folder / "secret").write_text(SECRET + "+/%41")
+        self.assert_refused({}, "try sasl.oauthbearer.header.urlencode=true")
+        self.assertEqual(self.check({OAUTH + "header.urlencode": "true"})[0], 0)
+
     def test_a_reload_with_a_wrong_secret_keeps_the_right_one(self):
         host = self.serve("gateway", self.settings)
         (self.folder / "secret").write_text(SECRET + "x")
@@ -203,8 +223,8 @@ class OAuth(LoginTest):
         common = f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url={self.url}\n"
         for login in (
             f"sasl.jaas.config=M required clientId=muster clientSecret={SECRET} ssl.truststore.location=ca.pem extension_a=b;",
-            f"sasl.oauthbearer.client.id=muster\nsasl.oauthbearer.client.secret={SECRET}\nhttps.ca.location=ca.pem\n"
-            "sasl.oauthbearer.extensions=a=b",
+            f"sasl.oauthbearer.client.id=muster\nsasl.oauthbearer.client.secret={SECRET}+/%41\nhttps.ca.location=ca.pem\n"
+            "sasl.oauthbearer.extensions=a=b\nsasl.oauthbearer.header.urlencode=true",
         ):
             (self.folder / "client").write_text(common + login)
             code, output = self.run_in_folder(MUSTER, "topic", "list", "--server", self.upstream, "--command-config", "client")
@@ -276,6 +296,31 @@ class Certificates(LoginTest):
         self.assert_refused({}, reason)
         self.assertIn(reason, self.reload(host)[1])
         self.await_not_ready(host, reason)
+
+    def test_every_certificate_has_an_expiry_that_follows_its_renewal(self):
+        def renew_issuer(days):
+            self.run_in_folder("openssl", "req", "-x509", "-key", "other-ca.key", "-subj", "/CN=Another test CA", "-days", days,
+                               "-out", "other-ca.pem")
+
+        def await_days(of_issuer):
+            def days():
+                found = re.findall(r'_expiry_seconds{file="[^"]*?([^"/]+)",.*subject="CN=(.*)",use="(\w+)"} (\S+)',
+                                   host.http("GET", "/metrics").text)
+                return sorted((*labels, round((float(value) - time.time()) / 86400)) for *labels, value in found)
+            wait_for("the expiries", days, until=lambda got: got == [
+                ("bob.pem", "bob", "presented", 30), ("ca.pem", "Muster test CA", "trusted", 30),
+                ("chain.pem", "Muster test CA", "presented", 30), ("other-ca.pem", "Another test CA", "presented", of_issuer),
+                ("trusted.pem", "Another test CA", "trusted", 30), ("trusted.pem", "Muster test CA", "trusted", 30)])
+
+        self.start_certificate_upstream()
+        renew_issuer("3")
+        (self.folder / "chain.pem").write_text((self.folder / "server-store.pem").read_text() + (self.folder / "ca.pem").read_text())
+        self.assertIn("'CN=Another test CA' in 'other-ca.pem' expires on", self.check({})[1])
+        host = self.serve("gateway", self.settings | {"listener.certificate": "chain.pem", "listener.client_ca": "trusted.pem"})
+        await_days(3)
+        renew_issuer("90")
+        self.assertEqual(self.reload(host)[0], 0)
+        await_days(90)
 
     def test_an_unsafe_issuing_ca_is_refused(self):
         self.start_certificate_upstream()
