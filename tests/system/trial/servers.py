@@ -7,12 +7,13 @@ import socket
 import subprocess
 import time
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from random import Random
 
 from support.host import MUSTER, Host
 from support.kafka_cluster import KafkaCluster
+from support.kafka_wire import Connection
 from support.wait import wait_for
 from system.cluster.faults.history import Failure, History
 from system.trial import workloads
@@ -156,8 +157,29 @@ class Servers:
         with self._outage("lose the state topic and restore a backup"):
             lose_and_restore(self.hosts, self.upstream_address, SHARDS)
 
+    def limit_connections(self, random: Random) -> None:
+        """One broker takes no further connection from the hosts' address. They must name that, and stay ready."""
+        assert self._kafka
+        node = random.choice(self._kafka.nodes)
+
+        def limit(value: int) -> None:
+            resource = {"ResourceType": 4, "ResourceName": str(node), "Configs": [{"Name": "max.connections.per.ip", "Value": str(value)}]}
+            if error := admin.call("IncrementalAlterConfigs", {"Resources": [resource]}, 1)["Responses"][0]["ErrorCode"]:
+                raise Failure(f"broker {node} refused the limit with error {error}")
+
+        def is_named(host: Host) -> bool:
+            with suppress(ConnectionError), closing(Connection(f"127.0.0.1:{host.port + 1 + node}")) as client:
+                client.call("ApiVersions", {}, 0)
+            return f"obstacle: upstream broker {node} closes clients' new connections" in host.log()
+
+        with self._outage(f"limit the connections of broker {node}"), closing(Connection(self._kafka.addresses[node - 1])) as admin:
+            limit(1)
+            wait_for("the obstacle to be named", lambda: sum(map(is_named, self.hosts)) == len(self.hosts), pause=0.5)
+            self._await_ready()
+            limit(2**31 - 1)
+
     def faults(self, random: Random) -> list[Callable[["Servers", Random], None]]:
-        possible = FAULTS + [Servers.silence_broker] * bool(self._kafka) + [Servers.lose_topic] * (len(self.hosts) > 1)
+        possible = FAULTS + [Servers.limit_connections, Servers.silence_broker] * bool(self._kafka) + [Servers.lose_topic] * (len(self.hosts) > 1)
         return random.sample(possible, len(possible))
 
     def reload(self, random: Random) -> None:
