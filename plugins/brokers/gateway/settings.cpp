@@ -10,6 +10,7 @@ Settings Settings::read(const sdk::Options& options) {
       Access::read(options, service_client_id), duration_of("upstream.metadata.interval.ms"),
       duration_of("upstream.topic.deletion.delay.ms"), !upstream::cluster_name(options).empty(),
       duration_of("upstream.verdict.lifetime.ms")};
+  settings.placeholder_session = duration_of("upstream.offsets.session.timeout.ms");
   settings.state_name = upstream::state_name(upstream::cluster_name(options), "groups");
   settings.relay_tls = RelayTlsSettings::read(options, settings.service);
   if (settings.relay_tls.subjects && !client::uses_sasl(settings.service.protocol) &&

@@ -10,6 +10,7 @@
 #include <muster/sdk/options.hpp>
 #include <upstream/access.hpp>
 #include <upstream/deployment.hpp>
+#include <upstream/placeholder_sessions.hpp>
 
 #include "acls/upstream_acls.hpp"
 #include "relay/relay_tls.hpp"
@@ -43,6 +44,7 @@ inline constexpr auto gateway_options = upstream::access_options_and({
     acls::super_users_option,
     acls::allow_everyone_option,
     upstream::cluster_name_option,
+    upstream::placeholder_session_option,
 });
 
 // The client id of the service principal's connections.
@@ -66,6 +68,7 @@ struct Settings : upstream::Access {
   bool has_cluster_name = false;
   std::chrono::milliseconds verdict_lifetime{};
   RelayTlsSettings relay_tls{};
+  std::chrono::milliseconds placeholder_session{};
   std::string state_name{};  // of the state topic and the hosts' group, if `has_cluster_name`
 };
 

@@ -2,26 +2,18 @@
 // accepts. Reading its limits would need a further right, so values are tried. Any thread.
 #pragma once
 
-#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <vector>
+
+#include <upstream/placeholder_sessions.hpp>
 
 namespace muster::upstream_offsets {
 
 class SessionTimeout {
  public:
-  // The steps find any range whose upper limit is a third above its lower one.
-  explicit SessionTimeout(std::int64_t configured_ms) : candidates_{configured_ms} {
-    constexpr std::int64_t shortest_ms = 6'000;  // Kafka's default limits
-    constexpr std::int64_t longest_ms = 1'800'000;
-    for (std::int64_t ms = configured_ms; ms > shortest_ms;) {
-      candidates_.push_back(ms = std::max(ms * 3 / 4, shortest_ms));
-    }
-    for (std::int64_t ms = configured_ms; ms < longest_ms;) {
-      candidates_.push_back(ms = std::min(ms * 4 / 3, longest_ms));
-    }
-  }
+  explicit SessionTimeout(std::int64_t configured_ms)
+      : candidates_(upstream::placeholder_sessions_ms(configured_ms)) {}
 
   // The number of values that have been refused. A join remembers it.
   [[nodiscard]] std::uint64_t attempt() const { return attempt_; }

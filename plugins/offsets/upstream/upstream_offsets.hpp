@@ -99,11 +99,7 @@ class UpstreamOffsets : public offsets::OffsetApis {
           .by_default("")
           .doc("Name of this deployment in its placeholder members. If empty, it is cluster.name, "
                "or else a name that is generated once and kept in the data directory."),
-      sdk::int_option("upstream.offsets.session.timeout.ms")
-          .by_default("300000")
-          .range("6000", "2147483647")
-          .doc("Session timeout of placeholder members. If the upstream refuses it, Muster tries "
-               "shorter and then longer ones."),
+      upstream::placeholder_session_option,
   };
 
   UpstreamOffsets(const sdk::Host& services, const sdk::Options& values);

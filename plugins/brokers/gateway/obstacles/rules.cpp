@@ -1,13 +1,11 @@
 #include "obstacles/rules.hpp"
 
-#include <netdb.h>
-#include <sys/socket.h>
-
 #include <algorithm>
 #include <charconv>
 #include <ranges>
 
 #include <base/ascii.hpp>
+#include <client/source_ip.hpp>
 #include <muster/protocol/errors.hpp>
 #include <muster/protocol/messages/describe_client_quotas_request.hpp>
 #include <muster/protocol/messages/describe_client_quotas_response.hpp>
@@ -74,21 +72,6 @@ bool is_before(std::string_view version, std::pair<std::int64_t, std::int64_t> o
   const auto first = leading_number(version);
   const auto second = leading_number(version.substr(version.find('.') + 1));
   return first && second && std::pair(*first, *second) < other;
-}
-
-// Connecting a datagram socket selects a source address, and sends nothing.
-std::string ip_towards(const client::Endpoint& broker) {
-  const auto* const peer = reinterpret_cast<const sockaddr*>(broker.storage.data());
-  const client::Descriptor socket(::socket(peer->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  sockaddr_storage storage{};
-  auto* const own = reinterpret_cast<sockaddr*>(&storage);
-  socklen_t size = sizeof storage;
-  std::array<char, NI_MAXHOST> text{};
-  const bool is_known =
-      socket.get() >= 0 && ::connect(socket.get(), peer, broker.size) == 0 &&
-      ::getsockname(socket.get(), own, &size) == 0 &&
-      ::getnameinfo(own, size, text.data(), NI_MAXHOST, nullptr, 0, NI_NUMERICHOST) == 0;
-  return is_known ? text.data() : "";
 }
 
 // Whether Muster applies a value of its own in place of the broker's.
@@ -186,14 +169,17 @@ class Review {
   }
 
   void review_groups() {
-    // A placeholder searches for a session timeout in steps of a third, up to half an hour.
     constexpr std::string_view shortest = "group.min.session.timeout.ms";
-    const std::int64_t longest_ms = std::min<std::int64_t>(
-        configs_.number("group.max.session.timeout.ms").value_or(unlimited), 1'800'000);
-    if (configs_.number(shortest).value_or(0) > std::max<std::int64_t>(longest_ms / 4 * 3, 6'000)) {
+    const std::int64_t min_ms = configs_.number(shortest).value_or(0);
+    const std::int64_t max_ms = configs_.number("group.max.session.timeout.ms").value_or(unlimited);
+    const auto tried_ms = upstream::placeholder_sessions_ms(settings_.placeholder_session.count());
+    const auto is_allowed = [&](std::int64_t ms) { return min_ms <= ms && ms <= max_ms; };
+    if (max_ms >= 6'000 && std::ranges::none_of(tried_ms, is_allowed)) {
       add(shortest,
-          "groups may not start unless upstream.offsets.session.timeout.ms is between that and "
-          "group.max.session.timeout.ms");
+          sdk::text(
+              "groups cannot start; set upstream.offsets.session.timeout.ms to between that and ",
+              max_ms),
+          Severity::error);
     }
     constexpr std::string_view replicas = "offsets.topic.replication.factor";
     if (topology_.find("__consumer_offsets") == nullptr &&
@@ -264,7 +250,7 @@ BrokerConfigs BrokerConfigs::read(const client::CallResult& result,
     constexpr std::int8_t default_source = 5;
     if (config.config_source != default_source) configs.explicit_names.emplace(config.name);
   }
-  if (address != nullptr) configs.own_ip = rules::ip_towards(address->resolved.front());
+  if (address != nullptr) configs.own_ip = client::source_ip(address->resolved.front());
   return configs;
 }
 

@@ -142,7 +142,8 @@ void ServiceClient::routes_are_stale() {
 
 void ServiceClient::count(const client::CallResult& result) const {
   calls_.add(1);
-  if (!result) call_failures_.add(1);
+  // An upstream may lack an optional API, such as that for quotas.
+  if (!result && result.error().cause != client::Cause::too_old) call_failures_.add(1);
 }
 
 std::shared_ptr<const client::BrokerAddress> ServiceClient::address_of(std::int32_t node) {

@@ -47,7 +47,6 @@ TEST_F(GatewayObstacles, TheCheckNamesEachHarmfulConfigAndNoHarmlessOne) {
       {"warning", "group.max.size", "2", "1000"},
       {"error", "group.max.session.timeout.ms", "5999", "6000"},
       {"error", "group.min.session.timeout.ms", "6001", "6000"},
-      {"warning", "group.min.session.timeout.ms", "3600000", "1"},
       {"warning", "group.initial.rebalance.delay.ms", "60000", "3000"},
       {"warning", "message.max.bytes", "100000", "1048588"},
       {"warning", "fetch.max.bytes", "500000000", "57671680"},
@@ -65,6 +64,14 @@ TEST_F(GatewayObstacles, TheCheckNamesEachHarmfulConfigAndNoHarmlessOne) {
                           sdk::text(level, ": upstream broker 2: with ", name, '=', harmful))),
                       Contains(HasSubstr("broker 1: with")).Times(0)));
   }
+}
+
+TEST_F(GatewayObstacles, SessionLimitsThatNoPlaceholderWouldMeetFailTheCheck) {
+  configure(1,
+            {{"group.min.session.timeout.ms", "45000"}, {"group.max.session.timeout.ms", "46000"}});
+  EXPECT_THAT(gateway.check(), Contains(AllOf(StartsWith("error"), HasSubstr("cannot start"))));
+  gateway.options.set("upstream.offsets.session.timeout.ms", "45000");
+  EXPECT_THAT(gateway.check(), Contains(StartsWith("error")).Times(0));
 }
 
 TEST_F(GatewayObstacles, AnOverrideForMustersAddressLiftsTheLimit) {
