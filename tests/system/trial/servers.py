@@ -82,7 +82,9 @@ class Servers:
             self._cleanup.callback(host.kill)
             host.await_ready()
             return host.process.pid
-        self._kafka = KafkaCluster(self._cleanup, port, kafka_brokers, {**BROKER_SETTINGS, "transaction.state.log.num.partitions": 1})
+        sessions = {name: value for name, value in GROUP_SETTINGS.items() if name.startswith("group.consumer.")}
+        self._kafka = KafkaCluster(self._cleanup, port, kafka_brokers,
+                                   {**BROKER_SETTINGS, **sessions, "transaction.state.log.num.partitions": 1})
         return self._kafka.pid(1)
 
     def _configure(self, assignors: list[str]) -> None:
