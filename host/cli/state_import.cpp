@@ -6,7 +6,7 @@
 // 4. Read them back through a new instance of the store, and only then remove the marks.
 #include "cli/state_import.hpp"
 
-#include "cli/stored_steering.hpp"
+#include "cli/group_stored_steering.hpp"
 #include "dispatch/configs.hpp"
 #include "dispatch/features.hpp"
 #include "runtime/history/history.hpp"

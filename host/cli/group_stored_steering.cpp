@@ -1,4 +1,4 @@
-#include "cli/stored_steering.hpp"
+#include "cli/group_stored_steering.hpp"
 
 #include "admin/inspect/group_steering.hpp"
 #include "cli/group_steer_command.hpp"
