@@ -19,7 +19,7 @@ from support.wait import wait_for
 FAULTS = {"frozen": KafkaCluster.frozen, "killed": KafkaCluster.killed, "restarted": KafkaCluster.restarted}
 ALLOWED_S = 4
 FAULT_S = 30  # Well beyond the time that Kafka needs to drop a broker.
-TOPIC, DEPLOYMENT = "orders", "pauses"
+TOPIC = "orders"
 
 
 class Group:
@@ -52,7 +52,12 @@ class Comparison:
         self._kafka = KafkaCluster(cleanup, port, 3, {"offsets.topic.num.partitions": 3})
         direct = ",".join(self._kafka.addresses)
         self._call("CreateTopics", {"Topics": [{"Name": TOPIC, "NumPartitions": 3, "ReplicationFactor": 3}], "timeoutMs": 30000}, 7)
-        shared = {"cluster.name": DEPLOYMENT, "peer.bind": "127.0.0.1:0"}
+        # The first fault hits the active controller too, whose successor needs longest to drop the broker.
+        quorum = self._call("DescribeQuorum", {"Topics": [{"TopicName": "__cluster_metadata", "Partitions": [{}]}]}, 1)
+        controller, names = quorum["Topics"][0]["Partitions"][0]["LeaderId"], (f"pauses{number}" for number in itertools.count())
+        self._deployment = wait_for("a group on the controller", lambda: next(names),
+                                    until=lambda name: self._coordinator(f"__muster_{name}") == controller)
+        shared = {"cluster.name": self._deployment, "peer.bind": "127.0.0.1:0"}
         hosts = []
         for name, settings in ("gateway", {}), ("host1", shared), ("host2", shared):
             hosts.append(Host(work, {"offsets.topic.num.partitions": 6, **settings}, ["--upstream", direct], name=name).start())
@@ -86,7 +91,7 @@ class Comparison:
 
     def passes(self, fault: str) -> bool:
         """The broker coordinates the hosts' own group, which has the name of the state topic, and leads a third of that topic."""
-        node = self._coordinator(next(topic["Name"] for topic in self._topics() if DEPLOYMENT in topic["Name"]))
+        node = self._coordinator(next(topic["Name"] for topic in self._topics() if self._deployment in topic["Name"]))
         hit = {group for groups in self._groups.values() for group in groups if self._coordinator(group.name) == node}
         began = time.monotonic()
         with FAULTS[fault](self._kafka, node):
@@ -97,7 +102,8 @@ class Comparison:
         for is_hit in False, True:
             pauses = {path: sorted(group.longest_pause(began) for group in groups if (group in hit) == is_hit)
                       for path, groups in self._groups.items()}
-            holds = all(some[-1] <= pauses["direct"][-1] + ALLOWED_S for some in pauses.values())
+            # A direct client may itself wait for a frozen broker to return.
+            holds = max(pauses["gateway"] + pauses["hosts"]) < min(pauses["direct"][-1] + ALLOWED_S, FAULT_S)
             print("PASS" if holds else "FAIL", "the coordinator" if is_hit else "another broker", f"is {fault}:",
                   ", ".join(f"{path} {some[0]:.1f} to {some[-1]:.1f} s" for path, some in pauses.items()), flush=True)
             passed &= holds

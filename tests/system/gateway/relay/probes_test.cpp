@@ -17,6 +17,7 @@
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/protocol/messages/read_share_group_state_summary_response.hpp>
+#include <muster/protocol/messages/sasl_handshake_request.hpp>
 
 namespace muster::gateway::probes_test {
 
@@ -292,6 +293,21 @@ TEST_F(RelayedProbes, MoveToAnotherBrokerWithTheReadsOfABootstrapConnection) {
   EXPECT_EQ(verdicts, Verdicts{Verdict::allowed});
   EXPECT_TRUE(silent.is_closed());
   EXPECT_TRUE(host.closed_connections.empty());
+}
+
+TEST_F(RelayedProbes, NeverMoveAwayFromTheirLogin) {
+  upstream.sasl = true;
+  next.node = client::any_node;
+  send(protocol::SaslHandshakeRequest{"PLAIN"}, 1);
+  ask();
+  BrokerEnd end(host, broker);
+  EXPECT_EQ(end.receive().api_key, api::sasl_handshake);
+  upstream.liveness[0] = client::Liveness::silent;
+  host.advance(2'000);
+  EXPECT_TRUE(host.closed_connections.empty());
+  host.advance(1'000);
+  EXPECT_TRUE(client_was_closed());
+  EXPECT_LT(broker.accept().get(), 0);
 }
 
 TEST_F(RelayedProbes, BehindAWriteOrOnANodesPortWaitUntilTheBrokerIsDropped) {
