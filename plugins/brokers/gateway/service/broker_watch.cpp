@@ -1,6 +1,8 @@
 #include "service/broker_watch.hpp"
 
 #include <algorithm>
+#include <ranges>
+#include <utility>
 
 #include <muster/protocol/messages/api_versions_request.hpp>
 
@@ -34,6 +36,7 @@ void BrokerWatch::update(const client::Topology& topology) {
     try_broker(node);
   }
   std::erase_if(configs_, [&](const auto& entry) { return !brokers_.contains(entry.first); });
+  review_configs();
   review_connections();
   review_state_rights();
   upstream_.rights().tick();
@@ -47,6 +50,12 @@ void BrokerWatch::review_ports(const client::Topology& topology) {
     return ports_.contains({listener, node});
   };
   upstream_.obstacles().set(Obstacles::Kind::ports, port_obstacles(listeners_, topology, has_port));
+}
+
+void BrokerWatch::review_configs() {
+  if (!std::exchange(has_new_configs_, false)) return;
+  upstream_.obstacles().set(Obstacles::Kind::configs,
+                            config_obstacles(configs_, *upstream_.routes().topology(), settings_));
 }
 
 void BrokerWatch::review_connections() {
@@ -94,9 +103,7 @@ void BrokerWatch::read_configs(std::int32_t node) {
         BrokerConfigs::read(result, upstream_.address_of(node).get());
     if (configs.is_denied) brokers_.at(node).denied_until_ms = now_ms() + denied_configs_pause_ms;
     if (configs.failure.empty()) read_quotas(node);
-    upstream_.obstacles().set(
-        Obstacles::Kind::configs,
-        config_obstacles(configs_, *upstream_.routes().topology(), settings_));
+    has_new_configs_ = true;
     finish(node, "");
   });
 }
@@ -115,6 +122,9 @@ void BrokerWatch::finish(std::int32_t node, const std::string& failure) {
   Broker& tried = brokers_.at(node);
   tried.is_asked = false;
   tried.is_reached = failure.empty();
+  // An obstacle is logged once, with all its brokers. The next update does not wait for a silent
+  // one.
+  if (std::ranges::none_of(std::views::values(brokers_), &Broker::is_asked)) review_configs();
   const bool any_reached =
       std::ranges::any_of(brokers_, [](const auto& entry) { return entry.second.is_reached; });
   std::int64_t keep_alive_ms = Upstream::longest_keep_alive_ms;

@@ -37,6 +37,7 @@ class BrokerWatch {
   void read_configs(std::int32_t node);
   void read_quotas(std::int32_t node);
   void review_ports(const client::Topology& topology);
+  void review_configs();
   void review_connections();
   void review_state_rights();
   [[nodiscard]] std::int64_t now_ms() const { return host_.monotonic_us() / 1000; }
@@ -51,6 +52,7 @@ class BrokerWatch {
   // Only the service thread uses the rest.
   std::map<std::int32_t, Broker> brokers_;
   ConfigsByNode configs_;
+  bool has_new_configs_ = false;
   std::set<std::pair<std::string, std::int32_t>> ports_;  // by listener and node
   std::int64_t quotas_due_ms_ = 0;
   std::int64_t state_rights_due_ms_ = 0;
