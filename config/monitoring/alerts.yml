@@ -163,6 +163,13 @@ groups:
         annotations:
           summary: "The state topic was harmed, and {{ $labels.instance }} has written its shards again."
 
+      # It rises before the first scrape, so `increase` would miss it.
+      - alert: MusterStateRolledBack
+        expr: muster_kafka_store_lost_ends_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has taken a shard whose last writes Kafka has lost."
+
       - alert: MusterRepairAbandoned
         expr: increase(muster_kafka_store_repairs_abandoned_total[30m]) > 0
         labels: {severity: critical}

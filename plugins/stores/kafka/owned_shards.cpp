@@ -171,6 +171,7 @@ void OwnedShards::gained(std::uint32_t index, std::uint64_t epoch, LogEvents::Du
   Shard& shard = shards_[index];
   shard.gained = true;
   shard.is_harmed = shard.log->is_repairing();
+  shard.tenure = {static_cast<std::int64_t>(epoch) - 1, host_.wall_ms(), shard.is_harmed};
   shard.gained_at = Partition::Clock::now();
   shard.lease.claimed(shard.gained_at);
   if (epoch == 1) shard.lease.relieved(shard.gained_at);  // it is the first owner
@@ -379,6 +380,18 @@ void OwnedShards::commit(std::uint32_t shard, std::uint64_t epoch, EncodedCommit
 void OwnedShards::load(std::uint32_t shard, std::uint64_t epoch, StateCallback done) {
   if (shards_[shard].log) return shards_[shard].log->load(epoch, std::move(done));
   done(std::unexpected(Loss{LossCause::released, "this host does not own the shard"}));
+}
+
+Tenures OwnedShards::tenures() const {
+  Tenures served;
+  for (std::int32_t index = 0; const Shard& shard : shards_) {
+    if (shard.is_served && !shard.is_at_risk()) {
+      served[index] = shard.tenure;
+      served[index].last_write = shard.log->sizes().last_write;
+    }
+    ++index;
+  }
+  return served;
 }
 
 bool OwnedShards::serves_none_of_its_own() const {

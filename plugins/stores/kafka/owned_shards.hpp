@@ -21,6 +21,7 @@
 #include "log/shard_log.hpp"
 #include "store_metrics.hpp"
 #include "topic/state_topic.hpp"
+#include "topic/stored_ends.hpp"
 
 namespace muster::kafka_store {
 
@@ -61,6 +62,7 @@ class OwnedShards {
   void load(std::uint32_t shard, std::uint64_t epoch, StateCallback done);
 
   [[nodiscard]] bool serves(std::uint32_t shard) const { return shards_[shard].is_served; }
+  [[nodiscard]] Tenures tenures() const;  // of the shards that are served and need no repair
   [[nodiscard]] bool serves_all() const;
   [[nodiscard]] bool serves_none_of_its_own() const;  // false if it is to own none
   [[nodiscard]] StoreMetrics& metrics() { return metrics_; }
@@ -70,6 +72,7 @@ class OwnedShards {
     std::unique_ptr<ShardLog> log;
     std::optional<StateCopy> copy;  // while there is no log
     Lease lease;
+    Tenure tenure;
     std::int64_t earlier_until_us = 0;  // the end of earlier leases on the host's clock
     bool wanted = false;
     bool gained = false;

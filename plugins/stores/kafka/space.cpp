@@ -189,7 +189,10 @@ void Space::tick() {
     setup_.sharing->events.cut_off(why);
   }
   if (!topic_.exists()) return create_topic_again();
-  if (has_table_) stored_id_.keep(setup_.shards);
+  if (has_table_) {
+    stored_id_.keep(setup_.shards);
+    stored_ends_.keep(shards_.tenures());
+  }
   if (++ticks_ % ticks_per_settings_check == 0) check_settings();
 }
 

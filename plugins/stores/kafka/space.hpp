@@ -88,6 +88,7 @@ class Space {
   SpaceSetup setup_;
   StateTopic topic_;
   StoredId stored_id_;
+  StoredEnds stored_ends_{host_, topic_, routes_};
   OwnedShards shards_;
   std::optional<Membership> membership_;
 

@@ -6,8 +6,8 @@
 // loss must be loud: the shard is damaged until a backup is restored, or a repair warns of the
 // loss.
 //
-// Only the owner can notice that a log has lost its end (docs/limits.md), so it keeps the shard
-// then.
+// A log loses its end only while its owner keeps the shard. For a later owner that is noticed
+// outside the log, by StoredEnds, which the system test of a lost end covers.
 #include <gtest/gtest.h>
 
 #include <muster/sdk/text.hpp>

@@ -20,23 +20,13 @@ namespace {
 
 // Kafka deletes an offset with its topic, and this one lasts as long as the cluster.
 constexpr std::string_view anchor_topic = "__consumer_offsets";
-// The shortest offsets.retention.minutes is twice as long.
-constexpr std::chrono::seconds id_commit_interval{30};
-constexpr std::chrono::seconds id_call_timeout{3};
 
 bool is_of_groups(std::string_view topic) { return topic.starts_with("__muster_"); }
-
-template <class Request>
-client::ClusterCall id_call(Request request, std::int16_t version) {
-  client::ClusterCall call = client::cluster_call(std::move(request), version, version);
-  call.timeout = id_call_timeout;
-  return call;
-}
 
 }  // namespace
 
 StoredId::StoredId(const sdk::Host& host, StateTopic& topic, client::Routes& routes)
-    : host_(host), topic_(topic), routes_(routes), group_(topic.name() + ":id") {}
+    : host_(host), topic_(topic), routes_(routes), group_(id_group_of(topic)) {}
 
 bool StoredId::read_file() {
   try {

@@ -17,6 +17,19 @@ inline constexpr std::string_view lost_topic_advice =
     "restore a backup with `muster state import FILE --damaged`, or start afresh with "
     "`muster state discard --damaged`";
 
+inline std::string id_group_of(const StateTopic& topic) { return topic.name() + ":id"; }
+
+// The shortest offsets.retention.minutes is twice as long.
+inline constexpr std::chrono::seconds id_commit_interval{30};
+inline constexpr std::chrono::seconds id_call_timeout{3};
+
+template <class Request>
+client::ClusterCall id_call(Request request, std::int16_t version) {
+  client::ClusterCall call = client::cluster_call(std::move(request), version, version);
+  call.timeout = id_call_timeout;
+  return call;
+}
+
 class StoredId {
  public:
   StoredId(const sdk::Host& host, StateTopic& topic, client::Routes& routes);

@@ -469,6 +469,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, state: blocked}
             exp_annotations: {summary: "Groups on a cannot start, because the upstream refuses their placeholders."}
+  - name: MusterStateRolledBack
+    interval: 1m
+    input_series:
+      - {series: 'muster_kafka_store_lost_ends_total{instance="a"}', values: 1x40}
+      - {series: 'muster_kafka_store_lost_ends_total{instance="b"}', values: 0x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterStateRolledBack
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a has taken a shard whose last writes Kafka has lost."}
   - name: MusterBackupOverdue
     interval: 1m
     input_series:

@@ -3,9 +3,10 @@ import os
 import re
 import subprocess
 import unittest
+from pathlib import Path
 
 from operators_test import GROUPS, OperatorTest
-from store_test import SHARDS
+from store_test import SHARDS, port_of
 from support.host import CHECKOUT, Host
 from support.wait import wait_for
 
@@ -151,6 +152,30 @@ class Deployments(LossTest):
         wait_for("the damage", lambda: self.host.metric("muster_shards_damaged") == SHARDS)
         self.assert_result(self.run_muster("state", "import", self.backup, "--damaged"), 0, "restored shard 2")
         self.await_state(KEPT)
+
+
+class LostEnd(LossTest):
+    """It needs one broker of real Kafka."""
+
+    def stored_writes(self):
+        request = {"GroupId": f"{self.topic}:id", "Topics": [{"Name": self.topic, "PartitionIndexes": list(range(SHARDS))}]}
+        topics = self.admin.call("OffsetFetch", request, 7)["Topics"]
+        return [one for topic in topics for one in topic["Partitions"] if re.search(r" \d+$", one["Metadata"])]
+
+    def test_writes_that_a_broker_loses_while_no_host_runs_are_reported(self):
+        self.start_with_state()
+        wait_for("the stored ends", lambda: len(self.stored_writes()) == SHARDS)
+        self.host.kill()
+        data = Path(self.admin.call("DescribeLogDirs", {"Topics": None}, 4)["Results"][0]["LogDir"])
+        cluster, node = CHECKOUT / "tests/peers/kafka/cluster.sh", [str(port_of(self.upstream)), "1"]
+        subprocess.run([cluster, "kill", *node], check=True)
+        [segment] = data.glob(f"{self.topic}-1/*.log")
+        os.truncate(segment, segment.stat().st_size - 1)
+        subprocess.run([cluster, "restart", *node], check=True)
+
+        self.start("pod-without-a-volume").await_log("shard 1 serves an older state")
+        self.await_state(["46000", "45000", "46000"])
+        self.assertEqual(self.metric("lost_ends_total"), 1)
 
 
 class Steering(LossTest):
