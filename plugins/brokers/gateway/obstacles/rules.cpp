@@ -43,7 +43,9 @@ constexpr Range ranges[] = {
      "placeholder members are refused and groups cannot start; allow at least 6000",
      Severity::total},
     {"group.min.session.timeout.ms", 0, 6'000,
-     "hosts cannot join their group; allow sessions of 6000 ms", Severity::error, true},
+     "hosts cannot join their group; group.min.session.timeout.ms and group.max.session.timeout.ms "
+     "must allow 6000 ms",
+     Severity::error, true},
     {"group.initial.rebalance.delay.ms", 0, 25'000,
      "a placeholder's first join may time out, which delays its group further"},
     {"message.max.bytes", 513 * kib, INT64_MAX,
