@@ -45,6 +45,7 @@ class OffsetApis {
                                      sdk::Resource type = sdk::Resource::group) const;
 
   sdk::Host host;
+  bool is_on_every_node = false;  // No client needs to look for another coordinator.
 };
 
 }  // namespace muster::offsets

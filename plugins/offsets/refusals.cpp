@@ -16,9 +16,14 @@ using protocol::Error;
 
 // Consumers before 3.9 know neither of the two in an OffsetFetch answer and give up; on this one
 // they look for the coordinator again. Kafka does the same with a write that failed.
-std::int16_t for_fetch(std::int16_t error) {
+std::int16_t for_fetch(const OffsetApis& apis, std::int16_t error) {
   const bool unknown_to_old_consumers =
       error == code(Error::coordinator_not_available) || error == code(Error::request_timed_out);
+  // librdkafka does not ask again after NOT_COORDINATOR, and then never reads these partitions.
+  if (apis.is_on_every_node &&
+      (unknown_to_old_consumers || error == code(Error::not_coordinator))) {
+    return code(Error::coordinator_load_in_progress);
+  }
   return unknown_to_old_consumers ? code(Error::not_coordinator) : error;
 }
 
@@ -29,7 +34,7 @@ void refuse_fetch(const OffsetApis& apis, const sdk::Request& request, std::int1
   const std::vector<FetchGroup> groups = groups_of(message, request.version());
   for (const FetchGroup& group : groups) {
     const std::int16_t its = apis.checked(request, error, sdk::Operation::describe, group.group_id);
-    answers.push_back(fetch_error(group, for_fetch(its), request.version()));
+    answers.push_back(fetch_error(group, for_fetch(apis, its), request.version()));
   }
   out.write(encode_message(fetched(std::move(answers), request.version()), request.version()));
 }

@@ -96,7 +96,9 @@ UpstreamOffsets::UpstreamOffsets(const sdk::Host& services, const sdk::Options& 
       protocol_name("muster-" + deployment_name(host, values)),
       session_timeout(sdk::Int64Option(values, "upstream.offsets.session.timeout.ms")()),
       retention_check_interval_ms(values, "offsets.retention.check.interval.ms"),
-      metrics(host) {}
+      metrics(host) {
+  is_on_every_node = true;
+}
 
 void UpstreamOffsets::join(const sdk::Request& request, sdk::Parts parts,
                            sdk::BytesSink& out) const {

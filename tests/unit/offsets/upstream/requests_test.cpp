@@ -79,6 +79,14 @@ TEST_F(UpstreamRequests, EveryVersionOfCommitAndFetchReachesTheUpstream) {
   EXPECT_EQ(all->groups.at(0).topics.at(1).topic_id, topic_id(2));
 }
 
+TEST_F(UpstreamRequests, FetchDuringAFailoverGetsTheErrorThatEveryClientRetries) {
+  for (const Error error : {Error::not_coordinator, Error::coordinator_not_available}) {
+    const Decoded<protocol::OffsetFetchResponse> response{
+        refuse(spec_of(fetch_request("g", {orders0}), 9), code(error)), 9};
+    EXPECT_EQ(response->groups.at(0).error_code, code(Error::coordinator_load_in_progress));
+  }
+}
+
 TEST_F(UpstreamRequests, TransactionalCommitKeepsItsVersionAndProducer) {
   make_ready();
   for (std::int16_t version = 0; version <= 6; ++version) {
