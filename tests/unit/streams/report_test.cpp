@@ -43,7 +43,7 @@ TEST_P(StreamsGroupReport, NamesTheTasksThatAMemberHasYetToRevoke) {
             "{member_count:2,epoch:3,assignment_epoch:3,blocker_count:1,blockers:["
             "{member:m1,client_id:client,reason:revoking,hold_count:2,holds:{0:[2,3]},"
             "waiting_count:1,waiting:[m2],deadline_ms:1400,session_deadline_ms:44900}],topology_"
-            "fingerprint:61469b57836bf2e4,status:[]}");
+            "fingerprint:61469b57836bf2e4,topics:[{topic:a}],status:[]}");
   rig.beat(beats("m1", 2).owns("A0:0 A0:1"));
   rig.beat(beats("m2", 3));
   EXPECT_EQ(blockers(), "");
