@@ -94,7 +94,8 @@ void PlaceholderDraft::join() {
   set({.phase = Phase::joining,
        .refusal = progress().refusal,
        .rival = progress().rival,
-       .join_token = turn_.next_token});
+       .join_token = turn_.next_token,
+       .is_confirmed = progress().is_confirmed});
   publish(topics_of(turn_.shard, group_, topics(), Search::full));
   call.request = turn_.plugin.session_timeout.attempt();
   send_join(call, call.request);
@@ -205,6 +206,12 @@ bool PlaceholderDraft::on_joined(const OpenCall& call, const Reply& reply) {
   if (error_of(joined) == code(Error::unknown_server_error)) {
     turn_.call(open(Purpose::describe_consumer_rival),
                protocol::ConsumerGroupDescribeRequest{{group_}}, consumer_describe_version);
+    return true;
+  }
+  // A direct consumer that the upstream refuses also ends the held join. Unless it is back before
+  // the initial delay ends, the upstream waits for the whole rebalance timeout.
+  if (error_of(joined) == code(Error::rebalance_in_progress) && progress().is_confirmed) {
+    join();
     return true;
   }
   const SessionTimeout& timeout = turn_.plugin.session_timeout;

@@ -400,7 +400,7 @@ class SinceKafka4(Fixture):
                 if kind != 'Share':
                     # During its initial delay, Kafka refuses a direct consumer with another error.
                     late = EpochMember(UPSTREAM_PORT, kind, group, self.topic)
-                    wait_for('the usual refusal', lambda: late.heartbeat() == GROUP_ID_NOT_FOUND)
+                    wait_for('the usual refusal', lambda: late.heartbeat() == GROUP_ID_NOT_FOUND, pause=0.4)
                     self.assertEqual(late.epoch, 0)
 
     def test_placeholder_with_topics_stays_out_of_a_consumer_group(self) -> None:

@@ -212,6 +212,20 @@ TEST_F(FirstMembers, StartToReadDuringTheUpstreamsInitialDelay) {
   EXPECT_THAT(fetched(later), Pair(4, Error::none));
 }
 
+TEST_F(FirstMembers, TheirPlaceholderRepeatsAtOnceAJoinThatADirectConsumerHasEnded) {
+  may_join();
+  owner.state = "Stable";
+  execute(flights.begin());
+  pass(100);
+  reply(std::prev(flights.end()));
+  for (int i = 0; i < 2; ++i) {
+    flights.front().reply = encode_message(
+        protocol::JoinGroupResponse{.error_code = code(Error::rebalance_in_progress)}, 7);
+    reply(flights.begin());
+    ASSERT_EQ(awaited(), Apis{"join"});
+  }
+}
+
 TEST_F(FirstMembers, DoNotTakeAnotherDeploymentsPlaceholderForTheirOwn) {
   group().member = "muster-9";
   group().protocol = "muster-other";
