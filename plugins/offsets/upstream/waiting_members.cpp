@@ -182,17 +182,16 @@ Served WaitingMember::epoch_heartbeat(std::string_view type) const {
 }
 
 Served serve_by_api(const WaitingMember& member, std::int16_t api_key) {
-  using namespace protocol;
   switch (api_key) {
-    case JoinGroupRequest::api_key: return member.join();
-    case SyncGroupRequest::api_key: return member.sync();
-    case HeartbeatRequest::api_key: return member.heartbeat();
-    case LeaveGroupRequest::api_key: return member.leave();
-    case ConsumerGroupHeartbeatRequest::api_key:
-      return member.epoch_heartbeat<ConsumerGroupHeartbeatResponse>("consumer");
-    case ShareGroupHeartbeatRequest::api_key:
-      return member.epoch_heartbeat<ShareGroupHeartbeatResponse>("share");
-    default: return member.epoch_heartbeat<StreamsGroupHeartbeatResponse>("streams");
+    case protocol::JoinGroupRequest::api_key: return member.join();
+    case protocol::SyncGroupRequest::api_key: return member.sync();
+    case protocol::HeartbeatRequest::api_key: return member.heartbeat();
+    case protocol::LeaveGroupRequest::api_key: return member.leave();
+    case protocol::ConsumerGroupHeartbeatRequest::api_key:
+      return member.epoch_heartbeat<protocol::ConsumerGroupHeartbeatResponse>("consumer");
+    case protocol::ShareGroupHeartbeatRequest::api_key:
+      return member.epoch_heartbeat<protocol::ShareGroupHeartbeatResponse>("share");
+    default: return member.epoch_heartbeat<protocol::StreamsGroupHeartbeatResponse>("streams");
   }
 }
 

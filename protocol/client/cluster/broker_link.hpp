@@ -16,8 +16,8 @@ using SteadyTime = std::chrono::steady_clock::time_point;
 
 inline SteadyTime steady_now() { return std::chrono::steady_clock::now(); }
 
-inline std::unexpected<CallFailure> unsent(Failure failure) {
-  return std::unexpected(CallFailure{std::move(failure), false});
+inline std::unexpected<CallFailure> unsent(const Failure& failure) {
+  return std::unexpected(CallFailure{failure, false});
 }
 
 class BrokerLink : public std::enable_shared_from_this<BrokerLink> {

@@ -218,7 +218,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
       for (const auto& error : codec_->errors(result->body(), result->version)) take_error(error);
     }
     if (api_key_ == protocol::api::create_topics) name_service_principal(*result);
-    if (result->version != version_) {
+    if (codec_ != nullptr && result->version != version_) {
       client::CallResponse recoded{.version = version_};
       if (!codec_->response(result->body(), result->version, version_, recoded.frame)) {
         return answer_.close();

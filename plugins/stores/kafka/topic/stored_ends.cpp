@@ -24,7 +24,7 @@ StoredEnds::StoredEnds(const sdk::Host& host, StateTopic& topic, client::Routes&
 
 // StoredId reports a missing right on the group.
 template <class Response>
-void StoredEnds::call(client::ClusterCall request, auto visit) {
+void StoredEnds::call(client::ClusterCall request, const auto& visit) {
   next_call_ = Clock::time_point::max();
   const auto passes = [this](std::int16_t code) {
     const protocol::Error error{code};

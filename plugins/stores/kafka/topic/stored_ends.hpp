@@ -42,7 +42,7 @@ class StoredEnds {
   void commit(const Tenures& tenures);
   // Calls `visit` for each partition of the response that has no error.
   template <class Response>
-  void call(client::ClusterCall request, auto visit);
+  void call(client::ClusterCall request, const auto& visit);
 
   const sdk::Host host_;
   StateTopic& topic_;

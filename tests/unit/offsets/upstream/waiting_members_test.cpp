@@ -13,6 +13,7 @@
 #include <muster/protocol/messages/leave_group_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
+#include <muster/sdk/host.hpp>
 
 #include "upstream_fixture.hpp"
 
