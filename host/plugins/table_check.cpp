@@ -5,7 +5,7 @@
 #include <muster/abi/group_protocol.h>
 #include <muster/abi/loader.h>
 #include <muster/abi/partition_assignor.h>
-#include <muster/abi/screening.h>
+#include <muster/abi/request.h>
 #include <muster/abi/share_assignor.h>
 #include <muster/abi/shared_store.h>
 #include <muster/abi/store.h>

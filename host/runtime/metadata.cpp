@@ -1,5 +1,10 @@
 #include "runtime/metadata.hpp"
 
+#include <cstddef>
+#include <cstring>
+
+#include <muster/sdk/types.hpp>
+
 namespace muster::host {
 
 TopicInfo::TopicInfo(const muster_topic& source)
@@ -11,8 +16,16 @@ TopicInfo::TopicInfo(const muster_topic& source)
   rack_names_.reserve(racks);
   for (std::uint32_t i = 0; i < racks; ++i) rack_names_.emplace_back(from_abi(source.racks[i]));
   for (const auto& rack : rack_names_) racks_.push_back(to_abi(std::string_view(rack)));
-  view_ = source;
+  std::memcpy(&view_, &source, offsetof(muster_topic, leader_racks));
   view_.struct_size = sizeof(muster_topic);
+  if (const auto* leaders = sdk::member_or(source, &muster_topic::leader_racks)) {
+    leader_racks_.assign(leaders, leaders + source.partition_count);
+    for (std::uint32_t p = 0; p < view_.partition_count; ++p) {
+      std::uint32_t& rack = leader_racks_[p];
+      if (rack < rack_offsets_[p] || rack >= rack_offsets_[p + 1]) rack = MUSTER_NONE;
+    }
+    view_.leader_racks = leader_racks_.data();
+  }
   view_.name = to_abi(std::string_view(name_));
   view_.rack_offsets = rack_offsets_.data();
   view_.racks = racks_.data();
@@ -87,7 +100,14 @@ void Metadata::apply(const muster_topic* const* topics, const muster_topic_chang
     if (changes[i].what == MUSTER_TOPIC_DELETED) {
       next.erase(name);
     } else {
-      next.put(std::make_shared<const TopicInfo>(*topics[i]));
+      const auto topic = std::make_shared<const TopicInfo>(*topics[i]);
+      next.put(topic);
+      // Protocols may rebalance for each event, so new leaders only appear in the snapshot.
+      const muster_topic* const known = before->by_name(name);
+      if (changes[i].what == MUSTER_TOPIC_CHANGED && topic->view().leader_racks != nullptr &&
+          known != nullptr && known->hash == topic->view().hash) {
+        continue;
+      }
     }
     const auto& kept = change->names.emplace_back(name);
     change->changes.push_back({to_abi(std::string_view(kept)), changes[i].id, changes[i].what});

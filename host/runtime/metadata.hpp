@@ -32,7 +32,7 @@ class TopicInfo {
   std::string name_;
   std::vector<std::string> rack_names_;
   std::vector<muster_str> racks_;
-  std::vector<std::uint32_t> rack_offsets_;
+  std::vector<std::uint32_t> rack_offsets_, leader_racks_;
   muster_topic view_{};
 };
 

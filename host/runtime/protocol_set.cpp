@@ -1,6 +1,6 @@
 #include "runtime/protocol_set.hpp"
 
-#include <muster/abi/screening.h>
+#include <muster/abi/request.h>
 
 namespace muster::host {
 

@@ -93,6 +93,7 @@ void Shard::metadata_changed(std::shared_ptr<const MetadataChange> change) {
     if (!active() || kept->snapshot->view()->version <= life_->snapshot->view()->version) return;
     life_->lag_watch.see(*life_->snapshot, *kept, space.clock->wall_ms());
     life_->snapshot = kept->snapshot;
+    if (kept->changes.empty() && kept->snapshot->view()->version > 1) return;
     notify_protocols(&muster_group_protocol_v1::on_metadata, "on_metadata", kept->snapshot->view(),
                      kept->changes.data(), static_cast<std::uint32_t>(kept->changes.size()));
   });

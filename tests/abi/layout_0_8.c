@@ -54,4 +54,3 @@ AT(muster_session, disconnect_timeout_ms, 40);
 AT(muster_session, longest_hold_ms, 44);
 AT(muster_sessions_v1, is_default, 16);
 AT(muster_sessions_v1, has_disconnected, 56);
-AT(muster_sessions_v1, is_settling, 64);

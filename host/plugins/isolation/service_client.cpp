@@ -179,14 +179,18 @@ constexpr muster_authorize_v1 child_authorize{
 MetadataSnapshot::Topics read_topics(Decoder& in) {
   MetadataSnapshot::Topics topics;
   muster_topic topic{};
+  topic.struct_size = sizeof topic;
   std::uint32_t rack_count = 0;
   while (in.read(topic.name, topic.id, topic.partition_count, topic.internal, rack_count)) {
     std::vector<muster_str> racks(rack_count);
     std::vector<std::uint32_t> offsets(std::size_t{topic.partition_count} + 1);
+    std::vector<std::uint32_t> leaders(topic.partition_count, MUSTER_NONE);
     if (rack_count != 0) {
       for (muster_str& rack : racks) in.read(rack);
       for (std::uint32_t& offset : offsets) in.read(offset);
+      for (std::uint32_t& rack : leaders) in.read(rack);
     }
+    topic.leader_racks = leaders.data();
     topic.racks = racks.data();
     topic.rack_offsets = offsets.data();
     topics.put(std::make_shared<const TopicInfo>(topic));

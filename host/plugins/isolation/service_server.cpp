@@ -19,6 +19,9 @@ void put_topic(std::string& out, const muster_topic& topic) {
   if (racks == 0) return;
   for (const muster_str rack : std::span(topic.racks, racks)) put(out, rack);
   for (std::uint32_t p = 0; p <= topic.partition_count; ++p) put(out, offsets[p]);
+  for (std::uint32_t p = 0; p < topic.partition_count; ++p) {
+    put(out, topic.leader_racks == nullptr ? MUSTER_NONE : topic.leader_racks[p]);
+  }
 }
 
 std::optional<std::string> serve_base_assignor(Decoder in) {

@@ -57,6 +57,7 @@ void each_group_array(muster_partition_assignor_view& view, Visit& visit) {
   visit(view.subscription_topics, total_of(view.subscription_first, view.subscription_count));
   visit(view.partition_rack_first, partitions + 1);
   visit(view.partition_racks, total_of(view.partition_rack_first, partitions));
+  if (view.leader_racks != nullptr) visit(view.leader_racks, partitions);
   if (view.tag_first != nullptr) {
     visit(view.tag_first, std::size_t{view.member_count} + 1);
     visit(view.tag_keys, total_of(view.tag_first, view.member_count));

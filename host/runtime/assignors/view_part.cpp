@@ -161,6 +161,7 @@ muster_partition_assignor_view ViewPart::of(const muster_partition_assignor_view
   pick(view.topic_names, topics);
   pick(view.topic_ids, topics);
   pick(view.partition_racks, pick_lists(view.partition_rack_first, units));
+  pick(view.leader_racks, units);
   pick(view.loads, units);
   if (whole.current_owner != nullptr) {
     Selected owners;

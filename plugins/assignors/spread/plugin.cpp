@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <numeric>
 #include <optional>
 #include <span>
@@ -56,6 +57,27 @@ Grouping group_by_rack(const racks::ViewRacks& racks) {
   std::vector<std::uint32_t> keys(racks.of_member().begin(), racks.of_member().end());
   std::ranges::replace(keys, racks::no_rack, racks.count());
   return {std::move(keys), racks.count() + 1};
+}
+
+// Treats the leader of each partition as its only replica.
+racks::ViewRacks racks_of_leaders(const sdk::PartitionView& view) {
+  std::vector<std::uint32_t> first{0};
+  std::vector<std::uint32_t> leaders;
+  for (std::uint32_t partition = 0; partition < view.partition_count(); ++partition) {
+    if (const std::uint32_t rack = view.leader_rack(partition); rack != MUSTER_NONE) {
+      leaders.push_back(rack);
+    } else {
+      const auto replicas = view.partition_racks(partition);
+      leaders.insert(leaders.end(), replicas.begin(), replicas.end());
+    }
+    first.push_back(static_cast<std::uint32_t>(leaders.size()));
+  }
+  muster_partition_assignor_view narrowed{};
+  std::memcpy(&narrowed, view.table(),
+              std::min<std::size_t>(view.table()->struct_size, sizeof narrowed));
+  narrowed.partition_rack_first = first.data();
+  narrowed.partition_racks = leaders.data();
+  return racks::ViewRacks(sdk::PartitionView(&narrowed));
 }
 
 // Chooses the partitions that fill a topic's quotas.
@@ -121,13 +143,24 @@ class Dealer {
   racks::Placement placement_;
 };
 
+constexpr const char* leader_rack_name = "consumer.assignor.spread.leader.rack";
+constexpr const char* host_leader_rack_name = "group.consumer.assignor.spread.leader.rack";
+constexpr const char* leader_rack_doc =
+    "Whether the spread assignor prefers members in the same rack as a partition's leader.";
+
 class SpreadAssignor {
  public:
-  static constexpr muster_option options[] = {racks::host_rack_aware_option,
-                                              racks::rack_aware_option};
+  static constexpr muster_option options[] = {
+      racks::host_rack_aware_option, racks::rack_aware_option,
+      sdk::bool_option(host_leader_rack_name).by_default("false").doc(leader_rack_doc),
+      sdk::bool_option(leader_rack_name)
+          .per_group()
+          .default_of(host_leader_rack_name)
+          .follows_leaders()
+          .doc(leader_rack_doc)};
 
   SpreadAssignor(const sdk::Host& /*host*/, const sdk::Options& values)
-      : rack_aware_(values, racks::rack_aware_name) {}
+      : rack_aware_(values, racks::rack_aware_name), leader_rack_(values, leader_rack_name) {}
 
   void assign(const sdk::PartitionView& view, sdk::PartitionSink& out) const {
     if (view.member_count() == 0 || view.partition_count() == 0) return;
@@ -137,7 +170,11 @@ class SpreadAssignor {
     const Bounds bounds = find_bounds(view, subscriptions, hosts);
 
     std::optional<racks::ViewRacks> racks;
-    if (rack_aware_(view.group_id())) racks.emplace(view);
+    if (leader_rack_(view.group_id())) {
+      racks.emplace(racks_of_leaders(view));
+    } else if (rack_aware_(view.group_id())) {
+      racks.emplace(view);
+    }
     const auto solve = [&](const Problem& problem) { find_quotas(problem, Dealer(problem, out)); };
     const auto current = view.current_owner();
     const bool is_homogeneous =
@@ -153,7 +190,7 @@ class SpreadAssignor {
   }
 
  private:
-  sdk::BoolOption rack_aware_;
+  sdk::BoolOption rack_aware_, leader_rack_;
 };
 
 }  // namespace

@@ -10,6 +10,9 @@
 #include <utility>
 #include <vector>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 namespace muster::groups {
 
 PartitionViewBuilder::PartitionViewBuilder(const SubscribedTopics& subscribed,
@@ -94,17 +97,22 @@ void PartitionViewBuilder::add_racks() {
   partition_rack_first_.push_back(0);
   for (const sdk::Topic& topic : topics_) {
     for (std::uint32_t partition = 0; partition < topic.partition_count(); ++partition) {
+      const std::string_view leader = topic.leader_rack(partition);
       for (const std::string_view rack : topic.racks(partition)) {
         partition_racks_.push_back(rack_numbers_.of(rack));
+        if (leader.empty() || rack != leader) continue;
+        leader_racks_.resize(partition_count(), MUSTER_NONE);
+        leader_racks_[partition_rack_first_.size() - 1] = partition_racks_.back();
       }
       partition_rack_first_.push_back(static_cast<std::uint32_t>(partition_racks_.size()));
     }
   }
   const Indexes place = rack_numbers_.places();
-  for (std::uint32_t& rack : member_racks_) {
-    if (rack != MUSTER_NONE) rack = place[rack];
+  for (Indexes* racks : {&member_racks_, &partition_racks_, &leader_racks_}) {
+    for (std::uint32_t& rack : *racks) {
+      if (rack != MUSTER_NONE) rack = place[rack];
+    }
   }
-  for (std::uint32_t& rack : partition_racks_) rack = place[rack];
   for (const std::string_view rack : rack_numbers_.sorted()) racks_.push_back(sdk::to_str(rack));
 }
 
@@ -152,6 +160,7 @@ muster_partition_assignor_view PartitionViewBuilder::finish(std::string_view gro
   view.racks = racks_.data();
   view.partition_rack_first = partition_rack_first_.data();
   view.partition_racks = partition_racks_.data();
+  if (!leader_racks_.empty()) view.leader_racks = leader_racks_.data();
   view.group_id = sdk::to_str(group_id);
   view.client_ids = client_ids_.data();
   view.client_hosts = client_hosts_.data();
@@ -163,6 +172,19 @@ muster_partition_assignor_view PartitionViewBuilder::finish(std::string_view gro
     view.tag_values = tag_values_.data();
   }
   return view;
+}
+
+std::uint64_t hash_of_leader_racks(const SubscribedTopics& subscribed,
+                                   const sdk::Metadata& metadata) {
+  std::uint64_t hash = 0;
+  for (const auto& [name, count] : subscribed.counts()) {
+    const auto topic = metadata.by_name(name);
+    for (std::uint32_t partition = 0; topic && partition < topic->partition_count(); ++partition) {
+      const std::string_view rack = topic->leader_rack(partition);
+      hash = XXH3_64bits_withSeed(rack.data(), rack.size(), hash);
+    }
+  }
+  return hash;
 }
 
 }  // namespace muster::groups

@@ -20,6 +20,9 @@ namespace {
 constexpr std::int64_t retry_pause_ms = 1'000;
 // Between two checks whether all members have rejoined with their user data.
 constexpr std::int64_t rejoin_pause_ms = 200;
+// An assignor follows leaders after this many periods without a change, so that a rolling restart
+// of the brokers does not move partitions back and forth.
+constexpr std::int32_t leader_rest_periods = 6;
 
 // Returns whether a run was in flight.
 bool abandon(RunInFlight& run) {
@@ -252,11 +255,23 @@ std::optional<Scheduler::Plan> Scheduler::plan_for(const AssignorChoice::Candida
     return Plan{schedule_.user_data_at_ms, usable.name, Cause::user_data};
   }
   const std::int64_t period_ms = settings_.assignor_period_ms(draft_.group_id);
-  const bool is_periodic = (usable.flags & MUSTER_ASSIGNOR_PERIODIC) != 0;
-  const bool wants_loads = (usable.flags & MUSTER_ASSIGNOR_WANTS_LOADS) != 0;
-  if (period_ms == 0 || !(is_periodic || wants_loads)) return std::nullopt;
-  return Plan{schedule_.period_start_ms + period_ms, usable.name,
-              is_periodic ? Cause::periodic : Cause::load};
+  for (const auto& [flag, cause] : {std::pair(MUSTER_ASSIGNOR_PERIODIC, Cause::periodic),
+                                    std::pair(MUSTER_ASSIGNOR_WANTS_LOADS, Cause::load),
+                                    std::pair(MUSTER_ASSIGNOR_FOLLOWS_LEADERS, Cause::metadata)}) {
+    if (period_ms != 0 && (usable.flags & flag) != 0) {
+      return Plan{schedule_.period_start_ms + period_ms, usable.name, cause};
+    }
+  }
+  return std::nullopt;
+}
+
+bool Scheduler::have_new_leaders_rested() {
+  const std::uint64_t hash = draft_.leader_racks_hash();
+  if (std::exchange(schedule_.leader_racks, hash) != hash) {
+    schedule_.periods_to_rest = leader_rest_periods;
+    return false;
+  }
+  return schedule_.periods_to_rest > 0 && --schedule_.periods_to_rest == 0;
 }
 
 void Scheduler::carry_out(const Plan& due) {
@@ -272,10 +287,12 @@ void Scheduler::carry_out(const Plan& due) {
       if (!draft_.is_reconciled()) return;  // other members have yet to bring theirs
       schedule_.trial.trigger.member = std::exchange(schedule_.new_user_data, {});
       break;
+    case Cause::metadata:
     case Cause::load:
     case Cause::periodic:
       schedule_.period_start_ms = context_.monotonic_ms();
       if (!draft_.is_reconciled()) return;  // the last moves are not complete yet
+      if (due.cause == Cause::metadata && !have_new_leaders_rested()) return;
       break;
     default:
       if (is_behind()) return start_assignment();
@@ -368,6 +385,7 @@ void Scheduler::store(std::int32_t epoch, const sdk::TaskResult& result, const R
   const Trigger& trigger = run.trigger;
   state_.assignment_epoch = epoch;
   state_.assignment_timestamp_ms = context_.now_ms();
+  schedule_.leader_racks = 0;  // the run may have seen leaders that no period has
   state_.made_by = finished_assignor(context_);
   if (state_.made_by) {
     state_.made_by->member_tags = run.member_tags;

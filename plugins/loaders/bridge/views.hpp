@@ -54,6 +54,8 @@ inline std::size_t write_view(FieldWriter& out, const muster_partition_assignor_
       .array("subscription_topics", view.subscription_topics, subscribed)
       .array("current_owner", view.current_owner, partitions)
       .array("partition_racks", view.partition_racks, racks)
+      .array("leader_racks", sdk::member_or(view, &muster_partition_assignor_view::leader_racks),
+             partitions)
       .array("tag_keys", view.tag_keys, tags)
       .array("tag_values", view.tag_values, tags)
       .array("user_data", view.user_data, data);

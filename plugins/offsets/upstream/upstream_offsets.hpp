@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include <muster/abi/screening.h>
+#include <muster/abi/request.h>
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>

@@ -57,6 +57,11 @@ class Partition(Unit):
         """The racks of its replicas."""
         return self._group._partition_racks[self.index]
 
+    @property
+    def leader_rack(self) -> str | None:
+        """The rack of its leader, if that is known."""
+        return self._group._leader_racks[self.index]
+
     def __repr__(self) -> str:
         return f"<partition {self.topic.name}-{self.number}>"
 
@@ -131,6 +136,11 @@ class PartitionGroup(Group):
     def _partition_racks(self) -> list[Sequence[str]]:
         racks = tuple([self._racks[rack] for rack in self._view.numbers("partition_racks")])
         return self._view.split("partition_rack_first", racks, len(self.partitions))
+
+    @cached_property
+    def _leader_racks(self) -> list[str | None]:
+        racks = self._view.numbers("leader_racks") or [-1] * len(self.partitions)
+        return [None if rack < 0 else self._racks[rack] for rack in racks]
 
     @cached_property
     def _held(self) -> list[Sequence[Partition]]:

@@ -6,7 +6,7 @@
 use std::ffi::{CStr, c_char, c_void};
 
 pub const ABI_MAJOR: u32 = 0;
-pub const ABI_MINOR: u32 = 8;
+pub const ABI_MINOR: u32 = 9;
 pub const NONE: u32 = u32::MAX;
 
 pub const OK: i32 = 0;
@@ -205,6 +205,7 @@ pub struct PartitionView {
     pub tag_values: *const Str,
     pub user_data_first: *const u32,
     pub user_data: *const u8,
+    pub leader_racks: *const u32,
 }
 
 #[repr(C)]

@@ -24,6 +24,7 @@ pub struct GroupView<'a> {
     subscriptions: Lists<'a>,
     racks: Texts<'a>,
     partition_racks: Lists<'a>,
+    leader_racks: &'a [u32],
     loads: &'a [Load],
     now_ms: i64,
     tags: [Lists<'a, abi::Str>; 2],
@@ -57,6 +58,7 @@ impl<'a> GroupView<'a> {
                 ),
                 racks: Texts::new(view.racks, view.rack_count as usize),
                 partition_racks: Lists::new(rack_first, partitions.total(), view.partition_racks),
+                leader_racks: array(view.leader_racks, partitions.total()),
                 loads: array(view.loads, partitions.total()),
                 now_ms: view.now_ms,
                 tags: [view.tag_keys, view.tag_values]
@@ -174,6 +176,13 @@ impl<'a> GroupView<'a> {
     #[track_caller]
     pub fn partition_racks(&self, partition: usize) -> Indexes<'a> {
         Indexes::new(self.partition_racks.at(partition))
+    }
+
+    /// Returns the rack of a partition's leader, if the host knows it.
+    #[track_caller]
+    pub fn leader_rack(&self, partition: usize) -> Option<usize> {
+        check_index(partition, self.partition_count());
+        self.leader_racks.get(partition).copied().and_then(optional)
     }
 
     /// Returns a partition's load if the assignor sets

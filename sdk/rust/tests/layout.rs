@@ -118,7 +118,8 @@ structs! {
         topic_ids topic_first member_count member_ids instance_ids instance_rank member_racks
         subscription_count member_subscription subscription_first subscription_topics
         current_owner rack_count racks partition_rack_first partition_racks group_id client_ids
-        client_hosts loads now_ms joined_ms tag_first tag_keys tag_values user_data_first user_data;
+        client_hosts loads now_ms joined_ms tag_first tag_keys tag_values user_data_first user_data
+        leader_racks;
     PartitionSink "muster_partition_sink": struct_size this assign;
     MemberPartitions "muster_member_partitions": first partitions;
     ShareView "muster_share_assignor_view": struct_size group assignable current;

@@ -43,6 +43,7 @@ fn group() -> Group {
         .topic("unread", 5)
         .topic("t", 2)
         .racks("t", 1, ["west", "east"])
+        .leader_rack("t", 1, "west")
         .load("t", 0, LOAD)
         .unassignable("t", 1)
         .member(b.client("app", "/10.0.0.1").owns("t", [1, 9]))
@@ -83,6 +84,7 @@ fn a_consumer_view_has_the_whole_group() -> Result {
         assert_eq!(all((0..3).map(|it| view.current_owner(it))), [Some(0), None, Some(1)]);
         assert_eq!(all(view.racks().map(|it| view.rack_name(it))), ["east", "west"]);
         assert_eq!([all(view.partition_racks(1)), all(view.partition_racks(2))], [vec![], vec![0, 1]]);
+        assert_eq!([view.leader_rack(1), view.leader_rack(2)], [None, Some(1)]);
         assert_eq!(all((0..3).map(|it| view.load(it).unwrap().lag())), [None, Some(7), None]);
     }
     const WANTS_LOADS: bool = true;

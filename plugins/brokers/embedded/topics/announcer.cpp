@@ -88,6 +88,7 @@ void Announcer::tell(const std::vector<TopicNews>& news) const {
     out.internal = topic.internal ? 1 : 0;
     out.rack_offsets = rack_offsets[i].data();
     out.racks = racks[i].data();
+    if (!rack_.empty()) out.leader_racks = out.rack_offsets;
     shown[i] = &out;
   }
   events_->changed(shown, changes);

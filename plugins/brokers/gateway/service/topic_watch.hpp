@@ -35,6 +35,7 @@ class TopicWatch {
     bool internal = false;
     std::vector<std::uint32_t> rack_offsets;  // as in muster_topic
     std::vector<std::string_view> racks;      // views of rack_names_
+    std::vector<std::uint32_t> leader_racks;  // as in muster_topic
     std::optional<std::int64_t> denied_since_ms;
   };
   struct Change {

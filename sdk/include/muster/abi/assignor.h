@@ -16,6 +16,8 @@ extern "C" {
 #define MUSTER_ASSIGNOR_LEAVES_UNASSIGNED 2U
 /* Since ABI 0.8. The assignor also runs periodically, as one whose result depends on time must. */
 #define MUSTER_ASSIGNOR_PERIODIC 4U
+/* Since ABI 0.9. A partition assignor also runs when leader racks have changed and come to rest. */
+#define MUSTER_ASSIGNOR_FOLLOWS_LEADERS 8U
 
 /* The load of a partition, or the sum over a task's source partitions. An unknown value is -1.
  * Frozen layout. */
@@ -41,7 +43,8 @@ typedef struct muster_assignor_info {
   muster_str version; /* the plugin's version */
   /* A hash of the library. It is 0 for built-in assignors, so that an upgrade changes nothing. */
   uint64_t build;
-  /* The declared options that differ from their declared defaults: "a=1; b=x", sorted by name. */
+  /* The declared options that differ from their declared defaults: "a=1; b=x", sorted by name.
+   * A secret value is replaced by text that changes with it. */
   muster_str options;
 } muster_assignor_info;
 

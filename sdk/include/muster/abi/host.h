@@ -95,6 +95,9 @@ typedef struct muster_topic {
   uint64_t hash;
   const uint32_t* rack_offsets; /* partition_count + 1 */
   const muster_str* racks;
+  /* Since ABI 0.9. By partition, or NULL: the index into `racks` of its leader's rack, or
+   * MUSTER_NONE if that is unknown. `hash` does not cover it. */
+  const uint32_t* leader_racks;
 } muster_topic;
 
 /* An immutable snapshot, [any]. It and its topics live until the slot that got it returns, or until

@@ -73,6 +73,10 @@ typedef struct muster_partition_assignor_view {
    * user_data[user_data_first[m]] .. [user_data_first[m + 1]]. */
   const uint32_t* user_data_first;
   const uint8_t* user_data;
+
+  /* Since ABI 0.9. By partition, or NULL: the index into `racks` of its leader's rack, or
+   * MUSTER_NONE if that is unknown. A change of leaders alone starts no run. */
+  const uint32_t* leader_racks;
 } muster_partition_assignor_view;
 
 /* Takes the result: members of `count` partitions from `first` on. What is never named has no

@@ -25,6 +25,13 @@ typedef struct muster_api_claim {
   uint16_t scope, creates;
 } muster_api_claim;
 
+/* Since ABI 0.9. A value of muster_api_claim.creates, for a group-scoped claim of a plugin that has
+ * check_join and no facet. Its `decide` gets the API's requests first, whoever owns the id, and
+ * hands on those that it does not serve. That includes the requests that check_join holds or
+ * refuses, unless the creating protocol's `refuse` reports an error of the request itself. A host
+ * that does not know this value refuses the plugin. */
+#define MUSTER_CLAIM_SCREENS 2
+
 /* Record types the plugin owns, unique in a shard space. Kafka's own below 0x3000, Muster's
  * 0x3000-0x3fff, strangers' from 0x4000. Frozen layout. */
 typedef struct muster_type_claim {

@@ -45,9 +45,9 @@ typedef struct muster_sessions_v1 {
   void (*changed)(void* self, muster_str group);
   /* In on_timer: returns 1 if the timer fires early because of a disconnect. */
   int32_t (*has_disconnected)(void* self);
-  /* Optional. In decide: returns 1 if the client may still be looking up where to start in its new
-   * partitions, so that a change of its assignment could make it repeat or skip records. That lasts
-   * at most 5 s. For a SyncGroup, `longest_hold_ms` then always takes effect. */
+  /* Since ABI 0.9. In decide: returns 1 if the client may still be looking up where to start in its
+   * new partitions, so that a change of its assignment could make it repeat or skip records. That
+   * lasts at most 5 s. For a SyncGroup, `longest_hold_ms` then always takes effect. */
   int32_t (*is_settling)(void* self);
 } muster_sessions_v1;
 

@@ -30,6 +30,13 @@ class Topic {
     if (offsets == nullptr || racks == nullptr || partition >= topic_->partition_count) return {};
     return {racks + offsets[partition], offsets[partition + 1] - offsets[partition]};
   }
+  // One of racks(partition), or empty if it is unknown.
+  std::string_view leader_rack(std::uint32_t partition) const {
+    const auto* leaders = member_or(*topic_, &muster_topic::leader_racks);
+    if (leaders == nullptr || partition >= topic_->partition_count) return {};
+    if (leaders[partition] == MUSTER_NONE) return {};
+    return to_view(topic_->racks[leaders[partition]]);
+  }
 
  private:
   const muster_topic* topic_;

@@ -34,11 +34,11 @@ class DeclaredOption {
     copy.option_.scope = MUSTER_OPTION_GROUP;
     return copy;
   }
-  constexpr DeclaredOption internal() const {
-    DeclaredOption copy = *this;
-    copy.option_.flags |= MUSTER_OPTION_INTERNAL;
-    return copy;
-  }
+  constexpr DeclaredOption internal() const { return with(MUSTER_OPTION_INTERNAL); }
+  // The host shows the value nowhere. It needs ABI 0.9.
+  constexpr DeclaredOption secret() const { return with(MUSTER_OPTION_SECRET); }
+  // Where the value is not the default, the assignor also runs after leaders have moved (ABI 0.9).
+  constexpr DeclaredOption follows_leaders() const { return with(MUSTER_OPTION_FOLLOWS_LEADERS); }
   constexpr DeclaredOption by_default(const char* text) const {
     return with(&muster_option::default_value, text);
   }
@@ -66,6 +66,11 @@ class DeclaredOption {
   }
 
  private:
+  constexpr DeclaredOption with(std::uint32_t flag) const {
+    DeclaredOption copy = *this;
+    copy.option_.flags |= flag;
+    return copy;
+  }
   constexpr DeclaredOption with(const char* muster_option::* member, const char* text) const {
     DeclaredOption copy = *this;
     copy.option_.*member = text;

@@ -66,6 +66,11 @@ class PartitionView {
     const std::uint32_t first = table_->partition_rack_first[partition];
     return {table_->partition_racks + first, table_->partition_rack_first[partition + 1] - first};
   }
+  // Index into racks(), or MUSTER_NONE if it is unknown, as on a host before ABI 0.9.
+  std::uint32_t leader_rack(std::uint32_t partition) const {
+    const auto* all = member_or(*table_, &muster_partition_assignor_view::leader_racks);
+    return all == nullptr ? MUSTER_NONE : all[partition];
+  }
 
   // What group-scope options are asked by; empty where the host does not say it.
   std::string_view group_id() const {

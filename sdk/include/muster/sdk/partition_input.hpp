@@ -98,6 +98,7 @@ class PartitionInput {
     view.racks = racks.names.data();
     view.partition_rack_first = racks.first.data();
     view.partition_racks = racks.indexes.data();
+    view.leader_racks = racks.leaders.data();
     view.group_id = to_str(group);
     view.client_ids = client_ids_.data();
     view.client_hosts = client_hosts_.data();
@@ -108,7 +109,7 @@ class PartitionInput {
   using Indexes = std::vector<std::uint32_t>;
   struct Racks {
     std::vector<muster_str> names;
-    Indexes first{0}, indexes;
+    Indexes first{0}, indexes, leaders;
   };
 
   template <class Container>
@@ -119,10 +120,12 @@ class PartitionInput {
   Racks number_racks() const {
     Racks out;
     std::map<std::string_view, std::uint32_t> numbers;
-    std::vector<const std::uint32_t*> used;
+    std::vector<const std::uint32_t*> used, leaders;
     for (const Topic& topic : topics_) {
       for (std::uint32_t partition = 0; partition < topic.partition_count(); ++partition) {
         for (const std::string_view rack : topic.racks(partition)) used.push_back(&numbers[rack]);
+        const std::string_view leader = topic.leader_rack(partition);
+        leaders.push_back(leader.empty() ? nullptr : &numbers[leader]);
         out.first.push_back(size_of(used));
       }
     }
@@ -132,6 +135,9 @@ class PartitionInput {
     }
     out.indexes.reserve(used.size());
     for (const std::uint32_t* number : used) out.indexes.push_back(*number);
+    for (const std::uint32_t* number : leaders) {
+      out.leaders.push_back(number == nullptr ? MUSTER_NONE : *number);
+    }
     return out;
   }
 

@@ -29,6 +29,7 @@ class ShareView : private PartitionView {
   using PartitionView::group_id;
   using PartitionView::Indexes;
   using PartitionView::joined_ms;
+  using PartitionView::leader_rack;
   using PartitionView::loads;
   using PartitionView::member_count;
   using PartitionView::member_ids;

@@ -14,6 +14,7 @@ pub struct Group {
     topics: Vec<(String, usize)>,
     members: Roster,
     racks: BTreeMap<Item, BTreeSet<String>>,
+    leader_racks: BTreeMap<Item, String>,
     loads: BTreeMap<Item, Load>,
     unassignable: BTreeSet<Item>,
     now_ms: i64,
@@ -75,6 +76,13 @@ impl Group {
         self
     }
 
+    /// Sets the rack of a partition's leader, which is otherwise unknown.
+    #[track_caller]
+    pub fn leader_rack(mut self, topic: &str, partition: usize, rack: &str) -> Self {
+        self.leader_racks.insert(self.existing(topic, partition), rack.into());
+        self
+    }
+
     /// Sets a partition's load, which is otherwise unknown.
     #[track_caller]
     pub fn load(mut self, topic: &str, partition: usize, load: Load) -> Self {
@@ -124,7 +132,8 @@ impl Group {
         let rank = |it: &Member| (it.instance_id.is_none(), it.instance_id.clone(), it.id.clone());
         let ranks = Distinct::new(members.iter().map(rank));
         let replicas = |item| self.racks.get::<Item>(item).into_iter().flatten();
-        let racks = partitions.items.iter().flat_map(replicas);
+        let leaders = partitions.items.iter().map(|item| self.leader_racks.get(item));
+        let racks = partitions.items.iter().flat_map(replicas).chain(leaders.clone().flatten());
         let racks = Distinct::new(racks.chain(members.iter().flat_map(|it| &it.rack)));
         let (partition_rack_first, partition_racks) = arrays.lists(
             partitions.items.iter().map(|item| replicas(item).map(|rack| racks.index(&rack))),
@@ -171,6 +180,7 @@ impl Group {
             tag_values: arrays.texts(members.iter().flat_map(|it| it.tags.values())),
             user_data_first,
             user_data,
+            leader_racks: arrays.of(leaders.map(|it| it.map_or(abi::NONE, |it| racks.index(&it)))),
         }
     }
 

@@ -112,6 +112,7 @@ class DraftCore : public Steerable {
   // Increments the group epoch and changes nothing else.
   virtual void bump_epoch() = 0;
   [[nodiscard]] virtual bool is_reconciled() const = 0;
+  [[nodiscard]] virtual std::uint64_t leader_racks_hash() const { return 0; }
   [[nodiscard]] virtual Fit fit(std::int32_t run_epoch, const sdk::TaskResult& result) const = 0;
   // Writes the members' targets that differ from the stored ones.
   virtual void write_targets(const sdk::TaskResult& result) = 0;

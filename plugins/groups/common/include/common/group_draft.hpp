@@ -6,6 +6,7 @@
 #include <common/group_core.hpp>
 #include <common/history.hpp>
 #include <common/member_tags.hpp>
+#include <common/partition_view.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -228,6 +229,12 @@ class GroupDraft : public DraftCore {
     note(Codec::encode(group_id, WaitingNote<Waiting>{token, std::move(waiting)}));
   }
   [[nodiscard]] bool is_reconciled() const override { return group.is_reconciled(); }
+  [[nodiscard]] std::uint64_t leader_racks_hash() const override {
+    if constexpr (requires { group.subscribed_topics(); }) {
+      return hash_of_leader_racks(group.subscribed_topics(), context.metadata());
+    }
+    return 0;
+  }
   void write_target_metadata() override {
     records.target_metadata(next.assignment_epoch, next.assignment_timestamp_ms, next.made_by);
   }

@@ -72,8 +72,12 @@ class PartitionViewBuilder {
   std::vector<muster_str> client_ids_, client_hosts_, tag_keys_, tag_values_;
   std::vector<std::int64_t> joined_ms_;
   Indexes topic_first_, instance_rank_, member_racks_, partition_rack_first_, partition_racks_;
-  Indexes member_subscription_, subscription_first_{0}, subscription_topics_, tag_first_{0};
+  Indexes leader_racks_, member_subscription_, subscription_first_{0}, subscription_topics_,
+      tag_first_{0};
 };
+
+std::uint64_t hash_of_leader_racks(const SubscribedTopics& subscribed,
+                                   const sdk::Metadata& metadata);
 
 // The partitions that have these ascending numbers in a PartitionView or ShareView.
 template <class View>

@@ -104,11 +104,14 @@ struct Schedule {
   std::string new_user_data;         // the id of a member whose user data no run has seen
   std::int64_t user_data_at_ms = 0;  // the earliest time for that run
   Cause last_cause = Cause::other;   // of the target
+  std::uint64_t leader_racks = 0;    // their hash in the last period
+  std::int32_t periods_to_rest = 0;  // until a run follows them; 0 once it has started
 
   static auto fields(auto& self) {
     return std::tie(self.assignment, self.trial, self.fallback, self.pending, self.wants_recheck,
                     self.failed_at_ms, self.swap_at_ms, self.period_start_ms, self.wanted_change,
-                    self.new_user_data, self.user_data_at_ms, self.last_cause);
+                    self.new_user_data, self.user_data_at_ms, self.last_cause, self.leader_racks,
+                    self.periods_to_rest);
   }
   friend bool operator==(const Schedule&, const Schedule&) = default;
 };

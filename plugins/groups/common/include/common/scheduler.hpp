@@ -15,9 +15,8 @@ namespace muster::groups {
 // - An assignment catches up with a group epoch that is ahead of the target. Heartbeats request it
 //   and may wait for it. If it fails, the fallback runs at once.
 // - A trial runs in the background: after the assignor or its inputs have changed, periodically for
-// an assignor
-//   that uses loads or time, and to probe one that has failed. Its result is stored together with a
-//   new epoch, so a trial that fails or is overtaken by another epoch disturbs no member.
+//   an assignor that uses loads or time, and to probe one that has failed. Its result is stored
+//   together with a new epoch, so a trial that fails or is overtaken disturbs no member.
 // After each event, review() derives the next trial from the state and sets the group's one timer.
 // While the hosts of a deployment have different assignors, only a group's own configs cause a
 // swap. A host that does not describe assignors gets assignments only, and no fallback.
@@ -78,6 +77,7 @@ class Scheduler {
   [[nodiscard]] std::uint64_t member_tags_hash() const;
   std::optional<Plan> plan();
   std::optional<Plan> plan_for(const AssignorChoice::Candidate& usable);
+  bool have_new_leaders_rested();
   void carry_out(const Plan& due);
   void start(Offload kind, std::string_view assignor);
   void start_assignment();

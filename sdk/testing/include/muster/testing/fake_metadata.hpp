@@ -22,6 +22,7 @@ struct FakeTopic {
   std::uint64_t hash = 0;  // 0: made of id and partition count, so that any change changes it
   std::vector<std::vector<std::string>> racks = {};  // per partition; sorted
   bool internal = false;
+  std::vector<std::string> leader_racks = {};  // per partition; one of its racks
 };
 
 class FakeMetadata {
@@ -81,6 +82,10 @@ class FakeMetadata {
         if (p < spec.racks.size()) {
           names.insert(names.end(), spec.racks[p].begin(), spec.racks[p].end());
         }
+        leaders.push_back(MUSTER_NONE);
+        for (std::uint32_t i = offsets.back(); i < names.size(); ++i) {
+          if (p < spec.leader_racks.size() && names[i] == spec.leader_racks[p]) leaders.back() = i;
+        }
         offsets.push_back(static_cast<std::uint32_t>(names.size()));
       }
       for (const std::string& rack : names) racks.push_back({rack.data(), rack.size()});
@@ -88,13 +93,14 @@ class FakeMetadata {
       table = {sizeof table,          {name.data(), name.size()},
                id_of(spec.id),        spec.partitions,
                spec.internal ? 1 : 0, spec.hash != 0 ? spec.hash : made_up,
-               offsets.data(),        racks.data()};
+               offsets.data(),        racks.data(),
+               leaders.data()};
     }
     std::uint64_t number;
     std::string name;
     std::vector<std::string> names;
     std::vector<muster_str> racks;
-    std::vector<std::uint32_t> offsets;
+    std::vector<std::uint32_t> offsets, leaders;
     muster_topic table{};
   };
   struct Change {

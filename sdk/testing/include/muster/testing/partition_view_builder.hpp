@@ -48,6 +48,11 @@ class PartitionViewBuilder {
     loads_[topic] = std::move(loads);
     return *this;
   }
+  // Sets the racks of the leaders of a topic's partitions, from partition 0. Empty is unknown.
+  PartitionViewBuilder& leader_racks(const std::string& topic, std::vector<std::string> racks) {
+    leader_racks_[topic] = std::move(racks);
+    return *this;
+  }
   PartitionViewBuilder& id(std::string group_id) {
     id_ = std::move(group_id);
     return *this;
@@ -98,7 +103,7 @@ class PartitionViewBuilder {
     std::vector<muster_uuid> topic_ids;
     std::vector<std::uint32_t> topic_first, instance_rank, member_racks, member_subscription,
         subscription_first, subscription_topics, current_owner, partition_rack_first,
-        partition_racks, tag_first, user_data_first;
+        partition_racks, leader_racks, tag_first, user_data_first;
     std::vector<std::int64_t> joined_ms;
     std::vector<muster_str> tag_keys, tag_values;
     std::vector<std::uint8_t> user_data;
@@ -185,6 +190,10 @@ class PartitionViewBuilder {
       for (const auto& partition : topic->racks) {
         for (const std::string& rack : partition) racks.emplace(rack, 0);
       }
+      leader_racks_[topic->name].resize(topic->partitions);
+      for (const std::string& rack : leader_racks_[topic->name]) {
+        if (!rack.empty()) racks.emplace(rack, 0);
+      }
     }
     for (auto& [rack, index] : racks) {
       index = count(arrays_.racks);
@@ -202,6 +211,8 @@ class PartitionViewBuilder {
           }
         }
         arrays_.partition_rack_first.push_back(count(arrays_.partition_racks));
+        const std::string& leader = leader_racks_[topic->name][p];
+        arrays_.leader_racks.push_back(leader.empty() ? MUSTER_NONE : racks.at(leader));
       }
     }
   }
@@ -241,6 +252,7 @@ class PartitionViewBuilder {
     view_.racks = arrays_.racks.data();
     view_.partition_rack_first = arrays_.partition_rack_first.data();
     view_.partition_racks = arrays_.partition_racks.data();
+    view_.leader_racks = arrays_.leader_racks.data();
     view_.group_id = {id_.data(), id_.size()};
     view_.loads = loads_.empty() ? nullptr : arrays_.loads.data();
   }
@@ -270,6 +282,7 @@ class PartitionViewBuilder {
   std::string id_;
   std::int64_t now_ms_ = 0;
   std::map<std::string, std::vector<muster_load>> loads_;
+  std::map<std::string, std::vector<std::string>> leader_racks_;
   std::vector<Topic> topics_;
   std::map<std::string, ViewMember> members_;
   Arrays arrays_;

@@ -44,6 +44,11 @@ class ShareViewBuilder {
     group_.loads(topic, std::move(loads));
     return *this;
   }
+  // Sets the racks of the leaders of a topic's partitions, from partition 0. Empty is unknown.
+  ShareViewBuilder& leader_racks(const std::string& topic, std::vector<std::string> racks) {
+    group_.leader_racks(topic, std::move(racks));
+    return *this;
+  }
   ShareViewBuilder& id(std::string group_id) {
     group_.id(std::move(group_id));
     return *this;

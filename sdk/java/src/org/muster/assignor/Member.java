@@ -78,9 +78,4 @@ public final class Member extends Indexed<Member> {
     private Optional<String> text(String array) {
         return view.strings(array).isEmpty() ? Optional.empty() : Optional.ofNullable(view.strings(array).get(index));
     }
-
-    private Optional<String> lookUp(String indexes, String names) {
-        int at = view.ints(indexes).length == 0 ? -1 : view.ints(indexes)[index];
-        return at < 0 ? Optional.empty() : Optional.of(view.strings(names).get(at));
-    }
 }

@@ -1,6 +1,7 @@
 package org.muster.assignor;
 
 import java.util.List;
+import java.util.Optional;
 
 /** A partition in one run. Partitions are ordered by topic, and then by number. */
 public final class Partition extends Indexed<Partition> {
@@ -24,6 +25,11 @@ public final class Partition extends Indexed<Partition> {
     /** The {@code broker.rack} of its replicas. */
     public List<String> racks() {
         return group.row("partition_rack_first", "partition_racks", index, group.view.strings("racks"));
+    }
+
+    /** The {@code broker.rack} of its leader, if that is known. */
+    public Optional<String> leaderRack() {
+        return lookUp("leader_racks", "racks");
     }
 
     public Load load() {

@@ -1,0 +1,13 @@
+/* The layout of what ABI 0.9 adds, on 64-bit targets. Compiling is the test. */
+#include <muster/abi/partition_assignor.h>
+#include <muster/abi/request.h>
+#include <muster/abi/sessions.h>
+
+#define AT(type, member, bytes) \
+  _Static_assert(offsetof(type, member) == (bytes), "place of " #type "." #member)
+
+_Static_assert(MUSTER_CLAIM_SCREENS == 2, "value of the claim");
+_Static_assert(MUSTER_OPTION_SECRET == 4 && MUSTER_OPTION_FOLLOWS_LEADERS == 8, "flags of options");
+AT(muster_sessions_v1, is_settling, 64);
+AT(muster_topic, leader_racks, 72);
+AT(muster_partition_assignor_view, leader_racks, 240);
