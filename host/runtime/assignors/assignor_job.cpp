@@ -11,6 +11,7 @@
 #include "runtime/assignors/assignor_set.hpp"
 #include "runtime/assignors/base_assignor.hpp"
 #include "runtime/assignors/loads.hpp"
+#include "runtime/assignors/reload_run.hpp"
 #include "runtime/call_reply.hpp"
 
 namespace muster::host {
@@ -84,6 +85,7 @@ class AssignorJob final : public OffloadJob {
                      "no assignor named '" + std::string(kind_.name) + "' is loaded");
     }
     Prepared prepared = read_input(shard);
+    adopt_reload_run();
     options_ = options_for(*assignor_, group());
     info_ = std::make_unique<AssignorInfo>(*assignor_, options_.get());
     if (assignor_->deadline_ms != 0) time_limit_ms = assignor_->deadline_ms;
@@ -126,6 +128,10 @@ class AssignorJob final : public OffloadJob {
   }
 
   void report(const OffloadOutcome& outcome) const override {
+    if (reload_run_) {
+      reload_run_->outcome = outcome;
+      return;
+    }
     const std::string_view fault = fault_label(outcome.status);
     if (fault.empty() && outcome.status != OffloadStatus::done) return OffloadJob::report(outcome);
     AssignorReport run{group_type_of(kind_.interface_id),
@@ -169,8 +175,20 @@ class AssignorJob final : public OffloadJob {
                                     std::string(lane().options));
   }
 
+  void adopt_reload_run() {
+    const auto key = run_options.find(reload_run_option);
+    if (purpose != MUSTER_RUN_DRY || key == run_options.end()) return;
+    reload_run_ = space.assignors->take_run(key->second);
+    // The group's id may have passed to a protocol of another type.
+    if (reload_run_ && reload_run_->assignor->interface_id != kind_.interface_id) reload_run_ = {};
+    if (!reload_run_) return;
+    assignor_ = reload_run_->assignor;
+    run_options = reload_run_->validated;
+  }
+
   FindBase::result_type find_base(std::string_view name) const {
-    if (auto base = space.assignors->find(kind_.interface_id, name)) return base;
+    const AssignorSet& bases = reload_run_ ? *reload_run_->bases : *space.assignors;
+    if (auto base = bases.find(kind_.interface_id, name)) return base;
     return std::unexpected("no assignor named '" + std::string(name) + "' is loaded for " +
                            std::string(group_type_of(kind_.interface_id)) + " groups");
   }
@@ -204,6 +222,7 @@ class AssignorJob final : public OffloadJob {
   }
 
   const AssignorKind kind_{request.kind};
+  std::shared_ptr<ReloadRun> reload_run_;
   std::shared_ptr<const Assignor> assignor_;
   std::shared_ptr<const PinnedOptions> options_;
   std::unique_ptr<const AssignorInfo> info_;

@@ -134,4 +134,15 @@ std::uint64_t AssignorSet::reassignments() const {
   return reassignments_;
 }
 
+void AssignorSet::expect_run(const std::string& key, std::shared_ptr<ReloadRun> run) {
+  const std::lock_guard lock(mutex_);
+  expected_runs_.emplace(key, std::move(run));
+}
+
+std::shared_ptr<ReloadRun> AssignorSet::take_run(const std::string& key) {
+  const std::lock_guard lock(mutex_);
+  const auto entry = expected_runs_.extract(key);
+  return entry ? entry.mapped() : nullptr;
+}
+
 }  // namespace muster::host

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <expected>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <set>
@@ -55,6 +56,8 @@ struct AssignorKind {
   std::string_view name;
 };
 
+struct ReloadRun;
+
 class AssignorSet {
  public:
   // Runs in flight finish with the assignor that they started with.
@@ -75,6 +78,10 @@ class AssignorSet {
   void set_suspect(std::size_t key, bool is_suspect);
   bool is_suspect(std::size_t key) const;
 
+  // Hands a reload's run to the job that names `key`. `take_run` returns it once, and then null.
+  void expect_run(const std::string& key, std::shared_ptr<ReloadRun> run);
+  std::shared_ptr<ReloadRun> take_run(const std::string& key);
+
   ProduceRates& produce_rates() { return produce_rates_; }
 
  private:
@@ -82,6 +89,7 @@ class AssignorSet {
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::shared_ptr<const Assignor>> assignors_;
   std::set<std::size_t> suspects_;
+  std::map<std::string, std::shared_ptr<ReloadRun>> expected_runs_;
   double reassignment_gap_ms_ = 0;
   double next_reassignment_ms_ = 0;
   std::uint64_t reassignments_ = 0;
