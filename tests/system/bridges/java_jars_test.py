@@ -21,13 +21,14 @@ class JavaJars(jars.JarTest):
     def test_a_consumer_assignor_sees_every_input_and_starts_from_a_part_of_the_group(self):
         first = {"id": "a", "instance_id": "i", "client_id": "clïent", "client_host": "/127.0.0.1", "rack": "east", "joined_ms": 500,
                  "tags": {"tier": "canary"}, "user_data": "AQI=", "assigned": {"orders": [1]}}
-        orders = {"partitions": 4, "racks": [["east", "west"]], "committed_offsets": 3, "end_offsets": 10, "produce_rates": 2.5}
+        orders = {"partitions": 4, "racks": [["east", "west"]], "committed_offsets": 3, "end_offsets": 10, "produce_rates": 2.5,
+                  "leader_racks": ["west"] * 4}
         group = {"type": "consumer", "id": "g", "now_ms": 900, "topics": {"orders": orders}, "members": [first, "b", "c"]}
         self.assertEqual(self.assigned(group, self.every_kind(), "--set", "kind.limit=6", "--set", "kind.fast=true"),
                          {"a": {"orders": [0, 1]}, "b": {"orders": [2, 3]}, "c": {}})
         for line in ("saw [g, 900, 6, 0.5, true, [x, y]]",
                      "saw [a, Optional[i], clïent, /127.0.0.1, Optional[east], 500, {tier=canary}, [1, 2], [orders]]",
-                     "saw [orders-1, [east, west], 7, 2.5, Optional[a], [a, b, c]]", "printed"):
+                     "saw [orders-1, [east, west], Optional[west], 7, 2.5, Optional[a], [a, b, c]]", "printed"):
             self.assertIn(line, self.log)
 
     def test_a_share_assignor_gets_only_assignable_partitions(self):

@@ -33,16 +33,17 @@ class Package(unittest.TestCase):
             "Consumer",
             "[[(m.id, m.instance_id, m.instance_rank, m.client_id, m.client_host, m.rack, m.joined_ms, m.tags, m.user_data.hex(),"
             " sorted(t.name for t in m.topics), m.partitions) for m in group.members],"
-            " [(p.number, p.owner, p.racks, p.committed_offset, p.end_offset, p.lag, p.produce_rate)"
+            " [(p.number, p.owner, p.racks, p.leader_rack, p.committed_offset, p.end_offset, p.lag, p.produce_rate)"
             " for p in group.topics['t'].partitions], [group.id, group.now_ms, group.topics['u'].subscribers]]",
             "wants_loads = True", id="g", now_ms=9000,
             topics={"u": 1, "t": {"partitions": 2, "racks": [["east", "west"], []], "committed_offsets": [3, None],
-                                  "end_offsets": 10, "produce_rates": [0.5, None]}},
+                                  "end_offsets": 10, "produce_rates": [0.5, None], "leader_racks": ["west", None]}},
             members=["a", {"id": "bü", "instance_id": "i", "client_id": "c", "client_host": "/10.0.0.1", "rack": "west",
                            "joined_ms": 8000, "tags": {"k": "v"}, "user_data": "AP8=", "topics": ["t"], "assigned": {"t": [1]}}])
         self.assertEqual(members[1], ["bü", "i", 0, "c", "/10.0.0.1", "west", 8000, {"k": "v"}, "00ff", ["t"], ["<partition t-1>"]])
         self.assertEqual(members[0][:4] + members[0][5:], ["a", None, 1, "a", None, 0, {}, "", ["t", "u"], []])
-        self.assertEqual(partitions, [[0, None, ["east", "west"], 3, 10, 7, 0.5], [1, "<member bü>", [], None, 10, None, None]])
+        self.assertEqual(partitions, [[0, None, ["east", "west"], "west", 3, 10, 7, 0.5],
+                                      [1, "<member bü>", [], None, None, 10, None, None]])
         self.assertEqual(rest, ["g", 9000, ["<member a>"]])
 
     def test_a_share_assignor_sees_all_owners_and_what_is_assignable(self):

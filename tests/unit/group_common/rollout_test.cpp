@@ -38,6 +38,7 @@ class Group : public DraftCore {
 
   using DraftCore::effects;
   using DraftCore::next;
+  std::uint64_t leaders = 0;
 
   [[nodiscard]] std::int32_t epoch() const override { return epoch_; }
   [[nodiscard]] std::string_view wanted_assignor() const override {
@@ -58,6 +59,7 @@ class Group : public DraftCore {
  private:
   // No run ends in these tests.
   void bump_epoch() override {}
+  [[nodiscard]] std::uint64_t leader_racks_hash() const override { return leaders; }
   [[nodiscard]] bool is_reconciled() const override { return true; }
   [[nodiscard]] Fit fit(std::int32_t, const sdk::TaskResult&) const override { return Fit::usable; }
   void write_targets(const sdk::TaskResult&) override {}
@@ -94,6 +96,7 @@ class RollOut : public ::testing::Test {
     const CallbackContext context{services, shard, rebalances};
     const GroupSettings settings(services, sdk::Options(options.table()), {"t", "kind", "other"});
     Group group(context, settings, state, epoch);
+    group.leaders = leaders;
     Scheduler scheduler(group);
     event(scheduler);
     state = group.next;
@@ -126,6 +129,7 @@ class RollOut : public ::testing::Test {
   std::map<std::string_view, muster_assignor_info> assignors;
   AssignmentState state;
   std::int32_t epoch = 1;
+  std::uint64_t leaders = 1;
 
  private:
   muster_shard shard_{};
@@ -142,6 +146,20 @@ TEST_F(RollOut, AGroupSwapsOnlyWhenTheHostsAgree) {
   host.assignors_differ = false;
   reconfigure(false);
   EXPECT_THAT(runs(), ElementsAre("other"));
+}
+
+TEST_F(RollOut, AnAssignorFollowsLeadersOnceTheyHaveRestedForSixPeriods) {
+  assignors["new"].flags = MUSTER_ASSIGNOR_FOLLOWS_LEADERS;
+  state.made_by = Provenance{"new", "", 0, ""};
+  load();
+  for (int change = 0; change < 3; ++change) {
+    ++leaders;
+    for (int period = 0; period < 6; ++period) EXPECT_THAT(runs(), IsEmpty());
+  }
+  EXPECT_THAT(runs(), ElementsAre("new"));
+  state.schedule.trial = {};
+  reconfigure(false);
+  for (int period = 0; period < 20; ++period) EXPECT_THAT(runs(), IsEmpty());
 }
 
 TEST_F(RollOut, ASwapThatWasPlannedBeforeTheHostsDifferedWaits) {

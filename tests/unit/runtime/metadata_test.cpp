@@ -99,5 +99,30 @@ TEST(Metadata, TellsItsListenerEachChangeWithTheSnapshotAfterIt) {
   EXPECT_EQ(seen, (std::vector<std::string>{"a 1", "a 2"}));
 }
 
+TEST(Metadata, NewLeadersReachTheSnapshotWithoutAnEvent) {
+  Metadata metadata;
+  std::shared_ptr<const MetadataChange> last;
+  metadata.on_change([&](const auto& change) { last = change; });
+  muster_topic t = topic("t", id_from("100102030405060708090a0b0c0d0e0f"), 1);
+  const muster_str racks[] = {to_abi("a"), to_abi("b")};
+  const std::uint32_t offsets[] = {0, 2};
+  std::uint32_t leader = 0;
+  t.racks = racks;
+  t.rack_offsets = offsets;
+  t.leader_racks = &leader;
+  apply(metadata, &t, "t", MUSTER_TOPIC_CREATED);
+  leader = 1;
+  apply(metadata, &t, "t", MUSTER_TOPIC_CHANGED);
+  EXPECT_TRUE(last->changes.empty());
+  EXPECT_EQ(*last->snapshot->by_name("t")->leader_racks, 1U);
+
+  leader = 2;
+  const TopicInfo out_of_range(t);
+  EXPECT_EQ(*out_of_range.view().leader_racks, MUSTER_NONE);
+  t.struct_size = offsetof(muster_topic, leader_racks);
+  const TopicInfo of_older_broker(t);
+  EXPECT_EQ(of_older_broker.view().leader_racks, nullptr);
+}
+
 }  // namespace
 }  // namespace muster::host

@@ -51,7 +51,8 @@ public final class Own {
             log(group.id(), group.nowMs(), options.get(LIMIT), options.get(RATIO), options.get(FAST), options.get(ZONES));
             log(first, first.instanceId(), first.clientId(), first.clientHost(), first.rack(), first.joinedMs(), first.tags(),
                 Arrays.toString(first.userData()), group.subscription(first));
-            log(partition, partition.racks(), partition.load().lag(), partition.load().produceRate(), group.owner(partition),
+            log(partition, partition.racks(), partition.leaderRack(), partition.load().lag(), partition.load().produceRate(),
+                    group.owner(partition),
                 partition.topic().subscribers());
             System.out.println("printed");
             return group.assignWith("range", group.members().subList(0, 2), group.partitions());

@@ -22,3 +22,7 @@ add_test(NAME gateway.assignor-inputs COMMAND "${tests}/system/gateway/with-kafk
   "${tests}/with-muster.sh" --build "${CMAKE_BINARY_DIR}" --upstream {upstream} --set group.consumer.assignor.rack.aware=true
   --set group.consumer.assignors=uniform,lag-aware "${tests}/clients/kit.sh" {} assignor-inputs)
 set_tests_properties(gateway.assignor-inputs PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
+
+add_test(NAME gateway.leader-racks COMMAND "${tests}/system/gateway/with-kafka.sh" --config auto.leader.rebalance.enable=false 4.4.0 3
+  "${CMAKE_CURRENT_SOURCE_DIR}/leader_racks.sh" "${CMAKE_BINARY_DIR}")
+set_tests_properties(gateway.leader-racks PROPERTIES LABELS "full;gateway" TIMEOUT 1200 SKIP_RETURN_CODE 77)
