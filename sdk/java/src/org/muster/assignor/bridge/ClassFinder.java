@@ -51,6 +51,7 @@ final class ClassFinder {
 
     static String missingDependency(String className) {
         String name = String.valueOf(className);
+        if (name.startsWith(KafkaReleases.OLD_INTERFACE)) return KafkaReleases.OLD_INTERFACE_CAUSE;
         String remedy = "its jar";
         if (name.startsWith("org.apache.kafka.coordinator.group.api.")) {
             remedy = "kafka-group-coordinator-api, kafka-clients and slf4j-api";
@@ -63,7 +64,8 @@ final class ClassFinder {
         } else if (name.startsWith("org.slf4j.")) {
             remedy = "slf4j-api";
         }
-        return "the assignor needs class " + name + ", which is missing; add " + remedy + " to classpath";
+        return "the assignor needs class " + name + ", which is missing; add " + remedy + " to classpath"
+            + (name.startsWith("org.apache.kafka.") ? ", in the release that the class was compiled with" : "");
     }
 
     private Class<?> load(String name) throws ClassNotFoundException, IOException {
@@ -74,6 +76,7 @@ final class ClassFinder {
             throw new Refusal("class " + name + " is neither in the jar nor on its classpath" + candidates());
         }
         KafkaClientAssignor.refuseStreams(type);
+        KafkaReleases.refuseOldInterface(type);
         if (!isAssignor(type)) throw new Refusal("class " + name + " implements no assignor interface" + candidates());
         if (!isInstantiable(type)) throw new Refusal("class " + name + " must be public and not abstract" + candidates());
         try {
@@ -95,7 +98,7 @@ final class ClassFinder {
             if (names.size() > MOST_CLASSES_TO_SCAN && !name.substring(name.lastIndexOf('.') + 1).contains("Assign")) continue;
             try {
                 Class<?> type = Class.forName(name, false, loader);
-                if (isAssignor(type) && isInstantiable(type)) found.add(name);
+                if ((isAssignor(type) || Kafka.isSubtype(type, KafkaReleases.OLD_INTERFACE)) && isInstantiable(type)) found.add(name);
             } catch (ClassNotFoundException | LinkageError | SecurityException e) {
                 String missing = e.getCause() instanceof ClassNotFoundException cause ? cause.getMessage() : null;
                 if (missing != null && Export.INTERFACES.contains(missing)) {

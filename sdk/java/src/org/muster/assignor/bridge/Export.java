@@ -67,6 +67,7 @@ record Export(String kind, Assignor assignor) {
     }
 
     Fields validate(Fields request) {
+        begin(request, Instances.Purpose.CHECK);
         try {
             assignor.validate(new Options(request.nested("options")));
         } catch (IllegalArgumentException e) {
@@ -76,11 +77,23 @@ record Export(String kind, Assignor assignor) {
     }
 
     Fields assign(Fields view) throws Exception {
+        begin(view, Instances.Purpose.values()[(int) view.number("purpose")]);
         return switch (kind) {
             case "consumer" -> assign(new ConsumerGroup(view));
             case "share" -> assign(new ShareGroup(view));
             default -> assign(new StreamsGroup(view));
         };
+    }
+
+    boolean needsNewJvm() {
+        return assignor instanceof KafkaAssignor adapter && adapter.instances.haveLeftTooMuch();
+    }
+
+    private void begin(Fields request, Instances.Purpose purpose) {
+        if (assignor instanceof KafkaAssignor adapter) {
+            adapter.purpose = purpose;
+            adapter.groupId = request.text("group_id");
+        }
     }
 
     private Fields assign(ConsumerGroup group) throws Exception {

@@ -47,6 +47,21 @@ final class Kafka {
         }
     }
 
+    /** Returns the constructor with the most of these parameters, but at least {@code fewest}. Kafka adds new ones at the end. */
+    static Constructor<?> longestConstructor(Class<?> type, int fewest, Class<?>... parameters) {
+        try {
+            return type.getConstructor(parameters);
+        } catch (NoSuchMethodException e) {
+            if (parameters.length == fewest) throw unsupported(e);
+            return longestConstructor(type, fewest, Arrays.copyOf(parameters, parameters.length - 1));
+        }
+    }
+
+    /** Leaves out the arguments that an older release's constructor does not take. */
+    static Object construct(Constructor<?> constructor, Object... arguments) throws ReflectiveOperationException {
+        return constructor.newInstance(Arrays.copyOf(arguments, constructor.getParameterCount()));
+    }
+
     static Object implement(Class<?> type, Methods methods) {
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
             Object result = methods.call(method.getName(), arguments);
@@ -62,6 +77,7 @@ final class Kafka {
     }
 
     private static Refusal unsupported(NoSuchMethodException e) {
-        return new Refusal("the Kafka jars on the classpath lack " + e.getMessage() + "; use those of Kafka 4");
+        return new Refusal("the Kafka jars on the classpath lack " + e.getMessage()
+            + "; use kafka-clients 2.4 or later, and for a server-side class the jars of Kafka 4");
     }
 }

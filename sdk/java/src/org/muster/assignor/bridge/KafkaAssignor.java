@@ -14,29 +14,23 @@ import org.muster.assignor.Options;
 /** What the adapters of classes written for Kafka have in common: the name, the instances and their configs. */
 abstract class KafkaAssignor implements Assignor {
     final Class<?> type;
-    private final String name;
+    final Instances instances;
     /** Null unless the class is Configurable. */
     private final Option<List<String>> configsOption;
-    private Object shared;
-    private Map<String, String> sharedConfigs;
+    // Those of the request in progress. The group id is empty for a check of the host's options.
+    Instances.Purpose purpose;
+    String groupId;
 
     KafkaAssignor(Class<?> type) throws Exception {
         this.type = type;
-        boolean configurable = Kafka.isSubtype(type, Kafka.COMMON + "Configurable");
-        // The name of the option depends on the assignor's, so this instance cannot be configured.
-        Object instance = type.getConstructor().newInstance();
-        name = (String) Kafka.method(type, "name").invoke(instance);
-        configsOption = !configurable ? null : Option.of(name + ".configs", List.<String>of())
+        instances = new Instances(type);
+        configsOption = !instances.isConfigurable ? null : Option.of(instances.name + ".configs", List.<String>of())
             .doc("The KEY=VALUE pairs that " + type.getSimpleName() + ".configure receives.");
-        if (!configurable) {
-            shared = instance;
-            sharedConfigs = Map.of();
-        }
     }
 
     @Override
     public String name() {
-        return name;
+        return instances.name;
     }
 
     /** Kafka does not require an assignor to give every partition away. */
@@ -51,12 +45,24 @@ abstract class KafkaAssignor implements Assignor {
     }
 
     @Override
-    public void validate(Options options) {
-        Map<String, String> configs = configs(options);
-        // A class may require configs that only its groups set.
-        if (configs.isEmpty()) return;
+    public final void validate(Options options) {
+        Instances.Kept kept = kept(options);
         try {
-            close(newInstance(configs));
+            // A class may require configs that only its groups set.
+            if (!configs(options).isEmpty()) checkConfigs(kept);
+            tryOut(kept, options);
+        } finally {
+            // What cannot be closed is kept for the next check.
+            if (AutoCloseable.class.isAssignableFrom(type)) kept.clear();
+        }
+    }
+
+    /** Throws a Refusal if the class cannot work with these options. */
+    void tryOut(Instances.Kept kept, Options options) {}
+
+    private void checkConfigs(Instances.Kept kept) {
+        try {
+            kept.assigner();
         } catch (Exception e) {
             throw new IllegalArgumentException(type.getSimpleName() + ".configure refuses " + configsOption.name() + ": "
                 + (e.getCause() == null ? e : e.getCause()), e);
@@ -81,30 +87,13 @@ abstract class KafkaAssignor implements Assignor {
         return configs;
     }
 
-    final Object newInstance(Map<String, String> configs) throws Exception {
-        Object instance = type.getConstructor().newInstance();
-        if (configsOption != null) Kafka.method(type, "configure", Map.class).invoke(instance, new HashMap<>(configs));
-        return instance;
-    }
-
-    /** A broker has one instance for all groups. Here it lasts until a group has other configs. */
-    final Object sharedInstance(Options options) throws Exception {
-        Map<String, String> configs = configs(options);
-        if (!configs.equals(sharedConfigs)) {
-            Object previous = shared;
-            shared = newInstance(configs);
-            sharedConfigs = configs;
-            close(previous);
-        }
-        return shared;
+    /** The instances for the request in progress. As on a broker, groups share one, if they have the same configs. */
+    Instances.Kept kept(Options options) {
+        return instances.kept(purpose, null, configs(options));
     }
 
     final Class<?> load(String className) throws ClassNotFoundException {
         return Class.forName(className, false, type.getClassLoader());
-    }
-
-    static void close(Object instance) throws Exception {
-        if (instance instanceof AutoCloseable closeable) closeable.close();
     }
 
     static Map<String, Member> membersById(Group group) {

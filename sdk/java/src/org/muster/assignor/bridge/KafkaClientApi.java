@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ final class KafkaClientApi {
     private final Constructor<?> newNode;
     private final Constructor<?> newPartitionInfo;
     private final Constructor<?> newCluster;
+    /** Null if this release's Cluster has no topic ids. */
     private final Constructor<?> newUuid;
     private final Constructor<?> newTopicPartition;
     private final Constructor<?> newSubscription;
@@ -62,11 +64,11 @@ final class KafkaClientApi {
         newNode = Kafka.constructor(node, int.class, String.class, int.class, String.class);
         newPartitionInfo = Kafka.constructor(owner.load(Kafka.COMMON + "PartitionInfo"),
             String.class, int.class, node, node.arrayType(), node.arrayType());
-        newCluster = Kafka.constructor(cluster,
+        newCluster = Kafka.longestConstructor(cluster, 7,
             String.class, Collection.class, Collection.class, Set.class, Set.class, Set.class, node, Map.class);
-        newUuid = Kafka.constructor(owner.load(Kafka.COMMON + "Uuid"), long.class, long.class);
+        newUuid = newCluster.getParameterCount() == 7 ? null : Kafka.constructor(owner.load(Kafka.COMMON + "Uuid"), long.class, long.class);
         newTopicPartition = Kafka.constructor(topicPartition, String.class, int.class);
-        newSubscription = Kafka.constructor(subscription, List.class, ByteBuffer.class, List.class, int.class, Optional.class);
+        newSubscription = Kafka.longestConstructor(subscription, 3, List.class, ByteBuffer.class, List.class, int.class, Optional.class);
         newGroupSubscription = Kafka.constructor(groupSubscription, Map.class);
         newAssignment = Kafka.constructor(assignment, List.class);
         newGroupMetadata = Kafka.constructor(groupMetadata, String.class, int.class, String.class, Optional.class);
@@ -88,30 +90,38 @@ final class KafkaClientApi {
         List<Object> partitions = new ArrayList<>();
         Map<String, Object> topicIds = new HashMap<>();
         for (Topic topic : group.topics()) {
-            topicIds.put(topic.name(), newUuid.newInstance(topic.id().getMostSignificantBits(), topic.id().getLeastSignificantBits()));
+            if (newUuid != null) {
+                topicIds.put(topic.name(), newUuid.newInstance(topic.id().getMostSignificantBits(), topic.id().getLeastSignificantBits()));
+            }
             for (Partition partition : topic.partitions()) {
                 List<String> racks = partition.racks();
-                Object[] replicas = (Object[]) Array.newInstance(node, Math.max(1, racks.size()));
+                String leaderRack = partition.leaderRack().orElse(racks.isEmpty() ? "" : racks.get(0));
+                Object[] replicas = (Object[]) Array.newInstance(node, racks.size() + (racks.contains(leaderRack) ? 0 : 1));
                 for (int i = 0; i < replicas.length; i++) {
-                    String rack = racks.isEmpty() ? "" : racks.get(i);
+                    String rack = i < racks.size() ? racks.get(i) : leaderRack;
                     if (!nodes.containsKey(rack)) nodes.put(rack, newNode.newInstance(nodes.size(), "broker.invalid", 0, rack.isEmpty() ? null : rack));
                     replicas[i] = nodes.get(rack);
                 }
-                partitions.add(newPartitionInfo.newInstance(topic.name(), partition.number(), replicas[0], replicas, replicas));
+                partitions.add(newPartitionInfo.newInstance(topic.name(), partition.number(), nodes.get(leaderRack), replicas, replicas));
             }
         }
-        return newCluster.newInstance(null, nodes.values(), partitions, Set.of(), Set.of(), Set.of(), null, topicIds);
+        return Kafka.construct(newCluster, null, nodes.values(), partitions, Set.of(), Set.of(), Set.of(), null, topicIds);
     }
 
     Object subscription(Member member, List<String> topics, ByteBuffer userData, List<Partition> owned) throws Exception {
-        Object subscription = newSubscription.newInstance(new ArrayList<>(topics), userData, topicPartitions(owned), GENERATION, member.rack());
+        Object subscription = Kafka.construct(newSubscription, new ArrayList<>(topics), userData, topicPartitions(owned), GENERATION, member.rack());
         setInstanceId.invoke(subscription, member.instanceId());
         return subscription;
     }
 
-    void notifyAssignment(Object instance, String groupId, Member member, List<Partition> partitions) throws Exception {
-        onAssignment.invoke(instance, newAssignment.newInstance(topicPartitions(partitions)),
-            newGroupMetadata.newInstance(groupId, GENERATION, member.id(), member.instanceId()));
+    /** Tells the instance that it has {@code owned}, if that is anything, and returns a copy of the user data that it then has. */
+    ByteBuffer userData(Object instance, String groupId, Member member, List<String> topics, List<Partition> owned) throws Exception {
+        if (!owned.isEmpty()) {
+            onAssignment.invoke(instance, newAssignment.newInstance(topicPartitions(owned)),
+                newGroupMetadata.newInstance(groupId, GENERATION, member.id(), member.instanceId()));
+        }
+        if (!(subscriptionUserData.invoke(instance, new HashSet<>(topics)) instanceof ByteBuffer data)) return null;
+        return ByteBuffer.allocate(data.limit()).put(0, data, 0, data.limit()).position(data.position());
     }
 
     Map<Member, Assigned> assign(Object instance, ConsumerGroup group, Object cluster, Map<String, Object> subscriptions) throws Exception {

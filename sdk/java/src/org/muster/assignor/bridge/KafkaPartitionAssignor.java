@@ -105,7 +105,7 @@ final class KafkaPartitionAssignor extends KafkaAssignor implements ConsumerAssi
 
         void assign(BiConsumer<Partition, Member> result) throws Exception {
             if (members.isEmpty()) return;
-            Object assignment = assign.invoke(sharedInstance(group.options()),
+            Object assignment = assign.invoke(kept(group.options()).assigner(),
                 Kafka.implement(groupSpec, this::describeGroup), Kafka.implement(describer, this::describeTopic));
             for (var ofMember : ((Map<?, ?>) membersOfResult.invoke(returned(assignment))).entrySet()) {
                 Member member = named(members, ofMember.getKey(), "member");

@@ -66,7 +66,7 @@ final class KafkaTaskAssignor extends KafkaAssignor implements StreamsAssignor {
         }
 
         void assign(Map<Task, Placement> result) throws Exception {
-            Object assignment = assign.invoke(sharedInstance(group.options()),
+            Object assignment = assign.invoke(kept(group.options()).assigner(),
                 Kafka.implement(groupSpec, this::describeGroup), Kafka.implement(describer, this::describeTopology));
             Map<Task, Member> active = new HashMap<>();
             Map<Task, List<Member>> standbys = new HashMap<>();

@@ -22,8 +22,12 @@ final class References {
     private static final int FIELD = 9;
     private static final int METHOD = 10;
     private static final int INTERFACE_METHOD = 11;
+    private static final int NAME_AND_TYPE = 12;
     private static final int METHOD_HANDLE = 15;
     private static final int METHOD_TYPE = 16;
+
+    /** A field or method that a class uses. */
+    private record Use(String owner, String name, String descriptor) {}
 
     private References() {}
 
@@ -35,16 +39,18 @@ final class References {
         Set<String> seen = new HashSet<>(Set.of(assignor.getName()));
         Deque<Class<?>> pending = new ArrayDeque<>(List.of(assignor));
         while (!pending.isEmpty()) {
-            for (String name : usedBy(pending.remove())) {
-                if (name.startsWith("java.") || name.startsWith("[") || !seen.add(name)) continue;
-                Class<?> used = Class.forName(name, false, assignor.getClassLoader());
-                if (used.getPackageName().equals(assignor.getPackageName())) pending.add(used);
+            Class<?> user = pending.remove();
+            for (Use use : usedBy(user)) {
+                if (use.owner.startsWith("java.") || use.owner.startsWith("[")) continue;
+                Class<?> used = Class.forName(use.owner, false, assignor.getClassLoader());
+                KafkaReleases.checkUse(user, used, use.name, use.descriptor);
+                if (seen.add(use.owner) && used.getPackageName().equals(assignor.getPackageName())) pending.add(used);
             }
         }
     }
 
     /** The JVM has accepted the class file, so its constant pool is well formed. */
-    private static List<String> usedBy(Class<?> type) throws IOException {
+    private static List<Use> usedBy(Class<?> type) throws IOException {
         DataInputStream in;
         try (InputStream file = type.getClassLoader().getResourceAsStream(type.getName().replace('.', '/') + ".class")) {
             in = new DataInputStream(new ByteArrayInputStream(file.readAllBytes()));
@@ -52,12 +58,15 @@ final class References {
         in.readLong(); // the magic number and the version
         String[] texts = new String[in.readUnsignedShort()];
         int[] classNames = new int[texts.length];
-        List<Integer> owners = new ArrayList<>();
+        // A member is a pair of indexes: its class, and a pair of its name and descriptor.
+        List<Integer> members = new ArrayList<>();
+        int[] namesAndTypes = new int[texts.length];
         for (int i = 1; i < texts.length; i++) {
             switch (in.readUnsignedByte()) {
                 case UTF8 -> texts[i] = in.readUTF();
                 case CLASS -> classNames[i] = in.readUnsignedShort();
-                case FIELD, METHOD, INTERFACE_METHOD -> owners.add(in.readInt() >>> Short.SIZE);
+                case FIELD, METHOD, INTERFACE_METHOD -> members.add(in.readInt());
+                case NAME_AND_TYPE -> namesAndTypes[i] = in.readInt();
                 case STRING, METHOD_TYPE -> in.skipBytes(2);
                 case METHOD_HANDLE -> in.skipBytes(3);
                 case LONG, DOUBLE -> {
@@ -67,6 +76,11 @@ final class References {
                 default -> in.skipBytes(4);
             }
         }
-        return owners.stream().map(owner -> texts[classNames[owner]].replace('/', '.')).toList();
+        List<Use> uses = new ArrayList<>();
+        for (int member : members) {
+            int pair = namesAndTypes[(char) member];
+            uses.add(new Use(texts[classNames[member >>> Short.SIZE]].replace('/', '.'), texts[pair >>> Short.SIZE], texts[(char) pair]));
+        }
+        return uses;
     }
 }
