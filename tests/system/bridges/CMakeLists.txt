@@ -19,6 +19,8 @@ bridge_test(python.journey "full;sdk" "${here}/installed_journey.sh" "${CMAKE_BI
 bridge_test(java.jars sdk ${muster_python} "${here}/java_jars_test.py")
 bridge_test(java.faults "full;sdk" ${muster_python} "${here}/java_host_test.py")
 bridge_test(java.kafka "full;sdk" ${muster_python} "${here}/java_kafka_test.py")
+bridge_test(java.existing "full;sdk" ${muster_python} "${here}/java_existing_test.py")
+bridge_test(java.environments "full;sdk" ${muster_python} "${here}/java_environments_test.py")
 bridge_test(java.journey "full;sdk" "${here}/installed_journey.sh" "${CMAKE_BINARY_DIR}" java)
 foreach(kind consumer share streams)
   foreach(language python java)

@@ -7,11 +7,12 @@ import sys
 import tempfile
 import unittest
 import zipfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from support.host import BUILD, CHECKOUT, MUSTER
+from support.host import BUILD, CHECKOUT, MUSTER, Host, Settings
 
 FIXTURES = Path(__file__).parent / "java"
 API = BUILD / "plugins/bridge/muster-assignor.jar"
@@ -28,6 +29,12 @@ def kafka_jars(*artifacts: str) -> list[Path]:
     """Kafka's unmodified jars."""
     folder = subprocess.check_output([CHECKOUT / "tests/peers/kafka/kafka.sh", "libs"], text=True).strip()
     return [next(Path(folder).glob(f"{artifact}-[0-9]*.jar")) for artifact in artifacts]
+
+
+def libraries(*names: str) -> list[Path]:
+    """Jars of java/pom.xml, each named as ARTIFACT-VERSION."""
+    folder = subprocess.check_output([Path(__file__).parent / "java_libraries.sh"], text=True).strip()
+    return [Path(folder, f"{name}.jar") for name in names]
 
 
 def joined(paths: Sequence[Path]) -> str:
@@ -71,6 +78,14 @@ class JarTest(unittest.TestCase):
 
     def assigned(self, group: object, *arguments: object) -> dict[str, object]:
         return {member["id"]: member["assigned"] for member in self.assign(group, *arguments)["members"]}
+
+    @contextmanager
+    def serving(self, *plugin: object, settings: Settings | None = None) -> Iterator[Host]:
+        """Serves the plugin and the topic `orders`, which has four partitions."""
+        with Host(self.work, settings, ["--plugin", *plugin]).start() as host:
+            host.await_ready()
+            host.connect().call("CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": 4, "ReplicationFactor": 1}]})
+            yield host
 
     def refused(self, text: str, *arguments: object, group: object = None) -> None:
         self.muster("assign", "--deadline-ms", 60000, "--input", "-", "--plugin", *arguments, group=group or SMALL_GROUP, fails=True)
