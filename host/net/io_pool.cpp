@@ -56,7 +56,7 @@ struct IoPool::Impl {
       : clock(its_clock),
         contexts(thread_count),
         timer(contexts.all.front()),
-        workers(worker_count) {}
+        workers(worker_count, WorkerPool::usual_slice) {}
 
   struct Wake {
     std::int64_t at;

@@ -1,9 +1,9 @@
 #include "net/worker_pool.hpp"
 
 #include <base/survival.hpp>
+#include <base/threads.hpp>
 
 #include <algorithm>
-#include <iterator>
 #include <ranges>
 #include <system_error>
 
@@ -28,7 +28,8 @@ constinit thread_local bool is_pool_thread = false;
 bool WorkerPool::is_current() { return is_pool_thread; }
 
 std::size_t WorkerPool::Lane::abandoned() const {
-  return static_cast<std::size_t>(std::ranges::count(admitted | std::views::values, true));
+  return static_cast<std::size_t>(
+      std::ranges::count(admitted | std::views::values, true, &Admitted::is_abandoned));
 }
 
 bool WorkerPool::Lane::has_room_for_group(const JobLane& of) const {
@@ -42,7 +43,21 @@ bool WorkerPool::Lane::has_room_for_group(const JobLane& of) const {
   return of_group < group_workers && suspects < suspect_workers;
 }
 
-WorkerPool::WorkerPool(std::size_t workers) : workers_(workers) {
+WorkerPool::Lane::Queue::iterator WorkerPool::Lane::next_for_spare() {
+  auto best = waiting.end();
+  int fewest = turns_max;
+  for (auto at = waiting.end(); at != waiting.begin() && fewest > 0;) {
+    if ((--at)->turns >= fewest) continue;
+    const JobLane of = at->job->lane();
+    if (of.group.empty() || of.is_suspect || !has_room_for_group(of)) continue;
+    best = at;
+    fewest = at->turns;
+  }
+  return best;
+}
+
+WorkerPool::WorkerPool(std::size_t workers, TimeSlice::Duration slice)
+    : workers_(workers), slice_(slice) {
   while (threads_.size() < workers) threads_.emplace_back([this] { work(); });
 }
 
@@ -51,15 +66,17 @@ WorkerPool::~WorkerPool() { stop(); }
 void WorkerPool::stop() {
   std::deque<std::shared_ptr<Job>> dropped;
   std::vector<std::thread> joined;
+  std::jthread ticker;
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
     dropped.swap(ready_);
     for (auto& [assignor, lane] : lanes_) {
-      std::ranges::move(lane.waiting, std::back_inserter(dropped));
+      for (Waiting& waiting : lane.waiting) dropped.push_back(std::move(waiting.job));
       lane.waiting.clear();
     }
     joined.swap(threads_);
+    ticker.swap(ticker_);
   }
   changed_.notify_all();
   for (std::thread& thread : joined) thread.join();
@@ -82,9 +99,16 @@ void WorkerPool::work() {
     if (stopping_) return;
     job = std::move(ready_.front());
     ready_.pop_front();
+    Lane& lane = lanes_.at(job->lane().assignor);
+    Admitted& place = lane.admitted.at(job.get());
+    TimeSlice::current = place.is_spare ? &place.slice : nullptr;
     lock.unlock();
     base::survive("a worker's job", [&job] { job->run(); });
     lock.lock();
+    TimeSlice::current = nullptr;
+    if (place.slice.has_ended && !place.is_abandoned && !stopping_) {
+      lane.waiting.push_back({job, place.turns + 1});
+    }
     release(*job);
   }
 }
@@ -101,23 +125,76 @@ void WorkerPool::admit(const void* assignor) {
   const std::size_t usual = assignor == nullptr ? workers_ : std::max(workers_, assignor_workers);
   const std::size_t limit =
       (lane.workers != 0 ? lane.workers : usual) + std::min(lane.abandoned(), written_off_max);
-  for (auto job = lane.waiting.begin();
-       job != lane.waiting.end() && lane.admitted.size() < limit;) {
-    if (!lane.has_room_for_group((*job)->lane())) {
-      ++job;
-      continue;
-    }
-    lane.admitted.emplace(job->get(), false);
-    ++admitted_;
-    ready_.push_back(std::move(*job));
-    job = lane.waiting.erase(job);
-    changed_.notify_one();
+  const auto spares = static_cast<std::size_t>(
+      std::ranges::count(lane.admitted | std::views::values, true, &Admitted::is_spare));
+  for (auto at = lane.waiting.begin();
+       at != lane.waiting.end() && lane.admitted.size() - spares < limit;) {
+    at = lane.has_room_for_group(at->job->lane()) ? give_worker(lane, at, false) : at + 1;
   }
+  const bool has_spares = slice_.count() != 0 && assignor != nullptr && lane.workers == 0;
+  if (has_spares) share_spares(lane);
+  const bool needs_ticker = has_spares && !lane.waiting.empty() && !ticker_.joinable();
   if (lane.admitted.empty() && lane.waiting.empty()) lanes_.erase(assignor);
   try {
     while (threads_.size() < admitted_) threads_.emplace_back([this] { work(); });
+    if (needs_ticker) {
+      ticker_ = base::start_periodic_thread(slice_ / std::chrono::milliseconds(4),
+                                            [this](const std::stop_token&) { revisit_lanes(); });
+    }
   } catch (const std::system_error&) {
     // At the process's thread limit, the job waits for an existing thread or for its deadline.
+  }
+}
+
+WorkerPool::Lane::Queue::iterator WorkerPool::give_worker(Lane& lane,
+                                                          const Lane::Queue::iterator& job,
+                                                          bool is_spare) {
+  Admitted& place = lane.admitted[job->job.get()];
+  place.since = std::chrono::steady_clock::now();
+  place.turns = job->turns;
+  place.is_spare = is_spare;
+  ++admitted_;
+  ready_.push_back(std::move(job->job));
+  changed_.notify_one();
+  return lane.waiting.erase(job);
+}
+
+void WorkerPool::share_spares(Lane& lane) {
+  const auto now = std::chrono::steady_clock::now();
+  std::size_t slow = 0;
+  std::size_t stuck = 0;
+  std::vector<Admitted*> spares;
+  for (Admitted& place : lane.admitted | std::views::values) {
+    const bool is_slow = now - place.since >= slice_;
+    if (!place.is_spare) {
+      if (is_slow) ++slow;
+    } else if (is_slow && !place.slice.is_in_child) {
+      ++stuck;
+    } else {
+      spares.push_back(&place);
+    }
+  }
+  const bool is_held_up = 2 * slow >= std::max(workers_, assignor_workers);
+  auto next = is_held_up ? lane.next_for_spare() : lane.waiting.end();
+  for (std::size_t used = spares.size();
+       next != lane.waiting.end() && used < spare_workers && used + stuck < spare_workers_max;
+       ++used) {
+    give_worker(lane, next, true);
+    next = lane.next_for_spare();
+  }
+  // A turn ends only for a job that waits and has had no more turns.
+  std::size_t wanted = next == lane.waiting.end() ? 0 : lane.waiting.size();
+  for (Admitted* const place : spares) {
+    const bool gives_way = wanted > 0 && next->turns <= place->turns;
+    place->slice.limit = gives_way ? slice_ * (1 << next->turns) : TimeSlice::Duration::max();
+    if (gives_way) --wanted;
+  }
+}
+
+void WorkerPool::revisit_lanes() {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [assignor, lane] : lanes_) {
+    if (!lane.waiting.empty()) admit(assignor);  // It erases no lane that has a job.
   }
 }
 
@@ -127,7 +204,7 @@ void WorkerPool::run(std::shared_ptr<Job> job) {
   if (stopping_) return;
   Lane& lane = lanes_[of.assignor];
   lane.workers = of.workers;
-  lane.waiting.push_back(std::move(job));
+  lane.waiting.push_back({std::move(job)});
   admit(of.assignor);
 }
 
@@ -137,9 +214,9 @@ void WorkerPool::abandon(const std::shared_ptr<Job>& job) {
   if (stopping_) return;
   if (std::erase(ready_, job) != 0) return release(*job);
   Lane& lane = lanes_[assignor];
-  std::erase(lane.waiting, job);
+  std::erase_if(lane.waiting, [&](const Waiting& waiting) { return waiting.job == job; });
   if (const auto found = lane.admitted.find(job.get()); found != lane.admitted.end()) {
-    found->second = true;
+    found->second.is_abandoned = true;
   }
   admit(assignor);
 }

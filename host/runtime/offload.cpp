@@ -2,6 +2,7 @@
 
 #include "runtime/assignors/view_arrays.hpp"
 #include "runtime/guarded.hpp"
+#include "runtime/time_slice.hpp"
 
 namespace muster::host {
 namespace {
@@ -102,8 +103,14 @@ void OffloadJob::take() {
 }
 
 void OffloadJob::run() {
+  TimeSlice* const slice = TimeSlice::current;
+  if (slice != nullptr) slice->can_repeat = true;
+  const std::int64_t queued_ms = since_ms_;
   take();
-  done(execute());
+  OffloadOutcome outcome = execute();
+  if (slice == nullptr || !slice->has_ended) return done(std::move(outcome));
+  started_ = false;
+  since_ms_ = queued_ms;
 }
 
 std::optional<OffloadOutcome> OffloadJob::on_due() {

@@ -38,6 +38,7 @@ class ShareAssignorRun final : public AssignorRun {
   void set_loads(const muster_load* loads) override { group_.loads = loads; }
 
   muster_code assign(const Assignor& assignor, const muster_error_sink* error) override {
+    shares_.clear();
     leaves_unassigned_ = (assignor_flags(assignor) & MUSTER_ASSIGNOR_LEAVES_UNASSIGNED) != 0;
     const muster_partition_sink sink{sizeof sink, this, &ShareAssignorRun::take};
     const auto* table = static_cast<const muster_share_assignor_v1*>(assignor.table);

@@ -10,6 +10,7 @@
 #include <functional>
 #include <future>
 #include <semaphore>
+#include <string>
 #include <thread>
 
 namespace muster::host {
@@ -253,6 +254,18 @@ TEST_F(WorkerLanes, AHangingAssignorDelaysNeitherAnotherNorOtherWork) {
   all.back()->wait_started();
   ASSERT_EQ(admitted_after(1, {}), WorkerPool::assignor_workers + 2);
   all.back()->wait_started();
+}
+
+TEST_F(WorkerLanes, RunsThatCannotBeEndedGetSpareWorkersUpToALimit) {
+  constexpr std::size_t limit = WorkerPool::assignor_workers + WorkerPool::spare_workers_max;
+  static const std::string names(limit + 1, 'g');
+  pool = std::make_unique<WorkerPool>(1, std::chrono::milliseconds(4));
+  for (std::size_t i = 1; i <= limit; ++i) {
+    admitted_after(1, {assignors, std::string_view(names).substr(0, i)});
+    all.back()->wait_started();
+  }
+  const std::size_t ticker = 1;
+  EXPECT_EQ(admitted_after(1, {assignors, names}), limit + ticker);
 }
 
 TEST_F(WorkerLanes, GroupsThatTimedOutLeaveWorkersForTheOthers) {
