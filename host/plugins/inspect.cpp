@@ -19,7 +19,9 @@ std::map<std::string, std::string> manifest_row(const muster_option& option) {
       {"type", types.at(static_cast<std::size_t>(option.type))},
       {"scope", option.scope == MUSTER_OPTION_GROUP ? "group" : "host"},
       {"internal", (option.flags & MUSTER_OPTION_INTERNAL) != 0 ? "true" : nullptr},
-      {"default", option.default_value},
+      {"secret", declares_secret(option) ? "true" : nullptr},
+      {"follows_leaders", (option.flags & MUSTER_OPTION_FOLLOWS_LEADERS) != 0 ? "true" : nullptr},
+      {"default", declares_secret(option) ? nullptr : option.default_value},
       {"min", option.min},
       {"max", option.max},
       {"one_of", option.one_of},
@@ -129,7 +131,7 @@ std::expected<InspectedSource, std::string> inspect_source(const std::filesystem
   settings.library = source->loader->path();
   settings.source = source;
   settings.memory_mb = memory_mb;
-  const auto descriptor = describe_isolated(settings, &source->request.dependencies);
+  const auto descriptor = describe_isolated(settings, &source->request);
   if (!descriptor) {
     const std::string& why = descriptor.error();
     // A loader may start with the place itself, as in "mine.py:3: ".
@@ -139,6 +141,7 @@ std::expected<InspectedSource, std::string> inspect_source(const std::filesystem
     }
     return std::unexpected(path.string() + ": " + why);
   }
+  if (const auto good = source->copy_kept_files(); !good) return std::unexpected(good.error());
   return InspectedSource{source, *descriptor};
 }
 

@@ -126,12 +126,14 @@ class RegistryLoader {
                              "; install the plugin.toml that was built with the library");
     }
     entry.descriptor = std::move(*descriptor);
-    if (status.isolated || (*copy)->is_mirrored()) entry.copy = unchanged ? before->copy : *copy;
+    // A mapped library goes on using its mirror. New children get one of today's folder.
+    const bool stays_mapped = unchanged && !(status.isolated && only_assignors);
+    if (status.isolated || (*copy)->is_mirrored()) entry.copy = stays_mapped ? before->copy : *copy;
     mark_loaded(entry);
     return {};
   }
 
-  // A reload also loads what has not changed, to find out whether its runtime still starts.
+  // A reload also loads what has not changed, because its data files or packages may have.
   Verdict load_source(const PluginDefinition& definition, const RegistryEntry* before,
                       RegistryEntry& entry) {
     PluginStatus& status = entry.status;
@@ -160,11 +162,8 @@ class RegistryLoader {
     status.version = plugin.version;
     status.license = plugin.license;
     status.content_hash = found->source->identity();
-    const bool unchanged = before != nullptr && before->source &&
-                           before->status.content_hash == status.content_hash &&
-                           before->source->difference(*found->source).empty();
-    entry.descriptor = unchanged ? before->descriptor : found->descriptor;
-    entry.source = unchanged ? before->source : found->source;
+    entry.descriptor = found->descriptor;
+    entry.source = found->source;
     entry.copy = entry.source->loader;
     mark_loaded(entry);
     return {};

@@ -2,6 +2,7 @@
 
 #include "config/name_list.hpp"
 #include "plugins/isolation/isolation.hpp"
+#include "plugins/loader_call.hpp"
 #include "plugins/manifest.hpp"
 #include "plugins/probe.hpp"
 #include "plugins/table_check.hpp"
@@ -10,14 +11,17 @@
 
 #include <muster/abi/loader.h>
 
+#include <sys/resource.h>
 #include <xxhash.h>
 
 #include <algorithm>
+#include <mutex>
 #include <ranges>
 #include <set>
 #include <span>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 namespace muster::host {
@@ -80,12 +84,32 @@ std::expected<std::string, std::string> expand_classpath(const std::vector<fs::p
   return text;
 }
 
-std::expected<void, std::string> check_unchanged(const Dependencies& dependencies) {
-  for (const auto& [path, hash] : dependencies) {
-    if (content_hash(path) == hash) continue;
+std::expected<void, std::string> check_unchanged(const LoadRequest& request) {
+  for (const auto& [path, hash] : request.dependencies) {
+    if (request.kept.contains(path) || content_hash(path) == hash) continue;
     return std::unexpected(path + " has changed since the plugin was loaded; run `muster reload`");
   }
   return {};
+}
+
+// Versions and plugins often have large jars in common, so they share the copies of equal files.
+std::expected<std::shared_ptr<const PrivateCopy>, std::string> shared_copy_of(
+    const std::string& path, std::uint64_t hash) {
+  static std::mutex mutex;  // Guards `known`.
+  static std::map<std::uint64_t, std::weak_ptr<const PrivateCopy>> known;
+  const std::lock_guard lock(mutex);
+  if (auto same = known[hash].lock()) return same;
+  std::erase_if(known, [](const auto& entry) { return entry.second.expired(); });
+  auto copy = PrivateCopy::of_source(path);
+  if (copy) known[(*copy)->hash()] = *copy;
+  return copy;
+}
+
+muster_bytes_sink sink_of_paths(std::string& paths) {
+  return {sizeof(muster_bytes_sink), &paths, [](void* self, muster_bytes bytes) {
+            static_cast<std::string*>(self)->append(reinterpret_cast<const char*>(bytes.data),
+                                                    bytes.size);
+          }};
 }
 
 // `paths` is what a loader wrote to its sink.
@@ -131,7 +155,28 @@ std::expected<Source, std::string> Source::find(const fs::path& path, const Load
   return Source{*file,
                 *loader,
                 {(*file)->original(), library->parent_path(), keys.class_name, *classpath,
-                 program.has_parent_path() ? absolute_path(program) : program}};
+                 program.has_parent_path() ? absolute_path(program) : program,
+                 fs::weakly_canonical((*file)->original(), ignored)}};
+}
+
+std::expected<void, std::string> Source::copy_kept_files() {
+  if (request.kept.empty()) return {};
+  const auto changed = [](const std::string& path) {
+    return std::unexpected(path + " changed while the plugin was being loaded; try again");
+  };
+  // Each copy stays open.
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+    files.rlim_cur = files.rlim_max;
+    ::setrlimit(RLIMIT_NOFILE, &files);
+  }
+  for (const auto& [path, hash] : request.kept) {
+    auto copy = shared_copy_of(path, hash);
+    if (!copy) return std::unexpected(copy.error());
+    if ((*copy)->hash() != hash) return changed(path);
+    copies.push_back(std::move(*copy));
+  }
+  if (content_hash(request.path) != file->hash()) return changed(request.path);
+  return {};
 }
 
 std::uint64_t Source::identity() const {
@@ -148,13 +193,16 @@ std::uint64_t Source::identity() const {
 std::string Source::difference(const Source& other) const {
   if (request.interpreter != other.request.interpreter) return "interpreter";
   if (loader->hash() != other.loader->hash()) return "loader";
-  return identity() == other.identity() && request != other.request ? "paths" : "";
+  const auto paths = [](const LoadRequest& of) {
+    return std::tie(of.path, of.loader_folder, of.classpath, of.dependencies);
+  };
+  return identity() == other.identity() && paths(request) != paths(other.request) ? "paths" : "";
 }
 
 std::expected<const muster_plugin*, std::string> run_loader(const muster_plugin& library,
                                                             const LoadRequest& request,
                                                             const fs::path& copy,
-                                                            Dependencies* found) {
+                                                            LoadRequest* found, int first_copy_fd) {
   const std::span exports(library.exports, library.export_count);
   const auto loader = std::ranges::find_if(exports, [&](const muster_export& exported) {
     return exported.interface_id == std::string_view(MUSTER_IFACE_LOADER) &&
@@ -164,11 +212,18 @@ std::expected<const muster_plugin*, std::string> run_loader(const muster_plugin&
     return std::unexpected("the library in " + request.loader_folder +
                            " lacks the loader that its plugin.toml lists");
   }
-  if (const auto same = check_unchanged(request.dependencies); !same) {
+  if (const auto same = check_unchanged(request); !same) {
     return std::unexpected(same.error());
   }
   // To the loader's own children, /proc/self is another process.
-  const std::string shared_copy = fs::canonical("/proc/self") / "fd" / copy.filename();
+  const fs::path open_files = fs::canonical("/proc/self") / "fd";
+  const std::string shared_copy = open_files / copy.filename();
+  std::string copies = request.real_path + '\0' + shared_copy + '\0';
+  for (int fd = first_copy_fd; const auto& [path, hash] : request.kept) {
+    copies += path + '\0' + (open_files / std::to_string(fd++)).string() + '\0';
+  }
+  std::string kept;
+  const muster_bytes_sink keep = sink_of_paths(kept);
   const auto text = [](std::string_view of) { return to_abi(of); };
   const muster_source source{sizeof source,
                              text(request.path),
@@ -176,12 +231,12 @@ std::expected<const muster_plugin*, std::string> run_loader(const muster_plugin&
                              text(request.loader_folder),
                              text(request.class_name),
                              text(request.classpath),
-                             text(request.interpreter)};
+                             text(request.interpreter),
+                             &loader_call,
+                             first_copy_fd < 0 ? &keep : nullptr,
+                             {reinterpret_cast<const std::uint8_t*>(copies.data()), copies.size()}};
   std::string paths;
-  const muster_bytes_sink sink{sizeof sink, &paths, [](void* self, muster_bytes bytes) {
-                                 static_cast<std::string*>(self)->append(
-                                     reinterpret_cast<const char*>(bytes.data), bytes.size);
-                               }};
+  const muster_bytes_sink sink = sink_of_paths(paths);
   ErrorText error;
   const muster_plugin* plugin = nullptr;
   guarded({}, error.sink(), [&] {
@@ -195,7 +250,8 @@ std::expected<const muster_plugin*, std::string> run_loader(const muster_plugin&
                                : replace_path(error.text(), shared_copy, request.path));
   }
   auto good = check_loaded(*plugin);
-  if (good && found != nullptr) good = hash_dependencies(paths, *found);
+  if (good && found != nullptr) good = hash_dependencies(paths, found->dependencies);
+  if (good && found != nullptr) good = hash_dependencies(kept, found->kept);
   if (!good) return std::unexpected(good.error());
   return plugin;
 }

@@ -26,9 +26,10 @@ struct LoadRequest {
   std::string class_name;
   std::string classpath;
   std::string interpreter;
-  Dependencies dependencies = {};  // as the first child found them
-
-  friend bool operator==(const LoadRequest&, const LoadRequest&) = default;
+  std::string real_path;  // `path` with the links resolved as they were at the load
+  // These two are as the first child found them.
+  Dependencies dependencies = {};
+  Dependencies kept = {};  // the files that the loader wants copies of
 };
 
 struct Source {
@@ -37,6 +38,8 @@ struct Source {
       const std::filesystem::path& path, const LoaderKeys& keys,
       const std::vector<std::filesystem::path>& search_path);
 
+  // Copies the files of `request.kept`. Fails if they, or the file, are no longer what was loaded.
+  [[nodiscard]] std::expected<void, std::string> copy_kept_files();
   // Covers the content of the file, the class and the content of the dependencies. It is the same
   // on every machine and with every build of Muster.
   [[nodiscard]] std::uint64_t identity() const;
@@ -46,13 +49,15 @@ struct Source {
   std::shared_ptr<const PrivateCopy> file;
   std::shared_ptr<const PrivateCopy> loader;
   LoadRequest request;
+  std::vector<std::shared_ptr<const PrivateCopy>> copies = {};  // in the order of request.kept
 };
 
 // Runs a loader of `library` in this process, and checks the descriptor that it returns. `copy` has
-// the content. Fails if one of the request's dependencies has changed. If `found` is not null, it
-// gets those that the loader reports.
+// the content. At the first load, `found` gets the files that the loader reports, unless it is
+// null. At later ones, the copies are open from `first_copy_fd` on, and other dependencies must be
+// unchanged.
 [[nodiscard]] std::expected<const muster_plugin*, std::string> run_loader(
     const muster_plugin& library, const LoadRequest& request, const std::filesystem::path& copy,
-    Dependencies* found = nullptr);
+    LoadRequest* found = nullptr, int first_copy_fd = -1);
 
 }  // namespace muster::host

@@ -6,6 +6,8 @@
 #include "runtime/guarded.hpp"
 #include "runtime/protocol_set.hpp"
 
+#include <base/secrets.hpp>
+
 #include <algorithm>
 #include <chrono>
 #include <future>
@@ -51,6 +53,18 @@ std::shared_ptr<AssignorInstance> outline_instance(
   return instance;
 }
 
+// Whether the group has chosen another build of this assignor, whose options may differ.
+bool is_passed_over(const AssignorInstance& instance, const AssignorList& all,
+                    const std::vector<std::string>& chosen) {
+  const auto is_chosen = [&](const AssignorInstance& one) {
+    return std::ranges::count(chosen, one.plugin.status.definition) != 0;
+  };
+  return !is_chosen(instance) && std::ranges::any_of(all, [&](const auto& other) {
+    return is_chosen(*other) &&
+           other->name.ends_with(instance.name.substr(instance.name.find('/')));
+  });
+}
+
 }  // namespace
 
 std::shared_ptr<const AssignorInstance> find_namesake(const AssignorList& list,
@@ -74,7 +88,8 @@ std::string difference(const AssignorInstance& a, const AssignorInstance& b) {
   if (a.is_qualified != b.is_qualified) add("name");
   if (a.isolated != b.isolated) add("isolation");
   if (a.plugin.status.assignors != b.plugin.status.assignors) add("limits");
-  if (a.options_fingerprint != b.options_fingerprint) add("options");
+  if (a.options_fingerprint != b.options_fingerprint || !a.options->hides_like(*b.options))
+    add("options");
   return all;
 }
 
@@ -88,7 +103,8 @@ AssignorInstances::AssignorInstances(const Options& stored, HostFor host_for,
 AssignorInstances::~AssignorInstances() { threads_->finish(); }
 
 std::expected<AssignorList, std::string> AssignorInstances::prepare(
-    const Registry& registry, const std::shared_ptr<const Options>& options) {
+    const Registry& registry, const std::shared_ptr<const Options>& options,
+    std::vector<std::string>* warnings) {
   const AssignorList running = in_force();
   AssignorList list;
   for (const RegistryEntry& plugin : registry.entries()) {
@@ -100,11 +116,21 @@ std::expected<AssignorList, std::string> AssignorInstances::prepare(
           std::make_shared<AssignorOptions>(options, stored_, plugin.status.definition, exported));
       instance->is_qualified = registry.is_qualified(exported);
       const auto before = find_namesake(running, *instance);
-      if (before && difference(*before, *instance).empty()) {
+      const bool is_unchanged = before && difference(*before, *instance).empty();
+      if (is_unchanged && !instance->isolated) {
         list.push_back(before);
         continue;
       }
       Validity good = create(*instance, exported);
+      // Some libraries can only have one instance, because `create` takes a lock or a port.
+      if (!good && is_unchanged && !plugin.source) {
+        if (warnings != nullptr) {
+          warnings->push_back("assignor " + before->name +
+                              " keeps its running children: " + good.error());
+        }
+        list.push_back(before);
+        continue;
+      }
       if (good && validates) good = await_validation(start_validation(instance, "", {}));
       if (!good) return std::unexpected(good.error());
       list.push_back(instance);
@@ -129,7 +155,9 @@ Validity AssignorInstances::create(AssignorInstance& instance, const muster_expo
                                                                             : default_deadline_ms_);
     settings.memory_mb = status.assignors.memory_mb;
     auto made = create_isolated(settings, exported, *host, instance.options->table());
-    if (!made) return std::unexpected(not_created(from) + ": " + made.error());
+    if (!made)
+      return std::unexpected(not_created(from) + ": " +
+                             base::hide_secrets(status.definition, made.error()));
     instance.table = made->table;
     instance.self = std::move(made->self);
     return {};
@@ -161,14 +189,19 @@ AssignorList AssignorInstances::in_force() const {
 Validation AssignorInstances::validate(std::string_view group, const Overrides& before,
                                        const Overrides& after) {
   std::vector<Validation> validations;
-  for (const auto& instance : in_force()) {
-    if (assignor_validator(instance->table) == nullptr) continue;
+  const AssignorList all = in_force();
+  const auto chosen_before = stored_.latest()->chosen_plugins(before);
+  const auto chosen = stored_.latest()->chosen_plugins(after);
+  for (const auto& instance : all) {
+    if (assignor_validator(instance->table) == nullptr || is_passed_over(*instance, all, chosen))
+      continue;
     const auto text_with = [&](const Overrides& overrides) -> std::string {
       return instance->options->propose(group, overrides)->text();
     };
     // The host-wide values have passed, so even a broken assignor cannot prevent a return to them.
     const std::string proposed = text_with(after);
-    if (proposed == text_with(before) || proposed == text_with({})) continue;
+    if (proposed == text_with({})) continue;
+    if (proposed == text_with(before) && !is_passed_over(*instance, all, chosen_before)) continue;
     validations.push_back(start_validation(instance, group, after));
   }
   return [validations]() -> std::optional<Validity> {

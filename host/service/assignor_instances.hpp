@@ -47,9 +47,11 @@ class AssignorInstances {
   AssignorInstances(const Options& stored, HostFor host_for, std::int64_t default_deadline_ms);
   ~AssignorInstances();
 
-  // [control] Reuses unchanged instances, and creates and validates the others.
+  // [control] Reuses the unchanged instances that run in the host, and creates and validates the
+  // others. An unchanged library that cannot start a new child keeps its instance, with a warning.
   [[nodiscard]] std::expected<AssignorList, std::string> prepare(
-      const Registry& registry, const std::shared_ptr<const Options>& options);
+      const Registry& registry, const std::shared_ptr<const Options>& options,
+      std::vector<std::string>* warnings = nullptr);
   void adopt(AssignorList list);                // [control]
   [[nodiscard]] AssignorList in_force() const;  // [any]
 

@@ -1,4 +1,5 @@
 /* The layout of what ABI 0.9 adds, on 64-bit targets. Compiling is the test. */
+#include <muster/abi/loader.h>
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/request.h>
 #include <muster/abi/sessions.h>
@@ -9,5 +10,9 @@
 _Static_assert(MUSTER_CLAIM_SCREENS == 2, "value of the claim");
 _Static_assert(MUSTER_OPTION_SECRET == 4 && MUSTER_OPTION_FOLLOWS_LEADERS == 8, "flags of options");
 AT(muster_sessions_v1, is_settling, 64);
+AT(muster_loader_call, is_last, 8);
+AT(muster_source, call, 104);
+AT(muster_source, keep, 112);
+AT(muster_source, copies, 120);
 AT(muster_topic, leader_racks, 72);
 AT(muster_partition_assignor_view, leader_racks, 240);

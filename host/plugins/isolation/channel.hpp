@@ -24,16 +24,17 @@ inline constexpr int view_fd = 5;        // shared memory for the view
 inline constexpr int library_fd = 6;     // only if the library is a memory file
 inline constexpr int source_fd = 7;      // only if the library is to load a script or jar
 inline constexpr int crash_fd = 8;       // a memory file for the backtrace of a crash
+inline constexpr int copies_fd = 9;      // the first of Source::copies
 
 enum class Kind : std::uint32_t {
   // Commands of the host. The child ends each with `done`.
-  describe,  // library, source -> dependencies, the descriptor
+  describe,  // library, source -> dependencies, kept files, the descriptor
   create,    // library, source, interface id, export name, host version, offered services
   map,       // size of the shared memory -> its address in the child
-  assign,
+  assign,    // purpose
   validate,  // group
   // Messages of the child that have no response.
-  done,  // code, and the command's value or error message
+  done,  // code, the command's value or error message, and whether the process is spent
   results,
   log_write,
   metric_add,

@@ -5,6 +5,7 @@
 #include "plugins/isolation/service_client.hpp"
 #include "plugins/isolation/shared_view.hpp"
 #include "plugins/library.hpp"
+#include "plugins/loader_call.hpp"
 #include "runtime/assignors/view_arrays.hpp"
 #include "runtime/guarded.hpp"
 
@@ -53,7 +54,7 @@ class CommandLoop {
       if (code != MUSTER_OK) value_ = error.text().substr(0, max_text_bytes);
       error_ = nullptr;
       std::fflush(stdout);
-      if (!commands_.send(Kind::done, encode(code, value_))) break;
+      if (!commands_.send(Kind::done, encode(code, value_, loader_call.is_last))) break;
     }
     if (self_ == nullptr) return;
     guarded({}, nullptr, [&] {
@@ -68,7 +69,9 @@ class CommandLoop {
     if (kind == Kind::describe || kind == Kind::create) return load(kind, in);
     if (kind == Kind::map) return map(in);
     begin_callback();
+    loader_call.purpose = MUSTER_RUN_DRY;
     if (kind == Kind::assign) {
+      in.read(loader_call.purpose);
       return std::visit([&](const auto& table) { return assign(table.assign); }, table_);
     }
     muster_str group{};
@@ -84,14 +87,18 @@ class CommandLoop {
     // The stack of a loader says nothing about its script.
     if (!has_source) record_crash_in(crash_fd);
     auto plugin = Library::descriptor_in(from_abi(file));
-    Dependencies dependencies;
+    LoadRequest found;
     if (LoadRequest request; plugin && has_source && decode_request(in, request)) {
-      plugin = run_loader(**plugin, request, std::to_string(source_fd),
-                          kind == Kind::describe ? &dependencies : nullptr);
+      for (int i = 0; i < std::ssize(request.kept); ++i)
+        ::fcntl(copies_fd + i, F_SETFD, FD_CLOEXEC);
+      const std::string copy = std::to_string(source_fd);
+      plugin = kind == Kind::describe ? run_loader(**plugin, request, copy, &found)
+                                      : run_loader(**plugin, request, copy, nullptr, copies_fd);
     }
     if (!plugin) return refuse(plugin.error());
     if (kind == Kind::create) return create(**plugin, in);
-    value_ = encode_dependencies(dependencies) + encode(encode_descriptor(**plugin));
+    value_ = encode_dependencies(found.dependencies) + encode_dependencies(found.kept) +
+             encode(encode_descriptor(**plugin));
     return MUSTER_OK;
   }
 

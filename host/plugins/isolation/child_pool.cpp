@@ -2,6 +2,7 @@
 
 #include "plugins/backtrace.hpp"
 #include "runtime/assignors/assignor.hpp"
+#include "runtime/time_slice.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -67,6 +68,7 @@ CallResult ChildPool::run_for(const std::string& group, const Call& call) {
 }
 
 CallResult ChildPool::run(const Call& call) {
+  if (TimeSlice::current != nullptr) TimeSlice::current->is_in_child = true;
   auto acquired = acquire(spec_.settings.deadline);
   if (!acquired) return std::unexpected(acquired.error());
   Child child = std::move(*acquired);
@@ -78,7 +80,7 @@ CallResult ChildPool::run(const Call& call) {
   }
   const bool bloated = result && child->is_bloated();
   if (bloated) warn("the assignor process is replaced because it retains much of its memory limit");
-  if (!result || bloated) child.reset();
+  if (!result || bloated || child->is_spent()) child.reset();
   release(std::move(child));
   return result;
 }

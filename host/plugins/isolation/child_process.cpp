@@ -19,8 +19,7 @@ void ChildProcess::spawn(const std::filesystem::path& executable, const std::str
   std::vector descriptors{base::null_device, STDERR_FILENO, STDERR_FILENO};
   static_assert(command_fd == 3);
   for (const int fd : fds) descriptors.push_back(fd);
-  descriptors.resize(crash_fd, base::null_device);
-  descriptors.push_back(crash_.fd());
+  descriptors.at(crash_fd) = crash_.fd();
   pid_ = base::spawn_child({.program = executable,
                             .arguments = {"muster-assignor", isolated_child_flag, name.c_str()},
                             .descriptors = std::move(descriptors),
@@ -47,6 +46,11 @@ std::optional<Fault> ChildProcess::ended() {
   Fault cause{process_died, "the assignor process " + how->text("was killed by"), crash_.record()};
   // If the kernel has discarded the status, it has also released the process id.
   return how->is_known ? end(std::move(cause)) : cause_.emplace(std::move(cause));
+}
+
+void ChildProcess::send_signal(int number) {
+  const std::lock_guard lock(mutex_);
+  if (!cause_) ::kill(pid_, number);
 }
 
 Fault ChildProcess::kill(Fault cause) {

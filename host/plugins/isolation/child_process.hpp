@@ -26,7 +26,7 @@ struct Fault {
 // After `spawn`, any thread may use it. The first cause of the process's end is the one reported.
 class ChildProcess {
  public:
-  // `fds` become command_fd and those that follow it, up to crash_fd. The kernel kills the child
+  // `fds` become command_fd and those that follow it, except crash_fd. The kernel kills the child
   // when the calling thread ends, so that thread also calls `reap`. Throws std::system_error.
   void spawn(const std::filesystem::path& executable, const std::string& name,
              const std::vector<int>& fds);
@@ -35,6 +35,8 @@ class ChildProcess {
 
   // Returns why the process ended, or nothing if it runs.
   std::optional<Fault> ended();
+  // Sends a signal to the process alone, unless it has ended.
+  void send_signal(int number);
   // Kills the process and the processes that it started.
   Fault kill(Fault cause);
   // For a process whose channel has closed. Kills it unless it ends within a second.

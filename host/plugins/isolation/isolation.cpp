@@ -103,7 +103,7 @@ bool is_assignor_interface(std::string_view interface_id) {
 }
 
 std::expected<std::shared_ptr<const muster_plugin>, std::string> describe_isolated(
-    const ProcessSettings& settings, Dependencies* dependencies) {
+    const ProcessSettings& settings, LoadRequest* files) {
   const auto result = isolation::fetch_descriptor(settings);
   if (!result) {
     return std::unexpected("cannot read the descriptor: " + result.error().text +
@@ -111,13 +111,14 @@ std::expected<std::shared_ptr<const muster_plugin>, std::string> describe_isolat
   }
   if (result->code != MUSTER_OK) return std::unexpected(result->text);
   isolation::Decoder in(result->text);
-  Dependencies found;
+  LoadRequest unused;
+  LoadRequest& found = files == nullptr ? unused : *files;
   muster_str descriptor{};
-  const auto copy = isolation::decode_dependencies(in, found) && in.read(descriptor)
+  const auto copy = isolation::decode_dependencies(in, found.dependencies) &&
+                            isolation::decode_dependencies(in, found.kept) && in.read(descriptor)
                         ? isolation::decode_descriptor(std::string(from_abi(descriptor)))
                         : nullptr;
   if (!copy) return std::unexpected("the assignor process sent a malformed descriptor");
-  if (dependencies != nullptr) *dependencies = std::move(found);
   for (std::size_t i = 0; i < copy->exports.size(); ++i) {
     copy->exports[i].table = isolation::make_proxy_table(
         copy->parts[i].table, copy->exports[i].interface_id, copy->parts[i].capabilities);

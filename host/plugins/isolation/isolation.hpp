@@ -51,9 +51,9 @@ struct ProcessSettings {
 // [control] Loads and checks the library in a child, and returns a copy of its descriptor. The
 // table of an assignor is a proxy with the same flags, which has validate_options if the original
 // does, and whose `create` fails. Other tables are NULL. The error does not name the library.
-// `dependencies` gets those of `settings.source`.
+// `files` gets the dependencies and the kept files of `settings.source`.
 [[nodiscard]] std::expected<std::shared_ptr<const muster_plugin>, std::string> describe_isolated(
-    const ProcessSettings& settings, Dependencies* dependencies = nullptr);
+    const ProcessSettings& settings, LoadRequest* files = nullptr);
 
 struct IsolatedAssignor {
   const void* table = nullptr;  // lives as long as `self`

@@ -128,8 +128,8 @@ std::string encode_dependencies(const Dependencies& dependencies) {
 
 std::string encode_request(const LoadRequest& request) {
   return encode(request.path, request.loader_folder, request.class_name, request.classpath,
-                request.interpreter) +
-         encode_dependencies(request.dependencies);
+                request.interpreter, request.real_path) +
+         encode_dependencies(request.dependencies) + encode_dependencies(request.kept);
 }
 
 bool decode_dependencies(Decoder& in, Dependencies& out) {
@@ -145,13 +145,13 @@ bool decode_dependencies(Decoder& in, Dependencies& out) {
 }
 
 bool decode_request(Decoder& in, LoadRequest& out) {
-  for (std::string* const field :
-       {&out.path, &out.loader_folder, &out.class_name, &out.classpath, &out.interpreter}) {
+  for (std::string* const field : {&out.path, &out.loader_folder, &out.class_name, &out.classpath,
+                                   &out.interpreter, &out.real_path}) {
     muster_str text{};
     if (!in.read(text)) return false;
     *field = from_abi(text);
   }
-  return decode_dependencies(in, out.dependencies);
+  return decode_dependencies(in, out.dependencies) && decode_dependencies(in, out.kept);
 }
 
 void ResultWriter::begin_call(std::uint32_t role, std::uint32_t first) {

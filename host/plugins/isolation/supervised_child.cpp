@@ -3,7 +3,9 @@
 #include "plugins/isolation/service_client.hpp"
 #include "plugins/isolation/service_server.hpp"
 #include "runtime/assignors/assignor.hpp"
+#include "runtime/assignors/base_assignor.hpp"
 #include "runtime/bytes.hpp"
+#include "runtime/time_slice.hpp"
 
 #include <base/subprocess.hpp>
 #include <base/survival.hpp>
@@ -12,6 +14,7 @@
 
 #include <atomic>
 #include <bit>
+#include <csignal>
 #include <cstdlib>
 #include <future>
 #include <thread>
@@ -22,6 +25,8 @@ namespace {
 // How often memory is sampled during a command and between commands.
 constexpr std::chrono::milliseconds busy_tick{10};
 constexpr std::chrono::milliseconds idle_tick{250};
+// See muster/abi/loader.h.
+constexpr std::chrono::milliseconds time_for_stack{1500};
 constexpr std::int64_t bytes_per_mb = 1 << 20;
 
 std::pair<base::Descriptor, base::Descriptor> socket_pair() {
@@ -124,7 +129,7 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, OnTick on_tick) : settin
   supervisor_ = std::make_shared<Supervisor>(spec, std::move(background));
 
   std::vector fds{child_commands.get(), child_background.get(), view_.fd()};
-  fds.resize(crash_fd - command_fd, base::null_device);
+  fds.resize(copies_fd - command_fd, base::null_device);
   std::string library = settings_.library;
   if (const std::string own_files = "/proc/self/fd/"; library.starts_with(own_files)) {
     fds[library_fd - command_fd] = std::stoi(settings_.library.filename());
@@ -133,6 +138,8 @@ SupervisedChild::SupervisedChild(const ChildSpec& spec, OnTick on_tick) : settin
   std::string first = encode(library, settings_.source != nullptr);
   if (settings_.source) {
     fds[source_fd - command_fd] = std::stoi(settings_.source->file->path().filename());
+    for (const auto& copy : settings_.source->copies)
+      fds.push_back(std::stoi(copy->path().filename()));
     first += encode_request(settings_.source->request);
   }
   if (spec.host != nullptr) {
@@ -167,8 +174,7 @@ std::optional<CallResult> SupervisedChild::await_start(std::chrono::milliseconds
   auto result = await_done(begin + limit, nullptr);
   start_waited_ += SteadyClock::now() - begin;
   if (!result && start_waited_ >= settings_.time_to_start()) {
-    return std::unexpected(
-        supervisor_->process().kill(missed_deadline("start", settings_.time_to_start())));
+    return time_out("start", settings_.time_to_start());
   }
   started_ = result.has_value();
   if (!started_) return result;
@@ -190,7 +196,8 @@ CallResult SupervisedChild::assign(AnyView view, ResultReader& results) {
           {process_out_of_memory, "the assignor process cannot map its input"}));
     }
   }
-  return call(Kind::assign, {}, &results);
+  const RunScope* const run = RunScope::current();
+  return call(Kind::assign, encode(run == nullptr ? MUSTER_RUN_DRY : run->purpose()), &results);
 }
 
 CallResult SupervisedChild::validate(muster_str group) {
@@ -205,24 +212,41 @@ bool SupervisedChild::is_bloated() const {
 }
 
 CallResult SupervisedChild::call(Kind kind, std::string_view body, ResultReader* results) {
-  const auto until = SteadyClock::now() + settings_.deadline;
+  called_ = SteadyClock::now();
+  const auto until = called_ + settings_.deadline;
   const auto sent = commands_.send(kind, body, patience_until(until));
   if (!sent) return supervisor_->fail(sent.error());
   if (auto result = await_done(until, results)) return std::move(*result);
-  return std::unexpected(
-      supervisor_->process().kill(missed_deadline("return", settings_.deadline)));
+  return time_out("return", settings_.deadline);
+}
+
+std::unexpected<Fault> SupervisedChild::time_out(const std::string& verb,
+                                                 std::chrono::milliseconds deadline) {
+  ChildProcess& process = supervisor_->process();
+  Fault fault = missed_deadline(verb, deadline);
+  if (!settings_.source) return std::unexpected(process.kill(std::move(fault)));
+  started_ = false;  // The run no longer gives way to others.
+  process.send_signal(SIGUSR1);
+  (void)await_done(SteadyClock::now() + time_for_stack, nullptr);
+  process.kill(fault);
+  return std::unexpected(std::move(fault));
 }
 
 Patience SupervisedChild::patience_until(SteadyClock::time_point until) const {
-  return {busy_tick, [this, until, sampled = SteadyClock::now()](bool quiet) mutable {
-            const auto now = SteadyClock::now();
-            if (now - sampled >= busy_tick) {
-              sampled = now;
-              if (!supervisor_->enforce_memory_limit()) return false;
-            }
-            // What a process has logged just before it crashed is still read.
-            return now < until && !(quiet && ended());
-          }};
+  return {
+      busy_tick, [this, until, sampled = SteadyClock::now()](bool quiet) mutable {
+        const auto now = SteadyClock::now();
+        if (now - sampled >= busy_tick) {
+          sampled = now;
+          if (!supervisor_->enforce_memory_limit()) return false;
+        }
+        if (started_ && TimeSlice::current != nullptr && TimeSlice::current->ends(now - called_)) {
+          supervisor_->process().kill({process_unavailable, "the run gave way to other groups"});
+          return false;
+        }
+        // What a process has logged just before it crashed is still read.
+        return now < until && !(quiet && ended());
+      }};
 }
 
 std::optional<CallResult> SupervisedChild::await_done(SteadyClock::time_point until,
@@ -238,7 +262,7 @@ std::optional<CallResult> SupervisedChild::await_done(SteadyClock::time_point un
     if (message->kind == Kind::done) {
       muster_code code = MUSTER_OK;
       muster_str text{};
-      if (!Decoder(message->body).read(code, text)) break;
+      if (!Decoder(message->body).read(code, text, is_spent_)) break;
       if (!supervisor_->enforce_memory_limit()) return std::unexpected(*ended());
       return Completion{code, std::string(from_abi(text))};
     }

@@ -56,6 +56,8 @@ class SupervisedChild {
   [[nodiscard]] std::optional<Fault> ended() const;
   // Whether the process retains over half of the memory that it had left after `create`.
   [[nodiscard]] bool is_bloated() const;
+  // Whether its loader has asked for a new process.
+  [[nodiscard]] bool is_spent() const { return is_spent_ != 0; }
 
  private:
   class Supervisor;
@@ -63,6 +65,8 @@ class SupervisedChild {
   CallResult call(Kind kind, std::string_view body, ResultReader* results = nullptr);
   // Returns nothing, and leaves the process running, if `until` passes.
   std::optional<CallResult> await_done(SteadyClock::time_point until, ResultReader* results);
+  // Ends a process that has missed a deadline, once its loader has logged where it hangs.
+  std::unexpected<Fault> time_out(const std::string& verb, std::chrono::milliseconds deadline);
   [[nodiscard]] Patience patience_until(SteadyClock::time_point until) const;
 
   const ProcessSettings& settings_;
@@ -71,7 +75,9 @@ class SupervisedChild {
   std::uintptr_t view_address_ = 0;  // in the child
   std::shared_ptr<Supervisor> supervisor_;
   SteadyClock::duration start_waited_{0};
+  SteadyClock::time_point called_;  // when the latest command was sent
   bool started_ = false;
+  std::uint32_t is_spent_ = 0;
   std::int64_t initial_memory_bytes_ = 0;
 };
 

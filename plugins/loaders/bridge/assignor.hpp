@@ -6,6 +6,7 @@
 #include "views.hpp"
 
 #include <muster/abi/base_assignor.h>
+#include <muster/abi/loader.h>
 #include <muster/abi/options.h>
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/text.hpp>
@@ -26,21 +27,26 @@ namespace muster::bridge {
 class Assignor {
  public:
   Assignor(Runtime& runtime, std::string_view kind, std::span<const muster_option> declared,
-           const sdk::Host& host, const muster_options& values)
-      : runtime_(runtime), kind_(kind), declared_(declared), host_(host), values_(values) {
+           const sdk::Host& host, const muster_options& values, muster_loader_call& call)
+      : runtime_(runtime),
+        kind_(kind),
+        declared_(declared),
+        host_(host),
+        values_(values),
+        call_(call) {
     runtime_.log_to(host_);
   }
   Assignor(const Assignor&) = delete;
   Assignor& operator=(const Assignor&) = delete;
   ~Assignor() { runtime_.log_to(std::nullopt); }
 
-  void validate(muster_str group) const { runtime_.ask(host_, request("validate", group)); }
+  void validate(muster_str group) const { runtime_.ask(host_, call_, request("validate", group)); }
 
   template <class View, class Sink>
   void assign(const View& view, const Sink& out) const {
     FieldWriter message = request("assign", group_of(view).group_id);
     const std::size_t units = write_view(message, view);
-    const std::string done = runtime_.ask(host_, message, [&](const Fields& call) {
+    const std::string done = runtime_.ask(host_, call_, message, [&](const Fields& call) {
       return run_base<Sink>(call, group_of(view).member_count, units);
     });
     const Fields result(done);
@@ -66,6 +72,7 @@ class Assignor {
     FieldWriter message;
     message.text("type", type)
         .text("kind", kind_)
+        .number("purpose", call_.purpose)
         .text("group_id", sdk::to_view(group))
         .text("options", options.bytes());
     return message;
@@ -151,6 +158,7 @@ class Assignor {
   std::span<const muster_option> declared_;
   sdk::Host host_;
   const muster_options& values_;
+  muster_loader_call& call_;
 };
 
 }  // namespace muster::bridge

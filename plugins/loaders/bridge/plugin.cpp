@@ -1,9 +1,10 @@
 // The loaders `py` and `jar`. Each starts a runtime, and builds a descriptor from what that
 // reports.
-#define MUSTER_PLUGIN_ABI_MINOR 8
+#define MUSTER_PLUGIN_ABI_MINOR 9
 
 #include "assignor.hpp"
 #include "fields.hpp"
+#include "jvm.hpp"
 #include "runtime.hpp"
 
 #include <muster/abi/loader.h>
@@ -46,13 +47,11 @@ RuntimeCommand java_command(const std::string& folder) {
                            " is missing; install JDK 17 or later, and build Muster again");
   }
   const char* const home = std::getenv("JAVA_HOME");  // NOLINT(concurrency-mt-unsafe): never set
-  // A fixed young generation keeps garbage from growing the process. The heap has no bound of its
-  // own, so that a leak meets the host's memory limit.
-  return {"Java",
-          home == nullptr || *home == '\0' ? "java" : std::string(home) + "/bin/java",
-          {"-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1", "-Xmn32m", "-Xms48m",
-           "-XX:MaxRAMPercentage=100", "-XX:+ExitOnOutOfMemoryError", "-cp", jar,
-           "org.muster.assignor.bridge.Main"}};
+  require_utf8_locale();
+  std::vector<std::string> arguments = jvm_tuning();
+  arguments.insert(arguments.end(), {"-cp", jar, "org.muster.assignor.bridge.Main"});
+  return {"Java", home == nullptr || *home == '\0' ? "java" : std::string(home) + "/bin/java",
+          std::move(arguments), level_of_java_line};
 }
 
 enum Kind : std::uint8_t { consumer, share, streams };
@@ -67,6 +66,7 @@ struct LoadedFile {
   }
 
   Runtime runtime;
+  muster_loader_call* call = nullptr;
   std::deque<std::string> texts;
   std::array<std::vector<muster_option>, kind_names.size()> options;
   muster_partition_assignor_v1 consumer_table{};
@@ -86,7 +86,7 @@ void* create(const muster_host* host, const muster_options* values,
       sdk::Complaint{error},
       [&]() -> void* {
         return new Assignor(loaded->runtime, kind_names[Of], loaded->options[Of], sdk::Host(host),
-                            *values);
+                            *values, *loaded->call);
       },
       [](muster_code) -> void* { return nullptr; });
 }
@@ -170,16 +170,25 @@ const muster_plugin* load_with(RuntimeCommand command, const muster_source& sour
                                const muster_bytes_sink& dependencies) {
   if (source.interpreter.size != 0) command.program = sdk::to_view(source.interpreter);
   loaded = new LoadedFile(command);
-  const std::string bytes =
-      loaded->runtime.load(FieldWriter()
-                               .text("type", "load")
-                               .text("path", sdk::to_view(source.path))
-                               .text("copy", sdk::to_view(source.copy))
-                               .text("class", sdk::to_view(source.class_name))
-                               .text("classpath", sdk::to_view(source.classpath)));
+  loaded->call = source.call;
+  FieldWriter request;
+  request.text("type", "load")
+      .text("path", sdk::to_view(source.path))
+      .text("copy", sdk::to_view(source.copy))
+      .text("class", sdk::to_view(source.class_name))
+      .text("classpath", sdk::to_view(source.classpath));
+  if (source.keep == nullptr) request.array("copies", source.copies.data, source.copies.size);
+  const std::string bytes = loaded->runtime.load(request);
   const Fields done(bytes);
-  for (const std::string_view path : done.strings("dependencies")) {
-    dependencies.bytes(dependencies.self, sdk::to_bytes(sdk::as_bytes(std::string(path) + '\0')));
+  const auto report = [&](std::string_view field, const muster_bytes_sink& to) {
+    for (const std::string_view path : done.strings(field)) {
+      to.bytes(to.self, sdk::to_bytes(sdk::as_bytes(std::string(path) + '\0')));
+    }
+  };
+  report("dependencies", dependencies);
+  if (source.keep != nullptr) {
+    report("dependencies", *source.keep);
+    report("other_files", *source.keep);
   }
   return describe(done);
 }

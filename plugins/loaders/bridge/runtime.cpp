@@ -12,11 +12,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <ranges>
 #include <sstream>
 #include <system_error>
 
@@ -27,6 +29,31 @@ constexpr int watch_ms = 200;
 constexpr std::size_t most_kept_lines = 200;
 constexpr std::size_t pipe_bytes = 65536;
 constexpr std::uint32_t most_message_bytes = 1U << 30;
+
+// Set when the host signals that the deadline has passed.
+std::atomic<bool> is_overdue{false};
+
+// A dump has a paragraph for each thread. This leaves out the threads of the JVM itself.
+std::vector<std::string> stack_lines(const std::string& dump) {
+  constexpr std::size_t most_lines_of_thread = 50;
+  std::vector<std::string> all;
+  std::vector<std::string> thread;
+  bool is_wanted = false;
+  std::istringstream lines(dump + "\n\n");
+  for (std::string line; all.size() < most_kept_lines && std::getline(lines, line);) {
+    // What the code has printed may directly precede Python's heading.
+    if (line.empty() || line.ends_with("(most recent call first):")) {
+      if (std::exchange(is_wanted, false)) all.insert(all.end(), thread.begin(), thread.end());
+      thread.clear();
+    }
+    if (line.starts_with("  File \"") ||
+        (line.starts_with("\tat ") && !line.contains("(java.base")))
+      is_wanted = true;
+    if (line.starts_with('\t')) line.replace(0, 1, "  ");
+    if (!line.empty() && thread.size() < most_lines_of_thread) thread.push_back(line);
+  }
+  return all;
+}
 
 void require(int result, const char* call) {
   if (result < 0) throw std::system_error(errno, std::generic_category(), call);
@@ -62,7 +89,10 @@ std::string checked(std::string done) {
 }  // namespace
 
 Runtime::Runtime(const RuntimeCommand& command)
-    : outputs_{{{MUSTER_LOG_INFO, {}, {}}, {MUSTER_LOG_WARN, {}, {}}}} {
+    : level_of_(command.level_of),
+      outputs_{{{MUSTER_LOG_INFO, {}, {}, MUSTER_LOG_INFO},
+                {MUSTER_LOG_WARN, {}, {}, MUSTER_LOG_WARN}}} {
+  std::signal(SIGUSR1, [](int) { is_overdue = true; });
   const std::string program = locate(command);
   name_ = sdk::text(command.language, " (", program, ")");
   std::array<int, 2> ends{};
@@ -120,8 +150,8 @@ std::string Runtime::load(const FieldWriter& request) {
   throw sdk::Failure(MUSTER_UNAVAILABLE, message);
 }
 
-std::string Runtime::ask(const sdk::Host& host, const FieldWriter& request,
-                         const BaseCall& on_base) {
+std::string Runtime::ask(const sdk::Host& host, muster_loader_call& call,
+                         const FieldWriter& request, const BaseCall& on_base) {
   const std::lock_guard lock(mutex_);
   host_ = host;
   std::optional<std::string> done;
@@ -133,6 +163,7 @@ std::string Runtime::ask(const sdk::Host& host, const FieldWriter& request,
     ::kill(pid_, SIGKILL);
   }
   if (!done) end_process();
+  if (Fields(*done).find("is_last")) call.is_last = 1;
   return checked(std::move(*done));
 }
 
@@ -184,6 +215,11 @@ bool Runtime::receive(char* into, std::size_t size) {
                                  {outputs_[0].pipe.get(), POLLIN, 0},
                                  {outputs_[1].pipe.get(), POLLIN, 0}}};
     ::poll(waits.data(), waits.size(), watch_ms);
+    if (is_overdue) {
+      log_stacks();
+      ::kill(pid_, SIGKILL);
+      return false;
+    }
     if (waits[0].revents == 0) {
       read_output(false);
       // A process that the runtime has started may keep the socket open.
@@ -200,16 +236,47 @@ bool Runtime::receive(char* into, std::size_t size) {
   return true;
 }
 
+void Runtime::log_stacks() {
+  constexpr std::chrono::milliseconds pause{50};
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+  read_output(true);
+  ::kill(pid_, SIGQUIT);
+  std::array<char, pipe_bytes> buffer;
+  std::vector<std::string> lines;
+  // The dump has no end mark, so it is read until it stops growing.
+  for (bool is_whole = false; !is_whole && std::chrono::steady_clock::now() < until;) {
+    std::this_thread::sleep_for(pause);
+    for (auto& [level, pipe, text, last_level] : outputs_) {
+      // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): the pipe does not block
+      const ssize_t got = ::read(pipe.get(), buffer.data(), buffer.size());
+      if (got > 0) text.append(buffer.data(), static_cast<std::size_t>(got));
+    }
+    auto found = stack_lines(outputs_[0].partial_line + "\n\n" + outputs_[1].partial_line);
+    is_whole = !found.empty() && found == lines;
+    lines = std::move(found);
+  }
+  for (Output& output : outputs_) output = {};
+  if (lines.empty()) lines.push_back(name_ + " did not print it in time");
+  for (const std::string& line : lines) log(MUSTER_LOG_WARN, "stack at the deadline: " + line);
+}
+
 void Runtime::read_output(bool with_partial_lines) {
   std::array<char, pipe_bytes> buffer;
-  for (auto& [level, pipe, text] : outputs_) {
+  for (auto& [level, pipe, text, last_level] : outputs_) {
     // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): the pipe does not block
     const ssize_t got = ::read(pipe.get(), buffer.data(), buffer.size());
     if (got == 0) pipe = {};
     if (got > 0) text.append(buffer.data(), static_cast<std::size_t>(got));
     const bool takes_all = with_partial_lines || text.size() > pipe_bytes;
     const std::size_t end = takes_all ? text.size() : text.rfind('\n') + 1;
-    log(level, std::string_view(text).substr(0, end));
+    for (const auto part : std::views::split(std::string_view(text).substr(0, end), '\n')) {
+      const std::string_view line(part.begin(), part.end());
+      if (line.empty()) continue;
+      const auto own = level_of_ == nullptr ? level : level_of_(line, level, last_level);
+      if (!own) continue;
+      last_level = *own;
+      log(*own, line);
+    }
     text.erase(0, end);
   }
 }

@@ -14,6 +14,7 @@ from typing import Any
 
 from ._assignors import Assignor
 from ._fields import Fields, encode, encode_strings
+from ._modules import Modules
 from ._options import Option
 from ._script import Script
 from ._view import UsageError
@@ -99,7 +100,9 @@ class Bridge:
             raise UsageError("classpath is for jars; give a script its packages with a virtual environment's interpreter")
         path = os.fsdecode(request.raw("path"))
         self._folder = os.path.dirname(path)
-        script = Script(path, request.text("copy"))
+        paths = os.fsdecode(request.raw("copies")).split("\0")
+        modules = Modules(path, request.text("copy"), dict(zip(paths[::2], paths[1::2])) if "copies" in request else None)
+        script = Script(path, modules)
         name = script.stem.replace("_", "-")
         described = b"".join(self._add(cls(), name) for cls in script.assignor_classes(request.text("class")))
         gc.freeze()  # Collections during a run then skip all that the script has imported.
@@ -107,7 +110,8 @@ class Bridge:
         return described + encode(
             id=str(declared.get("__plugin_id__", "python." + re.sub("[^A-Za-z0-9-]", "-", name))),
             version=str(declared.get("__version__", "0.0.0")), license=str(declared.get("__license__", "NOASSERTION")),
-            dependencies=encode_strings([os.fsencode(file) for file in script.dependencies()]))
+            dependencies=encode_strings([os.fsencode(file) for file in modules.dependencies()]),
+            other_files=encode_strings([os.fsencode(file) for file in modules.other_files()]))
 
     def _add(self, assignor: Assignor, default_name: str) -> bytes:
         self._assignors[assignor._kind] = assignor
@@ -159,6 +163,7 @@ def break_at_terminal(*_: object, **__: object) -> None:
 def main() -> None:
     connection = Connection()
     faulthandler.enable()
+    faulthandler.register(signal.SIGQUIT)  # The loader sends it at the deadline.
     # SIGTERM is meant for the host. The script's own processes must obey it, because multiprocessing ends them with it.
     signal.signal(signal.SIGTERM, lambda *_: None)
     os.register_at_fork(after_in_child=lambda: signal.signal(signal.SIGTERM, signal.SIG_DFL))

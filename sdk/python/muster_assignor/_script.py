@@ -1,36 +1,24 @@
-"""Runs a script, and finds its assignors and the modules beside it."""
+"""Runs a script, and finds its assignors."""
 from __future__ import annotations
 
-import ast
-import linecache
 import os
 import sys
-from collections.abc import Iterator
-from importlib import machinery, util
-from types import CodeType, ModuleType
+from types import ModuleType
 
 from ._assignors import Assignor, ConsumerAssignor, ShareAssignor, StreamsAssignor
+from ._modules import Modules
 from ._view import UsageError
 
 KINDS = (ConsumerAssignor, ShareAssignor, StreamsAssignor)
 
 
 class Script:
-    """Each file is read once, at load, so that an edit has no effect until the host reloads the plugin."""
-
-    def __init__(self, path: str, copy: str) -> None:
-        self.path, self.folder = path, os.path.dirname(path)
+    def __init__(self, path: str, modules: Modules) -> None:
         self.stem = os.path.splitext(os.path.basename(path))[0]
-        self._sources: dict[str, bytes] = {}
-        self._read(path, copy)
-        self._serve_imports()
         # It is not "__main__", so that the script can have a block for running it by hand.
         self.module = sys.modules["__assignor__"] = ModuleType("__assignor__")
         self.module.__file__ = path
-        exec(self._compile(path), vars(self.module))
-
-    def dependencies(self) -> list[str]:
-        return sorted(set(self._sources) - {self.path})
+        exec(modules.compile(path), vars(self.module))
 
     def assignor_classes(self, class_name: str) -> list[type[Assignor]]:
         """Returns the class with that name, or else the most derived class of each kind."""
@@ -53,57 +41,3 @@ class Script:
             if same and same[0].assign is kind.assign:
                 raise UsageError(f"the class {same[0].__name__} needs a method assign(self, group)")
         return list(chosen)
-
-    def _compile(self, path: str) -> CodeType:
-        return compile(self._read(path), path, "exec", dont_inherit=True)
-
-    def _read(self, path: str, copy: str = "") -> bytes:
-        """Also reads the modules beside the script that this file imports, even if only within a function."""
-        if path not in self._sources:
-            with open(copy or path, "rb") as file:
-                source = self._sources[path] = file.read()
-            tree = compile(source, path, "exec", ast.PyCF_ONLY_AST, dont_inherit=True)
-            # Stack traces quote these lines, and not those of a file that has changed since.
-            linecache.cache[path] = (len(source), None, util.decode_source(source).splitlines(True), path)
-            for imported in self._imported_files(tree, path):
-                if os.path.isfile(imported):
-                    self._read(imported)
-        return self._sources[path]
-
-    def _imported_files(self, tree: ast.AST, path: str) -> Iterator[str]:
-        for node in ast.walk(tree):
-            start = self.folder
-            if isinstance(node, ast.Import):
-                names = [alias.name for alias in node.names]
-            elif isinstance(node, ast.ImportFrom):
-                names = [f"{node.module}.{alias.name}" if node.module else alias.name for alias in node.names]
-                if node.level:
-                    start = os.path.normpath(os.path.join(path, *[".."] * node.level))
-            else:
-                continue
-            for name in names:
-                place = start
-                for part in name.split("."):
-                    place = os.path.join(place, part)
-                    yield from (place + ".py", os.path.join(place, "__init__.py"))
-
-    def _serve_imports(self) -> None:
-        script = self
-
-        class Loader(machinery.SourceFileLoader):
-            def get_code(self, fullname: str | None) -> CodeType:
-                return script._compile(self.path)
-
-        def finder_of(folder: str) -> machinery.FileFinder:
-            # This excludes other folders, and the site-packages of a virtual environment in this one.
-            inner = os.path.relpath(folder, self.folder)
-            if inner != "." and not all(part.isidentifier() for part in inner.split(os.sep)):
-                raise ImportError(folder)
-            return machinery.FileFinder(folder, (Loader, machinery.SOURCE_SUFFIXES),
-                                        (machinery.ExtensionFileLoader, machinery.EXTENSION_SUFFIXES))
-
-        sys.path_hooks.insert(0, finder_of)
-        sys.path_importer_cache.pop(self.folder, None)
-        # After the standard library, so that a script may be called random.py.
-        place = next((i for i, folder in enumerate(sys.path) if folder.endswith("-packages")), len(sys.path))
-        sys.path.insert(place, self.folder)

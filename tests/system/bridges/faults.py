@@ -1,11 +1,12 @@
 """What a host must do with a script or jar that misbehaves. A language's test derives a TestCase from `Faults`."""
 import os
+import re
 import signal
 import subprocess
 import tempfile
 import unittest
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from support.host import MUSTER, Host
@@ -33,6 +34,15 @@ def is_running(pid: int) -> bool:
         return False
 
 
+def kill_runtimes(host: Host) -> None:
+    started = descendants(host.process.pid)
+    for pid in started:
+        if not descendants(pid):
+            with suppress(ProcessLookupError):  # A reload's children may just be ending.
+                os.kill(pid, signal.SIGKILL)
+    wait_for("the isolated children to end", lambda: not any(map(is_running, started)))
+
+
 class Consumer:
     """The only member of its group."""
 
@@ -55,11 +65,13 @@ class Faults(unittest.TestCase):
     work: Path
     trace_text: str
     """A part of the stack trace of the group `throws`, beyond the exception's message."""
+    hang_text: str
+    """A part of the stack of a run that hangs."""
 
     def write_faulty(self) -> Path:
         """Makes the consumer assignor `faulty` in `self.work`. It prints "assigning GROUP", and then acts by that id.
 
-        `throws` throws "on purpose", `hangs` never returns, `exits` ends its process with status 3, and `leaks`
+        `throws` throws "on purpose", `hangs*` never returns, `exits` ends its process with status 3, and `leaks`
         allocates without end. Any other group gets only partition 0 assigned.
         """
         raise NotImplementedError
@@ -77,7 +89,7 @@ class Faults(unittest.TestCase):
         """Serves the assignor `faulty` and the topic `orders`. `keys` are further lines of [[plugin]]."""
         config = self.work / "muster.toml"
         config.write_text(f'[options]\ngroup.consumer.assignors = ["faulty", "uniform"]\n[[plugin]]\npath = "{plugin}"\n{keys}\n')
-        with Host(self.work, arguments=[config], prefix=prefix).start() as host:
+        with Host(self.work, {"assignor.wait.ms": 10}, arguments=[config], prefix=prefix).start() as host:
             host.await_ready()
             host.connect().call("CreateTopics", {"Topics": [{"Name": "orders", "NumPartitions": PARTITIONS, "ReplicationFactor": 1}]})
             yield host
@@ -105,8 +117,16 @@ class Faults(unittest.TestCase):
         self.assertRegex(log, "using a fallback assignor.*on purpose")
         self.assertIn(self.trace_text, log)
 
-    def test_a_hang_harms_no_other_group(self) -> None:
-        self.check_is_contained("hangs", "timeout", "deadline_ms = 4000")
+    def test_a_hang_is_logged_with_its_stack_and_harms_no_other_group(self) -> None:
+        log = self.check_is_contained("hangs", "timeout", "deadline_ms = 4000")
+        self.assertRegex(log, "stack at the deadline: .*" + re.escape(self.hang_text))
+
+    def test_more_hanging_groups_than_workers_do_not_hold_up_another(self) -> None:
+        with self.serving(self.write_faulty(), "deadline_ms = 600000") as host:
+            for number in range(40):
+                Consumer(host.connect(), f"hangs-{number}").heartbeat()
+            self.join(host, "healthy", [0])
+            self.assertNotIn("fallback", host.log())
 
     def test_an_exit_is_a_crash_and_harms_no_other_group(self) -> None:
         self.assertRegex(self.check_is_contained("exits", "crash"), "using a fallback assignor.*exited with status 3")
@@ -126,11 +146,7 @@ class Faults(unittest.TestCase):
     def test_a_runtime_that_is_killed_between_runs_is_replaced(self) -> None:
         with self.serving(self.write_faulty()) as host:
             self.join(host, "before", [0])
-            started = descendants(host.process.pid)
-            for pid in started:
-                if not descendants(pid):
-                    os.kill(pid, signal.SIGKILL)
-            wait_for("the isolated children to end", lambda: not any(map(is_running, started)))
+            kill_runtimes(host)
             self.join(host, "after", [0])
 
     def test_a_missing_runtime_is_named(self) -> None:

@@ -9,7 +9,7 @@ LIBRARY = "Own$Library.class"
 
 
 class JavaHost(faults.Faults):
-    trace_text = "Own$Faulty.assign(Own.java:"
+    trace_text = hang_text = "Own$Faulty.assign(Own.java:"
 
     @classmethod
     def setUpClass(cls):
@@ -33,6 +33,8 @@ class JavaHost(faults.Faults):
             refused = self.muster("reload", "--data-dir", host.data_dir)
             self.assertNotEqual(refused.returncode, 0)
             self.assertIn("faulty.jar' is corrupt or not a jar", refused.stdout)
+            faults.kill_runtimes(host)
+            self.join(host, "depends-after-restart", [1])
 
             self.write_faulty()
             self.write_library(2)
@@ -41,6 +43,13 @@ class JavaHost(faults.Faults):
                      until=lambda history: "assignor-change" in history)
             self.join(host, "depends-too", [2])
             self.assertNotIn("fallback", host.log())
+
+    def test_a_new_jvm_runs_the_jar_and_its_manifests_class_path_after_they_were_deleted(self):
+        with self.serving(self.write_faulty()) as host:
+            for file in self.work.glob("*.jar"):
+                file.unlink()
+            faults.kill_runtimes(host)
+            self.join(host, "depends", [1])
 
 
 class JavaParsers(unittest.TestCase):

@@ -1,4 +1,5 @@
 """A host with a Python assignor that misbehaves, is edited, or is broken."""
+import shutil
 import sys
 import unittest
 
@@ -23,7 +24,7 @@ class Faulty(ConsumerAssignor):
         while group.id == "leaks":
             kept.append(b"x" * 5_000_000)
             time.sleep(0.01)
-        while group.id == "hangs":
+        while group.id.startswith("hangs"):
             time.sleep(1)
         if group.id == "exits":
             os._exit(3)
@@ -32,10 +33,31 @@ class Faulty(ConsumerAssignor):
         from policy.choice import PARTITION
         return {group.partitions[PARTITION + self.shift]: group.members[0]}
 """
+# Every module's N adds to the partition that is assigned.
+IMPORTS_IN_EVERY_WAY = """
+import importlib, pathlib, pkgutil, sys
+sys.path.append(str(pathlib.Path(__file__).resolve().parent / "vendored"))
+import eager, rules
+from muster_assignor import ConsumerAssignor
+
+class Faulty(ConsumerAssignor):
+    leaves_unassigned = True
+
+    def assign(self, group):
+        import package, library
+        from namespace import lazy
+        try:
+            from override import N
+        except ImportError:
+            N = 0
+        (found,) = [importlib.import_module(info.name) for info in pkgutil.iter_modules(rules.__path__, "rules.")]
+        return {group.partitions[N + eager.N + package.N + library.N + lazy.N + found.N]: group.members[0]}
+"""
 
 
 class PythonHost(faults.Faults):
     trace_text = 'faulty.py", line 24, in assign'
+    hang_text = 'faulty.py", line 20 in assign'
 
     def write_faulty(self):
         (self.work / "policy").mkdir()
@@ -68,6 +90,47 @@ class PythonHost(faults.Faults):
             wait_for("the reassignment", lambda: self.muster("group", "history", "first", "--server", host.bootstrap).stdout,
                      until=lambda history: "assignor-change" in history)
             self.join(host, "third", [1])
+
+    def test_a_new_interpreter_runs_the_loaded_version_however_its_files_were_edited(self):
+        def write_release(name, number, *added):
+            modules = "eager", "package/inner", "vendored/library", "namespace/lazy", "rules/found", *added
+            files = {"faulty": IMPORTS_IN_EVERY_WAY, "package/__init__": "from .inner import N", "rules/__init__": ""}
+            for file, text in (files | dict.fromkeys(modules, f"N = {number}")).items():
+                path = self.work / name / f"{file}.py"
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_text(text)
+
+        def check(group):
+            faults.kill_runtimes(host)
+            self.join(host, group, [0])
+
+        write_release("one", 0)
+        current = self.work / "current"
+        current.symlink_to("one")
+        with self.serving(current / "faulty.py") as host:
+            write_release("one", "(", "override", "rules/added")
+            self.assertIn("SyntaxError", self.reload(host).stdout)
+            check("overwritten")
+            write_release("two", 1)
+            current.unlink()
+            current.symlink_to("two")
+            check("flipped")
+            shutil.rmtree(self.work / "one")
+            current.unlink()
+            check("deleted")
+            self.assertNotIn("fallback", host.log())
+
+    def test_an_edited_data_file_applies_at_the_reload_and_moves_no_group(self):
+        script, data = self.write_faulty(), self.work / "partition.txt"
+        self.module.write_text(f"PARTITION = int(open({str(data)!r}).read())")
+        data.write_text("0")
+        with self.serving(script) as host:
+            first = self.join(host, "first", [0])
+            epoch = first.epoch
+            data.write_text("1")
+            self.assertEqual(self.reload(host).returncode, 0)
+            self.join(host, "second", [1])
+            self.assertEqual((first.heartbeat(), first.epoch), ([0], epoch))
 
     def test_a_broken_script_is_named_at_check_and_reload_and_the_old_one_serves_on(self):
         with self.serving(self.write_faulty()) as host:

@@ -93,7 +93,7 @@ public final class Own {
             System.out.println("assigning " + group.id());
             while (group.id().equals("leaks")) leaked.add(new long[1 << 14]);
             if (group.id().equals("throws")) throw new IllegalStateException("on purpose");
-            if (group.id().equals("hangs")) Thread.sleep(Long.MAX_VALUE);
+            if (group.id().startsWith("hangs")) Thread.sleep(Long.MAX_VALUE);
             if (group.id().equals("exits")) System.exit(3);
             if (group.id().equals("returns-null")) return null;
             if (group.id().equals("unknown-base")) return group.assignWith("nobody");

@@ -65,7 +65,7 @@ class Loaders(Workbench):
         self.assertIn("2 groups will be reassigned", self.ask("reload"))
         self.host.await_log("mine says again to g")
 
-    def test_a_changed_dependency_fails_new_children_until_a_reload(self) -> None:
+    def test_a_changed_dependency_that_the_loader_has_no_copy_of_fails_new_children_until_a_reload(self) -> None:
         module = self.write("module", "1")
         self.write("mine.toy", f"name mine\nsays hello\nneeds {module}\n")
         self.serve("muster.toml")
@@ -113,7 +113,7 @@ class Loaders(Workbench):
             self.assertRegex(self.ask("group", "rebalance", "default", "--assignor", name), rf"[ ']{name}\b")
             self.await_assignor("default", name)
         self.write("mine.toy", "says no\n")
-        self.assertIn("1 group will be reassigned", self.ask("reload"))
+        self.assertIn("1 group will be reassigned", self.ask("reload", "--force"))
         self.assertEqual(self.await_assignor("default", "uniform")["assignor_wanted"], "mine/uniform")
 
     def test_a_streams_group_can_name_only_the_namesake_that_is_listed(self) -> None:

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
@@ -25,7 +26,7 @@ final class Jar {
     private final Path path;
     private final JarFile file;
 
-    /** Opens the plugin's own jar, which the host has copied. */
+    /** Opens a jar that the host has copied. */
     Jar(String path, String copy) {
         this(Path.of(path), new File(copy));
     }
@@ -40,7 +41,7 @@ final class Jar {
         }
     }
 
-    /** Opens a jar of the class path. Its copy is unlinked as soon as it is open. */
+    /** Opens a jar of the class path that the host has not copied yet. Its copy is unlinked as soon as it is open. */
     static Jar copyOf(Path path) {
         if (Files.isDirectory(path)) {
             throw new Refusal("classpath entry '" + path + "' is a folder; name a jar, or write '" + path + "/*' for its jars");
@@ -109,12 +110,12 @@ final class Jar {
     }
 
     /** The jars of the manifest's {@code Class-Path}. Like a JVM, this skips those that do not exist. */
-    List<Path> manifestClassPath() {
+    List<Path> manifestClassPath(Predicate<Path> exists) {
         List<Path> paths = new ArrayList<>();
         for (String entry : attribute("Class-Path")) {
             try {
                 URI uri = path.toUri().resolve(entry);
-                if ("file".equals(uri.getScheme()) && Files.isRegularFile(Path.of(uri))) paths.add(Path.of(uri));
+                if ("file".equals(uri.getScheme()) && exists.test(Path.of(uri))) paths.add(Path.of(uri));
             } catch (IllegalArgumentException e) {
                 Log.warn("ignoring '" + entry + "' in the Class-Path of '" + path + "': " + e.getMessage());
             }

@@ -16,7 +16,9 @@ import java.security.SecureClassLoader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Loads classes and resources from a plugin's jar, and then from its class path. Muster's own classes come first. */
@@ -26,11 +28,17 @@ final class JarLoader extends SecureClassLoader {
     private static final int FIRST_MAJOR_VERSION = 44;
 
     private final List<Jar> jars = new ArrayList<>();
+    /** The host's copy of each jar, by its path. */
+    private final Map<String, String> copies = new HashMap<>();
+    private final boolean isFirstLoad;
 
-    JarLoader(Jar plugin, String classpath) {
+    JarLoader(Jar plugin, Fields request) {
         super(NAME, JarLoader.class.getClassLoader());
+        isFirstLoad = !request.has("copies");
+        String[] paths = request.text("copies").split("\0");
+        for (int i = 1; i < paths.length; i += 2) copies.put(paths[i - 1], paths[i]);
         add(plugin);
-        for (String entry : classpath.split(":")) {
+        for (String entry : request.text("classpath").split(":")) {
             if (!entry.isEmpty()) expand(Path.of(entry)).forEach(this::add);
         }
     }
@@ -38,6 +46,20 @@ final class JarLoader extends SecureClassLoader {
     /** The paths of all jars but the plugin's own. */
     List<String> dependencies() {
         return jars.stream().skip(1).map(jar -> jar.path().toString()).toList();
+    }
+
+    /** The jar of a Java agent is on the JVM's class path, and its libraries must not hide the plugin's. */
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        Class<?> type = super.loadClass(name, resolve);
+        if (type.getClassLoader() != getParent() || type.getModule().isNamed() || name.startsWith("org.muster.assignor.")) return type;
+        return findResource(name.replace('.', '/') + ".class") == null ? type : findClass(name);
+    }
+
+    @Override
+    public URL getResource(String name) {
+        URL own = findResource(name);
+        return own == null ? super.getResource(name) : own;
     }
 
     @Override
@@ -73,12 +95,13 @@ final class JarLoader extends SecureClassLoader {
     }
 
     private void add(Path path) {
-        if (jars.stream().noneMatch(jar -> jar.path().normalize().equals(path.normalize()))) add(Jar.copyOf(path));
+        if (jars.stream().anyMatch(jar -> jar.path().normalize().equals(path.normalize()))) return;
+        add(isFirstLoad ? Jar.copyOf(path) : new Jar(path.toString(), copies.get(path.toString())));
     }
 
     private void add(Jar jar) {
         jars.add(jar);
-        jar.manifestClassPath().forEach(this::add);
+        jar.manifestClassPath(path -> isFirstLoad ? Files.isRegularFile(path) : copies.containsKey(path.toString())).forEach(this::add);
     }
 
     /** As on Java's command line, {@code FOLDER/*} means the jars in that folder. */

@@ -21,6 +21,10 @@ public final class Main {
     public static void main(String[] arguments) {
         Connection connection = Connection.open();
         System.setIn(InputStream.nullInputStream());
+        if (System.getProperty("java.util.logging.config.file") == null) {
+            // It goes by name, because a trimmed JRE may lack the module.
+            System.getProperties().putIfAbsent("java.util.logging.config.class", "org.muster.assignor.bridge.JdkLogging");
+        }
         Main main = new Main();
         while (true) {
             Fields request = connection.receive();
@@ -32,6 +36,9 @@ public final class Main {
             }
             // An interrupt that the assignor left pending would fail the next group's run.
             Thread.interrupted();
+            for (Export export : main.exports.values()) {
+                if (export.needsNewJvm()) done.put("is_last", 1);
+            }
             connection.send("done", done);
         }
     }
@@ -47,7 +54,7 @@ public final class Main {
 
     private Fields load(Fields request) throws Exception {
         Jar jar = new Jar(request.text("path"), request.text("copy"));
-        JarLoader loader = new JarLoader(jar, request.text("classpath"));
+        JarLoader loader = new JarLoader(jar, request);
         Thread.currentThread().setContextClassLoader(loader);
         List<Class<?>> classes = new ClassFinder(jar, loader).find(request.text("class"));
         Fields done = new Fields();
