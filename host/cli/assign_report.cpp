@@ -1,5 +1,6 @@
 #include "cli/assign_report.hpp"
 
+#include "admin/inspect/group_json.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 
@@ -29,6 +30,9 @@ std::string run_text(const AssignReport::Run& run) {
   if (run.coverage.standbys != 0 || run.coverage.standbys_wanted != 0) {
     text += std::to_string(run.coverage.standbys) + " of " +
             std::to_string(run.coverage.standbys_wanted) + " standbys, ";
+  }
+  if (run.leader_rack_percent) {
+    text += std::to_string(*run.leader_rack_percent) + " % in the leader's rack, ";
   }
   return text + milliseconds_text(run.elapsed_us);
 }
@@ -77,12 +81,27 @@ class GroupTables {
     table.add(std::move(cells));
   }
 
+  void add_peak(TextTable& table, const char* label, std::size_t run,
+                base::Peak base::Busiest::* peak) const {
+    const auto knows = [&](const AssignReport& report) {
+      const auto& own = report.groups[index_].runs;
+      return run < own.size() && (own[run].busiest.*peak).is_known();
+    };
+    if (std::ranges::none_of(reports_, knows)) return;
+    add_row(table, label, run + 1, [&](const AssignReport::Group& group) {
+      return base::peak_text(group.runs[run].busiest.*peak,
+                             peak == &base::Busiest::rate ? "/s" : "");
+    });
+  }
+
   void print_runs(std::ostream& out) const {
     TextTable table = table_with("STEP");
     const std::size_t runs = longest_->runs.size();
     for (std::size_t i = 0; i < runs; ++i) {
       add_row(table, longest_->runs[i].event.text(), i + 1,
               [i](const AssignReport::Group& group) { return run_text(group.runs[i]); });
+      add_peak(table, "  busiest lag", i, &base::Busiest::lag);
+      add_peak(table, "  busiest rate", i, &base::Busiest::rate);
       const auto waits = [&](const AssignReport& report) {
         const auto& own = report.groups[index_].runs;
         return i < own.size() && own[i].first_step.has_value();
@@ -144,6 +163,8 @@ AssignJson assigned_group_json(const AssignReport::Group& group, bool has_tasks)
                     {"fewest", run.balance.first},
                     {"most", run.balance.second},
                     {"unassigned", run.unassigned},
+                    {"busiest", busiest_json(run.busiest)},
+                    {"leader_rack_percent", json_or_null(run.leader_rack_percent)},
                     {"elapsed_us", run.elapsed_us}});
     if (!has_tasks) continue;
     runs.back()["standbys"] = run.coverage.standbys;
@@ -198,7 +219,8 @@ void AssignReport::add(const offline::Call& call, const offline::Effect& effect,
   if (group.runs.empty()) group.first_moves = effect.moves;
   const offline::Group& input = call.input->group();
   group.runs.push_back({call.event, std::ssize(effect.moves), effect.balance(), effect.unassigned,
-                        elapsed_us, coverage_of(input, effect), first_step_of(input, effect)});
+                        elapsed_us, coverage_of(input, effect), first_step_of(input, effect),
+                        effect.busiest, leader_rack_percent(input, effect)});
   group.holdings = effect.holdings;
   group.members.clear();
   for (const offline::Member& one : input.members) group.members.push_back(one.id);

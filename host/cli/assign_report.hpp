@@ -17,6 +17,8 @@ struct AssignReport {
     std::int64_t elapsed_us = 0;
     offline::Coverage coverage;
     std::optional<offline::FirstStep> first_step;
+    base::Busiest busiest;
+    std::optional<std::int32_t> leader_rack_percent;
   };
   struct Group {
     std::string id;

@@ -3,6 +3,7 @@
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_reading.hpp"
 #include "author/offline/group_file.hpp"
+#include "cli/group_report.hpp"
 #include "config/name_list.hpp"
 #include "config/option_value.hpp"
 #include "observe/valid_text.hpp"
@@ -15,6 +16,8 @@
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
+
+#include <base/secrets.hpp>
 
 #include <charconv>
 #include <cmath>
@@ -44,13 +47,19 @@ Outcome<TopicsByName> read_cluster_topics(Client& client) {
     if (!told.topic_id.is_zero()) topic.id = told.topic_id;
     if (rack_of.empty()) continue;
     topic.racks.resize(topic.size);
+    topic.leader_racks.resize(topic.size);
     for (const auto& partition : told.partitions) {
       std::set<std::string> racks;
       for (const std::int32_t node : partition.replica_nodes) {
         if (rack_of.contains(node)) racks.insert(rack_of[node]);
       }
       const auto index = static_cast<std::uint32_t>(partition.partition_index);
-      if (index < topic.size) topic.racks[index].assign(racks.begin(), racks.end());
+      if (index >= topic.size) continue;
+      topic.racks[index].assign(racks.begin(), racks.end());
+      const auto leader = rack_of.find(partition.leader_id);
+      if (leader != rack_of.end() && racks.contains(leader->second)) {
+        topic.leader_racks[index] = leader->second;
+      }
     }
     if (std::ranges::count(topic.racks, topic.racks[0]) == topic.size) topic.racks.resize(1);
   }
@@ -284,7 +293,12 @@ class GroupExport {
       std::string value = config(name).value_or("");
       if (!(rest + "; ").starts_with(value + "; ")) value = rest.substr(0, rest.find("; "));
       rest.erase(0, value.size() + 2);
-      group_.options[name] = value;
+      if (value == base::hidden_value) {
+        note("the file lacks the secret option " + name +
+             "; give it to `muster assign` with --set");
+      } else {
+        group_.options[name] = value;
+      }
     }
   }
 
@@ -311,6 +325,16 @@ class GroupExport {
                                                       : offline::Names{topic.first};
   }
 
+  void note_unknown_ends(const PartitionOffsets& ends) const {
+    std::map<std::string, PartitionsByTopic> by_cause;
+    for (const auto& [key, end] : ends) {
+      if (!end) by_cause[end.error().what][key.first].push_back(key.second);
+    }
+    for (const auto& [cause, partitions] : by_cause) {
+      note("the lag and rate of " + text_of(partitions) + " are unknown: " + cause);
+    }
+  }
+
   using Loads = std::map<std::pair<std::string, std::int32_t>, muster_load>;
 
   Loads read_loads(std::chrono::milliseconds sample) {
@@ -324,6 +348,8 @@ class GroupExport {
         }
       }
     }
+    // Connecting to the leaders would delay the first sample, and so lower the rates.
+    if (sample.count() != 0) (void)list_offsets(client_, asked, latest_timestamp);
     const auto began = std::chrono::steady_clock::now();
     const auto first = list_offsets(client_, asked, latest_timestamp);
     std::this_thread::sleep_for(sample);
@@ -339,6 +365,7 @@ class GroupExport {
       const double rate = static_cast<double>(*end - start) / between.count();
       loads[key].produce_rate = std::round(rate * 100) / 100;
     }
+    if (ends) note_unknown_ends(*ends);
     read_offsets(client_, live_);
     if (!live_.offsets_unknown.empty()) {
       note("the committed offsets are unknown: " + live_.offsets_unknown);

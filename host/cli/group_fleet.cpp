@@ -13,6 +13,7 @@
 #include <optional>
 #include <ostream>
 #include <set>
+#include <span>
 #include <utility>
 
 namespace muster::host {
@@ -49,6 +50,19 @@ std::string why_skipped(const GroupRow& group, const std::set<std::string>& type
   if (types.contains(group.assignor_type())) return {};
   if (group.assignor_type() == "classic") return "classic, but not consumers";
   return "no such assignor for " + group.assignor_type() + " groups";
+}
+
+// The groups of a batch wait for their produce rates together, instead of a second each.
+constexpr std::size_t measured_batch = 200;
+
+// Fails if the connection is lost for good.
+Outcome<void> start_batch(Client& client, std::span<const GroupRow> rest,
+                          const std::set<std::string>& types) {
+  for (const GroupRow& group : rest.first(std::min(rest.size(), measured_batch))) {
+    if (why_skipped(group, types).empty() && !start_measuring(client, group))
+      return client.reconnect();
+  }
+  return {};
 }
 
 struct Totals {
@@ -130,7 +144,7 @@ void print_previews(const FleetPreview& fleet, bool has_tasks, std::ostream& out
                               {"AFTER"},
                               {"UNASSIGNED", Align::right}};
   if (has_tasks) columns.push_back({"STANDBYS"});
-  columns.push_back({"NOTE"});
+  for (const char* title : {"BUSIEST LAG", "BUSIEST RATE", "NOTE"}) columns.push_back({title});
   TextTable table(std::move(columns));
   for (const RebalanceReport& report : fleet.previewed) {
     std::vector cells{report.group.id,
@@ -142,6 +156,8 @@ void print_previews(const FleetPreview& fleet, bool has_tasks, std::ostream& out
                       range_text(report, &Member::after),
                       std::to_string(report.unassigned)};
     if (has_tasks) cells.push_back(standbys_of(report));
+    cells.push_back(base::peak_text(report.busiest.lag));
+    cells.push_back(base::peak_text(report.busiest.rate, "/s"));
     cells.push_back(note_of(report));
     table.add(std::move(cells));
   }
@@ -193,12 +209,18 @@ Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>&
                                     const std::string& sample_id, const RebalanceOptions& options) {
   const auto types = group_fleet::types_of(client, sample_id, options.assignor);
   if (!types) return std::unexpected(types.error());
-  if (auto valid = check_preview_options(client, sample_id, options.set); !valid) {
+  if (auto valid = check_preview_options(client, sample_id, options.set, options.assignor);
+      !valid) {
     return std::unexpected(valid.error());
   }
   FleetPreview fleet{options, {}, {}, {}};
+  fleet.options.set = shown_settings(client, sample_id, options.set);
   Outcome<void> connected;
-  for (const GroupRow& group : groups) {
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (connected && i % group_fleet::measured_batch == 0) {
+      connected = group_fleet::start_batch(client, std::span(groups).subspan(i), *types);
+    }
+    const GroupRow& group = groups[i];
     if (std::string why = group_fleet::why_skipped(group, *types); !why.empty()) {
       fleet.skipped.push_back({group, std::move(why)});
     } else if (!connected) {

@@ -68,9 +68,8 @@ void add_group_rebalance(Grammar& grammar, CLI::App& group, GroupArguments& args
   CLI::Option* dry_run =
       rebalance->add_flag("--dry-run", options.dry_run, "Show the result, but change nothing");
   rebalance
-      ->add_option(
-          "--set", options.set,
-          "With --dry-run: try an option of the assignor without storing it; can be repeated")
+      ->add_option("--set", options.set,
+                   "With --dry-run: try an assignor's option or the member tags; can be repeated")
       ->allow_extra_args(false)
       ->needs(dry_run)
       ->option_text("NAME=VALUE");

@@ -148,6 +148,7 @@ std::string shadow_text(const ShadowResult& shadow) {
   if (shadow.held_back > 0) {
     text += "; " + std::to_string(shadow.held_back) + " of the moves would wait for warm-ups";
   }
+  if (shadow.busiest.is_known()) text += "; busiest member: " + base::busiest_text(shadow.busiest);
   return text;
 }
 
@@ -197,6 +198,7 @@ void print_figures(const RebalanceReport& report, std::ostream& out) {
   } else if (has_tasks) {
     out << "standbys  unknown: the group's host is too old to count them\n";
   }
+  if (report.dry_run) out << "busiest   " << base::busiest_text(report.busiest) << "\n";
   if (report.held_back == 0) return;
   out << "warm-up   the figures above are final; " << report.held_back << " of the moves "
       << (report.dry_run ? "would wait" : "wait") << " for tasks to warm up\n"

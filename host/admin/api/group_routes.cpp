@@ -268,6 +268,18 @@ AdminResponse rebalance_failure(const Failure& failure) {
   }
 }
 
+// Takes the peak from the members' lags if all are known, so that both are of the same reading.
+void align_peak(const std::vector<LagShift>& shifts, base::Peak& peak) {
+  if (peak.before < 0 || peak.after < 0 || peak.partial) return;
+  base::Peak aligned;
+  for (const auto& [before, after] : shifts) {
+    if (!before || !after) return;
+    aligned.before = std::max(aligned.before, static_cast<double>(*before));
+    aligned.after = std::max(aligned.after, static_cast<double>(*after));
+  }
+  peak = aligned;
+}
+
 // The readings of lag that recent dry runs were measured with. Threads: [any].
 class LagReadings {
  public:
@@ -329,16 +341,18 @@ class Groups {
     const auto before = view(id);
     if (!before) return failure_response(before.error());
     Client client = context_.client();
-    const auto report = rebalance_group(client, (*before)->description.group, options);
+    auto report = rebalance_group(client, (*before)->description.group, options);
     if (!options.dry_run) {
       views_.forget(id);
       summaries_.forget(id);
     }
     if (!report) return rebalance_failure(report.error());
-    Json json = *report;
     const auto lags = options.dry_run ? lag_readings_.reuse(lag_read_ms, *before) : *before;
-    json["lag_read_ms"] = lags->read_ms;
     const std::vector<LagShift> shifts = lag_shifts(**before, *lags, *report);
+    // In a share group, a member's lag counts the whole of each partition that it shares.
+    if (options.dry_run && report->group.type != "share") align_peak(shifts, report->busiest.lag);
+    Json json = *report;
+    json["lag_read_ms"] = lags->read_ms;
     for (std::size_t i = 0; i < shifts.size(); ++i) {
       Json& member = json["members"][i];
       member["lag_before"] = json_or_null(shifts[i].before);

@@ -6,10 +6,14 @@
 #include "admin/inspect/log_offsets.hpp"
 #include "admin/inspect/plugin_report.hpp"
 
+#include <muster/protocol/messages/describe_groups_request.hpp>
+#include <muster/protocol/messages/describe_groups_response.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_request.hpp>
 #include <muster/protocol/messages/describe_share_group_offsets_response.hpp>
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
+
+#include <map>
 
 namespace muster::host {
 namespace {
@@ -184,6 +188,28 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
     } else if (inspection.error().kafka_error != no_such_group) {
       result.note(inspection.error().what);
     }
+  }
+  return result;
+}
+
+BatchResult read_client_assignors(Client& client, std::span<GroupFigures> batch) {
+  std::map<std::string_view, GroupFigures*> asked;
+  protocol::DescribeGroupsRequest request;
+  for (GroupFigures& figures : batch) {
+    if (figures.group->kind->type != "classic" || figures.group->kind->state != "Stable") continue;
+    asked[request.groups.emplace_back(figures.group->id)] = &figures;
+  }
+  BatchResult result;
+  if (asked.empty()) return result;
+  const auto reply = client.ask<protocol::DescribeGroupsResponse>(request);
+  if (!reply) {
+    result.note(reply.error().what);
+    return result;
+  }
+  for (const auto& group : reply->message.groups) {
+    result.items += group.members.size();
+    const auto found = asked.find(group.group_id);
+    if (found != asked.end()) found->second->client_assignor = group.protocol_data;
   }
   return result;
 }

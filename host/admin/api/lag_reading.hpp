@@ -21,6 +21,7 @@ struct GroupFigures {
   std::int64_t untimed = 0;                 // partitions whose lag in seconds is unknown
   std::int64_t deleted = 0;                 // records
   std::map<std::string_view, std::int64_t> stuck_by_reason = {};
+  std::string client_assignor = {};  // of a classic group
 };
 
 struct BatchResult {
@@ -54,5 +55,7 @@ bool each_batch(std::span<GroupFigures> groups, Read read) {
                                     const ApiContext* timing);
 // Sets `members`, unless the group's protocol does not report it.
 [[nodiscard]] BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch);
+// Sets `client_assignor` of the stable classic groups.
+BatchResult read_client_assignors(Client& client, std::span<GroupFigures> batch);
 
 }  // namespace muster::host

@@ -138,6 +138,7 @@ nlohmann::ordered_json listed_groups_json(const std::vector<GroupFigures>& page,
                    {"stuck_count", figures.stuck},
                    {"steered", nlohmann::ordered_json::array()},
                    {"assignor", nullptr},
+                   {"client_assignor", json_or_null(figures.client_assignor)},
                    {"shadow", nullptr}});
     const AssignorStatus* status = census.find(group.id);
     if (status == nullptr) continue;
@@ -219,6 +220,7 @@ class GroupListRoute {
     const bool is_read = each_batch(page, [&](std::span<GroupFigures> batch) {
       if (Pace::Clock::now() > until) return false;
       result.add(read_member_counts(client, batch));
+      result.add(read_client_assignors(client, batch));
       result.add(read_lags(client, batch, &context_));
       return true;
     });

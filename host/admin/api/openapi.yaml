@@ -422,6 +422,18 @@ components:
             unassigned: {type: integer}
             standbys_missing: {type: integer}
         problem: {$ref: "#/components/schemas/Text", description: "Its failures, with the cause in one group."}
+    Peak:
+      type: object
+      required: [before, after, partial]
+      properties:
+        before: {type: [number, "null"], description: Null if it is unknown.}
+        after: {type: [number, "null"]}
+        partial: {type: boolean, description: "Some partitions are unknown, so the figures are lower bounds."}
+    Busiest:
+      type: object
+      description: The highest lag of a member, and the highest produce rate per second. Only dry runs and shadows measure them.
+      required: [lag, rate]
+      properties: {lag: {$ref: "#/components/schemas/Peak"}, rate: {$ref: "#/components/schemas/Peak"}}
     Shadow:
       type: [object, "null"]
       description: The last run of the group's shadow assignor. Null if it has none.
@@ -432,9 +444,10 @@ components:
         fault: {$ref: "#/components/schemas/Text"}
         result:
           type: [object, "null"]
-          required: [moves, spread, unassigned, standbys, standbys_missing, held_back, ms]
+          required: [moves, spread, unassigned, standbys, standbys_missing, held_back, busiest, ms]
           properties:
-            moves: {type: integer}
+            moves: {type: integer, description: The differences from the result of the group's own assignor.}
+            busiest: {$ref: "#/components/schemas/Busiest"}
             spread: {type: integer}
             unassigned: {type: integer}
             standbys: {$ref: "#/components/schemas/Number", description: Null unless the group has tasks.}
@@ -487,6 +500,7 @@ components:
                 description: Null if the group has no members or is not assigned on the server. With a `fault`, another `name` than `wanted` is a fallback.
                 required: [name, wanted, fault]
                 properties: {name: {$ref: "#/components/schemas/Text"}, wanted: {type: string}, fault: {$ref: "#/components/schemas/Text"}}
+              client_assignor: {$ref: "#/components/schemas/Text", description: The protocol that the members of a classic group have chosen.}
               shadow: {$ref: "#/components/schemas/Shadow"}
         steered_count: {type: integer, description: "Of all groups, those that are paused, draining or being reset."}
         listed_ms: {type: integer, description: When the groups were listed.}
@@ -764,7 +778,7 @@ components:
       type: object
       description: The final result. If it takes warm-ups to get there, `first_step` describes the first target.
       required: [id, type, assignor, dry_run, predicted, config_set, warning, epoch, elapsed_us, unassigned, move_count, members, moves,
-                 options, obstacle, standbys, first_step, lag_read_ms]
+                 options, obstacle, standbys, first_step, busiest, lag_read_ms]
       properties:
         id: {type: string}
         type: {type: string}
@@ -773,6 +787,7 @@ components:
         predicted: {type: boolean, description: Whether the figures are those of a dry run.}
         options: {type: array, items: {type: string}, description: "Empty here; `muster group rebalance --set` fills it."}
         obstacle: {$ref: "#/components/schemas/Text", description: Why a classic group would keep its client-side assignor.}
+        busiest: {$ref: "#/components/schemas/Busiest"}
         lag_read_ms: {type: integer, description: When the lag in `members` was read.}
         standbys:
           type: [object, "null"]

@@ -61,6 +61,8 @@ export interface AssignorUse {
   shadow: Record<"groups" | "failing" | "results" | "moves" | "unassigned" | "standbys_missing", number>;
 }
 
+export type Busiest = Record<"lag" | "rate", { before: Count; after: Count; partial: boolean }>;
+
 export interface Shadow {
   name: string;
   epoch: Count;
@@ -72,6 +74,7 @@ export interface Shadow {
     standbys: Count;
     standbys_missing: Count;
     held_back: number;
+    busiest: Busiest;
   } | null;
 }
 
@@ -94,6 +97,7 @@ export interface GroupList extends Page {
     stuck_count: number;
     steered: string[];
     assignor: { name: Text; wanted: string; fault: Text } | null;
+    client_assignor: Text;
     shadow: Shadow | null;
   }[];
   steered_count: number;
@@ -270,6 +274,7 @@ export interface Rebalance {
   move_count: number;
   obstacle: Text;
   lag_read_ms: number;
+  busiest: Busiest;
   standbys: { before: number; after: number; missing: number } | null;
   first_step: { move_count: number; warmups: number; held_back: number } | null;
   members: { id: string; client_id: string; before: number; after: number; lag_before?: Count; lag_after?: Count }[];

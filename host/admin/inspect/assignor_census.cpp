@@ -185,6 +185,8 @@ AssignorStatus assignor_status_in(const protocol::DescribeAssignorResponse& resp
                    if_known(run.standbys_missing),
                    run.held_back,
                    run.elapsed_ms};
+  base::copy_peak(run.busiest_lag, status.shadow->busiest.lag);
+  base::copy_peak(run.busiest_rate, status.shadow->busiest.rate);
   return status;
 }
 

@@ -103,6 +103,11 @@ Outcome<void> Client::reconnect() {
   return {};
 }
 
+Outcome<void> Client::move_to(const client::Address& address) {
+  target_.servers = {address};
+  return reconnect();
+}
+
 Outcome<Client*> Client::broker(const client::Address& address) {
   const auto [at, is_new] = brokers_.try_emplace(address);
   Outcome<std::unique_ptr<Client>>& known = at->second;

@@ -70,6 +70,8 @@ class Client {
   }
   // Replaces a connection that the server has closed.
   [[nodiscard]] Outcome<void> reconnect();
+  // Replaces the connection with one to another broker.
+  [[nodiscard]] Outcome<void> move_to(const client::Address& address);
 
   template <class Response, class Request>
   [[nodiscard]] Outcome<Reply<Response>> ask(const Request& request,

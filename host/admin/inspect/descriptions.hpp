@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include <base/busiest.hpp>
+
 namespace muster::host {
 
 // A number, or the error that came instead, with its name as the text.
@@ -144,6 +146,7 @@ struct ShadowResult {
   std::optional<std::int32_t> standbys_missing;  // none if the group has no tasks
   std::int32_t held_back = 0;
   std::int64_t elapsed_ms = 0;
+  base::Busiest busiest = {};
 };
 
 // A DescribeAssignor response. A field that is unknown or does not apply is empty.
@@ -220,6 +223,7 @@ struct RebalanceReport {
   std::optional<std::int32_t> standbys_missing;  // none if standbys are not counted
   std::int32_t held_back = 0;                    // moves that wait for warm-ups
   std::int32_t warmups = 0;                      // of the first step
+  base::Busiest busiest;                         // of a measured dry run
 
   [[nodiscard]] std::int32_t sum(std::int32_t Member::* count) const;
   [[nodiscard]] std::int32_t first_moves() const { return std::max(move_count - held_back, 0); }

@@ -75,41 +75,10 @@ std::string config_objection(Client& client, const GroupRow& group, const std::s
   return " (" + tried.error().kafka_message + ")";
 }
 
-RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const GroupRow& group,
-                          const RebalanceOptions& options) {
-  RebalanceReport report;
-  report.group = group;
-  report.assignor = result.assignor;
-  report.dry_run = options.dry_run;
-  report.epoch = result.epoch;
-  report.elapsed_us = result.elapsed_us;
-  report.unassigned = result.unassigned;
-  report.move_count = result.move_count;
-  report.options = options.set;
-  report.warning = result.warning;
-  report.obstacle = result.obstacle;
-  if (result.standbys_missing >= 0) report.standbys_missing = result.standbys_missing;
-  report.held_back = result.held_back;
-  report.warmups = result.warmups;
-  for (const auto& member : result.members) {
-    report.members.push_back({std::string(member.member_id), std::string(member.client_id),
-                              member.before, member.after, member.standbys_before,
-                              member.standbys_after, member.first_step});
-  }
-  const auto member_id = [&](std::int32_t index) {
-    const auto at = static_cast<std::size_t>(index);
-    return at < report.members.size() ? report.members[at].id : std::string();
-  };
-  for (const auto& move : result.moves) {
-    report.moves.push_back(
-        {std::string(move.topic), move.partition, member_id(move.from), member_id(move.to)});
-  }
-  return report;
-}
-
 Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group,
-                                           const RebalanceOptions& options) {
+                                           const RebalanceOptions& options, bool measures = false) {
   protocol::RebalanceGroupRequest request;
+  request.measure = measures;
   request.group_id = group.id;
   request.assignor = options.assignor;
   request.dry_run = options.dry_run;
@@ -133,7 +102,9 @@ Outcome<RebalanceReport> request_rebalance(Client& client, const GroupRow& group
     return std::unexpected(Failure{"cannot preview options for group '" + group.id +
                                    "': its host ignores them; upgrade Muster"});
   }
-  return report_in(reply->message, group, options);
+  RebalanceReport report = report_in(reply->message, group, options);
+  report.options = shown_settings(client, group.id, options.set);
+  return report;
 }
 
 Outcome<GroupDescription> read_targets(Client& client, const GroupRow& group) {
@@ -213,6 +184,39 @@ Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
 
 }  // namespace
 
+RebalanceReport report_in(const protocol::RebalanceGroupResponse& result, const GroupRow& group,
+                          const RebalanceOptions& options) {
+  RebalanceReport report;
+  report.group = group;
+  report.assignor = result.assignor;
+  report.dry_run = options.dry_run;
+  report.epoch = result.epoch;
+  report.elapsed_us = result.elapsed_us;
+  report.unassigned = result.unassigned;
+  report.move_count = result.move_count;
+  report.warning = result.warning;
+  report.obstacle = result.obstacle;
+  if (result.standbys_missing >= 0) report.standbys_missing = result.standbys_missing;
+  report.held_back = result.held_back;
+  report.warmups = result.warmups;
+  base::copy_peak(result.busiest_lag, report.busiest.lag);
+  base::copy_peak(result.busiest_rate, report.busiest.rate);
+  for (const auto& member : result.members) {
+    report.members.push_back({std::string(member.member_id), std::string(member.client_id),
+                              member.before, member.after, member.standbys_before,
+                              member.standbys_after, member.first_step});
+  }
+  const auto member_id = [&](std::int32_t index) {
+    const auto at = static_cast<std::size_t>(index);
+    return at < report.members.size() ? report.members[at].id : std::string();
+  };
+  for (const auto& move : result.moves) {
+    report.moves.push_back(
+        {std::string(move.topic), move.partition, member_id(move.from), member_id(move.to)});
+  }
+  return report;
+}
+
 void read_assignor(Client& client, GroupDescription& description) {
   if (!check_assignor_apis(client, description.group)) return;
   auto status = assignor_status(client, description.group);
@@ -240,14 +244,34 @@ std::string warning_after_swap(Client& client, const std::string& id) {
 }
 
 Outcome<void> check_preview_options(Client& client, const std::string& id,
-                                    const std::vector<std::string>& set) {
+                                    const std::vector<std::string>& set,
+                                    const std::string& assignor) {
   if (set.empty()) return {};
   const ConfigChanges changes{set, {}};
   if (auto valid = check_changes(id, changes); !valid) return valid;
   auto tried = alter_group_configs(client, id, changes, /*validate_only=*/true);
   if (tried || tried.error().kafka_error == 0) return tried;
+  // The group's own assignor may declare these options differently.
+  for (const char* type : {"consumer", "share", "streams"}) {
+    if (assignor.empty()) break;
+    ConfigChanges switched = changes;
+    switched.set.push_back(type + (".assignor.name=" + assignor));
+    if (alter_group_configs(client, id, switched, /*validate_only=*/true)) return {};
+  }
   return std::unexpected(kafka_failure("cannot preview these options", tried.error().kafka_error,
                                        tried.error().kafka_message));
+}
+
+Outcome<void> start_measuring(Client& client, const GroupRow& group) {
+  if (auto supported = check_assignor_apis(client, group); !supported) {
+    return supported.error().code == ExitCode::unreachable ? supported : Outcome<void>();
+  }
+  protocol::RebalanceGroupRequest request;
+  request.group_id = group.id;
+  request.dry_run = request.sample_only = true;
+  const auto reply = client.ask<protocol::RebalanceGroupResponse>(request);
+  if (!reply) return std::unexpected(reply.error());
+  return {};
 }
 
 Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
@@ -260,7 +284,9 @@ Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
                                    ": a classic group assigns on the client; to have Muster assign "
                                    "for it, name an assignor"});
   }
-  if (options.dry_run || options.assignor.empty()) return request_rebalance(client, group, options);
+  if (options.dry_run || options.assignor.empty()) {
+    return request_rebalance(client, group, options, /*measures=*/options.dry_run);
+  }
   return swap_assignor(client, group, options.assignor);
 }
 

@@ -4,6 +4,10 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/descriptions.hpp"
 
+namespace muster::protocol {
+struct RebalanceGroupResponse;
+}
+
 namespace muster::host {
 
 struct RebalanceOptions {
@@ -11,6 +15,9 @@ struct RebalanceOptions {
   bool dry_run = false;
   std::vector<std::string> set = {};  // NAME=VALUE: group configs that hold for the dry run alone
 };
+
+[[nodiscard]] RebalanceReport report_in(const protocol::RebalanceGroupResponse& result,
+                                        const GroupRow& group, const RebalanceOptions& options);
 
 // Adds the status of the assignor, unless the server or the group's type does not report one. That
 // of a classic group has only its shadow.
@@ -20,9 +27,15 @@ void read_assignor(Client& client, GroupDescription& description);
 // about its new target. Empty if there is none, or if the group takes longer.
 [[nodiscard]] std::string warning_after_swap(Client& client, const std::string& id);
 
-// Fails if the host would not store these configs, which are NAME=VALUE.
+// Fails if the host would not store these configs, which are NAME=VALUE, even if the group chose
+// `assignor`.
 [[nodiscard]] Outcome<void> check_preview_options(Client& client, const std::string& id,
-                                                  const std::vector<std::string>& set);
+                                                  const std::vector<std::string>& set,
+                                                  const std::string& assignor);
+
+// Has the host start to measure the group's produce rates, so that a dry run soon after need not
+// wait for them. Fails only if the connection does; the dry run reports all else.
+[[nodiscard]] Outcome<void> start_measuring(Client& client, const GroupRow& group);
 
 // Returns once the group has its new target; members follow at their next heartbeats. A named
 // assignor is stored in the group's config, but only after a dry run with it has succeeded.

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <cmath>
+
 namespace muster::host {
 
 using nlohmann::ordered_json;
@@ -108,6 +110,7 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
           {"moves", std::move(moves)},
           {"options", report.options},
           {"obstacle", json_or_null(report.obstacle)},
+          {"busiest", busiest_json(report.busiest)},
           {"standbys", nullptr},
           {"first_step", nullptr}};
   if (report.standbys_missing) {
@@ -120,6 +123,17 @@ void to_json(ordered_json& json, const RebalanceReport& report) {
                           {"warmups", report.warmups},
                           {"held_back", report.held_back}};
   }
+}
+
+ordered_json busiest_json(const base::Busiest& busiest) {
+  const auto peak = [](const base::Peak& of) -> ordered_json {
+    const auto figure = [](double value) -> ordered_json {
+      if (value < 0) return nullptr;
+      return value == std::round(value) ? ordered_json(std::llround(value)) : ordered_json(value);
+    };
+    return {{"before", figure(of.before)}, {"after", figure(of.after)}, {"partial", of.partial}};
+  };
+  return {{"lag", peak(busiest.lag)}, {"rate", peak(busiest.rate)}};
 }
 
 ordered_json shadow_json(const std::optional<ShadowResult>& shadow) {
@@ -136,6 +150,7 @@ ordered_json shadow_json(const std::optional<ShadowResult>& shadow) {
       {"standbys", shadow->standbys_missing ? ordered_json(shadow->standbys) : ordered_json()},
       {"standbys_missing", json_or_null(shadow->standbys_missing)},
       {"held_back", shadow->held_back},
+      {"busiest", busiest_json(shadow->busiest)},
       {"ms", shadow->elapsed_ms}};
   return json;
 }

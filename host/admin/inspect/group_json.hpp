@@ -23,5 +23,6 @@ void to_json(nlohmann::ordered_json& json, const RebalanceReport& report);
 [[nodiscard]] nlohmann::ordered_json shadow_json(const std::optional<ShadowResult>& shadow);
 [[nodiscard]] nlohmann::ordered_json seconds_or_null(std::optional<std::int64_t> ms);
 [[nodiscard]] nlohmann::ordered_json configs_json(const GroupConfigs& group);
+[[nodiscard]] nlohmann::ordered_json busiest_json(const base::Busiest& busiest);
 
 }  // namespace muster::host

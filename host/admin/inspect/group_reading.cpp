@@ -10,6 +10,8 @@
 #include <muster/protocol/messages/consumer_protocol_subscription.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
+#include <muster/protocol/messages/find_coordinator_request.hpp>
+#include <muster/protocol/messages/find_coordinator_response.hpp>
 #include <muster/protocol/messages/list_groups_request.hpp>
 #include <muster/protocol/messages/list_groups_response.hpp>
 #include <muster/protocol/messages/share_group_describe_request.hpp>
@@ -240,13 +242,29 @@ void read_streams_members(Client& client, GroupDescription& description) {
   for (MemberRow& row : description.members) row.topics.assign(topics.begin(), topics.end());
 }
 
-// ListGroups leaves out the groups that the user may not describe.
-bool is_hidden_group(Client& client, const std::string& id) {
-  if (client.is_local()) return false;
+// ListGroups leaves out the groups that the user may not describe, and those of other brokers.
+std::int16_t why_unlisted(Client& client, const std::string& id) {
+  if (client.is_local()) return 0;
   protocol::DescribeGroupsRequest request;
   request.groups.emplace_back(id);
   const auto reply = client.ask<DescribeGroupsResponse>(request);
-  return reply && error_of_group(reply->message) == group_not_permitted;
+  return reply ? error_of_group(reply->message) : std::int16_t{0};
+}
+
+Outcome<void> move_to_coordinator(Client& client, const std::string& id) {
+  using Response = protocol::FindCoordinatorResponse;
+  constexpr std::int16_t last_with_one_key = 3;
+  protocol::FindCoordinatorRequest request;
+  request.key = id;
+  const auto reply = client.ask_loaded<Response>(
+      request, [](const Response& message) { return message.error_code; }, last_with_one_key);
+  if (!reply) return std::unexpected(reply.error());
+  const Response& found = reply->message;
+  const std::string what = "cannot reach the coordinator of group '" + id + "'";
+  if (found.error_code != 0) return std::unexpected(kafka_failure(what, found.error_code));
+  auto moved = client.move_to({std::string(found.host), static_cast<std::uint16_t>(found.port)});
+  if (!moved) moved.error().what.insert(0, what + ": ");
+  return moved;
 }
 
 // Returns nothing if the groups have to be listed instead. Kafka logs an error for a request that
@@ -299,16 +317,23 @@ Outcome<GroupRow> find_group(Client& client, const std::string& id) {
   const auto found = look_up_group(client, id);
   if (!found) return std::unexpected(found.error());
   if (*found) return **found;
-  const auto groups = read_groups(client, {});
-  if (!groups) return std::unexpected(groups.error());
-  const auto at = std::ranges::find(*groups, id, &GroupRow::id);
-  if (at != groups->end()) return *at;
-  if (is_hidden_group(client, id)) {
-    return std::unexpected(
-        kafka_failure("cannot describe group '" + id + "'", group_not_permitted));
-  }
   std::vector<std::string> ids;
-  for (const GroupRow& group : *groups) ids.push_back(group.id);
+  for (bool has_moved = false;; has_moved = true) {
+    const auto groups = read_groups(client, {});
+    if (!groups) return std::unexpected(groups.error());
+    const auto at = std::ranges::find(*groups, id, &GroupRow::id);
+    if (at != groups->end()) return *at;
+    for (const GroupRow& group : *groups) ids.push_back(group.id);
+    const std::int16_t error = why_unlisted(client, id);
+    const bool is_elsewhere = error == protocol::code(protocol::Error::not_coordinator);
+    if (error == group_not_permitted || (is_elsewhere && has_moved)) {
+      return std::unexpected(kafka_failure("cannot describe group '" + id + "'", error));
+    }
+    if (!is_elsewhere) break;
+    if (const auto moved = move_to_coordinator(client, id); !moved) {
+      return std::unexpected(moved.error());
+    }
+  }
   return std::unexpected(Failure{"there is no group '" + id + "'" + did_you_mean(id, ids)});
 }
 

@@ -21,7 +21,8 @@ struct GroupFilter {
 
 [[nodiscard]] Outcome<std::vector<GroupRow>> read_groups(Client& client, const GroupFilter& filter);
 // The failure is "there is no group ...", with the nearest name. All groups are listed only for
-// that, or if the server does not have InspectGroups.
+// that, or if the server does not have InspectGroups. A Kafka broker knows only the groups that it
+// coordinates, so the client may be connected to another broker afterwards.
 [[nodiscard]] Outcome<GroupRow> find_group(Client& client, const std::string& id);
 
 // What they cannot tell they say in the description.

@@ -91,6 +91,27 @@ Coverage coverage_of(const Group& group, const Effect& effect) {
   return coverage;
 }
 
+std::optional<std::int32_t> leader_rack_percent(const Group& group, const Effect& effect) {
+  std::int64_t all = 0;
+  std::int64_t local = 0;
+  bool is_known = false;
+  for (std::size_t m = 0; m < group.members.size(); ++m) {
+    const std::optional<std::string>& rack = group.members[m].rack;
+    for (const auto& [name, partitions] : effect.holdings[m].assigned) {
+      all += std::ssize(partitions);
+      const auto& leaders = group.topics.at(name).leader_racks;
+      if (!rack || leaders.empty()) continue;
+      for (const std::int32_t partition : partitions) {
+        const auto& leader = leaders[static_cast<std::size_t>(partition) % leaders.size()];
+        is_known = is_known || leader.has_value();
+        if (leader == rack) ++local;
+      }
+    }
+  }
+  if (!is_known || all == 0) return std::nullopt;
+  return static_cast<std::int32_t>(100 * local / all);
+}
+
 std::optional<FirstStep> first_step_of(const Group& group, const Effect& effect) {
   if (group.type != GroupType::streams || group.settings.num_warmup_replicas == 0) {
     return std::nullopt;

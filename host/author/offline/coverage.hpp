@@ -23,6 +23,11 @@ struct Coverage {
 
 [[nodiscard]] Coverage coverage_of(const Group& group, const Effect& effect);
 
+// The share of the assigned partitions whose member is in their leader's rack, rounded down.
+// Returns nothing unless both racks are known for some partition.
+[[nodiscard]] std::optional<std::int32_t> leader_rack_percent(const Group& group,
+                                                              const Effect& effect);
+
 // A streams group's first target on the way to the result.
 struct FirstStep {
   std::int64_t move_count = 0;

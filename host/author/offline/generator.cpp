@@ -67,6 +67,16 @@ class Generator {
     if (chance(15)) group.steps.push_back({Change::wait, {}, below(600'000)});
   }
 
+  void add_leaders(Group& group) {
+    for (auto& [name, topic] : group.topics) {
+      if (chance(20)) continue;
+      for (const Names& racks : topic.racks) {
+        auto& leader = topic.leader_racks.emplace_back();
+        if (!racks.empty() && chance(90)) leader = racks[below(racks.size())];
+      }
+    }
+  }
+
   Group regular() {
     begin("regular");
     add_topics(1 + below(4), 24);
@@ -237,6 +247,7 @@ std::vector<Group> varied_groups(GroupType type, std::uint64_t seed) {
   std::vector<Group> groups(varied_count);
   for (std::uint32_t i = 0; i < varied_count; ++i) groups[i] = generator.varied(i);
   for (Group& group : groups) generator.vary_times_and_member_data(group);
+  for (Group& group : groups) generator.add_leaders(group);
   return groups;
 }
 

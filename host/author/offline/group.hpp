@@ -47,6 +47,8 @@ struct Topic {
   std::vector<std::int32_t> unassignable = {};
   bool stateful = false;
   Names source_topics = {};
+  // It repeats as `racks` does. Each is unknown, or one of its partition's racks.
+  std::vector<std::optional<std::string>> leader_racks = {};
 };
 
 struct Holdings {

@@ -92,6 +92,29 @@ std::vector<Names> read_racks(const JsonInput& in, std::uint32_t partitions) {
   return racks;
 }
 
+// The list repeats if it is shorter. A topic without `racks` gets its leaders' racks as those.
+void read_leader_racks(const JsonInput& in, Topic& topic) {
+  const std::vector<JsonInput> items = in.items();
+  if (items.size() > topic.size) in.fail("there are more entries than partitions");
+  if (items.empty()) return;
+  if (topic.racks.empty()) {
+    for (const JsonInput& item : items) {
+      topic.racks.push_back(item.value().is_null() ? Names() : Names{read_name(item)});
+    }
+  }
+  topic.leader_racks.resize(items.size());
+  for (std::uint32_t p = 0; p < topic.size; ++p) {
+    const JsonInput& item = items[p % items.size()];
+    if (item.value().is_null()) continue;
+    std::optional<std::string>& leader = topic.leader_racks[p % items.size()];
+    if (!leader) leader = read_name(item);
+    const Names& racks = topic.racks[p % topic.racks.size()];
+    if (std::ranges::binary_search(racks, *leader)) continue;
+    item.fail("partition " + std::to_string(p) + " has no replica in rack '" + *leader +
+              "'; its racks are: " + listed(racks));
+  }
+}
+
 std::string read_option(const JsonInput& in) {
   if (in.value().is_string()) return in.text();
   if (in.value().is_number() || in.value().is_boolean()) return in.value().dump();
@@ -172,7 +195,7 @@ class GroupReader {
     const std::string size_key = units_name(group_.type);
     Names keys{size_key, "committed_offsets", "end_offsets", "produce_rates"};
     if (has_tasks()) keys.insert(keys.end(), {"stateful", "source_topics"});
-    if (!has_tasks()) keys.insert(keys.end(), {"id", "racks"});
+    if (!has_tasks()) keys.insert(keys.end(), {"id", "racks", "leader_racks"});
     if (group_.type == GroupType::share) keys.emplace_back("unassignable");
     if (in.value().is_object()) in.allow_keys(described("a " + topic_word()), keys);
 
@@ -185,6 +208,7 @@ class GroupReader {
       if (!topic.id || topic.id->is_zero()) id->expected("a topic id of 22 Base64 characters");
     }
     if (const auto racks = in.find("racks")) topic.racks = read_racks(*racks, topic.size);
+    if (const auto leaders = in.find("leader_racks")) read_leader_racks(*leaders, topic);
     topic.committed_offsets = read_column(in.find("committed_offsets"), topic.size, read_offset);
     topic.end_offsets = read_column(in.find("end_offsets"), topic.size, read_offset);
     topic.produce_rates = read_column(in.find("produce_rates"), topic.size, read_rate);

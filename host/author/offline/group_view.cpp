@@ -56,6 +56,25 @@ NumberLists split_lists(const std::uint32_t* first, const std::uint32_t* items, 
   return lists;
 }
 
+std::vector<base::Holding> holdings_in(const NumberLists& lists) {
+  std::vector<base::Holding> all;
+  for (std::uint32_t member = 0; member < lists.size(); ++member) {
+    for (const std::uint32_t unit : lists[member]) all.emplace_back(unit, member);
+  }
+  return all;
+}
+
+// The place of the leader's rack among the partition's racks, plus `first`; or MUSTER_NONE.
+std::uint32_t leader_place(const Topic& topic, std::uint32_t partition, std::uint32_t first) {
+  if (topic.leader_racks.empty()) return MUSTER_NONE;
+  const auto& leader = topic.leader_racks[partition % topic.leader_racks.size()];
+  if (!leader) return MUSTER_NONE;
+  const Names& racks = topic.racks[partition % topic.racks.size()];
+  const auto at = std::ranges::find(racks, *leader);
+  assert(at != racks.end());
+  return first + static_cast<std::uint32_t>(at - racks.begin());
+}
+
 // Ids that the file leaves out sort as the names do.
 muster_uuid id_of(const TopicEntry& topic, std::uint64_t rank) {
   muster_uuid id{};
@@ -149,11 +168,13 @@ class GroupView::Arrays {
   void add_metadata(const TopicEntry& entry) {
     const Topic& topic = entry.second;
     FlatLists<muster_str> racks;
+    Indexes leaders(topic.size);
     for (std::uint32_t p = 0; p < topic.size; ++p) {
       if (!topic.racks.empty()) {
         std::ranges::transform(topic.racks[p % topic.racks.size()], std::back_inserter(racks.items),
                                abi_text);
       }
+      leaders[p] = leader_place(topic, p, racks.first.back());
       racks.end_list();
     }
     muster_topic out{};
@@ -162,6 +183,7 @@ class GroupView::Arrays {
     out.id = id_of(entry, metadata.size());
     out.partition_count = topic.size;
     keep(std::move(racks), out.rack_offsets, out.racks);
+    out.leader_racks = keep(std::move(leaders));
     metadata.push_back(out);
   }
 
@@ -244,6 +266,7 @@ class GroupView::Arrays {
     partitions.topic_ids = ids_.data();
     partitions.topic_first = first.data();
     FlatLists<std::uint32_t> racks;
+    Indexes leaders(first.back(), MUSTER_NONE);
     for (const TopicEntry* entry : topics_) {
       const Topic& topic = entry->second;
       for (std::uint32_t p = 0; p < topic.size; racks.end_list(), ++p) {
@@ -251,9 +274,12 @@ class GroupView::Arrays {
         for (const std::string& rack : topic.racks[p % topic.racks.size()]) {
           racks.items.push_back(racks_.of(rack));
         }
+        const std::uint32_t place = leader_place(topic, p, racks.first.back());
+        if (place != MUSTER_NONE) leaders[racks.first.size() - 1] = racks.items[place];
       }
     }
     keep(std::move(racks), partitions.partition_rack_first, partitions.partition_racks);
+    partitions.leader_racks = keep(std::move(leaders));
     Indexes owners(first.back(), MUSTER_NONE);
     for (std::uint32_t member = 0; member < partitions.member_count; ++member) {
       for (const std::uint32_t partition : current[0][member]) owners[partition] = member;
@@ -504,6 +530,8 @@ Effect GroupView::effect_of(const Placement& placement) const {
   }
   effect.unassigned =
       static_cast<std::int32_t>(std::count(is_assigned.begin(), is_assigned.end(), false));
+  effect.busiest =
+      base::busiest_of(arrays_->loads, holdings_in(arrays_->current[0]), holdings_in(placement[0]));
   // One member that loses a partition and one that gains it make one move.
   for (auto& [number, members] : changes) {
     const auto [topic, partition] = arrays_->unit(number);

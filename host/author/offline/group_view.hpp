@@ -8,6 +8,8 @@
 #include <memory>
 #include <span>
 
+#include <base/busiest.hpp>
+
 namespace muster::host::offline {
 
 // The ascending partition or task numbers of the view, by member.
@@ -29,6 +31,7 @@ struct Effect {
   std::vector<std::int32_t> after;
   std::vector<Move> moves;
   std::int32_t unassigned = 0;
+  base::Busiest busiest;
 
   // The fewest and the most that a member has afterwards.
   [[nodiscard]] std::pair<std::int32_t, std::int32_t> balance() const;

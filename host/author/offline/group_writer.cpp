@@ -44,6 +44,9 @@ Written written_topic(const Topic& topic, GroupType type) {
   if (topic.stateful) out["stateful"] = true;
   put_filled(out, "source_topics", topic.source_topics);
   put_filled(out, "racks", topic.racks);
+  for (const auto& rack : topic.leader_racks) {
+    out["leader_racks"].push_back(rack ? Written(*rack) : Written());
+  }
   put_filled(out, "unassignable", topic.unassignable);
   put_filled(out, "committed_offsets", topic.committed_offsets);
   put_filled(out, "end_offsets", topic.end_offsets);

@@ -37,6 +37,7 @@ void prune(Group& group) {
       if (values.size() > topic.size) values.resize(topic.size);
     };
     cut(topic.racks);
+    cut(topic.leader_racks);
     cut(topic.committed_offsets);
     cut(topic.end_offsets);
     cut(topic.produce_rates);
@@ -76,8 +77,9 @@ class Shrinker {
         }
       }
     }
-    reset(&Topic::id, &Topic::racks, &Topic::committed_offsets, &Topic::end_offsets,
-          &Topic::produce_rates, &Topic::unassignable, &Topic::stateful, &Topic::source_topics);
+    reset(&Topic::id, &Topic::leader_racks, &Topic::racks, &Topic::committed_offsets,
+          &Topic::end_offsets, &Topic::produce_rates, &Topic::unassignable, &Topic::stateful,
+          &Topic::source_topics);
     reset(&Member::holds, &Member::task_offsets, &Member::task_end_offsets, &Member::matched,
           &Member::topics, &Member::instance_id, &Member::rack, &Member::client_id,
           &Member::client_host, &Member::process, &Member::tags, &Member::joined_ms,

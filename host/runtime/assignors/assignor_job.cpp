@@ -1,7 +1,11 @@
 #include "runtime/assignors/assignor_job.hpp"
 
+#include <muster/abi/measured_run.h>
+#include <base/secrets.hpp>
+
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -73,7 +77,8 @@ void send_load_request(const std::weak_ptr<LoadQuery>& query, LoadQuery::Part pa
 
 // The assignor and the group's options are fixed in prepare(), so the outcome describes exactly
 // what ran, whatever is reloaded or altered meanwhile. If the assignor wants loads, the job waits
-// for them before it queues for a worker.
+// for them before it queues for a worker. So does a measured run, which takes an earlier sample
+// first if the host has no recent rates.
 class AssignorJob final : public OffloadJob {
  public:
   using OffloadJob::OffloadJob;
@@ -85,6 +90,9 @@ class AssignorJob final : public OffloadJob {
                      "no assignor named '" + std::string(kind_.name) + "' is loaded");
     }
     Prepared prepared = read_input(shard);
+    is_measured_ = (purpose & MUSTER_RUN_MEASURED) != 0;
+    only_samples_ = (purpose & MUSTER_RUN_SAMPLE_ONLY) != 0;
+    purpose &= ~(MUSTER_RUN_MEASURED | MUSTER_RUN_SAMPLE_ONLY);
     adopt_reload_run();
     options_ = options_for(*assignor_, group());
     info_ = std::make_unique<AssignorInfo>(*assignor_, options_.get());
@@ -104,25 +112,28 @@ class AssignorJob final : public OffloadJob {
 
   void start() override {
     is_suspect_ = space.assignors->is_suspect(suspect_key());
-    if ((info_->table()->flags & MUSTER_ASSIGNOR_WANTS_LOADS) == 0) return queue_for_worker();
-    const bool is_share = kind_.interface_id == MUSTER_IFACE_SHARE_ASSIGNOR;
-    query_ =
-        std::make_unique<LoadQuery>(LoadQuery::Subject{group(), is_share, view->load_sources()},
-                                    *space.clock, [this] { queue_for_worker(); });
-    // A response that never comes must not keep the job, and with it the assignor, alive.
-    const std::weak_ptr query = std::shared_ptr<LoadQuery>(shared_from_this(), query_.get());
-    // Posted, because one request comes back into this shard.
-    space.executor->post([query, caller = space.caller] {
-      send_load_request(query, LoadQuery::committed_offsets, *caller);
-      send_load_request(query, LoadQuery::end_offsets, *caller);
-    });
+    if (only_samples_ || (is_measured_ && !has_recent_rates())) {
+      return ask(first_sample_, [this] { on_first_sample(); });
+    }
+    if (!is_measured_ && !wants_loads()) return queue_for_worker();
+    ask(query_, [this] { queue_for_worker(); });
   }
 
   std::int64_t due_ms() const override {
+    if (first_sample_ && !query_) {
+      return first_sample_->waiting() ? first_sample_->due_ms() : window_end_ms_;
+    }
     return query_ && query_->waiting() ? query_->due_ms() : OffloadJob::due_ms();
   }
 
   std::optional<OffloadOutcome> on_due() override {
+    if (first_sample_ && !query_) {
+      first_sample_->stop_waiting();
+      if (only_samples_) return OffloadOutcome{OffloadStatus::withdrawn, MUSTER_UNAVAILABLE};
+      if (space.clock->monotonic_ms() >= window_end_ms_)
+        ask(query_, [this] { queue_for_worker(); });
+      return std::nullopt;
+    }
     if (query_) query_->stop_waiting();
     return OffloadJob::on_due();
   }
@@ -186,6 +197,45 @@ class AssignorJob final : public OffloadJob {
     run_options = reload_run_->validated;
   }
 
+  bool wants_loads() const { return (info_->table()->flags & MUSTER_ASSIGNOR_WANTS_LOADS) != 0; }
+
+  bool has_recent_rates() const {
+    ProduceRates& rates = space.assignors->produce_rates();
+    const std::int64_t now_ms = space.clock->monotonic_ms();
+    for (const LoadSource& source : view->load_sources()) {
+      for (const muster_str topic : source.topics) {
+        if (!rates.is_recent(from_abi(topic), source.partitions, now_ms)) return false;
+      }
+    }
+    return true;
+  }
+
+  void ask(std::unique_ptr<LoadQuery>& kept, std::function<void()> ready) {
+    const bool is_share = kind_.interface_id == MUSTER_IFACE_SHARE_ASSIGNOR;
+    LoadQuery::Subject subject{group(), is_share, view->load_sources()};
+    // No member waits for these runs.
+    if (is_measured_ || only_samples_) subject.patience_ms = ProduceRates::window_ms;
+    kept = std::make_unique<LoadQuery>(std::move(subject), *space.clock, std::move(ready));
+    // A response that never comes must not keep the job, and with it the assignor, alive.
+    const std::weak_ptr query = std::shared_ptr<LoadQuery>(shared_from_this(), kept.get());
+    // Posted, because one request comes back into this shard.
+    space.executor->post([query, caller = space.caller] {
+      send_load_request(query, LoadQuery::committed_offsets, *caller);
+      send_load_request(query, LoadQuery::end_offsets, *caller);
+    });
+  }
+
+  // [any]
+  void on_first_sample() {
+    ProduceRates& rates = space.assignors->produce_rates();
+    first_sample_->loads(rates);
+    for (const LoadSource& source : view->load_sources()) {
+      for (const muster_str topic : source.topics) rates.start_window(from_abi(topic));
+    }
+    window_end_ms_ = space.clock->monotonic_ms() + ProduceRates::window_ms;
+    if (only_samples_) done({OffloadStatus::withdrawn, MUSTER_UNAVAILABLE});
+  }
+
   FindBase::result_type find_base(std::string_view name) const {
     const AssignorSet& bases = reload_run_ ? *reload_run_->bases : *space.assignors;
     if (auto base = bases.find(kind_.interface_id, name)) return base;
@@ -199,7 +249,7 @@ class AssignorJob final : public OffloadJob {
       if (!valid) return bad_options(valid.error());
     }
     if (query_) loads_ = query_->loads(space.assignors->produce_rates());
-    view->set_loads(query_ ? loads_.data() : nullptr);
+    view->set_loads(query_ && wants_loads() ? loads_.data() : nullptr);
     const RunScope scope(*assignor_, *view, purpose,
                          [this](std::string_view name) { return find_base(name); });
     ErrorText error;
@@ -210,11 +260,12 @@ class AssignorJob final : public OffloadJob {
 
     OffloadOutcome outcome;
     if (code != MUSTER_OK) {
-      outcome = failed_assign(code, error.text());
+      outcome = failed_assign(code, base::hide_secrets(assignor_->name, error.text()));
     } else if (auto wrong = view->check()) {
       outcome = {OffloadStatus::invalid_result, MUSTER_INTERNAL, std::move(*wrong)};
     } else {
       if (keeps_owners) view->keep_owners();
+      if (is_measured_) view->set_loads(loads_.data());
       view->finish(elapsed_us / 1000);
     }
     outcome.elapsed_us = elapsed_us;
@@ -227,6 +278,10 @@ class AssignorJob final : public OffloadJob {
   std::shared_ptr<const PinnedOptions> options_;
   std::unique_ptr<const AssignorInfo> info_;
   bool is_suspect_ = false;
+  bool is_measured_ = false;
+  bool only_samples_ = false;
+  std::unique_ptr<LoadQuery> first_sample_;
+  std::int64_t window_end_ms_ = 0;  // fixed once first_sample_ no longer waits
   std::unique_ptr<LoadQuery> query_;
   std::vector<muster_load> loads_;
 };

@@ -95,17 +95,36 @@ void ProduceRates::sample(std::string_view topic, std::span<muster_load> partiti
   const std::size_t room = max_partitions - partition_count_;
   if (room == 0 && !topics_.contains(topic)) return;
   Topic& known = topics_[std::string(topic)];
+  if (monotonic_ms - known.sampled_ms > stale_ms) known.since_ms = monotonic_ms;
   known.sampled_ms = std::max(known.sampled_ms, monotonic_ms);
   const std::size_t count = std::min(partitions.size(), known.partitions.size() + room);
   if (count > known.partitions.size()) {
     partition_count_ += count - known.partitions.size();
     known.partitions.resize(count);
+    known.since_ms = monotonic_ms;
   }
   for (std::size_t p = 0; p < count; ++p) {
     if (partitions[p].end_offset < 0) continue;
     known.partitions[p].sample(partitions[p].end_offset, monotonic_ms);
     partitions[p].produce_rate = known.partitions[p].rate;
   }
+}
+
+bool ProduceRates::is_recent(std::string_view topic, std::size_t partitions,
+                             std::int64_t monotonic_ms) {
+  const std::lock_guard lock(mutex_);
+  const auto found = topics_.find(topic);
+  if (found == topics_.end()) return false;
+  const Topic& known = found->second;
+  return known.partitions.size() >= partitions && monotonic_ms - known.sampled_ms <= stale_ms &&
+         monotonic_ms - known.since_ms >= window_ms;
+}
+
+void ProduceRates::start_window(std::string_view topic) {
+  const std::lock_guard lock(mutex_);
+  const auto found = topics_.find(topic);
+  if (found == topics_.end() || found->second.since_ms != found->second.sampled_ms) return;
+  for (Partition& partition : found->second.partitions) partition.weight_ms = 0;
 }
 
 void ProduceRates::forget_idle_topics(std::int64_t now_ms) {

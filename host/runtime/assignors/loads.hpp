@@ -28,11 +28,18 @@ class ProduceRates {
   static constexpr std::int64_t smoothing_ms = 10'000;
   // A topic is forgotten when it has not been sampled for this long.
   static constexpr std::int64_t retention_ms = 3'600'000;
+  // A preview wants samples that span at least `window_ms`, with no gap over `stale_ms`.
+  static constexpr std::int64_t window_ms = 1'000;
+  static constexpr std::int64_t stale_ms = 15'000;
   // Further partitions have no rate.
   static constexpr std::size_t max_partitions = 1'000'000;
 
   // Records the end offsets of a topic's first partitions, and sets the rates that are known.
   void sample(std::string_view topic, std::span<muster_load> partitions, std::int64_t monotonic_ms);
+  // Whether a sample at this time would give rates that are good for a preview.
+  bool is_recent(std::string_view topic, std::size_t partitions, std::int64_t monotonic_ms);
+  // If the last sample followed a long gap, the next one replaces the average over that gap.
+  void start_window(std::string_view topic);
 
  private:
   struct Partition {
@@ -45,6 +52,7 @@ class ProduceRates {
   };
   struct Topic {
     std::int64_t sampled_ms = 0;
+    std::int64_t since_ms = 0;  // of the first sample after a gap or with more partitions
     std::vector<Partition> partitions;
   };
 
@@ -73,6 +81,7 @@ class LoadQuery {
     std::string_view group;
     bool is_share = false;
     std::vector<LoadSource> sources;
+    std::int64_t patience_ms = wait_ms;
   };
 
   // `ready` is called once: after both responses, or by stop_waiting().
@@ -81,7 +90,7 @@ class LoadQuery {
   InternalCall request(Part part) const;
   void receive(Part part, OwnedAnswer answer);
   bool waiting() const { return waiting_; }
-  std::int64_t due_ms() const { return started_ms_ + wait_ms; }
+  std::int64_t due_ms() const { return started_ms_ + subject_.patience_ms; }
   void stop_waiting();
   // Requires that `ready` was called. What is missing or failed is -1.
   std::vector<muster_load> loads(ProduceRates& rates) const;

@@ -1,5 +1,9 @@
+#include <base/secrets.hpp>
 #include <common/assignor_requests.hpp>
 
+#include <muster/abi/measured_run.h>
+#include <base/ascii.hpp>
+#include <base/busiest.hpp>
 #include <common/comparison.hpp>
 #include <common/parse.hpp>
 #include <common/run_lost.hpp>
@@ -7,9 +11,11 @@
 #include <muster/protocol/messages/describe_assignor_response.hpp>
 #include <muster/protocol/messages/rebalance_group_response.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -75,7 +81,10 @@ void withhold(DescribeAssignorResponse& response, bool sees_configs, bool sees_t
     if (!fault->empty())
       *fault = "the cause requires DESCRIBE_CONFIGS on the group and DESCRIBE on its topics";
   }
-  if (!sees_topics) response.warning = {};
+  if (!sees_topics) {
+    response.warning = {};
+    response.shadow.busiest_lag = response.shadow.busiest_rate = {};
+  }
   if (sees_configs) return;
   if (!sees_topics) response.name = response.plugin_version = {};
   if (response.wanted != response.name) response.wanted = "(hidden)";
@@ -123,6 +132,15 @@ protocol::Buffer refuse_assignor_request(std::int16_t api_key, const Refusal& re
                                                    : error_body<DescribeAssignorResponse>(refusal);
 }
 
+MemberTags DryRunOptions::tags(const GroupSettings& settings, std::string_view group) const {
+  if (!member_tags) return MemberTags(settings.member_tags(group));
+  std::vector<muster_str> entries;
+  for (const auto entry : std::views::split(base::trim(*member_tags), ',')) {
+    entries.push_back(sdk::to_str(base::trim(std::string_view(entry.begin(), entry.end()))));
+  }
+  return MemberTags(sdk::Strings(entries.data(), entries.size()));
+}
+
 void DryRunOptions::write(muster_run_settings run, sdk::InputSink& out) const {
   std::vector<muster_str> names;
   std::vector<muster_str> values;
@@ -130,6 +148,7 @@ void DryRunOptions::write(muster_run_settings run, sdk::InputSink& out) const {
     names.push_back(sdk::to_str(name));
     values.push_back(sdk::to_str(value));
   }
+  run.purpose |= measuring;
   run.option_count = static_cast<std::uint32_t>(names.size());
   run.option_names = names.data();
   run.option_values = values.data();
@@ -190,15 +209,26 @@ void AssignorRequests::describe(const sdk::Request& request) {
     response.shadow.name = settings_.shadow_assignor(group);
     memory_.measurements.describe_shadow(group, response.shadow);
   }
-  if (draft_ == nullptr) return decision_.respond(body_of(response));
+  if (draft_ == nullptr) {
+    const auto sees = [&](const std::string& topic) {
+      return context_.host.allowed(who, sdk::Operation::describe, sdk::Resource::topic, topic);
+    };
+    withhold(response, sees_configs,
+             std::ranges::all_of(memory_.measurements.shadow_topics(group), sees));
+    return decision_.respond(body_of(response));
+  }
   response.paused = has_pause(draft_->steering());
   response.draining = !draft_->steering().drains.empty();
   response.resetting = has_reset(draft_->steering());
   Scheduler scheduler(*draft_);
+  std::string options;
   if (const auto& made_by = scheduler.made_by()) {
     response.name = made_by->name;
     response.plugin_version = made_by->version;
-    response.options = made_by->options;
+    const auto* loaded = context_.shard.find_assignor(type_.kind_of(made_by->name), group);
+    options = base::shown_options(made_by->options,
+                                  loaded == nullptr ? "" : sdk::to_view(loaded->options));
+    response.options = options;
   }
   const AssignorChoice& choice = scheduler.choice();
   const std::string_view wanted = choice.wanted().name;
@@ -216,11 +246,17 @@ void AssignorRequests::describe(const sdk::Request& request) {
 // The host checks the options of the assignor when it runs.
 std::optional<Refusal> AssignorRequests::keep_options(const RebalanceGroupRequest& message,
                                                       std::uint64_t token) {
-  if (message.options.empty()) return std::nullopt;
+  if (message.options.empty() && !message.measure && !message.sample_only) return std::nullopt;
   if (!message.dry_run) return Refusal{Error::invalid_request, "Only a dry run takes options."};
   DryRunOptions options;
+  if (message.measure) options.measuring = MUSTER_RUN_MEASURED;
+  if (message.sample_only) options.measuring = MUSTER_RUN_SAMPLE_ONLY;
   for (const auto& [name, value] : message.options) {
     ++options.count;
+    if (name == sdk::text(type_.name, ".member.tags")) {
+      options.member_tags = value;
+      continue;
+    }
     if (type_.assignor_interface != MUSTER_IFACE_TASK_ASSIGNOR ||
         name != "streams.num.standby.replicas") {
       options.of_assignor.emplace_back(name, value);
@@ -232,6 +268,11 @@ std::optional<Refusal> AssignorRequests::keep_options(const RebalanceGroupReques
       return Refusal{Error::invalid_config, sdk::text(name, " must be a number from 0 to 65535.")};
     }
     options.standby_replicas = replicas;
+  }
+  try {
+    static_cast<void>(options.tags(settings_, message.group_id));
+  } catch (const sdk::Failure& failure) {
+    return Refusal{Error::invalid_config, failure.what()};
   }
   memory_.dry_runs[token] = std::move(options);
   return std::nullopt;
@@ -278,7 +319,11 @@ std::optional<Refusal> AssignorRequests::rebalance(const sdk::Request& request) 
 void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
                                  const sdk::TaskResult& result, std::string_view obstacle) {
   const std::int32_t option_count = memory_.options_of(key).count;
+  const std::uint32_t measuring = memory_.options_of(key).measuring;
   memory_.dry_runs.erase(key.id);
+  if (measuring == MUSTER_RUN_SAMPLE_ONLY) {
+    return decision_.complete(key.id, body_of(RebalanceGroupResponse{}));
+  }
   const auto refuse = [&](const Refusal& refusal) {
     decision_.complete(key.id, error_body<RebalanceGroupResponse>(refusal));
   };
@@ -308,6 +353,11 @@ void AssignorRequests::on_result(const OffloadKey& key, const sdk::Task& task,
     }
   }
   RebalanceGroupResponse response = to_response(compare(type_, result), draft_->first_step(result));
+  if (measuring == MUSTER_RUN_MEASURED) {
+    const base::Busiest busiest = holdings_of(type_, result).busiest();
+    base::copy_peak(busiest.lag, response.busiest_lag);
+    base::copy_peak(busiest.rate, response.busiest_rate);
+  }
   response.option_count = option_count;
   response.obstacle = obstacle;
   response.assignor = assignor;

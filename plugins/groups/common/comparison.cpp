@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <span>
 #include <utility>
 #include <vector>
@@ -72,10 +73,25 @@ Comparison compare_tasks(const sdk::TaskAssignment& result) {
 }
 
 // A partition can have several members. One that loses it and one that gains it make one move.
+std::vector<Comparison::Move> paired_moves(std::vector<base::Holding> lost,
+                                           std::vector<base::Holding> gained) {
+  for (auto* list : {&lost, &gained}) {
+    std::ranges::sort(*list);
+    list->emplace_back(MUSTER_NONE, MUSTER_NONE);  // ends the merge
+  }
+  std::vector<Comparison::Move> moves;
+  for (auto from = lost.begin(), to = gained.begin();;) {
+    const std::uint32_t unit = std::min(from->first, to->first);
+    if (unit == MUSTER_NONE) return moves;
+    const auto take = [unit](auto& at) { return at->first == unit ? (at++)->second : MUSTER_NONE; };
+    moves.push_back({unit, take(from), take(to)});
+  }
+}
+
 Comparison compare_shares(const sdk::ShareAssignment& result) {
   const sdk::ShareView& view = result.input();
   Comparison out = without_moves(view, view.topic_names(), view.topic_first());
-  std::vector<std::pair<std::uint32_t, std::uint32_t>> lost, gained;  // unit and member
+  std::vector<base::Holding> lost, gained;
   std::vector<bool> is_assigned(view.partition_count());
   for (std::uint32_t member = 0; member < view.member_count(); ++member) {
     const auto before = view.current(member);
@@ -92,16 +108,25 @@ Comparison compare_shares(const sdk::ShareAssignment& result) {
   }
   out.unassigned =
       static_cast<std::int32_t>(std::count(is_assigned.begin(), is_assigned.end(), false));
-  for (auto* list : {&lost, &gained}) {
-    std::ranges::sort(*list);
-    list->emplace_back(MUSTER_NONE, MUSTER_NONE);  // ends the merge
+  out.moves = paired_moves(std::move(lost), std::move(gained));
+  return out;
+}
+
+std::vector<base::Holding> holdings_by_owner(Owners owners) {
+  std::vector<base::Holding> all;
+  for (std::uint32_t unit = 0; unit < owners.size(); ++unit) {
+    if (owners[unit] != MUSTER_NONE) all.emplace_back(unit, owners[unit]);
   }
-  for (auto from = lost.begin(), to = gained.begin();;) {
-    const std::uint32_t unit = std::min(from->first, to->first);
-    if (unit == MUSTER_NONE) return out;
-    const auto take = [unit](auto& at) { return at->first == unit ? (at++)->second : MUSTER_NONE; };
-    out.moves.push_back({unit, take(from), take(to)});
+  return all;
+}
+
+std::vector<base::Holding> holdings_by_member(std::uint32_t members, const auto& units_of) {
+  std::vector<base::Holding> all;
+  for (std::uint32_t member = 0; member < members; ++member) {
+    for (const std::uint32_t unit : units_of(member)) all.emplace_back(unit, member);
   }
+  std::ranges::sort(all);
+  return all;
 }
 
 }  // namespace
@@ -114,6 +139,36 @@ Comparison compare(const GroupType& type, const sdk::TaskResult& result) {
   const auto [view, owners] = result.partitions();
   return with_moves(without_moves(view, view.topic_names(), view.topic_first()),
                     {view.table()->current_owner, owners.size()}, owners);
+}
+
+std::vector<Comparison::Move> Holdings::moves() const {
+  std::vector<base::Holding> lost, gained;
+  std::ranges::set_difference(before, after, std::back_inserter(lost));
+  std::ranges::set_difference(after, before, std::back_inserter(gained));
+  return paired_moves(std::move(lost), std::move(gained));
+}
+
+Holdings holdings_of(const GroupType& type, const sdk::TaskResult& result) {
+  const auto copy = [](std::span<const muster_load> of) {
+    return std::vector(of.begin(), of.end());
+  };
+  if (type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR) {
+    const sdk::TaskAssignment tasks = result.tasks();
+    const sdk::TaskView& view = tasks.input();
+    return {
+        holdings_by_member(view.member_count(), [&](auto member) { return view.active(member); }),
+        holdings_by_owner(tasks.active_member()), copy(view.loads())};
+  }
+  if (type.assignor_interface == MUSTER_IFACE_SHARE_ASSIGNOR) {
+    const sdk::ShareAssignment shares = result.shares();
+    const sdk::ShareView& view = shares.input();
+    return {
+        holdings_by_member(view.member_count(), [&](auto member) { return view.current(member); }),
+        holdings_by_member(view.member_count(), [&](auto member) { return shares.of(member); }),
+        copy(view.loads())};
+  }
+  const auto [view, owners] = result.partitions();
+  return {holdings_by_owner(view.current_owner()), holdings_by_owner(owners), copy(view.loads())};
 }
 
 }  // namespace muster::groups

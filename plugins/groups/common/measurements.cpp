@@ -4,14 +4,30 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace muster::groups {
+namespace {
+
+std::size_t shape_of(const Comparison& comparison) {
+  std::string text;
+  for (const Comparison::Member& member : comparison.members) text.append(member.id) += '\n';
+  for (std::size_t topic = 0; topic < comparison.topics.size(); ++topic) {
+    text += sdk::text(sdk::to_view(comparison.topics[topic]), ' ', comparison.first_unit[topic + 1],
+                      ' ');
+  }
+  return std::hash<std::string>{}(text);
+}
+
+}  // namespace
 
 void Measurements::measure(const Comparison& comparison, Run& run) {
   run.moved = static_cast<std::int32_t>(std::ranges::count_if(
       comparison.moves, [](const auto& move) { return move.from != MUSTER_NONE; }));
+  run.moves = run.moved;
   run.unassigned = comparison.unassigned;
   run.standbys_missing = comparison.standbys_missing;
   for (const Comparison::Member& member : comparison.members) run.standbys += member.standbys_after;
@@ -21,12 +37,16 @@ void Measurements::measure(const Comparison& comparison, Run& run) {
   run.spread = most->after - fewest->after;
 }
 
-std::string Measurements::shortfalls_text(const Run& run) {
+void Measurements::log(const CallbackContext& context, std::string_view group,
+                       std::string_view role, const Run& run) {
   std::string text;
   if (run.unassigned > 0) text += sdk::text(", ", run.unassigned, " unassigned");
   if (run.standbys_missing > 0) text += sdk::text(", ", run.standbys_missing, " standbys missing");
   if (run.held_back > 0) text += sdk::text(", ", run.held_back, " moves wait for warm-ups");
-  return text;
+  if (run.busiest.is_known()) text += "; busiest member: " + base::busiest_text(run.busiest);
+  context.host.info("group ", group, ": epoch ", run.epoch, " by '", run.assignor, "' (", role,
+                    "): moves ", run.moves, ' ', run.units, ", spread ", run.spread, ", ", run.ms,
+                    " ms", text);
 }
 
 void Measurements::take(const CallbackContext& context, const GroupSettings& settings,
@@ -47,15 +67,19 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
     context.host.counter(sdk::text("muster_", type.name, "_assignments", suffix), help, labels)
         .add(static_cast<double>(by));
   };
-  Run& run = last_[std::string(key.group)][is_shadow ? 1 : 0].emplace(
-      Run{std::string(assignor), task.epoch});
+  Runs& runs = last_[std::string(key.group)];
+  if (is_shadow) runs.pending.reset();
+  Run run{std::string(assignor), task.epoch};
   count("", "Assignor runs for groups that have a shadow assignor.", 1);
   if (!result.ok()) {
     run.fault = fault;
+    (is_shadow ? runs.shadow : runs.used) = std::move(run);
     return count("_failed", "Failed assignor runs for groups that have a shadow assignor.", 1);
   }
-  measure(compare(type, result), run);
-  run.held_back = draft.first_step(result).held_back;
+  const Comparison comparison = compare(type, result);
+  measure(comparison, run);
+  FirstStep first = draft.first_step(result);
+  run.held_back = first.held_back;
   const bool has_tasks = type.assignor_interface == MUSTER_IFACE_TASK_ASSIGNOR;
   run.units = has_tasks ? "tasks" : "partitions";
   if (has_tasks) run.ms = result.tasks().elapsed_ms();
@@ -67,26 +91,78 @@ void Measurements::take(const CallbackContext& context, const GroupSettings& set
         "over the measured assignments.",
         run.spread);
   count("_ms", "Total time spent computing the measured assignments.", run.ms);
-  context.host.info("group ", key.group, ": epoch ", task.epoch, " by '", assignor, "' (", role,
-                    "): moves ", run.moved, ' ', run.units, ", spread ", run.spread, ", ", run.ms,
-                    " ms", shortfalls_text(run));
+  if (!is_shadow) return log(context, key.group, role, runs.used.emplace(std::move(run)));
+  for (const muster_str topic : comparison.topics) run.topics.emplace_back(sdk::to_view(topic));
+  runs.pending = Pending{std::move(run), shape_of(comparison), holdings_of(type, result),
+                         std::move(first.waiting)};
+}
+
+void Measurements::keep_target(const GroupType& type, const sdk::Task& task,
+                               const sdk::TaskResult& result) {
+  const OffloadKey key = parse_offload_key(task.key);
+  const auto found = last_.find(key.group);
+  if (found == last_.end() || !result.ok()) return;
+  found->second.target = Target{task.epoch, key.offload == Offload::trial,
+                                shape_of(compare(type, result)), holdings_of(type, result).after};
+}
+
+void Measurements::settle(const CallbackContext& context, const DraftCore& draft) {
+  const auto found = last_.find(draft.group_id);
+  if (found == last_.end() || !found->second.pending) return;
+  std::optional<Pending>& pending = found->second.pending;
+  const std::optional<Target>& target = found->second.target;
+  const std::uint64_t epoch = pending->run.epoch;
+  // The probe of a failed assignor has no shadow run, and may hang.
+  const RunInFlight& trial = draft.next_schedule().trial;
+  if (std::cmp_equal(trial.epoch, epoch) && trial.trigger.cause != Cause::recovery) return;
+  const bool is_overtaken = target && target->epoch > epoch && !target->is_of_trial;
+  if (is_overtaken) return pending.reset();  // That assignment has a shadow run of its own.
+  if (target && target->epoch >= epoch && target->shape == pending->shape) {
+    pending->holdings.before = target->holdings;
+  } else if (draft.assignment_epoch() < draft.epoch()) {
+    return;
+  }
+  publish_shadow(context, draft.group_id);
+}
+
+void Measurements::publish_shadow(const CallbackContext& context, std::string_view group) {
+  const auto found = last_.find(group);
+  if (found == last_.end() || !found->second.pending) return;
+  Pending& pending = *found->second.pending;
+  Run& run = found->second.shadow.emplace(std::move(pending.run));
+  const std::vector<Comparison::Move> moves = pending.holdings.moves();
+  run.moves = static_cast<std::int32_t>(moves.size());
+  run.held_back = static_cast<std::int32_t>(std::ranges::count_if(pending.waiting, [&](auto task) {
+    return std::ranges::binary_search(moves, task, {}, &Comparison::Move::unit);
+  }));
+  run.busiest = pending.holdings.busiest();
+  found->second.pending.reset();
+  log(context, group, "shadow", run);
+}
+
+std::span<const std::string> Measurements::shadow_topics(std::string_view group) const {
+  const auto found = last_.find(group);
+  if (found == last_.end() || !found->second.shadow) return {};
+  return found->second.shadow->topics;
 }
 
 void Measurements::describe_shadow(std::string_view group,
                                    protocol::DescribeAssignorResponse::ShadowRun& out) const {
   const auto found = last_.find(group);
   if (found == last_.end()) return;
-  const std::optional<Run>& run = found->second[1];
+  const std::optional<Run>& run = found->second.shadow;
   if (!run || run->assignor != out.name) return;
   out.epoch = static_cast<std::int32_t>(run->epoch);
   out.fault = run->fault;
-  out.moves = run->moved;
+  out.moves = run->moves;
   out.spread = run->spread;
   out.unassigned = run->unassigned;
   out.standbys = run->standbys;
   out.standbys_missing = run->standbys_missing;
   out.held_back = run->held_back;
   out.elapsed_ms = run->ms;
+  base::copy_peak(run->busiest.lag, out.busiest_lag);
+  base::copy_peak(run->busiest.rate, out.busiest_rate);
 }
 
 void Measurements::write(std::string_view group, sdk::JsonWriter& json) const {
@@ -107,8 +183,8 @@ void Measurements::write(std::string_view group, sdk::JsonWriter& json) const {
     json.end_object();
   };
   json.key("assignors").begin_object();
-  add("used", found->second[0]);
-  add("shadow", found->second[1]);
+  add("used", found->second.used);
+  add("shadow", found->second.shadow);
   json.end_object();
 }
 

@@ -137,7 +137,8 @@ void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
 
 void Shard::write_view(const groups::OffloadKey& key, const Group& group,
                        sdk::InputSink& out) const {
-  consumer::write_view(context(), key.group, group, out);
+  consumer::write_view(context(), key.group, group,
+                       previews.options_of(key).tags(settings_, key.group), out);
 }
 
 void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,

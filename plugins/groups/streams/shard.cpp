@@ -142,7 +142,8 @@ void Shard::write_view(const groups::OffloadKey& key, const Group& group,
   const bool withholds = has_pause(steering) || has_reset(steering) || steering.drains_all;
   const GroupTaskView view({key.group, group, *configured, settings_, context.now_ms(),
                             withholds || groups::keeps_owners(key, group.schedule),
-                            find_drained(steering, draft).omitted});
+                            find_drained(steering, draft).omitted,
+                            previews.options_of(key).tags(settings_, key.group)});
   muster_task_assignor_view table = view.table();
   if (const auto replicas = previews.options_of(key).standby_replicas) {
     table.num_standby_replicas = *replicas;

@@ -46,10 +46,12 @@ const assignorFilter = (list) => filter("assignor", "Filter by assignor", [
   ["shadow", `with a shadow (${number(list?.assignors.shadow)})`],
 ]);
 
-/** A failing assignor and a shadow's result. @param {GroupList["groups"][0]} group */
-function assignorNotes({ assignor, shadow }) {
+/** The assignor in use, its failure, and a shadow's result. @param {GroupList["groups"][0]} group */
+function assignorCell({ assignor, client_assignor: onClient, shadow }) {
   const fallback = assignor?.name !== assignor?.wanted && assignor?.name;
+  const used = assignor?.name ?? assignor?.wanted ?? onClient;
   return html`
+    ${used ? name(used) : "–"}${!assignor && onClient && html` <span class="muted">on the client</span>`}
     ${assignor?.fault && html`<p class="muted" title=${assignor.fault}>
       ${badge("bad", fallback ? "fallback" : "failing")} ${fallback && html`${name(fallback)} assigns, because `}
       ${name(assignor.wanted)} fails</p>`}
@@ -67,7 +69,8 @@ function groupTable({ groups }) {
       ${type}${protocol && protocol !== type && html` <span class="muted">${name(protocol)}</span>`}` },
     { title: "State", cell: (group) => html`
       ${stateBadge(group.state)}${group.steered.map((word) => html` ${badge("bad", word)}`)}
-      ${group.stuck_count > 0 && html` ${badge("bad", "stuck")}`}${assignorNotes(group)}` },
+      ${group.stuck_count > 0 && html` ${badge("bad", "stuck")}`}` },
+    { title: "Assignor", cell: assignorCell },
     { title: "Members", kind: "number", cell: ({ members }) => number(members) },
     { title: "Lag", kind: "number", sort: "lag", cell: lagFigure },
     { title: "", kind: "tight wide-only", cell: ({ lag }) => html`

@@ -46,7 +46,7 @@ groups::Drained drained_of(const Context& context, std::string_view id, const Gr
 
 template <class Use>
 auto with_view(const Context& context, std::string_view id, const Group& group,
-               const groups::Drained& drained, const Use& use) {
+               const groups::Drained& drained, const groups::MemberTags& tags, const Use& use) {
   groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata(),
                                        drained.unread_topics);
   std::vector<std::uint32_t> owners(builder.partition_count(), MUSTER_NONE);
@@ -68,8 +68,7 @@ auto with_view(const Context& context, std::string_view id, const Group& group,
     for (const std::uint32_t partition : owned) owners[partition] = index;
     ++index;
   }
-  muster_partition_assignor_view view =
-      builder.finish(id, context.now_ms(), groups::MemberTags(context.settings.member_tags(id)));
+  muster_partition_assignor_view view = builder.finish(id, context.now_ms(), tags);
   view.current_owner = owners.data();
   return use(view);
 }
@@ -105,7 +104,7 @@ std::string_view wanted_assignor(const Context& context, std::string_view id, co
 }
 
 void write_view(const Context& context, std::string_view id, const Group& group,
-                sdk::InputSink& out) {
+                const groups::MemberTags& tags, sdk::InputSink& out) {
   std::vector<std::uint32_t> first{0};
   std::vector<std::uint8_t> user_data;
   const groups::Drained drained = drained_of(context, id, group);
@@ -115,7 +114,7 @@ void write_view(const Context& context, std::string_view id, const Group& group,
     user_data.insert(user_data.end(), own.begin(), own.end());
     first.push_back(static_cast<std::uint32_t>(user_data.size()));
   }
-  with_view(context, id, group, drained, [&](muster_partition_assignor_view view) {
+  with_view(context, id, group, drained, tags, [&](muster_partition_assignor_view view) {
     if (!user_data.empty()) {
       view.user_data_first = first.data();
       view.user_data = user_data.data();
@@ -136,7 +135,7 @@ std::string Draft::warning(const sdk::TaskResult* result) const {
   }
   // An older target has gaps where the group has changed since.
   if (group.assignment_epoch < group.epoch || group.notes.refresh_wanted) return {};
-  return with_view(context, group_id, group, drained_of(context, group_id, group),
+  return with_view(context, group_id, group, drained_of(context, group_id, group), {},
                    [](const muster_partition_assignor_view& table) {
                      const sdk::PartitionView view(&table);
                      return split_pairs_warning(view, view.current_owner());

@@ -122,6 +122,7 @@ bool ClassicPreviews::on_task(const Context& context, const sdk::Task& task,
         .on_result(key, task, result, copy.obstacle);
   } else {
     memory_.measurements.take(context, context.settings, draft, task, result);
+    memory_.measurements.publish_shadow(context, key.group);
     // A newer run is queued, and needs the copy.
     if (std::cmp_not_equal(task.epoch, group.epoch) || task.kind != copy.kind) return true;
   }

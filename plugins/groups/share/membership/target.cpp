@@ -9,7 +9,7 @@
 namespace muster::share {
 
 void write_view(const Context& context, std::string_view id, const Group& group,
-                sdk::InputSink& out) {
+                const groups::MemberTags& tags, sdk::InputSink& out) {
   const Draft draft(context, id, group);
   const groups::Drained drained = find_drained(draft.steering(), draft);
   groups::PartitionViewBuilder builder(group.subscribed_topics(), context.metadata(),
@@ -29,8 +29,7 @@ void write_view(const Context& context, std::string_view id, const Group& group,
   builder.number(initialized_partitions(group), initialized);
   std::vector<std::uint8_t> assignable(builder.partition_count());
   for (const std::uint32_t partition : initialized) assignable[partition] = 1;
-  const muster_partition_assignor_view view =
-      builder.finish(id, context.now_ms(), groups::MemberTags(context.settings.member_tags(id)));
+  const muster_partition_assignor_view view = builder.finish(id, context.now_ms(), tags);
   out.shares({sizeof(muster_share_assignor_view),
               &view,
               assignable.data(),

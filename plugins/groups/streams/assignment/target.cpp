@@ -111,9 +111,10 @@ groups::FirstStep Draft::first_step(const sdk::TaskResult& result) const {
     step.active.push_back(static_cast<std::int32_t>(of.active.size()));
     step.warmups += static_cast<std::int32_t>(of.warmup.size());
     for (const std::uint32_t task : of.active) {
-      if (tasks.active_member()[task] != member) ++step.held_back;
+      if (tasks.active_member()[task] != member) step.waiting.push_back(task);
     }
   }
+  step.held_back = static_cast<std::int32_t>(step.waiting.size());
   return step;
 }
 

@@ -83,12 +83,11 @@ void GroupTaskView::add_tags() {
   Numbers keys;
   Numbers values;
   for (const std::string_view tag : wanted) keys.emplace(tag, 0);
-  const groups::MemberTags given(source_.settings.member_tags(source_.id));
   std::vector<groups::Tags> by_member;
   by_member.reserve(member_ids_.size());
   for (const auto& [id, member] : members()) {
     const MemberMetadata& metadata = metadata_of(member);
-    groups::Tags& tags = by_member.emplace_back(given.of_member(metadata));
+    groups::Tags& tags = by_member.emplace_back(source_.tags.of_member(metadata));
     tags.insert(metadata.client_tags.begin(), metadata.client_tags.end());  // the operator's win
     for (const auto& [key, value] : tags) {
       keys.emplace(key, 0);

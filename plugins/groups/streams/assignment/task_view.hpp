@@ -2,6 +2,7 @@
 #pragma once
 
 #include <muster/abi/task_assignor.h>
+#include <common/member_tags.hpp>
 
 #include <cstdint>
 #include <map>
@@ -28,6 +29,7 @@ class GroupTaskView {
     // The members' tasks are those of the target, which a run that keeps owners must not undo.
     bool shows_target = false;
     std::set<std::string_view> omitted = {};  // members
+    groups::MemberTags tags = {};
   };
 
   // What the source names must outlive the view.

@@ -3,6 +3,7 @@ import { duration, largest, number, sentence, time } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { badge, button, empty, loaded, name, notice, opener, panel } from "../../parts/basics.js";
+import { peakText } from "../../parts/busiest.js";
 import { table } from "../../parts/table.js";
 import { isOpen } from "../../state.js";
 import { askToApply, changeProgress } from "./apply.js";
@@ -35,6 +36,11 @@ const moves = (result) => html`
   ${result?.first_step && html`<p class="muted">${number(result.first_step.move_count)} at first,
     ${" "}${number(result.first_step.held_back)} after warm-ups</p>`}
   ${result?.warning && html`<p title=${result.warning}>${badge("bad", "splits pairs")}</p>`}`;
+
+/** @param {Rebalance | undefined} result @param {"before" | "after"} when */
+const busiest = (result, when) => (!result ? "–" : html`
+  <p>rate ${peakText(result.busiest, "rate", when)}</p>
+  <p>lag ${peakText(result.busiest, "lag", when)}</p>`);
 
 /** @param {Rebalance["standbys"] | undefined} counts */
 const standbys = (counts) => html`${number(counts?.after)}
@@ -97,6 +103,8 @@ function comparison(context, assignors, names) {
     { title: `${unit === "task" ? "Tasks" : "Partitions"} per member`,
       cell: ({ load }) => spread(load?.counts ?? null, mostCount) },
     { title: "Lag per member", cell: ({ load }) => spread(load?.lags ?? null, mostLag) },
+    { title: "Busiest member", kind: "number",
+      cell: ({ assignor, run }) => (assignor ? busiest(run?.result, "after") : busiest(newest?.result, "before")) },
     { title: "Unassigned", kind: "number", cell: ({ run }) => (run?.result?.unassigned
       ? badge("bad", `${number(run.result.unassigned)} unassigned`) : number(run?.result?.unassigned)) },
     ...(unit === "task" ? [{ title: "Standbys", kind: "number", cell: (/** @type {typeof rows[0]} */ row) =>

@@ -4,6 +4,7 @@
 
 #include <common/draft_core.hpp>
 #include <common/measurements.hpp>
+#include <common/member_tags.hpp>
 #include <common/refusal.hpp>
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/rebalance_group_request.hpp>
@@ -35,11 +36,16 @@ void join_assignor_responses(sdk::Parts parts, sdk::BytesSink& out);
 // [any] Returns the response body.
 protocol::Buffer refuse_assignor_request(std::int16_t api_key, const Refusal& refusal);
 
-// The group configs that hold for one dry run.
+// The group configs that hold for one dry run, and what it measures.
 struct DryRunOptions {
   std::vector<std::pair<std::string, std::string>> of_assignor;
   std::optional<std::uint32_t> standby_replicas;
-  std::int32_t count = 0;  // in the request
+  std::optional<std::string> member_tags;
+  std::int32_t count = 0;       // in the request
+  std::uint32_t measuring = 0;  // the bits of muster/abi/measured_run.h
+
+  // The tags of the run, which are the group's unless they are set here. Throws as MemberTags does.
+  [[nodiscard]] MemberTags tags(const GroupSettings& settings, std::string_view group) const;
 
   // Adds them to `run`, and gives that to the host. Throws if the host cannot take them.
   void write(muster_run_settings run, sdk::InputSink& out) const;

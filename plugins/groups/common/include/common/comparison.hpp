@@ -2,6 +2,7 @@
 // active task, numbered as in the view. Any thread.
 #pragma once
 
+#include <base/busiest.hpp>
 #include <common/group_settings.hpp>
 #include <muster/sdk/shard.hpp>
 
@@ -41,5 +42,18 @@ struct Comparison {
 
 // The result must be a successful one of an assignor of this type.
 Comparison compare(const GroupType& type, const sdk::TaskResult& result);
+
+// Who has which unit in a result's input and in the result. The lists are sorted.
+struct Holdings {
+  std::vector<base::Holding> before;
+  std::vector<base::Holding> after;
+  std::vector<muster_load> loads;  // by unit, or empty
+
+  [[nodiscard]] base::Busiest busiest() const { return base::busiest_of(loads, before, after); }
+  [[nodiscard]] std::vector<Comparison::Move> moves() const;
+};
+
+// It has the precondition of compare().
+Holdings holdings_of(const GroupType& type, const sdk::TaskResult& result);
 
 }  // namespace muster::groups

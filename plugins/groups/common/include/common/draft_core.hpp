@@ -44,7 +44,8 @@ enum class Fit : std::uint8_t {
 struct FirstStep {
   std::int32_t held_back = 0;  // moves; 0 if the result is reached in one step
   std::int32_t warmups = 0;
-  std::vector<std::int32_t> active;  // the number of tasks, by member of the view
+  std::vector<std::int32_t> active;    // the number of tasks, by member of the view
+  std::vector<std::uint32_t> waiting;  // the tasks that are held back
 };
 
 class DraftCore : public Steerable {
@@ -59,6 +60,7 @@ class DraftCore : public Steerable {
   [[nodiscard]] virtual std::int32_t epoch() const = 0;
   [[nodiscard]] virtual std::size_t member_count() const = 0;  // as replayed
   [[nodiscard]] std::int32_t assignment_epoch() const { return next.assignment_epoch; }
+  [[nodiscard]] const Schedule& next_schedule() const { return next.schedule; }
 
   void start_timer(Timer timer, std::string_view member, std::uint32_t after_ms) {
     effects.timer(to_text(TimerKey{timer, group_id, member}), after_ms);

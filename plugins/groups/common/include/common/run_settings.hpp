@@ -2,6 +2,7 @@
 #pragma once
 
 #include <muster/abi/assignor.h>
+#include <muster/abi/measured_run.h>
 #include <common/keys.hpp>
 #include <common/schedule.hpp>
 
@@ -15,7 +16,7 @@ inline muster_run_settings run_settings_of(const OffloadKey& key, const Schedule
   muster_run_settings run{};
   run.struct_size = sizeof run;
   if (key.offload == Offload::preview) run.purpose = MUSTER_RUN_DRY;
-  if (key.offload == Offload::shadow) run.purpose = MUSTER_RUN_SHADOW;
+  if (key.offload == Offload::shadow) run.purpose = MUSTER_RUN_SHADOW | MUSTER_RUN_MEASURED;
   run.keeps_owners = keeps_owners(key, schedule) ? 1 : 0;
   return run;
 }

@@ -64,9 +64,12 @@ class ShardCore {
     }
     edit(key.group, decision, [&](Draft& draft) {
       if (key.offload != Offload::shadow) Scheduler(draft).on_result(key, task, result);
-      if (key.offload != Offload::trial || !draft.records.entries().empty()) {
+      const bool is_stored = !draft.records.entries().empty();
+      if (key.offload != Offload::trial || is_stored) {
         previews.measurements.take(draft.context, draft.context.settings, draft, task, result);
       }
+      if (is_stored) previews.measurements.keep_target(draft.context.settings.type(), task, result);
+      previews.measurements.settle(draft.context, draft);
     });
   }
   void on_loaded(sdk::Decision& decision) const {
