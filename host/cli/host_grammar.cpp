@@ -122,7 +122,13 @@ void add_reload(Grammar& grammar, HostArguments& args) {
       "reload", "Make a running host reread its configuration and assignors");
   add_remote_options(*reload, args.remote);
   reload->add_flag("--force", args.reload.force,
-                   "Apply it even if groups lose an assignor that they chose");
+                   "Apply it even if an assignor fails, a group loses its own, or a host is down");
+  reload->add_flag("--dry-run", args.reload.dry_run, "Show each group's moves, and change nothing");
+  reload
+      ->add_option("--try-for", args.reload.try_for_s,
+                   "Time for trying assignors on live groups (default: 10)")
+      ->option_text("SECONDS")
+      ->check(CLI::Range(1, max_try_for_s));
   CLI::Option* all = reload->add_flag(
       "--all", args.reload.all, "Reload every host of the deployment; --server requires this");
   reload

@@ -1,6 +1,7 @@
 #include "cli/reload_command.hpp"
 
 #include "admin/inspect/cluster_report.hpp"
+#include "cli/reload_output.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"
 #include "config/text_file.hpp"
@@ -16,8 +17,12 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <deque>
+#include <future>
 #include <ostream>
 #include <set>
+#include <utility>
+#include <vector>
 
 namespace muster::host {
 namespace {
@@ -26,33 +31,6 @@ ExitCode reload_status(const protocol::ReloadResponse& response) {
   if (response.error_code == 0) return ExitCode::ok;
   const bool invalid = response.error_code == protocol::code(protocol::Error::invalid_config);
   return invalid ? ExitCode::configuration : ExitCode::failed;
-}
-
-nlohmann::ordered_json reload_json(const protocol::ReloadResponse& response) {
-  nlohmann::ordered_json report;
-  report["changes"] = response.changes;
-  report["need_restart"] = response.need_restart;
-  report["warnings"] = response.warnings;
-  report["reassigned_groups"] = nullptr;
-  if (response.reassigned_groups >= 0) report["reassigned_groups"] = response.reassigned_groups;
-  return report;
-}
-
-// `lead` starts each line.
-void print_reload(const protocol::ReloadResponse& response, const std::string& lead,
-                  const Streams& streams) {
-  if (response.error_code != 0) {
-    streams.err << lead << response.error_message << "\n";
-    if (response.error_code == protocol::code(protocol::Error::network_exception)) return;
-    streams.err << lead << "not reloaded: the previous configuration stays in force\n";
-    return;
-  }
-  for (const auto& warning : response.warnings)
-    streams.err << lead << "warning: " << warning << "\n";
-  for (const auto& change : response.changes) streams.out << lead << change << "\n";
-  for (const auto& name : response.need_restart)
-    streams.out << lead << "needs a restart: " << name << "\n";
-  streams.out << lead << (response.changes.empty() ? "reloaded: nothing to apply\n" : "reloaded\n");
 }
 
 Outcome<std::string> read_admin_token(const RemoteScope& scope, const std::string& given) {
@@ -73,55 +51,213 @@ Outcome<std::string> read_admin_token(const RemoteScope& scope, const std::strin
   return std::string(base::trim(*text));
 }
 
+using ListedHosts = protocol::DescribeHostsResponse;
+constexpr std::string_view too_old_to_try =
+    "its release, or that of the responding host, cannot try a reload first";
+
+Outcome<Reply<ListedHosts>> hosts_to_reload(Client& client) {
+  auto listed = client.ask<ListedHosts>(protocol::DescribeHostsRequest{});
+  if (!listed) return listed;
+  ListedHosts& status = listed->message;
+  if (status.error_code != 0) {
+    return std::unexpected(
+        kafka_failure("cannot list the hosts", status.error_code, status.error_message));
+  }
+  if (status.hosts.empty())
+    return std::unexpected(Failure{"the host has not joined its deployment yet"});
+  std::ranges::sort(status.hosts, {}, &ListedHosts::Host::address);
+  return listed;
+}
+
+// An older host ignores the fields that it does not know, and would reload in earnest.
+bool responder_tries_reloads(const ListedHosts& listed) {
+  return std::ranges::any_of(listed.hosts,
+                             [](const auto& host) { return host.responded && host.tries_reloads; });
+}
+
+// One host's part in `--all`. Each has a connection of its own, so that all can work at once.
+class HostReload {
+ public:
+  HostReload(const ListedHosts::Host& its_host, bool it_can_try)
+      : host(its_host), can_try(it_can_try) {}
+
+  void send(const RemoteScope& scope, protocol::ReloadRequest request) {
+    request.host = host.id;
+    auto reply = ask(scope, request);
+    if (!reply) return fail(protocol::Error::network_exception, reply.error().what);
+    reply_ = std::move(*reply);
+    if (response().host != host.id) {
+      fail(protocol::Error::network_exception,
+           "the responding host is too old for --all, and has reloaded no other host");
+    } else if (!can_try && is_good()) {
+      reply_.message.warnings.push_back(too_old_to_try);
+    }
+  }
+
+  // If the host misses this, its staged configuration expires.
+  void call_off(const RemoteScope& scope, std::string_view token, const std::string& why) {
+    if (can_try) {
+      static_cast<void>(ask(
+          scope, {.host = host.id, .token = token, .ticket = response().ticket, .discard = true}));
+    }
+    fail(protocol::Error::operation_not_attempted, why);
+  }
+
+  void fail(protocol::Error error, std::string why) {
+    why_ = std::move(why);
+    reply_.message.error_code = protocol::code(error);
+    reply_.message.error_message = why_;
+    reply_.message.changes.clear();
+  }
+
+  [[nodiscard]] const protocol::ReloadResponse& response() const { return reply_.message; }
+  [[nodiscard]] bool is_good() const { return response().error_code == 0; }
+
+  const ListedHosts::Host& host;
+  const bool can_try;
+
+ private:
+  Outcome<Reply<protocol::ReloadResponse>> ask(const RemoteScope& scope,
+                                               const protocol::ReloadRequest& request) {
+    if (!client_) {
+      auto connected = connect(scope);
+      if (!connected) return std::unexpected(connected.error());
+      client_.emplace(std::move(*connected));
+    }
+    return client_->ask<protocol::ReloadResponse>(request);
+  }
+
+  std::optional<Client> client_;
+  Reply<protocol::ReloadResponse> reply_;
+  std::string why_;
+};
+
+using HostReloads = std::deque<HostReload>;
+
+// Sends the request, with each host's ticket, to all that can try and have not failed.
+void send_to_trying_hosts(HostReloads& hosts, const RemoteScope& scope,
+                          protocol::ReloadRequest request) {
+  std::vector<std::future<void>> calls;
+  for (HostReload& one : hosts) {
+    if (!one.can_try || !one.is_good()) continue;
+    request.ticket = one.response().ticket;
+    calls.push_back(
+        std::async(std::launch::async, [&one, &scope, request] { one.send(scope, request); }));
+  }
+  for (auto& call : calls) call.get();
+}
+
+// Why no further host should switch, or empty. A host without groups has tried nothing, so its
+// files must equal those of the others.
+std::string objection_to_switch(const HostReloads& hosts) {
+  std::set<std::int64_t> assignors;
+  bool changes_assignors = false;
+  for (const HostReload& one : hosts) {
+    if (!one.is_good())
+      return "called off because of " + printable(one.host.address) +
+             "; --force reloads every host that can";
+    if (!one.can_try) continue;
+    assignors.insert(one.response().assignors);
+    changes_assignors |= one.response().changes_assignors;
+  }
+  if (assignors.size() < 2 || !changes_assignors) return {};
+  return "called off because the hosts' assignors would differ; give them the same files, or add "
+         "--force";
+}
+
+// Older hosts go first, because they can still refuse.
+void switch_hosts(HostReloads& hosts, const RemoteScope& scope,
+                  const protocol::ReloadRequest& request) {
+  const auto objection = [&] { return request.force ? std::string() : objection_to_switch(hosts); };
+  std::vector<HostReload*> waiting;
+  for (HostReload& one : hosts) {
+    if (!one.is_good()) continue;
+    if (one.can_try || !objection().empty()) {
+      waiting.push_back(&one);
+    } else {
+      one.send(scope, request);
+    }
+  }
+  const std::string why = objection();
+  if (why.empty()) return send_to_trying_hosts(hosts, scope, request);
+  for (HostReload* one : waiting) one->call_off(scope, request.token, why);
+}
+
+ExitCode report_host_reloads(const HostReloads& hosts, bool as_json, bool dry_run,
+                             const Streams& streams) {
+  ExitCode code = ExitCode::ok;
+  std::set<std::int64_t> assignors;
+  const bool all_good = std::ranges::all_of(hosts, &HostReload::is_good);
+  std::vector<const protocol::ReloadResponse*> responses;
+  nlohmann::ordered_json report{{"hosts", nlohmann::ordered_json::array()}};
+  for (const HostReload& one : hosts) {
+    const protocol::ReloadResponse& response = one.response();
+    responses.push_back(&response);
+    // A listed hash that covers a secret can be compared only with other listed ones.
+    const bool is_new =
+        one.is_good() && (all_good || dry_run || response.changes_assignors || !one.can_try);
+    if (is_new || !dry_run) assignors.insert(is_new ? response.assignors : one.host.assignors);
+    if (!one.is_good() && code != ExitCode::configuration) code = reload_status(response);
+    if (as_json) {
+      nlohmann::ordered_json entry{{"id", one.host.id}, {"address", one.host.address}};
+      entry.update(reload_json(response, dry_run));
+      report["hosts"].push_back(std::move(entry));
+    } else {
+      const std::string name = one.host.address.empty() ? "this host" : printable(one.host.address);
+      print_reload(response, dry_run, name + ": ", streams);
+    }
+  }
+  const bool agree = assignors.size() < 2;
+  report["assignors_agree"] = agree;
+  if (as_json) {
+    print_json(report, streams.out);
+  } else if (dry_run) {
+    print_reload_previews(responses, streams.out);
+    if (!agree) streams.err << "the hosts' assignors would differ; give them the same files\n";
+  } else if (!agree) {
+    streams.err
+        << "the hosts' assignors differ, so no stable group moves to a new one; see `muster "
+           "cluster status`\n";
+  }
+  return code == ExitCode::ok && !agree ? ExitCode::failed : code;
+}
+
+// The host takes up to two and a half times --try-for.
+RemoteScope with_time_to_try(RemoteScope scope, const ReloadArguments& arguments) {
+  scope.timeout_s += 3 * static_cast<std::uint32_t>(arguments.try_for_s);
+  return scope;
+}
+
 ExitCode reload_all(const RemoteScope& scope, const ReloadArguments& arguments,
                     const Streams& streams) {
   const auto token = read_admin_token(scope, arguments.token_file);
   if (!token) return complain(token.error(), streams);
   auto client = connect(scope);
   if (!client) return complain(client.error(), streams);
-  auto listed = client->ask<protocol::DescribeHostsResponse>(protocol::DescribeHostsRequest{});
+  const auto listed = hosts_to_reload(*client);
   if (!listed) return complain(listed.error(), streams);
-  protocol::DescribeHostsResponse& status = listed->message;
-  if (status.error_code != 0) {
-    return complain(kafka_failure("cannot list the hosts", status.error_code, status.error_message),
-                    streams);
-  }
-  if (status.hosts.empty())
-    return complain({"the host has not joined its deployment yet"}, streams);
-  std::ranges::sort(status.hosts, {}, &protocol::DescribeHostsResponse::Host::address);
 
-  ExitCode code = ExitCode::ok;
-  std::set<std::int64_t> assignors;
-  nlohmann::ordered_json report{{"hosts", nlohmann::ordered_json::array()}};
-  for (const auto& host : status.hosts) {
-    const std::string name = host.address.empty() ? "this host" : printable(host.address);
-    const auto reply = client->ask<protocol::ReloadResponse>(
-        protocol::ReloadRequest{.force = arguments.force, .host = host.id, .token = *token});
-    if (!reply)
-      return complain({name + ": " + reply.error().what + "; later hosts were not reloaded"},
-                      streams);
-    const protocol::ReloadResponse& response = reply->message;
-    if (response.host != host.id) {
-      return complain({"the responding host is too old for --all, and has reloaded no other host"},
-                      streams);
+  HostReloads hosts;
+  for (const auto& host : listed->message.hosts) {
+    HostReload& one =
+        hosts.emplace_back(host, host.tries_reloads && responder_tries_reloads(listed->message));
+    if (one.can_try) continue;
+    if (arguments.dry_run) {
+      one.fail(protocol::Error::unsupported_version, std::string(too_old_to_try));
+    } else if (!host.problem.empty()) {
+      one.fail(protocol::Error::network_exception,
+               "there is no link to it: " + std::string(host.problem));
     }
-    assignors.insert(response.error_code == 0 ? response.assignors : host.assignors);
-    if (code == ExitCode::ok) code = reload_status(response);
-    if (!scope.json) print_reload(response, name + ": ", streams);
-    nlohmann::ordered_json entry{{"id", host.id}, {"address", host.address}, {"error", nullptr}};
-    if (response.error_code != 0) entry["error"] = response.error_message;
-    entry.update(reload_json(response));
-    report["hosts"].push_back(std::move(entry));
   }
-  const bool agree = assignors.size() == 1;
-  report["assignors_agree"] = agree;
-  if (scope.json) print_json(report, streams.out);
-  if (agree) return code;
-  if (!scope.json)
-    streams.err
-        << "the hosts' assignors differ, so no stable group moves to a new one; see `muster "
-           "cluster status`\n";
-  return code == ExitCode::ok ? ExitCode::failed : code;
+  const RemoteScope patient = with_time_to_try(scope, arguments);
+  send_to_trying_hosts(hosts, patient,
+                       {.force = arguments.force,
+                        .token = *token,
+                        .dry_run = arguments.dry_run,
+                        .stage = !arguments.dry_run,
+                        .try_for_s = arguments.try_for_s});
+  if (!arguments.dry_run) switch_hosts(hosts, patient, {.force = arguments.force, .token = *token});
+  return report_host_reloads(hosts, scope.json, arguments.dry_run, streams);
 }
 
 }  // namespace
@@ -129,17 +265,27 @@ ExitCode reload_all(const RemoteScope& scope, const ReloadArguments& arguments,
 ExitCode reload_command(const RemoteScope& scope, const ReloadArguments& arguments,
                         const Streams& streams) {
   if (arguments.all) return reload_all(scope, arguments, streams);
-  auto client = connect(scope);
+  auto client = connect(with_time_to_try(scope, arguments));
   if (!client) return complain(client.error(), streams);
-  const auto reply =
-      client->ask<protocol::ReloadResponse>(protocol::ReloadRequest{.force = arguments.force});
-  if (!reply) return complain(reply.error(), streams);
-  if (scope.json && reply->message.error_code == 0) {
-    print_json(reload_json(reply->message), streams.out);
-  } else {
-    print_reload(reply->message, "", streams);
+  if (arguments.dry_run) {
+    const auto listed = hosts_to_reload(*client);
+    if (!listed) return complain(listed.error(), streams);
+    if (!responder_tries_reloads(listed->message)) {
+      return complain({"the host's release is too old for --dry-run; nothing was changed"},
+                      streams);
+    }
   }
-  return reload_status(reply->message);
+  const auto reply = client->ask<protocol::ReloadResponse>(protocol::ReloadRequest{
+      .force = arguments.force, .dry_run = arguments.dry_run, .try_for_s = arguments.try_for_s});
+  if (!reply) return complain(reply.error(), streams);
+  const protocol::ReloadResponse& response = reply->message;
+  if (scope.json && (response.error_code == 0 || arguments.dry_run)) {
+    print_json(reload_json(response, arguments.dry_run), streams.out);
+  } else {
+    print_reload(response, arguments.dry_run, "", streams);
+    if (arguments.dry_run) print_reload_previews({&response}, streams.out);
+  }
+  return reload_status(response);
 }
 
 }  // namespace muster::host

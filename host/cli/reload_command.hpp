@@ -2,12 +2,15 @@
 #pragma once
 
 #include "cli/remote_scope.hpp"
+#include "config/reload_limits.hpp"
 
 namespace muster::host {
 
 struct ReloadArguments {
   bool force = false;
   bool all = false;
+  bool dry_run = false;
+  std::int32_t try_for_s = default_try_for_s;
   std::string token_file;
 };
 

@@ -1,9 +1,9 @@
 #include "service/displaced_groups.hpp"
 
 #include "plugins/isolation/isolation.hpp"
-#include "runtime/call_reply.hpp"
 #include "runtime/shard.hpp"
 #include "service/list_shards.hpp"
+#include "service/shard_waits.hpp"
 
 #include <client/request.hpp>
 
@@ -162,14 +162,8 @@ class DisplacementSearch {
   client::Transport transport_to(std::uint32_t shard) {
     return [this, shard](client::Call call, Buffer request) -> client::Result<Buffer> {
       if (has_timed_out_) return client::fail(client::Cause::unreachable, "a shard is silent");
-      const auto body = std::make_shared<std::promise<Buffer>>();
-      auto arrived = body->get_future();
-      const auto done = [body](OwnedAnswer answer) {
-        answer.join();
-        body->set_value(std::move(answer.body));
-      };
-      dispatcher_.call_shard({call.api_key, call.version, std::move(request), {}, {}, {}}, shard,
-                             {std::make_shared<CallReply>(done), 0});
+      auto arrived = send_to_shard(
+          dispatcher_, {call.api_key, call.version, std::move(request), {}, {}, {}}, shard);
       if (arrived.wait_for(shard_patience) == std::future_status::ready) return arrived.get();
       has_timed_out_ = true;
       return client::fail(client::Cause::unreachable, "the shard is silent");

@@ -7,7 +7,10 @@
 
 #include <xxhash.h>
 
+#include <client/sasl.hpp>
+
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace muster::host {
@@ -16,6 +19,31 @@ namespace {
 using DescribedHosts = protocol::DescribeHostsResponse;
 
 Buffer encoded(const DescribedHosts& response) { return encode_message(response, 0); }
+
+// The `name` of details whose hash covers a secret.
+constexpr std::string_view covers_secret = "secret";
+
+bool has_secret_hash(Bytes details) {
+  const auto response = protocol::decode<DescribedHosts>(details, 0);
+  return response && response->name == covers_secret;
+}
+
+// The hosts share no key, so the hash that they publish can only make each guess expensive.
+std::int64_t stretched(std::int64_t hash) {
+  constexpr std::int32_t iterations = 200'000;
+  const std::string key = client::salted_password(
+      client::Mechanism::scram_sha_256, std::to_string(hash), "muster assignors", iterations);
+  return static_cast<std::int64_t>(XXH3_64bits(key.data(), key.size()));
+}
+
+bool has_configured_secret(const AssignorList& assignors, const Options& options) {
+  return std::ranges::any_of(options.all(), [&](const OptionInfo& option) {
+    return option.is_secret && std::ranges::any_of(assignors, [&](const auto& assignor) {
+             return options.is_configured(
+                 *options.find(option.declaration->name, assignor->plugin.status.definition));
+           });
+  });
+}
 
 // Its strings point into `details`.
 std::optional<DescribedHosts::Host> read_details(Bytes details) {
@@ -83,7 +111,12 @@ Buffer host_details(const Registry& registry, const AssignorList& assignors,
   DescribedHosts response;
   DescribedHosts::Host& host = response.hosts.emplace_back();
   host.version = MUSTER_VERSION;
+  host.tries_reloads = true;
   host.assignors = hash_assignors(assignors, options);
+  if (has_configured_secret(assignors, options)) {
+    response.name = covers_secret;
+    host.assignors = stretched(host.assignors);
+  }
   for (const RegistryEntry& plugin : registry.entries()) {
     const PluginStatus& status = plugin.status;
     if (status.state == LoadState::loaded)
@@ -100,9 +133,13 @@ std::optional<std::int64_t> assignors_hash(Bytes details) {
 Buffer describe_hosts(std::string_view deployment, const RouterStatus& status) {
   DescribedHosts response;
   response.name = deployment;
+  std::map<std::int64_t, std::int64_t> numbers;  // in place of the hashes that cover a secret
   for (const PeerStatus& peer : status.peers) {
     auto& host =
         response.hosts.emplace_back(read_details(peer.details).value_or(DescribedHosts::Host{}));
+    if (has_secret_hash(peer.details)) {
+      host.assignors = numbers.try_emplace(host.assignors, std::ssize(numbers) + 1).first->second;
+    }
     host.id = peer.id;
     host.address = peer.address;
     host.responded = peer.is_self;

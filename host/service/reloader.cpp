@@ -15,7 +15,6 @@
 #include <client/secret.hpp>
 
 #include <muster/protocol/messages/reload_request.hpp>
-#include <muster/protocol/messages/reload_response.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -31,33 +30,29 @@ namespace muster::host {
 namespace {
 
 constexpr std::string_view reloads_help = "Reloads of the configuration";
+// How long a staged configuration waits, beyond the time that other hosts may need to try theirs.
+constexpr std::chrono::minutes staged_lifetime{2};
 
-void respond_to_reload(const ReplyTo& to, const ReloadResult& result, Error on_failure,
-                       std::string_view host = {}) {
-  constexpr std::size_t longest_string = 32767;
-  const auto fit = [&](std::string_view text) { return text.substr(0, longest_string); };
-  protocol::ReloadResponse response;
-  response.host = fit(host);
-  if (result) {
-    response.assignors = result->assignors;
-    std::ranges::transform(result->changes, std::back_inserter(response.changes), fit);
-    std::ranges::transform(result->need_restart, std::back_inserter(response.need_restart), fit);
-    std::ranges::transform(result->warnings, std::back_inserter(response.warnings), fit);
-    if (const auto count = result->reassigned_groups) {
-      response.reassigned_groups = static_cast<std::int32_t>(*count);
-    }
-  } else {
-    response.error_code = code_of(on_failure);
-    response.error_message = fit(result.error());
-  }
-  protocol::Buffer body;
-  protocol::encode(response, 0, body);
-  to.body(body);
+ReloadOrder reload_order_of(const protocol::ReloadRequest& asked) {
+  const std::int32_t seconds =
+      asked.try_for_s > 0 ? std::min(asked.try_for_s, max_try_for_s) : default_try_for_s;
+  return {asked.force,
+          asked.dry_run,
+          asked.stage,
+          asked.discard,
+          asked.ticket,
+          std::chrono::seconds(seconds),
+          std::string(asked.host)};
 }
 
-void warn_in(ReloadReport& report, Log& log, const std::string& warning) {
-  log.warn("host", warning);
-  report.warnings.push_back(warning);
+std::string first_groups(std::vector<std::string> lines, std::size_t most_listed = 20) {
+  if (const std::size_t count = lines.size(); count > most_listed) {
+    lines.resize(most_listed);
+    lines.push_back("and " + std::to_string(count - most_listed) + " more");
+  }
+  std::string text;
+  for (const std::string& line : lines) text += "\n  " + line;
+  return text;
 }
 
 std::expected<HostConfig, std::string> read_again(const ConfigSource& source) {
@@ -110,7 +105,7 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
   // What only a plugin that waits for a restart declares cannot be checked.
   const OptionsInput& initial = host.composition.configured.input;
   ConfiguredOptions configured = configured_options(wanted, registry);
-  for (const std::string& warning : configured.warnings) warn_in(report, host.log, warning);
+  std::ranges::copy(configured.warnings, std::back_inserter(report.warnings));
   OptionsInput& input = configured.input;
   if (!deferred.changes.empty()) input.features = initial.features;
   std::erase_if(input.values, [&](const ConfiguredValue& value) {
@@ -118,6 +113,7 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
   });
   const auto complete = Options::build(input);
   if (!complete) return std::unexpected(complete.error().to_string());
+  std::ranges::copy((*complete)->warnings(), std::back_inserter(report.warnings));
   if (auto good = try_protocols(registry, **complete); !good) return std::unexpected(good.error());
 
   const std::set<std::string> fixed = restart_only_options(registry);
@@ -131,7 +127,8 @@ std::expected<std::shared_ptr<const Options>, std::string> reload_options(
     if (fixed.contains(name)) {
       report.need_restart.push_back(name);
     } else {
-      report.changes.push_back(name + " = " + client::quotable(name, text.value_or("")));
+      report.changes.push_back(name + " = " +
+                               client::quotable(name, (*complete)->shown(name, text.value_or(""))));
     }
   }
 
@@ -155,7 +152,7 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
     const auto former = find_namesake(before, *assignor);
     if (!former) {
       add("added", *assignor, assignor->isolated ? " (isolated)" : "");
-    } else if (former != assignor) {
+    } else if (!difference(*former, *assignor).empty()) {
       std::string detail = " (" + difference(*former, *assignor) + " changed)";
       if (former->build == assignor->build &&
           former->plugin.status.content_hash != assignor->plugin.status.content_hash) {
@@ -171,40 +168,52 @@ void report_assignors(const AssignorList& before, const AssignorList& after, Rel
 }
 
 // Fails if a group would lose an assignor that it chose. With `force` that is only a warning.
-std::expected<void, std::string> check_choices(const Reloader::Parts& host,
-                                               const AssignorOffer& wanted, bool force,
+std::expected<void, std::string> check_choices(const ReloadScope& scope, bool force,
                                                ReloadReport& report) {
-  constexpr std::size_t most_listed = 20;
-  const auto summary = [&](std::vector<std::string> lines) {
-    if (const std::size_t count = lines.size(); count > most_listed) {
-      lines.resize(most_listed);
-      lines.push_back("and " + std::to_string(count - most_listed) + " more");
-    }
-    std::string text;
-    for (const std::string& line : lines) text += "\n  " + line;
-    return text;
-  };
-  const Options& stored = *host.composition.options;
-  const auto running = stored.latest();
-  const AssignorList assignors = host.instances.assignor_instances().in_force();
   const auto displaced =
-      find_displaced_groups({assignors, *running}, wanted, stored, host.dispatcher);
+      find_displaced_groups(scope.before, scope.after, scope.stored, scope.dispatcher);
   if (!displaced || !displaced->existing.empty()) {
     const std::string what =
         displaced ? "this configuration takes groups from the assignors that they chose:" +
-                        summary(displaced->existing)
+                        first_groups(displaced->existing)
                   : displaced.error();
     if (!force) {
       return std::unexpected(what +
                              "\nkeep those assignors available under their names, or apply it "
                              "regardless with `muster reload --force`");
     }
-    warn_in(report, host.log, what);
+    report.warnings.push_back(what);
   }
   if (displaced && !displaced->configured.empty()) {
-    warn_in(report, host.log,
-            "these configs lose their assignors, but their groups do not exist:" +
-                summary(displaced->configured));
+    report.warnings.push_back("these configs lose their assignors, but their groups do not exist:" +
+                              first_groups(displaced->configured));
+  }
+  return {};
+}
+
+// Fails if a new assignor does where the one in force works. With `force` that is only a warning.
+std::expected<void, std::string> check_assignors(const ReloadScope& scope, const ReloadOrder& order,
+                                                 ReloadReport& report) {
+  using Kind = GroupVerdict::Kind;
+  report.check = check_on_live_groups(scope, {order.try_for, order.dry_run});
+  if (scope.stopped) return std::unexpected("the host is shutting down");
+  const auto warn = [&](Kind kind, const std::string& what) {
+    constexpr std::size_t most_listed = 5;
+    const std::string groups = first_groups(report.check.lines(kind), most_listed);
+    if (!groups.empty()) report.warnings.push_back(what + groups);
+    return !groups.empty();
+  };
+  if (warn(Kind::breaks, "this configuration fails on groups for which the running one works:") &&
+      !order.force) {
+    return std::unexpected(report.warnings.back() +
+                           "\ncorrect it, or apply it regardless with `muster reload --force`");
+  }
+  warn(Kind::fails_as_before, "both this configuration and the running one fail on these groups:");
+  warn(Kind::untried, "it is unknown whether this configuration works for these groups:");
+  if (const std::size_t count = report.check.silent_shards; count != 0) {
+    report.warnings.push_back(
+        std::to_string(count) +
+        " of the shards are not available, so nothing was tried on their groups");
   }
   return {};
 }
@@ -244,34 +253,39 @@ Reloader::Reloader(Parts parts)
   last_successful_.set(1);
 }
 
-void Reloader::reload(ReplyTo to, bool force, std::string host) {
-  thread_->post(this, [this, force, to = std::move(to), host = std::move(host)] {
+void Reloader::reload(ReplyTo to, ReloadOrder order) {
+  thread_->post(this, [this, to = std::move(to), order = std::move(order)] {
     if (stopped_) {
-      return respond_to_reload(to, std::unexpected("the host is shutting down"),
-                               Error::coordinator_not_available, host);
+      return respond_to_reload(to, {Error::coordinator_not_available, "the host is shutting down"},
+                               order.host);
     }
-    ReloadResult result;
+    ReloadReport report{.is_dry_run = order.dry_run};
+    std::expected<void, std::string> result;
     try {
-      result = attempt(force);
+      result = attempt(order, report);
     } catch (const std::exception& error) {
       result = std::unexpected(error.what());
     }
-    record(result);
-    respond_to_reload(to, result, Error::invalid_config, host);
+    if (!result) {
+      report.error = Error::invalid_config;
+      report.why = result.error();
+    }
+    record(order, report);
+    respond_to_reload(to, report, order.host);
   });
 }
 
 void Reloader::serve(const muster_request& request, ReplyTo to) {
   const Bytes body = from_abi(request.body);
   const auto asked = protocol::decode<protocol::ReloadRequest>(body, request.version);
-  if (asked && !asked->host.empty()) return serve_named(body, std::move(to), true);
+  if (!asked) return respond_to_reload(to, {Error::invalid_request, "the request is malformed"});
+  if (!asked->host.empty()) return serve_named(body, std::move(to), true);
   if (from_abi(request.client_host) == local_client_host) {
-    return reload(std::move(to), asked && asked->force);
+    return reload(std::move(to), reload_order_of(*asked));
   }
-  respond_to_reload(to,
-                    std::unexpected("a reload is accepted only on the host's local socket; use "
-                                    "--data-dir on its machine, send SIGHUP, or add --all"),
-                    Error::cluster_authorization_failed);
+  respond_to_reload(to, {Error::cluster_authorization_failed,
+                         "a reload is accepted only on the host's local socket; use "
+                         "--data-dir on its machine, send SIGHUP, or add --all"});
 }
 
 void Reloader::serve_peer(Bytes body, ReplyTo to) { serve_named(body, std::move(to), false); }
@@ -285,15 +299,15 @@ void Reloader::serve_named(Bytes body, ReplyTo to, bool may_pass_on) {
   if (!token || !token->matches(asked.token)) {
     return respond_to_reload(
         to,
-        std::unexpected(token ? "the admin token is wrong"
-                              : "--all requires admin.token_file on every host"),
-        Error::cluster_authorization_failed, host);
+        {Error::cluster_authorization_failed,
+         token ? "the admin token is wrong" : "--all requires admin.token_file on every host"},
+        host);
   }
   if (!may_pass_on || host == parts_.deployment.id())
-    return reload(std::move(to), asked.force, std::move(host));
+    return reload(std::move(to), reload_order_of(asked));
   parts_.deployment.reload_peer(host, body, [to = std::move(to), host](const auto& response) {
     if (response) return to.body(*response);
-    respond_to_reload(to, std::unexpected(response.error()), Error::network_exception, host);
+    respond_to_reload(to, {Error::network_exception, response.error()}, host);
   });
 }
 
@@ -301,7 +315,9 @@ void Reloader::watch_credentials() {
   thread_->post(this, [this] { credentials_.show_expiries(); });
   watcher_ = base::start_periodic_thread(CredentialRenewal::poll_ms, [this](const auto&) {
     thread_->post(this, [this] {
-      if (!stopped_) credentials_.poll();
+      if (stopped_) return;
+      credentials_.poll();
+      if (staged_ && std::chrono::steady_clock::now() >= staged_->expiry) staged_.reset();
     });
   });
 }
@@ -310,6 +326,7 @@ void Reloader::stop() {
   stopped_ = true;
   watcher_ = {};
   thread_->finish();
+  staged_.reset();
 }
 
 std::shared_ptr<const Registry> Reloader::registry() const {
@@ -317,10 +334,34 @@ std::shared_ptr<const Registry> Reloader::registry() const {
   return registry_;
 }
 
-ReloadResult Reloader::attempt(bool force) {
+std::expected<void, std::string> Reloader::attempt(const ReloadOrder& order, ReloadReport& report) {
+  if (!order.dry_run && (order.ticket != 0 || order.discard)) {
+    if (!staged_ || staged_->report.ticket != order.ticket) {
+      return std::unexpected(
+          "the configuration that was tried has expired, or another reload has replaced it; reload "
+          "again");
+    }
+    Staged staged = *std::exchange(staged_, std::nullopt);
+    if (order.discard) return {};
+    report = std::move(staged.report);
+    return switch_to(std::move(staged.candidate), report);
+  }
+  auto candidate = prepare(order, report);
+  if (!candidate) return std::unexpected(candidate.error());
+  if (order.dry_run) return {};
+  staged_.reset();
+  if (!order.stage) return switch_to(std::move(*candidate), report);
+  report.ticket = ++last_ticket_;
+  staged_ = Staged{std::move(*candidate), report,
+                   std::chrono::steady_clock::now() + 3 * order.try_for + staged_lifetime};
+  return {};
+}
+
+std::expected<Reloader::Candidate, std::string> Reloader::prepare(const ReloadOrder& order,
+                                                                  ReloadReport& report) {
   auto wanted = read_again(parts_.config.read_from);
   if (!wanted) return std::unexpected(wanted.error());
-  ReloadReport report{{}, settings_needing_restart(parts_.config, *wanted)};
+  report.need_restart = settings_needing_restart(parts_.config, *wanted);
 
   wanted->bind = parts_.config.bind;
   RegistryEnvironment environment = registry_environment(*wanted);
@@ -332,43 +373,60 @@ ReloadResult Reloader::attempt(bool force) {
   const auto options = reload_options(parts_, *wanted, **plugins, report);
   if (!options) return std::unexpected(options.error());
   AssignorInstances& instances = parts_.instances.assignor_instances();
-  auto assignors = instances.prepare(**plugins, *options);
+  auto assignors = instances.prepare(**plugins, *options, &report.warnings);
   if (!assignors) return std::unexpected(assignors.error());
-  report_assignors(instances.in_force(), *assignors, report);
-  if (auto good = check_choices(parts_, {*assignors, **options}, force, report); !good)
-    return std::unexpected(good.error());
-  auto of_files = credentials_.apply(report.warnings);
-  if (!of_files) return std::unexpected(of_files.error());
+  const AssignorList in_force = instances.in_force();
+  report_assignors(in_force, *assignors, report);
+  report.changes_assignors = !report.changes.empty();
+  if (auto good = parts_.listeners.read_credentials(); !good) return std::unexpected(good.error());
 
-  parts_.log.set_level(static_cast<Severity>(wanted->log_level));
-  parts_.instances.assignors().set_reassignments_per_second(wanted->reassignments_per_second);
-  switch_assignors(**plugins, std::move(*assignors), *options, report);
+  const Options& stored = *parts_.composition.options;
+  const auto running = stored.latest();
+  const ReloadScope scope{ReloadSide({in_force, *running}), ReloadSide({*assignors, **options}),
+                          stored, parts_.dispatcher, stopped_};
+  if (auto good = check_choices(scope, order.force, report); !good)
+    return std::unexpected(good.error());
+  if (auto good = check_assignors(scope, order, report); !good)
+    return std::unexpected(good.error());
+
+  Buffer details = host_details(**plugins, *assignors, **options);
+  report.assignors = assignors_hash(details).value_or(0);
   std::ranges::move(changed_live_settings(last_applied_, *wanted),
                     std::back_inserter(report.changes));
-  std::ranges::move(*of_files, std::back_inserter(report.changes));
   for (const PluginStatus& status : (*plugins)->statuses()) {
     if (status.state != LoadState::refused) continue;
     report.changes.push_back("skipped optional plugin '" + status.definition + "': " + status.why);
   }
-  last_applied_ = std::move(*wanted);
+  return Candidate{std::move(*wanted), std::move(*plugins), *options, std::move(*assignors),
+                   std::move(details)};
+}
+
+std::expected<void, std::string> Reloader::switch_to(Candidate candidate, ReloadReport& report) {
+  for (const std::string& warning : report.warnings) parts_.log.warn("host", warning);
+  auto of_files = credentials_.apply(report.warnings);
+  if (!of_files) return std::unexpected(of_files.error());
+
+  parts_.log.set_level(static_cast<Severity>(candidate.config.log_level));
+  parts_.instances.assignors().set_reassignments_per_second(
+      candidate.config.reassignments_per_second);
+  switch_assignors(candidate, report);
+  std::ranges::move(*of_files, std::back_inserter(report.changes));
+  last_applied_ = std::move(candidate.config);
   const std::lock_guard lock(mutex_);
-  registry_ = std::move(*plugins);
-  return report;
+  registry_ = std::move(candidate.plugins);
+  return {};
 }
 
 // Groups are counted as they reserve their turns, because only a group's protocol knows whether a
 // change affects it.
-void Reloader::switch_assignors(const Registry& plugins, AssignorList assignors,
-                                std::shared_ptr<const Options> options, ReloadReport& report) {
+void Reloader::switch_assignors(Candidate& candidate, ReloadReport& report) {
   Instances& instances = parts_.instances;
-  const bool has_changes =
-      !report.changes.empty() || assignors != instances.assignor_instances().in_force();
   const std::uint64_t earlier = instances.assignors().reassignments();
-  Buffer details = host_details(plugins, assignors, *options);
-  report.assignors = assignors_hash(details).value_or(0);
-  parts_.deployment.describe_as(std::move(details));
-  instances.switch_to(std::move(assignors), std::move(options));
-  if (!has_changes) return;
+  parts_.deployment.describe_as(std::move(candidate.details));
+  instances.switch_to(std::move(candidate.assignors), std::move(candidate.options));
+  report.reassigned_groups = 0;
+  if (!report.changes_assignors) return;
+
   const bool is_complete = reconfigure_shards(parts_.dispatcher);
   if (parts_.deployment.assignors_differ()) {
     report.reassigned_groups.reset();
@@ -383,21 +441,27 @@ void Reloader::switch_assignors(const Registry& plugins, AssignorList assignors,
                            " will be reassigned");
 }
 
-void Reloader::record(const ReloadResult& result) {
+void Reloader::record(const ReloadOrder& order, const ReloadReport& report) {
   Log& log = parts_.log;
-  if (result) {
-    for (const std::string& change : result->changes) log.info("host", "reload: " + change);
-    for (const std::string& name : result->need_restart)
+  const bool is_good = report.error == Error::none;
+  if (order.dry_run)
+    return log.info("host", "a dry run of a reload has ended; nothing was changed");
+  if (order.discard) return log.info("host", "reload: called off because of another host");
+  if (order.stage && is_good) return log.info("host", "reload: waiting for the other hosts");
+  for (const std::string& line : report.check.coverage) log.info("host", "reload: " + line);
+  if (is_good) {
+    for (const std::string& change : report.changes) log.info("host", "reload: " + change);
+    for (const std::string& name : report.need_restart)
       log.warn("host", "reload: needs a restart: " + name);
     log.info("host", "reloaded",
-             {{"config", parts_.config.source}, {"changes", result->changes.size()}});
-    restart_needed_.set(static_cast<double>(result->need_restart.size()));
+             {{"config", parts_.config.source}, {"changes", report.changes.size()}});
+    restart_needed_.set(static_cast<double>(report.need_restart.size()));
   } else {
     log.error("host", "reload failed; the previous configuration stays in force",
-              {{"why", result.error()}});
+              {{"why", report.why}});
   }
-  last_successful_.set(result ? 1 : 0);
-  (result ? applied_ : failed_).add();
+  last_successful_.set(is_good ? 1 : 0);
+  (is_good ? applied_ : failed_).add();
 }
 
 }  // namespace muster::host

@@ -1,13 +1,16 @@
 // Rereads the configuration of a running host (docs/operations.md, "Reloading").
 //
-// A reload first builds a new registry, options, list of assignors and credentials beside those in
-// force, makes sure that no group loses an assignor that it chose, and last has the broker and the
-// store reread their secrets. Any error ends it there. It then publishes what it built, which
-// cannot fail, and notifies the shards. Reloads run one at a time on a thread of their own. When
-// only files with certificates or secrets have changed, that part runs by itself. All methods are
-// [any].
+// A reload first builds a candidate: a new registry, options and list of assignors beside those in
+// force. It makes sure that no group loses an assignor that it chose, and tries the assignors on
+// live groups. A dry run ends there, and a staged reload waits there for the other hosts. The
+// switch has the listeners, the broker and the store reread their secrets, which is the last step
+// that can fail. It then publishes the candidate and notifies the shards.
+//
+// Reloads run one at a time on a thread of their own. When only files with certificates or secrets
+// have changed, that part runs by itself. All methods are [any].
 #pragma once
 
+#include "config/reload_limits.hpp"
 #include "dispatch/dispatcher.hpp"
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
@@ -17,8 +20,10 @@
 #include "service/deployment.hpp"
 #include "service/instances.hpp"
 #include "service/listeners.hpp"
+#include "service/reload_report.hpp"
 
 #include <atomic>
+#include <chrono>
 #include <expected>
 #include <memory>
 #include <mutex>
@@ -29,14 +34,16 @@
 
 namespace muster::host {
 
-struct ReloadReport {
-  std::vector<std::string> changes;
-  std::vector<std::string> need_restart;
-  std::vector<std::string> warnings{};
-  std::optional<std::uint64_t> reassigned_groups = 0;  // nothing if it is unknown
-  std::int64_t assignors = 0;                          // as `assignors_hash`
+// The fields are those of a Reload request.
+struct ReloadOrder {
+  bool force = false;
+  bool dry_run = false;
+  bool stage = false;
+  bool discard = false;
+  std::int64_t ticket = 0;
+  std::chrono::seconds try_for{default_try_for_s};
+  std::string host{};
 };
-using ReloadResult = std::expected<ReloadReport, std::string>;
 
 class Reloader {
  public:
@@ -53,9 +60,8 @@ class Reloader {
 
   explicit Reloader(Parts parts);
 
-  // Starts a reload, and responds to `to` unless it is empty. With `force`, groups may lose an
-  // assignor that they chose.
-  void reload(ReplyTo to = {}, bool force = false, std::string host = {});
+  // Starts a reload, and responds to `to` unless it is empty.
+  void reload(ReplyTo to = {}, ReloadOrder order = {});
   // Handles a Reload request.
   void serve(const muster_request& request, ReplyTo to);
   // The same for one that another host has passed on.
@@ -69,11 +75,25 @@ class Reloader {
   [[nodiscard]] std::shared_ptr<const Registry> registry() const;
 
  private:
-  ReloadResult attempt(bool force);
+  struct Candidate {
+    HostConfig config;
+    std::shared_ptr<const Registry> plugins;
+    std::shared_ptr<const Options> options;
+    AssignorList assignors;
+    Buffer details;  // as `host_details`
+  };
+  struct Staged {
+    Candidate candidate;
+    ReloadReport report;
+    std::chrono::steady_clock::time_point expiry;
+  };
+
+  std::expected<void, std::string> attempt(const ReloadOrder& order, ReloadReport& report);
+  std::expected<Candidate, std::string> prepare(const ReloadOrder& order, ReloadReport& report);
+  std::expected<void, std::string> switch_to(Candidate candidate, ReloadReport& report);
   void serve_named(Bytes body, ReplyTo to, bool may_pass_on);
-  void switch_assignors(const Registry& plugins, AssignorList assignors,
-                        std::shared_ptr<const Options> options, ReloadReport& report);
-  void record(const ReloadResult& result);
+  void switch_assignors(Candidate& candidate, ReloadReport& report);
+  void record(const ReloadOrder& order, const ReloadReport& report);
 
   Parts parts_;
   Counter& applied_;
@@ -82,6 +102,8 @@ class Reloader {
   Gauge& restart_needed_;
   HostConfig last_applied_;
   CredentialRenewal credentials_;
+  std::optional<Staged> staged_;
+  std::int64_t last_ticket_ = 0;
   std::atomic<bool> stopped_{false};
   std::shared_ptr<ControlThreads> thread_ = std::make_shared<ControlThreads>(1);
   mutable std::mutex mutex_;  // guards registry_

@@ -18,7 +18,6 @@ struct ReloadRun {
   std::shared_ptr<const Assignor> assignor;
   std::shared_ptr<const AssignorSet> bases;  // the assignors that it can start from
   RunOptions validated;                      // the group's configs that it must accept first
-  bool is_shown = false;                     // whether anybody looks at the result
   // Written in the shard's turn before the response. It is neither logged nor counted.
   std::optional<OffloadOutcome> outcome{};
 };

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "classic/co_partitioning.hpp"
 #include "shard.hpp"
 
 namespace muster::consumer {
@@ -30,6 +31,17 @@ class PartitionNames {
   const sdk::ShardHost& shard_;
   std::map<TopicId, std::string> names_;
 };
+
+// A reload tells from these counts which entry of a new list of assignors the group will use.
+void report_assignor_requests(const Group& group, bool range_counts, sdk::JsonWriter& json) {
+  std::map<std::string, std::int32_t> requests;
+  for (const auto& [name, members] : group.server_assignors()) requests.emplace(name, members);
+  if (range_counts) requests["range"] += group.range_members();
+  if (requests.empty()) return;
+  json.key("assignor_requests").begin_object();
+  for (const auto& [name, members] : requests) json.field(name, members);
+  json.end_object();
+}
 
 }  // namespace
 
@@ -56,6 +68,8 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   sdk::Report report(group.members().size(), group.epoch, group.assignment_epoch);
   groups::report_blockers(report, shard_, id, groups::find_unreconciled(group, fill));
   previews.measurements.write(id, report.json());
+  report_assignor_requests(
+      group, group.range_members() > 0 && follows_range_preference(context(), id), report.json());
   report.write(out);
 }
 

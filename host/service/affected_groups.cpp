@@ -1,0 +1,199 @@
+#include "service/affected_groups.hpp"
+
+#include "plugins/isolation/isolation.hpp"
+#include "runtime/group_reading.hpp"
+#include "runtime/life.hpp"
+#include "runtime/shard.hpp"
+#include "service/shard_waits.hpp"
+
+#include <muster/protocol/messages/describe_assignor_request.hpp>
+#include <muster/protocol/messages/describe_assignor_response.hpp>
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <future>
+#include <map>
+#include <optional>
+#include <utility>
+
+namespace muster::host {
+namespace affected_groups {
+namespace {
+
+using Instance = std::shared_ptr<const AssignorInstance>;
+using Readings = std::map<std::string, GroupReading>;  // by group id
+
+// A group type for which a reload changes an assignor or the list of them.
+struct ChangedType {
+  std::string_view interface_id;
+  bool has_new_instances = false;
+  AssignorList listed_before{};
+  AssignorList listed_after{};
+};
+
+std::map<std::string, ChangedType> changed_types(const ReloadScope& scope) {
+  std::map<std::string, ChangedType> types;
+  for (const OptionInfo& info : scope.after.options.all()) {
+    const muster_option& option = *info.declaration;
+    const std::string name = option.name;
+    if (option.names == nullptr || !is_assignor_interface(option.names) ||
+        !name.starts_with("group.") || !name.ends_with(".assignors") ||
+        scope.before.options.find(name) == nullptr)
+      continue;
+    const auto loaded = [&](const ReloadSide& side) {
+      AssignorList all = side.assignors;
+      std::erase_if(all, [&](const Instance& one) { return one->interface_id != option.names; });
+      return all;
+    };
+    const auto listed = [&](const ReloadSide& side) {
+      AssignorList all;
+      for (const std::string& entry : side.options.list(name)) {
+        if (auto one = side.find(option.names, entry)) all.push_back(std::move(one));
+      }
+      return all;
+    };
+    ChangedType type{option.names, loaded(scope.before) != loaded(scope.after),
+                     listed(scope.before), listed(scope.after)};
+    if (!type.has_new_instances && type.listed_before == type.listed_after) continue;
+    const std::size_t start = name.find('.') + 1;
+    types.emplace(name.substr(start, name.rfind('.') - start), std::move(type));
+  }
+  return types;
+}
+
+std::future<std::optional<Readings>> read_live_groups(Shard& shard) {
+  const auto result = std::make_shared<std::promise<std::optional<Readings>>>();
+  auto arrived = result->get_future();
+  shard.visit([result](Life* life) {
+    if (life == nullptr) return result->set_value(std::nullopt);
+    Readings readings;
+    for (const auto& [id, owner] : life->directory.unsorted()) {
+      auto reading = read_group_of(*life, id, /*with_report=*/true);
+      if (reading && reading->state != "Empty") readings.emplace(id, std::move(*reading));
+    }
+    result->set_value(std::move(readings));
+  });
+  return arrived;
+}
+
+// The first of the `listed` assignors that most members ask for, according to the group's report.
+Instance most_requested(const AssignorList& listed, const std::string& report) {
+  constexpr const char* field = "assignor_requests";
+  if (listed.empty()) return nullptr;
+  if (!report.contains(field)) return listed.front();
+  const auto json = nlohmann::json::parse(report, nullptr, /*allow_exceptions=*/false);
+  if (!json.contains(field)) return listed.front();
+  std::map<Instance, std::int64_t> votes;
+  for (const auto& request : json[field].items()) {
+    const auto meant = std::ranges::find_if(listed, [&](const Instance& one) {
+      return one->name == request.key() || one->name.ends_with("/" + request.key());
+    });
+    if (meant != listed.end() && request.value().is_number())
+      votes[*meant] += request.value().get<std::int64_t>();
+  }
+  return *std::ranges::max_element(listed, {}, [&](const Instance& one) { return votes[one]; });
+}
+
+Instance configured_assignor(const ReloadScope& scope, const ReloadSide& side,
+                             const AffectedGroup& group) {
+  const OptionInfo* const option = side.options.find(group.type + ".assignor.name");
+  if (option == nullptr || option->declaration->names == nullptr) return nullptr;
+  return side.find(option->declaration->names,
+                   side.options.evaluate(*option, scope.stored.group_overrides(group.id)).text);
+}
+
+// A group that has been asked for its assignor.
+struct Asked {
+  AffectedGroup group;
+  const ChangedType* type = nullptr;
+  std::string report;
+  std::future<Buffer> status;
+};
+
+void find_swaps(const ReloadScope& scope, Asked& asked, const Buffer& response) {
+  AffectedGroup& group = asked.group;
+  const ChangedType& type = *asked.type;
+  auto status = protocol::decode<protocol::DescribeAssignorResponse>(response, 0)
+                    .value_or(protocol::DescribeAssignorResponse{});
+  if (status.wanted.empty())
+    group.obstacle = "its shard did not respond, or its protocol has no previews";
+  const auto wanted = [&](const ReloadSide& side, AssignorList listed) {
+    if (auto configured = configured_assignor(scope, side, group)) return configured;
+    // Classic members can ask for an assignor that no list has.
+    const Instance current = scope.before.find(type.interface_id, status.wanted);
+    if (std::ranges::count(type.listed_before, current) == 0) {
+      if (auto unlisted = side.find(type.interface_id, status.wanted))
+        listed.push_back(std::move(unlisted));
+    }
+    return most_requested(listed, asked.report);
+  };
+  const auto add = [&](const Instance& former, const Instance& next, bool works) {
+    if (!next) return;
+    // No built-in assignor starts from another.
+    if (next == former && (!type.has_new_instances || next->plugin.status.built_in())) return;
+    group.swaps.push_back({works ? former : nullptr, next});
+  };
+  add(wanted(scope.before, type.listed_before), wanted(scope.after, type.listed_after),
+      status.fault.empty());
+  if (!status.fault.empty() && status.name != status.wanted) {
+    add(scope.before.find(type.interface_id, status.name),
+        scope.after.find(type.interface_id, status.name), true);
+  }
+}
+
+}  // namespace
+}  // namespace affected_groups
+
+ReloadSide::ReloadSide(const AssignorOffer& offer) : AssignorOffer(offer) {
+  set->replace({assignors.begin(), assignors.end()});
+}
+
+std::shared_ptr<const AssignorInstance> ReloadSide::find(std::string_view interface_id,
+                                                         std::string_view name) const {
+  return std::static_pointer_cast<const AssignorInstance>(set->find(interface_id, name));
+}
+
+// All requests are sent before any is awaited, so that a silent shard hides only its own groups.
+AffectedGroups find_affected_groups(const ReloadScope& scope,
+                                    std::chrono::steady_clock::time_point until) {
+  const auto types = affected_groups::changed_types(scope);
+  if (types.empty()) return {};
+  Space& space = *scope.dispatcher.spaces().front();
+  std::map<std::uint32_t, std::future<std::optional<affected_groups::Readings>>> shards;
+  for (std::uint32_t i = 0; i < space.size(); ++i) {
+    if (space.context().is_shared() && space.shard(i).epoch() == 0) continue;
+    shards[i] = affected_groups::read_live_groups(space.shard(i));
+  }
+
+  AffectedGroups found;
+  std::vector<affected_groups::Asked> all;
+  const auto halfway = until - (until - std::chrono::steady_clock::now()) / 2;
+  for (auto& [shard, arrived] : shards) {
+    auto readings = await_shard(std::move(arrived), halfway, scope.stopped);
+    if (!readings || !*readings) {
+      ++found.silent_shards;
+      continue;
+    }
+    for (auto& [id, reading] : **readings) {
+      const auto type = types.find(reading.type);
+      if (type == types.end()) continue;
+      protocol::DescribeAssignorRequest request;
+      request.group_id = id;
+      request.brief = true;
+      all.push_back({{id, reading.type, shard},
+                     &type->second,
+                     std::move(reading.report),
+                     send_to_shard(scope.dispatcher, internal_call(request, 0), shard)});
+    }
+  }
+  for (affected_groups::Asked& asked : all) {
+    const Buffer response =
+        await_shard(std::move(asked.status), until, scope.stopped).value_or(Buffer());
+    affected_groups::find_swaps(scope, asked, response);
+    if (!asked.group.swaps.empty()) found.groups.push_back(std::move(asked.group));
+  }
+  return found;
+}
+
+}  // namespace muster::host

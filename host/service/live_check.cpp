@@ -1,0 +1,292 @@
+#include "service/live_check.hpp"
+
+#include "observe/valid_text.hpp"
+#include "runtime/assignors/reload_run.hpp"
+#include "runtime/space.hpp"
+#include "service/shard_waits.hpp"
+
+#include <base/ascii.hpp>
+#include <muster/protocol/messages/rebalance_group_request.hpp>
+#include <muster/protocol/messages/rebalance_group_response.hpp>
+
+#include <algorithm>
+#include <future>
+#include <map>
+#include <mutex>
+#include <random>
+#include <set>
+#include <tuple>
+#include <utility>
+
+namespace muster::host {
+namespace live_check {
+namespace {
+
+using Kind = GroupVerdict::Kind;
+using Instance = std::shared_ptr<const AssignorInstance>;
+using Time = std::chrono::steady_clock;
+
+// Each may cost a child process.
+constexpr std::size_t concurrent_runs = 4;
+// More would not change the verdict, and every crash costs the start of a process.
+constexpr int enough_broken_groups = 20;
+constexpr std::size_t most_moves_per_group = 100;
+// A preview with lag and rates costs requests to the brokers, and may wait a second for them.
+constexpr std::chrono::seconds least_window_to_measure{10};
+constexpr std::size_t most_measured_groups = 200;
+constexpr std::size_t longest_cause = 1000;
+
+struct Run {
+  enum class End : std::uint8_t { not_run, done, failed, refused_configs, late };
+
+  End end = End::not_run;
+  std::string why{};
+  Buffer response{};
+};
+
+Run::End end_of(const OffloadOutcome& outcome) {
+  switch (outcome.status) {
+    case OffloadStatus::done: return Run::End::done;
+    case OffloadStatus::no_input:
+    case OffloadStatus::no_worker: return Run::End::not_run;
+    case OffloadStatus::withdrawn:
+      return outcome.code == MUSTER_INVALID_ARGUMENT ? Run::End::refused_configs
+                                                     : Run::End::not_run;
+    default: return Run::End::failed;
+  }
+}
+
+// What a group compares to decide whether it needs a new assignment.
+auto identity_for(const Assignor& assignor, const std::string& group) {
+  const AssignorInfo info(assignor, options_for(assignor, group).get());
+  return std::tuple(std::string(from_abi(info.table()->name)), assignor.version, assignor.build,
+                    std::string(from_abi(info.table()->options)));
+}
+
+// If time runs out, each assignor and each set of options has had its share. Groups that fail
+// already cannot stop a reload, and come last.
+std::vector<const AffectedGroup*> in_fair_order(const std::vector<AffectedGroup>& groups) {
+  std::map<std::pair<Instance, std::string>, std::size_t> seen;
+  std::map<const AffectedGroup*, std::pair<bool, std::size_t>> ranks;
+  std::vector<const AffectedGroup*> order;
+  for (const AffectedGroup& group : groups) {
+    const auto& [former, next] = group.swaps.front();
+    const auto options = options_for(*next, group.id);
+    ranks[&group] = {!former, seen[{next, options ? options->text() : ""}]++};
+    order.push_back(&group);
+  }
+  const auto rank = [&](const AffectedGroup* group) { return ranks.at(group); };
+  std::ranges::stable_sort(order, {}, rank);
+  std::map<Instance, std::size_t> turns;
+  for (const AffectedGroup* group : order) ranks[group].second = turns[group->swaps.front().next]++;
+  std::ranges::stable_sort(order, {}, rank);
+  return order;
+}
+
+// [any]
+class Checker {
+ public:
+  Checker(const ReloadScope& scope, const LiveCheckSettings& settings)
+      : scope_(scope), settings_(settings) {
+    std::random_device random;
+    last_key_ = std::uniform_int_distribution<std::uint64_t>()(random);
+  }
+
+  // Call it before any `judge`, which then need not wait for each group's produce rates.
+  void start_measuring(const AffectedGroup& group) {
+    if (!settings_.keeps_previews || settings_.window < least_window_to_measure ||
+        measured_.size() == most_measured_groups)
+      return;
+    measured_.insert(&group);
+    protocol::RebalanceGroupRequest request;
+    request.group_id = group.id;
+    request.dry_run = request.sample_only = true;
+    send_to_shard(scope_.dispatcher, internal_call(request, 0), group.shard);
+  }
+
+  GroupVerdict judge(const AffectedGroup& group) {
+    std::string obstacle = group.obstacle;
+    if (Time::now() >= start_ + settings_.window || scope_.stopped)
+      obstacle = "the time was up; see --try-for";
+    if (broken_ >= enough_broken_groups && !settings_.keeps_previews)
+      obstacle = "many other groups had failed";
+    if (!obstacle.empty())
+      return {group.id, group.type, group.swaps.front().next->name, Kind::untried, obstacle};
+
+    GroupVerdict verdict = judge(group, group.swaps.front());
+    if (verdict.kind != Kind::works && group.swaps.size() > 1) {
+      GroupVerdict of_fallback = judge(group, group.swaps.back());
+      if (of_fallback.kind == Kind::breaks) verdict = std::move(of_fallback);
+    }
+    if (verdict.kind == Kind::breaks) ++broken_;
+    return verdict;
+  }
+
+ private:
+  GroupVerdict judge(const AffectedGroup& group, const AssignorSwap& swap) {
+    using End = Run::End;
+    const auto until = Time::now() + (swap.former ? settings_.window : settings_.window / 5);
+    Run next = run(group, scope_.after, swap.next, /*validates=*/true, until);
+    // A stored config that both versions refuse must not keep the new code from running.
+    if (next.end == End::refused_configs && swap.former &&
+        run_former(group, swap, /*validates=*/true) == End::refused_configs) {
+      next = run(group, scope_.after, swap.next, /*validates=*/false, until);
+    }
+    GroupVerdict verdict{group.id, group.type, swap.next->name, Kind::untried, next.why};
+    if (next.end == End::not_run) return verdict;
+    if (next.end == End::done) {
+      verdict.kind = Kind::works;
+      if (settings_.keeps_previews) keep_preview(next.response, swap, verdict);
+      return verdict;
+    }
+    const End former = swap.former ? run_former(group, swap, /*validates=*/false) : End::failed;
+    if (next.end == End::late && former != End::done) {
+      verdict.why += ", and the assignor in force is slow or fails too";
+    } else {
+      // Without a result now, the group's last real run counts, which succeeded.
+      verdict.kind = former == End::failed ? Kind::fails_as_before : Kind::breaks;
+    }
+    return verdict;
+  }
+
+  // One at a time, because a second child of the assignor in force would read the new data files.
+  Run::End run_former(const AffectedGroup& group, const AssignorSwap& swap, bool validates) {
+    const std::lock_guard lock(former_mutex_);
+    return run(group, scope_.before, swap.former, validates, Time::now() + settings_.window / 2)
+        .end;
+  }
+
+  [[nodiscard]] RunOptions configs_for(const AffectedGroup& group, const ReloadSide& side,
+                                       const AssignorInstance& assignor) const {
+    RunOptions configs = scope_.stored.group_overrides(group.id);
+    std::erase_if(configs, [&](const auto& config) {
+      const OptionInfo* const option =
+          side.options.find(config.first, assignor.plugin.status.definition);
+      return option == nullptr || option->declaration->scope != MUSTER_OPTION_GROUP ||
+             std::ranges::count(option->declared_by, assignor.plugin.status.definition) == 0;
+    });
+    return configs;
+  }
+
+  Run run(const AffectedGroup& group, const ReloadSide& side, const Instance& assignor,
+          bool validates, Time::time_point until) {
+    const auto since = Time::now();
+    until = std::min(until, start_ + settings_.window * 5 / 2);
+    if (since >= until) return {Run::End::not_run, "the time was up; see --try-for"};
+    const auto job = std::make_shared<ReloadRun>(ReloadRun{
+        assignor, side.set, validates ? configs_for(group, side, *assignor) : RunOptions()});
+    const std::string key = base::hex_number(++last_key_);
+    // The protocol accepts its default assignor for every group.
+    const auto listed = scope_.before.options.list("group." + group.type + ".assignors");
+    protocol::RebalanceGroupRequest request;
+    request.group_id = group.id;
+    if (!listed.empty()) request.assignor = listed.front();
+    request.dry_run = true;
+    request.measure = &side == &scope_.after && measured_.contains(&group);
+    request.options.push_back({reload_run_option, key});
+
+    AssignorSet& in_force = *scope_.dispatcher.spaces().front()->context().assignors;
+    in_force.expect_run(key, job);
+    auto body =
+        await_shard(send_to_shard(scope_.dispatcher, internal_call(request, 0), group.shard), until,
+                    scope_.stopped);
+    const bool has_started = in_force.take_run(key) == nullptr;
+    if (!body) {
+      if (!has_started) return {Run::End::not_run, "its shard did not respond"};
+      const auto waited = std::chrono::round<std::chrono::milliseconds>(until - since);
+      return {Run::End::late, "no result within " + std::to_string(waited.count()) + " ms"};
+    }
+    const Run::End end = job->outcome ? end_of(*job->outcome) : Run::End::not_run;
+    if (end == Run::End::failed || end == Run::End::refused_configs)
+      return {end, job->outcome->why.substr(0, longest_cause)};
+    const auto response = protocol::decode<protocol::RebalanceGroupResponse>(*body, 0);
+    if (response && response->error_code == 0 && end == Run::End::done)
+      return {end, {}, std::move(*body)};
+    if (end == Run::End::not_run && job->outcome && !job->outcome->why.empty())
+      return {end, job->outcome->why};
+    if (has_started || !response || response->error_message.empty())
+      return {Run::End::not_run, "the group or its shard changed meanwhile"};
+    return {Run::End::not_run, std::string(response->error_message)};
+  }
+
+  static void keep_preview(const Buffer& body, const AssignorSwap& swap, GroupVerdict& verdict) {
+    auto response = protocol::decode<protocol::RebalanceGroupResponse>(body, 0).value();
+    const auto identity = identity_for(*swap.next, verdict.id);
+    verdict.has_moves = response.move_count > 0;
+    std::string warning(response.warning);
+    if (verdict.has_moves && swap.former && identity_for(*swap.former, verdict.id) == identity) {
+      warning += warning.empty() ? "" : "; ";
+      warning += "these moves would wait for the group's next rebalance";
+    }
+    response.warning = warning;
+    response.assignor = std::get<0>(identity);
+    response.moves.resize(std::min(response.moves.size(), most_moves_per_group));
+    protocol::encode(response, 0, verdict.preview);
+  }
+
+  const ReloadScope& scope_;
+  const LiveCheckSettings& settings_;
+  const Time::time_point start_ = Time::now();
+  std::atomic<std::uint64_t> last_key_;  // starts at random, so that no client can name a run
+  std::set<const AffectedGroup*> measured_;
+  std::atomic<int> broken_{0};
+  std::mutex former_mutex_;  // held during a run of an assignor in force
+};
+
+std::vector<std::string> coverage_of(const ReloadScope& scope, const LiveCheck& check) {
+  std::map<std::string, std::vector<Kind>> by_assignor;
+  for (const Instance& next : scope.after.assignors) {
+    const Instance former = find_namesake(scope.before.assignors, *next);
+    if (former && !difference(*former, *next).empty()) by_assignor[next->name];
+  }
+  for (const GroupVerdict& group : check.groups) by_assignor[group.assignor].push_back(group.kind);
+  std::vector<std::string> lines;
+  for (const auto& [name, kinds] : by_assignor) {
+    if (kinds.empty()) {
+      lines.push_back("assignor " + name +
+                      " was not tried by itself: no live group was found that uses it");
+      continue;
+    }
+    const auto tried = std::ssize(kinds) - std::ranges::count(kinds, Kind::untried);
+    const auto failed = tried - std::ranges::count(kinds, Kind::works);
+    lines.push_back("tried assignor " + name + " on " + std::to_string(tried) + " of " +
+                    std::to_string(kinds.size()) + " live groups" +
+                    (failed == 0 ? "" : "; it failed on " + std::to_string(failed)));
+  }
+  return lines;
+}
+
+}  // namespace
+}  // namespace live_check
+
+std::vector<std::string> LiveCheck::lines(GroupVerdict::Kind kind) const {
+  std::vector<std::string> all;
+  for (const GroupVerdict& group : groups) {
+    if (group.kind != kind) continue;
+    all.push_back(
+        printable("group '" + group.id + "', assignor " + group.assignor + ": " + group.why));
+  }
+  return all;
+}
+
+LiveCheck check_on_live_groups(const ReloadScope& scope, const LiveCheckSettings& settings) {
+  live_check::Checker checker(scope, settings);
+  const AffectedGroups affected =
+      find_affected_groups(scope, std::chrono::steady_clock::now() + settings.window / 2);
+  const auto order = live_check::in_fair_order(affected.groups);
+  for (const AffectedGroup* group : order) checker.start_measuring(*group);
+  LiveCheck check{std::vector<GroupVerdict>(order.size()), {}, affected.silent_shards};
+  std::atomic<std::size_t> next{0};
+  const auto work = [&] {
+    for (std::size_t i = next++; i < order.size(); i = next++)
+      check.groups[i] = checker.judge(*order[i]);
+  };
+  std::vector<std::future<void>> workers(std::min(order.size(), live_check::concurrent_runs));
+  for (auto& worker : workers) worker = std::async(std::launch::async, work);
+  for (auto& worker : workers) worker.get();
+  std::ranges::sort(check.groups, {}, &GroupVerdict::id);
+  check.coverage = live_check::coverage_of(scope, check);
+  return check;
+}
+
+}  // namespace muster::host
