@@ -7,6 +7,7 @@
 #include "net/addresses.hpp"
 #include "plugins/source.hpp"
 
+#include <base/secrets.hpp>
 #include <client/secret.hpp>
 
 #include <nlohmann/json.hpp>
@@ -141,18 +142,28 @@ Shown typed_value(const muster_option& option, const OptionValue& value) {
 Shown show_options(const Composition& composition) {
   const Options& options = *composition.options;
   Shown all;
-  for (const OptionInfo& info : options.all()) {
+  for (const OptionInfo& first : options.all()) {
+    const OptionInfo* of_host = options.find_in_scope(first.declaration->name, MUSTER_OPTION_HOST);
+    if (of_host == nullptr) continue;
+    const OptionInfo& info = *of_host;
     const muster_option& option = *info.declaration;
     const bool hidden =
         (option.flags & MUSTER_OPTION_INTERNAL) != 0 && !options.is_configured(info);
-    if (option.scope != MUSTER_OPTION_HOST || hidden || options.features().find(option.name)) {
+    if (hidden || options.features().find(option.name)) {
       continue;
     }
     Origin origin;
     for (const ConfiguredValue& value : composition.configured.input.values) {
-      if (value.name == option.name) origin = value.origin;
+      if (value.name == option.name && options.is_configured(info)) origin = value.origin;
     }
-    all[option.name] = shown(typed_value(option, options.evaluate(info, {})), origin);
+    const OptionValue value = options.evaluate(info, {});
+    Shown typed = typed_value(option, value);
+    if (info.is_secret && !value.text.empty()) {
+      const std::string placeholder(base::hidden_value);
+      typed = typed.is_array() ? Shown::array({placeholder}) : Shown(placeholder);
+      if (origin.layer() == Layer::command_line) origin.file = std::string("--set ") + option.name;
+    }
+    all[option.name] = shown(std::move(typed), origin);
   }
   return all;
 }

@@ -259,7 +259,7 @@ ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id
   if (!group) return complain(group.error(), streams);
   const auto assignor = assignor_meant_by(options.assignor, *client, *group, scope);
   if (!assignor) return complain(assignor.error(), streams);
-  if (const auto valid = check_preview_options(*client, id, options.set); !valid) {
+  if (const auto valid = check_preview_options(*client, id, options.set, *assignor); !valid) {
     return complain(valid.error(), streams);
   }
   const auto report = rebalance_group(*client, *group, {*assignor, options.dry_run, options.set});

@@ -142,7 +142,8 @@ ExitCode options_command(const PluginScope& scope, const std::string& word,
     for (const auto& option : e.options) {
       if (value(option, "internal") == "true") continue;
       streams.out << value(option, "name") << " (" << value(option, "type") << ", "
-                  << value(option, "scope") << ")";
+                  << value(option, "scope")
+                  << (value(option, "secret") == "true" ? ", secret)" : ")");
       const std::string range = range_text(option);
       if (!range.empty()) streams.out << ": " << range;
       streams.out << "\n    " << value(option, "doc") << "\n";

@@ -3,6 +3,8 @@
 
 #include "config/options_impl.hpp"
 
+#include <base/secrets.hpp>
+
 #include <algorithm>
 #include <cassert>
 
@@ -84,7 +86,31 @@ const muster_options* Options::table_for(std::string_view definition) const {
   return at == impl_->plugins.end() ? nullptr : &at->second.table;
 }
 
-std::span<const OptionInfo> Options::all() const { return impl_->infos; }
+std::span<const OptionInfo> Options::all() const {
+  return std::span(impl_->infos).first(impl_->name_count);
+}
+
+const std::vector<std::string>& Options::warnings() const { return impl_->warnings; }
+
+bool declares_secret(const muster_option& option) {
+  return (option.flags & MUSTER_OPTION_SECRET) != 0 ||
+         (option.type == MUSTER_OPTION_LIST &&
+          std::string_view(option.name).ends_with(base::configs_suffix));
+}
+
+std::string_view Options::shown(std::string_view name, std::string_view value) const {
+  const OptionInfo* option = find(name);
+  return value.empty() || (option != nullptr && !option->is_secret) ? value : base::hidden_value;
+}
+
+std::string Options::Impl::shown(const OptionState& state, std::string_view value) const {
+  return std::string(info(state.handle).is_secret ? base::hidden_value : value);
+}
+
+const OptionInfo* Options::find(std::string_view name, std::string_view definition) const {
+  const std::int32_t handle = impl_->handle_of(name, definition);
+  return handle < 0 ? nullptr : &impl_->info(handle);
+}
 
 const OptionInfo* Options::find(std::string_view name) const {
   const std::int32_t handle = impl_->handle_of(name);
@@ -169,11 +195,25 @@ std::int64_t Options::Impl::int64(std::int32_t handle, std::string_view group) c
 }
 
 std::int32_t Options::Impl::handle_of(std::string_view name) const {
-  const auto at = std::ranges::lower_bound(infos, name, {}, [](const OptionInfo& info) {
-    return std::string_view(info.declaration->name);
+  const auto sorted = std::span(infos).first(name_count);
+  const auto at = std::ranges::lower_bound(sorted, name, {}, [](const OptionInfo& option) {
+    return std::string_view(option.declaration->name);
   });
-  if (at == infos.end() || at->declaration->name != name) return -1;
+  if (at == sorted.end() || at->declaration->name != name) return -1;
   return at->handle;
+}
+
+std::int32_t Options::Impl::handle_of(std::string_view name, std::string_view definition) const {
+  for (const std::int32_t handle : namesakes(name)) {
+    if (info(handle).declared_by.front() == definition) return handle;
+  }
+  return handle_of(name);
+}
+
+std::span<const std::int32_t> Options::Impl::namesakes(std::string_view name) const {
+  const std::int32_t first = handle_of(name);
+  if (first < 0) return {};
+  return states[static_cast<std::size_t>(first)].namesakes;
 }
 
 }  // namespace muster::host

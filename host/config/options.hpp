@@ -6,6 +6,9 @@
 // values, and goes on storing the groups' overrides. The declarations in force are those of
 // `latest()`.
 //
+// Assignor plugins may declare one name differently, as two builds do. Each then has its own
+// OptionInfo, and reads the common value by it.
+//
 // Threads: build once, then everything [any]. Lookups take no lock while no group has overrides of
 // its own, and a shared lock of one of 64 stripes otherwise.
 #pragma once
@@ -49,7 +52,11 @@ struct OptionInfo {
   std::int32_t handle = -1;
   const muster_option* declaration = nullptr;
   std::vector<std::string> declared_by;  // definitions; "host" for the host's own
+  bool is_secret = false;  // also if a namesake, or an option that shares its default, is
 };
+
+// Whether the declaration alone makes the option secret.
+[[nodiscard]] bool declares_secret(const muster_option& option);
 
 // Group overrides as text, by option name.
 using Overrides = std::map<std::string, std::string, std::less<>>;
@@ -67,9 +74,21 @@ class Options {
   // The table for one plugin's create; finds only what that plugin declared. Lives as long as this.
   [[nodiscard]] const muster_options* table_for(std::string_view definition) const;
 
-  // All options by ascending name.
+  // The first declaration of each option, by ascending name.
   [[nodiscard]] std::span<const OptionInfo> all() const;
   [[nodiscard]] const OptionInfo* find(std::string_view name) const;
+  // Prefers the declaration of this plugin.
+  [[nodiscard]] const OptionInfo* find(std::string_view name, std::string_view definition) const;
+  // A declaration with this scope, preferably by the assignor of a group with these overrides.
+  [[nodiscard]] const OptionInfo* find_in_scope(std::string_view name, std::int32_t scope,
+                                                const Overrides& overrides = {}) const;
+  // The plugins of the assignors that these overrides name, or else of the default ones.
+  [[nodiscard]] std::vector<std::string> chosen_plugins(const Overrides& overrides) const;
+  // Returns `value`, or "[hidden]" if the option is secret. One that is no longer declared may
+  // have been.
+  [[nodiscard]] std::string_view shown(std::string_view name, std::string_view value) const;
+  // About the configured values that only some of the plugins accept.
+  [[nodiscard]] const std::vector<std::string>& warnings() const;
 
   // Values of any option; `group` empty is host scope. The option must exist with that type.
   [[nodiscard]] bool boolean(std::string_view name, std::string_view group = {}) const;
@@ -88,12 +107,14 @@ class Options {
 
   // Group scope. check_group judges the whole set of overrides that a group would have.
   // It ignores an entry of `kept` whose option or value the loaded plugins no longer accept.
+  // A value must suit `plugin`, or else the chosen ones; if those lack the option, any plugin.
   [[nodiscard]] std::expected<void, std::string> check_group(const Overrides& overrides,
-                                                             const Overrides& kept = {}) const;
+                                                             const Overrides& kept = {},
+                                                             std::string_view plugin = {}) const;
   // For people: why the value is not in force as it was written, e.g. since a bound has changed.
   // Empty: it is.
   std::string set_group(std::string_view group, std::string_view name,
-                        std::optional<std::string> value);
+                        const std::optional<std::string>& value);
   // What was written, as it is shown: without blanks around it, in the declared spelling.
   [[nodiscard]] std::string canonical_text(const OptionInfo& option,
                                            const std::string& written) const;

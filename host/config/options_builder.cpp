@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 namespace muster::host {
 namespace {
@@ -39,6 +40,13 @@ bool kind_fits(const muster_option& option, const ConfiguredValue& configured) {
   }
 }
 
+// The origin of a --set repeats its argument.
+Origin without_value(Origin origin) {
+  if (origin.layer() == Layer::command_line)
+    origin.file = origin.file.substr(0, origin.file.find('='));
+  return origin;
+}
+
 }  // namespace
 
 OptionsBuilder::OptionsBuilder(const OptionsInput& input)
@@ -52,6 +60,7 @@ std::expected<std::unique_ptr<Options>, ConfigErrors> OptionsBuilder::build() {
   make_states();
   make_plugin_tables();
   resolve_references();
+  mark_secrets();
   apply_defaults();
   apply_feature_levels();
   apply_values();
@@ -63,29 +72,21 @@ std::expected<std::unique_ptr<Options>, ConfigErrors> OptionsBuilder::build() {
 }
 
 void OptionsBuilder::collect_declarations() {
-  for (const muster_option& option : host_options()) declare("host", option);
+  for (const muster_option& option : host_options())
+    declared_[option.name].push_back({&option, "host"});
   for (const OptionDeclarer& declarer : input_.declarers) {
     impl_->declaration_owners.push_back(declarer.owner);
     for (const muster_export* exported : declarer.exports) {
       impl_->exports.add(exported->interface_id, declarer.definition, exported->name,
                          std::ranges::count(declarer.qualified, exported) != 0);
       for (std::uint32_t i = 0; i < exported->option_count; ++i) {
-        declare(declarer.definition, exported->options[i]);
+        const muster_option& option = exported->options[i];
+        declared_[option.name].push_back(
+            {&option, declarer.definition,
+             std::string_view(exported->interface_id).contains("-assignor/")});
       }
     }
   }
-}
-
-void OptionsBuilder::declare(const std::string& definition, const muster_option& option) {
-  Declared& known = declared_[option.name];
-  if (known.option == nullptr) {
-    known.option = &option;
-  } else if (!same_definition(*known.option, option)) {
-    fail({}, "option '" + std::string(option.name) + "' is declared differently by '" +
-                 known.by.front() + "' and '" + definition + "'");
-    return;
-  }
-  if (std::ranges::find(known.by, definition) == known.by.end()) known.by.push_back(definition);
 }
 
 void OptionsBuilder::collect_features() {
@@ -132,12 +133,55 @@ void OptionsBuilder::declare_feature(const std::string& definition, const muster
   }
 }
 
+void OptionsBuilder::add_state(const Declared& declared, std::int32_t first) {
+  const auto handle = static_cast<std::int32_t>(impl_->states.size());
+  impl_->states.emplace_back().declaration = declared.option;
+  impl_->states.back().handle = handle;
+  impl_->infos.push_back(
+      {handle, declared.option, {declared.by}, declares_secret(*declared.option)});
+  impl_->states[static_cast<std::size_t>(first < 0 ? handle : first)].namesakes.push_back(handle);
+}
+
+void OptionsBuilder::share_state(const Declared& declared, std::int32_t handle) {
+  OptionInfo& known = impl_->infos[static_cast<std::size_t>(handle)];
+  if (!same_definition(*known.declaration, *declared.option)) {
+    fail({}, "option '" + std::string(declared.option->name) + "' is declared differently by '" +
+                 known.declared_by.front() + "' and '" + declared.by + "'");
+  } else if (std::ranges::count(known.declared_by, declared.by) == 0) {
+    known.declared_by.push_back(declared.by);
+  }
+}
+
+// A value that one option hides must not show through another.
+void OptionsBuilder::mark_secrets() {
+  for (bool has_spread = true; std::exchange(has_spread, false);) {
+    const auto link = [&](std::int32_t a, std::int32_t b) {
+      if (b < 0 || impl_->info(a).is_secret == impl_->info(b).is_secret) return;
+      for (const std::int32_t handle : {a, b})
+        impl_->infos[static_cast<std::size_t>(handle)].is_secret = true;
+      has_spread = true;
+    };
+    for (const OptionState& state : impl_->states) {
+      link(state.handle, state.default_of);
+      for (const std::int32_t other : state.namesakes) link(state.handle, other);
+    }
+  }
+}
+
 void OptionsBuilder::make_states() {
-  for (auto& [name, known] : declared_) {
-    OptionState& state = impl_->states.emplace_back();
-    state.declaration = known.option;
-    impl_->infos.push_back(
-        {static_cast<std::int32_t>(impl_->states.size()) - 1, known.option, known.by});
+  for (const auto& [name, all] : declared_) add_state(all.front(), -1);
+  impl_->name_count = declared_.size();
+  for (const auto& [name, all] : declared_) {
+    // Even equal declarations stay apart, since the options that they refer to may differ.
+    const bool per_plugin = std::ranges::all_of(all, &Declared::of_assignor);
+    for (const Declared& declared : all) {
+      const std::int32_t handle = impl_->handle_of(name, declared.by);
+      if (per_plugin && impl_->info(handle).declared_by.front() != declared.by) {
+        add_state(declared, handle);
+      } else {
+        share_state(declared, handle);
+      }
+    }
   }
   impl_->in_force = std::vector<std::atomic<const OptionValue*>>(impl_->states.size());
   for (std::size_t i = 0; i < impl_->states.size(); ++i)
@@ -220,35 +264,51 @@ void OptionsBuilder::apply_value(const ConfiguredValue& configured) {
     std::string advice = equivalent_setting(configured.name);
     if (advice.empty()) advice = did_you_mean(configured.name, known);
     // A mistyped name does not tell whether its value is a secret.
-    Origin origin = configured.origin;
-    if (origin.layer() == Layer::command_line)
-      origin.file = origin.file.substr(0, origin.file.find('='));
-    return fail(origin, "unknown option " + quoted + advice);
+    return fail(without_value(configured.origin), "unknown option " + quoted + advice);
   }
-  OptionState& state = impl_->states[static_cast<std::size_t>(handle)];
+  const Origin origin =
+      impl_->info(handle).is_secret ? without_value(configured.origin) : configured.origin;
+  std::map<std::int32_t, std::string> refusals;
+  for (const std::int32_t each : at(handle).namesakes) {
+    const auto good = assign(impl_->states[static_cast<std::size_t>(each)], configured, origin);
+    if (!good) refusals.emplace(each, good.error());
+  }
+  if (refusals.size() == at(handle).namesakes.size()) return fail(origin, refusals.at(handle));
+  for (const auto& [each, why] : refusals) {
+    impl_->warnings.push_back(origin.to_string() + ": plugin " + declarers_of(at(each)) +
+                              " ignores this value: " + why);
+  }
+}
+
+std::expected<void, std::string> OptionsBuilder::assign(OptionState& state,
+                                                        const ConfiguredValue& configured,
+                                                        const Origin& origin) {
+  const std::string quoted = "'" + configured.name + "'";
   const muster_option& option = *state.declaration;
   if (option.scope == MUSTER_OPTION_GROUP) {
     std::string message = quoted + " is set per group, by IncrementalAlterConfigs";
     if (option.default_of != nullptr) {
       message += "; its default for all groups is '" + std::string(option.default_of) + "'";
     }
-    return fail(configured.origin, message);
+    return std::unexpected(message);
   }
   if (!kind_fits(option, configured)) {
-    return fail(configured.origin, "option " + quoted + " must be " + type_text(option) +
-                                       ", but is " + std::string(to_string(configured.kind)));
+    return std::unexpected("option " + quoted + " must be " + type_text(option) + ", but is " +
+                           std::string(to_string(configured.kind)));
   }
   auto value = impl_->parse(state, configured.text);
   if (!value) {
-    const std::string shown = client::quotable(configured.name, configured.text);
+    const std::string shown =
+        impl_->shown(state, client::quotable(configured.name, configured.text));
     // The reason why a name is unknown quotes it.
     const bool tells_why = shown == configured.text || option.names == nullptr;
-    return fail(configured.origin, "invalid value '" + shown + "' for option " + quoted +
-                                       (tells_why ? ": " + value.error() : ""));
+    return std::unexpected("invalid value '" + shown + "' for option " + quoted +
+                           (tells_why ? ": " + value.error() : ""));
   }
   state.value = std::move(*value);
   state.configured = true;
-  state.origin = configured.origin;
+  state.origin = origin;
+  return {};
 }
 
 void OptionsBuilder::resolve_references() {
@@ -269,7 +329,7 @@ void OptionsBuilder::resolve_references() {
 
 void OptionsBuilder::resolve_reference(OptionState& state, const char* name, std::int32_t& handle) {
   if (name == nullptr) return;
-  handle = impl_->handle_of(name);
+  handle = impl_->handle_of(name, impl_->info(state.handle).declared_by.front());
   if (handle >= 0 || input_.alone) return;
   fail({}, "option '" + std::string(state.declaration->name) + "' of plugin " +
                declarers_of(state) + " refers to '" + name + "', which is not declared");
@@ -302,12 +362,12 @@ void OptionsBuilder::check_bounds_of(const OptionState& state) {
   if (!is_number(option)) return;
   const bool of_group = option.scope == MUSTER_OPTION_GROUP;
   const OptionState& subject = state.default_of >= 0 ? at(state.default_of) : state;
-  const std::string name =
-      std::string("'") + subject.declaration->name + "' (" + subject.value.text + ")";
+  const std::string name = std::string("'") + subject.declaration->name + "' (" +
+                           impl_->shown(subject, subject.value.text) + ")";
   const auto complain = [&](const OptionState& other, const std::string& relation) {
     const Origin& origin = subject.configured ? subject.origin : other.origin;
     fail(origin, "option " + name + " must be " + relation + " '" + other.declaration->name +
-                     "' (" + other.value.text + ")");
+                     "' (" + impl_->shown(other, other.value.text) + ")");
   };
   if (state.min_of >= 0 && compare_numbers(option, subject.value, at(state.min_of).value) < 0) {
     complain(at(state.min_of), "greater than or equal to");
@@ -338,8 +398,7 @@ std::vector<std::string> OptionsBuilder::option_names() const {
 }
 
 std::string OptionsBuilder::declarers_of(const OptionState& state) const {
-  const std::int32_t handle = impl_->handle_of(state.declaration->name);
-  return "'" + impl_->infos[static_cast<std::size_t>(handle)].declared_by.front() + "'";
+  return "'" + impl_->info(state.handle).declared_by.front() + "'";
 }
 
 std::expected<std::unique_ptr<Options>, ConfigErrors> Options::build(const OptionsInput& input) {

@@ -18,20 +18,25 @@ class OptionsBuilder {
  private:
   struct Declared {
     const muster_option* option = nullptr;
-    std::vector<std::string> by;
+    std::string by;
+    bool of_assignor = false;
   };
 
   void collect_declarations();
-  void declare(const std::string& definition, const muster_option& option);
   void collect_features();
   void declare_feature(const std::string& definition, const muster_feature& feature);
   void make_states();
+  void add_state(const Declared& declared, std::int32_t first);
+  void share_state(const Declared& declared, std::int32_t handle);
+  void mark_secrets();
   void make_plugin_tables();
   void apply_defaults();
   void check_defaults();
   void apply_feature_levels();
   void apply_values();
   void apply_value(const ConfiguredValue& configured);
+  std::expected<void, std::string> assign(OptionState& state, const ConfiguredValue& configured,
+                                          const Origin& origin);
   void resolve_references();
   void resolve_reference(OptionState& state, const char* name, std::int32_t& handle);
   void apply_group_defaults();
@@ -44,7 +49,7 @@ class OptionsBuilder {
   [[nodiscard]] std::string declarers_of(const OptionState& state) const;
 
   const OptionsInput& input_;
-  std::map<std::string, Declared, std::less<>> declared_;
+  std::map<std::string, std::vector<Declared>, std::less<>> declared_;
   std::map<std::string, FeatureLevel, std::less<>> features_;
   std::map<const OptionState*, std::string> bad_defaults_;
   std::unique_ptr<Options::Impl> impl_;

@@ -2,6 +2,9 @@
 #include "config/nearest_name.hpp"
 #include "config/options_impl.hpp"
 
+#include <base/ascii.hpp>
+#include <base/secrets.hpp>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -86,6 +89,31 @@ std::expected<std::string, std::string> ExportNames::resolve(std::string_view in
                          std::string(interface_id) + valid);
 }
 
+std::string ExportNames::plugin_of(std::string_view interface_id, std::string_view name) const {
+  const auto found = resolve(interface_id, name, /*was_stored=*/true);
+  if (!found) return {};
+  if (found->contains('/')) return found->substr(0, found->find('/'));
+  return names_.at(std::string(interface_id)).at(*found).front();
+}
+
+std::vector<std::string> Options::Impl::chosen_plugins(const Overrides& overrides) const {
+  std::vector<std::string> named;
+  std::vector<std::string> by_default;
+  for (const OptionState& state : states) {
+    const char* const interface_id = state.declaration->names;
+    if (interface_id == nullptr) continue;
+    const std::string_view name = state.declaration->name;
+    if (const auto own = overrides.find(name);
+        own != overrides.end() && name.ends_with(".assignor.name")) {
+      named.push_back(exports.plugin_of(interface_id, base::trim(own->second)));
+    } else if (name.ends_with(".assignors") && !state.value.items.empty()) {
+      by_default.push_back(exports.plugin_of(interface_id, state.value.items.front()));
+    }
+  }
+  std::erase(named, "");
+  return named.empty() ? by_default : named;
+}
+
 bool ExportNames::is_qualified(std::string_view interface_id, std::string_view name) const {
   return std::ranges::any_of(qualified_, [&](const auto& entry) {
     return entry.first == interface_id && entry.second == name;
@@ -97,12 +125,26 @@ std::expected<OptionValue, std::string> Options::Impl::parse(const OptionState& 
                                                              bool was_stored) const {
   const muster_option& option = *state.declaration;
   auto value = parse_option(option, text);
+  const OptionInfo& about = info(state.handle);
+  if (about.is_secret) {
+    if (!was_stored && text.contains(base::hidden_value)) {
+      return std::unexpected("[hidden] only stands for a secret; give the whole value");
+    }
+    // The reason might quote an entry.
+    if (!value && option.one_of != nullptr)
+      return std::unexpected(std::string("The value must match ") + option.one_of);
+    // Every value passes here before a plugin gets it.
+    for (const std::string& plugin : about.declared_by) {
+      if (value) base::remember_secret(plugin, value->text, option.scope == MUSTER_OPTION_GROUP);
+    }
+  }
   if (!value || option.names == nullptr || !check_names) return value;
   const bool is_list = option.type == MUSTER_OPTION_LIST;
   std::vector<std::string> names = is_list ? value->items : std::vector{value->text};
   for (std::string& name : names) {
     auto resolved = exports.resolve(option.names, name, was_stored);
-    if (!resolved) return std::unexpected(resolved.error());
+    if (!resolved)
+      return std::unexpected(about.is_secret ? "no loaded plugin exports it" : resolved.error());
     name = std::move(*resolved);
   }
   if (is_list) return list_value(std::move(names));
@@ -126,11 +168,33 @@ OptionValue Options::Impl::clamp(const OptionState& state, OptionValue value) co
 
 namespace {
 
+// The declarations of `name` with this scope: those of `plugins`, or all if these have none.
+std::vector<std::int32_t> declarations_for(const Options::Impl& options, std::string_view name,
+                                           std::int32_t scope,
+                                           const std::vector<std::string>& plugins) {
+  std::vector<std::int32_t> own;
+  std::vector<std::int32_t> others;
+  for (const std::int32_t handle : options.namesakes(name)) {
+    const OptionInfo& option = options.info(handle);
+    if (option.declaration->scope != scope) continue;
+    (std::ranges::count(plugins, option.declared_by.front()) != 0 ? own : others).push_back(handle);
+  }
+  return own.empty() ? others : own;
+}
+
+// Says whose declaration a message is about, if there are several.
+std::string plugin_suffix(const Options::Impl& options, std::int32_t handle) {
+  const OptionInfo& option = options.info(handle);
+  if (options.namesakes(option.declaration->name).size() == 1) return {};
+  return " (plugin '" + option.declared_by.front() + "')";
+}
+
 // One group's overrides on the way to a verdict: what they say, and what else is in force.
 class GroupCheck {
  public:
-  GroupCheck(const Options::Impl& options, const Overrides& overrides)
-      : options_(options), overrides_(overrides) {}
+  GroupCheck(const Options::Impl& options, const Overrides& overrides,
+             const std::vector<std::string>& plugins)
+      : options_(options), overrides_(overrides), plugins_(plugins) {}
 
   // Kafka's order: all names, all values, all bounds, then what relates two of them.
   Verdict run() {
@@ -159,21 +223,29 @@ class GroupCheck {
 
   Verdict read() {
     for (const auto& [name, text] : overrides_) {
-      const std::int32_t handle = options_.handle_of(name);
-      if (handle < 0 || state(handle).declaration->scope != MUSTER_OPTION_GROUP) {
+      if (declarations_for(options_, name, MUSTER_OPTION_GROUP, plugins_).empty()) {
         return std::unexpected("Unknown group config name: " + name);
       }
     }
     for (const auto& [name, text] : overrides_) {
-      const std::int32_t handle = options_.handle_of(name);
-      auto value = options_.parse(state(handle), text);
-      if (!value) {
-        return std::unexpected("Invalid value " + text + " for configuration " + name + ": " +
-                               value.error());
-      }
-      values_.emplace(handle, std::move(*value));
+      if (Verdict good = read_value(name, text); !good) return good;
     }
     return {};
+  }
+
+  Verdict read_value(const std::string& name, const std::string& text) {
+    const auto handles = declarations_for(options_, name, MUSTER_OPTION_GROUP, plugins_);
+    std::string why;
+    for (const std::int32_t handle : handles) {
+      auto value = options_.parse(state(handle), text);
+      if (value && (handle == handles.back() || check_bounds(state(handle), *value))) {
+        values_.emplace(handle, std::move(*value));
+        return {};
+      }
+      if (!value) why = value.error() + plugin_suffix(options_, handle);
+    }
+    return std::unexpected("Invalid value " + options_.shown(state(handles.front()), text) +
+                           " for configuration " + name + ": " + why);
   }
 
   Verdict check_bounds(const OptionState& option, const OptionValue& value) const {
@@ -205,8 +277,9 @@ class GroupCheck {
       return is_same_export(item, value.text);
     });
     if (is_offered) return {};
-    return std::unexpected(std::string(declared.name) + " '" + value.text + "' is not one of " +
-                           from.declaration->name + ": " + from.value.text);
+    return std::unexpected(std::string(declared.name) + " '" + options_.shown(option, value.text) +
+                           "' is not one of " + from.declaration->name + ": " +
+                           options_.shown(from, from.value.text));
   }
 
   const OptionValue& in_force(std::int32_t handle) const {
@@ -227,6 +300,7 @@ class GroupCheck {
 
   const Options::Impl& options_;
   const Overrides& overrides_;
+  const std::vector<std::string>& plugins_;
   std::map<std::int32_t, OptionValue> values_;
 };
 
@@ -236,10 +310,9 @@ struct StoredOverride {
 };
 
 // The override may have been stored under other plugins or other bounds.
-StoredOverride read_override(const Options::Impl& options, std::string_view name,
+StoredOverride read_override(const Options::Impl& options, std::int32_t handle,
                              std::string_view written) {
-  const std::int32_t handle = options.handle_of(name);
-  if (handle < 0) return {std::nullopt, "no loaded plugin declares this option"};
+  if (handle < 0) return {};
   const OptionState& state = options.states[static_cast<std::size_t>(handle)];
   if (state.declaration->scope != MUSTER_OPTION_GROUP) return {std::nullopt, "not a group option"};
   auto parsed = options.parse(state, written, /*was_stored=*/true);
@@ -257,28 +330,56 @@ StoredOverride read_override(const Options::Impl& options, std::string_view name
 }  // namespace
 
 std::expected<void, std::string> Options::check_group(const Overrides& overrides,
-                                                      const Overrides& kept) const {
+                                                      const Overrides& kept,
+                                                      std::string_view plugin) const {
+  const auto plugins =
+      plugin.empty() ? chosen_plugins(overrides) : std::vector{std::string(plugin)};
   Overrides checked = overrides;
   for (const auto& entry : kept) {
-    if (!GroupCheck(*impl_, Overrides{entry}).is_applicable()) checked.erase(entry.first);
+    if (!GroupCheck(*impl_, Overrides{entry}, plugins).is_applicable()) checked.erase(entry.first);
   }
-  return GroupCheck(*impl_, checked).run();
+  return GroupCheck(*impl_, checked, plugins).run();
+}
+
+std::vector<std::string> Options::chosen_plugins(const Overrides& overrides) const {
+  return impl_->chosen_plugins(overrides);
+}
+
+const OptionInfo* Options::find_in_scope(std::string_view name, std::int32_t scope,
+                                         const Overrides& overrides) const {
+  auto handles = declarations_for(*impl_, name, scope, {});
+  if (handles.size() > 1)
+    handles = declarations_for(*impl_, name, scope, chosen_plugins(overrides));
+  return handles.empty() ? nullptr : &impl_->info(handles.front());
 }
 
 std::string Options::set_group(std::string_view group, std::string_view name,
-                               std::optional<std::string> value) {
-  StoredOverride stored;
-  if (value) stored = read_override(*latest()->impl_, name, *value);
-  const std::int32_t handle = impl_->handle_of(name);
-  if (handle < 0) stored.effective.reset();
-  impl_->groups.set(group, std::string(name), std::move(value), handle,
-                    std::move(stored.effective));
-  return stored.why;
+                               const std::optional<std::string>& value) {
+  const auto newest = latest();
+  const Impl& declared = *newest->impl_;
+  const auto handles = impl_->namesakes(name);
+  if (handles.empty()) impl_->groups.set(group, std::string(name), value, -1, std::nullopt);
+  for (const std::int32_t handle : handles) {
+    StoredOverride stored;
+    if (value)
+      stored = read_override(
+          declared, declared.handle_of(name, impl_->info(handle).declared_by.front()), *value);
+    impl_->groups.set(group, std::string(name), value, handle, std::move(stored.effective));
+  }
+  if (!value) return {};
+  if (declared.namesakes(name).empty()) return "no loaded plugin declares this option";
+  std::string all;
+  for (const std::int32_t handle : declared.namesakes(name)) {
+    const std::string why = read_override(declared, handle, *value).why;
+    if (!why.empty())
+      all.append(all.empty() ? "" : "; ").append(why + plugin_suffix(declared, handle));
+  }
+  return all;
 }
 
 OptionValue Options::evaluate(const OptionInfo& option, const Overrides& overrides) const {
   if (const auto own = overrides.find(option.declaration->name); own != overrides.end()) {
-    StoredOverride stored = read_override(*impl_, own->first, own->second);
+    StoredOverride stored = read_override(*impl_, option.handle, own->second);
     if (stored.effective) return std::move(*stored.effective);
   }
   return impl_->states[static_cast<std::size_t>(option.handle)].value.copy();

@@ -26,6 +26,8 @@ struct PluginOptions {
 
 struct OptionState {
   const muster_option* declaration = nullptr;
+  std::int32_t handle = -1;
+  std::vector<std::int32_t> namesakes;  // of a name's first declaration: all of them, itself first
   bool configured = false;
   Origin origin;
   OptionValue standard;  // the declared default; group scope: what default_of supplies
@@ -51,6 +53,8 @@ class ExportNames {
                                                                 bool was_stored) const;
   // Whether `name` is DEFINITION/EXPORT for an export that has no bare name.
   [[nodiscard]] bool is_qualified(std::string_view interface_id, std::string_view name) const;
+  // The plugin that a name means, or an empty string.
+  [[nodiscard]] std::string plugin_of(std::string_view interface_id, std::string_view name) const;
 
  private:
   // interface -> export name -> definitions that export it
@@ -61,8 +65,10 @@ class ExportNames {
 };
 
 struct Options::Impl {
-  std::vector<OptionState> states;  // by handle; handles ascend with names
+  std::vector<OptionState> states;  // by handle
   std::vector<OptionInfo> infos;
+  std::size_t name_count = 0;  // The first handles ascend with names. Further namesakes follow.
+  std::vector<std::string> warnings;
   std::unique_ptr<FeatureLevels> features;
   std::map<std::string, PluginOptions, std::less<>> plugins;
   ExportNames exports;
@@ -83,6 +89,13 @@ struct Options::Impl {
                                                               bool was_stored = false) const;
   [[nodiscard]] OptionValue clamp(const OptionState& state, OptionValue value) const;
   [[nodiscard]] std::int32_t handle_of(std::string_view name) const;
+  [[nodiscard]] std::int32_t handle_of(std::string_view name, std::string_view definition) const;
+  [[nodiscard]] std::span<const std::int32_t> namesakes(std::string_view name) const;
+  [[nodiscard]] const OptionInfo& info(std::int32_t handle) const {
+    return infos[static_cast<std::size_t>(handle)];
+  }
+  [[nodiscard]] std::string shown(const OptionState& state, std::string_view value) const;
+  [[nodiscard]] std::vector<std::string> chosen_plugins(const Overrides& overrides) const;
 
   [[nodiscard]] std::int64_t int64(std::int32_t handle, std::string_view group) const;
 

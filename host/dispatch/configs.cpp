@@ -73,7 +73,9 @@ struct ConfigShard {
   void publish(const std::string& group, const Overrides& overrides) const {
     for (const auto& [name, value] : overrides) {
       const std::string why = protocol->service->options->set_group(group, name, value);
-      if (!why.empty()) warn("group " + group + ": " + name + " = " + value + ": " + why);
+      if (why.empty()) continue;
+      const std::string shown(protocol->service->options->latest()->shown(name, value));
+      warn("group " + group + ": " + name + " = " + shown + ": " + why);
     }
   }
 
@@ -176,12 +178,12 @@ muster_code replay(void* shard, std::uint64_t, std::int32_t kind, muster_bytes k
 }
 
 void record_changes(const AlteredGroup& altered, const Overrides& before,
-                    const muster_request& frame) {
+                    const muster_request& frame, const Options& options) {
   const std::string by = config_changer(frame);
   const auto record = [&](std::string_view name, std::string_view from, std::string_view to) {
-    const muster_operator_action action{sizeof action, to_abi(std::string_view("config")),
-                                        to_abi(by),    to_abi(name),
-                                        to_abi(from),  to_abi(to)};
+    const muster_operator_action action{
+        sizeof action, to_abi(std::string_view("config")), to_abi(by),
+        to_abi(name),  to_abi(options.shown(name, from)),  to_abi(options.shown(name, to))};
     HistoryRecorder::service()->acted(nullptr, to_abi(altered.group), &action);
   };
   for (const auto& [name, value] : before) {
@@ -221,7 +223,7 @@ AlterStep try_alter_as(const ConfigShard& own, const muster_request& frame, Vali
   const auto alteration = alter_configs(context, *request);
   if (waiting) return AlterStep::waiting;
   for (const AlteredGroup& altered : alteration.groups) {
-    record_changes(altered, context.overrides_of(altered.group), frame);
+    record_changes(altered, context.overrides_of(altered.group), frame, *options);
     const Buffer key = group_config_key(altered.group);
     Buffer value;
     if (!altered.overrides.empty()) value = group_config_value(altered.overrides);
@@ -322,6 +324,25 @@ muster_code digest(void* shard, std::int32_t part, const muster_bytes_sink* out)
   return MUSTER_OK;
 }
 
+// Clients can read the mirror.
+muster_code mirror_configs(void* self, muster_bytes key, muster_bytes value,
+                           const muster_mirror_sink* out) {
+  const auto group = read_group_config_key(from_abi(key));
+  if (!group) return MUSTER_CORRUPT;
+  Buffer shown;
+  if (value.data != nullptr) {
+    auto overrides = read_group_config_value(from_abi(value));
+    if (!overrides) return MUSTER_CORRUPT;
+    const auto options = static_cast<OwnProtocol*>(self)->service->options->latest();
+    for (auto& [name, text] : *overrides) text = std::string(options->shown(name, text));
+    shown = group_config_value(*overrides);
+    value = to_abi(Bytes(shown));
+  }
+  out->record(out->self, to_abi(std::string_view("__consumer_offsets")), to_abi(*group), key,
+              value);
+  return MUSTER_OK;
+}
+
 muster_group_protocol_v1 make_table() {
   muster_group_protocol_v1 table = own_protocol_table(apis, types);
   table.route = route;
@@ -335,6 +356,7 @@ muster_group_protocol_v1 make_table() {
   table.replay = replay;
   table.decide = decide;
   table.digest = digest;
+  table.mirror = mirror_configs;
   return table;
 }
 

@@ -5,6 +5,7 @@
 #include "config/option_value.hpp"
 
 #include <base/ascii.hpp>
+#include <base/secrets.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -114,6 +115,11 @@ class Alterer {
     if (replaces_) altered.clear();
     Overrides kept = altered;
     for (const Config& config : resource_.configs) {
+      if (writes_back_secret(config)) {
+        const Overrides& stored = context_.overrides_of(resource_.resource_name);
+        if (const auto own = stored.find(config.name); own != stored.end()) altered.insert(*own);
+        continue;
+      }
       kept.erase(std::string(config.name));
       const ResourceError verdict = apply(config, altered);
       if (verdict.error != Error::none) return verdict;
@@ -128,6 +134,13 @@ class Alterer {
     auto good = context_.options.check_group(altered, kept);
     if (good) good = context_.validate(resource_.resource_name, altered);
     return good ? ResourceError{} : invalid_config(good.error());
+  }
+
+  // A tool that saves what it was shown leaves the secret as it is.
+  bool writes_back_secret(const Config& config) const {
+    const OptionInfo* option = context_.options.find_in_scope(config.name, MUSTER_OPTION_GROUP);
+    return option != nullptr && option->is_secret && operation(config) == Operation::set &&
+           config.value == base::hidden_value;
   }
 
   // The service principal writes the dead letters, so it must not lend its rights to the caller.
@@ -160,9 +173,9 @@ class Alterer {
 
   // A list that is not set yet is edited from its default.
   ResourceError edit_list(const Config& config, const char* verb, Overrides& altered) {
-    const OptionInfo* option = context_.options.find(config.name);
-    if (option == nullptr || option->declaration->scope != MUSTER_OPTION_GROUP ||
-        option->declaration->type != MUSTER_OPTION_LIST) {
+    const OptionInfo* option =
+        context_.options.find_in_scope(config.name, MUSTER_OPTION_GROUP, altered);
+    if (option == nullptr || option->declaration->type != MUSTER_OPTION_LIST) {
       return invalid_config(std::string("Can't ") + verb + " to key " + std::string(config.name) +
                             " because its type is not LIST.");
     }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 
 namespace muster::host {
 namespace {
@@ -75,8 +76,7 @@ class Describer {
   ResourceError fill_group(std::vector<Entry>& entries) {
     if (resource_.resource_name.empty()) return invalid("Group name must not be empty");
     const Overrides& overrides = context_.overrides_of(resource_.resource_name);
-    for (const OptionInfo& option : context_.options.all()) {
-      if (!is_wanted(option, MUSTER_OPTION_GROUP)) continue;
+    for (const OptionInfo& option : wanted(MUSTER_OPTION_GROUP, overrides)) {
       Synonyms synonyms = group_synonyms(option);
       const auto own = overrides.find(std::string_view(option.declaration->name));
       if (own == overrides.end()) {
@@ -93,7 +93,8 @@ class Describer {
 
   Synonyms group_synonyms(const OptionInfo& option) {
     if (option.declaration->default_of != nullptr) {
-      return host_synonyms(*context_.options.find(option.declaration->default_of));
+      return host_synonyms(
+          *context_.options.find(option.declaration->default_of, option.declared_by.front()));
     }
     Synonyms synonyms;
     if (const auto standard = context_.options.default_text(option)) {
@@ -120,8 +121,7 @@ class Describer {
     if (resource_.resource_name.empty()) return {};
     ResourceError verdict = check_node_id(" or empty string, but");
     if (verdict.error != Error::none) return verdict;
-    for (const OptionInfo& option : context_.options.all()) {
-      if (!is_wanted(option, MUSTER_OPTION_HOST)) continue;
+    for (const OptionInfo& option : wanted(MUSTER_OPTION_HOST, {})) {
       add(entries, option, context_.options.text(option), host_synonyms(option));
       entries.back().read_only = true;
     }
@@ -176,10 +176,17 @@ class Describer {
                    std::string(words) + " received " + std::string(name));
   }
 
-  bool is_wanted(const OptionInfo& option, std::int32_t scope) const {
-    const muster_option& declared = *option.declaration;
-    if (declared.scope != scope || (declared.flags & MUSTER_OPTION_INTERNAL) != 0) return false;
-    return is_asked_for(declared.name);
+  std::vector<std::reference_wrapper<const OptionInfo>> wanted(std::int32_t scope,
+                                                               const Overrides& overrides) const {
+    std::vector<std::reference_wrapper<const OptionInfo>> options;
+    for (const OptionInfo& first : context_.options.all()) {
+      if (!is_asked_for(first.declaration->name)) continue;
+      const OptionInfo* option =
+          context_.options.find_in_scope(first.declaration->name, scope, overrides);
+      if (option != nullptr && (option->declaration->flags & MUSTER_OPTION_INTERNAL) == 0)
+        options.emplace_back(*option);
+    }
+    return options;
   }
 
   bool is_asked_for(std::string_view name) const {
@@ -193,7 +200,12 @@ class Describer {
     Entry& entry = entries.emplace_back();
     entry.name = declared.name;
     entry.value = std::nullopt;
-    if (value) entry.value = context_.keep(*value);
+    entry.is_sensitive = option.is_secret;
+    if (option.is_secret) {
+      for (auto& synonym : synonyms) synonym.value = std::nullopt;
+    } else if (value) {
+      entry.value = context_.keep(*value);
+    }
     entry.config_source = synonyms.empty() ? default_source : synonyms.front().source;
     if (request_.include_synonyms) entry.synonyms = std::move(synonyms);
     entry.config_type = static_cast<std::int8_t>(declared.config_type);

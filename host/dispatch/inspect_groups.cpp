@@ -10,12 +10,14 @@
 
 #include <base/ascii.hpp>
 #include <base/muting.hpp>
+#include <base/secrets.hpp>
 #include <muster/protocol/codec.hpp>
 #include <muster/protocol/messages/inspect_groups_request.hpp>
 #include <muster/protocol/messages/inspect_groups_response.hpp>
 
 #include <algorithm>
 #include <iterator>
+#include <list>
 #include <ranges>
 #include <span>
 
@@ -158,6 +160,32 @@ void describe_actions(const History::Group& past, GroupViewer& viewer, Response:
   }
 }
 
+// The history may date from before an option was secret. `texts` keeps the changed details.
+void hide_past_secrets(const Options& stored, Response::Group& out, std::list<std::string>& texts) {
+  const auto options = stored.latest();
+  base::SecretFilter secrets;
+  const auto hide = [&](std::string_view name, std::string_view value) {
+    const std::string_view shown = options->shown(name, value);
+    if (shown != value) secrets.add(value);
+    return shown;
+  };
+  for (auto& action : out.actions) {
+    if (action.kind != "config") continue;
+    action.from = hide(action.subject, action.from);
+    action.to = hide(action.subject, action.to);
+  }
+  for (const auto& [name, value] : stored.group_overrides(out.group_id)) hide(name, value);
+  for (const OptionInfo& option : options->all()) {
+    if (option.is_secret) secrets.add(options->text(option).value_or(""));
+  }
+  for (auto& rebalance : out.rebalances) {
+    const std::size_t fault = rebalance.detail.find('\'');
+    if (fault == std::string_view::npos) continue;
+    rebalance.detail = texts.emplace_back(std::string(rebalance.detail.substr(0, fault)) +
+                                          secrets.hide(rebalance.detail.substr(fault)));
+  }
+}
+
 // An offset that was paused or reset starts to stand still anew.
 void find_stuck(const OwnProtocol& own, Life& life, const Request& request, Response::Group& out) {
   if (request.positions.empty()) return;
@@ -235,6 +263,7 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
   if (request->lag_queries.size() == 1) {
     watch_lag(*static_cast<OwnProtocol*>(self), life, request->lag_queries.front(), viewer, group);
   }
+  std::list<std::string> texts;
   if (const auto* past = request->include_history ? life.history.find(id) : nullptr) {
     group.history_since_ms = past->since_ms;
     group.history_dropped = past->dropped;
@@ -242,6 +271,7 @@ std::optional<Buffer> read(void* self, Life& life, const muster_request& frame) 
     for (auto entry = past->entries.rbegin(); entry != past->entries.rend(); ++entry) {
       describe(**entry, viewer, group.rebalances.emplace_back());
     }
+    hide_past_secrets(*static_cast<OwnProtocol*>(self)->service->options, group, texts);
   }
   return body_for(frame, response);
 }

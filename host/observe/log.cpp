@@ -2,6 +2,7 @@
 #include "observe/log.hpp"
 
 #include <base/muting.hpp>
+#include <base/secrets.hpp>
 
 #include "observe/json_text.hpp"
 #include "observe/log_tap.hpp"
@@ -113,8 +114,9 @@ struct Service {
 void write_slot(void* self, std::int32_t level, muster_str message) {
   if (base::is_plugin_muted) return;
   const Service& service = *static_cast<Service*>(self);
-  const std::string_view text =
-      message.data == nullptr ? std::string_view() : std::string_view(message.data, message.size);
+  const std::string text = base::hide_secrets(
+      service.component,
+      message.data == nullptr ? std::string_view() : std::string_view(message.data, message.size));
   const RunFields in = service.current_run == nullptr ? RunFields() : service.current_run();
   if (in.run.empty()) return service.log->write(severity_of(level), service.component, text);
   service.log->write(severity_of(level), service.component, text,

@@ -8,6 +8,8 @@
 #include <muster/abi/store.h>
 #include <muster/abi/task_assignor.h>
 
+#include <base/secrets.hpp>
+
 namespace muster::host {
 namespace {
 
@@ -58,12 +60,14 @@ std::expected<Instance, std::string> create_instance(const Export& exported,
     void* self = slots_of(exported).create(&host, &options, &sink);
     if (self != nullptr) return Instance{exported, self};
   } catch (const std::exception& error) {
-    return std::unexpected(who + ": create threw an exception: " + error.what());
+    return std::unexpected(who + ": create threw an exception: " +
+                           base::hide_secrets(exported.definition, error.what()));
   } catch (...) {
     return std::unexpected(who + ": create threw an exception");
   }
-  return std::unexpected(message.empty() ? who + ": the plugin gave no error message"
-                                         : who + ": " + message);
+  return std::unexpected(message.empty()
+                             ? who + ": the plugin gave no error message"
+                             : who + ": " + base::hide_secrets(exported.definition, message));
 }
 
 void destroy_instance(const Instance& instance) {

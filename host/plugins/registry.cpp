@@ -105,6 +105,7 @@ std::expected<Composition, ConfigErrors> compose(const HostConfig& config,
   ConfiguredOptions configured = configured_options(config, **registry);
   auto options = Options::build(configured.input);
   if (!options) return std::unexpected(std::move(options.error()));
+  for (const std::string& warning : (*options)->warnings()) configured.warnings.push_back(warning);
   return Composition{std::move(*registry), std::move(*options), std::move(configured)};
 }
 

@@ -4,6 +4,9 @@
 #include "config/nearest_name.hpp"
 #include "runtime/bytes.hpp"
 
+#include <muster/abi/assignor.h>
+#include <base/secrets.hpp>
+
 #include <algorithm>
 #include <iterator>
 #include <span>
@@ -14,10 +17,21 @@ namespace {
 
 std::string_view option_name(const OptionInfo* option) { return option->declaration->name; }
 
+// The option that declares the default of this one.
+const OptionInfo& default_declarer(const Options& options, const OptionInfo& option) {
+  const char* source = option.declaration->default_of;
+  return source == nullptr ? option : *options.find(source, option.declared_by.front());
+}
+
 // The default that the plugin declares, whatever the configuration says.
 std::string declared_default(const Options& options, const OptionInfo& option) {
-  const char* source = option.declaration->default_of;
-  return options.default_text(source == nullptr ? option : *options.find(source)).value_or("");
+  return options.default_text(default_declarer(options, option)).value_or("");
+}
+
+bool follows_leaders(const Options& options, const OptionInfo& option) {
+  const std::uint32_t flags =
+      option.declaration->flags | default_declarer(options, option).declaration->flags;
+  return (flags & MUSTER_OPTION_FOLLOWS_LEADERS) != 0;
 }
 
 // A host option that is the default of a group option counts through that one. Changing it then
@@ -43,6 +57,7 @@ class AssignorOptions::Pin : public PinnedOptions {
         shared_(shared) {}
 
   [[nodiscard]] const std::string& text() const override { return values_->text; }
+  [[nodiscard]] std::uint32_t flags() const override { return values_->flags; }
 
   void while_pinned(const std::function<void()>& call) const override {
     const Scope scope(*this);
@@ -90,9 +105,13 @@ class AssignorOptions::Pin : public PinnedOptions {
 
 AssignorOptions::AssignorOptions(std::shared_ptr<const Options> declared, const Options& stored,
                                  const std::string& definition, const muster_export& exported)
-    : declared_(std::move(declared)), stored_(stored), exported_(exported) {
+    : declared_(std::move(declared)),
+      stored_(stored),
+      definition_(definition),
+      exported_(exported) {
   for (const OptionInfo& option : declared_->all()) {
-    if (std::ranges::count(option.declared_by, definition) != 0) options_.push_back(&option);
+    const OptionInfo* own = declared_->find(option.declaration->name, definition);
+    if (std::ranges::count(own->declared_by, definition) != 0) options_.push_back(own);
   }
   host_wide_ = evaluate({});
   table_.struct_size = sizeof table_;
@@ -132,10 +151,16 @@ std::string AssignorOptions::fingerprint() const {
   std::string text = host_wide_->key;
   for (const OptionInfo* option : options_) {
     for (const char* bound : {option->declaration->min_of, option->declaration->max_of}) {
-      if (bound != nullptr) text += " " + declared_->string(bound);
+      if (bound != nullptr)
+        text += " " + declared_->text(*declared_->find(bound, definition_)).value_or("");
     }
   }
   return text;
+}
+
+bool AssignorOptions::hides_like(const AssignorOptions& other) const {
+  return std::ranges::equal(options_, other.options_, {}, &OptionInfo::is_secret,
+                            &OptionInfo::is_secret);
 }
 
 std::shared_ptr<const PinnedOptions> AssignorOptions::pin(std::string_view group) {
@@ -153,16 +178,18 @@ ProposedOptions AssignorOptions::propose_for_run(std::string_view group, const R
     if (option->declaration->scope == MUSTER_OPTION_GROUP) known.emplace_back(option_name(option));
   }
   Overrides kept = stored_.group_overrides(group);
+  Overrides all;
   for (const auto& [name, value] : values) {
     if (std::ranges::count(known, name) == 0) {
       return std::unexpected("'" + name + "' is not one of its group configs, which are: " +
                              listed(known) + did_you_mean(name, known));
     }
+    if (value == base::hidden_value && declared_->find(name)->is_secret) continue;
+    all.emplace(name, value);
     kept.erase(name);
   }
-  Overrides all = values;
   all.insert(kept.begin(), kept.end());
-  if (const auto valid = declared_->check_group(all, kept); !valid) {
+  if (const auto valid = declared_->check_group(all, kept, definition_); !valid) {
     return std::unexpected(valid.error());
   }
   return propose(group, all);
@@ -173,6 +200,8 @@ std::shared_ptr<const AssignorOptions::Values> AssignorOptions::evaluate(
   const auto is_overridden = [&](std::string_view name) { return overrides.contains(name); };
   if (host_wide_ && std::ranges::none_of(options_, is_overridden, option_name)) return host_wide_;
   auto values = std::make_shared<Values>();
+  std::string plain;
+  std::string shown;
   for (const OptionInfo* option : options_) {
     const OptionValue& value =
         values->by_handle.emplace_back(declared_->evaluate(*option, overrides));
@@ -180,9 +209,13 @@ std::shared_ptr<const AssignorOptions::Values> AssignorOptions::evaluate(
     const std::string name = option->declaration->name;
     if (identifies_assignor(exported_, name) &&
         value.text != declared_default(*declared_, *option)) {
-      values->text += (values->text.empty() ? "" : "; ") + name + "=" + value.text;
+      const std::string start = (plain.empty() ? "" : "; ") + name + "=";
+      plain.append(start).append(value.text);
+      shown.append(start).append(declared_->shown(name, value.text));
+      if (follows_leaders(*declared_, *option)) values->flags |= MUSTER_ASSIGNOR_FOLLOWS_LEADERS;
     }
   }
+  values->text = base::sealed_options(std::move(shown), plain);
   return values;
 }
 

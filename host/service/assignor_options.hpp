@@ -28,7 +28,10 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
   [[nodiscard]] const muster_options& table() const { return table_; }
   [[nodiscard]] bool empty() const { return options_.empty(); }
   // Differs whenever a host-wide value that the assignor depends on does.
+  // It contains secrets.
   [[nodiscard]] std::string fingerprint() const;
+  // Whether both hide the same options. Another plugin can make one secret.
+  [[nodiscard]] bool hides_like(const AssignorOptions& other) const;
 
   [[nodiscard]] std::shared_ptr<const PinnedOptions> pin(std::string_view group);
   // Values to validate, which other threads do not see.
@@ -40,8 +43,9 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
  private:
   struct Values {
     std::vector<OptionValue> by_handle;
-    std::string text;  // see PinnedOptions::text
-    std::string key;   // identifies all the values
+    std::string text;         // see PinnedOptions::text
+    std::string key;          // identifies all the values
+    std::uint32_t flags = 0;  // see PinnedOptions::flags
   };
   class Pin;
 
@@ -51,6 +55,7 @@ class AssignorOptions : public std::enable_shared_from_this<AssignorOptions> {
 
   std::shared_ptr<const Options> declared_;
   const Options& stored_;
+  std::string definition_;
   const muster_export& exported_;
   std::vector<const OptionInfo*> options_;  // by handle: all that the plugin declares
   std::shared_ptr<const Values> host_wide_;

@@ -42,7 +42,12 @@ static void put_option(FILE* out, const muster_option* option) {
   fprintf(out, ", config_type = %d", (int)option->config_type);
   if ((option->flags & MUSTER_OPTION_INTERNAL) != 0) fputs(", internal = true", out);
   if ((option->flags & MUSTER_OPTION_DISTINCT) != 0) fputs(", distinct = true", out);
-  put_text(out, "default", option->default_value);
+  if ((option->flags & MUSTER_OPTION_FOLLOWS_LEADERS) != 0) fputs(", follows_leaders = true", out);
+  if ((option->flags & MUSTER_OPTION_SECRET) != 0) {
+    fputs(", secret = true", out);
+  } else {
+    put_text(out, "default", option->default_value);
+  }
   put_text(out, "min", option->min);
   put_text(out, "max", option->max);
   put_text(out, "one_of", option->one_of);

@@ -7,6 +7,9 @@
 #include <muster/protocol/messages/incremental_alter_configs_request.hpp>
 #include <muster/protocol/messages/incremental_alter_configs_response.hpp>
 
+#include <base/secrets.hpp>
+#include <client/secret.hpp>
+
 namespace muster::host {
 namespace {
 
@@ -48,12 +51,28 @@ Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource 
       ConfigRow& row = rows.emplace_back();
       row.name = config.name;
       if (config.value) row.value = std::string(*config.value);
+      if (config.is_sensitive && type == ConfigResource::group)
+        row.value = std::string(base::hidden_value);
       row.overridden = config.config_source == dynamic_topic_config ||
                        config.config_source == dynamic_group_config;
     }
   }
   std::ranges::sort(rows, {}, &ConfigRow::name);
   return rows;
+}
+
+std::vector<std::string> shown_settings(Client& client, const std::string& id,
+                                        std::vector<std::string> set) {
+  if (set.empty()) return set;
+  const auto configs =
+      describe_configs(client, ConfigResource::group, id).value_or(std::vector<ConfigRow>());
+  for (std::string& setting : set) {
+    const std::string name = setting.substr(0, setting.find('='));
+    const auto row = std::ranges::find(configs, name, &ConfigRow::name);
+    if (row == configs.end() || row->value == base::hidden_value)
+      setting = name + "=" + std::string(base::hidden_value);
+  }
+  return set;
 }
 
 Outcome<void> check_changes(const std::string& id, const ConfigChanges& changes) {
@@ -65,7 +84,7 @@ Outcome<void> check_changes(const std::string& id, const ConfigChanges& changes)
   for (const std::string& setting : changes.set) {
     const std::size_t sign = setting.find('=');
     if (sign == std::string::npos || sign == 0) {
-      return usage("--set must be NAME=VALUE, but is '" + setting + "'");
+      return usage("--set must be NAME=VALUE, but is '" + client::quotable(setting, setting) + "'");
     }
     if (setting.size() - sign - 1 > max_bytes) {
       return usage("the value of '" + setting.substr(0, sign) + "' exceeds 32767 bytes");

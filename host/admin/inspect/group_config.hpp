@@ -18,6 +18,10 @@ enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
 [[nodiscard]] Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
                                                                const std::string& name);
 
+// Returns the settings, which are NAME=VALUE, without the values that the host would not show.
+[[nodiscard]] std::vector<std::string> shown_settings(Client& client, const std::string& id,
+                                                      std::vector<std::string> set);
+
 // Checks what can be checked without a host. A failure is a usage error.
 [[nodiscard]] Outcome<void> check_changes(const std::string& id, const ConfigChanges& changes);
 

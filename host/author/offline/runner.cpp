@@ -10,6 +10,7 @@
 #include "runtime/assignors/base_assignor.hpp"
 #include "runtime/metadata.hpp"
 
+#include <base/secrets.hpp>
 #include <base/temporary_directory.hpp>
 
 #include <algorithm>
@@ -21,12 +22,13 @@ namespace {
 
 constexpr const char* definition_name = "plugin";
 
-const muster_log_v1 standard_error_log{sizeof(muster_log_v1), nullptr,
-                                       [](void*, std::int32_t, muster_str message) {
-                                         std::fprintf(stderr, "log: %s\n",
-                                                      printable(from_abi(message)).c_str());
-                                       },
-                                       [](void*, std::int32_t) { return 1; }};
+const muster_log_v1 standard_error_log{
+    sizeof(muster_log_v1), nullptr,
+    [](void*, std::int32_t, muster_str message) {
+      std::fprintf(stderr, "log: %s\n",
+                   printable(base::hide_secrets(definition_name, from_abi(message))).c_str());
+    },
+    [](void*, std::int32_t) { return 1; }};
 
 // Returns null if it cannot be created, since most assignors never ask for it.
 std::unique_ptr<base::TemporaryDirectory> assignor_folder() {
@@ -187,7 +189,7 @@ std::expected<void, std::string> Runner::prepare(const std::string& group_id) {
   if (const muster_export& own = *subject_.exported; subject_.plugin.in_process) {
     const auto made = create_instance({own.name, own.name, own.interface_id, own.table, &own},
                                       services_->host(), options);
-    if (!made) return std::unexpected(made.error());
+    if (!made) return std::unexpected(base::hide_secrets(definition_name, made.error()));
     assignor_.table = own.table;
     assignor_.self.reset(made->self, [instance = *made](void*) { destroy_instance(instance); });
     return {};
@@ -198,7 +200,9 @@ std::expected<void, std::string> Runner::prepare(const std::string& group_id) {
   settings.source = subject_.plugin.source;
   settings.deadline = subject_.deadline;
   auto made = create_isolated(settings, *subject_.exported, services_->host(), options);
-  if (!made) return std::unexpected("the assignor could not be created: " + made.error());
+  if (!made)
+    return std::unexpected("the assignor could not be created: " +
+                           base::hide_secrets(definition_name, made.error()));
   assignor_.table = made->table;
   assignor_.self = std::move(made->self);
   return {};
@@ -215,8 +219,9 @@ std::expected<void, std::string> Runner::validate_options(const std::string& gro
     if (code == MUSTER_OK) continue;
     return std::unexpected(
         "assignor '" + std::string(subject_.exported->name) +
-        (code <= process_died ? "' could not validate" : "' rejects") +
-        " its options: " + (error.text().empty() ? "it gave no reason" : error.text()) +
+        (code <= process_died ? "' could not validate" : "' rejects") + " its options: " +
+        (error.text().empty() ? "it gave no reason"
+                              : base::hide_secrets(definition_name, error.text())) +
         (crash_record_ ? backtrace_suffix(*crash_record_, subject_.plugin.copy->path()) : ""));
   }
   return {};
@@ -238,7 +243,8 @@ std::expected<Returned, Fault> Runner::run(const GroupView& view) {
   const muster_code code = call->assign(assignor_, error.sink());
   const auto elapsed = std::chrono::steady_clock::now() - start;
   if (code != MUSTER_OK) {
-    std::string text = error.text().empty() ? "it gave no reason" : error.text();
+    std::string text = error.text().empty() ? "it gave no reason"
+                                            : base::hide_secrets(definition_name, error.text());
     if (code > process_died || code < process_unavailable) {
       text.insert(0, "assign returned code " + std::to_string(code) + ": ");
     }

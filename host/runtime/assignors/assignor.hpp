@@ -26,6 +26,8 @@ class PinnedOptions {
   virtual ~PinnedOptions() = default;
   // The values in the form of muster_assignor_info.options.
   [[nodiscard]] virtual const std::string& text() const = 0;
+  // The MUSTER_ASSIGNOR_... flags that these values add to those of the table.
+  [[nodiscard]] virtual std::uint32_t flags() const { return 0; }
   // Runs `call`, during which the assignor's options table returns these values.
   virtual void while_pinned(const std::function<void()>& call) const = 0;
 };

@@ -1,5 +1,7 @@
 #include "runtime/assignors/assignor_set.hpp"
 
+#include <base/secrets.hpp>
+
 #include <algorithm>
 #include <cstddef>
 #include <utility>
@@ -58,17 +60,19 @@ std::expected<void, std::string> run_validator(const Assignor& assignor, std::st
   });
   if (code == MUSTER_OK) return {};
   const bool failed = assignor.isolated && code <= process_died;
-  return std::unexpected(
-      "assignor '" + assignor.name + (failed ? "' could not validate" : "' rejects") +
-      " its options: " + (error.text().empty() ? "it gave no reason" : error.text()));
+  return std::unexpected("assignor '" + assignor.name +
+                         (failed ? "' could not validate" : "' rejects") + " its options: " +
+                         (error.text().empty() ? "it gave no reason"
+                                               : base::hide_secrets(assignor.name, error.text())));
 }
 
 AssignorInfo::AssignorInfo(const Assignor& assignor, const PinnedOptions* options)
     : name_(shortest_name(assignor)),
       version_(assignor.version),
       options_(options == nullptr ? std::string() : options->text()),
-      table_{sizeof table_,    assignor_flags(assignor), to_abi(name_),
-             to_abi(version_), assignor.build,           to_abi(options_)} {}
+      table_{sizeof table_,  assignor_flags(assignor) | (options == nullptr ? 0 : options->flags()),
+             to_abi(name_),  to_abi(version_),
+             assignor.build, to_abi(options_)} {}
 
 AssignorKind::AssignorKind(std::string_view kind)
     : interface_id(kind.substr(0, kind.find(' '))),

@@ -1,5 +1,7 @@
 #include "runtime/assignors/base_assignor.hpp"
 
+#include <base/secrets.hpp>
+
 #include <utility>
 
 #include "runtime/assignors/view_part.hpp"
@@ -88,7 +90,7 @@ std::expected<std::vector<Grant>, std::string> RunScope::run_base(
   const auto options = options_for(base, run->group_id());
   const muster_code code = call_pinned(base, options.get(), "assign", error.sink(),
                                        [&] { return run->assign(base, error.sink()); });
-  const auto fault = code == MUSTER_OK ? run->check() : error.text();
+  const auto fault = code == MUSTER_OK ? run->check() : base::hide_secrets(base.name, error.text());
   if (fault) return std::unexpected("assignor '" + std::string(name) + "' failed: " + *fault);
   std::vector<Grant> grants = run->grants();
   for (Grant& grant : grants) {

@@ -1,5 +1,7 @@
 #include "runtime/shard/commit_pipeline.hpp"
 
+#include <base/secrets.hpp>
+
 #include <cassert>
 
 namespace muster::host {
@@ -16,6 +18,7 @@ std::vector<MirrorRecord> mirror_records(const Life& life, std::span<const muste
     made.partition_key = from_abi(partition_key);
     made.key.assign(key.data, key.data + key.size);
     if (value.data != nullptr) made.value.emplace(value.data, value.data + value.size);
+    if (made.value) base::blank_digests(*made.value);
   };
   const muster_mirror_sink sink{sizeof sink, &shown, add};
   for (const muster_record& record : batch) {

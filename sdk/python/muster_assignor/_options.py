@@ -16,6 +16,7 @@ from ._view import UsageError, shown
 
 Scope = Literal["both", "group", "host"]
 V = TypeVar("V")
+SECRET = 4  # MUSTER_OPTION_SECRET
 
 
 def option_text(value: object) -> str:
@@ -30,8 +31,8 @@ class Option(Generic[V]):
     _defaults: ClassVar[tuple[type, ...]]
 
     def __init__(self, name: str, default: V, *, doc: str = "", scope: Scope = "both", min: float | None = None,
-                 max: float | None = None, one_of: Sequence[str] = ()) -> None:
-        """`min` and `max` are for numbers, and `one_of` is for strings and lists."""
+                 max: float | None = None, one_of: Sequence[str] = (), secret: bool = False) -> None:
+        """`min` and `max` are for numbers, and `one_of` is for strings and lists. No output shows a `secret` value."""
         if scope not in ("both", "group", "host"):
             raise UsageError(f"the scope of option {name!r} must be 'both', 'group' or 'host', not {shown(scope)}")
         if not isinstance(default, self._defaults):
@@ -40,7 +41,8 @@ class Option(Generic[V]):
             raise UsageError(f"one_of of option {name!r} must be a list of strings")
         self.name, self._default, self._scope = name, option_text(default), scope
         self._rules = encode(type=self._type, config_type=self._config_type, doc=doc, one_of=",".join(one_of) or None,
-                             min=None if min is None else str(min), max=None if max is None else str(max))
+                             min=None if min is None else str(min), max=None if max is None else str(max),
+                             flags=SECRET if secret else 0)
 
     @overload
     def __get__(self, assignor: None, owner: type) -> Option[V]: ...

@@ -4,6 +4,8 @@
 #include <muster/abi/assignor.h>
 #include <muster/protocol/types.hpp>
 
+#include <base/secrets.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -25,7 +27,7 @@ struct Provenance {
   // The version does not count, so that an upgrade of Muster reassigns no group. Nor do
   // the tags, whose change causes a new epoch only if it changes the result.
   friend bool operator==(const Provenance& a, const Provenance& b) {
-    return a.name == b.name && a.build == b.build && a.options == b.options;
+    return a.name == b.name && a.build == b.build && base::same_options(a.options, b.options);
   }
 };
 

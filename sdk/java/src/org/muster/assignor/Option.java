@@ -27,6 +27,8 @@ public final class Option<T> {
         }
     }
 
+    private static final int SECRET_FLAG = 4;
+
     private final String name;
     private final Function<List<String>, T> parser;
     private final Fields declaration;
@@ -81,6 +83,11 @@ public final class Option<T> {
     /** Gives the option one value for all groups, which the configuration file or {@code --set} supplies. */
     public Option<T> hostWide() {
         return new Option<>(name, parser, declaration().put("scope", 0));
+    }
+
+    /** Keeps the value out of Muster's outputs and logs. */
+    public Option<T> secret() {
+        return new Option<>(name, parser, declaration().put("flags", SECRET_FLAG));
     }
 
     public String name() {
