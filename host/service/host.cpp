@@ -7,6 +7,7 @@
 #include "net/io_pool.hpp"
 #include "net/io_service.hpp"
 #include "runtime/tracked_clock.hpp"
+#include "service/broker_needs.hpp"
 #include "service/deployment.hpp"
 #include "service/drain.hpp"
 #include "service/group_overview.hpp"
@@ -101,6 +102,8 @@ struct Host::Impl {
   std::string start();
   std::string assemble();
   std::string create_plugins();
+  std::string watch_topics();
+  std::string rehearse_broker();
   void make_dispatcher();
   Space& add_space(const CoordinatorKind& kind, const ProtocolSet& protocols);
   std::string listen();
@@ -146,6 +149,8 @@ struct Host::Impl {
   std::unique_ptr<MirrorTopics> mirror;
   std::optional<Watchdog> watchdog;
   std::jthread verdict_ticker;
+  std::optional<BrokerNeeds> broker_needs;  // unless no group protocol is bound
+  std::jthread needs_ticker;
   std::optional<state::Backups> backups;
   AdminPlane::Start start_admin_plane = nullptr;
   std::unique_ptr<AdminPlane> admin;
@@ -224,6 +229,13 @@ std::string Host::Impl::assemble() {
   }
   groups = std::make_unique<GroupOverview>(metrics, *spaces.front());
   if (auto why = dispatcher->finish(); !why.empty()) return why;
+  if (!composition.registry->bound_groups().empty()) {
+    find_coordinator->set_caller(broker_needs.emplace(
+        instances->broker(), *dispatcher, *instances->coordinators().of_space("groups"), log));
+  }
+  for (const std::string& missing : missing_features(instances->broker(), dispatcher->apis())) {
+    rehearsal != nullptr ? rehearsal->warnings.push_back(missing) : log.warn("host", missing);
+  }
   if (auto why = listen(); !why.empty()) return why;
   return deployment.prepare(composition, *instances);
 }
@@ -234,6 +246,7 @@ std::string Host::Impl::start() {
   if (rehearsal != nullptr) {
     std::string why = start_admin();
     if (why.empty()) why = check_plugins(*rehearsal, composition, services);
+    if (why.empty() && !rehearsal->repeats_start) why = rehearse_broker();
     return why.empty() && !rehearsal->repeats_start ? deployment.rehearse(rehearsal->warnings)
                                                     : why;
   }
@@ -242,14 +255,8 @@ std::string Host::Impl::start() {
                                  std::bind_front(&Reloader::serve_peer, &*reloader));
       !why.empty())
     return why;
-  metadata.on_change([this](const std::shared_ptr<const MetadataChange>& change) {
-    dispatcher->metadata_changed(*change->snapshot);
-    for (const auto& space : spaces) space->metadata_changed(change);
-  });
+  if (auto why = watch_topics(); !why.empty()) return why;
   const Broker& broker = instances->broker();
-  if (broker.table->watch(broker.self, metadata.events()) != MUSTER_OK) {
-    return "the broker '" + broker.name + "' failed to start watching topic metadata";
-  }
   pool.on_pause([this](std::int64_t ms) {
     log.warn("net", "the process was paused; extending sessions", {{"ms", ms}});
     for (const auto& space : spaces) {
@@ -268,12 +275,42 @@ std::string Host::Impl::start() {
   if (auto why = start_admin(); !why.empty()) return why;
   if (!broker.relays()) describe_log_dirs(instances->node_configs(), *dispatcher, config.data_dir);
   calls.open(*dispatcher);
+  if (broker_needs) {
+    broker_needs->tick();
+    needs_ticker = base::start_periodic_thread(BrokerNeeds::tick_ms,
+                                               [this](const auto&) { broker_needs->tick(); });
+  }
   listeners.accept();
   reloader->watch_credentials();
   if (!config.backup_dir.empty()) {
     backups.emplace(state::Backups::Parts{config, composition, log, metrics, clock,
                                           [this] { return deployment.is_settled(); }});
   }
+  return {};
+}
+
+std::string Host::Impl::watch_topics() {
+  metadata.on_change([this](const std::shared_ptr<const MetadataChange>& change) {
+    if (broker_needs) broker_needs->metadata_changed(*change->snapshot);
+    if (rehearsal != nullptr) return;
+    dispatcher->metadata_changed(*change->snapshot);
+    for (const auto& space : spaces) space->metadata_changed(change);
+  });
+  const Broker& broker = instances->broker();
+  if (broker.table->watch(broker.self, metadata.events()) == MUSTER_OK) return {};
+  return "the broker '" + broker.name + "' failed to start watching topic metadata";
+}
+
+// A rehearsal sees the broker's real topics only if that keeps no data yet.
+std::string Host::Impl::rehearse_broker() {
+  if (!broker_needs || broker_needs->problem().empty()) return {};
+  const Broker& broker = instances->broker();
+  const bool can_watch = broker.self != nullptr && !broker.relays();
+  if (auto why = can_watch ? watch_topics() : ""; !why.empty()) return why;
+  std::string why = broker_needs->problem();
+  std::error_code ignored;
+  if (why.empty() || (can_watch && !exists(config.data_dir / broker.name, ignored))) return why;
+  rehearsal->warnings.push_back("as far as this check can tell without the broker's data, " + why);
   return {};
 }
 
@@ -394,6 +431,7 @@ std::string Host::Impl::not_ready() const {
         std::pair{&registry.bound_broker(), instances->broker().self}}) {
     if (auto why = storage_not_ready(registry, *bound, self); !why.empty()) return why;
   }
+  if (auto why = broker_needs ? broker_needs->problem() : ""; !why.empty()) return why;
   if (deployment.is_shared()) return deployment.not_ready();
   for (const auto& space : spaces) {
     const std::uint32_t active = space->active();
@@ -478,6 +516,7 @@ void Host::Impl::stop() {
   backups.reset();
   if (reloader) reloader->stop();
   verdict_ticker = {};
+  needs_ticker = {};
   deployment.stop();
   watchdog.reset();
   pool.stop();
