@@ -1,4 +1,4 @@
-// `muster plugin new`: writes an assignor project.
+// `muster plugin new`: writes a plugin project.
 #include "author/templates/project.hpp"
 #include "cli/grammar.hpp"
 #include "cli/text_table.hpp"
@@ -33,11 +33,12 @@ ExitCode new_project_command(const NewProjectArguments& args, const Streams& str
   if (const auto written = write_project(request, *sdk); !written) {
     return refuse(written.error(), ExitCode::failed);
   }
-  streams.out << "Created the " << request.kind << " assignor " << request.name
-              << ". Next:\n\n  cd " << request.name << "\n";
+  streams.out << "Created the " << request.kind << (request.is_assignor() ? " assignor " : " ")
+              << request.name << ". Next:\n\n  cd " << request.name << "\n";
   for (const std::string& command : project_commands(request, *sdk)) {
     streams.out << "  " << command << "\n";
   }
+  if (request.kind == "protocol") streams.out << "\nREADME.md shows how to send it a request.\n";
   return ExitCode::ok;
 }
 
@@ -46,14 +47,16 @@ ExitCode new_project_command(const NewProjectArguments& args, const Streams& str
 void add_plugin_new_command(Grammar& grammar) {
   auto& args = grammar.arguments<NewProjectArguments>();
   CLI::App* command = grammar.app().get_subcommand("plugin")->add_subcommand(
-      "new", "Write an assignor project into a new directory");
-  command->add_option("NAME", args.request.name, "Name of the assignor and of its directory")
+      "new", "Write a plugin project into a new directory");
+  command->add_option("NAME", args.request.name, "Name of the plugin and of its directory")
       ->required();
   command->add_option("--lang", args.request.language, "Language of the project")
       ->check(CLI::IsMember({"cpp", "c", "rust", "python", "java"}))
       ->capture_default_str();
-  command->add_option("--kind", args.request.kind, "Type of group that it assigns")
-      ->check(CLI::IsMember({"consumer", "share", "streams"}))
+  command
+      ->add_option("--kind", args.request.kind,
+                   "An assignor for this type of group, a store or a group protocol")
+      ->check(CLI::IsMember({"consumer", "share", "streams", "store", "protocol"}))
       ->capture_default_str();
   CLI::Option* git =
       command->add_option("--git", args.git_url, "Fetch the SDK from this Git repository of Muster")

@@ -1,6 +1,7 @@
 #include "author/templates/project.hpp"
 
 #include "author/templates/project_name.hpp"
+#include "config/host_config.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -45,6 +46,13 @@ std::string library_of(const ProjectRequest& request) {
   if (request.language == "java") return "target/" + request.name + ".jar";
   if (request.language == "rust") return "target/release/lib" + snake + ".so";
   return "build/plugins/" + snake + "/" + snake + ".so";
+}
+
+// A host would rename such a library, and `bind.store` would select the default plugin.
+bool is_default_plugin(const std::string& name) {
+  const HostConfig defaults = load_config({}).value();
+  return name == "unknown" ||
+         std::ranges::count(defaults.plugins, name, &PluginDefinition::name) != 0;
 }
 
 TextByName placeholders_of(const ProjectRequest& request, const SdkSource& sdk) {
@@ -97,6 +105,14 @@ std::error_code write_project_file(const std::filesystem::path& path, const std:
 
 std::expected<void, std::string> check_project(const ProjectRequest& request) {
   if (auto checked = check_project_name(request.name); !checked) return checked;
+  if (!request.is_assignor() && request.language != "cpp") {
+    return std::unexpected("the template of a " + request.kind + " is in C++; omit --lang");
+  }
+  if (!request.is_assignor() && is_default_plugin(snake_name(request.name))) {
+    return std::unexpected("'" + request.name +
+                           "' is the name of a built-in plugin; choose another name, such as my-" +
+                           request.name);
+  }
   const std::string type = camel_name(request.name);
   if (request.language == "python" && type == "None") {
     return std::unexpected(
@@ -121,6 +137,7 @@ std::vector<std::string> project_commands(const ProjectRequest& request, const S
   if (request.language == "java") commands = {"mvn package"};
   commands.push_back("muster plugin check " + library_of(request));
   commands.push_back("muster serve --plugin " + library_of(request));
+  if (request.kind == "store") commands.back() += " --set bind.store=" + snake_name(request.name);
   return commands;
 }
 

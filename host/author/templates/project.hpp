@@ -1,4 +1,4 @@
-// Makes an assignor project from the templates. sdk/templates/README.md has their conventions.
+// Makes a plugin project from the templates. sdk/templates/README.md has their conventions.
 #pragma once
 
 #include "author/templates/sdk_source.hpp"
@@ -18,7 +18,9 @@ struct ProjectFile {
 struct ProjectRequest {
   std::string name;
   std::string language;  // cpp, c, rust, python or java
-  std::string kind;      // consumer, share or streams
+  std::string kind;      // consumer, share, streams, store or protocol
+
+  [[nodiscard]] bool is_assignor() const { return kind != "store" && kind != "protocol"; }
 };
 
 // The files of sdk/templates, without the suffix .in.

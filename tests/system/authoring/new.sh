@@ -28,7 +28,10 @@ refused 2 "would name its type Member" member --lang java
 refused 1 "cannot find the Java API" mine --lang java --sdk "$work"
 refused 2 "omit --git" mine --lang java --git "$work"
 refused 2 "{cpp,c,rust,python,java}" mine --lang go
-refused 2 "{consumer,share,streams}" mine --kind classic
+refused 2 "{consumer,share,streams,store,protocol}" mine --kind classic
+refused 2 "is in C++" mine --kind store --lang rust
+refused 2 "the name of a built-in plugin" memory --kind store
+refused 2 "would name its type Shard" shard --kind protocol
 refused 2 "--rev requires --git" mine --rev v1
 refused 1 "neither a directory nor a URL" mine --git git@example.org:muster.git
 refused 1 "a semicolon or a control character" mine --git "file:///a;b"
