@@ -1,5 +1,5 @@
-# The tools for plugin authors: assignors without a host, the checks of a store, and new projects.
-muster_host_library(USES config observe plugins runtime PRIVATE muster_client nlohmann_json::nlohmann_json)
+# The tools for plugin authors: assignors without a host, the checks of the other kinds, and new projects.
+muster_host_library(USES config dispatch observe plugins runtime service PRIVATE muster_client nlohmann_json::nlohmann_json)
 
 # The projects that `muster plugin new` writes. The files of sdk/templates are built in.
 set(root "${PROJECT_SOURCE_DIR}/sdk/templates")

@@ -1,5 +1,6 @@
 #include "cli/plugin_check.hpp"
 
+#include "author/live_check/live_check.hpp"
 #include "author/offline/assignor_check.hpp"
 #include "author/offline/generator.hpp"
 #include "author/offline/group_file.hpp"
@@ -7,9 +8,11 @@
 #include "cli/assign_report.hpp"
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
+#include "config/name_list.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/backtrace.hpp"
 
+#include <muster/abi/broker.h>
 #include <muster/abi/store.h>
 #include <nlohmann/json.hpp>
 
@@ -22,12 +25,7 @@ namespace muster::host {
 namespace {
 
 using CheckJson = nlohmann::ordered_json;
-
-struct CheckRow {
-  std::string name;
-  std::string result;  // passed, failed, not_applicable or not_finished
-  std::string reason = {};
-};
+using CheckRow = live_check::Row;
 
 struct ExportReport {
   std::string name;
@@ -39,7 +37,10 @@ struct ExportReport {
 
   [[nodiscard]] std::string result() const {
     if (checks.empty()) return "not_checked";
-    return std::ranges::count(checks, "failed", &CheckRow::result) == 0 ? "passed" : "failed";
+    for (const char* worst : {"failed", "not_checked"}) {
+      if (std::ranges::count(checks, worst, &CheckRow::result) != 0) return worst;
+    }
+    return "passed";
   }
 };
 
@@ -127,6 +128,14 @@ class PluginCheck {
   [[nodiscard]] std::expected<ExportReport, std::string> of(const muster_export& exported) const {
     ExportReport report{exported.name, exported.interface_id, exported.interface_id};
     if (report.interface_id == MUSTER_IFACE_STORE) return of_store(std::move(report));
+    if (report.interface_id == MUSTER_IFACE_GROUP_PROTOCOL ||
+        report.interface_id == MUSTER_IFACE_BROKER) {
+      try {
+        return in_host(std::move(report));
+      } catch (const std::system_error& error) {
+        return std::unexpected(std::string("cannot run the checks: ") + error.what());
+      }
+    }
     const auto type = offline::type_of_interface(exported.interface_id);
     if (!type) return report;
     report.kind = to_string(*type) + " assignor";
@@ -145,7 +154,8 @@ class PluginCheck {
         row.result = "not_finished";
       }
     }
-    checked ? add_measures(report, *checked, *type) : add_reproducer(report, checked.error());
+    checked ? add_measures(report, *checked, *type)
+            : add_reproducer(report, checked.error(), *subject->options);
     return report;
   }
 
@@ -169,7 +179,37 @@ class PluginCheck {
     return report;
   }
 
-  void add_reproducer(ExportReport& report, const offline::Reproducer& found) const {
+  [[nodiscard]] std::expected<ExportReport, std::string> in_host(ExportReport report) const {
+    const bool is_broker = report.interface_id == MUSTER_IFACE_BROKER;
+    const std::string address = "upstream.bootstrap.servers";
+    const bool needs_upstream =
+        !values_.contains(address) &&
+        std::ranges::any_of(plugin_.options(), [&](const auto& option) {
+          return is_broker ? option.first == address : option.first.starts_with("upstream.");
+        });
+    const live_check::Request request{
+        plugin_.path,
+        report.name,
+        options_.sets,
+        options_.requests,
+        needs_upstream,
+        std::max(store_check::Request().patience, std::chrono::milliseconds(options_.deadline_ms))};
+    const auto checked =
+        is_broker ? live_check::check_broker(request) : live_check::check_protocol(request);
+    if (!checked) return std::unexpected(checked.error());
+    report.kind = is_broker ? "broker" : "group protocol";
+    report.checks = checked->checks;
+    report.fields[is_broker ? "missing" : "not_sent"] = checked->gaps;
+    if (is_broker) {
+      for (const std::string& gap : checked->gaps) report.lines.emplace_back("missing", gap);
+    } else if (!checked->gaps.empty()) {
+      report.lines.emplace_back("not sent", listed(checked->gaps));
+    }
+    return report;
+  }
+
+  void add_reproducer(ExportReport& report, const offline::Reproducer& found,
+                      const Options& declared) const {
     const auto file =
         save_input(offline::write_group_file(found.groups), report.name, options_.failure_dir);
     report.fields = {{"input", nullptr}, {"reproduce", nullptr}, {"recurs", found.recurs}};
@@ -195,7 +235,11 @@ class PluginCheck {
     if (!keys.interpreter.empty()) command += " --interpreter " + shell_word(keys.interpreter);
     if (plugin_.exports().size() > 1) command += " --assignor " + shell_word(report.name);
     command += " --input " + shell_word(*file);
-    for (const std::string& set : options_.sets) command += " --set " + shell_word(set);
+    for (const std::string& set : options_.sets) {
+      const std::string name = set.substr(0, set.find('='));
+      command +=
+          " --set " + shell_word(name + "=" + std::string(declared.shown(name, values_.at(name))));
+    }
     if (found.repeat == offline::Repeat::yes) command += " --repeat";
     if (found.fault.timed_out)
       command += " --deadline-ms " + std::to_string(found.deadline.count());
@@ -221,7 +265,7 @@ void print_export(const ExportReport& report, std::ostream& out) {
   std::size_t width = 0;
   for (const auto& [label, text] : lines) width = std::max(width, label.size());
   out << "\n" << report.kind << " '" << printable(report.name) << "'";
-  out << (lines.empty() ? ": not checked; only assignors and stores have checks\n" : "\n");
+  out << (lines.empty() ? ": not checked; this interface has no checks\n" : "\n");
   for (const auto& [label, text] : lines) {
     out << "  " << label << std::string(width + 2 - label.size(), ' ') << printable(text) << "\n";
   }
@@ -278,7 +322,7 @@ ExitCode check_library(const PluginCheckOptions& options, CheckJson& json, const
   }
   if (!results.contains("passed")) {
     json["result"] = "not_checked";
-    out << "\nnothing was checked: the library loads, but exports no assignor and no store\n";
+    out << "\nnothing was checked in full\n";
     return ExitCode::failed;
   }
   json["result"] = "passed";

@@ -1,4 +1,4 @@
-// `muster plugin check`: checks each assignor and store of a library, and prints one report.
+// `muster plugin check`: checks each export of a library, and prints one report.
 #pragma once
 
 #include "cli/commands.hpp"
@@ -16,6 +16,7 @@ struct PluginCheckOptions {
   std::uint64_t seed = 1;
   std::uint32_t deadline_ms = 3000;
   std::string failure_dir;
+  std::string requests;
   bool in_process = false;
   bool json = false;
 };

@@ -67,7 +67,7 @@ void add_in_process(CLI::App& command, bool& in_process) {
 void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
   auto& options = grammar.arguments<PluginCheckOptions>();
   CLI::App* check =
-      plugin.add_subcommand("check", "Check a plugin's assignors and stores against the contract");
+      plugin.add_subcommand("check", "Check a plugin's exports against their contracts");
   add_plugin_argument(*check, options.library);
   check->add_option("--seed", options.seed, "Selects the generated inputs (default: 1)")
       ->check(CLI::Range(std::int64_t{0}, INT64_MAX))
@@ -78,6 +78,12 @@ void add_plugin_check(Grammar& grammar, CLI::App& plugin) {
       ->add_option("--failure-dir", options.failure_dir,
                    "Directory for the input on which an assignor fails (default: the current one)")
       ->option_text("FOLDER");
+  check
+      ->add_option(
+          "--requests", options.requests,
+          "Requests to send to a group protocol (default: requests.json beside the library)")
+      ->check(CLI::ExistingFile)
+      ->option_text("FILE");
   add_run_options(*check, options.sets, options.json);
   add_loader_flags(*check, [&options]() -> LoaderKeys& { return options.loader_keys; });
   grammar.on(*check,

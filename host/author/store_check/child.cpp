@@ -35,6 +35,7 @@ struct Progress {
   std::atomic<bool> concluded;
 };
 
+std::string checked_subject;  // "store"
 Progress* child_progress = nullptr;
 std::mutex child_mutex;  // Guards the log and the conclusion in *child_progress.
 
@@ -76,7 +77,9 @@ std::string activity_text(const Progress& progress) {
 
 }  // namespace
 
-Conclusion run_in_child(std::chrono::milliseconds patience, const std::function<void()>& part) {
+Conclusion run_in_child(std::chrono::milliseconds patience, const std::function<void()>& part,
+                        const char* subject) {
+  checked_subject = subject;
   const Shared<Progress> progress;
   // A plugin that calls exit() would write buffered output a second time.
   (void)std::fflush(nullptr);
@@ -92,7 +95,8 @@ Conclusion run_in_child(std::chrono::milliseconds patience, const std::function<
   if (!progress->concluded) {
     const std::string ending =
         end ? end->text("crashed with") : "hung for " + std::to_string(patience.count()) + " ms";
-    conclusion = {Verdict::failed, "the store " + ending + " " + activity_text(*progress)};
+    conclusion = {Verdict::failed,
+                  "the " + checked_subject + " " + ending + " " + activity_text(*progress)};
   }
   if (const std::string log = progress->log.get();
       conclusion.verdict == Verdict::failed && !log.empty()) {
@@ -111,9 +115,10 @@ void during(std::string_view what, const std::function<void()>& action) {
   try {
     action();
   } catch (const std::exception& error) {
-    fail("the store threw an exception during " + std::string(what) + ": " + error.what());
+    fail("the " + checked_subject + " threw an exception during " + std::string(what) + ": " +
+         error.what());
   } catch (...) {
-    fail("the store threw an exception during " + std::string(what));
+    fail("the " + checked_subject + " threw an exception during " + std::string(what));
   }
   activity.set(outer);
   ++child_progress->steps;

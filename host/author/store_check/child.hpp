@@ -44,7 +44,8 @@ struct Conclusion {
 // Passes if `part` returns. Fails if the child dies, or if no `during` starts or ends for
 // `patience`. Throws std::system_error if it cannot fork.
 [[nodiscard]] Conclusion run_in_child(std::chrono::milliseconds patience,
-                                      const std::function<void()>& part);
+                                      const std::function<void()>& part,
+                                      const char* subject = "store");
 
 // The remaining functions are for any thread of the child.
 

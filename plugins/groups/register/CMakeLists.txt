@@ -14,6 +14,8 @@ muster_add_plugin(register
   LICENSE Apache-2.0
   SOURCES assignment.cpp facet.cpp plugin.cpp rebalance.cpp register_groups.cpp requests.cpp state.cpp
   LIBRARIES muster::protocol)
+configure_file(requests.json "${CMAKE_BINARY_DIR}/plugins/register/requests.json" COPYONLY)
+install(FILES requests.json DESTINATION lib/muster/plugins/register COMPONENT plugins)
 
 add_executable(muster-register-consumer
   console/connection.cpp console/main.cpp console/reader.cpp console/session.cpp)
