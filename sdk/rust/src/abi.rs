@@ -22,6 +22,7 @@ pub const OPTION_HOST: i32 = 0;
 pub const OPTION_GROUP: i32 = 1;
 pub const OPTION_INTERNAL: u32 = 1;
 pub const OPTION_DISTINCT: u32 = 2;
+pub const OPTION_SECRET: u32 = 4;
 
 pub const LOG_DEBUG: i32 = 0;
 pub const LOG_INFO: i32 = 1;

@@ -177,6 +177,21 @@ const fn abi_minor_for(flags: u32) -> u32 {
     }
 }
 
+const fn declares_secret(mut exports: &[Export]) -> bool {
+    while let [Export(export), rest @ ..] = exports {
+        let mut index = 0;
+        while index < export.option_count as usize {
+            // SAFETY: The pointer and the count are those of a static slice.
+            if unsafe { (*export.options.add(index)).flags } & abi::OPTION_SECRET != 0 {
+                return true;
+            }
+            index += 1;
+        }
+        exports = rest;
+    }
+    false
+}
+
 /// A plugin's descriptor. Only [`export!`] should name this type.
 pub struct Descriptor(abi::Plugin);
 
@@ -195,7 +210,7 @@ impl Descriptor {
         Self(abi::Plugin {
             struct_size: size_of::<abi::Plugin>() as u32,
             abi_major: abi::ABI_MAJOR,
-            abi_minor: abi_minor_for(flags),
+            abi_minor: if declares_secret(exports) { 9 } else { abi_minor_for(flags) },
             export_count: exports.len() as u32,
             id: c_string(id),
             version: c_string(version),

@@ -106,6 +106,12 @@ impl<T: OptionValue> Opt<T> {
         self
     }
 
+    /// Keeps the value out of the host's outputs and logs. The plugin then requires ABI 0.9.
+    pub const fn secret(mut self) -> Self {
+        self.0.flags |= abi::OPTION_SECRET;
+        self
+    }
+
     /// Sets a one-line description.
     pub const fn doc(mut self, line: &'static CStr) -> Self {
         self.0.doc = line.as_ptr();

@@ -98,6 +98,28 @@ fn a_periodic_assignor_requires_abi_0_8() {
     assert_eq!(unsafe { (*PLUGIN.entry(abi::ABI_MAJOR)).abi_minor }, 8);
 }
 
+#[test]
+fn a_secret_option_requires_abi_0_9() {
+    struct Private;
+    impl Assignor for Private {
+        const OPTIONS: &[muster_sdk::Declaration] =
+            &[muster_sdk::Opt::<String>::new(c"word", c"").secret().declaration()];
+
+        fn new(_: &Host) -> Result<Self> {
+            Ok(Self)
+        }
+    }
+    impl PartitionAssignor for Private {
+        fn assign(&self, _: &Host, _: &PartitionView, _: &mut PartitionSink) -> Result {
+            Ok(())
+        }
+    }
+    static PLUGIN: Descriptor =
+        Descriptor::new("a\0", "1\0", "\0", &[Export::consumer::<Private>("a\0")], 0);
+    // SAFETY: The descriptor is static.
+    assert_eq!(unsafe { (*PLUGIN.entry(abi::ABI_MAJOR)).abi_minor }, 9);
+}
+
 /// Runs the consumer assignor on a view of `size` bytes that has one member.
 fn report(size: usize, member_id: &[u8]) -> String {
     unsafe extern "C" fn keep(this: *mut c_void, text: abi::Str) {
