@@ -1,9 +1,9 @@
-#include <base/secrets.hpp>
 #include <common/assignor_requests.hpp>
 
 #include <muster/abi/measured_run.h>
 #include <base/ascii.hpp>
 #include <base/busiest.hpp>
+#include <base/secrets.hpp>
 #include <common/comparison.hpp>
 #include <common/parse.hpp>
 #include <common/run_lost.hpp>

@@ -19,8 +19,8 @@ class Assignor {
           .per_group()
           .default_of("every.wait.ms")
           .bounds_of("every.pause.ms", "every.wait.ms"),
-      muster::sdk::bool_option("every.flag").by_default("false"),
-      muster::sdk::double_option("every.share").by_default("0.5").range("0", "1"),
+      muster::sdk::bool_option("every.flag").by_default("false").follows_leaders(),
+      muster::sdk::double_option("every.share").by_default("0.5").range("0", "1").secret(),
       muster::sdk::string_option("every.mode").by_default("a").one_of("a,b"),
       muster::sdk::list_option("every.others").names(MUSTER_IFACE_PARTITION_ASSIGNOR),
   };

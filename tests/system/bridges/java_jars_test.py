@@ -45,6 +45,10 @@ class JavaJars(jars.JarTest):
         self.assertEqual([(m["assigned"], m["standby"]) for m in members], [({}, {"0": [0, 1]}), ({"0": [0, 1]}, {})])
         self.assertIn("saw [p, {zone=z}, [0_1], {0_1=40}, [zone], 1, [orders]]", self.log)
 
+    def test_a_secret_option_is_hidden_in_the_log(self):
+        self.assigned({"type": "consumer", **jars.SMALL_GROUP}, self.every_kind(), "--set", "kind.zones=tiger,zebra")
+        self.assertIn("false, [[hidden], [hidden]]]", self.log)
+
     def test_an_assignor_can_refuse_its_options(self):
         self.refused("seven is unlucky", self.every_kind(), "--set", "kind.limit=7", group={"type": "consumer", **jars.SMALL_GROUP})
 

@@ -132,9 +132,15 @@ class Secrets(OptionsTest):
 
     def test_a_secret_outlasts_its_placeholder_and_its_plugin(self):
         self.configure(mine=SECRET_TALKER)
-        self.serve()
-        self.set("consumer.assignor.name=mine", f"mine.word=more{MARK}")
-        self.join(2)
+        (self.work / "token").write_text(token := "a-token-of-sufficient-length")
+        self.serve({"admin.token_file": "token", "log.level": "debug"})
+        self.set("consumer.assignor.name=mine")
+        self.join(1)
+        for value, is_valid in (f"refused{MARK}", False), (f"more{MARK}", True):
+            response = self.host.http("POST", f"/api/v1/groups/g/set-config?name=mine.word&value={value}",
+                                      {"Authorization": f"Bearer {token}"})
+            self.assertEqual((response.status == 200, MARK in response.text), (is_valid, False), response.text)
+        self.await_count(2)
         shown = {"consumer.assignor.name": "mine", "mine.word": "[hidden]", "mine.pin": "[hidden]"}
         self.set(*map("=".join, shown.items()))
         resource = {"ResourceType": GROUP, "ResourceName": "g", "Configs": [{"Name": n, "Value": v} for n, v in shown.items()]}
@@ -143,7 +149,8 @@ class Secrets(OptionsTest):
         self.assertIn("give the whole value", self.set("mine.configs=[hidden],a=b", fails=True))
 
         self.configure(f'group.mine.word = "new{MARK}"', mine=SECRET_TALKER)
-        self.assertIn("group.mine.word = [hidden]", self.ask("reload"))
+        for flags in ["--dry-run"], []:
+            self.assertIn("group.mine.word = [hidden]", self.ask("reload", *flags))
         self.host.stop()
         self.configure()
         self.muster("state", "export", "backup", "muster.toml", "--set", f"host.data_dir={self.host.data_dir}")

@@ -72,9 +72,10 @@ TEST(ConfigRecords, AValueThatABoundHasLeftBehindIsTold) {
 TEST(ConfigRecords, OptionOfAPluginThatIsGoneIsKept) {
   ConfigRig rig;
   rig.rig().replay(false, group_config_key("g"), group_config_value({{"gone.option", "1"}}));
-  EXPECT_THAT(rig.rig().host.log_lines,
-              ElementsAre(Pair(MUSTER_LOG_WARN,
-                               "group g: gone.option = 1: no loaded plugin declares this option")));
+  EXPECT_THAT(
+      rig.rig().host.log_lines,
+      ElementsAre(Pair(MUSTER_LOG_WARN,
+                       "group g: gone.option = [hidden]: no loaded plugin declares this option")));
   EXPECT_EQ(rig.alter("g", {"consumer.session.timeout.ms", set, "46000"}), "");
   EXPECT_EQ(rig.options().group_overrides("g").at("gone.option"), "1");
   EXPECT_EQ(rig.alter("g", {"gone.option", set, "1"}), "40 Unknown group config name: gone.option");

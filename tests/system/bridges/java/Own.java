@@ -26,7 +26,7 @@ public final class Own {
         private static final Option<Long> LIMIT = Option.of("kind.limit", 5).range(1L, 9L);
         private static final Option<Double> RATIO = Option.of("kind.ratio", 0.5);
         private static final Option<Boolean> FAST = Option.of("kind.fast", false).hostWide();
-        private static final Option<List<String>> ZONES = Option.of("kind.zones", List.of("x", "y"));
+        private static final Option<List<String>> ZONES = Option.of("kind.zones", List.of("x", "y")).secret();
 
         @Override
         public List<Option<?>> options() {
