@@ -1,6 +1,7 @@
 // A message from Python or a JVM: it is read within its bytes or refused, and any value that is
-// written is read back.
+// written is read back. The same bytes serve as a JVM's flag and as a line of its output.
 #include "fields.hpp"
+#include "jvm.hpp"
 
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/types.hpp>
@@ -8,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -37,5 +39,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (read_all(input) > size || read_all(written.bytes()) > size) std::abort();
   const bridge::Fields fields(written.bytes());
   if (fields.text("a") != input || fields.strings("b") != std::vector{input}) std::abort();
+  const auto level = bridge::level_of_java_line(input, MUSTER_LOG_WARN, MUSTER_LOG_INFO);
+  if (!level && !input.contains("Picked up")) std::abort();
+  const std::string heap(input);
+  if (bridge::limits_heap_tightly("-Xmx" + heap) !=
+      bridge::limits_heap_tightly("MaxHeapSize=" + heap))
+    std::abort();
   return 0;
 }

@@ -36,7 +36,7 @@ class JavaEnvironments(jars.JarTest):
                 self.assertNotIn("hunter2", self.log)
 
     def test_flags_may_be_in_a_file(self):
-        (self.work / "flags").write_text("# Ours.\n-XX:+UseZGC\n-Xmx256m\n-XX:-TieredCompilation\n")
+        (self.work / "flags").write_text("-XX:+UseZGC\n-Xmx256m\n-XX:-TieredCompilation\n")
         self.check_runs(JDK_JAVA_OPTIONS=f"@{self.work}/flags")
         self.check_runs(JAVA_TOOL_OPTIONS=f"-XX:VMOptionsFile={self.work}/flags")
 

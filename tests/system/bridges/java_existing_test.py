@@ -64,6 +64,7 @@ class JavaExisting(jars.JarTest):
             self.assign(group, *self.plugin("ForKafka2$Measuring"), "--set", "group.measuring.configs=limit=5")
             configs = re.findall(r"configured \S+ with (.*)", self.log)
             self.assertEqual(len({text.replace("group.id=muster-check", "group.id=g") for text in configs}), 1, configs)
+            self.assertNotIn("for [trial]", self.log)
             counts.append(len(configs))
         self.assertEqual(counts[0], counts[1])
 
@@ -102,7 +103,7 @@ class JavaExisting(jars.JarTest):
             self.assertEqual(len(set(instances("real"))), 1)
             self.muster("reload", "--data-dir", host.data_dir)
             rebalance()
-            group("config", "--set", "consumer.assignor.shadow=measuring")
+            group("config", "--set", "consumer.assignor.name=uniform", "--set", "consumer.assignor.shadow=measuring")
             wait_for("a shadow run", lambda: instances("shadow"))
             self.assertGreater(len(instances("dry")), 21)
             self.assertFalse(set(instances("real")) & {*instances("dry"), *instances("shadow")})

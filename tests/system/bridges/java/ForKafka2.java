@@ -103,7 +103,7 @@ public final class ForKafka2 {
 
         @Override
         public GroupAssignment assign(Cluster cluster, GroupSubscription group) {
-            System.out.println("assigned by " + id);
+            System.out.println("assigned by " + id + " for " + cluster.topics());
             return super.assign(cluster, group);
         }
     }

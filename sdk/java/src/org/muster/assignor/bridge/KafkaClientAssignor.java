@@ -83,7 +83,10 @@ final class KafkaClientAssignor extends KafkaAssignor implements ConsumerAssigno
     void tryOut(Instances.Kept kept, Options options) {
         try {
             Rebalance rebalance = new Rebalance(trialGroup(kept, "trial"), kept, options);
-            if (readsAssignment) rebalance.result();
+            // Other classes are spared a run, in which they might ask a broker about a topic that does not exist.
+            if (readsAssignment && References.constructs(type, INTERFACE + "$Assignment", "(Ljava/util/List;Ljava/nio/ByteBuffer;)V")) {
+                rebalance.result();
+            }
         } catch (InvocationTargetException e) {
             // The class may need configs or members that only real groups have.
             Log.debug("a trial run of " + type.getName() + " failed: " + e.getCause());

@@ -49,6 +49,15 @@ final class References {
         }
     }
 
+    /** Whether the code of the class, or of a superclass, calls this constructor of {@code owner}. */
+    static boolean constructs(Class<?> type, String owner, String descriptor) throws IOException {
+        if (type.getModule().isNamed()) return false;
+        for (Use use : usedBy(type)) {
+            if (use.owner.equals(owner) && use.name.equals("<init>") && use.descriptor.equals(descriptor)) return true;
+        }
+        return constructs(type.getSuperclass(), owner, descriptor);
+    }
+
     /** The JVM has accepted the class file, so its constant pool is well formed. */
     private static List<Use> usedBy(Class<?> type) throws IOException {
         DataInputStream in;
