@@ -182,6 +182,12 @@ class Steering(LossTest):
     def steer(self, *words):
         self.assert_result(self.command("group", *words, "--data-dir", self.host.data_dir), 0, "")
 
+    def has_joined(self, client, kind, group):
+        """A join also succeeds while the member waits for the group's placeholder, and is then no member yet."""
+        join = {"GroupId": group, "MemberId": "m", "RebalanceTimeoutMs": 10_000, "TopicPartitions": [], "SubscribedTopicNames": ["t"]}
+        client.call(f"{kind}GroupHeartbeat", join, 1)
+        return client.call(f"{kind}GroupDescribe", {"GroupIds": [group]}, 1)["Groups"][0]["Members"]
+
     def changes(self, *words):
         result = self.run_muster("state", "import", self.backup, "--replace", *words)
         self.assertEqual(result.returncode, 0, result.stdout)
@@ -190,8 +196,7 @@ class Steering(LossTest):
     def test_an_import_names_what_it_changes_in_a_shared_store(self):
         client = self.connect(self.start("command").port)  # It has the data directory of the commands.
         for kind, group in (("Consumer", "resumed"), ("Consumer", "same"), ("Share", "a\nqueue")):
-            join = {"GroupId": group, "MemberId": "m", "RebalanceTimeoutMs": 10_000, "TopicPartitions": [], "SubscribedTopicNames": ["t"]}
-            wait_for("the join", lambda kind=kind, join=join: client.call(f"{kind}GroupHeartbeat", join, 1)["ErrorCode"] == 0)
+            wait_for("the join", lambda kind=kind, group=group: self.has_joined(client, kind, group))
         client.close()
         self.steer("pause", "resumed")
         self.steer("pause", "same")
