@@ -38,7 +38,7 @@ class LeaderRacks(unittest.TestCase):
         return self.admin.list_topics("t", 60).topics["t"].partitions
 
     def group(self, verb, *words):
-        return subprocess.check_output([MUSTER, "group", verb, "g", "--bootstrap", self.host.bootstrap, *words], text=True)
+        return subprocess.check_output([MUSTER, "group", verb, "g", "--server", self.host.bootstrap, *words], text=True)
 
     def local_reads(self):
         """Returns the number of partitions that are read in their leader's rack, or None unless each member has four."""
