@@ -28,7 +28,14 @@ serve
 
 if [ "$kind" = store ]; then
   step muster topic create orders --partitions 1
-  step muster group reset-offsets workers --topic orders --to-earliest --execute
+  "$checkout/tests/support/python.sh" - "${host_address[host]}" <<'END'
+import sys
+from support.kafka_wire import Connection
+client = Connection(sys.argv[1]).negotiate()
+client.call("FindCoordinator", {"Key": "workers"}, 1)
+client.call("OffsetCommit", {"GroupId": "workers", "GenerationIdOrMemberEpoch": -1,
+                             "Topics": [{"Name": "orders", "Partitions": [{"CommittedOffset": 4711}]}]}, 8)
+END
   grep -q workers data/my_store/groups.*.log || fail "the group is not in the new store"
 else
   shows "leader=alice epoch=1" build/my_protocol_client workers alice "${host_address[host]}"
@@ -38,7 +45,7 @@ kill_host host
 serve
 shows workers muster group list
 if [ "$kind" = store ]; then
-  shows orders muster group offsets workers
+  shows 4711 muster group offsets workers
 else
   shows "leader=alice epoch=1" build/my_protocol_client workers bob "${host_address[host]}"
   shows my-protocol muster group describe workers

@@ -51,4 +51,8 @@ done
 for language in "$here"/../bridges/*_project.sh; do
   "$here/../bridges/journey.sh" "$prefix/bin/muster" "$(basename "$language" _project.sh)"
 done
+for kind in store protocol; do
+  "$here/../authoring/served_project.sh" "$prefix/bin/muster" $kind
+done
+"$here/../admin/run.sh" "$prefix" "$here/rollout_test.py"
 echo "PASS $format"

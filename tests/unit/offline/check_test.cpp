@@ -100,10 +100,10 @@ TEST(PluginCheckSlow, CountsStandbysAndUnassignedPartitions) {
 }
 
 TEST(PluginCheck, SaysWhenNothingWasChecked) {
-  const Ran ran = check(plugin_path("offsets"));
+  const Ran ran = check(plugin_path("bridge"));
   EXPECT_EQ(ran.code, 1);
   EXPECT_THAT(ran.out, HasSubstr("nothing was checked"));
-  EXPECT_EQ(check(plugin_path("offsets"), {"--json"}).json().at("result"), "not_checked");
+  EXPECT_EQ(check(plugin_path("bridge"), {"--json"}).json().at("result"), "not_checked");
 }
 
 TEST(PluginCheck, RefusesWhatTheHostRefuses) {

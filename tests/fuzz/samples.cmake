@@ -1,0 +1,1 @@
+muster_fuzz(samples_fuzz 100000 muster_host_author)
