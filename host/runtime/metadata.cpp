@@ -3,8 +3,6 @@
 #include <cstddef>
 #include <cstring>
 
-#include <muster/sdk/types.hpp>
-
 namespace muster::host {
 
 TopicInfo::TopicInfo(const muster_topic& source)
@@ -18,8 +16,8 @@ TopicInfo::TopicInfo(const muster_topic& source)
   for (const auto& rack : rack_names_) racks_.push_back(to_abi(std::string_view(rack)));
   std::memcpy(&view_, &source, offsetof(muster_topic, leader_racks));
   view_.struct_size = sizeof(muster_topic);
-  if (const auto* leaders = sdk::member_or(source, &muster_topic::leader_racks)) {
-    leader_racks_.assign(leaders, leaders + source.partition_count);
+  if (source.struct_size > offsetof(muster_topic, leader_racks) && source.leader_racks != nullptr) {
+    leader_racks_.assign(source.leader_racks, source.leader_racks + source.partition_count);
     for (std::uint32_t p = 0; p < view_.partition_count; ++p) {
       std::uint32_t& rack = leader_racks_[p];
       if (rack < rack_offsets_[p] || rack >= rack_offsets_[p + 1]) rack = MUSTER_NONE;
