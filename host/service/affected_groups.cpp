@@ -86,9 +86,13 @@ Instance most_requested(const AssignorList& listed, const std::string& report) {
   if (!json.contains(field)) return listed.front();
   std::map<Instance, std::int64_t> votes;
   for (const auto& request : json[field].items()) {
-    const auto meant = std::ranges::find_if(listed, [&](const Instance& one) {
+    const auto has_name = [&](const Instance& one) {
       return one->name == request.key() || one->name.ends_with("/" + request.key());
-    });
+    };
+    // Of two exports with one name, a short name means the one that needs no qualifier.
+    auto meant = std::ranges::find_if(
+        listed, [&](const Instance& one) { return has_name(one) && !one->is_qualified; });
+    if (meant == listed.end()) meant = std::ranges::find_if(listed, has_name);
     if (meant != listed.end() && request.value().is_number())
       votes[*meant] += request.value().get<std::int64_t>();
   }
@@ -160,16 +164,16 @@ AffectedGroups find_affected_groups(const ReloadScope& scope,
   const auto types = affected_groups::changed_types(scope);
   if (types.empty()) return {};
   Space& space = *scope.dispatcher.spaces().front();
-  std::map<std::uint32_t, std::future<std::optional<affected_groups::Readings>>> shards;
+  std::vector<std::future<std::optional<affected_groups::Readings>>> shards;
   for (std::uint32_t i = 0; i < space.size(); ++i) {
     if (space.context().is_shared() && space.shard(i).epoch() == 0) continue;
-    shards[i] = affected_groups::read_live_groups(space.shard(i));
+    shards.push_back(affected_groups::read_live_groups(space.shard(i)));
   }
 
   AffectedGroups found;
   std::vector<affected_groups::Asked> all;
   const auto halfway = until - (until - std::chrono::steady_clock::now()) / 2;
-  for (auto& [shard, arrived] : shards) {
+  for (auto& arrived : shards) {
     auto readings = await_shard(std::move(arrived), halfway, scope.stopped);
     if (!readings || !*readings) {
       ++found.silent_shards;
@@ -181,10 +185,10 @@ AffectedGroups find_affected_groups(const ReloadScope& scope,
       protocol::DescribeAssignorRequest request;
       request.group_id = id;
       request.brief = true;
-      all.push_back({{id, reading.type, shard},
+      all.push_back({{id, reading.type},
                      &type->second,
                      std::move(reading.report),
-                     send_to_shard(scope.dispatcher, internal_call(request, 0), shard)});
+                     send_to_shard(scope.dispatcher, internal_call(request, 0))});
     }
   }
   for (affected_groups::Asked& asked : all) {

@@ -40,7 +40,6 @@ struct AssignorSwap {
 struct AffectedGroup {
   std::string id;
   std::string type;
-  std::uint32_t shard = 0;
   // Never empty: that of the wanted assignor, that of the fallback in use, or both in this order.
   std::vector<AssignorSwap> swaps{};
   std::string obstacle{};  // why nothing can be tried on it, or empty

@@ -101,7 +101,7 @@ class Checker {
     protocol::RebalanceGroupRequest request;
     request.group_id = group.id;
     request.dry_run = request.sample_only = true;
-    send_to_shard(scope_.dispatcher, internal_call(request, 0), group.shard);
+    send_to_shard(scope_.dispatcher, internal_call(request, 0));
   }
 
   GroupVerdict judge(const AffectedGroup& group) {
@@ -187,9 +187,8 @@ class Checker {
 
     AssignorSet& in_force = *scope_.dispatcher.spaces().front()->context().assignors;
     in_force.expect_run(key, job);
-    auto body =
-        await_shard(send_to_shard(scope_.dispatcher, internal_call(request, 0), group.shard), until,
-                    scope_.stopped);
+    auto body = await_shard(send_to_shard(scope_.dispatcher, internal_call(request, 0)), until,
+                            scope_.stopped);
     const bool has_started = in_force.take_run(key) == nullptr;
     if (!body) {
       if (!has_started) return {Run::End::not_run, "its shard did not respond"};

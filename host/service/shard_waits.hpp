@@ -13,16 +13,18 @@
 
 namespace muster::host {
 
-// The result is the body of the response.
+// The result is the body of the response. Without `shard`, the call goes to the shard and the
+// protocol of its group.
 inline std::future<Buffer> send_to_shard(Dispatcher& dispatcher, const InternalCall& call,
-                                         std::uint32_t shard) {
+                                         std::optional<std::uint32_t> shard = {}) {
   const auto body = std::make_shared<std::promise<Buffer>>();
   auto arrived = body->get_future();
   const auto done = [body](OwnedAnswer answer) {
     answer.join();
     body->set_value(std::move(answer.body));
   };
-  dispatcher.call_shard(call, shard, {std::make_shared<CallReply>(done), 0});
+  const ReplyTo to{std::make_shared<CallReply>(done), 0};
+  shard ? dispatcher.call_shard(call, *shard, to) : dispatcher.call(call, to);
   return arrived;
 }
 

@@ -217,12 +217,14 @@ class Routine(OperatorTest):
         for config, name, status, text in (configs[0], "mine.so", 1, "assignors differ"), (configs[1], "mine-1.0.so", 0, "reloaded"):
             shutil.copy(BUILD / "tests/clients/rotate_0.so", self.folder / name)
             config.write_text(f'{config.read_text()}[[plugin]]\npath = "{self.folder / name}"\n')
-            result = self.command(*reload, "--token-file", token)
+            if status != 0:
+                self.assert_result(self.command(*reload, "--token-file", token), 1, "assignors would differ")
+            result = self.command(*reload, "--token-file", token, *["--force"] * status)
             self.assert_result(result, status, text)
             self.assertEqual(result.stdout.count("added assignor"), 1, result.stdout)
 
         configs[1].write_text("nonsense")
-        result = self.command("reload", "--all", "--json", "--token-file", token, "--data-dir", hosts[0].data_dir)
+        result = self.command("reload", "--all", "--force", "--json", "--token-file", token, "--data-dir", hosts[0].data_dir)
         self.assertEqual(result.returncode, 3, result.stdout)
         self.assertEqual(sorted(host["error"] is None for host in json.loads(result.stdout)["hosts"]), [False, True])
 

@@ -113,7 +113,7 @@ class Loaders(Workbench):
             self.assertRegex(self.ask("group", "rebalance", "default", "--assignor", name), rf"[ ']{name}\b")
             self.await_assignor("default", name)
         self.write("mine.toy", "says no\n")
-        self.assertIn("1 group will be reassigned", self.ask("reload", "--force"))
+        self.assertRegex(self.ask("reload", "--force"), "(?s)on 1 of 1 live groups.*1 group will be reassigned")
         self.assertEqual(self.await_assignor("default", "uniform")["assignor_wanted"], "mine/uniform")
 
     def test_a_streams_group_can_name_only_the_namesake_that_is_listed(self) -> None:

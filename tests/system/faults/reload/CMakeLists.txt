@@ -14,3 +14,11 @@ target_link_libraries(reload_test PRIVATE sockets_kit muster_warnings GTest::gmo
 add_dependencies(reload_test tunable1 tunable2 tunable3)
 # One test reloads 100 times. Each reload reads every plugin, and under ASan and UBSan they are huge.
 gtest_discover_tests(reload_test TEST_PREFIX "sockets." PROPERTIES LABELS sockets TIMEOUT 600)
+
+foreach(part Basics Changes ThreeHosts)
+  add_test(NAME reload.${part} COMMAND ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/live_groups_test.py" ${part})
+endforeach()
+set_tests_properties(reload.Basics PROPERTIES LABELS sdk TIMEOUT 300)
+# These may have to build the last release.
+set_tests_properties(reload.Changes PROPERTIES LABELS "full;sdk" TIMEOUT 3600)
+set_tests_properties(reload.ThreeHosts PROPERTIES LABELS "full;cluster" TIMEOUT 3600)

@@ -142,6 +142,7 @@ TEST_P(ReloadWithIsolation, OverwrittenLibraryTakesEffectOnlyOnReload) {
   install(2);
   expect_run("a", "build 1, plain");
   EXPECT_EQ(reload(),
+            "tried assignor mine/tunable on 1 of 1 live groups\n"
             "replaced assignor mine/tunable 0.1.0 (library changed)\n1 group will be "
             "reassigned\nreloaded\nexit 0");
   expect_run("b", "build 2, plain");

@@ -42,7 +42,8 @@ class Secrets(HostTest):
         users.write_bytes(f"same=one\rchanged={SECRET}\rnew=four\r".encode())
         report = json.loads(self.run_muster([str(MUSTER), "reload", "--data-dir", "data", "--json"])[1])
         changes = ["changed the password of user 'changed'", "added user 'new'", "removed user 'gone'"]
-        self.assertEqual(report, {"changes": changes, "need_restart": [], "warnings": [], "reassigned_groups": 0})
+        self.assertEqual(report, {"changes": changes, "need_restart": [], "warnings": [], "reassigned_groups": 0,
+                                  "error": None, "live_groups": 0, "tried_groups": 0, "failed_groups": 0})
         self.assertTrue(self.logs_in(b"changed", SECRET.encode()))
         self.assertEqual(self.reload(), (0, "reloaded: nothing to apply\n"))
 
