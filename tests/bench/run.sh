@@ -30,5 +30,6 @@ python3 "$here/assignors/compare.py" "$build/bin/task_assignors_bench" --filter 
 "$build/bin/assignors_bench" --benchmark_filter=policy
 "$build/bin/isolation_bench"
 "$here/bridges.sh"
+"$here/reload.sh"
 "$here/streams.sh"
 "$here/streams-rollout.sh"

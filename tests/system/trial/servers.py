@@ -16,7 +16,8 @@ from support.kafka_cluster import KafkaCluster
 from support.kafka_wire import Connection
 from support.wait import wait_for
 from system.cluster.faults.history import Failure, History
-from system.trial import workloads
+from system.faults.reload.deployments import TOKEN, HostWithToken
+from system.trial import reloads, workloads
 from system.trial.link import Link
 from system.trial.lost_topic import lose_and_restore
 
@@ -36,7 +37,7 @@ GROUP_SETTINGS = {
     **{f"group.share.{bound}record.lock.duration.ms": workloads.LOCK_MS for bound in ("", "min.")},
     **{f"group.streams.{bound}task.offset.interval.ms": 1000 * workloads.REPORT_INTERVAL_S for bound in ("", "min.")},
     "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG, "group.share.delivery.count.limit": 10,
-    "group.initial.rebalance.delay.ms": 500, "group.streams.assignors": "sticky,rack-aware"}
+    "group.consumer.max.session.timeout.ms": 3600000, "group.initial.rebalance.delay.ms": 500, "group.streams.assignors": "sticky,rack-aware"}
 
 
 def reserve_ports(cleanup: ExitStack) -> int:
@@ -64,15 +65,16 @@ class Servers:
         ports = [first + 5, first + 10, first + 15][:3 if mode == "hosts" else 1]
         self.link = Link(history, {first + node: [port + node for port in ports] for node in range(5)})
         self._configure(["uniform", "range"])
+        (work / "token").write_text(TOKEN)
         self._upstream_pid = None if mode == "embedded" else self._start_upstream(first + 20, kafka_brokers)
         upstream = ["--upstream", self.upstream_address] if self._upstream_pid else []
-        self.hosts = []
+        self.hosts: list[Host] = []
         for number, port in enumerate(ports, 1):
             settings = {**GROUP_SETTINGS, **(GATEWAY_SETTINGS if upstream else BROKER_SETTINGS),
                         "listener.bind": f"127.0.0.1:{port}", "listener.advertised": self.bootstrap}
             if mode == "hosts":
-                settings |= {"cluster.name": "trial", "peer.bind": f"127.0.0.1:{first + 45 + number}"}
-            self.hosts.append(Host(work, settings, [*upstream, work / "muster.toml"], name=f"host{number}").start())
+                settings |= {"cluster.name": "trial", "peer.bind": f"127.0.0.1:{first + 45 + number}", "admin.token_file": work / "token"}
+            self.hosts.append(HostWithToken(work, settings, [*upstream, work / "muster.toml"], name=f"host{number}").start())
             cleanup.callback(self.hosts[-1].kill)
         self._await_ready()
 
@@ -185,9 +187,15 @@ class Servers:
         return random.sample(possible, len(possible))
 
     def reload(self, random: Random) -> None:
+        def announce(what: str, may_move: bool) -> None:
+            self.history.record("action", what=what)
+            if may_move:
+                self.history.record("reloading")
+
         assignors = random.sample(["uniform", "range", "spread"], 3)
-        self.history.record("action", what=f"reload with the assignors {assignors}")
-        self.history.record("reloading")
+        if reloads.build_tries_reloads():
+            reloads.deploy_versions(self.hosts, self._work, Random(str(assignors)), announce)
+        announce(f"reload with the assignors {assignors}", True)
         self._configure(assignors)
         for host in self.hosts:
             done = subprocess.run([MUSTER, "reload", "--data-dir", host.data_dir], capture_output=True, text=True, check=False)
