@@ -1,5 +1,6 @@
 /* The layout of what ABI 0.9 adds, on 64-bit targets. Compiling is the test. */
 #include <muster/abi/loader.h>
+#include <muster/abi/measured_run.h>
 #include <muster/abi/partition_assignor.h>
 #include <muster/abi/request.h>
 #include <muster/abi/sessions.h>
@@ -9,6 +10,7 @@
 
 _Static_assert(MUSTER_CLAIM_SCREENS == 2, "value of the claim");
 _Static_assert(MUSTER_OPTION_SECRET == 4 && MUSTER_OPTION_FOLLOWS_LEADERS == 8, "flags of options");
+_Static_assert(MUSTER_RUN_MEASURED == 256 && MUSTER_RUN_SAMPLE_ONLY == 512, "bits of a purpose");
 AT(muster_sessions_v1, is_settling, 64);
 AT(muster_loader_call, is_last, 8);
 AT(muster_source, call, 104);

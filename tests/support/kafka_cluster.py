@@ -11,12 +11,12 @@ from support.host import CHECKOUT, Settings
 class KafkaCluster:
     """Takes 30 ports from `port`, and ends with `cleanup`. A fault lasts for its `with` block."""
 
-    def __init__(self, cleanup: ExitStack, port: int, brokers: int, settings: Settings) -> None:
+    def __init__(self, cleanup: ExitStack, port: int, brokers: int, settings: Settings, version: str = "4.4.0") -> None:
         self.nodes = range(1, brokers + 1)
         self.addresses = [f"127.0.0.1:{port + node - 1}" for node in self.nodes]
         self._port = port
         cleanup.callback(self._run, "remove", port)
-        self._run("start", "4.4.0", brokers, port, *(f"{name}={value}" for name, value in settings.items()))
+        self._run("start", version, brokers, port, *(f"{name}={value}" for name, value in settings.items()))
 
     @staticmethod
     def _run(*words: object) -> bytes:

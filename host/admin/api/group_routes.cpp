@@ -268,16 +268,16 @@ AdminResponse rebalance_failure(const Failure& failure) {
   }
 }
 
-// Takes the peak from the members' lags if all are known, so that both are of the same reading.
+// Takes the peak from the members' lags, so that both are of the same reading. That also has a
+// lower bound for some partitions without a commit.
 void align_peak(const std::vector<LagShift>& shifts, base::Peak& peak) {
-  if (peak.before < 0 || peak.after < 0 || peak.partial) return;
-  base::Peak aligned;
+  base::Peak aligned{.partial = peak.partial || peak.before < 0 || peak.after < 0};
   for (const auto& [before, after] : shifts) {
-    if (!before || !after) return;
-    aligned.before = std::max(aligned.before, static_cast<double>(*before));
-    aligned.after = std::max(aligned.after, static_cast<double>(*after));
+    if (!aligned.partial && (!before || !after)) return;
+    aligned.before = std::max(aligned.before, static_cast<double>(before.value_or(0)));
+    aligned.after = std::max(aligned.after, static_cast<double>(after.value_or(0)));
   }
-  peak = aligned;
+  if (!aligned.partial || (aligned.before > 0 && aligned.after > 0)) peak = aligned;
 }
 
 // The readings of lag that recent dry runs were measured with. Threads: [any].

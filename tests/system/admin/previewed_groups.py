@@ -1,10 +1,12 @@
 """Groups for the tests of previews. Their host has the assignor `assign_fails` and the topic "orders" of 4 partitions."""
+# mypy: disable-error-code="import-not-found,import-untyped"
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 
+from confluent_kafka import Producer
 from support.host import BUILD
-from support.wait import wait_for
+from support.wait import TIMEOUT_S, wait_for
 from system.admin.admin_host import Host, Member, group_path
 from system.admin.wire_members import StreamsMember
 
@@ -24,6 +26,37 @@ def start_pair(host: Host, group: str, protocol: str = "consumer") -> list[Membe
     wait_for(f"{group} to settle", lambda: [len(member.owned) for member in pair] == [2, 2]
              and host.get(group_path(group))["state"] == "Stable")
     return pair
+
+
+@contextmanager
+def repeating(action: Callable[[], object], pause_s: float = 0.05) -> Iterator[None]:
+    stopping = threading.Event()
+
+    def repeat() -> None:
+        while not stopping.wait(pause_s):
+            action()
+    thread = threading.Thread(target=repeat)
+    thread.start()
+    try:
+        yield
+    finally:
+        stopping.set()
+        thread.join()
+
+
+@contextmanager
+def traffic(bootstrap: str, topic: str, partitions: Sequence[int]) -> Iterator[None]:
+    """Writes to each of the partitions at the same steady rate, of at most 100 records a second."""
+    producer = Producer({"bootstrap.servers": bootstrap})
+    producer.list_topics(topic, TIMEOUT_S)
+
+    def write() -> None:
+        for partition in partitions:
+            producer.produce(topic, "x", partition=partition)
+        assert producer.flush(TIMEOUT_S) == 0
+    write()
+    with repeating(write, 0.01):
+        yield
 
 
 @contextmanager
@@ -52,17 +85,6 @@ def warming_group(host: Host, group: str) -> Iterator[None]:
     second = StreamsMember(connection, group, "second", topology)
     beat()
     host.set_group_config(group, "streams.assignment.interval.ms", "0")
-    stopping = threading.Event()
-
-    def keep_beating() -> None:
-        while not stopping.wait(0.05):
-            beat()
-
-    thread = threading.Thread(target=keep_beating)
-    thread.start()
-    try:
+    with repeating(beat):
         wait_for("the warm-ups", lambda: tasks("warmup") == 2)
         yield
-    finally:
-        stopping.set()
-        thread.join()

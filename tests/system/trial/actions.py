@@ -304,6 +304,9 @@ def skip_ahead(group: Group, random: Random) -> None:
 
 def dry_runs(group: Group, random: Random) -> None:
     """The checks notice if one has an effect."""
+    assignor = ASSIGNORS[group.workload.type][-1]
+    group.steer("rebalance", "--assignor", assignor, "--dry-run")
+    group.steer("config", "--set", f"{group.workload.type}.assignor.shadow={assignor}")
     group.steer("pause", "--dry-run")
     group.steer("drain", "--member", f"{group.name}-*", "--force", "--dry-run")
     if is_stateless(group):

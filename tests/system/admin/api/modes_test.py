@@ -51,8 +51,8 @@ class Modes(unittest.TestCase):
         for group, wanted in shapes.items():
             wait_for(f"{group} to settle", lambda: shape(hosts[0], group) == wanted)
 
-        # The hosts of a deployment form a group on the upstream.
-        listed = set(shapes) | ({"__muster_admin-api"} if mode == "cluster" else set())
+        # The hosts of a deployment form a group on the upstream, and keep their topic's id in another.
+        listed = set(shapes) | ({"__muster_admin-api", "__muster_admin-api:id"} if mode == "cluster" else set())
         for host in hosts:
             self.assertEqual(host.get("/api/v1/status")["mode"], mode)
             self.assertTrue(host.get("/api/v1/hosts")["hosts"])
@@ -68,14 +68,15 @@ class Modes(unittest.TestCase):
             self.assertEqual(host.get(group_path("streams", "topology"))["subtopologies"][0]["tasks"], 4)
             self.assertEqual(host.request("GET", group_path("nobody")).status, 404)
             for group in groups:
-                self.assertEqual(host.get(group_path(group, "dry-run"), assignor="failover")["move_count"], 2)
+                plan = host.get(group_path(group, "dry-run"), assignor="failover")
+                self.assertEqual((plan["move_count"], plan["busiest"]["lag"]["after"], plan["busiest"]["rate"]["after"]), (2, 34, 0))
 
         hosts[0].set_group_config("classic", "consumer.assignor.shadow", "failover")
         for host in hosts:
             [row] = wait_for("the shadow's result", lambda host=host: [
                 each for each in host.get("/api/v1/groups", assignor="shadow")["groups"] if each["shadow"]["result"]])
             self.assertEqual(row["id"], "classic")
-            self.assertRegex(host.command("group", "list").stdout, "classic .* shadow failover at epoch")
+            self.assertRegex(host.command("group", "list").stdout, "classic .* shadow failover at epoch .* lag at least 7 .* rate 0/s")
             self.assertRegex(host.command("cluster", "status").stdout, r"\nuniform +consumer +4 +0 +0 ")
             fleet = host.command("group", "rebalance", "--all", "--assignor", "failover", "--dry-run")
             self.assertIn("5 previewed (4 with moves), 0 failed", fleet.stdout)

@@ -52,7 +52,7 @@ def signing_in_needs_the_right_token(console: Console) -> None:
 def the_list_leads_to_the_map(console: Console) -> None:
     expect(console.rows("All groups")).to_have_count(2)
     console.page.get_by_label("Search groups").fill("READERS/?#")
-    expect(console.rows("All groups").locator("td")).to_have_text([GROUP, "consumer", "Stable", "2", re.compile(r"^1,655 \d"), ""])
+    expect(console.rows("All groups").locator("td")).to_have_text([GROUP, "consumer", "Stable", "uniform", "2", re.compile(r"^1,655 \d"), ""])
     console.link(GROUP).click()
     expect(console.page).to_have_title(f"{GROUP} · Muster")
     expect(console.figure("Lag")).to_have_text("1,655 records")

@@ -1,11 +1,12 @@
 """Each fact in a response to Muster's own requests needs Kafka's right for it, however the host authorizes."""
+import struct
 import tempfile
 import unittest
 from pathlib import Path
 from unittest import mock
 
 from support.host import Host
-from support.kafka_wire import read_varint
+from support.kafka_wire import frame, read_frame, read_varint, varint
 from support.wait import wait_for
 from world import ALL, ALLOW, CLUSTER, DENY, DESCRIBE, DESCRIBE_CONFIGS, GROUP, LITERAL, PREFIXED, TOPIC, World, acl
 
@@ -100,6 +101,24 @@ class OwnFields(unittest.TestCase):
         self.assert_seen('failing', 'private cause', WITH_TOPICS & WITH_CONFIGS, 'Rebalances', 'Assignor')
         self.assert_seen('failing', 'mine', WITH_CONFIGS, 'Assignor')
 
+    def check_shadow_loads(self):
+        group, hidden = {'GroupId': self.world.name('classic')}, self.world.name('hidden').encode()
+        subscription = struct.pack(f'>hih{len(hidden)}si', 0, 1, len(hidden), hidden, -1)
+        joined = self.world.admin.call('JoinGroup', group | {
+            'SessionTimeoutMs': 300_000, 'RebalanceTimeoutMs': 60_000, 'ProtocolType': 'consumer',
+            'Protocols': [{'Name': 'range', 'Metadata': subscription}]}, 3)
+        self.world.must('SyncGroup', group | {'MemberId': joined['MemberId'], 'GenerationId': joined['GenerationId']}, 3)
+        self.configure('classic', 'consumer.assignor.shadow', 'range')
+
+        def sees_rate(user, name):
+            brief, rate_tag_and_size = b'\1\0\1\1', b'\x01\x12'
+            socket, key = self.world.connection(user).socket, self.world.name(name).encode()
+            socket.sendall(frame(32702, 0, b'\0' + varint(len(key) + 1) + key + brief))  # DescribeAssignor
+            return rate_tag_and_size in read_frame(socket)
+        for name in 'consumer', 'classic':
+            wait_for('the rate', lambda name=name: sees_rate('all', name))
+            self.assertEqual({user for user in RIGHTS if sees_rate(user, name)}, WITH_TOPICS & WITH_CONFIGS, name)
+
     def check_topic_configs(self):
         for value in '1111111', '2222222':
             join = self.world.heartbeat('Streams', 'app', value)
@@ -114,6 +133,7 @@ class OwnFields(unittest.TestCase):
         self.serve(authorization)
         self.check_topics_and_members()
         self.check_configs()
+        self.check_shadow_loads()
         self.check_topic_configs()
 
     def test_the_embedded_broker(self):
