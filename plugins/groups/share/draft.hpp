@@ -25,6 +25,8 @@ class Draft final : public groups::GroupDraft<Context, Group, RecordBatch> {
   // The hash if the group subscribed to this.
   [[nodiscard]] std::uint64_t hash_after(const groups::SubscriptionChange& change) const;
 
+  // An ordered group may be waiting for a member that is now gone.
+  void wake_delivery();
   void answer(std::uint64_t token) override;
   [[nodiscard]] std::string_view wanted_assignor() const override;
 

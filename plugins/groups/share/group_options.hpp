@@ -95,6 +95,28 @@ inline constexpr muster_option group_options[] = {
         .by_default("true")
         .doc("Whether consumers may renew the locks of their records.")
         .since(since_first),
+    sdk::string_option("share.release.backoff.mode")
+        .per_group()
+        .by_default("off")
+        .one_of("off,fixed,exponential")
+        .doc("Whether a released record waits before its next delivery; an exponential delay "
+             "doubles with each delivery."),
+    sdk::int_option("share.release.backoff.ms")
+        .per_group()
+        .by_default("1000")
+        .range("0", int_max)
+        .doc("The fixed delay of a released record, or the first exponential one."),
+    sdk::int_option("share.release.backoff.max.ms")
+        .per_group()
+        .by_default("60000")
+        .range("0", int_max)
+        .doc("The longest exponential delay of a released record."),
+    sdk::string_option("share.ordering")
+        .per_group()
+        .by_default("none")
+        .one_of("none,key")
+        .doc("With key, a record is delivered only when all earlier records of its key in the "
+             "partition are settled."),
     sdk::string_option("errors.deadletterqueue.topic.name")
         .per_group()
         .by_default("")

@@ -134,6 +134,10 @@ inline constexpr muster_option host_options[] = {
         .range("2000", "10000")
         .doc("Maximum in-flight record limit that a group config may set.")
         .since(since_first),
+    sdk::long_option("group.share.ordering.cache.bytes")
+        .by_default("268435456")
+        .range("1048576", nullptr)
+        .doc("Memory of each host for the records that share groups with order by key read ahead."),
     sdk::int_option("share.fetch.purgatory.purge.interval.requests")
         .by_default("1000")
         .doc("Accepted for Kafka compatibility; Muster has no fetch purgatory to purge.")

@@ -5,6 +5,8 @@
 #include <optional>
 #include <ranges>
 
+#include "fetching/leader_changes.hpp"
+#include "ordering/ordered_delivery.hpp"
 #include "shard.hpp"
 
 namespace muster::share {
@@ -30,6 +32,29 @@ void report_counts(sdk::JsonWriter& json, const RecordCounts& counts) {
   json.field("dead_letters", counts.dead_letters);
 }
 
+std::string_view stopped_by(const DeliveryContext& context, std::string_view group,
+                            const TopicPartition& id, const Leader& leader) {
+  if (leader.order && !leader.order->problem().empty()) return "error";
+  if (leader.order && awaits_members(context, group)) return "members";
+  const WindowRoom room = window_room(context, group, id, *leader.partition);
+  if (room.records <= 0) return "window";
+  if (room.offsets <= 0) return "span";
+  return leader.order && leader.order->memory() > 0 && leader.order->room() <= 0 ? "cache" : "";
+}
+
+void report_queue(sdk::JsonWriter& json, const Leader& leader, std::string_view stop) {
+  const QueueCounts counts = queue_counts(leader);
+  json.key("queue")
+      .begin_object()
+      .field("delayed", counts.delayed)
+      .field("blocked", counts.blocked);
+  json.field("deliverable", counts.deliverable)
+      .field("longest_key_queue", counts.longest_key_queue);
+  json.field("longest_key_offset", leader.order ? leader.order->longest_queue().first_offset : -1);
+  json.field("cached_bytes", counts.cached_bytes).field("stopped_by", stop);
+  json.field("problem", leader.order ? std::string_view(leader.order->problem()) : "").end_object();
+}
+
 }  // namespace
 
 void Shard::report(std::string_view id, sdk::BytesSink& out) const {
@@ -47,9 +72,18 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
     json.field("partition", at.partition);
     report_window(json, delivery.find_leader(at), stored);
     report_counts(json, deliveries.counters().read(id, at));
+    if (const Leader* leader = delivery.find_leader(at);
+        leader != nullptr && leader->partition && settings_.holds_back(id)) {
+      report_queue(json, *leader, stopped_by(this->delivery(), id, at, *leader));
+    }
     json.end_object();
   }
   json.end_array();
+  if (settings_.is_ordered(id)) json.field("ordering", std::string_view("key"));
+  if (const Backoff::Mode mode = settings_.backoff(id).mode; mode != Backoff::Mode::off) {
+    json.field("release_backoff",
+               std::string_view(mode == Backoff::Mode::fixed ? "fixed" : "exponential"));
+  }
   if (const auto topic = settings_.dead_letter_topic(id);
       settings_.has_dead_letters() && !topic.empty()) {
     json.field("dead_letter_topic", topic);

@@ -34,7 +34,11 @@ Settings::Settings(const sdk::Host& host, const sdk::Options& options)
       isolation_level_(options, "share.isolation.level"),
       renew_enabled_(options, "share.renew.acknowledge.enable"),
       dead_letter_topic_(options, "errors.deadletterqueue.topic.name"),
-      copies_dead_letters_(options, "errors.deadletterqueue.copy.record.enable") {
+      copies_dead_letters_(options, "errors.deadletterqueue.copy.record.enable"),
+      ordering_(options, "share.ordering"),
+      backoff_mode_(options, "share.release.backoff.mode"),
+      backoff_ms_(options, "share.release.backoff.ms"),
+      backoff_max_ms_(options, "share.release.backoff.max.ms") {
   for (const std::string_view what :
        {"heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms",
         "delivery.count.limit", "partition.max.record.locks", "record.lock.duration.ms"}) {
@@ -46,6 +50,18 @@ Settings::Settings(const sdk::Host& host, const sdk::Options& options)
 std::string_view Settings::wanted_assignor(std::string_view group) const {
   const std::string_view configured = configured_assignor(group);
   return configured.empty() ? assignors().front() : configured;
+}
+
+Backoff Settings::backoff(std::string_view group) const {
+  const std::string_view mode = backoff_mode_(group);
+  if (groups::same_ignoring_case(mode, "off")) return {};
+  return {
+      groups::same_ignoring_case(mode, "fixed") ? Backoff::Mode::fixed : Backoff::Mode::exponential,
+      backoff_ms_(group), backoff_max_ms_(group)};
+}
+
+bool Settings::is_ordered(std::string_view group) const {
+  return groups::same_ignoring_case(ordering_(group), "key");
 }
 
 bool Settings::is_read_committed(std::string_view group) const {

@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "partition/backoff.hpp"
+
 namespace muster::share {
 
 class Settings : public groups::GroupSettings {
@@ -40,6 +42,12 @@ class Settings : public groups::GroupSettings {
   [[nodiscard]] std::string_view wanted_assignor(std::string_view group) const;
   [[nodiscard]] bool is_read_committed(std::string_view group) const;
   [[nodiscard]] bool renew_enabled(std::string_view group) const { return renew_enabled_(group); }
+  [[nodiscard]] Backoff backoff(std::string_view group) const;
+  [[nodiscard]] bool is_ordered(std::string_view group) const;
+  // Whether the group delays or orders its records.
+  [[nodiscard]] bool holds_back(std::string_view group) const {
+    return is_ordered(group) || backoff(group).mode != Backoff::Mode::off;
+  }
   // Empty: the group has no dead-letter queue.
   [[nodiscard]] std::string_view dead_letter_topic(std::string_view group) const {
     return dead_letter_topic_(group);
@@ -63,6 +71,8 @@ class Settings : public groups::GroupSettings {
   sdk::BoolOption renew_enabled_;
   sdk::StringOption dead_letter_topic_;
   sdk::BoolOption copies_dead_letters_;
+  sdk::StringOption ordering_, backoff_mode_;
+  sdk::Int64Option backoff_ms_, backoff_max_ms_;
 };
 
 }  // namespace muster::share

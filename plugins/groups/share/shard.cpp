@@ -12,6 +12,7 @@
 #include "dead_letters/courier.hpp"
 #include "fetching/deliver.hpp"
 #include "fetching/fetch_plan.hpp"
+#include "fetching/leader_changes.hpp"
 #include "fetching/share_fetch.hpp"
 #include "fetching/topics_gone.hpp"
 #include "membership/advance.hpp"
@@ -20,6 +21,8 @@
 #include "membership/initialising.hpp"
 #include "membership/leave.hpp"
 #include "membership/target.hpp"
+#include "ordering/ordered_delivery.hpp"
+#include "ordering/read_ahead.hpp"
 #include "sessions/close_session.hpp"
 #include "share_groups.hpp"
 #include "state/requests.hpp"
@@ -33,7 +36,7 @@ Shard::Shard(ShareGroups& plugin, sdk::ShardHost host)
       rebalances_(plugin.rebalances()),
       sessions_(plugin.sessions()),
       shard_(host),
-      state_(plugin.host(), plugin.sessions()) {}
+      state_(plugin.host(), plugin.sessions(), plugin.cache()) {}
 
 DeliveryContext Shard::delivery() const {
   return {state_.delivery(),
@@ -45,7 +48,8 @@ DeliveryContext Shard::delivery() const {
           topic_metrics_,
           scratch_,
           state_.outboxes(),
-          state_.steering()};
+          state_.steering(),
+          state_};
 }
 
 void Shard::replay(const sdk::Replayed& replayed, sdk::Directory& directory) {
@@ -63,6 +67,11 @@ void Shard::on_loaded(sdk::Decision& decision) const {
       draft.start_timer(Timer::initialize, {}, 0);
     }
     draft.emit(decision);
+    if (settings_.is_ordered(id)) {
+      const DeliveryContext delivering = delivery();
+      DeliveryStep step(delivering, id, decision);
+      await_members(step);
+    }
   }
   MissingTopics::watch(topics_with_state(), context.metadata(), decision);
   resume_letters(state_.stored(), decision);
@@ -127,6 +136,26 @@ void Shard::on_group_timer(Draft& draft, const TimerKey& key, sdk::Decision& dec
 void Shard::on_expired(std::uint64_t token, sdk::Decision& decision) const {
   if (state_.waiting_at(token) == nullptr) return expire_fetch(delivery(), token, decision);
   ShardCore::on_expired(token, decision);
+}
+
+void Shard::on_reconfigured(std::string_view id, sdk::Decision& decision) const {
+  ShardCore::on_reconfigured(id, decision);
+  const DeliveryContext context = delivery();
+  DeliveryStep step(context, id, decision);
+  end_long_delays(step);
+  review_ordering(step);
+  step.finish();
+}
+
+void Shard::task_input(const sdk::Task& task, sdk::InputSink& out) const {
+  if (task.kind != split_work) return ShardCore::task_input(task, out);
+  out.bytes(split_input(delivery(), task));
+}
+
+void Shard::on_task(const sdk::Task& task, const sdk::TaskResult& result,
+                    sdk::Decision& decision) const {
+  if (task.kind != split_work) return ShardCore::on_task(task, result, decision);
+  take_split(delivery(), task, result, decision);
 }
 
 void Shard::on_disconnect(std::uint64_t connection, sdk::Decision& decision) const {

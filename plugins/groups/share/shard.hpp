@@ -30,6 +30,9 @@ class Shard : public groups::ShardCore<Shard, Draft> {
   void on_timer(std::string_view key, sdk::Decision& decision) const;
   void on_expired(std::uint64_t token, sdk::Decision& decision) const;
   void on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& decision) const;
+  void on_reconfigured(std::string_view id, sdk::Decision& decision) const;
+  void task_input(const sdk::Task& task, sdk::InputSink& out) const;
+  void on_task(const sdk::Task& task, const sdk::TaskResult& result, sdk::Decision& decision) const;
   void on_disconnect(std::uint64_t connection, sdk::Decision& decision) const;
   void on_metadata(const sdk::Metadata& metadata, sdk::TopicChanges changes,
                    sdk::Decision& decision) const;

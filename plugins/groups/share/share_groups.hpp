@@ -8,6 +8,7 @@
 #include "declared_options.hpp"
 #include "membership/describe.hpp"
 #include "membership/validate.hpp"
+#include "ordering/read_ahead.hpp"
 #include "sessions/check_request.hpp"
 #include "settings.hpp"
 #include "shard.hpp"
@@ -45,7 +46,8 @@ class ShareGroups : public groups::GroupPlugin<Settings> {
   static constexpr muster_feature features[] = {{"share.version", 0, 2, 2}};
 
   ShareGroups(const sdk::Host& host, const sdk::Options& values)
-      : GroupPlugin(host, values, "share_group_rebalance_count", "Share group rebalances") {
+      : GroupPlugin(host, values, "share_group_rebalance_count", "Share group rebalances"),
+        cache_(sdk::Int64Option(values, "group.share.ordering.cache.bytes")()) {
     sdk::declare_groups(host, "share", {"Empty", "Stable", "Dead"});
     const sdk::Int64Option partitions(values, "share.coordinator.state.topic.num.partitions");
     sdk::declare_coordinator(host,
@@ -54,6 +56,11 @@ class ShareGroups : public groups::GroupPlugin<Settings> {
 
   // Of all shards: their limit is the broker's.
   [[nodiscard]] SessionCount& sessions() { return sessions_; }
+  [[nodiscard]] CacheBudget& cache() { return cache_; }
+
+  void work(const sdk::Work& work, sdk::BytesSink& out) const {
+    out.write(sdk::Bytes(run_split(work.input)));
+  }
 
   // These three work from the bodies alone. They throw Failure(MUSTER_INVALID_ARGUMENT) for a body
   // that cannot be read.
@@ -67,6 +74,7 @@ class ShareGroups : public groups::GroupPlugin<Settings> {
 
  private:
   SessionCount sessions_;
+  CacheBudget cache_;
 };
 
 }  // namespace muster::share

@@ -22,7 +22,8 @@ namespace muster::share {
 
 class State : public groups::GroupTable<Group, RecordTypes> {
  public:
-  State(const sdk::Host& host, SessionCount& sessions) : delivery_(host, sessions) {}
+  State(const sdk::Host& host, SessionCount& sessions, CacheBudget& cache)
+      : delivery_(host, sessions, cache) {}
 
   // The groups whose state_partitions() name each topic.
   [[nodiscard]] const GroupsByTopicId& groups_by_state_topic() const { return by_state_topic_; }

@@ -10,14 +10,12 @@
 #include "fetching/leader_changes.hpp"
 #include "fetching/read_call.hpp"
 #include "fetching/start_offset.hpp"
+#include "ordering/read_ahead.hpp"
 
 namespace muster::share {
 namespace {
 
 using protocol::Error;
-
-// A read of the upstream that returns nothing sooner than this has not waited for records.
-constexpr std::int64_t shortest_poll_ms = 100;
 
 // What a share client is told of a broker's error. Every node serves every partition, so a change
 // of leader does not concern it, and Java's consumer throws on any error that it does not expect.
@@ -73,7 +71,7 @@ class Delivered {
     }
     // All that it read is read by a later call by now.
     if (results_.empty()) return wait_on(fetch_.limits.deadline_ms);
-    if (!lost_start_.empty()) ask_for_log_start();
+    if (!lost_start_.empty()) ask_for_log_start(step_, lost_start_, fetch_.client_id);
     for (const PartitionResult& failed : fetch_.failed) {
       results_.push_back({.id = failed.id, .error = failed.error});
     }
@@ -124,7 +122,7 @@ class Delivered {
       const bool would_spin = any_failed ? error != Error::none : !has_polled;
       if (would_spin) failed.push_back({asked.id, told_to(fetch_, error)});
     }
-    if (!lost_start_.empty()) ask_for_log_start();
+    if (!lost_start_.empty()) ask_for_log_start(step_, lost_start_, fetch_.client_id);
     wait_on(leave_out(step_, call_.fetch, fetch_, std::move(failed), throttle_ms_));
     return true;
   }
@@ -152,16 +150,6 @@ class Delivered {
     result.acquired = std::move(acquired.acquired);
   }
 
-  // The log has lost what was to be read: delivery goes on where it begins now.
-  void ask_for_log_start() {
-    DeliveryCall call{CallKind::log_start, 0, {}};
-    for (const TopicPartition& id : lost_start_) call.reads.push_back({id, 0});
-    step_.call(std::move(call),
-               {protocol::ListOffsetsRequest::api_key, list_offsets_version,
-                list_offsets_body(lost_start_, log_start_timestamp, step_.context.metadata()),
-                fetch_.client_id});
-  }
-
   void wait_on(std::int64_t deadline_ms) {
     step_.note(CallDone{token_});
     const std::int64_t left = deadline_ms - step_.context.monotonic_ms();
@@ -184,15 +172,6 @@ class Delivered {
   std::vector<TopicPartition> lost_start_;
 };
 
-// Those who wait for the partition hear of it when their time is up, or with other records.
-void fail_start(DeliveryStep& step, const TopicPartition& id, Error error) {
-  for (const auto& [token, fetch] : step.group.waiting) {
-    if (std::ranges::find(fetch.partitions, id) == fetch.partitions.end()) continue;
-    const std::int64_t deadline_ms = leave_out(step, token, fetch, {{id, told_to(fetch, error)}});
-    if (deadline_ms < fetch.limits.deadline_ms) step.decision.park(token, retry_pause_ms);
-  }
-}
-
 void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& call,
                   const sdk::Reply& reply) {
   const OffsetsReply offsets(reply, step.context.metadata());
@@ -200,14 +179,16 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
     if (!still_reads(step, token, asked.id)) continue;
     const auto offset = offsets.of(asked.id);
     if (call.kind == CallKind::log_start) {
-      if (offset) move_log_start(step, asked.id, *offset);
+      const auto move =
+          step.group.find_order(asked.id) == nullptr ? move_log_start : read_from_log_start;
+      if (offset) move(step, asked.id, *offset);
     } else if (!offset) {
-      fail_start(step, asked.id, offset.error());
+      fail_waiting(step, asked.id, offset.error());
     } else if (const StoredState* stored = step.stored(asked.id)) {
       if (load_partition(*stored, *offset)) {
         lead(step, asked.id, *offset, call.since_ms);
       } else {
-        fail_start(step, asked.id, Error::unknown_server_error);
+        fail_waiting(step, asked.id, Error::unknown_server_error);
       }
     }
   }
@@ -217,6 +198,24 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
 
 }  // namespace
 
+void fail_waiting(DeliveryStep& step, const TopicPartition& id, Error error) {
+  for (const auto& [token, fetch] : step.group.waiting) {
+    if (std::ranges::find(fetch.partitions, id) == fetch.partitions.end()) continue;
+    if (std::ranges::count(fetch.failed, id, &PartitionResult::id) != 0) continue;
+    const std::int64_t deadline_ms = leave_out(step, token, fetch, {{id, told_to(fetch, error)}});
+    if (deadline_ms < fetch.limits.deadline_ms) step.decision.park(token, retry_pause_ms);
+  }
+}
+
+void ask_for_log_start(DeliveryStep& step, std::span<const TopicPartition> ids,
+                       std::string_view client_id) {
+  DeliveryCall call{CallKind::log_start, 0, {}};
+  for (const TopicPartition& id : ids) call.reads.push_back({id, 0});
+  step.call(std::move(call),
+            {protocol::ListOffsetsRequest::api_key, list_offsets_version,
+             list_offsets_body(ids, log_start_timestamp, step.context.metadata()), client_id});
+}
+
 void on_delivery_reply(const DeliveryContext& context, std::uint64_t token, const sdk::Reply& reply,
                        sdk::Decision& decision) {
   const std::string* group_id = context.delivery.group_of_call(token);
@@ -225,6 +224,8 @@ void on_delivery_reply(const DeliveryContext& context, std::uint64_t token, cons
   const DeliveryCall& call = step.group.calls.at(token);
   if (call.kind == CallKind::records) {
     Delivered(step, token, call, step.group.waiting.at(call.fetch)).deliver(reply);
+  } else if (call.kind == CallKind::ahead) {
+    take_read_ahead(step, token, reply);
   } else {
     take_offsets(step, token, call, reply);
   }

@@ -27,6 +27,24 @@ std::optional<SharePartition> load_partition(const StoredState& stored, std::int
   return SharePartition::load(has_start ? stored.start_offset : start_offset, stored.batches);
 }
 
+QueueCounts queue_counts(const Leader& leader) {
+  const std::int64_t delayed = leader.partition->delayed_records();
+  if (!leader.order)
+    return {.delayed = delayed, .deliverable = leader.partition->available_records()};
+  const KeyOrder& order = *leader.order;
+  return {delayed,
+          order.blocked(),
+          std::ssize(order.deliverable()),
+          order.longest_queue().length,
+          order.memory(),
+          !order.problem().empty()};
+}
+
+const KeyOrder* GroupDelivery::find_order(const TopicPartition& id) const {
+  const Leader* leader = find_leader(id);
+  return leader == nullptr ? nullptr : leader->order.get();
+}
+
 const Leader* GroupDelivery::find_leader(const TopicPartition& id) const {
   const auto found = leaders.find(id);
   return found == leaders.end() ? nullptr : &found->second;
@@ -103,6 +121,7 @@ class Deliveries::Replay {
 
   void operator()(SessionOpened& change) {
     delivery_.close_session(id_, group_, change.id);
+    std::erase(group_.awaited, change.id.member);
     Session& session = group_.sessions[change.id];
     session.connection = change.connection;
     session.add(change.partitions, false);
@@ -190,12 +209,45 @@ class Deliveries::Replay {
       if (run.kind != RunChange::Kind::add) continue;
       leader.metrics->batch_records.add(run.last_offset - run.first_offset + 1);
     }
+    if (leader.order) leader.order->follow(*changes);
+    show_queue(leader);
     show_in_flight(leader);
   }
   void operator()(LeaderMeasured& change) {
     leader_of(change.id).record_bytes = change.record_bytes;
   }
   void operator()(LeaderDropped& change) { group_.leaders.erase(change.id); }
+
+  void operator()(OrderSet& change) {
+    Leader& leader = leader_of(change.id);
+    leader.read_by = 0;
+    leader.order = change.is_on ? std::make_unique<KeyOrder>(delivery_.cache_,
+                                                             leader.partition->start_offset(),
+                                                             change.is_read_committed)
+                                : nullptr;
+    show_queue(leader);
+  }
+  void operator()(BatchesRead& change) {
+    order_of(change.id).add_batches(change.batches, std::move(change.next));
+    show_queue(leader_of(change.id));
+  }
+  void operator()(SplitStarted& change) {
+    order_of(change.id).split_run = change.run;
+    delivery_.next_call_ = std::max(delivery_.next_call_, change.run + 1);
+  }
+  void operator()(RecordsSplit& change) {
+    order_of(change.id).add_records(std::move(change.split), change.retry_at_ms);
+    show_queue(leader_of(change.id));
+  }
+  void operator()(RecordsAdmitted& change) {
+    Leader& leader = leader_of(change.id);
+    order_of(change.id).admit(change.up_to, *leader.partition);
+    show_queue(leader);
+  }
+  void operator()(MembersAwaited& change) {
+    group_.awaited = std::move(change.members);
+    group_.awaited_until_ms = change.until_ms;
+  }
 
  private:
   using Call = std::map<std::uint64_t, DeliveryCall>::iterator;
@@ -219,6 +271,20 @@ class Deliveries::Replay {
     }
     return found->second;
   }
+  KeyOrder& order_of(const TopicPartition& id) {
+    if (const auto& order = leader_of(id).order) return *order;
+    throw sdk::Failure(MUSTER_CORRUPT, "the share partition is not ordered");
+  }
+
+  void show_queue(Leader& leader) const {
+    if (!leader.queue_metrics) {
+      if (!leader.order && leader.partition->delayed_records() == 0) return;
+      leader.queue_metrics =
+          std::make_unique<QueueMetrics>(delivery_.host_, leader.metrics->own_labels);
+    }
+    leader.queue_metrics->show(queue_counts(leader));
+  }
+
   void end(Call call) {
     for (const PartitionRead& read : call->second.reads) {
       const auto leader = group_.leaders.find(read.id);
@@ -242,6 +308,7 @@ void Deliveries::add_to(groups::Digest& digest) const {
   for (const auto& [id, group] : groups_) {
     digest.add(id);
     digest.add(group.client_id);
+    digest.add(to_bytes(id, MembersAwaited{group.awaited, group.awaited_until_ms}));
     for (const auto& [session_id, session] : group.sessions) {
       std::vector<TopicPartition> all;
       SessionMoved rest{session_id, session.epoch, {}, {}};
@@ -264,6 +331,7 @@ void Deliveries::add_to(groups::Digest& digest) const {
         {
           protocol::Writer out(bytes);
           leader.partition->write(out);
+          if (leader.order) leader.order->write(out);
         }
         digest.add(sdk::Bytes(bytes));
       }

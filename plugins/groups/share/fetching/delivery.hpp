@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,6 +15,7 @@
 #include "fetching/waiting_fetch.hpp"
 #include "metrics/delivery_metrics.hpp"
 #include "metrics/record_counts.hpp"
+#include "ordering/key_order.hpp"
 #include "partition/share_partition.hpp"
 #include "sessions/session.hpp"
 #include "sessions/session_count.hpp"
@@ -31,7 +33,12 @@ struct Leader {
   std::uint64_t read_by = 0;                // the call that reads it; 0: none does
   std::int32_t record_bytes = 0;            // about what a record took in the last read; 0: unknown
   std::optional<PartitionMetrics> metrics;  // with the partition
+  std::unique_ptr<KeyOrder> order;          // null unless the group is ordered
+  std::unique_ptr<QueueMetrics> queue_metrics;  // from its first delay or order on
 };
+
+// The leader must have its partition.
+QueueCounts queue_counts(const Leader& leader);
 
 // What the stored state makes of it; start_offset: where it begins if that does not say. Nothing:
 // the state is none.
@@ -44,13 +51,17 @@ struct GroupDelivery {
   std::map<std::uint64_t, DeliveryCall> calls;
   std::string client_id;                // of the latest fetch
   std::optional<GroupMetrics> metrics;  // with the first of any of these
+  std::vector<std::string> awaited;     // see MembersAwaited
+  std::int64_t awaited_until_ms = 0;
 
   [[nodiscard]] const Leader* find_leader(const TopicPartition& id) const;
+  [[nodiscard]] const KeyOrder* find_order(const TopicPartition& id) const;
   [[nodiscard]] const Session* find_session(const SessionId& id) const;
   // Whether a call for that fetch is under way.
   [[nodiscard]] bool reads_for(std::uint64_t fetch) const;
   [[nodiscard]] bool empty() const {
-    return sessions.empty() && leaders.empty() && waiting.empty() && calls.empty();
+    return sessions.empty() && leaders.empty() && waiting.empty() && calls.empty() &&
+           awaited.empty();
   }
 };
 
@@ -60,8 +71,8 @@ class Deliveries {
   // By group: the sessions that a connection opened, and groups that had such before.
   using Members = std::map<std::string, std::set<SessionId>, std::less<>>;
 
-  Deliveries(const sdk::Host& host, SessionCount& sessions)
-      : host_(host), metrics_(host), session_count_(sessions) {}
+  Deliveries(const sdk::Host& host, SessionCount& sessions, CacheBudget& cache)
+      : host_(host), metrics_(host), session_count_(sessions), cache_(cache) {}
   Deliveries(const Deliveries&) = delete;
   Deliveries& operator=(const Deliveries&) = delete;
   ~Deliveries();
@@ -98,6 +109,7 @@ class Deliveries {
   DeliveryMetrics metrics_;
   mutable RecordCounters counters_;
   SessionCount& session_count_;
+  CacheBudget& cache_;
   Groups groups_;
   std::map<std::uint64_t, std::string> fetches_;  // token -> group
   std::map<std::uint64_t, std::string> calls_;

@@ -14,6 +14,8 @@
 
 namespace muster::share {
 
+class State;
+
 struct DeliveryContext {
   const Deliveries& delivery;
   const StoredStates& stored;
@@ -25,6 +27,7 @@ struct DeliveryContext {
   DeliveryScratch& scratch;
   const Outboxes& outboxes;
   const groups::SteeringTable& steering;
+  const State& state;
   groups::CallbackTime time{};
 
   // Wall time, for timestamps only. Durations use monotonic_ms().

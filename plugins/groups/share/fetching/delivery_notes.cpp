@@ -14,7 +14,7 @@ bool is_delivery_note(protocol::Bytes key) { return DeliveryCodec::claims(key); 
 std::optional<DeliveryNote> read_delivery_note(protocol::Bytes key, protocol::Bytes value) {
   auto note = DeliveryCodec::decode(key, value);
   if (const auto* made = note ? std::get_if<CallMade>(&note->change) : nullptr) {
-    if (made->call.kind < CallKind::records || made->call.kind > CallKind::log_start) note.reset();
+    if (made->call.kind < CallKind::records || made->call.kind > CallKind::ahead) note.reset();
   }
   return note;
 }

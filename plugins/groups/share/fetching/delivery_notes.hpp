@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "fetching/waiting_fetch.hpp"
+#include "ordering/order_notes.hpp"
 #include "sessions/session.hpp"
 
 namespace muster::share {
@@ -108,7 +109,8 @@ struct LeaderDropped {
 using DeliveryChange =
     std::variant<SessionOpened, SessionMoved, SessionNoted, SessionClosed, ConnectionGone,
                  FetchWaits, FetchFailed, FetchDone, CallMade, CallDone, LeaderMade, LeaderChanged,
-                 LeaderMeasured, LeaderDropped>;
+                 LeaderMeasured, LeaderDropped, OrderSet, BatchesRead, SplitStarted, RecordsSplit,
+                 RecordsAdmitted, MembersAwaited>;
 
 using DeliveryCodec = groups::NoteCodec<DeliveryChange, 32>;
 using DeliveryNote = DeliveryCodec::Decoded;

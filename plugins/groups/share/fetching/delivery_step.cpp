@@ -19,7 +19,7 @@ void DeliveryStep::finish() {
 }
 
 std::uint64_t DeliveryStep::call(DeliveryCall call, const Request& request) {
-  const std::uint64_t token = next_call_++;
+  const std::uint64_t token = new_token();
   for (const PartitionRead& read : call.reads) take(read.id);
   call.since_ms = context.monotonic_ms();
   note(CallMade{token, std::move(call)});
@@ -47,9 +47,13 @@ void DeliveryStep::change(const TopicPartition& id, const PartitionChanges& chan
                        "the changes are inconsistent with the share partition's state");
 }
 
-void DeliveryStep::wake() {
-  if (std::exchange(woken_, true)) return;
-  decision.timer(wake_key(group_id), 0);
+void DeliveryStep::wake() { wake_at(context.monotonic_ms()); }
+
+void DeliveryStep::wake_at(std::int64_t at_ms) {
+  if (at_ms >= wake_at_ms_) return;
+  wake_at_ms_ = at_ms;
+  decision.timer(wake_key(group_id), static_cast<std::uint32_t>(std::max<std::int64_t>(
+                                         at_ms - context.monotonic_ms(), 0)));
 }
 
 void DeliveryStep::wake_others_than(std::uint64_t token) {

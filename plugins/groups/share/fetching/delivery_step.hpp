@@ -47,11 +47,14 @@ class DeliveryStep {
     protocol::Buffer body;
     std::string_view client_id;  // of the client that causes it
   };
+  std::uint64_t new_token() { return next_call_++; }
   // In the host's name. Its partitions are read by nobody else until it is answered.
   std::uint64_t call(DeliveryCall call, const Request& request);
 
   // Another fetch may now get what it waits for. It is looked at once what this slot emits holds.
   void wake();
+  // The same at that time, unless this slot asks for an earlier one.
+  void wake_at(std::int64_t at_ms);
   // Only if there is another one.
   void wake_others_than(std::uint64_t token);
 
@@ -80,7 +83,7 @@ class DeliveryStep {
  private:
   std::uint64_t next_call_;
   StateWrites writes_;
-  bool woken_ = false;
+  std::int64_t wake_at_ms_ = INT64_MAX;
   bool freed_ = false;
   bool sees_own_changes_ = false;
   std::map<TopicPartition, SharePartition> changed_;

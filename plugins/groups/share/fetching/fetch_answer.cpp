@@ -132,4 +132,12 @@ void send(const FetchAnswer& answer, std::uint64_t token, const RecordsOwner& ow
   decision.complete_shared(token, {pieces, &HeldBody::release, held.release()});
 }
 
+void send(const FetchAnswer& answer, std::uint64_t token, std::vector<protocol::Buffer> memory,
+          sdk::Decision& decision) {
+  using Held = std::pair<std::unique_ptr<FetchBody>, std::vector<protocol::Buffer>>;
+  auto held = std::make_unique<Held>(to_body(answer), std::move(memory));
+  const std::span<const muster_bytes> pieces = held->first->pieces;
+  decision.complete_shared(token, {pieces, &sdk::Owning<Held>::release, held.release()});
+}
+
 }  // namespace muster::share

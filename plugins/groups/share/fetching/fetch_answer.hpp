@@ -54,4 +54,8 @@ struct RecordsOwner {
 void send(const FetchAnswer& answer, std::uint64_t token, const RecordsOwner& owner,
           sdk::Decision& decision);
 
+// The records lie in `memory`.
+void send(const FetchAnswer& answer, std::uint64_t token, std::vector<protocol::Buffer> memory,
+          sdk::Decision& decision);
+
 }  // namespace muster::share

@@ -12,6 +12,7 @@
 #include "fetching/reset_policy.hpp"
 #include "fetching/start_offset.hpp"
 #include "list_index.hpp"
+#include "ordering/ordered_delivery.hpp"
 
 namespace muster::share {
 namespace {
@@ -21,10 +22,11 @@ using protocol::Error;
 // After which the host has answered any call.
 constexpr std::uint32_t longest_call_ms = 60'000;
 
+// For an ordered group it only loads the partitions.
 class Planner {
  public:
-  Planner(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch)
-      : step_(step), token_(token), fetch_(fetch) {}
+  Planner(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch, bool is_ordered)
+      : step_(step), token_(token), fetch_(fetch), is_ordered_(is_ordered) {}
 
   // True: a call is under way for it.
   bool plan() {
@@ -44,6 +46,7 @@ class Planner {
     const Leader* leader = step_.group.find_leader(id);
     if (leader == nullptr) return make_leader(id);
     if (!leader->partition) return;  // where it begins is being asked
+    if (is_ordered_ || leader->order) return;
     const PartitionRead* own = leader->read_by == 0 ? nullptr : own_read(*leader, id);
     if (leader->read_by != 0 && own == nullptr) return;
     const std::int64_t offset = leader->partition->next_fetch_offset();
@@ -51,7 +54,7 @@ class Planner {
       has_call_ = true;
       return;
     }
-    if (!has_room(step_, *leader->partition)) return;
+    if (!has_room(step_, id, *leader->partition)) return;
     reads_.push_back({id, offset});
     record_bytes_ = std::max(record_bytes_, leader->record_bytes);
   }
@@ -76,7 +79,8 @@ class Planner {
     }
     lead(step_, id, stored->start_offset, step_.context.monotonic_ms());
     step_.take(id);
-    if (has_room(step_, *partition)) reads_.push_back({id, partition->next_fetch_offset()});
+    if (is_ordered_) return step_.wake();
+    if (has_room(step_, id, *partition)) reads_.push_back({id, partition->next_fetch_offset()});
   }
 
   // What a call of this very fetch reads there; NULL: another's does.
@@ -120,6 +124,7 @@ class Planner {
   DeliveryStep& step_;
   const std::uint64_t token_;
   const WaitingFetch& fetch_;
+  const bool is_ordered_;
   bool has_call_ = false;
   std::optional<std::uint64_t> indexed_call_;
   std::optional<ListIndex<const std::vector<PartitionRead>, TopicPartition PartitionRead::*>>
@@ -134,19 +139,25 @@ class Planner {
 
 void start_fetch(DeliveryStep& step, std::uint64_t token, const WaitingFetch& fetch) {
   step.note(FetchWaits{token, fetch});
-  const bool is_read = Planner(step, token, fetch).plan();
+  const bool is_ordered = step.context.settings.is_ordered(step.group_id);
+  const bool is_read = Planner(step, token, fetch, is_ordered).plan();
   const std::int64_t left = fetch.limits.deadline_ms - step.context.monotonic_ms();
   // A call brings an answer in any case, when the time is up at the latest.
   step.decision.park(token,
                      is_read ? 0 : static_cast<std::uint32_t>(std::max<std::int64_t>(left, 1)));
-  if (step.has_freed()) step.wake();
+  if (is_ordered || step.has_freed()) step.wake();
 }
 
 namespace {
 
 void resume_fetches(DeliveryStep& step) {
+  const bool is_ordered = step.context.settings.is_ordered(step.group_id);
   for (const auto& [token, fetch] : step.group.waiting) {
-    if (!fetch.is_refused) Planner(step, token, fetch).plan();
+    if (!fetch.is_refused) Planner(step, token, fetch, is_ordered).plan();
+  }
+  if (is_ordered) deliver_in_order(step);
+  if (!step.group.awaited.empty() && !(is_ordered && awaits_members(step.context, step.group_id))) {
+    step.note(MembersAwaited{});
   }
 }
 

@@ -22,28 +22,13 @@ DeliveryRules rules_of(const DeliveryStep& step, std::int32_t node = MUSTER_NO_N
   rules.has_dead_letter_queue =
       settings.has_dead_letters() && !settings.dead_letter_topic(step.group_id).empty();
   rules.node = node;
+  rules.now_ms = step.context.monotonic_ms();
   return rules;
-}
-
-void put(DeliveryStep& step, const TopicPartition& id, const Outcome& outcome) {
-  if (!outcome.changes.empty()) step.change(id, outcome.changes);
-  if (outcome.write.batches.empty() || step.stored(id) == nullptr) return;
-  step.writes().update(id, {outcome.write.start_offset, outcome.write.delivery_complete_count,
-                            outcome.write.batches});
-  if (!outcome.dead_letters.empty()) give_up(step, id, outcome.dead_letters);
 }
 
 void set_lock_timer(DeliveryStep& step, const TopicPartition& id, std::int64_t at_ms) {
   const std::int64_t left = std::max<std::int64_t>(at_ms - step.context.monotonic_ms(), 0);
   step.decision.timer(locks_key(step.group_id, id), static_cast<std::uint32_t>(left));
-}
-
-// The timer fires no later than any lock runs out. One does for a share partition: when it fires it
-// is set again for what is left.
-void watch_lock(DeliveryStep& step, const TopicPartition& id, const SharePartition& before,
-                std::int64_t until_ms) {
-  const auto next_ms = before.next_lock_expiry_ms();
-  if (!next_ms || *next_ms > until_ms) set_lock_timer(step, id, until_ms);
 }
 
 bool has_type(std::span<const AcknowledgeBatch> batches, std::int8_t type) {
@@ -82,7 +67,52 @@ void measure(DeliveryStep& step, const TopicPartition& id, std::span<const ReadB
   if (std::abs(now - before) > before / 8) step.note(LeaderMeasured{id, now});
 }
 
+// The span that the window may have now.
+std::int32_t window_limit(const DeliveryStep& step, const TopicPartition& id,
+                          const SharePartition& partition) {
+  const Settings& settings = step.context.settings;
+  if (partition.in_flight_records() == partition.unsettled_records() ||
+      !settings.holds_back(step.group_id)) {
+    return settings.max_record_locks(step.group_id);
+  }
+  const WindowRoom room = window_room(step.context, step.group_id, id, partition);
+  return static_cast<std::int32_t>(partition.in_flight_records() +
+                                   std::min(room.records, room.offsets));
+}
+
 }  // namespace
+
+void put_outcome(DeliveryStep& step, const TopicPartition& id, const Outcome& outcome) {
+  if (!outcome.changes.empty()) step.change(id, outcome.changes);
+  if (!outcome.changes.runs.empty() && step.group.find_order(id) != nullptr) step.wake();
+  if (outcome.write.batches.empty() || step.stored(id) == nullptr) return;
+  step.writes().update(id, {outcome.write.start_offset, outcome.write.delivery_complete_count,
+                            outcome.write.batches});
+  if (!outcome.dead_letters.empty()) give_up(step, id, outcome.dead_letters);
+}
+
+// The timer fires no later than any lock runs out. One does for a share partition: when it fires it
+// is set again for what is left.
+void watch_lock(DeliveryStep& step, const TopicPartition& id, const SharePartition& before,
+                std::int64_t until_ms) {
+  const auto next_ms = before.next_lock_expiry_ms();
+  if (!next_ms || *next_ms > until_ms) set_lock_timer(step, id, until_ms);
+}
+
+WindowRoom window_room(const DeliveryContext& context, std::string_view group,
+                       const TopicPartition& id, const SharePartition& partition) {
+  // A snapshot takes 20 bytes for each run, and must fit into one batch of the store.
+  constexpr std::size_t max_stored_runs = 10'000;
+  WindowRoom room{context.settings.max_record_locks(group) - partition.unsettled_records(),
+                  max_window_span - partition.in_flight_records()};
+  if (const StoredState* stored = context.stored.find(group, id)) {
+    const auto first = std::ranges::lower_bound(stored->batches, partition.start_offset(), {},
+                                                &StateBatch::last_offset);
+    if (std::cmp_greater(stored->batches.end() - first, max_stored_runs))
+      room.offsets = std::min<std::int64_t>(room.offsets, 0);
+  }
+  return room;
+}
 
 void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offset,
           std::int64_t since_ms) {
@@ -91,8 +121,8 @@ void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offse
   step.context.metrics().load_time_ms.add(step.context.monotonic_ms() - since_ms);
 }
 
-bool has_room(const DeliveryStep& step, const SharePartition& partition) {
-  return partition.can_acquire(step.context.settings.max_record_locks(step.group_id));
+bool has_room(const DeliveryStep& step, const TopicPartition& id, const SharePartition& partition) {
+  return partition.can_acquire(window_limit(step, id, partition));
 }
 
 AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const AcquireFor& for_whom,
@@ -113,7 +143,7 @@ AcquiredFromRead acquire(DeliveryStep& step, const TopicPartition& id, const Acq
   limits.fetch_offset = for_whom.fetch_offset;
   limits.locked_until_ms = rules_of(step).locked_until_ms;
   limits.delivery_count_limit = settings.delivery_count_limit(step.group_id);
-  limits.max_record_locks = settings.max_record_locks(step.group_id);
+  limits.max_record_locks = window_limit(step, id, partition);
   limits.node = for_whom.session.node;
   partition.acquire(for_whom.session.member, limits, fetched, acquisition);
   if (!acquisition.changes.empty()) step.change(id, acquisition.changes);
@@ -136,21 +166,28 @@ Error apply_acknowledgements(DeliveryStep& step, const TopicPartition& id, const
                              std::span<const AcknowledgeBatch> batches) {
   const SharePartition* partition = step.partition(id);
   if (partition == nullptr) return Error::unknown_topic_or_partition;
-  const DeliveryRules rules = rules_of(step, session.node);
+  DeliveryRules rules = rules_of(step, session.node);
+  const bool has_release = has_type(batches, acknowledge_release);
+  if (has_release) rules.backoff = step.context.settings.backoff(step.group_id);
   Outcome& outcome = step.context.scratch.outcome;
   const Error error = partition->acknowledge(session.member, batches, rules, outcome);
   if (error != Error::none) return error;
-  if (has_type(batches, acknowledge_renew)) watch_lock(step, id, *partition, rules.locked_until_ms);
+  std::int64_t first_lock_ms = INT64_MAX;  // of the renewals and delays
+  for (const RunChange& run : outcome.changes.runs) {
+    if (run.delivery_state == DeliveryState::acquired)
+      first_lock_ms = std::min(first_lock_ms, run.locked_until_ms);
+  }
+  if (first_lock_ms != INT64_MAX) watch_lock(step, id, *partition, first_lock_ms);
   // What was released is read again from where it lies: that is seen only once it holds.
-  const bool releases = outcome.frees && has_type(batches, acknowledge_release);
+  const bool releases = outcome.frees && has_release;
   if (releases) step.take(id);
-  if (releases || !has_room(step, *partition)) step.set_freed();
+  if (releases || !has_room(step, id, *partition)) step.set_freed();
   RecordCounts& counts = step.counts(id);
   counts.accepted += outcome.acknowledged[acknowledge_accept];
   counts.released += outcome.acknowledged[acknowledge_release];
   counts.rejected += outcome.acknowledged[acknowledge_reject];
   counts.renewals += outcome.acknowledged[acknowledge_renew];
-  put(step, id, outcome);
+  put_outcome(step, id, outcome);
   count(step.context.metrics(), batches);
   return Error::none;
 }
@@ -162,14 +199,19 @@ void release_all(DeliveryStep& step, const TopicPartition& id, const SessionId& 
   partition->release(session.member, rules_of(step, session.node), outcome);
   step.counts(id).released += settled_records(outcome);
   if (outcome.frees) step.set_freed();
-  put(step, id, outcome);
+  put_outcome(step, id, outcome);
 }
 
 void expire_locks(DeliveryStep& step, const TopicPartition& id) {
   const SharePartition* partition = step.partition(id);
   if (partition == nullptr) return;
   const auto next_ms = partition->next_lock_expiry_ms();
-  if (!next_ms) return;
+  if (!next_ms) {
+    // It has outlived the last session only for its locks and delays.
+    if (step.group.sessions.empty() && step.group.find_leader(id)->queue_metrics)
+      step.note(LeaderDropped{id});
+    return;
+  }
   if (*next_ms > step.context.monotonic_ms()) return set_lock_timer(step, id, *next_ms);
   Outcome& outcome = step.context.scratch.outcome;
   partition->expire(step.context.monotonic_ms(), rules_of(step), outcome);
@@ -177,9 +219,20 @@ void expire_locks(DeliveryStep& step, const TopicPartition& id) {
   const std::int64_t expired = settled_records(outcome);
   step.group.find_leader(id)->metrics->lock_timeouts.add(static_cast<double>(expired));
   step.counts(id).lock_timeouts += expired;
-  put(step, id, outcome);
+  put_outcome(step, id, outcome);
   // Which lock is the next is known once this holds.
   set_lock_timer(step, id, step.context.monotonic_ms());
+}
+
+void end_long_delays(DeliveryStep& step) {
+  for (const auto& [id, leader] : step.group.leaders) {
+    if (!leader.partition || leader.partition->delayed_records() == 0) continue;
+    DeliveryRules rules = rules_of(step);
+    rules.backoff = step.context.settings.backoff(step.group_id);
+    leader.partition->end_long_delays(rules, step.context.scratch.outcome);
+    put_outcome(step, id, step.context.scratch.outcome);
+    step.set_freed();
+  }
 }
 
 void archive(DeliveryStep& step, const TopicPartition& id, std::span<const DeadLetters> letters) {
@@ -189,14 +242,14 @@ void archive(DeliveryStep& step, const TopicPartition& id, std::span<const DeadL
   if (const SharePartition* partition = step.partition(id)) {
     partition->letters_sent(letters, outcome);
     if (outcome.frees) step.set_freed();
-    return put(step, id, outcome);
+    return put_outcome(step, id, outcome);
   }
   // Nobody fetches it any more, or yet.
   const auto partition = load_partition(*stored, stored->start_offset);
   if (!partition) return;
   partition->letters_sent(letters, outcome);
   outcome.changes.clear();
-  put(step, id, outcome);
+  put_outcome(step, id, outcome);
 }
 
 void move_log_start(DeliveryStep& step, const TopicPartition& id, std::int64_t offset) {

@@ -20,7 +20,21 @@ void lead(DeliveryStep& step, const TopicPartition& id, std::int64_t start_offse
           std::int64_t since_ms);
 
 // Whether another fetch could get anything of it.
-bool has_room(const DeliveryStep& step, const SharePartition& partition);
+bool has_room(const DeliveryStep& step, const TopicPartition& id, const SharePartition& partition);
+
+// By how much the window of a group with delays or order may grow. Settled records count only
+// against its span, so that one record that waits does not stop the partition.
+struct WindowRoom {
+  std::int64_t records = 0;
+  std::int64_t offsets = 0;
+};
+WindowRoom window_room(const DeliveryContext& context, std::string_view group,
+                       const TopicPartition& id, const SharePartition& partition);
+
+// Notes the changes, stores what must survive, and sends the dead letters.
+void put_outcome(DeliveryStep& step, const TopicPartition& id, const Outcome& outcome);
+void watch_lock(DeliveryStep& step, const TopicPartition& id, const SharePartition& before,
+                std::int64_t until_ms);
 
 struct AcquireFor {
   const SessionId& session;
@@ -49,6 +63,8 @@ void release_all(DeliveryStep& step, const TopicPartition& id, const SessionId& 
 // Locks that have run out.
 void expire_locks(DeliveryStep& step, const TopicPartition& id);
 
+// The group's configs have changed.
+void end_long_delays(DeliveryStep& step);
 // Records that were on their way to the dead-letter queue are done with. Ascending.
 void archive(DeliveryStep& step, const TopicPartition& id, std::span<const DeadLetters> letters);
 

@@ -24,6 +24,8 @@ inline constexpr std::int64_t longest_read_ms = 25'000;
 // At an upstream node's port a failure is reported after this pause, because share clients fetch
 // again without one.
 inline constexpr std::int64_t retry_pause_ms = 250;
+// A read of the upstream that returns nothing sooner than this has not waited for records.
+inline constexpr std::int64_t shortest_poll_ms = 100;
 
 struct ReadLimits {
   std::int32_t max_wait_ms = 0;

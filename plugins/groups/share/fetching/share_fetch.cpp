@@ -10,6 +10,7 @@
 #include "fetching/delivery_step.hpp"
 #include "fetching/fetch_end.hpp"
 #include "fetching/fetch_plan.hpp"
+#include "fetching/leader_changes.hpp"
 #include "fetching/read_call.hpp"
 #include "list_index.hpp"
 #include "sessions/close_session.hpp"
@@ -96,6 +97,11 @@ class ShareFetch {
     SessionOpened opened{id_, request_.connection(), {}};
     for (const SessionPartition& one : session_.partitions) opened.partitions.push_back(one.id);
     step_.note(opened);
+    if (context_.settings.is_ordered(step_.group_id)) {
+      // A client that fetches again has finished its work, and cannot acknowledge that any more.
+      for (const auto& [id, leader] : step_.group.leaders) release_all(step_, id, id_);
+      step_.wake();
+    }
     return {};
   }
 

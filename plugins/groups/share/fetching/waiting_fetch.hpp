@@ -65,6 +65,7 @@ enum class CallKind : std::int8_t {
   records = 1,       // Fetch
   start_offset = 2,  // ListOffsets: where delivery begins
   log_start = 3,     // ListOffsets: the log has lost what was to be read
+  ahead = 4,         // Fetch, for ordered partitions
 };
 
 struct PartitionRead {

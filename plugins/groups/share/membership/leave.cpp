@@ -9,6 +9,7 @@ void remove_member(Draft& draft, std::string_view member_id) {
   change.by_name(draft.group.find_member(member_id)->metadata.names(), -1);
   draft.bump(draft.hash_after(change));
   draft.explain_removal(member_id);
+  draft.wake_delivery();
   draft.cancel_timer(Timer::session, member_id);
 }
 

@@ -53,6 +53,31 @@ PartitionMetrics::PartitionMetrics(const sdk::Host& host, std::string_view label
       fetch_lock_time_ms(host, of_partitions("fetchlocktimems"),
                          "Time for which a share fetch held the partition's fetch lock", labels),
       lock_timeouts(host.counter(of_partitions("acquisitionlocktimeout_total"),
-                                 "Records whose acquisition lock expired", labels)) {}
+                                 "Records whose acquisition lock expired", labels)),
+      own_labels(labels) {}
+
+QueueMetrics::QueueMetrics(const sdk::Host& host, std::string_view labels)
+    : delayed_(host.gauge("muster_share_delayed_records",
+                          "Released records that wait for their retry delay", labels)),
+      blocked_(host.gauge("muster_share_blocked_records",
+                          "Records that wait for an earlier record of their key", labels)),
+      deliverable_(host.gauge("muster_share_deliverable_records",
+                              "Records in flight that wait only for a consumer", labels)),
+      longest_key_queue_(host.gauge("muster_share_longest_key_queue_records",
+                                    "The most unsettled records in flight that have one key",
+                                    labels)),
+      cached_bytes_(host.gauge("muster_share_ordering_cached_bytes",
+                               "Memory of the records that are held for order by key", labels)),
+      unreadable_(host.gauge("muster_share_partition_unreadable",
+                             "1 if an ordered partition cannot be read or decoded", labels)) {}
+
+void QueueMetrics::show(const QueueCounts& counts) {
+  delayed_.set(counts.delayed);
+  blocked_.set(counts.blocked);
+  deliverable_.set(counts.deliverable);
+  longest_key_queue_.set(counts.longest_key_queue);
+  cached_bytes_.set(counts.cached_bytes);
+  unreadable_.set(counts.is_unreadable ? 1 : 0);
+}
 
 }  // namespace muster::share

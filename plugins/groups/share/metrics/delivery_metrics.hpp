@@ -42,6 +42,26 @@ struct PartitionMetrics {
   Samples batch_records;
   Samples fetch_lock_time_ms;
   sdk::OwnedMetric lock_timeouts;
+  std::string own_labels;
+};
+
+// What the unsettled records of a share partition wait for.
+struct QueueCounts {
+  std::int64_t delayed = 0;
+  std::int64_t blocked = 0;
+  std::int64_t deliverable = 0;
+  std::int64_t longest_key_queue = 0;
+  std::int64_t cached_bytes = 0;
+  bool is_unreadable = false;
+};
+
+class QueueMetrics {
+ public:
+  QueueMetrics(const sdk::Host& host, std::string_view labels);
+  void show(const QueueCounts& counts);
+
+ private:
+  Level delayed_, blocked_, deliverable_, longest_key_queue_, cached_bytes_, unreadable_;
 };
 
 }  // namespace muster::share

@@ -23,6 +23,12 @@ void append(std::vector<StateBatch>& batches, const StateBatch& one) {
   batches.push_back(one);
 }
 
+void end_delay(const Run& run, Outcome& out) {
+  out.changes.runs.push_back({RunChange::Kind::set, DeliveryState::available, run.delivery.count,
+                              run.first_offset, run.last_offset, 0});
+  out.frees = true;
+}
+
 }  // namespace
 
 struct SharePartition::Acknowledging {
@@ -58,6 +64,15 @@ void SharePartition::give_back(const Run& run, const DeliveryRules& rules, Outco
   if (!rules.has_dead_letter_queue) return settle(run, DeliveryState::archived, out);
   settle(run, DeliveryState::archiving, out);
   out.dead_letters.push_back({run.first_offset, run.last_offset, run.delivery.count, false});
+}
+
+void SharePartition::release_run(const Run& run, const DeliveryRules& rules, Outcome& out) const {
+  const std::int16_t count = run.delivery.count;
+  const std::int64_t delay_ms = rules.backoff.delay_ms(count);
+  if (delay_ms == 0 || count >= rules.delivery_count_limit) return give_back(run, rules, out);
+  out.changes.runs.push_back({RunChange::Kind::delay, DeliveryState::acquired, count,
+                              run.first_offset, run.last_offset, rules.now_ms + delay_ms});
+  append(out.write.batches, {run.first_offset, run.last_offset, DeliveryState::available, count});
 }
 
 Error SharePartition::acknowledge(std::string_view member,
@@ -112,7 +127,7 @@ Error SharePartition::acknowledge(const AcknowledgeBatch& batch, Acknowledging& 
 Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
                                   Acknowledging& state) const {
   const DeliveryRules& rules = state.rules;
-  const bool holds = run.delivery.state == DeliveryState::acquired &&
+  const bool holds = run.delivery.member != Delivery::nobody &&
                      members_[static_cast<std::size_t>(run.delivery.member)].id == state.member &&
                      run.first_offset > state.settled_to;
   if (!holds) return Error::invalid_record_state;
@@ -143,7 +158,7 @@ Error SharePartition::acknowledge(const Run& run, const AcknowledgeBatch& batch,
     if (type == acknowledge_accept) {
       settle(part, DeliveryState::acknowledged, state.out);
     } else if (type == acknowledge_release) {
-      give_back(part, rules, state.out);
+      release_run(part, rules, state.out);
     } else if (type == acknowledge_reject && rules.has_dead_letter_queue) {
       settle(part, DeliveryState::archiving, state.out);
       state.out.dead_letters.push_back(
@@ -175,7 +190,18 @@ void SharePartition::expire(std::int64_t now_ms, const DeliveryRules& rules, Out
     for_each_run(batch, [&](const Run& run) {
       const bool is_due =
           run.delivery.state == DeliveryState::acquired && run.delivery.locked_until_ms <= now_ms;
-      if (is_due) give_back(run, rules, out);
+      if (is_due) run.delivery.is_delayed() ? end_delay(run, out) : give_back(run, rules, out);
+    });
+  }
+}
+
+void SharePartition::end_long_delays(const DeliveryRules& rules, Outcome& out) const {
+  begin_write(out);
+  for (const InFlightBatch& batch : batches_) {
+    for_each_run(batch, [&](const Run& run) {
+      const std::int64_t longest_ms = rules.now_ms + rules.backoff.delay_ms(run.delivery.count);
+      if (run.delivery.is_delayed() && run.delivery.locked_until_ms > longest_ms)
+        end_delay(run, out);
     });
   }
 }

@@ -26,7 +26,7 @@ void read(Reader& in, std::int64_t before, RunChange& run) {
   const auto head = static_cast<std::uint8_t>(in.read_int8());
   const unsigned kind = head >> 4;
   const unsigned state = head & 15U;
-  if (kind > static_cast<unsigned>(RunChange::Kind::set) ||
+  if (kind > static_cast<unsigned>(RunChange::Kind::delay) ||
       state > static_cast<unsigned>(DeliveryState::archived)) {
     return in.fail("unknown change kind or delivery state");
   }
@@ -105,7 +105,8 @@ std::optional<PartitionChanges> read_changes(protocol::Bytes bytes) {
     RunChange& run = changes.runs.emplace_back();
     read(in, before, run);
     before = run.last_offset;
-    if (run.delivery_state == DeliveryState::acquired && changes.member.empty()) {
+    if (run.delivery_state == DeliveryState::acquired && run.kind != RunChange::Kind::delay &&
+        changes.member.empty()) {
       return std::nullopt;
     }
   }

@@ -15,8 +15,9 @@ namespace muster::share {
 
 struct RunChange {
   enum class Kind : std::int8_t {
-    add = 0,  // a batch that was not in flight, or part of an initial gap that becomes a batch
-    set = 1,  // the whole of a batch, or part of it
+    add = 0,    // a batch that was not in flight, or part of an initial gap that becomes a batch
+    set = 1,    // the whole of a batch, or part of it
+    delay = 2,  // as `set`, to a lock that has no owner
   };
 
   Kind kind = Kind::set;

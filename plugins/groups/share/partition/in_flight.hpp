@@ -22,6 +22,10 @@ struct Delivery {
   std::int16_t count = 0;
   DeliveryState state = DeliveryState::available;
 
+  // A retry delay is a lock without an owner. It is stored as available.
+  [[nodiscard]] bool is_delayed() const {
+    return state == DeliveryState::acquired && member == nobody;
+  }
   [[nodiscard]] bool is_terminal() const {
     return state == DeliveryState::acknowledged || state == DeliveryState::archived;
   }

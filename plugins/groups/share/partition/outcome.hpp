@@ -6,6 +6,7 @@
 #include <tuple>
 #include <vector>
 
+#include "partition/backoff.hpp"
 #include "partition/changes.hpp"
 #include "state/state_batch.hpp"
 
@@ -52,6 +53,8 @@ struct DeliveryRules {
   bool renew_enabled = true;
   bool has_dead_letter_queue = false;
   std::int32_t node = -1;  // of the session that renews or releases locks
+  Backoff backoff{};
+  std::int64_t now_ms = 0;  // from which a delay counts
 };
 
 // Records that are ARCHIVING: they go to the dead-letter queue, then letters_sent() archives them.

@@ -70,6 +70,13 @@ std::int64_t SharePartition::in_flight_records() const {
   return batches_.empty() ? 0 : end_offset_ - start_offset_ + 1;
 }
 
+Delivery SharePartition::delivery_at(std::int64_t offset) const {
+  const auto batch = find(offset);
+  if (batch == batches_.end() || batch->first_offset() > offset)
+    return {.state = DeliveryState::archived};
+  return batch->run(batch->run_at(offset)).delivery;
+}
+
 std::int32_t SharePartition::delivery_complete_count() const {
   return static_cast<std::int32_t>(
       std::min<std::int64_t>(complete_, std::numeric_limits<std::int32_t>::max()));
@@ -113,13 +120,17 @@ bool SharePartition::apply(const PartitionChanges& changes) {
     Delivery delivery;
     delivery.state = change.delivery_state;
     delivery.count = change.delivery_count;
-    if (change.delivery_state == DeliveryState::acquired) {
+    const bool is_lock = change.delivery_state == DeliveryState::acquired;
+    if (is_lock && change.kind != RunChange::Kind::delay) {
       if (changes.member.empty()) return false;
       // Again each time: its place is free while it holds nothing.
       if (member == Delivery::nobody || members_[static_cast<std::size_t>(member)].held == 0) {
         member = place_of(changes.member, changes.node);
       }
       delivery.member = member;
+      members_[static_cast<std::size_t>(member)].newest_lock_ms = change.locked_until_ms;
+    }
+    if (is_lock) {
       delivery.locked_until_ms = change.locked_until_ms;
       next_lock_ms_ = std::min(next_lock_ms_, change.locked_until_ms);
     }
@@ -130,7 +141,7 @@ bool SharePartition::apply(const PartitionChanges& changes) {
   if (changes.log_start) cut_below(*changes.log_start);
   move_start();
   if (changes.locks_checked) find_next_lock();
-  if (acquired_ == 0) next_lock_ms_ = no_lock;
+  if (acquired_ + delayed_ == 0) next_lock_ms_ = no_lock;
   return true;
 }
 
@@ -176,6 +187,10 @@ void SharePartition::count(const Run& run, std::int64_t sign) {
       }
       break;
     case DeliveryState::acquired:
+      if (run.delivery.is_delayed()) {
+        delayed_ += sign * size;
+        break;
+      }
       acquired_ += sign * size;
       members_[static_cast<std::size_t>(run.delivery.member)].held += sign * size;
       break;
@@ -227,7 +242,7 @@ void SharePartition::move_start() {
 
 void SharePartition::find_next_lock() {
   next_lock_ms_ = no_lock;
-  if (acquired_ == 0) return;
+  if (acquired_ + delayed_ == 0) return;
   for (const InFlightBatch& batch : batches_) {
     for_each_run(batch, [&](const Run& run) {
       if (run.delivery.state != DeliveryState::acquired) return;
@@ -252,6 +267,7 @@ void SharePartition::write(protocol::Writer& out) const {
       out.write_int16(run.delivery.count);
       if (run.delivery.state != DeliveryState::acquired) return;
       out.write_int64(run.delivery.locked_until_ms);
+      if (run.delivery.is_delayed()) return;
       const Member& holder = members_[static_cast<std::size_t>(run.delivery.member)];
       out.write_string(holder.id, true);
       out.write_int32(holder.node);

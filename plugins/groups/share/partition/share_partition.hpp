@@ -22,6 +22,9 @@
 
 namespace muster::share {
 
+// The most offsets that the window of a group with delays or order spans.
+inline constexpr std::int64_t max_window_span = 100'000;
+
 class SharePartition {
  public:
   // What is stored may have holes: records that were delivered and not acknowledged; they are
@@ -38,6 +41,17 @@ class SharePartition {
   [[nodiscard]] std::int64_t in_flight_records() const;
   // Those that members hold.
   [[nodiscard]] std::int64_t acquired_records() const { return acquired_; }
+  [[nodiscard]] std::int64_t available_records() const { return available_; }
+  [[nodiscard]] std::int64_t delayed_records() const { return delayed_; }
+  [[nodiscard]] std::int64_t unsettled_records() const { return available_ + acquired_ + delayed_; }
+  // An offset that is not in flight reads as archived.
+  [[nodiscard]] Delivery delivery_at(std::int64_t offset) const;
+  // Calls visit(member, node, when its newest lock expires) for each session that holds locks.
+  void each_holder(const auto& visit) const {
+    for (const Member& one : members_) {
+      if (one.held > 0) visit(one.id, one.node, one.newest_lock_ms);
+    }
+  }
   [[nodiscard]] std::size_t in_flight_batches() const { return batches_.size(); }
   // Settled records from start to end offset.
   [[nodiscard]] std::int32_t delivery_complete_count() const;
@@ -58,6 +72,12 @@ class SharePartition {
   void release(std::string_view member, const DeliveryRules& rules, Outcome& out) const;
   // The locks that are due.
   void expire(std::int64_t now_ms, const DeliveryRules& rules, Outcome& out) const;
+  // Ends the delays that last longer than one that started now would.
+  void end_long_delays(const DeliveryRules& rules, Outcome& out) const;
+  // Puts the ascending `records` in flight without acquiring them, and archives the other offsets
+  // from `first` to `last` unless they are locked. No offset before `first` may be unread.
+  void admit(std::int64_t first, std::int64_t last, std::span<const std::int64_t> records,
+             Outcome& out) const;
   // The log has lost what lies below. Not stored; empty if the window begins there or behind.
   void move_log_start(std::int64_t offset, PartitionChanges& out) const;
   // What of them is ARCHIVING is in the dead-letter queue, or could not be brought there. Any
@@ -77,6 +97,7 @@ class SharePartition {
     std::string id;
     std::int32_t node = -1;  // a member has one place for each session that holds locks
     std::int64_t held = 0;   // 0: the place is free
+    std::int64_t newest_lock_ms = 0;
   };
   struct Acknowledging;
   class Acquiring;
@@ -92,6 +113,8 @@ class SharePartition {
   protocol::Error acknowledge(const Run& run, const AcknowledgeBatch& batch,
                               Acknowledging& state) const;
   void give_back(const Run& run, const DeliveryRules& rules, Outcome& out) const;
+  void release_run(const Run& run, const DeliveryRules& rules, Outcome& out) const;
+  void admit_run(Run run, bool has_records, Outcome& out) const;
   void settle(const Run& run, DeliveryState to, Outcome& out) const;
   void begin_write(Outcome& out) const;
 
@@ -110,6 +133,7 @@ class SharePartition {
   std::int64_t complete_ = 0;
   std::int64_t available_ = 0;
   std::int64_t acquired_ = 0;
+  std::int64_t delayed_ = 0;
   std::int64_t available_from_;  // nothing below is available
   std::int64_t next_lock_ms_ = no_lock;
 

@@ -29,13 +29,26 @@ void close_sessions_of(const DeliveryContext& context, std::uint64_t connection,
   for (const auto& [group_id, sessions] : *groups) {
     DeliveryStep step(context, group_id, decision);
     step.see_own_changes();
+    // A client goes on working without its connection, so ordered records stay locked.
+    const bool keeps_locks = context.settings.is_ordered(group_id);
     for (const SessionId& id : sessions) {
-      close_session(step, id, connection);
+      if (keeps_locks) {
+        end_fetches(step, id, connection);
+        step.note(SessionClosed{id});
+        step.wake();
+      } else {
+        close_session(step, id, connection);
+      }
       context.metrics().evictions.add(1);
     }
     step.note(ConnectionGone{connection});
     if (step.group.sessions.size() == sessions.size()) {
-      for (const auto& [id, leader] : step.group.leaders) step.note(LeaderDropped{id});
+      for (const auto& [id, leader] : step.group.leaders) {
+        const bool is_needed =
+            leader.partition && (leader.partition->delayed_records() > 0 ||
+                                 (keeps_locks && leader.partition->acquired_records() > 0));
+        if (!is_needed) step.note(LeaderDropped{id});
+      }
     }
     step.finish();
   }
