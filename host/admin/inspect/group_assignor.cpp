@@ -172,8 +172,13 @@ Outcome<RebalanceReport> swap_assignor(Client& client, const GroupRow& group,
   if (const auto set = alter_group_configs(client, group.id, {{setting}, {}}); !set) {
     return std::unexpected(set.error());
   }
-  auto report = current->name == plan->assignor ? request_rebalance(client, group, {})
-                                                : observe_swap(client, *before, std::move(*plan));
+  // Two builds have one name. The config may then swap them before the forced run, which moves
+  // nothing.
+  const bool has_same_name = current->name == plan->assignor;
+  auto report = has_same_name ? request_rebalance(client, group, {}) : plan;
+  if (report && (!has_same_name || report->epoch > before->assignment_epoch.value_or(0) + 1)) {
+    report = observe_swap(client, *before, std::move(*plan));
+  }
   if (report) {
     report->config_set = setting;
   } else {

@@ -102,7 +102,7 @@ class Rollout(unittest.TestCase):
         self.deploy("next", "max")
         self.configure("stable", "next")
         self.muster("reload")
-        self.muster("group", "rebalance", "canary", "--assignor", "next/mine")
+        self.assertRegex(self.muster("group", "rebalance", "canary", "--assignor", "next/mine"), r"moves +4\n")
         self.await_readers(main="a", canary="b")
 
         self.muster("group", "config", "canary", "--delete", "consumer.assignor.name")
