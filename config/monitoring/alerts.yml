@@ -261,6 +261,14 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} waits for an open transaction on {{ $value }} of its partitions.
 
+      # The series has gaps while consumers that fail at the error restart.
+      - alert: MusterSharePartitionUnreadable
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, app_kubernetes_io_version) (last_over_time(muster_share_partition_unreadable[4m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Group {{ $labels.group }} cannot read partition {{ $labels.partition }} of {{ $labels.topic }}. The console shows why.
+
       # One offset in each partition may have been a transaction marker.
       - alert: MusterUnreadRecordsDeleted
         expr: |

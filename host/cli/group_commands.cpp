@@ -37,7 +37,7 @@ Form form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::
 
 Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& id,
                                    std::optional<SteeringReport>& steering, std::ostream& err,
-                                   nlohmann::ordered_json* streams_progress = nullptr) {
+                                   nlohmann::ordered_json* progress = nullptr) {
   auto client = connect(scope);
   if (!client) return std::unexpected(client.error());
   auto group = find_group(*client, id);
@@ -62,14 +62,12 @@ Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& 
   if (!description.lag_times_unknown.empty())
     err << "note: " << printable(description.lag_times_unknown) << "\n";
   // Only Muster describes an assignor. Kafka would log an error for the request.
-  if (streams_progress != nullptr && description.group.type == "streams" &&
-      description.assignor_status) {
-    auto progress = read_streams_progress(*client, id);
-    if (progress) {
-      *streams_progress = std::move(*progress);
+  if (progress != nullptr && description.assignor_status) {
+    auto reported = read_group_progress(*client, description.group);
+    if (reported) {
+      *progress = std::move(*reported);
     } else {
-      err << "note: warm-ups and waiting instances are not shown: "
-          << printable(progress.error().what) << "\n";
+      err << "note: " << printable(reported.error().what) << "\n";
     }
   }
   return description;

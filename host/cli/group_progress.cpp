@@ -1,12 +1,16 @@
 #include "cli/group_progress.hpp"
 
+#include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "cli/text_table.hpp"
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <ostream>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace muster::host {
 namespace {
@@ -41,9 +45,16 @@ void print_reported(const Json& progress, const std::string& noun, const char* l
   table.print(out << "\n" << label << printable(reported_text(progress, noun + "_count")) << "\n");
 }
 
-}  // namespace
+// Only a share group with an order or a retry delay reports its queues.
+bool may_report_queues(Client& client, const std::string& group) {
+  const auto configs = describe_configs(client, ConfigResource::group, group);
+  return !configs || std::ranges::any_of(*configs, [](const ConfigRow& row) {
+    return (row.name == "share.ordering" && row.value != "none") ||
+           (row.name == "share.release.backoff.mode" && row.value != "off");
+  });
+}
 
-Outcome<nlohmann::ordered_json> read_streams_progress(Client& client, const std::string& group) {
+Outcome<Json> read_progress_fields(Client& client, const std::string& group) {
   const auto inspected = inspect_group(client, group, {.report = true});
   if (!inspected) return std::unexpected(inspected.error());
   if (inspected->report.empty()) {
@@ -51,18 +62,19 @@ Outcome<nlohmann::ordered_json> read_streams_progress(Client& client, const std:
         "the group's report requires DESCRIBE_CONFIGS on the group and DESCRIBE on its topics"});
   }
   const auto is_needed = [](int depth, Json::parse_event_t event, const Json& value) {
-    constexpr int depth_of_cells = 3;
+    constexpr int depth_of_cells = 4;
     if (depth != 1 || event != Json::parse_event_t::key) return depth <= depth_of_cells;
     const auto& name = value.get_ref<const std::string&>();
     return name.starts_with("warmup") || name.starts_with("waiting_instance") ||
-           name == "topology_fingerprint" || name == "switching_to";
+           name == "topology_fingerprint" || name == "switching_to" ||
+           name.starts_with("share_partition") || name == "ordering" || name == "release_backoff";
   };
   Json progress = Json::parse(inspected->report, is_needed, /*allow_exceptions=*/false);
   if (!progress.is_object()) return std::unexpected(Failure{"the group's report is malformed"});
   return progress;
 }
 
-void print_streams_progress(const nlohmann::ordered_json& progress, std::ostream& out) {
+void print_streams_progress(const Json& progress, std::ostream& out) {
   if (!progress.contains("topology_fingerprint")) return;
   out << "\ntopology  " << printable(reported_text(progress, "topology_fingerprint"));
   if (progress.contains("switching_to"))
@@ -83,6 +95,66 @@ void print_streams_progress(const nlohmann::ordered_json& progress, std::ostream
                   {{"LAG", Align::right}, "lag"},
                   {{"WAITED", Align::right}, "waited_ms"}},
                  out);
+}
+
+std::string queue_note(const Json& queue) {
+  if (!queue.is_object()) return "no consumer reads it";
+  std::string cause = reported_text(queue, "stopped_by");
+  if (cause == "error") return "UNREADABLE: " + reported_text(queue, "problem");
+  if (cause == "members") return "waits for members that may still be working";
+  if (cause == "window" || cause == "span" || cause == "cache") cause += " full";
+  return cause;
+}
+
+std::string longest_queue_text(const Json& queue) {
+  const std::string length = reported_text(queue, "longest_key_queue");
+  if (length == "0" || length == "-") return "-";
+  return length + " from offset " + reported_text(queue, "longest_key_offset");
+}
+
+void print_share_queues(const Json& progress, std::ostream& out) {
+  if (!progress.contains("ordering") && !progress.contains("release_backoff")) return;
+  out << "\nordering  " << printable(reported_text(progress, "ordering")) << "\nbackoff   "
+      << printable(reported_text(progress, "release_backoff")) << "\n";
+  const auto rows = progress.find("share_partitions");
+  if (rows == progress.end() || !rows->is_array() || rows->empty()) return;
+  TextTable table({{"TOPIC"},
+                   {"PARTITION", Align::right},
+                   {"IN FLIGHT", Align::right},
+                   {"DELAYED", Align::right},
+                   {"BLOCKED", Align::right},
+                   {"DELIVERABLE", Align::right},
+                   {"LONGEST KEY QUEUE"},
+                   {"NOTE"}});
+  for (const Json& row : *rows) {
+    const Json queue = row.contains("queue") ? row.at("queue") : Json();
+    table.add({reported_text(row, "topic"), reported_text(row, "partition"),
+               reported_text(row, "in_flight"), reported_text(queue, "delayed"),
+               reported_text(queue, "blocked"), reported_text(queue, "deliverable"),
+               longest_queue_text(queue), queue_note(queue)});
+  }
+  table.print(out << "\n");
+  if (const std::string total = reported_text(progress, "share_partition_count");
+      total != std::to_string(rows->size())) {
+    out << "these are " << rows->size() << " of " << printable(total) << " partitions\n";
+  }
+}
+
+}  // namespace
+
+Outcome<nlohmann::ordered_json> read_group_progress(Client& client, const GroupRow& group) {
+  const bool has_queues = group.type == "share" && may_report_queues(client, group.id);
+  if (!has_queues && group.type != "streams") return Json::object();
+  auto progress = read_progress_fields(client, group.id);
+  if (progress) return progress;
+  const std::string missing =
+      has_queues ? "delayed, blocked and unreadable records" : "warm-ups and waiting instances";
+  return std::unexpected(Failure{missing + " are not shown: " + progress.error().what});
+}
+
+void print_group_progress(const nlohmann::ordered_json& progress, std::ostream& out) {
+  print_streams_progress(progress, out);
+  print_share_queues(progress, out);
 }
 
 }  // namespace muster::host

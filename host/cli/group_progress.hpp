@@ -1,5 +1,5 @@
-// The part of `muster group describe` that comes from a streams group's report: its warm-ups, and
-// the instances that wait with another topology.
+// The part of `muster group describe` that comes from a group's report: a streams group's warm-ups
+// and waiting instances, and what the records of a share group wait for.
 #pragma once
 
 #include "admin/inspect/failure.hpp"
@@ -7,16 +7,16 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <iosfwd>
-#include <string>
 
 namespace muster::host {
 
 class Client;
+struct GroupRow;
 
-// Returns an object with those fields. The report of an older host has none of them.
-[[nodiscard]] Outcome<nlohmann::ordered_json> read_streams_progress(Client& client,
-                                                                    const std::string& group);
+// Returns an object with those fields. It is empty for other groups, and for an older host.
+[[nodiscard]] Outcome<nlohmann::ordered_json> read_group_progress(Client& client,
+                                                                  const GroupRow& group);
 
-void print_streams_progress(const nlohmann::ordered_json& progress, std::ostream& out);
+void print_group_progress(const nlohmann::ordered_json& progress, std::ostream& out);
 
 }  // namespace muster::host

@@ -297,7 +297,7 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
 }
 
 void print(const GroupDescription& description, Form form, std::ostream& out,
-           const SteeringReport* steering, const Json* streams_progress) {
+           const SteeringReport* steering, const Json* progress) {
   const GroupRow& group = description.group;
   if (form == Form::json) {
     Json json = group;
@@ -312,7 +312,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["assignor_warning"] = json_or_null(status.warning);
     json["assignor_shadow"] = shadow_json(status.shadow);
     json["steering"] = steering != nullptr ? Json(*steering) : Json();
-    if (streams_progress != nullptr) json.update(*streams_progress);
+    if (progress != nullptr) json.update(*progress);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
     print_json(json, out);
@@ -327,7 +327,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
   }
   print_assignor(description, out);
   print_members(description, out);
-  if (streams_progress != nullptr) print_streams_progress(*streams_progress, out);
+  if (progress != nullptr) print_group_progress(*progress, out);
   out << "\n";
   print_offset_table(description, out);
 }

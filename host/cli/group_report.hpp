@@ -23,7 +23,7 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
 struct SteeringReport;
 void print(const GroupDescription& description, Form form, std::ostream& out,
            const SteeringReport* steering = nullptr,
-           const nlohmann::ordered_json* streams_progress = nullptr);
+           const nlohmann::ordered_json* progress = nullptr);
 void print(const GroupConfigs& group, Form form, std::ostream& out);
 void print(const RebalanceReport& report, Form form, std::ostream& out);
 void print_offsets(const GroupDescription& description, Form form, std::ostream& out);

@@ -599,7 +599,7 @@ components:
         share_partition_count: {type: integer}
         share_partitions:
           type: array
-          description: The first 1,000 partitions of a share group. Counts start when the shard is loaded or the offset is reset.
+          description: Up to 1,000 partitions of a share group, unreadable ones first. Counts start when the shard is loaded or the offset is reset.
           items:
             type: object
             required: [topic, partition, start_offset, end_offset, in_flight, accepted, released, rejected, renewals,
@@ -617,6 +617,24 @@ components:
               lock_timeouts: {type: integer}
               redeliveries: {type: integer}
               dead_letters: {type: integer}
+              queue:
+                type: object
+                description: What the records in the window wait for. It needs `ordering` or `release_backoff`, and a consumer that reads the partition.
+                required: [delayed, blocked, deliverable, longest_key_queue, longest_key_offset, cached_bytes, stopped_by, problem]
+                properties:
+                  delayed: {type: integer, description: Released records that wait for their retry delay.}
+                  blocked: {type: integer, description: Records that wait for an earlier record of their key.}
+                  deliverable: {type: integer, description: Records that wait only for a consumer.}
+                  longest_key_queue: {type: integer, description: The most unsettled records that have one key.}
+                  longest_key_offset: {type: integer, description: "The first of those records, or -1."}
+                  cached_bytes: {type: integer}
+                  stopped_by:
+                    type: string
+                    enum: ["", window, span, cache, members, error]
+                    description: A full window, span or cache stops only reading ahead. With `members`, delivery waits for members after a load.
+                  problem: {type: string, description: The cause of an `error`. It is empty otherwise.}
+        ordering: {type: string, enum: [key], description: It is absent from an unordered group.}
+        release_backoff: {type: string, enum: [fixed, exponential], description: It is absent without a retry delay.}
         dead_letter_topic: {type: string}
         assignors:
           type: object

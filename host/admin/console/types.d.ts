@@ -126,6 +126,10 @@ export interface SharePartition extends Record<ShareCounter, number> {
   partition: number;
   start_offset: number;
   end_offset: number;
+  queue?: {
+    delayed: number; blocked: number; deliverable: number; longest_key_queue: number; longest_key_offset: number;
+    cached_bytes: number; stopped_by: string; problem: string;
+  };
 }
 
 export interface Report {
@@ -148,6 +152,8 @@ export interface Report {
   status?: { code: string; detail: string }[];
   share_partition_count?: number;
   share_partitions?: SharePartition[];
+  ordering?: string;
+  release_backoff?: string;
   dead_letter_topic?: string;
 }
 

@@ -1,9 +1,11 @@
 // What the admin API shows of a share group. [shard]
 #include <muster/sdk/report.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <ranges>
+#include <vector>
 
 #include "fetching/leader_changes.hpp"
 #include "ordering/ordered_delivery.hpp"
@@ -55,6 +57,18 @@ void report_queue(sdk::JsonWriter& json, const Leader& leader, std::string_view 
   json.field("problem", leader.order ? std::string_view(leader.order->problem()) : "").end_object();
 }
 
+// Unreadable partitions come first, so that the report's limit does not hide them.
+auto in_report_order(const StoredStates::Partitions& partitions, const GroupDelivery& delivery) {
+  std::vector<const StoredStates::Partitions::value_type*> all;
+  all.reserve(partitions.size());
+  for (const auto& entry : partitions) all.push_back(&entry);
+  std::ranges::stable_partition(all, [&](const auto* entry) {
+    const KeyOrder* order = delivery.find_order(entry->first);
+    return order != nullptr && !order->problem().empty();
+  });
+  return all;
+}
+
 }  // namespace
 
 void Shard::report(std::string_view id, sdk::BytesSink& out) const {
@@ -65,7 +79,9 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
   sdk::Report report(group.members().size(), group.epoch, group.assignment_epoch);
   sdk::JsonWriter& json = report.json();
   json.field("share_partition_count", partitions.size()).key("share_partitions").begin_array();
-  for (const auto& [at, stored] : partitions | std::views::take(max_reported_partitions)) {
+  const auto entries = in_report_order(partitions, delivery);
+  for (const auto* entry : entries | std::views::take(max_reported_partitions)) {
+    const auto& [at, stored] = *entry;
     const auto topic = shard_.metadata().by_id(sdk::Uuid{at.topic_id.bytes});
     json.begin_object().key("topic");
     topic ? json.value(topic->name()) : json.value(at.topic_id.to_string());

@@ -264,6 +264,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, group: g}
             exp_annotations: {summary: "Group g waits for an open transaction on 2 of its partitions."}
+  - name: MusterSharePartitionUnreadable
+    interval: 1m
+    input_series:
+      - {series: 'muster_share_partition_unreadable{instance="a", group="g", topic="t", partition="0"}', values: 1 stale _ 1 stale 1}
+      - {series: 'muster_share_partition_unreadable{instance="a", group="g", topic="t", partition="1"}', values: 1x3 0x3}
+      - {series: 'muster_share_partition_unreadable{instance="a", group="gone", topic="t", partition="0"}', values: 1 stale}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MusterSharePartitionUnreadable
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g, topic: t, partition: "0"}
+            exp_annotations: {summary: "Group g cannot read partition 0 of t. The console shows why."}
   - name: MusterUnreadRecordsDeleted
     interval: 1m
     input_series:

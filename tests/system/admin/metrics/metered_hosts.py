@@ -72,8 +72,11 @@ def start_busy_host(stack: ExitStack) -> Any:
     host.commit('behind "by\\ 7"\n', "orders", {0: 3})
     host.commit("streams", "orders", {0: 3})
     connection = host.connect()
-    host.set_group_config("share", "share.auto.offset.reset", "earliest")
+    for group in ("share", "ordered"):
+        host.set_group_config(group, "share.auto.offset.reset", "earliest")
+    host.set_group_config("ordered", "share.ordering", "key")
     members = [host.consumer(protocol, ["orders"], protocol) for protocol in ("consumer", "classic", "share")]
+    members.append(host.consumer("ordered", ["orders"], "share"))
     host.set_group_config("streams", "streams.topology.replace", "rolling")
     for instance in "01":  # The second has another topology, and waits.
         streams = connection.call("StreamsGroupHeartbeat", {

@@ -16,7 +16,7 @@ import { lagPanel } from "./lag_chart.js";
 import { memberMap } from "./member_map.js";
 import { offsetsTab } from "./offsets.js";
 import { orderProgress } from "./orders.js";
-import { shareTab } from "./share.js";
+import { shareTab, unreadableNotice } from "./share.js";
 import { steeringButtons, steeringNotices } from "./steering.js";
 import { streamsStatus, streamsTab } from "./streams.js";
 
@@ -84,6 +84,7 @@ function groupPage(context) {
   const tab = own.find(({ id }) => id === route().tab);
   return html`<div class="stack">
     ${steeringNotices(context)}
+    ${unreadableNotice(context)}
     ${figures(context)}
     ${steeringButtons(context)}
     ${orderProgress(context)}

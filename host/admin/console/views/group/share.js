@@ -1,10 +1,11 @@
-// A share group's deliveries: records in flight, renewals, redeliveries and dead letters.
-import { number, sum } from "../../format.js";
+// A share group's deliveries: what its records wait for, records in flight, renewals, redeliveries and dead letters.
+import { count, number, sentence, sum } from "../../format.js";
 import { html } from "../../libraries.js";
-import { empty, name, notice, panel, tiles } from "../../parts/basics.js";
+import { badge, empty, name, notice, panel, tiles } from "../../parts/basics.js";
 import { pagedHere, table } from "../../parts/table.js";
 
-/** @import {ShareCounter, SharePartition} from "../../types.js" */
+/** @import {Report, ShareCounter, SharePartition} from "../../types.js" */
+/** @import {Context} from "./context.js" */
 
 /** @type {[ShareCounter, string][]} */
 const counters = [
@@ -18,11 +19,27 @@ const counters = [
   ["dead_letters", "Dead letters"],
 ];
 
+/** @type {["delayed" | "blocked" | "deliverable", string][]} */
+const waits = [["delayed", "Delayed"], ["blocked", "Blocked"], ["deliverable", "Deliverable"]];
+
+const stops = new Map([
+  ["window", "Window full"],
+  ["span", "Span full"],
+  ["cache", "Cache full"],
+  ["members", "Waits for members that may still be working"],
+]);
+
+/** @param {SharePartition} row */
+const key = ({ topic, partition }) => `${partition} ${topic}`;
+
+/** @param {SharePartition} row */
+const isUnreadable = ({ queue }) => queue?.stopped_by === "error";
+
 /** @param {number} value It is -1 until the first fetch. */
 const offset = (value) => number(value < 0 ? null : value);
 
 /** @param {SharePartition[]} rows */
-const partitionTable = (rows) => table(rows, { key: ({ topic, partition }) => `${partition} ${topic}` }, [
+const partitionTable = (rows) => table(rows, { key }, [
   { title: "Topic", cell: ({ topic }) => name(topic) },
   { title: "Partition", kind: "number", cell: ({ partition }) => partition },
   { title: "Start", kind: "number", cell: (row) => offset(row.start_offset) },
@@ -31,8 +48,45 @@ const partitionTable = (rows) => table(rows, { key: ({ topic, partition }) => `$
     { title, kind: "number", cell: (/** @type {SharePartition} */ row) => number(row[counter]) })),
 ]);
 
-/** @param {import("./context.js").Context} context */
-export function shareTab({ report }) {
+/** @param {SharePartition} row */
+function queueNote(row) {
+  const { queue } = row;
+  if (!queue) return badge("idle", "No consumer reads it");
+  if (isUnreadable(row)) return html`${badge("bad", "Unreadable")} ${sentence(queue.problem)}`;
+  return queue.stopped_by && badge("busy", stops.get(queue.stopped_by) ?? queue.stopped_by);
+}
+
+/** @param {SharePartition[]} rows */
+const queueTable = (rows) => table(rows, { key }, [
+  { title: "Topic", cell: ({ topic }) => name(topic) },
+  { title: "Partition", kind: "number", cell: ({ partition }) => partition },
+  ...waits.map(([wait, title]) => (
+    { title, kind: "number", cell: (/** @type {SharePartition} */ row) => number(row.queue?.[wait]) })),
+  { title: "Longest key queue", kind: "number", cell: ({ queue }) =>
+    (queue?.longest_key_queue ? `${number(queue.longest_key_queue)} from offset ${queue.longest_key_offset}` : "–") },
+  { title: "Note", cell: queueNote },
+]);
+
+/** @param {Report} report */
+function queuePanel({ share_partitions: partitions = [], ordering, release_backoff: backoff }) {
+  if (partitions.length === 0 || !(ordering || backoff)) return null;
+  const note = html`
+    <span>Delayed records wait for a retry, blocked ones for their key, and deliverable ones for a consumer.</span>
+    <span>Ordering: ${ordering ?? "none"}. Retry delay: ${backoff ?? "off"}.</span>`;
+  return panel({ title: "Waiting records", note },
+    pagedHere(partitions, { limit: 100, noun: "partitions", none: null }, queueTable));
+}
+
+/** @param {Context} context */
+export function unreadableNotice({ report }) {
+  const rows = report.share_partitions?.filter(isUnreadable) ?? [];
+  const [first] = rows;
+  return first && notice("bad", html`<strong>${count(rows.length, "partition")} cannot be read.</strong>
+    ${" "}Partition ${first.partition} of ${name(first.topic)}: ${first.queue?.problem}.`);
+}
+
+/** @param {Report} report */
+function deliveryPanel(report) {
   const { share_partitions: partitions = [], share_partition_count: total = 0, dead_letter_topic: topic } = report;
   const none = empty("No partitions yet", "A partition appears here once it has been assigned to a member.");
   const note = html`
@@ -45,3 +99,6 @@ export function shareTab({ report }) {
       tiles(counters.map(([counter, title]) => [title, number(sum(partitions.map((row) => row[counter])))]))}
     ${pagedHere(partitions, { limit: 100, noun: "partitions", none }, partitionTable)}`);
 }
+
+/** @param {Context} context */
+export const shareTab = ({ report }) => [queuePanel(report), deliveryPanel(report)];
