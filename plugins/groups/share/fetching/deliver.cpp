@@ -179,8 +179,7 @@ void take_offsets(DeliveryStep& step, std::uint64_t token, const DeliveryCall& c
     if (!still_reads(step, token, asked.id)) continue;
     const auto offset = offsets.of(asked.id);
     if (call.kind == CallKind::log_start) {
-      const auto move =
-          step.group.find_order(asked.id) == nullptr ? move_log_start : read_from_log_start;
+      const auto move = step.group.find_order(asked.id) == nullptr ? move_log_start : read_on_from;
       if (offset) move(step, asked.id, *offset);
     } else if (!offset) {
       fail_waiting(step, asked.id, offset.error());

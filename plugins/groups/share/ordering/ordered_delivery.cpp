@@ -19,6 +19,8 @@ namespace muster::share {
 namespace {
 
 constexpr std::int64_t shortest_holder_wait_ms = 5;
+// What a step archives must fit into one batch of the store. Other partitions follow in the next.
+constexpr std::size_t max_runs_per_step = 5'000;
 
 bool is_group_member(const DeliveryContext& context, std::string_view group_id,
                      std::string_view member) {
@@ -77,7 +79,12 @@ class OrderedDelivery {
     const bool is_on =
         source.sessions > 0 || (leader.order && leader.partition->acquired_records() > 0);
     if (!set_order(step_, leader, {id, is_on, is_read_committed_}) || source.sessions == 0) return;
-    admit(id, leader);
+    // A batch that cannot be decoded stops nothing once its records are settled.
+    if (leader.partition->start_offset() > leader.order->position().offset) {
+      read_on_from(step_, id, leader.partition->start_offset());
+      return step_.wake();
+    }
+    if (written_runs_ < max_runs_per_step) admit(id, leader);
     if (step_.context.is_withheld(step_.group_id, id)) return;
     source.leader = &leader;
     source.left = awaits_members_ ? 0 : std::ssize(leader.order->deliverable());
@@ -116,6 +123,11 @@ class OrderedDelivery {
     Outcome& outcome = step_.context.scratch.outcome;
     partition.admit(order.admitted_to(), up_to - 1, offsets, outcome);
     put_outcome(step_, id, outcome);
+    if (const StoredState* stored = step_.stored(id);
+        stored != nullptr && !outcome.write.batches.empty()) {
+      written_runs_ +=
+          outcome.write.batches.size() + stored->batches.size();  // if it is a snapshot
+    }
     step_.note(RecordsAdmitted{id, up_to});
     step_.wake();
   }
@@ -211,6 +223,7 @@ class OrderedDelivery {
   const std::int32_t lock_ms_ = step_.context.settings.lock_duration_ms(step_.group_id);
   const std::int32_t count_limit_ = step_.context.settings.delivery_count_limit(step_.group_id);
   std::map<TopicPartition, Source> sources_;
+  std::size_t written_runs_ = 0;
   std::vector<TopicPartition> wanted_;  // by a fetch whose client may read them
 };
 
@@ -231,7 +244,7 @@ void await_members(DeliveryStep& step) {
   MembersAwaited awaited{
       {}, step.context.monotonic_ms() + step.context.settings.lock_duration_ms(step.group_id)};
   for (const auto& [id, member] : step.context.state.find(step.group_id)->members()) {
-    if (!member.current.assigned.empty()) awaited.members.emplace_back(id);
+    awaited.members.emplace_back(id);  // also one that has just lost its last partition
   }
   if (awaited.members.empty()) return;
   step.wake_at(awaited.until_ms);

@@ -150,8 +150,11 @@ void take_read_ahead(DeliveryStep& step, std::uint64_t token, const sdk::Reply& 
       note.next.not_before_ms =
           now_ms + (error == Error::corrupt_message ? unreadable_retry_ms : retry_pause_ms);
       note.next.problem = sdk::text("cannot read offset ", offset, ": ", protocol::name(error));
-      if (error == Error::offset_out_of_range) out_of_range.push_back(id);
-      report_unreadable(step, id, error, note.next.problem, leader->order->memory() > 0);
+      if (error == Error::offset_out_of_range) {
+        out_of_range.push_back(id);
+      } else {
+        report_unreadable(step, id, error, note.next.problem, leader->order->memory() > 0);
+      }
     } else if (note.next.offset > offset || read.throttle_ms() > 0) {
       note.next.not_before_ms = now_ms + read.throttle_ms();
     } else if (is_empty || !read.of(id).records.empty()) {
@@ -167,7 +170,7 @@ void take_read_ahead(DeliveryStep& step, std::uint64_t token, const sdk::Reply& 
   step.wake();
 }
 
-void read_from_log_start(DeliveryStep& step, const TopicPartition& id, std::int64_t offset) {
+void read_on_from(DeliveryStep& step, const TopicPartition& id, std::int64_t offset) {
   if (offset > step.group.find_order(id)->position().offset)
     step.note(BatchesRead{id, {}, {offset}});
 }

@@ -10,6 +10,7 @@ void close_session(DeliveryStep& step, const SessionId& id, std::uint64_t connec
   for (const SessionPartition& one : session.partitions) release_all(step, one.id, id);
   end_fetches(step, id, connection);
   step.note(SessionClosed{id});
+  if (step.context.settings.is_ordered(step.group_id)) step.wake();  // to free the cache
 }
 
 void drop_sessions(const DeliveryContext& context, std::string_view group,
