@@ -17,6 +17,7 @@ set -eu
 "$here/groups.sh"
 "$here/allocator.sh"
 "$here/share.sh"
+"$here/key-order.sh"
 "$here/growth.sh"
 "$here/lag.sh"
 "$here/console.sh"
