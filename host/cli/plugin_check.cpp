@@ -9,6 +9,7 @@
 #include "cli/plugin_lookup.hpp"
 #include "cli/text_table.hpp"
 #include "config/name_list.hpp"
+#include "config/options.hpp"
 #include "observe/valid_text.hpp"
 #include "plugins/backtrace.hpp"
 
