@@ -10,8 +10,9 @@ target_link_libraries(share_fetch_rig
 
 add_executable(share_fetch_test
   acknowledging_test.cpp answer_test.cpp dead_letters_test.cpp fetching_test.cpp notes_test.cpp outboxes_test.cpp read_batches_test.cpp reset_policy_test.cpp session_test.cpp sessions_test.cpp
-  metrics_test.cpp source_records_test.cpp upstream_test.cpp report_test.cpp)
+  metrics_test.cpp source_records_test.cpp upstream_test.cpp report_test.cpp
+  queue_fixture.cpp key_order_test.cpp key_order_model_test.cpp retry_delay_test.cpp)
 target_link_libraries(share_fetch_test PRIVATE
-  share_fetch_rig muster_warnings GTest::gmock_main ZLIB::ZLIB)
+  share_fetch_rig record_codecs muster_warnings GTest::gmock_main ZLIB::ZLIB)
 muster_doors_of(share_fetch_test share)
 gtest_discover_tests(share_fetch_test TEST_PREFIX "unit." PROPERTIES LABELS unit)

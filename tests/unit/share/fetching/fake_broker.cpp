@@ -32,10 +32,11 @@ Message decoded(const testing::Call& call) {
 }
 
 // The records of one partition as the broker reads them: whole batches, at least the first.
-Buffer read(const FakeLog& log, std::int64_t offset, std::int32_t max_bytes, bool& any) {
+Buffer read(const FakeLog& log, std::int64_t offset, std::int64_t end, std::int32_t max_bytes,
+            bool& any) {
   Buffer out;
   for (const FakeLog::Batch& batch : log.batches) {
-    if (batch.last_offset < offset) continue;
+    if (batch.last_offset < offset || batch.base_offset >= end) continue;
     const std::size_t size = out.size() + batch.bytes.size();
     if (size > static_cast<std::size_t>(std::max(max_bytes, 0)) && (any || !out.empty())) break;
     out.insert(out.end(), batch.bytes.begin(), batch.bytes.end());
@@ -96,6 +97,7 @@ void FakeBroker::take(const testing::Call& call, std::int64_t now_ms) {
 }
 
 std::optional<std::int64_t> FakeBroker::next_due_ms() const {
+  if (is_paused) return std::nullopt;
   std::optional<std::int64_t> next;
   for (const Pending& one : pending) {
     if (!next || one.due_ms < *next) next = one.due_ms;
@@ -132,7 +134,8 @@ std::optional<Buffer> FakeBroker::fetch(const Pending& waiting, std::int64_t now
         if (out.error_code == 0) {
           const std::int32_t room = std::min(asked.partition_max_bytes,
                                              request.max_bytes - static_cast<std::int32_t>(bytes));
-          records.push_back(read(from, asked.fetch_offset, room, any));
+          const std::int64_t end = request.isolation_level == 1 ? from.open_from : INT64_MAX;
+          records.push_back(read(from, asked.fetch_offset, end, room, any));
           out.records = records.back();
           bytes += records.back().size();
         }
@@ -192,6 +195,7 @@ Buffer FakeBroker::describe_topics(const testing::Call& call) {
 }
 
 std::optional<std::pair<std::uint64_t, Buffer>> FakeBroker::answer(std::int64_t now_ms) {
+  if (is_paused) return std::nullopt;
   for (auto at = pending.begin(); at != pending.end(); ++at) {
     std::optional<Buffer> body = letters.answer(at->call);
     if (at->call.api_key == FetchRequest::api_key) body = fetch(*at, now_ms);

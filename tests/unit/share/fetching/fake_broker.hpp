@@ -29,6 +29,7 @@ struct FakeLog {
 
   std::int64_t start = 0;
   std::int64_t end = 0;
+  std::int64_t open_from = INT64_MAX;  // the first offset of an open transaction
   std::vector<Batch> batches;
   std::vector<protocol::FetchResponse::AbortedTransaction> aborted;
   std::int16_t error = 0;          // of every Fetch
@@ -55,6 +56,7 @@ class FakeBroker {
   void compact(std::string_view topic, std::int32_t partition, std::int64_t offset);
 
   LetterTopics letters;
+  bool is_paused = false;                    // it responds to no call
   std::size_t fetched_bytes = 0;             // of records in the newest answer to a Fetch
   int fetches = 0;                           // Fetch calls so far
   std::int32_t longest_poll_ms = INT32_MAX;  // the gateway ends a poll early

@@ -214,7 +214,29 @@ void ShareRig::take(testing::Outcome outcome) {
   for (const testing::Completion& done : last.completions) {
     if (parked.erase(done.token) == 0) throw std::logic_error("nobody waited");
     answers_[done.token] = read(asked_.at(done.token), done.body);
+    if (on_completion) on_completion(done);
   }
+  for (const testing::Offload& task : last.offloads) {
+    if (task.kind.starts_with("work/")) run_work(task);
+  }
+}
+
+void ShareRig::run_work(const testing::Offload& task) {
+  testing::Buffer input;
+  muster_input_sink sink{};
+  sink.struct_size = sizeof sink;
+  sink.self = &input;
+  sink.bytes = [](void* to, muster_bytes bytes) {
+    static_cast<testing::Buffer*>(to)->assign(bytes.data, bytes.data + bytes.size);
+  };
+  testing::ByteCollector out;
+  testing::ErrorText error;
+  if (task_input(task, &sink) != MUSTER_OK ||
+      table()->work(self(), testing::to_str(task.kind), testing::to_bytes(input), out.table(),
+                    error.table()) != MUSTER_OK) {
+    throw std::logic_error("an offload failed: " + error.text);
+  }
+  worked.emplace_back(task, std::move(out.bytes));
 }
 
 void ShareRig::reply(std::uint64_t token, std::int16_t error,
@@ -240,6 +262,12 @@ void ShareRig::reply(std::uint64_t token, std::int16_t error,
 void ShareRig::serve() {
   for (;;) {
     for (testing::Outcome& outcome : advance(0)) take(std::move(outcome));
+    if (!are_workers_paused && !worked.empty()) {
+      for (const auto& [task, result] : std::exchange(worked, {})) {
+        take(on_task(task, MUSTER_OK, testing::to_bytes(result)));
+      }
+      continue;
+    }
     const auto answered = broker.answer(host.now_ms);
     if (!answered) return;
     reply(answered->first, 0, answered->second);

@@ -5,10 +5,13 @@
 #include <muster/testing/protocol_rig.hpp>
 
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "fake_broker.hpp"
@@ -64,6 +67,11 @@ class ShareRig : public testing::ProtocolRig {
   int retained = 0;                              // replies that nobody has let go
   std::map<std::uint64_t, std::int64_t> parked;  // token -> its deadline; 0: none
 
+  // The results of `work/` offloads, which serve() hands in unless the workers are paused.
+  std::deque<std::pair<testing::Offload, testing::Buffer>> worked;
+  bool are_workers_paused = false;
+  std::function<void(const testing::Completion&)> on_completion;
+
   // With an initialised share state of group "g" that begins there; -1: where the reset policy
   // says.
   void topic(const std::string& name, std::uint32_t partitions, std::int64_t start_offset = 0);
@@ -115,6 +123,7 @@ class ShareRig : public testing::ProtocolRig {
   std::string read_fetch(const Asked& asked, const testing::Buffer& body);
   std::string read_acknowledge(const Asked& asked, const testing::Buffer& body);
   void reply(std::uint64_t token, std::int16_t error, const std::optional<testing::Buffer>& body);
+  void run_work(const testing::Offload& task);
   std::optional<std::int64_t> next_due_ms() const;
 
   std::uint64_t next_id_ = 1;

@@ -1,0 +1,1 @@
+muster_fuzz(keyed_records_fuzz 300000 share_static record_codecs muster_test_support)
