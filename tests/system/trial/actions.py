@@ -302,6 +302,22 @@ def skip_ahead(group: Group, random: Random) -> None:
             move(group, {partition: None}, "reset-offsets", *words, *random.choice(ways))
 
 
+def skip_delayed(group: Group, random: Random) -> None:
+    """The retry may be quicker, and then the skip must be refused."""
+    partition, seen = random.choice(sorted(group.traffic.busy)), len(group.events)
+
+    def released() -> list[int]:
+        return [event["offset"] for event in group.events[seen:] if event.get("releases") and event["partition"] == partition]
+
+    wait_for("a release", lambda: group.sees(lambda _: released()), PATIENCE_S, pause=0.1)
+    offset = released()[-1]
+    try:
+        move(group, {partition: offset + 1}, "skip", *selector(group, [partition]), "--offset", offset)
+    except Refused as refusal:
+        if not any(text in str(refusal) for text in ("already", "has passed", "meanwhile")):
+            raise
+
+
 def dry_runs(group: Group, random: Random) -> None:
     """The checks notice if one has an effect."""
     assignor = ASSIGNORS[group.workload.type][-1]
@@ -404,6 +420,7 @@ STEPS: list[Action[None]] = [
     Action(rewind_beside_another, 1, is_stateless),
     Action(call_off_rewind, 1.5, lambda group: is_stateless(group) and build_has("reset-offsets", "--cancel")),
     Action(skip_ahead, 2),
+    Action(skip_delayed, 6, lambda group: group.workload.ordered and is_untouched(group)),
     Action(dry_runs, 0.5, lambda group: group.is_settled),
     Action(swap_assignor, 1.5),
     Action(grow_topic, 1, lambda group: is_stateless(group) and (is_calm(group) or not group.workload.restarts_unseen)),

@@ -5,7 +5,7 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     action                 `what` it is about to do, which may be `confined_to` some partitions
     closing, reloading     it is about to close `member`, or to change the hosts' default assignor
     crashed, suspect       it has crashed `member`, or is about to hang or remove it
-    outage, recovered      a host or broker is about to fail, or is ready again
+    outage, recovered      a host or broker is about to fail, or is ready again; one that `stalls` holds responses back
     paused, resuming       `pause --wait` has succeeded for `partitions`, or they are about to be resumed
     drained                `drain --wait` has succeeded for `member`
     moving, moved          a reset or skip with this `id` begins or has ended; see Move
@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 
 from system.cluster.faults.history import Event
 from system.trial.view import Finding, View, pod_of
-from system.trial.workloads import ACCEPTABLE_LAG, CLASSIC, RETENTION_S, Workload
+from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, RETENTION_S, Workload
 
 ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
 
@@ -231,7 +231,7 @@ class Positions(Rule):
 
 
 class Deliveries(Rule):
-    """A share group delivers each record once, and again after a rewind."""
+    """A share group delivers each record until it is accepted, and again after a rewind."""
 
     name, types = "deliveries", ("share",)
 
@@ -265,22 +265,76 @@ class Deliveries(Rule):
         member, partition, offset = event["member"], event["partition"], event["offset"]
         earlier, moves = self._reads[partition].get(offset), self._moves[partition]
         if not self.view.is_suspect(member):
-            if earlier and not self._may_repeat(earlier):
+            if earlier and not event.get("releases") and not self._may_repeat(earlier):
                 self.report(f"{member} got offset {offset} of partition {partition}, which {earlier['member']} had got")
             if moves and moves[-1].passes(offset) and moves[-1].ended < event["time"]:
                 self.report(f"{member} got the skipped offset {offset} of partition {partition}")
-        self._reads[partition][offset] = event
+        if not event.get("releases"):
+            self._reads[partition][offset] = event
 
     def _is_lost(self, partition: int, offset: int) -> bool:
         read, moves = self._reads[partition].get(offset), self._moves[partition]
         due = max((move.began for move in moves if move.is_certain and not move.is_skip and (move.new or 0) <= offset), default=0)
         return not (read and read["time"] > due) and not any(
-            move.ended > due and (move.new is None or (offset == move.old if move.is_skip else offset < move.new)) for move in moves)
+            move.ended > due and (move.new is None or (offset == move.new - 1 if move.is_skip else offset < move.new)) for move in moves)
 
     def on_end(self, event: Event) -> None:
         for partition, end in event["ends"]:
             if lost := [offset for offset in range(end) if self._is_lost(partition, offset)]:
                 self.report(f"the offsets {lost[:10]} of partition {partition} were not delivered, or not again after a rewind")
+
+
+class KeyOrder(Rule):
+    """An ordered group works on the records of a key one by one, oldest first, and retries one only after the delay."""
+    name, types = "key order", ("share",)
+    _stalled_until = -math.inf  # A response that a stall has held back can arrive after its locks have expired.
+
+    def begin(self) -> None:
+        self._last: dict[tuple[int, str], Event] = {}  # The latest `read` or `worked` of each key.
+        self._moves: list[Move] = []
+
+    def on_outage(self, event: Event) -> None:
+        if event.get("stalls"):
+            self._stalled_until = math.inf
+
+    def on_recovered(self, event: Event) -> None:
+        if self._stalled_until == math.inf:
+            self._stalled_until = event["time"] + 2
+
+    def on_moving(self, event: Event) -> None:
+        self._moves += event["moves"]
+
+    def on_worked(self, event: Event) -> None:
+        key = event["partition"], event["key"]
+        last = self._last.get(key)
+        if last and last["offset"] == event["offset"]:
+            is_own = last["member"] == event["member"]
+            is_settled = last["settled"] or not event["releases"]
+            self._last[key] = {**(event if is_own else last), "settled": is_settled}
+
+    def _fault(self, last: Event, read: Event) -> str:
+        offset, before = read["offset"], last["offset"]
+        moves = [move for move in self._moves if move.partition == read["partition"] and move.ended > last["time"]]
+        was_healthy = not self.view.is_suspect(last["member"], last["time"])
+        if last["type"] == "read" and was_healthy and read["time"] > self._stalled_until:
+            return f"while {last['member']} worked on {before}"
+        if offset < before and not any(not move.is_skip and (move.new or 0) <= offset for move in moves):
+            return f"after {before}"
+        if offset > before and not last["settled"] and not any(
+                move.new is None or (before == move.new - 1 if move.is_skip else before < move.new) for move in moves):
+            return f"before {before} was settled"
+        # Delays are not stored, so a reset, a skip or a load ends them. The margin is for the host's coarser clock.
+        is_delayed = offset == before and last["releases"] and was_healthy and not moves and not self.view.had_outage(last["time"])
+        return "before its retry delay had passed" if is_delayed and read["time"] < last["time"] + 0.9 * BACKOFF_MS / 1000 else ""
+
+    def on_read(self, event: Event) -> None:
+        # A member that has hung or crashed may read records whose locks it has lost.
+        if not self.workload.ordered or self.view.is_suspect(event["member"]):
+            return
+        key = event["partition"], event["key"]
+        if (last := self._last.get(key)) and (fault := self._fault(last, event)):
+            self.report(f"{event['member']} got offset {event['offset']} of partition {key[0]} and key {key[1]} {fault}")
+        self._last[key] = {**event, "settled": event["count"] >= DELIVERY_LIMIT}
 
 
 class ExactlyOnce(Rule):
@@ -327,7 +381,7 @@ class WarmMoves(Rule):
             self.report(f"task {event['partition']} stood still while {event['member']} restored {event['records']} records")
 
 
-RULES: list[type[Rule]] = [OneReader, Unharmed, GivenUp, Confined, Positions, Deliveries, ExactlyOnce, WarmMoves]
+RULES: list[type[Rule]] = [OneReader, Unharmed, GivenUp, Confined, Positions, Deliveries, KeyOrder, ExactlyOnce, WarmMoves]
 
 
 def check(workload: Workload, events: list[Event]) -> list[Finding]:

@@ -9,6 +9,7 @@ from system.trial.workloads import Workload
 
 A, B = "g0-pod0-000", "g0-pod1-001"
 CONSUMER, EAGER, SHARE, STREAMS = (Workload("java", protocol) for protocol in ("consumer", "eager", "share", "streams"))
+ORDERED = replace(SHARE, ordered=True)
 
 
 def event(kind, member=None, **fields):
@@ -17,6 +18,11 @@ def event(kind, member=None, **fields):
 
 def read(member, *offsets):
     return [one for offset in offsets for one in event("read", member, partition=0, offset=offset, sent=0)]
+
+
+def works(member, offset, key="k", releases=False):
+    return [one for kind in ("read", "worked")
+            for one in event(kind, member, partition=0, offset=offset, sent=0, key=key, count=1, releases=releases)]
 
 
 def takes(member, *offsets):
@@ -135,6 +141,33 @@ class Rules(unittest.TestCase):
         self.right(read(A, 0, 2) + move(1, 2, skip=True) + end, SHARE)
         self.wrong("had got", read(A, 0, 2) + move(1, 2, skip=True) + read(A, 2), SHARE)
         self.wrong("skipped", move(0, 1, skip=True) + read(A, 0), SHARE)
+
+    def test_work_on_a_key_overlaps_only_if_a_lock_may_have_expired(self):
+        begun = works(A, 0)[:1]
+        self.right(begun + works(B, 1, "other"), ORDERED)
+        self.wrong("worked on 0", begun + works(A, 1), ORDERED)
+        self.wrong("worked on 0", begun + OUTAGE + works(B, 0), ORDERED)
+        self.wrong("worked on 0", begun + move(0, 1, skip=True) + works(B, 1), ORDERED)
+        self.right(begun + event("crashed", A) + works(B, 0), ORDERED)
+        self.right(begun + event("outage", stalls=True) + works(B, 0), ORDERED)
+        self.wrong("worked on 0", event("outage", stalls=True) + event("recovered") + begun + OUTAGE + works(B, 0), ORDERED)
+
+    def test_a_key_goes_back_only_after_a_rewind(self):
+        self.wrong("after 1", works(A, 1) + OUTAGE + works(B, 0), ORDERED)
+        self.right(works(A, 1) + move(2, 0) + works(B, 0), ORDERED)
+        self.wrong("after 1", move(2, 0) + works(A, 1) + works(B, 0), ORDERED)
+
+    def test_an_unsettled_record_blocks_its_key_until_it_is_skipped(self):
+        released = works(A, 0, releases=True)
+        self.wrong("before 0 was settled", released + event("crashed", A) + OUTAGE + works(B, 1), ORDERED)
+        self.wrong("before 0 was settled", released + move(5, 6, skip=True) + works(B, 1), ORDERED)
+        self.right(released + move(0, 1, skip=True) + works(B, 1), ORDERED)
+
+    def test_a_released_record_returns_after_its_delay(self):
+        released, end = works(A, 0, releases=True), event("end", ends=[(0, 1)])
+        self.right(released + LATER + works(B, 0) + works(A, 1) + end, ORDERED)
+        self.wrong("retry delay", released + works(B, 0), ORDERED)
+        self.wrong("not delivered", released + end, ORDERED)
 
     def test_streams_output_has_each_input_once(self):
         self.right(output((0, 1)) + move(1, 5) + output((5, 2), (6, 3)), STREAMS)

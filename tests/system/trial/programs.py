@@ -6,6 +6,8 @@ the history, each with one write, so that the order of the file is the order of 
 
     assign, revoke, lost   `partitions` of a rebalance callback
     read                   `partition`, `offset`, and the time at which the record was `sent`
+    worked                 a member of an ordered group is about to acknowledge a record. This event and its read also have
+                           the `key`, the delivery `count`, and whether the member `releases` it
     hanging                the application has stopped polling
     closed, failed         the client is closed, in the second case after the error `why`
     renewing, renewed      a share consumer has begun or finished its long work on `partition` and `offset`

@@ -1,6 +1,7 @@
 """Runs one seed: its groups play their rounds side by side, while faults hit the servers."""
 import itertools
 import logging
+import subprocess
 import threading
 import time
 import traceback
@@ -11,6 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
 
+from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
 from system.trial import actions, checker, rollouts, workloads
@@ -28,12 +30,21 @@ class Result:
     drawn: Counter[str] = field(default_factory=Counter)
 
 
+def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
+    """An earlier release has no ordered groups. It gets the same draws for the others."""
+    has_order = "share.ordering" in subprocess.check_output([MUSTER, "plugin", "options", "share"], text=True)
+    return workloads.draw_all(random) + [workloads.draw_ordered(Random(f"{seed} ordered"))] * has_order
+
+
 def set_up(group: Group) -> None:
     workload = group.workload
     group.create_topic(group.name, workload.partitions)
     group.steer("config", "--set", "lag.stuck.timeout.ms=10000")
     if workload.type == "share":
         group.steer("config", "--set", "share.auto.offset.reset=earliest")
+    if workload.ordered:
+        group.steer("config", "--set", "share.ordering=key", "--set", "share.release.backoff.mode=fixed",
+                    "--set", f"share.release.backoff.ms={workloads.BACKOFF_MS}")
     if workload.type == "streams":
         group.create_topic(f"{group.name}-out", 1)
         group.create_topic(f"{group.name}-other", 1)
@@ -95,7 +106,7 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     mode = MODES[seed % len(MODES)]
     real_kafka = seed % 15 in (4, 8)  # The others have a cheaper upstream: a Muster with the embedded broker.
     result = Result(f"seed {seed}, {mode}{' on Kafka' * real_kafka}")
-    plan = rollouts.SEEDS.get(seed) or [(one, lambda group: play_rounds(group, seed)) for one in workloads.draw_all(random)]
+    plan = rollouts.SEEDS.get(seed) or [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
     scripts = {f"s{seed}g{number}": script for number, (_, script) in enumerate(plan)}
     drawn = {name: workload for name, (workload, _) in zip(scripts, plan) if not only or name in only}
     logging.basicConfig(filename=work / "trial.log", format="%(asctime)s %(message)s")

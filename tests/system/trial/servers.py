@@ -36,7 +36,7 @@ GROUP_SETTINGS = {
        for kind in ("consumer", "share", "streams") for bound in ("", "min.")},
     **{f"group.share.{bound}record.lock.duration.ms": workloads.LOCK_MS for bound in ("", "min.")},
     **{f"group.streams.{bound}task.offset.interval.ms": 1000 * workloads.REPORT_INTERVAL_S for bound in ("", "min.")},
-    "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG, "group.share.delivery.count.limit": 10,
+    "group.streams.acceptable.recovery.lag": workloads.ACCEPTABLE_LAG, "group.share.delivery.count.limit": workloads.DELIVERY_LIMIT,
     "group.consumer.max.session.timeout.ms": 3600000, "group.initial.rebalance.delay.ms": 500, "group.streams.assignors": "sticky,rack-aware"}
 
 
@@ -105,10 +105,10 @@ class Servers:
                 raise Failure(f"{host.name} has ended by itself with status {host.process.returncode}")
 
     @contextmanager
-    def _outage(self, what: str) -> Iterator[None]:
+    def _outage(self, what: str, stalls: bool = False) -> Iterator[None]:
         self.outage_ended = math.inf
         self.history.record("action", what=what)
-        self.history.record("outage")
+        self.history.record("outage", stalls=stalls)
         try:
             yield
             self._await_ready()
@@ -137,7 +137,7 @@ class Servers:
 
     def freeze_broker(self, random: Random) -> None:
         pid, seconds = self._upstream_pid or self.hosts[0].process.pid, random.randint(2, 5)
-        with self._outage(f"freeze the broker for {seconds} s"):
+        with self._outage(f"freeze the broker for {seconds} s", stalls=True):
             os.kill(pid, signal.SIGSTOP)
             time.sleep(seconds)
             os.kill(pid, signal.SIGCONT)
@@ -146,7 +146,7 @@ class Servers:
         """One of three brokers stays frozen until the cluster has dropped it and the hosts have gone on without it."""
         assert self._kafka
         node = random.choice(self._kafka.nodes)
-        with self._outage(f"silence broker {node}"), self._kafka.frozen(node):
+        with self._outage(f"silence broker {node}", stalls=True), self._kafka.frozen(node):
             for host in self.hosts:
                 for target in [("--server", host.bootstrap), ("--data-dir", str(host.data_dir))] * len(self._kafka.nodes):
                     done = subprocess.run([MUSTER, "topic", "list", *target], capture_output=True, text=True, check=False)

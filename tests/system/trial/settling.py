@@ -65,9 +65,10 @@ def balanced(state: State) -> Iterator[Finding]:
     """Paused partitions still count for their owners. Drained members work only if no other is left."""
     workers = [member for member in state.members if member not in state.drained] or state.members
     counts = {member: len(state.owned(member)) + state.other_tasks(member) for member in state.members}
-    share = (state.partitions + sum(map(state.other_tasks, state.members))) / len(workers)
+    readers = math.ceil(len(workers) / state.partitions) if state.workload.type == "share" else 1  # Of each partition.
+    share = (readers * state.partitions + sum(map(state.other_tasks, state.members))) / len(workers)
     missing = sum(max(0, math.floor(share) - counts[member]) for member in workers)
-    if missing > len(state.paused) or any(count > (math.ceil(share) if member in workers else 0) for member, count in counts.items()):
+    if missing > readers * len(state.paused) or any(count > (math.ceil(share) if member in workers else 0) for member, count in counts.items()):
         yield Finding("balanced", f"the partitions per member are {counts}, with {sorted(state.drained)} drained")
 
 

@@ -39,9 +39,11 @@ class Traffic:
         backlog = ACCEPTABLE_LAG if self._workload.type == "streams" else BACKLOG
         written = 0
         while not self._closing.wait(0 if written < backlog else 1):
+            # In an ordered group, three keys take turns, each with three records in a row.
+            key = written // 3 % 3 if self._workload.ordered else written
             for partition in self.busy:
                 try:
-                    producer.produce(self._topic, f"{time.monotonic():.3f}", str(written * self.partitions + partition),
+                    producer.produce(self._topic, f"{time.monotonic():.3f}", str(key * self.partitions + partition),
                                      partition, on_delivery=self._delivered)
                 except Exception as unknown_partition:
                     logging.warning("%s: %s", self._topic, unknown_partition)

@@ -7,6 +7,7 @@ RETENTION_S = 60  # The shortest that offsets.retention.minutes allows, and the 
 REPORT_INTERVAL_S, ACCEPTABLE_LAG = 2, 300
 # The topologies of StreamsMember.java that can replace each other, with the id of the sub-topology that reads the group's topic.
 TOPOLOGIES = {"first": "0", "retention": "0", "renumbered": "1"}
+BACKOFF_MS, DELIVERY_LIMIT = 1500, 10
 BACKLOG = 10  # Every partition starts with at least so many records.
 
 CLASSIC = ("eager", "cooperative")
@@ -30,6 +31,7 @@ class Workload:
     unused_store: bool = False
     classic_streams: bool = False
     starts_direct: bool = False  # Whether its first members connect to the upstream.
+    ordered: bool = False  # Whether it is a share group with order by key and a retry delay.
 
     @property
     def type(self) -> str:
@@ -38,7 +40,7 @@ class Workload:
 
     @property
     def max_members(self) -> int:
-        return 8 if self.type == "consumer" else 3
+        return 8 if self.type == "consumer" else 5 if self.ordered else 3
 
     @property
     def restarts_unseen(self) -> bool:
@@ -67,6 +69,11 @@ def draw(random: Random, protocol: str) -> Workload:
     return Workload(client, protocol, members, partitions, static=random.random() < 0.4 and client != "kafkajs",
                     commits=random.choice(["auto", "each-poll", "never"]), delay_ms=delay_ms,
                     heartbeat_ms=random.choice([1000, 3000]), old=old)
+
+
+def draw_ordered(random: Random) -> Workload:
+    """Its members share partitions. franz-go is left out, because it fetches ahead and so may overlap after a failover."""
+    return Workload(random.choice(["java", "librdkafka"]), "share", members=4, partitions=2, delay_ms=random.choice([0, 10]), ordered=True)
 
 
 def draw_all(random: Random) -> list[Workload]:

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 
 public abstract class Member {
     static final Duration POLL = Duration.ofMillis(500);
@@ -54,6 +55,11 @@ public abstract class Member {
         say("read", Map.of("partition", partition, "offset", offset, "sent", Double.valueOf(value)));
     }
 
+    final void commit(ShareConsumer<?, ?> consumer) {
+        consumer.commitSync().forEach((at, error) -> error.ifPresent(
+                why -> say("unacknowledged", Map.of("partition", at.partition(), "why", why.toString()))));
+    }
+
     /** Blocks while the member is to hang. */
     final boolean mayPoll() {
         if (command.equals("hang")) {
@@ -88,7 +94,7 @@ public abstract class Member {
             if (!members.containsKey(name)) {
                 Member member = switch (request.get("protocol").asText()) {
                     case "streams" -> new StreamsMember(request);
-                    case "share" -> new RenewingMember(request);
+                    case "share" -> request.get("ordered").asBoolean() ? new OrderedMember(request) : new RenewingMember(request);
                     default -> new ConsumerMember(request);
                 };
                 members.put(name, member);

@@ -51,8 +51,7 @@ final class RenewingMember extends Member {
                     consumer.acknowledge(record, type);
                     renews |= type == AcknowledgeType.RENEW;
                 }
-                consumer.commitSync().forEach((at, error) -> error.ifPresent(
-                        why -> say("unacknowledged", Map.of("partition", at.partition(), "why", why.toString()))));
+                commit(consumer);
                 if (renews) {
                     LockSupport.parkNanos(POLL.toNanos());
                 }

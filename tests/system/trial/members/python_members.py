@@ -13,7 +13,7 @@ import confluent_kafka  # type: ignore[import-not-found]
 import kafka  # type: ignore[import-not-found]
 from kafka.coordinator.assignors import cooperative_sticky  # type: ignore[import-not-found]
 
-POLL_S = 0.3
+POLL_S, WORK_S = 0.3, 0.05
 
 
 class Member:
@@ -44,6 +44,23 @@ class Member:
             self.say("failed", why=repr(failure))
 
 
+def read_fields(record: Any, ordered: bool) -> dict[str, object]:
+    fields = {"partition": record.partition(), "offset": record.offset(), "sent": float(record.value())}
+    if ordered:
+        count = record.delivery_count()
+        fields |= {"key": record.key().decode(), "count": count, "releases": record.offset() % 13 == 3 and count == 1}
+    return fields
+
+
+def work_and_acknowledge(member: Member, consumer: Any, records: list[Any]) -> None:
+    time.sleep(WORK_S)
+    for record in records:
+        fields, types = read_fields(record, ordered=True), confluent_kafka.AcknowledgeType
+        member.say("worked", **fields)
+        consumer.acknowledge(record, types.RELEASE if fields["releases"] else types.ACCEPT)
+    consumer.commit_sync()
+
+
 def librdkafka(member: Member) -> None:
     spec = member.spec
     settings = {"bootstrap.servers": spec["bootstrap"], "group.id": spec["group"], "client.id": spec["member"],
@@ -56,16 +73,18 @@ def librdkafka(member: Member) -> None:
                 raise confluent_kafka.KafkaException(error)
             logging.warning("%s: %s", spec["member"], error)
             return False
-        member.say("read", partition=record.partition(), offset=record.offset(), sent=float(record.value()))
+        member.say("read", **read_fields(record, spec["ordered"]))
         return True
 
     if spec["protocol"] == "share":
+        settings["share.acknowledgement.mode"] = "explicit" if spec["ordered"] else "implicit"
         with confluent_kafka.ShareConsumer(settings) as consumer:
             consumer.subscribe([spec["group"]])
             while member.may_poll():
                 try:
-                    for record in consumer.poll(POLL_S):
-                        report(record)
+                    records = [record for record in consumer.poll(POLL_S) if report(record)]
+                    if records and spec["ordered"]:
+                        work_and_acknowledge(member, consumer, records)
                 except confluent_kafka.KafkaException as failure:
                     if failure.args[0].fatal():
                         raise
