@@ -608,7 +608,7 @@ components:
               topic: {type: string}
               partition: {type: integer}
               start_offset: {type: integer, description: It is -1 until the group has one.}
-              end_offset: {type: integer, description: The exclusive end of the delivered records from `start_offset` on.}
+              end_offset: {type: integer, description: The exclusive end of the delivered or waiting records from `start_offset` on.}
               in_flight: {type: integer, description: Records that members have acquired.}
               accepted: {type: integer}
               released: {type: integer}

@@ -88,8 +88,10 @@ void Shard::report(std::string_view id, sdk::BytesSink& out) const {
     json.field("partition", at.partition);
     report_window(json, delivery.find_leader(at), stored);
     report_counts(json, deliveries.counters().read(id, at));
+    // An ordered partition that nobody reads has dropped its order, and with it any read error.
     if (const Leader* leader = delivery.find_leader(at);
-        leader != nullptr && leader->partition && settings_.holds_back(id)) {
+        leader != nullptr && leader->partition && settings_.holds_back(id) &&
+        (leader->order || !settings_.is_ordered(id))) {
       report_queue(json, *leader, stopped_by(this->delivery(), id, at, *leader));
     }
     json.end_object();

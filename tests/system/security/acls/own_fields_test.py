@@ -92,6 +92,8 @@ class OwnFields(unittest.TestCase):
             self.assert_seen(group, self.world.name('open'), WITH_TOPICS | {'partial'}, 'Actions')
 
     def check_configs(self):
+        self.configure('share', 'share.ordering', 'key')
+        self.assert_seen('share', 'ordering', WITH_TOPICS & WITH_CONFIGS, 'Report')
         self.configure('consumer', 'consumer.assignor.shadow', 'range')
         self.assert_seen('consumer', 'range', WITH_CONFIGS, 'Actions', 'Assignor')
         self.configure('consumer', 'consumer.assignor.rack.aware', 'true')
