@@ -1,4 +1,4 @@
-// The API keys 32700 to 32705 belong to Muster's own requests (protocol/schemas/extensions).
+// The API keys 32700 to 32706 belong to Muster's own requests (protocol/schemas/extensions).
 // ApiVersions does not list them, because Kafka's clients and tools do not know them.
 #pragma once
 
@@ -8,7 +8,7 @@
 namespace muster::host {
 
 [[nodiscard]] constexpr bool is_muster_api(std::int16_t key) {
-  return key >= 32700 && key <= 32705;
+  return key >= 32700 && key <= 32706;
 }
 
 // The size limit of such a request's body, which holds a few strings or a list of group ids.

@@ -1,0 +1,40 @@
+/* muster.selection/1: which groups Muster coordinates, while it relays the others to the upstream.
+ * Thread tags are explained in host.h. */
+#ifndef MUSTER_ABI_SELECTION_H
+#define MUSTER_ABI_SELECTION_H
+
+#include <muster/abi/types.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Since ABI 0.9. Optional: without it, Muster coordinates every group. */
+#define MUSTER_SERVICE_SELECTION "muster.selection/1"
+typedef struct muster_selection_v1 {
+  uint32_t struct_size;
+  void* self;
+  /* [pure] Returns 1 if upstream.groups is set. */
+  int32_t (*is_selective)(void* self);
+  /* [pure] Returns 1 if the option is not set, or one of its patterns matches. */
+  int32_t (*is_opted_in)(void* self, muster_str group);
+  /* [shard] In `decide`, in place of a response: the host that accepted the request passes it to
+   * its broker on the client's connection. The rest of the decision is carried out. Returns 0 and
+   * does nothing for a call, a request of the local socket, a part of a request, or a request from
+   * a host that cannot relay it. */
+  int32_t (*relay)(void* self);
+  /* [any] Writes why no group may go to Muster now, or with `to_muster` 0 to the upstream. It
+   * writes nothing if groups may. */
+  void (*hindrance)(void* self, int32_t to_muster, const muster_bytes_sink* out);
+  /* [any] For the broker: no group may go to Muster until it passes an empty reason. Copied. */
+  void (*hinder)(void* self, muster_str reason);
+  /* [control] For the broker, in `create`: clients reach other brokers directly. The host then
+   * relays all requests of share groups, and those for group configs that come to a node's port. */
+  void (*front)(void* self);
+} muster_selection_v1;
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

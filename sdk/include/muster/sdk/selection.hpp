@@ -1,0 +1,43 @@
+// muster.selection/1 in C++. abi/selection.h gives the contract.
+#pragma once
+
+#include <muster/abi/selection.h>
+
+#include <muster/sdk/host.hpp>
+
+#include <string>
+#include <string_view>
+
+namespace muster::sdk {
+
+// On a host without the service, every group is opted in and nothing is relayed.
+class Selection {
+ public:
+  explicit Selection(const Host& host)
+      : table_(host.service<muster_selection_v1>(MUSTER_SERVICE_SELECTION)) {}
+
+  [[nodiscard]] bool is_selective() const {
+    return table_ != nullptr && table_->is_selective(table_->self) != 0;
+  }
+  [[nodiscard]] bool is_opted_in(std::string_view group) const {
+    return table_ == nullptr || table_->is_opted_in(table_->self, to_str(group)) != 0;
+  }
+  [[nodiscard]] bool relay() const { return table_ != nullptr && table_->relay(table_->self) != 0; }
+
+  [[nodiscard]] std::string hindrance(bool to_muster) const {
+    detail::Collected reason;
+    if (table_ != nullptr) table_->hindrance(table_->self, to_muster ? 1 : 0, reason.sink());
+    return reason.take();
+  }
+  void hinder(std::string_view reason) const {
+    if (table_ != nullptr) table_->hinder(table_->self, to_str(reason));
+  }
+  void front() const {
+    if (table_ != nullptr) table_->front(table_->self);
+  }
+
+ private:
+  const muster_selection_v1* table_;
+};
+
+}  // namespace muster::sdk
