@@ -1,6 +1,6 @@
 #include "gateway.hpp"
 
-#include <ranges>
+#include <algorithm>
 
 #include <base/durable_file.hpp>
 #include <muster/protocol/apis.hpp>
@@ -51,18 +51,11 @@ Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
       upstream_(host, settings_,
                 {[this](const client::Topology& topology) { return vet_cluster(topology); },
                  [this](const client::Routes::Refresh& result) { refreshed(result); }}),
-      acls_(host, acl_settings_, upstream_),
       relay_(
-          host, upstream_,
-          [this] {
-            acls_.changed();
-            if (authorizer_) authorizer_->changed();
-          },
+          host, upstream_, [this] { authorization_->acls_changed(); },
           acl_settings_.asks ? Login::Accepts::any : Login::Accepts::named) {
   try {
-    if (acl_settings_.asks) {
-      authorizer_.emplace(host, acl_settings_, settings_.verdict_lifetime, upstream_);
-    }
+    authorization_ = Authorization::create(host, acl_settings_, settings_, upstream_, relay_);
     try_upstream();
   } catch (...) {
     upstream_.stop();
@@ -73,9 +66,8 @@ Gateway::Gateway(const sdk::Host& host, const sdk::Options& values)
 void Gateway::try_upstream() {
   const auto topology = first_contact(upstream_, settings_);
   if (!topology && topology.error().cause == client::Cause::unreachable) return;
-  const std::vector<std::string> problems = !topology     ? std::vector{topology.error().what}
-                                            : authorizer_ ? authorizer_->check()
-                                                          : acls_.check();
+  const std::vector<std::string> problems =
+      topology ? authorization_->check() : std::vector{topology.error().what};
   if (problems.empty()) return;
   std::string all;
   for (const std::string& problem : problems) all.append(all.empty() ? "" : "; ").append(problem);
@@ -97,7 +89,7 @@ void Gateway::watch(const sdk::MetadataEvents& events) {
     announce(*topology);
   });
   upstream_.every(settings_.metadata_interval, [this] { upstream_.routes().refresh(); });
-  authorizer_ ? authorizer_->start() : acls_.start();
+  authorization_->start();
 }
 
 client::Result<void> Gateway::vet_cluster(const client::Topology& topology) {
@@ -150,9 +142,7 @@ void Gateway::refreshed(const client::Routes::Refresh& result) {
 void Gateway::announce(const client::Topology& topology) {
   broker_watch_.update(topology);
   topics_->update(topology);
-  if (!authorizer_) return;
-  const auto nodes = std::views::keys(topology.brokers);
-  authorizer_->update({nodes.begin(), nodes.end()});
+  authorization_->update(topology);
 }
 
 void Gateway::report(const std::string& trouble) {
@@ -187,36 +177,11 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
     return serve_host(upstream_, relay_, request, std::move(answer));
   }
   const bool logs_in = asks_versions || is_sasl_api(api_key);
-  if (request.connection() == 0 || !(logs_in || admits(request))) {
+  if (request.connection() == 0 || !(logs_in || authorization_->admits(request))) {
     return answer.close();
   }
-  if (api_key == protocol::api::find_coordinator) try_doubted_right(request);
+  if (api_key == protocol::api::find_coordinator) authorization_->saw_group_client(request);
   relay_.handle(request, std::move(answer));
-}
-
-void Gateway::try_doubted_right(const sdk::Request& request) {
-  const auto right = acls_.doubted_right();
-  if (!right) return;
-  auto report = [this, tried = *right](std::span<const sdk::Verdict> verdicts) {
-    if (verdicts.front() == sdk::Verdict::denied) acls_.was_denied(tried);
-  };
-  relay_.ask(request, {probes::Plan({*right}), std::move(report)});
-}
-
-// A group gets no partitions of a topic that is hidden from the service principal, and no call
-// fails.
-void Gateway::granted_to_client(sdk::Resource type, std::string_view name) const {
-  if (type != sdk::Resource::topic) return;
-  const auto topology = upstream_.routes().topology();
-  if (!topology || topology->find(name) != nullptr) return;
-  upstream_.rights().needed({sdk::Operation::read, type, std::string(name)});
-}
-
-bool Gateway::admits(const sdk::Request& request) const {
-  if (!authorizer_) return acls_.admits(request.principal());
-  const bool has_handle = sdk::is_handle(request.principal());
-  return authorizer_->ready() &&
-         authorizer_->admits(has_handle ? request.claimed_principal() : request.principal());
 }
 
 sdk::Verdict Gateway::acls_allow(const sdk::Principal& who, sdk::Operation operation,
@@ -225,49 +190,14 @@ sdk::Verdict Gateway::acls_allow(const sdk::Principal& who, sdk::Operation opera
   if (settings_.has_cluster_name && type == sdk::Resource::group && upstream::is_state_name(name)) {
     return sdk::Verdict::denied;
   }
-  if (allows_all()) return sdk::Verdict::allowed;
-  if (!sdk::is_handle(who.name)) {
-    if (!acls_.allows(who, operation, type, name)) return sdk::Verdict::denied;
-    granted_to_client(type, name);
-    return sdk::Verdict::allowed;
-  }
-  // The probe for CREATE on a topic covers that right, and Kafka would log this denial.
-  const bool creates = type == sdk::Resource::cluster && operation == sdk::Operation::create;
-  return creates ? sdk::Verdict::denied : sdk::Verdict::ask;
+  return authorization_->verdict(who, operation, type, name);
 }
 
-// Where verdicts are asked for, only a request from an older host gets here.
-bool Gateway::acls_ready() const {
-  if (!serving_) return false;
-  acls_.start();
-  return allows_all() || acls_.ready();
-}
+bool Gateway::acls_ready() const { return serving_ && authorization_->judges_names(); }
 
 void Gateway::ask_verdicts(const sdk::Request& client, std::span<const muster_question> questions,
                            bool is_refresh, sdk::VerdictSink out) {
-  if (!serving_ || !authorizer_ || !authorizer_->ready()) return;
-  const auto lifetime_ms = static_cast<std::uint32_t>(settings_.verdict_lifetime.count());
-  if (!admits(client)) {
-    return out.give(std::vector(questions.size(), sdk::Verdict::denied), lifetime_ms);
-  }
-  std::vector<probes::Question> asked;
-  asked.reserve(questions.size());
-  for (const auto& [operation, type, name] : questions) {
-    asked.push_back(
-        {sdk::Operation{operation}, sdk::Resource{type}, std::string(sdk::to_view(name))});
-  }
-  const auto topology = upstream_.routes().topology();
-  const probes::Facts facts{authorizer_->has_group_configs(), [&](std::string_view topic) {
-                              return topology && topology->find(topic) != nullptr;
-                            }};
-  auto give = [this, asked, sink = std::move(out),
-               lifetime_ms](std::span<const sdk::Verdict> verdicts) mutable {
-    sink.give(verdicts, lifetime_ms);
-    for (std::size_t at = 0; at < verdicts.size(); ++at) {
-      if (verdicts[at] == sdk::Verdict::allowed) granted_to_client(asked[at].type, asked[at].name);
-    }
-  };
-  relay_.ask(client, {probes::Plan(std::move(asked), facts), std::move(give), is_refresh});
+  if (serving_) authorization_->ask(client, questions, is_refresh, std::move(out));
 }
 
 // Without a verdict the connection is closed, because clients retry no error of this API.
@@ -286,7 +216,7 @@ void Gateway::list_configs(const sdk::Request& request, sdk::Answer answer) {
   const sdk::Verdict known = acls_allow({request.principal(), request.client_host()},
                                         right.operation, right.type, right.name);
   if (known != sdk::Verdict::ask) return list(std::array{known});
-  if (request.connection() == 0 || !admits(request)) return;
+  if (request.connection() == 0 || !authorization_->admits(request)) return;
   relay_.ask(request, {probes::Plan({right}), std::move(list)});
 }
 
@@ -297,13 +227,14 @@ bool Gateway::may_call_for_client(const sdk::Request& request) const {
   if (request.api_key() != protocol::api::find_coordinator) return false;
   auto find = protocol::decode<protocol::FindCoordinatorRequest>(request.body(), request.version());
   if (!find || find->key_type != 0) return false;
-  if (sdk::is_handle(request.principal())) return authorizer_.has_value();
+  if (sdk::is_handle(request.principal())) return authorization_->asks();
   if (!acls_ready()) return false;
   constexpr std::int16_t first_batched = 4;
   if (request.version() < first_batched) find->coordinator_keys = {find->key};
   return std::ranges::all_of(find->coordinator_keys, [&](std::string_view group) {
-    return allows_all() || acls_.allows({request.principal(), request.client_host()},
-                                        sdk::Operation::describe, sdk::Resource::group, group);
+    return authorization_->verdict({request.principal(), request.client_host()},
+                                   sdk::Operation::describe, sdk::Resource::group,
+                                   group) == sdk::Verdict::allowed;
   });
 }
 
@@ -329,9 +260,7 @@ std::string Gateway::not_ready() const {
   if (!trouble_.empty()) return "the upstream is not available: " + trouble_;
   if (std::string why = broker_watch_.trouble(); !why.empty()) return why;
   if (std::string why = upstream_.relay_trouble(); !why.empty()) return why;
-  if (authorizer_)
-    return authorizer_->ready() ? "" : "the upstream has not responded to DescribeAcls";
-  return acls_.ready() ? "" : "there is no usable copy of the upstream's ACLs; see the log";
+  return authorization_->not_ready();
 }
 
 void Gateway::check_setup(const sdk::Host& host, const sdk::Options& values,

@@ -10,14 +10,14 @@
 
 #include <atomic>
 #include <filesystem>
+#include <memory>
 #include <mutex>
 #include <optional>
 
 #include <base/log_throttle.hpp>
 #include <muster/sdk/broker.hpp>
 
-#include "acls/authorizer_watch.hpp"
-#include "acls/upstream_acls.hpp"
+#include "acls/authorization.hpp"
 #include "relay/relay.hpp"
 #include "service/broker_watch.hpp"
 #include "service/offsets_guard.hpp"
@@ -45,7 +45,7 @@ class Gateway {
   [[nodiscard]] sdk::Verdict acls_allow(const sdk::Principal& who, sdk::Operation operation,
                                         sdk::Resource type, std::string_view name) const;
   [[nodiscard]] bool acls_ready() const;
-  [[nodiscard]] bool asks_verdicts() const { return authorizer_.has_value(); }
+  [[nodiscard]] bool asks_verdicts() const { return authorization_->asks(); }
   void ask_verdicts(const sdk::Request& client, std::span<const muster_question> questions,
                     bool is_refresh, sdk::VerdictSink out);
   void reload_secrets();
@@ -64,10 +64,6 @@ class Gateway {
  private:
   void try_upstream();
   [[nodiscard]] bool may_call_for_client(const sdk::Request& request) const;
-  [[nodiscard]] bool admits(const sdk::Request& request) const;
-  [[nodiscard]] bool allows_all() const { return authorizer_ && authorizer_->allows_all(); }
-  void granted_to_client(sdk::Resource type, std::string_view name) const;
-  void try_doubted_right(const sdk::Request& request);
   void list_configs(const sdk::Request& request, sdk::Answer answer);
 
   // These run on the service thread.
@@ -98,8 +94,7 @@ class Gateway {
   OffsetsGuard offsets_guard_{host_};
   mutable ServiceClient upstream_;
   BrokerWatch broker_watch_{host_, settings_, upstream_};
-  std::optional<AuthorizerWatch> authorizer_;  // set if verdicts are asked for
-  mutable UpstreamAcls acls_;
+  std::unique_ptr<Authorization> authorization_;
   Relay relay_;
 };
 
