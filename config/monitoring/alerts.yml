@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a problem with its upstream's {{ $labels.kind }}. Search its log for `obstacle:`."
 
+      - alert: MusterBypassed
+        expr: muster_gateway_obstacles{kind="coordinators"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Clients may bypass {{ $labels.instance }}, because not all replicas of __consumer_offsets are fronted. Run `muster check`."
+
       - alert: MusterShardsUnavailable
         expr: muster_shards_unavailable > 0
         for: 2m

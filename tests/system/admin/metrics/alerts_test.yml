@@ -192,6 +192,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, kind: rights, level: error}
             exp_annotations: {summary: "a has a problem with its upstream's rights. Search its log for `obstacle:`."}
+  - name: MusterBypassed
+    interval: 1m
+    input_series:
+      - {series: 'muster_gateway_obstacles{instance="a",kind="coordinators",level="warning"}', values: 1x3}
+      - {series: 'muster_gateway_obstacles{instance="b",kind="fronting",level="warning"}', values: 1x3}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MusterBypassed
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, kind: coordinators, level: warning}
+            exp_annotations: {summary: "Clients may bypass a, because not all replicas of __consumer_offsets are fronted. Run `muster check`."}
   - name: MusterShardsUnavailable
     interval: 1m
     input_series:
