@@ -61,7 +61,8 @@ class SecuredDeployment:
             "upstream.sasl.mechanism": MECHANISM, "upstream.sasl.username": "muster", "upstream.sasl.password.file": work / "muster.password",
             "upstream.fronted": f"{FRONTED_NODE}={self.real_address(FRONTED_NODE)}" if fronted else None,
             "listener.advertised": self.muster, "listener.security": "SASL_SSL", "listener.certificate": self.certificate,
-            "listener.key": self.key, "peer.certificate": self.certificate, "peer.key": self.key, "peer.ca": self.ca,
+            "listener.key": self.key, "peer.certificate": self.certificates / "stranger.pem",
+            "peer.key": self.certificates / "stranger.key", "peer.ca": self.certificates / "other-ca.pem",
             "cluster.name": "secured", "offsets.topic.num.partitions": SHARDS}
 
         self.kafka = KafkaCluster(cleanup, port, 1 + fronted, {**self._broker_settings(), **(brokers or {})}, version)
