@@ -51,9 +51,16 @@ void ClusterText::print_summary(std::ostream& out) const {
   out << "deployment  "
       << (status_.name.empty() ? "none; this host has a store of its own" : printable(status_.name))
       << "\nhosts       " << counts(hosts) << "\nshards      " << counts(shards) << "\n";
+  for (const Host* host : hosts_) {
+    if (!host->responded || !host->selective) continue;
+    out << "groups      " << printable(groups(*host)) << " are opted in, and all others relayed\n";
+  }
   std::string differing;
   for (const Property& one : differences()) differing += (differing.empty() ? "" : ", ") + one.name;
   if (!differing.empty()) out << "differences " << printable(differing) << "\n";
+  if (!status_.hindrance.empty()) {
+    out << "problem     no group moves to Muster, since " << printable(status_.hindrance) << "\n";
+  }
 }
 
 void ClusterText::print_hosts(std::ostream& out) const {

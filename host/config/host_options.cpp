@@ -1,4 +1,5 @@
 // The options that the host itself declares, under Kafka's names.
+#include "config/group_patterns.hpp"
 #include "config/muster_apis.hpp"
 #include "config/options.hpp"
 
@@ -8,6 +9,7 @@ namespace {
 constexpr std::int32_t config_type_boolean = 1;
 constexpr std::int32_t described_as_int = 3;
 constexpr std::int32_t config_type_long = 5;
+constexpr std::int32_t described_as_list = 7;
 
 constexpr muster_option host_option(const char* name, std::int32_t config_type, const char* value,
                                     const char* doc, const char* min = nullptr,
@@ -15,6 +17,7 @@ constexpr muster_option host_option(const char* name, std::int32_t config_type, 
   muster_option option{};
   option.name = name;
   option.type = config_type == config_type_boolean ? MUSTER_OPTION_BOOL : MUSTER_OPTION_INT64;
+  if (config_type == described_as_list) option.type = MUSTER_OPTION_LIST;
   option.scope = MUSTER_OPTION_HOST;
   option.config_type = config_type;
   option.default_value = value;
@@ -61,6 +64,10 @@ constexpr muster_option declared[] = {
         "The maximum request size in bytes. A connection that announces a larger request is "
         "closed.",
         "1024"),
+    host_option(group_patterns_option, described_as_list, nullptr,
+                "Ids of the groups that a gateway may coordinate, where * matches any text. Other "
+                "groups are relayed. If it is not set, Muster coordinates all groups, and if it is "
+                "empty, none."),
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include "config/muster_apis.hpp"
 
+#include <muster/protocol/group_apis.hpp>
 #include <muster/protocol/messages/api_versions_request.hpp>
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/list_config_resources_request.hpp>
@@ -16,6 +17,9 @@ namespace {
 
 using protocol::ApiVersionsRequest;
 using protocol::ApiVersionsResponse;
+
+// Tells the commands that groups have sides. It is only finalized, so Kafka's tools do not show it.
+constexpr std::string_view selection_feature = "muster.selection";
 
 // Kafka's pattern for client software names and versions:
 // [a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?
@@ -49,8 +53,18 @@ bool reaches_upstream(const ApiEntry& api) {
          api.claim.key == protocol::TxnOffsetCommitRequest::api_key;
 }
 
+// Kafka 3 lists version 0 of the consumer protocol although that is off, and librdkafka needs 1.
+bool serves_groups_with(const ApiVersionsResponse::ApiVersion& theirs, const ApiEntry& api) {
+  const bool is_preview =
+      theirs.max_version == 0 && (theirs.api_key == protocol::api::consumer_group_heartbeat ||
+                                  theirs.api_key == protocol::api::consumer_group_describe);
+  return protocol::names_groups(theirs.api_key) && !is_preview &&
+         theirs.max_version >= api.claim.min;
+}
+
 std::vector<ApiVersionsResponse::ApiVersion> common_ranges(const ApiVersionsResponse& upstream,
-                                                           const ApiTable& apis) {
+                                                           const ApiTable& apis,
+                                                           bool relays_groups) {
   std::vector<ApiVersionsResponse::ApiVersion> ranges;
   for (const auto& [key, api] : apis.entries()) {
     if (is_muster_api(key)) continue;
@@ -60,7 +74,8 @@ std::vector<ApiVersionsResponse::ApiVersion> common_ranges(const ApiVersionsResp
     if (theirs != upstream.api_keys.end()) {
       common.min_version = std::clamp(theirs->min_version, api.oldest(), api.claim.min);
     }
-    if (reaches_upstream(api)) {
+    if (reaches_upstream(api) ||
+        (relays_groups && theirs != upstream.api_keys.end() && serves_groups_with(*theirs, api))) {
       if (theirs == upstream.api_keys.end()) continue;
       common.min_version = std::max(common.min_version, theirs->min_version);
       common.max_version = std::min(common.max_version, theirs->max_version);
@@ -73,12 +88,12 @@ std::vector<ApiVersionsResponse::ApiVersion> common_ranges(const ApiVersionsResp
 }  // namespace
 
 void ApiVersions::merge(Bytes upstream, std::int16_t version, const ApiTable& apis,
-                        const ReplyTo& to) const {
+                        const ReplyTo& to, bool relays_groups) const {
   // An error may be in version 0, whatever the request's version was.
   if (protocol::Reader(upstream).read_int16() != 0) return to.body(upstream);
   auto response = protocol::decode<ApiVersionsResponse>(upstream, version);
   if (!response) return to.deliver({AnswerKind::close, {}, {}});
-  response->api_keys = common_ranges(*response, apis);
+  response->api_keys = common_ranges(*response, apis, relays_groups);
   const std::vector<FeatureLevel> features = features_.all();
   for (const FeatureLevel& feature : features) {
     // These describe the upstream's brokers. Raising the second makes transactions abort.
@@ -88,6 +103,7 @@ void ApiVersions::merge(Bytes upstream, std::int16_t version, const ApiTable& ap
     std::erase_if(response->finalized_features, same_name);
     add_feature(*response, feature, version);
   }
+  if (is_selective_) response->finalized_features.push_back({selection_feature, 1, 1});
   Buffer body;
   protocol::encode(*response, version, body);
   to.body(body);
@@ -137,6 +153,7 @@ void ApiVersions::answer(const muster_request& request, const ApiTable& apis,
     }
     response.finalized_features_epoch = features_.epoch();
     for (const FeatureLevel& feature : features) add_feature(response, feature, request.version);
+    if (is_selective_) response.finalized_features.push_back({selection_feature, 1, 1});
   }
   protocol::encode(response, request.version, body);
   to.body(body);

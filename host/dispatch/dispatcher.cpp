@@ -128,6 +128,7 @@ void Dispatcher::route(Passing whole) {
     whole.to.deliver({AnswerKind::close, {}, {}});
     return;
   }
+  if (selection_ != nullptr && divert(whole, routed)) return;
   if (routed.whole()) {
     muster_request keyed = whole.request;
     keyed.key = to_abi(routed.key());
@@ -250,6 +251,8 @@ void Dispatcher::to_group(Passing keyed) {
 void Dispatcher::to_resource(Passing keyed) {
   const std::string_view key = from_abi(keyed.request.key);
   const bool of_group = key.starts_with(group_resource);
+  if (of_group && selection_ != nullptr && divert_config(keyed, key.substr(group_resource.size())))
+    return;
   const bool of_topic = key.starts_with(topic_resource);
   const bool nobody_else = keyed.api.protocols == nullptr && !of_group;
   const bool relayed = relays_ && !of_group && key != no_resource_key;

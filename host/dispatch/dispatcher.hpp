@@ -1,11 +1,12 @@
 // From a request to whoever answers it: the host itself, the broker plugin, or the shard of a key.
 //
-// Threads: [any] after `open`; nothing here is written afterwards but counters.
+// Threads: [any] after `open`; nothing here is written afterwards but counters and caches.
 #pragma once
 
 #include "dispatch/api_table.hpp"
 #include "dispatch/mirror_hint.hpp"
 #include "dispatch/route_parts.hpp"
+#include "dispatch/upstream_versions.hpp"
 #include "runtime/shard.hpp"
 
 #include <base/log_throttle.hpp>
@@ -20,6 +21,7 @@ namespace muster::host {
 
 class ApiVersions;
 class FindCoordinator;
+class GroupSelection;
 
 // The shards that a connection's requests reached, so that they hear of its end.
 using TouchedShards = std::map<const Space*, std::vector<bool>>;
@@ -86,9 +88,16 @@ class Dispatcher : public Caller {
   // [control] While starting. SASL requests from this listener go to the broker.
   void add_sasl_listener(std::string name) { sasl_listeners_.insert(std::move(name)); }
 
+  // [control] While starting, if upstream.groups is set.
+  void set_selection(const GroupSelection& selection) { selection_ = &selection; }
+  const GroupSelection* selection() const { return selection_; }
+
   const ApiTable& apis() const { return apis_; }
   // The version must be one that the table has (ApiVersions: any).
   void dispatch(const muster_request& request, ReplyTo to, TouchedShards* touched = nullptr);
+  // Passes a request that got AnswerKind::relay to the broker. If it returns false, the request
+  // must wait for another answer.
+  [[nodiscard]] bool relay(const muster_request& request, ReplyTo to);
   void call(InternalCall call, ReplyTo to) override;
   // For a call that every shard serves: sends it to one shard, and merges such responses.
   void call_shard(const InternalCall& call, std::uint32_t shard, ReplyTo to);
@@ -138,6 +147,11 @@ class Dispatcher : public Caller {
   void serve_dropped(const muster_request& request, ReplyTo to, TouchedShards* touched);
   void describe_hosts(const muster_request& request, ReplyTo to);
   void relay_api_versions(const muster_request& request, ReplyTo to);
+  // dispatcher_selection.cpp. The first two return false if the request goes on to its shard.
+  bool divert(const Passing& whole, const RouteParts& routed);
+  bool divert_config(const Passing& keyed, std::string_view group);
+  bool is_for_fronted_node(const muster_request& request) const;
+  void ask_upstream_versions(muster_request request, ReplyTo to);
   // dispatcher_verdicts.cpp
   // Calls `then` on any thread, with MUSTER_ALLOWED if the client has all of the rights.
   using Authorized = std::move_only_function<void(const muster_request&, std::uint8_t verdict)>;
@@ -169,6 +183,8 @@ class Dispatcher : public Caller {
   Handler reload_;
   Handler describe_hosts_;
   const muster_authorize_v1* authorize_ = nullptr;
+  const GroupSelection* selection_ = nullptr;
+  UpstreamVersions upstream_versions_;
   ShardRouter* router_ = nullptr;
   Executor* executor_ = nullptr;
   RequestLimits limits_;

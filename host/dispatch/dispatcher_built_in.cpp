@@ -94,10 +94,13 @@ void Dispatcher::describe_hosts(const muster_request& request, ReplyTo to) {
 // still reload the host.
 void Dispatcher::relay_api_versions(const muster_request& request, ReplyTo to) {
   const auto local = is_from_host(request) ? std::make_shared<StoredRequest>(request) : nullptr;
-  auto done = [this, local, version = request.version, client = std::move(to)](OwnedAnswer answer) {
+  auto done = [this, local, node = request.node, version = request.version,
+               client = std::move(to)](OwnedAnswer answer) {
     answer.join();
     if (answer.kind == AnswerKind::body) {
-      parts_.api_versions->merge(answer.body, version, apis_, client);
+      const bool relays_groups =
+          selection_ != nullptr && !local && upstream_versions_.learn(node, answer.body, version);
+      parts_.api_versions->merge(answer.body, version, apis_, client, relays_groups);
     } else if (local) {
       parts_.api_versions->answer(local->request(), apis_, client);
     } else {

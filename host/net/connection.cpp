@@ -1,6 +1,7 @@
 #include "net/connection.hpp"
 
 #include "net/io_contexts.hpp"
+#include "runtime/permissions.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
@@ -116,7 +117,7 @@ void Connection::note_missing_node(std::int16_t api_key) {
 }
 
 bool Connection::has_room() const {
-  return phase_ == Phase::open && !guard_.login().blocks() && !broker_order_.blocks() &&
+  return phase_ == Phase::open && !guard_.login().blocks() && !waits_for_order() &&
          answers_.unanswered() < parts_.limits.connection_requests &&
          answers_.unanswered_bytes() < parts_.limits.connection_bytes &&
          writer_.collected_bytes() + answers_.held_bytes() < parts_.limits.connection_bytes &&
@@ -140,7 +141,7 @@ asio::awaitable<void> Connection::wait_for_room() {
       resume();
     }));
   }
-  const int limited = broker_order_.blocks() ? 0 : 1;
+  const int limited = waits_for_order() ? 0 : 1;
   parts_.observer->unread(limited);
   while (waits_for_room_ && phase_ < Phase::closing) {
     co_await sleep(hang_up_check);
@@ -240,12 +241,20 @@ bool Connection::confirm_login() {
 
 // A request waits for the broker's earlier answers, and a Fetch for memory for its response.
 bool Connection::must_wait(const ApiEntry& api) {
-  left_frames_ = !broker_order_.admits(api);
+  left_frames_ = !broker_order_.admits(api) || !relay_order_.admits(api);
+  if (relay_order_.blocks()) release_heartbeat();
   if (left_frames_) return true;
   const bool delays = fetch_delay_ != FetchDelay::served && shared_->memory.unsent_full() &&
                       std::ranges::count(apis_with_records, api.claim.key) != 0;
   fetch_delay_ = delays ? FetchDelay::due : FetchDelay::none;
   return delays;
+}
+
+void Connection::release_heartbeat() {
+  if (const auto held = std::exchange(held_slot_, std::nullopt);
+      held && answers_.awaited(*held) != nullptr) {
+    parts_.dispatcher->release_heartbeat(identity_.id, runner_.touched());
+  }
 }
 
 bool Connection::refuse(std::string_view why) const {
@@ -281,10 +290,7 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   const auto header = protocol::response_header_version(key, api.claim.first_flexible, version);
   const bool ordered = broker_order_.covers(api);
   if (ordered) broker_order_.started(api);
-  if (const auto held = std::exchange(held_slot_, std::nullopt);
-      held && answers_.awaited(*held) != nullptr) {
-    parts_.dispatcher->release_heartbeat(identity_.id, runner_.touched());
-  }
+  release_heartbeat();
   const ReplyTiming timing = timing_.on_request(request, read_us / 1000);
   // A hold is no latency, so such a request counts as instant.
   const std::int64_t timed_from_us = timing.hold_ms == 0 ? read_us : INT64_MAX;
@@ -300,6 +306,11 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   const auto verdict = guard_.admit(request, to);
   if (verdict != LoginGuard::Verdict::serve) return verdict == LoginGuard::Verdict::answered;
   versions_.started(split->header, api, slot);
+  if (parts_.dispatcher->selection() != nullptr && RelayOrder::covers(api) &&
+      !is_from_host(request)) {
+    relay_order_.keep(slot, request);
+    to.timing.can_relay = true;
+  }
   runner_.run(api, request, std::move(to), [this](bool has_failed) {
     if (has_failed) evict("cannot allocate memory for a request; lower limits.request_bytes");
     if (owes_end_) report_end();
@@ -321,6 +332,12 @@ void Connection::deliver(std::uint64_t slot, Answer answer) {
 
 void Connection::take(std::uint64_t slot, Answer answer) {
   if (phase_ == Phase::closed) return;
+  if (!relay_order_.empty()) {
+    const bool was_handling = std::exchange(handling_, true);
+    relay_order_.answered(slot, answer.kind, std::bind_front(&Connection::relay, this));
+    handling_ = was_handling;
+    if (answer.kind == AnswerKind::relay) return handling_ ? void() : flush();
+  }
   if (guard_.login().awaits(slot)) {
     const auto then = [this, self = shared_from_this(), slot](Answer response, bool has_failed) {
       if (has_failed) advance(Phase::draining);
@@ -346,6 +363,13 @@ void Connection::take(std::uint64_t slot, Answer answer) {
   if (!answers_.fill(slot, std::move(answer), writer_.out())) advance(Phase::closing);
   memory_.lower_unanswered(answers_.unanswered_bytes());
   if (!handling_) flush();
+}
+
+// In the other phases, the broker may have ended the client's upstream connection.
+bool Connection::relay(std::uint64_t slot, const muster_request& request) {
+  if (phase_ == Phase::open) return parts_.dispatcher->relay(request, {shared_from_this(), slot});
+  take(slot, {AnswerKind::close, {}, {}});
+  return true;
 }
 
 void Connection::flush() {
@@ -381,8 +405,8 @@ void Connection::watch_for_stall() {
     // Linux reports a socket as writable only once a third of its buffer is free.
     if (shared_->memory.unsent_full() && !writer_.send_while_blocked()) shut();
     if (phase_ == Phase::closed) return;
-    const bool held_by_host = runner_.awaits_worker() ||
-                              (waits_for_room_ && !writer_.is_blocked() && !broker_order_.blocks());
+    const bool held_by_host =
+        runner_.awaits_worker() || (waits_for_room_ && !writer_.is_blocked() && !waits_for_order());
     if (stall_.is_stalled() && !held_by_host && memory_.frame_is_wanted()) {
       evict("the client stalled in a request while others wait for limits.in_flight_bytes");
     } else if (stall_.is_stalled() && writer_.is_blocked() && memory_.unsent_is_wanted()) {

@@ -17,6 +17,7 @@
 #include "net/frames.hpp"
 #include "net/hand_over.hpp"
 #include "net/login_guard.hpp"
+#include "net/relay_order.hpp"
 #include "net/response_writer.hpp"
 #include "net/version_report.hpp"
 
@@ -85,11 +86,14 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   bool handle_frames();
   bool confirm_login();
   bool must_wait(const ApiEntry& api);
+  bool waits_for_order() const { return broker_order_.blocks() || relay_order_.blocks(); }
+  void release_heartbeat();
   bool handle_frame(Bytes frame, protocol::RequestPrefix prefix, const ApiEntry& api,
                     std::int64_t read_us);
   bool refuse(std::string_view why) const;
 
   void take(std::uint64_t slot, Answer answer);
+  bool relay(std::uint64_t slot, const muster_request& request);
   void flush();
   void await_writable();
   void watch_for_stall();
@@ -109,6 +113,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   std::shared_ptr<ClientHandle> handle_;  // null unless the broker asks for its rights
   Frames frames_{guard_.frame_limit()};
   BrokerOrder broker_order_{parts_.broker_relays};
+  RelayOrder relay_order_;
   VersionReport versions_{*parts_.observer, identity_};
   ClientTiming timing_{shared_->fetch_waits};
   RequestRunner runner_{context_, parts_};

@@ -69,7 +69,9 @@ class SharedParts {
   void* owner_ = nullptr;
 };
 
-enum class AnswerKind : std::uint8_t { body, shared, none, close };
+// After `relay`, which requires ReplyTiming::can_relay, the client's connection passes the request
+// to the broker, whose answer comes to the same slot.
+enum class AnswerKind : std::uint8_t { body, shared, none, close, relay };
 
 struct Answer {
   AnswerKind kind = AnswerKind::body;
@@ -117,6 +119,7 @@ struct ReplyTiming {
   std::uint16_t hold_ms = 0;        // how long it can wait for this response without harm
   std::uint16_t round_trip_ms = 0;  // an upper bound
   bool is_settling = false;         // as in muster_sessions_v1; if `hold_ms` is set, for that long
+  bool can_relay = false;           // the connection has kept the request
 
   friend bool operator==(const ReplyTiming&, const ReplyTiming&) = default;
 };

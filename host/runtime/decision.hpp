@@ -59,7 +59,7 @@ class Decision {
     std::int32_t node = MUSTER_NO_NODE;
     Piece client_id{};
   };
-  enum class Reply : std::uint8_t { nothing, body, shared, none, parked, handed_on };
+  enum class Reply : std::uint8_t { nothing, body, shared, none, parked, handed_on, relayed };
 
   void clear();
   Piece keep(Bytes bytes);
@@ -80,6 +80,7 @@ class Decision {
   Answer take_answer() {
     if (reply == Reply::body) return {AnswerKind::body, bytes(body), {}};
     if (reply == Reply::shared) return {AnswerKind::shared, {}, std::move(shared)};
+    if (reply == Reply::relayed) return {AnswerKind::relay, {}, {}};
     return {reply == Reply::none ? AnswerKind::none : AnswerKind::close, {}, {}};
   }
 

@@ -1,5 +1,7 @@
 #include "runtime/session_calls.hpp"
 
+#include "runtime/decision.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -13,6 +15,12 @@ thread_local SessionCalls* current_calls = nullptr;
 SessionCalls::Scope::Scope(SessionCalls& calls) : outer_(std::exchange(current_calls, &calls)) {}
 
 SessionCalls::Scope::~Scope() { current_calls = outer_; }
+
+bool SessionCalls::relay() {
+  if (current_calls == nullptr || current_calls->relayable == nullptr) return false;
+  current_calls->relayable->reply = Decision::Reply::relayed;
+  return true;
+}
 
 const muster_sessions_v1* SessionCalls::service() {
   static const muster_sessions_v1 table{

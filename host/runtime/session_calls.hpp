@@ -12,6 +12,8 @@
 
 namespace muster::host {
 
+class Decision;
+
 class SessionCalls {
  public:
   // While it lives, the service's calls on this thread go to `calls`.
@@ -38,6 +40,8 @@ class SessionCalls {
   explicit SessionCalls(const SpaceContext& space) : space_(space) {}
 
   [[nodiscard]] static const muster_sessions_v1* service();
+  // As muster_selection_v1::relay.
+  [[nodiscard]] static bool relay();
 
   // Forgets what the last decision has asked for.
   void clear() {
@@ -50,6 +54,7 @@ class SessionCalls {
   bool has_disconnected = false;
   bool is_settling = false;  // the current request's client
 
+  Decision* relayable = nullptr;  // set during `decide`, if the request can be relayed
   Heard heard;
   std::vector<std::string> changed;
 

@@ -107,7 +107,6 @@ std::string Deployment::prepare(const Composition& composition, Instances& insta
 }
 
 std::string Deployment::rehearse(std::vector<std::string>& warnings) const {
-  if (store_ == nullptr) return {};
   std::vector<RunningHost> running;
   const auto add = [](void* list, const muster_peer* peer) {
     if (peer->id.size == 0 || (peer->flags & MUSTER_PEER_LEAVING) != 0) return;
@@ -115,11 +114,17 @@ std::string Deployment::rehearse(std::vector<std::string>& warnings) const {
         {std::string(from_abi(peer->id)), std::string(from_abi(peer->address))});
   };
   ErrorText error;
-  if (offers(store_, &muster_shared_store_v1::peers) &&
+  if (store_ != nullptr && offers(store_, &muster_shared_store_v1::peers) &&
       store_->peers(store_self_, to_abi(parts_.spaces.front()->context().name), &running, add,
                     error.sink()) != MUSTER_OK) {
     warnings.push_back("the links to running hosts were not tried: " + error.text());
   }
+  if (parts_.selection.is_fronted() && running.size() < 2) {
+    warnings.emplace_back(
+        "every group of the cluster depends on Muster, and at most a single host runs; run several "
+        "with one cluster.name");
+  }
+  if (store_ == nullptr) return {};
   return check_links({parts_.config.peer, name_, id_, advertised_,
                       parts_.listeners.peer_tls(client::TlsRole::client)},
                      running, warnings);
@@ -169,6 +174,7 @@ muster_peer Deployment::own_peer() const {
 
 void Deployment::assigned(const muster_ownership& table) {
   std::vector<AssignorAgreement::Other> others;
+  std::vector<std::string> with_other_groups;
   bool has_successor = false;
   bool is_unlinked = false;
   for (const muster_peer* peer : std::span(table.peers, table.peer_count)) {
@@ -178,6 +184,9 @@ void Deployment::assigned(const muster_ownership& table) {
     }
     others.push_back({std::string(from_abi(peer->id)), std::string(from_abi(peer->address)),
                       assignors_hash(from_abi(peer->details))});
+    if (opted_in_groups(from_abi(peer->details)) != parts_.selection.patterns()) {
+      with_other_groups.emplace_back(from_abi(peer->address));
+    }
     has_successor |= (peer->flags & MUSTER_PEER_LEAVING) == 0;
   }
   has_successor_ = has_successor;
@@ -185,6 +194,7 @@ void Deployment::assigned(const muster_ownership& table) {
   const bool is_sidelined = is_unlinked && !others.empty();
   if (is_sidelined) is_sidelined_ = true;
   if (table.generation != 0) {
+    parts_.selection.set_differing_hosts(with_other_groups);
     std::unique_lock lock(mutex_);
     agreement_.set_others(std::move(others), parts_.clock.monotonic_ms());
     compare_assignors(std::move(lock));
@@ -345,7 +355,8 @@ RouterStatus Deployment::lone_status() const {
 }
 
 void Deployment::describe(const ReplyTo& to) const {
-  to.body(describe_hosts(name_, router_ ? router_->status() : lone_status()));
+  to.body(describe_hosts(name_, router_ ? router_->status() : lone_status(),
+                         parts_.selection.hindrance(true)));
 }
 
 void Deployment::update_metrics() const {

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "dispatch/cluster/router.hpp"
+#include "dispatch/group_selection.hpp"
 #include "net/peer_links.hpp"
 #include "service/assignor_agreement.hpp"
 #include "service/instances.hpp"
@@ -32,6 +33,7 @@ class Deployment {
     IoPool& pool;
     Listeners& listeners;
     const std::vector<std::unique_ptr<Space>>& spaces;
+    GroupSelection& selection;
   };
 
   explicit Deployment(Parts parts);

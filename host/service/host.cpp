@@ -3,6 +3,7 @@
 #include "dispatch/api_versions.hpp"
 #include "dispatch/call_service.hpp"
 #include "dispatch/find_coordinator.hpp"
+#include "dispatch/group_selection.hpp"
 #include "dispatch/mirror_topics.hpp"
 #include "net/io_pool.hpp"
 #include "net/io_service.hpp"
@@ -96,11 +97,12 @@ struct Host::Impl {
                   },
                   &data_folder, clock.service(), listener_security(config),
                   std::bind_front(&Impl::node_address, this), io.service(), deployment.rollout(),
-                  calls.service(), &verdicts, &restore}),
+                  calls.service(), &verdicts, &restore, selection.service()}),
         composition(std::move(its_composition)) {}
 
   std::string start();
   std::string assemble();
+  std::string select_groups();
   std::string create_plugins();
   std::string watch_topics();
   std::string rehearse_broker();
@@ -129,8 +131,10 @@ struct Host::Impl {
   IoService io{pool, [this](std::uint64_t id) { listeners.server().close_connection(id); }};
   std::vector<std::unique_ptr<Space>> spaces;
   Verdicts verdicts{clock, observer};
+  GroupSelection selection{observer};
   std::unique_ptr<Dispatcher> dispatcher;
-  Deployment deployment{{config, log, metrics, clock, observer, pool, listeners, spaces}};
+  Deployment deployment{
+      {config, log, metrics, clock, observer, pool, listeners, spaces, selection}};
   CallService calls;
   const muster_restore_v1 restore{
       sizeof restore, this, [](void* self, muster_str space, std::uint32_t shard) -> std::int32_t {
@@ -210,6 +214,7 @@ bool Host::stop(std::int64_t deadline_ms) {
 std::string Host::Impl::assemble() {
   if (auto why = port_conflict(config); !why.empty()) return why;
   if (auto why = state::backup_obstacle(config, *composition.registry); !why.empty()) return why;
+  if (auto why = select_groups(); !why.empty()) return why;
   if (auto why = create_plugins(); !why.empty()) return why;
   if (instances->broker().relays() && composition.options->boolean("internal.topics.mirror")) {
     return "internal.topics.mirror cannot be used with an upstream, which owns its internal topics";
@@ -314,6 +319,25 @@ std::string Host::Impl::rehearse_broker() {
   return {};
 }
 
+std::string Host::Impl::select_groups() {
+  GroupPatterns patterns = group_patterns(*composition.options);
+  if (!patterns) return {};
+  const Export& broker = composition.registry->bound_broker();
+  if (!is_relaying(static_cast<const muster_broker_v1*>(broker.table))) {
+    return "upstream.groups is set, but the broker '" + broker.definition +
+           "' relays to no Kafka cluster; set upstream.bootstrap.servers";
+  }
+  // The plugin that declares this option also knows each group's side.
+  const OptionInfo* const option = composition.options->find("upstream.offsets.name");
+  const auto declares_it = [&](const Export& bound) {
+    return option != nullptr && std::ranges::count(option->declared_by, bound.definition) != 0;
+  };
+  if (std::ranges::none_of(composition.registry->bound_groups(), declares_it)) {
+    return "upstream.groups needs the offsets on the upstream; bind the plugin upstream-offsets";
+  }
+  return selection.set_patterns(std::move(patterns));
+}
+
 std::string Host::Impl::create_plugins() {
   for (const PluginStatus& status : composition.registry->statuses()) {
     if (status.state != LoadState::refused) continue;
@@ -346,7 +370,7 @@ void Host::Impl::make_dispatcher() {
     broker.table->cluster_id(broker.self, cluster_id.sink());
   }
   api_versions = std::make_unique<ApiVersions>(composition.options->features(), cluster_id.text(),
-                                               config.node_id);
+                                               config.node_id, selection.patterns().has_value());
   FindCoordinator::Parts find;
   find.kinds = instances->coordinators().kinds();
   find.metadata = &metadata;
@@ -361,6 +385,7 @@ void Host::Impl::make_dispatcher() {
       can_ask ? &verdicts : nullptr, broker.asks() ? deployment.id() : ""});
   dispatcher->set_limits(config.limits);
   dispatcher->set_executor(pool);
+  if (selection.patterns()) dispatcher->set_selection(selection);
   for (const ListenerConfig& listener : config.listeners) {
     if (listener.uses_sasl) dispatcher->add_sasl_listener(listener.name);
   }

@@ -112,6 +112,9 @@ Buffer host_details(const Registry& registry, const AssignorList& assignors,
   DescribedHosts::Host& host = response.hosts.emplace_back();
   host.version = MUSTER_VERSION;
   host.tries_reloads = true;
+  const GroupPatterns patterns = group_patterns(options);
+  host.selective = patterns.has_value();
+  if (patterns) host.groups.assign(patterns->begin(), patterns->end());
   host.assignors = hash_assignors(assignors, options);
   if (has_configured_secret(assignors, options)) {
     response.name = covers_secret;
@@ -130,9 +133,17 @@ std::optional<std::int64_t> assignors_hash(Bytes details) {
   return host ? std::optional(host->assignors) : std::nullopt;
 }
 
-Buffer describe_hosts(std::string_view deployment, const RouterStatus& status) {
+GroupPatterns opted_in_groups(Bytes details) {
+  const auto host = read_details(details);
+  if (!host || !host->selective) return std::nullopt;
+  return std::vector<std::string>(host->groups.begin(), host->groups.end());
+}
+
+Buffer describe_hosts(std::string_view deployment, const RouterStatus& status,
+                      std::string_view hindrance) {
   DescribedHosts response;
   response.name = deployment;
+  response.hindrance = hindrance;
   std::map<std::int64_t, std::int64_t> numbers;  // in place of the hashes that cover a secret
   for (const PeerStatus& peer : status.peers) {
     auto& host =

@@ -1,6 +1,7 @@
 // What a host tells the other hosts of its deployment about itself (muster_peer).
 #pragma once
 
+#include "config/group_patterns.hpp"
 #include "dispatch/cluster/router.hpp"
 #include "service/assignor_instances.hpp"
 
@@ -16,7 +17,10 @@ namespace muster::host {
 // The hash of the assignors in `details`, or nothing if they cannot be read.
 [[nodiscard]] std::optional<std::int64_t> assignors_hash(Bytes details);
 
+// The host's upstream.groups. No host before link version 3 has any.
+[[nodiscard]] GroupPatterns opted_in_groups(Bytes details);
 // The body of a DescribeHostsResponse.
-[[nodiscard]] Buffer describe_hosts(std::string_view deployment, const RouterStatus& status);
+[[nodiscard]] Buffer describe_hosts(std::string_view deployment, const RouterStatus& status,
+                                    std::string_view hindrance = {});
 
 }  // namespace muster::host

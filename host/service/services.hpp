@@ -16,6 +16,7 @@
 #include <muster/abi/io.h>
 #include <muster/abi/restore.h>
 #include <muster/abi/rollout.h>
+#include <muster/abi/selection.h>
 #include <muster/abi/timestamp_age.h>
 
 #include <atomic>
@@ -58,6 +59,7 @@ struct ServiceParts {
   const muster_call_v1* call = nullptr;
   Verdicts* verdicts = nullptr;
   const muster_restore_v1* restore = nullptr;
+  const muster_selection_v1* selection = nullptr;
 };
 
 class Services {

@@ -27,6 +27,14 @@ std::string ClusterReport::assignors(const Host& host) {
   return hash.str();
 }
 
+std::string ClusterReport::groups(const Host& host) {
+  if (!host.selective) return "not set";
+  std::string list;
+  for (const std::string_view pattern : host.groups)
+    list.append(list.empty() ? "" : ", ").append(pattern);
+  return "[" + list + "]";
+}
+
 const ClusterReport::Host* ClusterReport::owner(const Shard& shard) const {
   const bool is_known = shard.owner >= 0 && shard.owner < std::ssize(status_.hosts);
   return is_known ? &status_.hosts[static_cast<std::size_t>(shard.owner)] : nullptr;
@@ -63,10 +71,11 @@ std::vector<ClusterReport::Property> ClusterReport::plugins() const {
 }
 
 std::vector<ClusterReport::Property> ClusterReport::differences() const {
-  std::vector<Property> properties{{"version"}, {"assignors"}};
+  std::vector<Property> properties{{"version"}, {"assignors"}, {"upstream.groups"}};
   for (const Host* host : hosts_) {
     properties[0].values[std::string(host->version)].push_back(host);
     properties[1].values[assignors(*host)].push_back(host);
+    properties[2].values[groups(*host)].push_back(host);
   }
   std::ranges::move(plugins(), std::back_inserter(properties));
   std::erase_if(properties, [](const Property& one) { return one.values.size() < 2; });
@@ -103,7 +112,9 @@ nlohmann::ordered_json ClusterReport::json(const AssignorCensus& census) const {
                                {"shards", shard_count(*host)},
                                {"assignors", assignors(*host)},
                                {"plugins", std::move(plugins)}});
+    if (host->selective) report["hosts"].back()["groups"] = host->groups;
   }
+  if (!status_.hindrance.empty()) report["hindrance"] = status_.hindrance;
   for (const Property& property : differences()) report["differences"].push_back(property.name);
   for (const auto& space : status_.spaces) {
     Json shards = Json::array();

@@ -35,6 +35,7 @@ class ClusterReport {
 
   [[nodiscard]] static std::string state(const Host& host);
   [[nodiscard]] static std::string assignors(const Host& host);
+  [[nodiscard]] static std::string groups(const Host& host);
   [[nodiscard]] const Host* owner(const Shard& shard) const;
   [[nodiscard]] std::size_t shard_count(const Host& host) const;
   [[nodiscard]] std::vector<Property> plugins() const;

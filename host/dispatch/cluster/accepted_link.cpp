@@ -1,5 +1,7 @@
 #include "dispatch/cluster/accepted_link.hpp"
 
+#include "dispatch/group_selection.hpp"
+
 #include "dispatch/dispatcher.hpp"
 
 #include <algorithm>
@@ -104,6 +106,11 @@ void AcceptedLink::take_request(RouterLock& lock, LinkRequest& message) {
       message.shard >= api->space->size() || request.version < api->protocols->claim.min ||
       request.version > api->protocols->claim.max) {
     return send(LinkResponse{message.number, LinkResponse::Kind::unsupported, {}});
+  }
+  // The other host has a pattern that this one lacks.
+  if (message.timing.can_relay && dispatcher.selection() != nullptr &&
+      !dispatcher.selection()->is_opted_in(from_abi(request.key))) {
+    return send(LinkResponse{message.number, LinkResponse::Kind::relay, {}});
   }
   ShardRoute& route = routes_.at(*api->space, message.shard);
   request.id = dispatcher.next_request_id();

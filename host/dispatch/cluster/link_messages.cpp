@@ -104,7 +104,9 @@ void link_fields(auto& io, Message& message) {
     const bool has_timing = message.timing != ReplyTiming{};
     if (io.has(has_timing || request.claimed_principal.size != 0)) io(request.claimed_principal);
     if (io.has(has_timing)) io(message.timing.hold_ms, message.timing.round_trip_ms);
-    if (io.has(message.timing.is_settling)) io(message.timing.is_settling);
+    if (io.has(message.timing.is_settling || message.timing.can_relay))
+      io(message.timing.is_settling);
+    if (io.has(message.timing.can_relay)) io(message.timing.can_relay);
   } else if constexpr (std::is_same_v<Type, LinkClientGone>) {
     io(message.connection);
     if (io.has(message.closed_by != ClosedBy::host)) io(message.closed_by);
@@ -150,6 +152,7 @@ Buffer encode_link_response(std::uint64_t number, const Answer& answer) {
   using Kind = LinkResponse::Kind;
   const Kind kind = answer.kind == AnswerKind::none    ? Kind::none
                     : answer.kind == AnswerKind::close ? Kind::close
+                    : answer.kind == AnswerKind::relay ? Kind::relay
                                                        : Kind::body;
   const std::size_t size = answer.body.size() + answer.shared.size();
   Buffer bytes;
@@ -176,7 +179,7 @@ std::expected<LinkMessage, std::string_view> decode_link_message(Bytes bytes) {
     request->request.struct_size = sizeof(muster_request);
   }
   const auto* response = std::get_if<LinkResponse>(&message);
-  if (response != nullptr && response->kind > LinkResponse::Kind::unsupported) {
+  if (response != nullptr && response->kind > LinkResponse::Kind::relay) {
     return std::unexpected("unknown kind of response");
   }
   return message;

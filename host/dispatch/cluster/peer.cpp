@@ -306,8 +306,10 @@ void Peer::take_response(RouterLock& lock, Lane& lane, const LinkResponse& respo
     return refuse_routed(lock, std::move(request), Error::coordinator_not_available,
                          "the host that owns the group's shard does not serve this API version");
   }
+  const bool relays = response.kind == Kind::relay && request.pending.to.timing.can_relay;
   const AnswerKind kind = response.kind == Kind::body   ? AnswerKind::body
                           : response.kind == Kind::none ? AnswerKind::none
+                          : relays                      ? AnswerKind::relay
                                                         : AnswerKind::close;
   lock.afterwards([to = std::move(request.pending.to), kind, body = response.body] {
     to.deliver({kind, body, {}});

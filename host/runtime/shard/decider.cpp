@@ -176,8 +176,10 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
     return refuse(attempt, Error::unknown_server_error, "the group protocol failed");
   };
 
+  life.sessions.relayable = request.pending.to.timing.can_relay ? &decision : nullptr;
   const bool decided = attempt.inquiry.run(
       [&] { return life.ask(by, &muster_group_protocol_v1::decide, "decide", &frame); });
+  life.sessions.relayable = nullptr;
   if (attempt.inquiry.has_misses()) return Step::held;
   if (!decided) return reject({});
   if (decision.reply == Decision::Reply::handed_on) {

@@ -3,27 +3,9 @@
 #include <muster/sdk/failure.hpp>
 #include <muster/sdk/text.hpp>
 
-#include <cstddef>
+#include <base/names.hpp>
 
 namespace muster::pools {
-namespace {
-
-// `pattern` has at least one `*`. The earliest match of each part leaves the most text for the
-// others, so there is no backtracking.
-bool matches(std::string_view pattern, std::string_view text) {
-  std::size_t star = pattern.find('*');
-  if (!text.starts_with(pattern.substr(0, star))) return false;
-  while (star != std::string_view::npos) {
-    const std::size_t found = text.find(pattern.substr(0, star));
-    if (found == std::string_view::npos) return false;
-    text.remove_prefix(found + star);
-    pattern.remove_prefix(star + 1);
-    star = pattern.find('*');
-  }
-  return text.ends_with(pattern);
-}
-
-}  // namespace
 
 void MemberPatterns::add(std::string_view pattern) {
   if (pattern.empty()) refuse(pattern, "is empty");
@@ -48,8 +30,9 @@ std::uint32_t MemberPatterns::find(const MemberNames& member) const {
     if (const auto found = indexes_.find(name); found != indexes_.end()) return found->second;
   }
   for (const auto& [pattern, index] : wildcards_) {
-    if (matches(pattern, instance) || matches(pattern, client)) return index;
-    if (pattern.starts_with('/') && matches(pattern, host)) return index;
+    if (base::matches_pattern(pattern, instance) || base::matches_pattern(pattern, client))
+      return index;
+    if (pattern.starts_with('/') && base::matches_pattern(pattern, host)) return index;
   }
   return MUSTER_NONE;
 }

@@ -13,6 +13,8 @@
 #include <muster/protocol/messages/find_coordinator_response.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/messages/share_acknowledge_response.hpp>
+#include <muster/protocol/messages/share_fetch_response.hpp>
 
 namespace muster::gateway {
 namespace {
@@ -26,6 +28,8 @@ class AddressRewriter {
   std::optional<Splice> metadata();
   std::optional<Splice> produce();
   std::optional<Splice> fetch();
+  std::optional<Splice> share_fetch();
+  std::optional<Splice> share_acknowledge();
   std::optional<Splice> find_coordinator();
   std::optional<Splice> describe_cluster();
   std::optional<Splice> describe_quorum();
@@ -73,6 +77,16 @@ class AddressRewriter {
       protocol::write_array(writer, listed, layout);
     }
     return out;
+  }
+
+  // Replaces the array of nodes that comes next.
+  template <class Node>
+  std::optional<Splice> next_nodes(bool compact) {
+    Splice splice{in_.offset()};
+    splice.with = nodes<Node>(compact);
+    splice.end = in_.offset();
+    if (!in_.ok()) return std::nullopt;
+    return splice;
   }
 
   // Reads the tagged fields at the end of a Produce or Fetch response, where tag 0 is
@@ -128,11 +142,7 @@ class AddressRewriter {
 std::optional<Splice> AddressRewriter::metadata() {
   using Message = protocol::MetadataResponse;
   if (version_ >= 3) in_.read_int32();  // ThrottleTimeMs
-  Splice splice{in_.offset()};
-  splice.with = nodes<Message::MetadataResponseBroker>(version_ >= Message::first_flexible_version);
-  splice.end = in_.offset();
-  if (!in_.ok()) return std::nullopt;
-  return splice;
+  return next_nodes<Message::MetadataResponseBroker>(version_ >= Message::first_flexible_version);
 }
 
 std::optional<Splice> AddressRewriter::produce() {
@@ -169,6 +179,38 @@ std::optional<Splice> AddressRewriter::fetch() {
     });
   });
   return node_endpoints<protocol::FetchResponse::NodeEndpoint>();
+}
+
+std::optional<Splice> AddressRewriter::share_fetch() {
+  const auto skip_error = [this] {
+    in_.read_int16();
+    in_.read_nullable_string(true);
+  };
+  in_.read_int32();  // ThrottleTimeMs
+  skip_error();
+  in_.read_int32();  // AcquisitionLockTimeoutMs
+  skip_structs([&] {
+    in_.read_raw(uuid_bytes);
+    skip_structs([&] {
+      in_.read_int32();  // PartitionIndex
+      skip_error();
+      skip_error();         // of the acknowledgements
+      in_.read_raw(4 + 4);  // CurrentLeader
+      in_.skip_tagged_fields();
+      in_.read_nullable_bytes(true);                      // Records
+      skip_structs([this] { in_.read_raw(8 + 8 + 2); });  // AcquiredRecords
+    });
+  });
+  return next_nodes<protocol::ShareFetchResponse::NodeEndpoint>(true);
+}
+
+std::optional<Splice> AddressRewriter::share_acknowledge() {
+  using Message = protocol::ShareAcknowledgeResponse;
+  return whole<Message>([this](auto& response) {
+    if (response.node_endpoints.empty()) return false;
+    readdress_all(response.node_endpoints, &Message::NodeEndpoint::node_id);
+    return true;
+  });
 }
 
 std::optional<Splice> AddressRewriter::find_coordinator() {
@@ -283,6 +325,8 @@ std::optional<Splice> rewrite_addresses(std::int16_t api_key, std::int16_t versi
   switch (api_key) {
     case protocol::api::produce: return rewriter.produce();
     case protocol::api::fetch: return rewriter.fetch();
+    case protocol::api::share_fetch: return rewriter.share_fetch();
+    case protocol::api::share_acknowledge: return rewriter.share_acknowledge();
     case protocol::api::metadata: return rewriter.metadata();
     case protocol::api::find_coordinator: return rewriter.find_coordinator();
     case protocol::api::describe_cluster: return rewriter.describe_cluster();

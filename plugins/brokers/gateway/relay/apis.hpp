@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <muster/protocol/apis.hpp>
+#include <muster/protocol/group_apis.hpp>
 
 namespace muster::gateway {
 
@@ -28,15 +29,8 @@ inline std::vector<protocol::ApiInfo> known_apis() {
 // Whether the API reads or changes what a group coordinator or share coordinator keeps.
 constexpr bool is_group_api(std::int16_t key) {
   namespace api = protocol::api;
-  const auto within = [key](std::int16_t first, std::int16_t last) {
-    return first <= key && key <= last;
-  };
-  return within(api::offset_commit, api::offset_fetch) ||
-         within(api::join_group, api::list_groups) || key == api::txn_offset_commit ||
-         key == api::delete_groups || key == api::offset_delete ||
-         within(api::consumer_group_heartbeat, api::consumer_group_describe) ||
-         within(api::share_group_heartbeat, api::share_acknowledge) ||
-         within(api::initialize_share_group_state, api::streams_group_topology_description_update);
+  return protocol::names_groups(key) || key == api::list_groups ||
+         (api::initialize_share_group_state <= key && key <= api::read_share_group_state_summary);
 }
 
 // Ascending by key. Each range starts at 0, since only the upstream knows its oldest version.
@@ -63,6 +57,17 @@ inline const std::array<muster_api_claim, 53> relayed_apis = [] {
 inline const muster_api_claim* relayed_api(std::int16_t key) {
   const auto* const found = std::ranges::lower_bound(relayed_apis, key, {}, &muster_api_claim::key);
   return found == relayed_apis.end() || found->key != key ? nullptr : found;
+}
+
+// The host also passes on the requests of groups that the upstream coordinates.
+inline bool can_relay(std::int16_t key) {
+  return relayed_api(key) != nullptr || protocol::names_groups(key);
+}
+
+// Requires `can_relay`.
+inline std::int16_t first_flexible_of(std::int16_t key) {
+  const muster_api_claim* const claim = relayed_api(key);
+  return claim != nullptr ? claim->first_flexible : protocol::find_api(key)->first_flexible_version;
 }
 
 // Lists what an ApiVersions response offers to clients and Muster does not know, or returns an

@@ -28,6 +28,11 @@ bool is_config_api(std::int16_t key) {
          key == protocol::api::list_config_resources;
 }
 
+bool may_wait_at_broker(std::int16_t key) {
+  return key == protocol::api::fetch || key == protocol::api::share_fetch ||
+         key == protocol::api::join_group || key == protocol::api::sync_group;
+}
+
 // Only a Produce request with acks=0 gets no response.
 bool gets_response(const client::Call& call, sdk::Bytes body) {
   if (call.api_key != protocol::api::produce) return true;
@@ -192,8 +197,7 @@ void Link::relay_login(const Outgoing& request, sdk::Answer answer) {
 }
 
 void Link::send(const Outgoing& request, std::optional<sdk::Answer> answer) {
-  const client::Call call{request.api_key, request.version,
-                          relayed_api(request.api_key)->first_flexible,
+  const client::Call call{request.api_key, request.version, first_flexible_of(request.api_key),
                           static_cast<std::int32_t>(++correlation_id_ & INT32_MAX)};
   const bool overtaken = answer && request.id < newest_request_;
   newest_request_ = std::max(newest_request_, request.id);
@@ -231,11 +235,11 @@ void Link::write(const client::Call& call, const Outgoing& request,
 }
 
 // A broker closes the connection at a request that it reads during a login or after the session's
-// end, and it reads none while a Fetch waits.
+// end, and it reads none while an earlier one waits.
 void Link::send_inquiries() {
-  const auto is_fetch = [](const Pending& one) { return one.call.api_key == protocol::api::fetch; };
+  const auto waits = [](const Pending& one) { return may_wait_at_broker(one.call.api_key); };
   if (inquiries_.empty() || login_.in_progress()) return;
-  if (session_lifetime_ms_ != 0 && std::ranges::any_of(pending_, is_fetch)) return;
+  if (session_lifetime_ms_ != 0 && std::ranges::any_of(pending_, waits)) return;
   for (probes::Inquiry& inquiry : std::exchange(inquiries_, {})) {
     // Clients renew a session when at most 95 % of it have passed.
     const std::int64_t margin_ms = inquiry.is_refresh

@@ -72,7 +72,7 @@ Relay::Relay(const sdk::Host& host, Upstream& upstream, std::function<void()> ac
 Relay::~Relay() = default;
 
 void Relay::handle(const sdk::Request& request, sdk::Answer answer) {
-  if (relayed_api(request.api_key()) == nullptr) return answer.close();
+  if (!can_relay(request.api_key())) return answer.close();
   if (const auto refusal = refused_coordinator_lookup(request)) return answer.body(*refusal);
   state_->link_of(request)->handle(request, std::move(answer));
 }

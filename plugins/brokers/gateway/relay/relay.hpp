@@ -28,7 +28,7 @@ class Relay {
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
 
-  // The request must come from a client connection, and its API must be in `relayed_apis`.
+  // The request must come from a client connection, and `can_relay` must hold for its API.
   void handle(const sdk::Request& request, sdk::Answer answer);
   // Sends probes on the upstream connection of `client`, which is opened if it needs no login.
   void ask(const sdk::Request& client, probes::Inquiry inquiry);

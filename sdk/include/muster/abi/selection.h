@@ -28,9 +28,12 @@ typedef struct muster_selection_v1 {
   void (*hindrance)(void* self, int32_t to_muster, const muster_bytes_sink* out);
   /* [any] For the broker: no group may go to Muster until it passes an empty reason. Copied. */
   void (*hinder)(void* self, muster_str reason);
-  /* [control] For the broker, in `create`: clients reach other brokers directly. The host then
-   * relays all requests of share groups, and those for group configs that come to a node's port. */
+  /* [control] For the broker, in `create` or `check`: clients reach other brokers directly. The
+   * host then relays all requests of share groups, and those for group configs that come to a
+   * node's port. */
   void (*front)(void* self);
+  /* [pure] Writes a pattern, in which `*` matches any text. It writes nothing after the last. */
+  void (*pattern)(void* self, uint32_t index, const muster_bytes_sink* out);
 } muster_selection_v1;
 
 #ifdef __cplusplus

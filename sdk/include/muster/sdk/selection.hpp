@@ -5,8 +5,11 @@
 
 #include <muster/sdk/host.hpp>
 
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace muster::sdk {
 
@@ -21,6 +24,17 @@ class Selection {
   }
   [[nodiscard]] bool is_opted_in(std::string_view group) const {
     return table_ == nullptr || table_->is_opted_in(table_->self, to_str(group)) != 0;
+  }
+  [[nodiscard]] std::vector<std::string> patterns() const {
+    std::vector<std::string> all;
+    for (std::uint32_t index = 0; table_ != nullptr; ++index) {
+      detail::Collected written;
+      table_->pattern(table_->self, index, written.sink());
+      std::string pattern = written.take();
+      if (pattern.empty()) break;
+      all.push_back(std::move(pattern));
+    }
+    return all;
   }
   [[nodiscard]] bool relay() const { return table_ != nullptr && table_->relay(table_->self) != 0; }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include <base/ascii.hpp>
+#include <base/names.hpp>
 #include <muster/sdk/options.hpp>
 
 namespace muster::upstream {
@@ -49,9 +50,6 @@ inline std::string state_name(std::string_view cluster, std::string_view space) 
   return sdk::text(name, '_', cluster);
 }
 
-// Whether `name` has the form of the state topic or the hosts' group of any deployment.
-constexpr bool is_state_name(std::string_view name) {
-  return name.starts_with("__muster_") || name.starts_with("__muster-");
-}
+using base::is_state_name;
 
 }  // namespace muster::upstream

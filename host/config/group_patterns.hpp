@@ -1,0 +1,21 @@
+// The option upstream.groups, which names the groups that Muster may coordinate. [pure]
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace muster::host {
+
+class Options;
+
+inline constexpr const char* group_patterns_option = "upstream.groups";
+
+// Sorted and distinct, or nothing if the option is not set. An empty list opts in no group.
+using GroupPatterns = std::optional<std::vector<std::string>>;
+
+[[nodiscard]] GroupPatterns group_patterns(const Options& options);
+// Returns what is wrong with a pattern, or "".
+[[nodiscard]] std::string pattern_mistake(const std::string& pattern);
+
+}  // namespace muster::host
