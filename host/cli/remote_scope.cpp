@@ -1,5 +1,6 @@
 #include "cli/remote_scope.hpp"
 
+#include "admin/inspect/fronted_cluster.hpp"
 #include "cli/text_table.hpp"
 #include "config/environment.hpp"
 #include "config/host_settings.hpp"
@@ -94,6 +95,17 @@ Outcome<Target> target_of(const RemoteScope& scope) {
 }
 
 Outcome<Client> connect(const RemoteScope& scope) {
+  const auto target = target_of(scope);
+  if (!target) return std::unexpected(target.error());
+  auto connected = Client::connect(*target);
+  if (!connected) return connected;
+  if (const auto fits = refuse_fronted_cluster(*connected, *target); !fits) {
+    return std::unexpected(fits.error());
+  }
+  return connected;
+}
+
+Outcome<Client> connect_to_any_broker(const RemoteScope& scope) {
   auto target = target_of(scope);
   if (!target) return std::unexpected(target.error());
   return Client::connect(*target);

@@ -27,7 +27,9 @@ struct RemoteScope {
 [[nodiscard]] Outcome<HostConfig> config_of(const RemoteScope& scope);
 // Where to look, from what the command line says.
 [[nodiscard]] Outcome<Target> target_of(const RemoteScope& scope);
+// Refuses the brokers of a cluster that Muster fronts.
 [[nodiscard]] Outcome<Client> connect(const RemoteScope& scope);
+[[nodiscard]] Outcome<Client> connect_to_any_broker(const RemoteScope& scope);
 
 // Says why on standard error; the exit code.
 [[nodiscard]] ExitCode complain(const Failure& failure, const Streams& streams);

@@ -193,7 +193,7 @@ ExitCode create_topic_command(const RemoteScope& scope, const NewTopic& topic,
     return complain({"--config must be NAME=VALUE, but is '" + config + "'", ExitCode::usage},
                     streams);
   }
-  auto client = connect(scope);
+  auto client = connect_to_any_broker(scope);
   if (!client) return complain(client.error(), streams);
   const auto created = create(*client, topic);
   if (!created) return complain(created.error(), streams);
@@ -208,7 +208,7 @@ ExitCode create_topic_command(const RemoteScope& scope, const NewTopic& topic,
 }
 
 ExitCode list_topics_command(const RemoteScope& scope, const Streams& streams) {
-  auto client = connect(scope);
+  auto client = connect_to_any_broker(scope);
   if (!client) return complain(client.error(), streams);
   const auto topics = all_topics(*client);
   if (!topics) return complain(topics.error(), streams);
@@ -218,7 +218,7 @@ ExitCode list_topics_command(const RemoteScope& scope, const Streams& streams) {
 
 ExitCode describe_topic_command(const RemoteScope& scope, const TopicAsked& asked,
                                 const Streams& streams) {
-  auto client = connect(scope);
+  auto client = connect_to_any_broker(scope);
   if (!client) return complain(client.error(), streams);
   const auto description = describe(*client, asked.name);
   if (!description) return complain(description.error(), streams);
@@ -228,7 +228,7 @@ ExitCode describe_topic_command(const RemoteScope& scope, const TopicAsked& aske
 
 ExitCode add_partitions_command(const RemoteScope& scope, const std::string& name,
                                 std::int32_t total, const Streams& streams) {
-  auto client = connect(scope);
+  auto client = connect_to_any_broker(scope);
   if (!client) return complain(client.error(), streams);
   const auto before = add_partitions(*client, name, total);
   if (!before) return complain(before.error(), streams);
@@ -243,7 +243,7 @@ ExitCode add_partitions_command(const RemoteScope& scope, const std::string& nam
 
 ExitCode delete_topic_command(const RemoteScope& scope, const std::string& name,
                               const Streams& streams) {
-  auto client = connect(scope);
+  auto client = connect_to_any_broker(scope);
   if (!client) return complain(client.error(), streams);
   const auto removed = remove_topic(*client, name);
   if (!removed) return complain(removed.error(), streams);

@@ -2,6 +2,8 @@
 
 #include "config/host_settings.hpp"
 #include "dispatch/api_table.hpp"
+#include "net/credentials.hpp"
+#include "net/io_pool.hpp"
 #include "service/data_folder.hpp"
 #include "service/host.hpp"
 #include "service/services.hpp"
@@ -9,6 +11,8 @@
 
 #include <base/durable_file.hpp>
 #include <base/temporary_directory.hpp>
+#include <client/issuer.hpp>
+#include <client/sasl.hpp>
 
 #include <sys/resource.h>
 
@@ -33,6 +37,22 @@ const muster_option* outside_reference(const Export& bound, const Options& optio
 
 // A store that declares this option takes `verify` as a request to try a start.
 constexpr std::string_view store_trial_option = "store.check.shards";
+
+// A broker that declares this option compares the listeners' certificates with names that it knows.
+constexpr std::string_view certificates_trial_option = "upstream.check.listener.certificates";
+
+// The start reports a file that cannot be read.
+std::string listed_certificates(const HostConfig& config) {
+  const auto credentials = read_credentials(config, {}, SystemClock().wall_ms());
+  std::string list;
+  for (std::size_t at = 0; credentials && at < config.listeners.size(); ++at) {
+    if (const auto& certificate = credentials->listeners[at]) {
+      list += (list.empty() ? "" : ",") + config.listeners[at].name + ":" +
+              client::to_base64(client::own_certificate(certificate->context));
+    }
+  }
+  return list;
+}
 
 std::string override_options(Composition& composition, const OptionValues& values) {
   if (values.empty()) return {};
@@ -143,6 +163,9 @@ std::string rehearse(const HostConfig& config, Composition composition, OptionVa
   const bool tries_store = shared_store_of(*composition.registry) != nullptr &&
                            composition.options->find(store_trial_option) != nullptr;
   if (tries_store) trial.emplace(store_trial_option, std::to_string(config.shard_count));
+  if (composition.options->find(certificates_trial_option) != nullptr) {
+    trial.emplace(certificates_trial_option, listed_certificates(config));
+  }
   if (std::string why = override_options(composition, trial); !why.empty()) return why;
   const auto scratch = scratch_directory();
   if (!scratch) return scratch.error();

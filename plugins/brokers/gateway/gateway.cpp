@@ -33,6 +33,7 @@ std::optional<std::string> stored_cluster_id(const std::filesystem::path& file) 
 Settings checked_settings(const sdk::Host& host, const sdk::Options& values) {
   Settings settings = Settings::read(values);
   settings.check_listeners(host.listeners());
+  settings.check_selection(host);
   return settings;
 }
 
@@ -68,7 +69,7 @@ void Gateway::try_upstream() {
   if (!topology && topology.error().cause == client::Cause::unreachable) return;
   const std::vector<std::string> problems =
       topology ? authorization_->check() : std::vector{topology.error().what};
-  if (problems.empty()) return;
+  if (problems.empty()) return excluded_.require_none();
   std::string all;
   for (const std::string& problem : problems) all.append(all.empty() ? "" : "; ").append(problem);
   throw sdk::Failure(MUSTER_INVALID_ARGUMENT, "cannot use the upstream: " + all);
@@ -90,6 +91,7 @@ void Gateway::watch(const sdk::MetadataEvents& events) {
   });
   upstream_.every(settings_.metadata_interval, [this] { upstream_.routes().refresh(); });
   authorization_->start();
+  excluded_.start();
 }
 
 client::Result<void> Gateway::vet_cluster(const client::Topology& topology) {
@@ -166,7 +168,8 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
   const bool from_gateway =
       request.client_id() == service_client_id || request.client_id() == upstream::store_client_id;
   if (asks_versions && (from_gateway || (request.from_host() && !serving_))) {
-    return answer.body(own_api_versions(request.version(), from_gateway));
+    return answer.body(from_gateway ? upstream_.introduction(request)
+                                    : own_api_versions(request.version()));
   }
   if (!serving_) return answer.close();
   if (const auto refusal = offsets_guard_.refusal(request)) return answer.body(*refusal);
@@ -177,7 +180,8 @@ void Gateway::handle(const sdk::Request& request, sdk::Answer answer) {
     return serve_host(upstream_, relay_, request, std::move(answer));
   }
   const bool logs_in = asks_versions || is_sasl_api(api_key);
-  if (request.connection() == 0 || !(logs_in || authorization_->admits(request))) {
+  if (request.connection() == 0 || excluded_.holds_clients_off() ||
+      !(logs_in || authorization_->admits(request))) {
     return answer.close();
   }
   if (api_key == protocol::api::find_coordinator) authorization_->saw_group_client(request);
@@ -260,6 +264,7 @@ std::string Gateway::not_ready() const {
   if (!trouble_.empty()) return "the upstream is not available: " + trouble_;
   if (std::string why = broker_watch_.trouble(); !why.empty()) return why;
   if (std::string why = upstream_.relay_trouble(); !why.empty()) return why;
+  if (std::string why = excluded_.not_ready(); !why.empty()) return why;
   return authorization_->not_ready();
 }
 

@@ -1,5 +1,7 @@
 #include "settings.hpp"
 
+#include <muster/sdk/selection.hpp>
+
 namespace muster::gateway {
 
 Settings Settings::read(const sdk::Options& options) {
@@ -11,6 +13,7 @@ Settings Settings::read(const sdk::Options& options) {
       duration_of("upstream.topic.deletion.delay.ms"), !upstream::cluster_name(options).empty(),
       duration_of("upstream.verdict.lifetime.ms")};
   settings.placeholder_session = duration_of("upstream.offsets.session.timeout.ms");
+  settings.configured_name = upstream::configured_deployment_name(options);
   settings.state_name = upstream::state_name(upstream::cluster_name(options), "groups");
   settings.relay_tls = RelayTlsSettings::read(options, settings.service);
   if (settings.relay_tls.subjects && !client::uses_sasl(settings.service.protocol) &&
@@ -28,6 +31,13 @@ Secrets Settings::read_secrets() const {
     secrets.relay_tls = std::make_shared<const RelayTls>(relay_tls, secrets.service);
   }
   return secrets;
+}
+
+void Settings::check_selection(const sdk::Host& host) const {
+  if (fronted.empty() || sdk::Selection(host).is_selective()) return;
+  throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
+                     "upstream.fronted requires upstream.groups, because every group of the "
+                     "cluster then connects to Muster; list those that it should coordinate");
 }
 
 void Settings::check_listeners(const std::vector<sdk::Listener>& listeners) const {

@@ -10,6 +10,7 @@
 #include <muster/sdk/options.hpp>
 #include <upstream/access.hpp>
 #include <upstream/deployment.hpp>
+#include <upstream/placeholder_names.hpp>
 #include <upstream/placeholder_sessions.hpp>
 
 #include "acls/upstream_acls.hpp"
@@ -44,6 +45,7 @@ inline constexpr auto gateway_options = upstream::access_options_and({
     acls::super_users_option,
     acls::allow_everyone_option,
     upstream::cluster_name_option,
+    upstream::deployment_name_option,
     upstream::placeholder_session_option,
 });
 
@@ -62,6 +64,12 @@ struct Settings : upstream::Access {
   [[nodiscard]] Secrets read_secrets() const;
   // Clients log in at the upstream through Muster, so both must use SASL or neither.
   void check_listeners(const std::vector<sdk::Listener>& listeners) const;
+  // Fronted brokers bring every group of the cluster to Muster, so groups must be opted in.
+  void check_selection(const sdk::Host& host) const;
+  // Whether clients reach this broker through Muster.
+  [[nodiscard]] bool needs_port(std::int32_t node) const {
+    return fronted.empty() || fronted.contains(node);
+  }
 
   std::chrono::milliseconds metadata_interval{};
   std::chrono::milliseconds deletion_delay{};
@@ -69,7 +77,8 @@ struct Settings : upstream::Access {
   std::chrono::milliseconds verdict_lifetime{};
   RelayTlsSettings relay_tls{};
   std::chrono::milliseconds placeholder_session{};
-  std::string state_name{};  // of the state topic and the hosts' group, if `has_cluster_name`
+  std::string configured_name{};  // of the deployment; empty if that has a generated one
+  std::string state_name{};       // of the state topic and the hosts' group, if `has_cluster_name`
 };
 
 }  // namespace muster::gateway

@@ -137,6 +137,10 @@ Access Access::read(const sdk::Options& options, std::string_view client_id) {
   if (settings.bootstrap.empty()) {
     refuse_setting(servers, " is empty; name the Kafka cluster with --upstream HOST:PORT");
   }
+  for (const std::string_view entry : sdk::ListOption(options, "upstream.fronted")()) {
+    const auto added = client::add_real_address(settings.fronted, entry);
+    if (!added) refuse_setting("upstream.fronted: ", added.error().what);
+  }
   client::ClientSettings& service = settings.service;
   service.client_id = client_id;
   // The host has checked both against their declared values, without regard to case.
@@ -200,10 +204,12 @@ void try_credentials(const client::Credentials& credentials, const client::Addre
 
 client::Result<void> vet_broker(const client::BrokerVersions& versions, std::string_view peer) {
   if (versions.features.contains(gateway_feature)) {
-    return client::fail(client::Cause::settings,
-                        sdk::text(peer,
-                                  " is this Muster or another Muster gateway; set "
-                                  "upstream.bootstrap.servers to the Kafka brokers"));
+    return client::fail(
+        client::Cause::settings,
+        sdk::text(peer,
+                  " is this Muster or another Muster gateway; set "
+                  "upstream.bootstrap.servers to the Kafka brokers, and "
+                  "upstream.fronted to the real address of each that advertises Muster"));
   }
   for (const NeededApi& needed : needed_apis) {
     const auto found = versions.apis.find(needed.key);

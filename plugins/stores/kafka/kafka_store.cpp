@@ -64,9 +64,9 @@ client::ClusterConfig store_connections(const sdk::Host& host, const upstream::A
           .credentials = access.read_credentials(),
           .pool_sizes = {16, 64, 8, 16},
           .vet = upstream::vet_broker,
-          .on_exception = [host](std::string_view what) {
-            host.error("the Kafka store failed: ", what);
-          }};
+          .on_exception =
+              [host](std::string_view what) { host.error("the Kafka store failed: ", what); },
+          .real_addresses = access.fronted};
 }
 
 Host to_host(const sdk::Peer& peer) {

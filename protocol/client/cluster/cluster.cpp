@@ -216,6 +216,7 @@ void Cluster::every(std::chrono::milliseconds period, std::function<void()> task
 }
 
 void Cluster::set_brokers(std::map<std::int32_t, Address> live) {
+  for (auto& [node, address] : live) address = real_address(node, address);
   post([&self = *impl_, live = std::move(live)] {
     for (const auto& [node, address] : live) self.learn(node, address);
     const std::lock_guard lock(self.mutex);
@@ -224,10 +225,16 @@ void Cluster::set_brokers(std::map<std::int32_t, Address> live) {
   });
 }
 
+Address Cluster::real_address(std::int32_t node, const Address& advertised) const {
+  const auto found = impl_->config.real_addresses.find(node);
+  return found == impl_->config.real_addresses.end() ? advertised : found->second;
+}
+
 void Cluster::learn_broker(std::int32_t node, const Address& address) {
+  const Address real = real_address(node, address);
   const BrokerPools* const known = impl_->find(node);
-  if (node < 0 || (known != nullptr && known->address()->address == address)) return;
-  post([&self = *impl_, node, address] { self.learn(node, address); });
+  if (node < 0 || (known != nullptr && known->address()->address == real)) return;
+  post([&self = *impl_, node, real] { self.learn(node, real); });
 }
 
 void Cluster::set_credentials(Credentials credentials) {

@@ -124,6 +124,10 @@ Routes::Refresh Routes::adopt(const CallResult& result) {
   if (!response) return std::unexpected(CallFailure{response.error()});
   auto next = std::make_shared<Topology>(to_topology(*response, topology().get()));
   next->source = result->node;
+  for (auto& [node, broker] : next->brokers) {
+    broker.advertised = broker.address;
+    broker.address = cluster_.real_address(node, broker.advertised);
+  }
   if (next->brokers.empty()) {
     return std::unexpected(CallFailure{{Cause::unreachable, "the cluster lists no live broker"}});
   }

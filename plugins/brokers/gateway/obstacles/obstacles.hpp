@@ -30,7 +30,16 @@ using ObstacleList = std::vector<Obstacle>;
 // The obstacles of a running gateway. Any thread may call any function.
 class Obstacles {
  public:
-  enum class Kind : std::uint8_t { configs, connections, ports, quotas, rights, topic_ids };
+  enum class Kind : std::uint8_t {
+    configs,
+    connections,
+    ports,
+    quotas,
+    rights,
+    topic_ids,
+    fronting,
+    coordinators
+  };
 
   explicit Obstacles(const sdk::Host& host);
 
@@ -40,8 +49,8 @@ class Obstacles {
   [[nodiscard]] std::string total() const;
 
  private:
-  static constexpr std::array kind_names{"configs", "connections", "ports",
-                                         "quotas",  "rights",      "topic_ids"};
+  static constexpr std::array kind_names{"configs", "connections", "ports",    "quotas",
+                                         "rights",  "topic_ids",   "fronting", "coordinators"};
   struct OfKind {
     sdk::Metric warnings, errors;
     std::map<std::string, Obstacle> by_text;

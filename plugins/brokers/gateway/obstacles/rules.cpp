@@ -241,6 +241,7 @@ BrokerConfigs BrokerConfigs::read(const client::CallResult& result,
   }
   const protocol::Error error{response->results.front().error_code};
   configs.is_denied = error == protocol::Error::cluster_authorization_failed;
+  configs.is_other_node = error == protocol::Error::invalid_request;
   if (configs.is_denied) {
     configs.failure = "the service principal lacks DESCRIBE_CONFIGS on the cluster";
   } else if (error != protocol::Error::none) {

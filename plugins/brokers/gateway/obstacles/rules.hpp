@@ -26,7 +26,8 @@ struct BrokerConfigs {
   std::set<std::string, std::less<>> explicit_names;  // those that an operator has set
   std::string failure;                                // why there are no values
   bool is_denied = false;
-  std::string own_ip;  // from which Muster connects to the broker, or empty
+  bool is_other_node = false;  // than the one that was asked
+  std::string own_ip;          // from which Muster connects to the broker, or empty
 };
 
 using ConfigsByNode = std::map<std::int32_t, BrokerConfigs>;

@@ -58,7 +58,9 @@ bool Responder::respond(const Relay::Response& response, sdk::Answer answer,
     upstream_.saw_broker(node, host, port);
     return host_.node_address(response.listener, node);
   };
-  auto splice = rewrite_addresses(response.api_key, response.version, response.body, for_clients);
+  auto splice = upstream_.is_fronted() ? std::optional(Splice{})
+                                       : rewrite_addresses(response.api_key, response.version,
+                                                           response.body, for_clients);
   if (!splice) {
     answer.close();
     return false;

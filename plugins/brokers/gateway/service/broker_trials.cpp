@@ -293,6 +293,12 @@ Trial Trial::read(const sdk::Options& options) {
     need(sdk::Operation::read, sdk::Resource::topic, topic);
   }
   need(sdk::Operation::write, sdk::Resource::transactional_id, text("transactional.id"));
+  for (const std::string_view entry :
+       sdk::ListOption(options, "upstream.check.listener.certificates")()) {
+    const std::size_t colon = entry.rfind(':');
+    trial.certificates.emplace(entry.substr(0, colon),
+                               client::from_base64(entry.substr(colon + 1)).value_or(""));
+  }
   if (text("client.outcome") == "untried") return trial;
 
   client::ClientSettings settings{.user = decoded("client.username"),

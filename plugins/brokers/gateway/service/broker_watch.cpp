@@ -5,8 +5,10 @@
 #include <utility>
 
 #include <muster/protocol/messages/api_versions_request.hpp>
+#include <muster/sdk/selection.hpp>
 
 #include "broker_configs.hpp"
+#include "obstacles/fronting.hpp"
 
 namespace muster::gateway {
 namespace {
@@ -16,6 +18,11 @@ constexpr std::int64_t broker_watch_interval_ms = 30'000;
 constexpr std::int64_t denied_configs_pause_ms = 600'000;
 
 }  // namespace
+
+BrokerWatch::BrokerWatch(const sdk::Host& host, const Settings& settings, ServiceClient& upstream)
+    : host_(host), settings_(settings), listeners_(host.listeners()), upstream_(upstream) {
+  if (!settings.fronted.empty()) sdk::Selection(host).front();
+}
 
 void BrokerWatch::update(const client::Topology& topology) {
   review_ports(topology);
@@ -37,6 +44,7 @@ void BrokerWatch::update(const client::Topology& topology) {
   }
   std::erase_if(configs_, [&](const auto& entry) { return !brokers_.contains(entry.first); });
   review_configs();
+  review_fronting(topology);
   review_connections();
   review_state_rights();
   upstream_.rights().tick();
@@ -46,10 +54,20 @@ void BrokerWatch::update(const client::Topology& topology) {
 void BrokerWatch::review_ports(const client::Topology& topology) {
   // A host that stops gives no more addresses, which is no obstacle.
   const auto has_port = [this](const std::string& listener, std::int32_t node) {
-    if (host_.node_address(listener, node)) ports_.emplace(listener, node);
+    if (!settings_.needs_port(node) || host_.node_address(listener, node))
+      ports_.emplace(listener, node);
     return ports_.contains({listener, node});
   };
   upstream_.obstacles().set(Obstacles::Kind::ports, port_obstacles(listeners_, topology, has_port));
+}
+
+void BrokerWatch::review_fronting(const client::Topology& topology) {
+  if (settings_.fronted.empty()) return;
+  const FrontingRules arrangement(host_, settings_.fronted, topology);
+  const ObstacleList bypasses = arrangement.bypasses();
+  sdk::Selection(host_).hinder(bypasses.empty() ? std::string_view() : bypasses.front().text);
+  upstream_.obstacles().set(Obstacles::Kind::coordinators, bypasses);
+  upstream_.obstacles().set(Obstacles::Kind::fronting, arrangement.others(configs_));
 }
 
 void BrokerWatch::review_configs() {

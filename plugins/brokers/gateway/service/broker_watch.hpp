@@ -15,8 +15,8 @@ namespace muster::gateway {
 
 class BrokerWatch {
  public:
-  BrokerWatch(const sdk::Host& host, const Settings& settings, ServiceClient& upstream)
-      : host_(host), settings_(settings), listeners_(host.listeners()), upstream_(upstream) {}
+  // With fronted brokers, it tells the host so, and later whether groups may come to Muster.
+  BrokerWatch(const sdk::Host& host, const Settings& settings, ServiceClient& upstream);
 
   // Call it on the service thread with each new topology.
   void update(const client::Topology& topology);
@@ -37,6 +37,7 @@ class BrokerWatch {
   void read_configs(std::int32_t node);
   void read_quotas(std::int32_t node);
   void review_ports(const client::Topology& topology);
+  void review_fronting(const client::Topology& topology);
   void review_configs();
   void review_connections();
   void review_state_rights();

@@ -210,7 +210,7 @@ class HostCall : public std::enable_shared_from_this<HostCall> {
       }
     }
     if (!result && api_key_ == protocol::api::api_versions) {
-      return answer_.body(own_api_versions(version_, false));
+      return answer_.body(own_api_versions(version_));
     }
     if (changes_topics(api_key_)) upstream_.topics_changed();
     if (!result) return answer_.close();

@@ -20,13 +20,12 @@ constexpr std::int64_t relay_trial_pause_ms = 10'000;
 
 }  // namespace
 
-protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_feature) {
+protocol::Buffer own_api_versions(std::int16_t version, const std::vector<std::string>& features) {
   protocol::ApiVersionsResponse response;
   for (const muster_api_claim& api : relayed_apis) {
     response.api_keys.push_back({api.key, api.min, api.max});
   }
-  if (with_gateway_feature)
-    response.finalized_features.push_back({upstream::gateway_feature, 1, 1});
+  for (const std::string& name : features) response.finalized_features.push_back({name, 1, 1});
   return encode_message(response, version);
 }
 
@@ -38,6 +37,7 @@ ServiceClient::ServiceClient(const sdk::Host& host, const Settings& settings,
                              client::Routes::Hooks hooks, Secrets secrets)
     : host_(host),
       uses_sasl_(client::uses_sasl(settings.service.protocol)),
+      is_fronted_(!settings.fronted.empty()),
       calls_(host.counter("muster_gateway_calls_total",
                           "Calls to the upstream as the service principal")),
       call_failures_(host.counter("muster_gateway_call_failures_total",
@@ -74,7 +74,7 @@ client::ClusterConfig ServiceClient::cluster_config(const Settings& settings,
                                                     client::Credentials credentials) {
   return {.bootstrap = settings.bootstrap,
           .credentials = std::move(credentials),
-          .vet = upstream::vet_broker,
+          .vet = std::bind_front(&ServiceClient::vet, this),
           .on_connect =
               [this](const client::BrokerAddress& address, const client::Failure* failure) {
                 if (failure == nullptr) return report_connect(address, std::nullopt);
@@ -89,7 +89,27 @@ client::ClusterConfig ServiceClient::cluster_config(const Settings& settings,
               [this](const client::BrokerAddress& address) {
                 report_connect(address, "it does not respond, and the cluster no longer lists it");
                 routes_.refresh();
-              }};
+              },
+          .real_addresses = settings.fronted};
+}
+
+client::Result<void> ServiceClient::vet(const client::BrokerVersions& versions,
+                                        std::string_view peer) {
+  const std::lock_guard lock(mutex_);
+  gateways_.erase(std::string(peer));
+  if (versions.features.contains(upstream::gateway_feature)) gateways_.emplace(peer);
+  return upstream::vet_broker(versions, peer);
+}
+
+protocol::Buffer ServiceClient::introduction(const sdk::Request& request) const {
+  std::vector<std::string> features{std::string(upstream::gateway_feature)};
+  if (is_fronted_ && request.node() != MUSTER_NO_NODE) {
+    const sdk::Endpoint own = host_.advertised(request.listener());
+    const client::Address bootstrap{own.host, static_cast<std::uint16_t>(own.port)};
+    features.push_back(sdk::text(client::fronted_node_feature, request.node()));
+    features.push_back(sdk::text(client::fronted_bootstrap_feature, bootstrap.text()));
+  }
+  return own_api_versions(request.version(), features);
 }
 
 // A client's throttle concerns only that client, which is told. Muster's own delays all groups.
@@ -147,7 +167,10 @@ void ServiceClient::count(const client::CallResult& result) const {
 }
 
 std::shared_ptr<const client::BrokerAddress> ServiceClient::address_of(std::int32_t node) {
-  return cluster_.address_of(node);
+  auto broker = cluster_.address_of(node);
+  // A client that is relayed to Muster would be relayed again, until no connection is left.
+  const std::lock_guard lock(mutex_);
+  return broker && gateways_.contains(broker->address.text()) ? nullptr : broker;
 }
 
 void ServiceClient::connect_failed(const client::BrokerAddress& address, std::string_view why) {

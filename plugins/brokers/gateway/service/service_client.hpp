@@ -10,6 +10,7 @@
 
 #include <base/log_throttle.hpp>
 #include <client/cluster_routes.hpp>
+#include <muster/sdk/request.hpp>
 
 #include "obstacles/rights_watch.hpp"
 #include "settings.hpp"
@@ -18,7 +19,8 @@
 namespace muster::gateway {
 
 // The body of an ApiVersions response with all that a gateway may relay.
-[[nodiscard]] protocol::Buffer own_api_versions(std::int16_t version, bool with_gateway_feature);
+[[nodiscard]] protocol::Buffer own_api_versions(std::int16_t version,
+                                                const std::vector<std::string>& features = {});
 
 // Any thread may call any function.
 class ServiceClient final : public Upstream {
@@ -50,6 +52,8 @@ class ServiceClient final : public Upstream {
   void set_keep_alive_ms(std::int64_t interval_ms) { keep_alive_ms_ = interval_ms; }
   // Reports that a call went to the wrong leader or coordinator. The rate of refreshes is limited.
   void routes_are_stale();
+  // The response to an ApiVersions request by which another Muster asks who this is.
+  [[nodiscard]] protocol::Buffer introduction(const sdk::Request& request) const;
   // Adds a call's result to the metrics.
   void count(const client::CallResult& result) const;
 
@@ -62,6 +66,7 @@ class ServiceClient final : public Upstream {
   [[nodiscard]] client::Result<std::shared_ptr<const client::TlsContext>> client_tls(
       std::string_view certificate) override;
   [[nodiscard]] bool uses_sasl() const override { return uses_sasl_; }
+  [[nodiscard]] bool is_fronted() const override { return is_fronted_; }
   [[nodiscard]] std::int64_t keep_alive_ms() const override { return keep_alive_ms_; }
   void saw_broker(std::int32_t node, std::string_view host, std::int32_t port) override;
   void topics_changed() override;
@@ -75,16 +80,18 @@ class ServiceClient final : public Upstream {
   ServiceClient(const sdk::Host& host, const Settings& settings, client::Routes::Hooks hooks,
                 Secrets secrets);
   client::ClusterConfig cluster_config(const Settings& settings, client::Credentials credentials);
+  client::Result<void> vet(const client::BrokerVersions& versions, std::string_view peer);
   void report_connect(const client::BrokerAddress& address, std::optional<std::string_view> why);
   void report_throttle(const client::BrokerAddress& address, const client::ClusterCall& call,
                        std::chrono::milliseconds time);
   [[nodiscard]] std::shared_ptr<const RelayTls> current_relay_tls() const;
 
   const sdk::Host host_;
-  const bool uses_sasl_;
+  const bool uses_sasl_, is_fronted_;
   const sdk::Metric calls_, call_failures_, connect_failures_, throttled_calls_;
   base::LogThrottle throttle_log_{1, 60'000};
-  mutable std::mutex mutex_;  // guards the next three
+  mutable std::mutex mutex_;        // guards the next four
+  std::set<std::string> gateways_;  // addresses at which a gateway responded in place of a broker
   std::set<std::int32_t> early_closes_;
   std::shared_ptr<const RelayTls> relay_tls_;
   std::string relay_trouble_;

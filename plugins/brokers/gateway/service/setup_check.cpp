@@ -13,9 +13,13 @@
 
 #include "acls/authorizer_watch.hpp"
 #include "broker_configs.hpp"
+#include "obstacles/fronting.hpp"
 #include "obstacles/rules.hpp"
 #include "relay/apis.hpp"
 #include "service/broker_trials.hpp"
+#include "service/excluded_groups.hpp"
+#include "service/fronting_check.hpp"
+#include "service/pattern_check.hpp"
 #include "service/rights_check.hpp"
 
 namespace muster::gateway {
@@ -137,7 +141,7 @@ void check_obstacles(const sdk::Host& host, const Settings& settings, ServiceCli
   };
   const auto topology = upstream.routes().topology();
   report(port_obstacles(host.listeners(), *topology, [&](const auto& listener, std::int32_t node) {
-    return host.node_address(listener, node).has_value();
+    return !settings.needs_port(node) || host.node_address(listener, node).has_value();
   }));
   report(topic_id_obstacles(*topology));
   ConfigsByNode brokers;
@@ -146,6 +150,11 @@ void check_obstacles(const sdk::Host& host, const Settings& settings, ServiceCli
                                         upstream.address_of(node).get());
   }
   report(config_obstacles(brokers, *topology, settings));
+  if (!settings.fronted.empty()) {
+    const FrontingRules arrangement(host, settings.fronted, *topology);
+    report(arrangement.bypasses());
+    report(arrangement.others(brokers));
+  }
   const auto readable =
       std::ranges::find_if(brokers, [](const auto& entry) { return entry.second.failure.empty(); });
   if (readable == brokers.end()) return;
@@ -214,9 +223,12 @@ void check_upstream(const sdk::Host& host, const Settings& settings,
   }
   if (!acls.doubt().empty()) findings.note(acls.doubt());
   try {
+    ExcludedGroups(host, settings.configured_name, upstream).check(findings);
     check_rights(upstream, reached, trial.needs, findings);
-    if (!reached.brokers.empty())
-      try_brokers({upstream, settings, reached, asks ? nullptr : &acls}, trial, findings);
+    check_patterns(host, upstream, reached, findings);
+    const TrialSetup setup{upstream, settings, reached, asks ? nullptr : &acls};
+    check_fronting(host, setup, trial, findings);
+    if (!reached.brokers.empty()) try_brokers(setup, trial, findings);
   } catch (const sdk::Failure& failure) {
     findings.damage(failure.what());
   }

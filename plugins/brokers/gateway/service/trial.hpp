@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include <client/sasl.hpp>
 #include <client/settings.hpp>
@@ -33,6 +34,8 @@ inline constexpr muster_option trial_options[] = {
                  "Its password or OAUTHBEARER message, in Base64."),
     trial_option(sdk::string_option("upstream.check.client.certificate"),
                  "Its certificate as the listener gets it, in Base64."),
+    trial_option(sdk::list_option("upstream.check.listener.certificates"),
+                 "Set by `muster check`: NAME:BASE64 for each listener with a certificate."),
 };
 
 template <std::size_t Size>
@@ -56,6 +59,7 @@ struct Trial {
   // service principal alike.
   std::vector<probes::Question> needs;
   std::optional<Client> client;
+  std::map<std::string, std::string> certificates;  // DER, by the name of the listener
 };
 
 }  // namespace muster::gateway

@@ -13,6 +13,7 @@
 
 #include <client/cluster_call.hpp>
 #include <client/framing.hpp>
+#include <client/fronting.hpp>
 #include <client/settings.hpp>
 
 namespace muster::client {
@@ -40,6 +41,8 @@ struct ClusterConfig {
       on_throttle{};
   // Reports that the cluster has dropped a silent broker, whose calls then fail.
   std::function<void(const BrokerAddress&)> on_dropped{};
+  // These nodes are dialled here, whatever address the cluster gives for them.
+  RealAddresses real_addresses{};
 };
 
 // Any thread may call any function. Callbacks run later, one at a time, on the cluster's thread,
@@ -69,6 +72,8 @@ class Cluster {
   void set_brokers(std::map<std::int32_t, Address> live);
   // Adds a broker or changes its address.
   void learn_broker(std::int32_t node, const Address& address);
+  // Where a broker that advertises this address is dialled.
+  [[nodiscard]] Address real_address(std::int32_t node, const Address& advertised) const;
   // New connections use these. Idle ones are closed.
   void set_credentials(Credentials credentials);
 

@@ -14,8 +14,9 @@ namespace muster::client {
 // One Metadata response for all topics.
 struct Topology {
   struct Broker {
-    Address address;
+    Address address;  // the real one
     std::optional<std::string> rack;
+    Address advertised{};
   };
   struct Partition {
     std::int32_t leader = -1;  // -1 if there is none

@@ -18,6 +18,9 @@ inline constexpr muster_option access_options[] = {
     sdk::list_option("upstream.bootstrap.servers")
         .doc("Brokers of the Kafka cluster that Muster coordinates for, as HOST:PORT.")
         .since("0.1.0"),
+    sdk::list_option("upstream.fronted")
+        .doc("Brokers that advertise Muster, each as NODE=HOST:PORT with its real address.")
+        .since("0.1.0"),
     sdk::string_option("upstream.security.protocol")
         .by_default("PLAINTEXT")
         .one_of("PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL")
@@ -87,6 +90,7 @@ struct Access {
   void log_renewals(const sdk::Host& host) const;
 
   std::vector<client::Address> bootstrap;
+  client::RealAddresses fronted;   // for ClusterConfig::real_addresses
   client::ClientSettings service;  // without the password
   std::string password_file;
   client::OAuthSettings oauth;  // without the secret
@@ -102,8 +106,8 @@ struct Access {
 void try_credentials(const client::Credentials& credentials, const client::Address& broker);
 
 // A gateway lists this feature only to a service principal, which then refuses it.
-inline constexpr std::string_view gateway_feature = "muster.gateway";
-inline constexpr std::string_view gateway_client_id = "muster-gateway";
+inline constexpr std::string_view gateway_feature = client::gateway_feature;
+inline constexpr std::string_view gateway_client_id = client::gateway_client_id;
 inline constexpr std::string_view store_client_id = "muster-store";
 
 // For ClusterConfig::vet. Refuses a gateway, a controller and a broker that is too old.
