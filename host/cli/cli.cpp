@@ -31,6 +31,7 @@ void add_commands(Grammar& grammar, const CliHooks& hooks) {
   add_host_commands(grammar, hooks);
   add_topic_commands(grammar);
   add_group_commands(grammar);
+  add_group_release_command(grammar);
   add_plugin_commands(grammar);
   add_plugin_new_command(grammar);
   add_manual_command(grammar);

@@ -45,6 +45,7 @@ class Grammar {
 void add_host_commands(Grammar& grammar, const CliHooks& hooks);
 void add_topic_commands(Grammar& grammar);
 void add_group_commands(Grammar& grammar);
+void add_group_release_command(Grammar& grammar);  // after add_group_commands
 void add_plugin_commands(Grammar& grammar);
 void add_plugin_new_command(Grammar& grammar);  // after add_plugin_commands
 void add_manual_command(Grammar& grammar);

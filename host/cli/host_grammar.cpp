@@ -1,5 +1,6 @@
 // The commands that run, check, show and reload a host, and that work on its data.
 #include "cli/grammar.hpp"
+#include "cli/group_release_command.hpp"
 
 #include "cli/cluster_status.hpp"
 #include "cli/reload_command.hpp"
@@ -41,13 +42,19 @@ struct HostArguments {
   }
 };
 
-void add_source(CLI::App& command, HostArguments& args) {
-  add_config_file(command, "CONFIG", args.config, "The same as --config")->option_text(" ");
+void add_config_flags(CLI::App& command, HostArguments& args) {
   add_config_file(command, config_flags, args.config,
                   "TOML file or server.properties with what differs from the defaults");
   command.add_option("--set", args.sets, "Override a setting or an option; can be repeated")
       ->allow_extra_args(false)
       ->option_text("NAME=VALUE");
+  command.add_option("--data-dir", args.data_dir, "Short for --set host.data_dir=FOLDER")
+      ->option_text("FOLDER");
+}
+
+void add_source(CLI::App& command, HostArguments& args) {
+  add_config_file(command, "CONFIG", args.config, "The same as --config")->option_text(" ");
+  add_config_flags(command, args);
   const CLI::Option* plugin =
       command
           .add_option(
@@ -55,8 +62,6 @@ void add_source(CLI::App& command, HostArguments& args) {
               "Use the assignors and group protocols of this plugin (name, id or path); repeatable")
           ->allow_extra_args(false)
           ->option_text("PLUGIN");
-  command.add_option("--data-dir", args.data_dir, "Short for --set host.data_dir=FOLDER")
-      ->option_text("FOLDER");
   command
       .add_option("--upstream", args.upstream,
                   "Coordinate for this Kafka cluster instead of the embedded broker")
@@ -239,6 +244,37 @@ CLI::Option* add_config_file(CLI::App& command, const char* names, std::string& 
       ->take_all()
       ->type_name("FILE")
       ->option_text("FILE");
+}
+
+void add_group_release_command(Grammar& grammar) {
+  auto& args = grammar.arguments<HostArguments>();
+  auto& flags = grammar.arguments<ReleaseFlags>();
+  CLI::App* release = grammar.app().get_subcommand("group")->add_subcommand(
+      "release", "Remove placeholders from the upstream while no host runs");
+  release->add_option("ID", flags.groups)->option_text("...");
+  release->add_flag("--all", flags.all, "Every group of the deployment, in place of ID");
+  add_config_flags(*release, args);
+  release->add_option("--upstream,--bootstrap-server", args.upstream, "The Kafka brokers")
+      ->option_text("HOST:PORT,...");
+  release
+      ->add_option("--command-config", flags.command_config,
+                   "Kafka client properties to connect with, in place of the service principal")
+      ->option_text("FILE");
+  release
+      ->add_option("--deployment", flags.deployment,
+                   "Whose placeholders to remove (default: the configuration's)")
+      ->option_text("NAME");
+  release
+      ->add_option(
+          "--watch-for", flags.watch_s,
+          "Time to watch for a running host (default: 65, or 0 if all are known to be down)")
+      ->check(CLI::Range(0, 3600))
+      ->option_text("SECONDS");
+  release->add_flag("--dry-run", flags.dry_run, "Show the placeholders, but change nothing");
+  release->add_flag("--json", flags.json, "Print JSON");
+  grammar.on(*release, [&args, &flags](const Streams& streams) {
+    return group_release_command(args.source(), flags, streams);
+  });
 }
 
 void add_host_commands(Grammar& grammar, const CliHooks& hooks) {

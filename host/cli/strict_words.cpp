@@ -69,9 +69,14 @@ class StrictWords {
       return {};
     }
     const std::size_t index = arguments_++;
-    if (!word.empty()) return {};
     const auto declared =
         command_->get_options([](const CLI::Option* one) { return one->get_positional(); });
+    // CLI11 would split it at its commas, and drop the brackets.
+    if (word.starts_with('[') && word.ends_with(']') && !declared.empty() &&
+        declared.back()->get_allow_extra_args()) {
+      return "this command cannot take " + declared.back()->get_name() + " in square brackets";
+    }
+    if (!word.empty()) return {};
     const std::string name = index < declared.size() ? declared[index]->get_name() : "an argument";
     // Kafka allows a group whose id is empty.
     return name == "ID" ? "" : name + " is empty";

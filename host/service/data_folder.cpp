@@ -45,6 +45,17 @@ void write_pid(int file) {
   if (::ftruncate(file, 0) == 0) (void)!::pwrite(file, pid.data(), pid.size(), 0);
 }
 
+// A plugin's file `name` names the deployment, and the broker reads it before that plugin exists.
+void copy_name_files(const fs::path& root, const fs::path& scratch) {
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(root, ignored)) {
+    if (!fs::is_regular_file(entry.path() / "name", ignored)) continue;
+    const fs::path folder = scratch / entry.path().filename();
+    fs::create_directory(folder, ignored);
+    fs::copy_file(entry.path() / "name", folder / "name", ignored);
+  }
+}
+
 }  // namespace
 
 std::error_code why_unwritable(const fs::path& folder) {
@@ -67,8 +78,17 @@ std::error_code why_unwritable(const fs::path& folder) {
   return {};
 }
 
+std::optional<bool> is_used_by_a_host(const fs::path& root) {
+  const base::Descriptor file(::open((root / lock_name).c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.get() < 0) return std::nullopt;
+  if (::flock(file.get(), LOCK_SH | LOCK_NB) == 0) return false;
+  return errno == EWOULDBLOCK ? std::optional(true) : std::nullopt;
+}
+
 DataFolder::DataFolder(fs::path root, fs::path scratch)
-    : root_(fs::absolute(root).lexically_normal()), scratch_(std::move(scratch)) {}
+    : root_(fs::absolute(root).lexically_normal()), scratch_(std::move(scratch)) {
+  if (!scratch_.empty()) copy_name_files(root_, scratch_);
+}
 
 std::string DataFolder::fault() const {
   const std::lock_guard hold(mutex_);

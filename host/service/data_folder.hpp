@@ -9,6 +9,7 @@
 #include <expected>
 #include <filesystem>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -19,6 +20,9 @@ namespace muster::host {
 
 // Why `folder` could not be created or written to, if there is a reason. Leaves nothing behind.
 [[nodiscard]] std::error_code why_unwritable(const std::filesystem::path& folder);
+
+// Whether a process holds the lock of this data directory, or nothing if that cannot be read.
+[[nodiscard]] std::optional<bool> is_used_by_a_host(const std::filesystem::path& root);
 
 class DataFolder {
  public:

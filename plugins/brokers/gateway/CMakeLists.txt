@@ -7,4 +7,4 @@ muster_add_plugin(gateway
   VERSION 0.1.0
   LICENSE Apache-2.0
   SOURCES ${sources}
-  LIBRARIES muster_upstream muster_acls muster_base muster::protocol Threads::Threads "${RE2_LIBRARY}")
+  LIBRARIES muster_placeholder_search muster_upstream muster_acls muster_base muster::protocol Threads::Threads "${RE2_LIBRARY}")

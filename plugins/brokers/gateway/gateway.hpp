@@ -20,6 +20,7 @@
 #include "acls/authorization.hpp"
 #include "relay/relay.hpp"
 #include "service/broker_watch.hpp"
+#include "service/excluded_groups.hpp"
 #include "service/offsets_guard.hpp"
 #include "service/service_client.hpp"
 #include "service/topic_watch.hpp"
@@ -35,7 +36,10 @@ class Gateway {
   static constexpr std::uint64_t broker_flags = MUSTER_BROKER_RELAYS;
 
   Gateway(const sdk::Host& host, const sdk::Options& values);
-  ~Gateway() { upstream_.stop(); }
+  ~Gateway() {
+    excluded_.stop();
+    upstream_.stop();
+  }
 
   void handle(const sdk::Request& request, sdk::Answer answer);
   void gone(std::uint64_t connection) { relay_.gone(connection); }
@@ -94,6 +98,7 @@ class Gateway {
   OffsetsGuard offsets_guard_{host_};
   mutable ServiceClient upstream_;
   BrokerWatch broker_watch_{host_, settings_, upstream_};
+  ExcludedGroups excluded_{host_, settings_.configured_name, upstream_};
   std::unique_ptr<Authorization> authorization_;
   Relay relay_;
 };

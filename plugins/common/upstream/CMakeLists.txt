@@ -5,3 +5,10 @@ target_link_libraries(muster_deployment INTERFACE muster::sdk muster_base)
 
 muster_plugin_library(muster_upstream access.cpp)
 target_link_libraries(muster_upstream PUBLIC muster_deployment muster_cluster_client muster_oauth)
+
+muster_plugin_library(muster_placeholder_search placeholder_search.cpp)
+target_link_libraries(muster_placeholder_search PUBLIC muster_upstream)
+
+# For the command line, which must reach the upstream exactly as the gateway does.
+muster_plugin_library(muster_release placeholder_release.cpp)
+target_link_libraries(muster_release PUBLIC muster_placeholder_search)
