@@ -9,6 +9,7 @@
 #include <muster/protocol/messages/metadata_request.hpp>
 
 #include "commit_check.hpp"
+#include "moves/sides.hpp"
 #include "responses.hpp"
 #include "waiting_members.hpp"
 
@@ -287,7 +288,7 @@ Immediate Admission::list() {
   const auto visible = offsets::may_list(caller_);
   protocol::ListGroupsResponse part;
   for (auto& [group, listed] : owned) {
-    if (!visible(group)) continue;
+    if (side_now(turn_, group) == Side::upstream || !visible(group)) continue;
     // Some clients cannot read a list in which one id is not UTF-8.
     if (!request_.client_id.empty()) group = protocol::echoed_text(group);
     part.groups.push_back({group, listed.protocol_type, listed.state, listed.type});

@@ -4,6 +4,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "moves/sides.hpp"
 #include "responses.hpp"
 
 namespace muster::upstream_offsets {
@@ -64,7 +65,8 @@ GroupTurn::GroupTurn(Turn& turn, std::string_view group)
 GroupTurn::GroupTurn(Turn& turn, std::string_view group, const Group& current)
     : turn_(turn),
       group_(group),
-      has_members_(has_members(turn.shard, group)),
+      is_barred_(bars_placeholder(turn, group)),
+      has_members_(!is_barred_ && has_members(turn.shard, group)),
       keeps_idle_offsets_(!has_members_ && keeps_idle_offsets(turn.shard, group)),
       placeholder_(turn, group, current.placeholder),
       queue_(current.queue) {}
@@ -85,6 +87,12 @@ bool GroupTurn::expire(const Pending& request) {
 void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
   if (call.purpose != Purpose::request) {
     if (placeholder_.on_reply(call, reply, wants_placeholder())) return;
+    if (placeholder_.progress().refusal != 0 && !is_barred_ && wants_placeholder() &&
+        leave_upstream(turn_, group_, placeholder_.progress())) {
+      is_barred_ = true;
+      has_members_ = false;
+      refuse_unsent(protocol::Error::coordinator_not_available, Action::commit);
+    }
     // The upstream group has other members, so there is no placeholder left to remove.
     if (placeholder_.progress().refusal != 0 && !wants_placeholder()) return placeholder_.drop();
     if (!bypasses_placeholder()) refuse_unsent(protocol::Error::coordinator_not_available);
@@ -158,7 +166,7 @@ bool GroupTurn::needs_placeholder() const {
 
 bool GroupTurn::wants_placeholder() const {
   return needs_placeholder() ||
-         ((placeholder_.is_reserved() || keeps_idle_offsets_) && !has_deletion());
+         ((placeholder_.is_reserved() || keeps_idle_offsets_) && !is_barred_ && !has_deletion());
 }
 
 bool GroupTurn::has_deletion() const {
@@ -187,7 +195,7 @@ void GroupTurn::recover() {
   const std::int64_t due_ms = placeholder_.progress().due_ms;
   const bool holds_members =
       placeholder_.is_reserved() || (has_members_ && placeholder_.has_running_rival());
-  const bool is_idle = queue_.empty() && !holds_members;
+  const bool is_idle = queue_.empty() && !holds_members && !is_barred_;
   if (due_ms != 0 && turn_.now_ms < due_ms + (is_idle ? idle_retry_ms : 0)) return;
   if (!wants_placeholder() && !placeholder_.membership().member_id.empty()) {
     return placeholder_.leave();

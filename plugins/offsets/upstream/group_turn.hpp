@@ -56,6 +56,7 @@ class GroupTurn {
 
   Turn& turn_;
   std::string_view group_;
+  bool is_barred_;  // The group is upstream or on its way there.
   bool has_members_;
   bool keeps_idle_offsets_;
   PlaceholderDraft placeholder_;

@@ -65,6 +65,10 @@ void PlaceholderDraft::create() {
   // The record precedes the first join, so that no crash leaves a member that nobody removes.
   value_.emplace();
   store_membership(group_, &value_->membership, turn_.out);
+  // The side would be wrong if upstream.groups were set again.
+  if (!turn_.plugin.is_selective && turn_.state.sides.contains(group_)) {
+    store_side(group_, nullptr, turn_.out);
+  }
 }
 
 void PlaceholderDraft::reserve_until(std::int64_t ms) {
@@ -339,7 +343,8 @@ void PlaceholderDraft::fail_join(std::int16_t error, Rival rival) {
   const bool is_refusal = !is_retriable(error) && error != code(Error::fenced_instance_id) &&
                           error != code(Error::unknown_member_id) &&
                           error != code(Error::rebalance_in_progress);
-  const bool is_news = error != progress().refusal || rival != progress().rival;
+  const bool is_relayed = turn_.plugin.is_selective && !turn_.shard.find_group(group_);
+  const bool is_news = !is_relayed && (error != progress().refusal || rival != progress().rival);
   if (is_news && rival == Rival::empty_share) {
     turn_.plugin.host.warn("group '", group_, "' has no placeholder member to keep direct members ",
                            "out; delete the upstream's empty share group of that name");

@@ -10,6 +10,8 @@
 
 #include "admission.hpp"
 #include "group_turn.hpp"
+#include "member_messages.hpp"
+#include "moves/routing.hpp"
 #include "responses.hpp"
 #include "waiting_members.hpp"
 
@@ -92,8 +94,13 @@ void adopt(Turn& turn, std::string_view group) {
 
 // Earlier releases gave a group its placeholder only with an offset request.
 void adopt_running_groups(Turn& turn) {
+  const bool hosts_agree = turn.plugin.selection.hindrance(false).empty();
   turn.shard.each_group([&](std::string_view group, const sdk::GroupOwner&) {
-    if (has_members(turn.shard, group) || keeps_idle_offsets(turn.shard, group)) adopt(turn, group);
+    if (side_now(turn, group) == Side::upstream) {
+      if (hosts_agree) turn.out.timer(sdk::text(move_timer, group), 0);
+    } else if (has_members(turn.shard, group) || keeps_idle_offsets(turn.shard, group)) {
+      adopt(turn, group);
+    }
   });
 }
 
@@ -109,12 +116,18 @@ void ask_for_offsets(Turn& turn, std::string_view group) {
 
 void start_sweep(Turn& turn) {
   if (!turn.state.to_sweep.empty()) return;
-  bool is_first = true;
-  turn.shard.each_group([&](std::string_view group, const sdk::GroupOwner& owner) {
-    if (!may_sweep(turn, group, owner)) return;
+  std::optional<std::string> first;
+  const auto add = [&](std::string_view group) {
     note_sweep(group, true, turn.out);
-    if (std::exchange(is_first, false)) ask_for_offsets(turn, group);
+    if (!first || group < *first) first = group;
+  };
+  turn.shard.each_group([&](std::string_view group, const sdk::GroupOwner& owner) {
+    if (may_sweep(turn, group, owner)) add(group);
   });
+  for (const auto& [group, side] : turn.state.sides) {
+    if (is_unused(turn, group)) add(group);
+  }
+  if (first) ask_for_offsets(turn, *first);
 }
 
 void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
@@ -123,6 +136,7 @@ void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
       owner->remove(group) == 0) {
     turn.notices.deleted(group, turn.out);
   }
+  if (reply.shows_no_offsets() && is_unused(turn, group)) store_side(group, nullptr, turn.out);
   note_sweep(group, false, turn.out);
   const auto next = turn.state.to_sweep.upper_bound(group);
   if (next != turn.state.to_sweep.end()) ask_for_offsets(turn, *next);
@@ -132,6 +146,10 @@ void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
 
 void Shard::on_loaded(sdk::Decision& out) const {
   if (!state_.groups.empty()) out.timer(tick_timer, 0);
+  for (const auto& [group, side] : state_.sides) {
+    if (!plugin_.is_selective || running_move(side.value) == nullptr) continue;
+    out.timer(sdk::text(move_timer, group), 0);
+  }
   out.timer(adopt_timer, 0);
   out.timer(sweep_timer, offsets::timer_ms(plugin_.retention_check_interval_ms()));
 }
@@ -144,7 +162,12 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
     return out.hand_on();
   }
   Turn turn{plugin_, host_, state_, notices_, out};
+  if (request.api_key() == protocol::MoveGroupRequest::api_key) {
+    return Mover{turn, moves_, request.key()}.decide(request);
+  }
+  if (route_by_side(turn, moves_, request)) return;
   if (claim != std::end(UpstreamOffsets::apis) && claim->creates == MUSTER_CLAIM_SCREENS) {
+    if (!is_member_api(request.api_key())) return out.hand_on();
     const auto response = serve_waiting_member(turn, request);
     return response ? out.respond(*response) : out.hand_on();
   }
@@ -178,21 +201,25 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
 std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const {
   if (group.empty()) return 0;  // The group's protocol refuses it.
   const Placeholder* placeholder = state_.find_placeholder(group);
-  if (placeholder != nullptr && placeholder->progress.phase == Phase::ready) return 0;
+  const bool is_ready = placeholder != nullptr && placeholder->progress.phase == Phase::ready;
+  if (is_ready && !plugin_.is_selective) return 0;
+  Turn turn{plugin_, host_, state_, notices_, out};
+  if (const auto result = check_side(turn, group)) return code(*result);
+  if (is_ready) return 0;
   // Commits wait for the placeholder, and the member's heartbeats wait behind them.
   constexpr std::uint32_t placeholder_join_ms = 500;
   sdk::Sessions(plugin_.host).expect_delay(placeholder_join_ms);
-  Turn turn{plugin_, host_, state_, notices_, out};
   turn.start_ticks();
   return GroupTurn{turn, group}.check_join();
 }
 
 void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision& out) const {
   if (offsets::SteeringNotices::is_own(token)) return;
-  const OpenCall& call = state_.calls.at(token);
   const protocol::Buffer body = sdk::body_of(reply);
   const Reply result{reply.kafka_error(), body};
   Turn turn{plugin_, host_, state_, notices_, out};
+  if (token >= MoveMemory::first_token) return Mover::on_reply(turn, moves_, token, result);
+  const OpenCall& call = state_.calls.at(token);
   note_call(token, nullptr, out);
   if (call.purpose == Purpose::sweep) return continue_sweep(turn, call.group, result);
   if (call.purpose == Purpose::request) {
@@ -212,6 +239,9 @@ void Shard::on_reply(std::uint64_t token, const sdk::Reply& reply, sdk::Decision
 }
 
 void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
+  if (const auto delayed = moves_.delayed.extract(token)) {
+    return out.complete(token, delayed.mapped());
+  }
   const Pending& request = state_.requests.at(token);
   if (request.is_queued()) {
     Turn turn{plugin_, host_, state_, notices_, out};
@@ -225,6 +255,9 @@ void Shard::on_expired(std::uint64_t token, sdk::Decision& out) const {
 void Shard::on_timer(std::string_view key, sdk::Decision& out) const {
   Turn turn{plugin_, host_, state_, notices_, out};
   if (key == adopt_timer) return adopt_running_groups(turn);
+  if (key.starts_with(move_timer)) {
+    return Mover{turn, moves_, key.substr(move_timer.size())}.on_timer();
+  }
   if (key.starts_with(confirm_timer)) {
     return GroupTurn{turn, key.substr(confirm_timer.size())}.confirm_join();
   }

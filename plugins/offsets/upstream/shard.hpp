@@ -3,6 +3,7 @@
 
 #include <muster/sdk/group_protocol.hpp>
 
+#include "moves/mover.hpp"
 #include "state.hpp"
 #include "steering_notices.hpp"
 #include "upstream_offsets.hpp"
@@ -29,6 +30,7 @@ class Shard {
   sdk::ShardHost host_;
   State state_;
   mutable offsets::SteeringNotices notices_;
+  mutable MoveMemory moves_;
 };
 
 }  // namespace muster::upstream_offsets

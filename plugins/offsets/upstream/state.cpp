@@ -1,5 +1,6 @@
-// The record's key is int16 0x3050 and the group id as a Kafka string. Its value is int16 version
-// 0, the member id as a Kafka string, and the int32 generation.
+// A placeholder's key is int16 0x3050 and the group id as a Kafka string. Its value is int16
+// version 0, the member id as a Kafka string, and the int32 generation. A side's key has the type
+// 0x3051, and its value is an int16 version and a GroupSide.
 #include "state.hpp"
 
 #include <algorithm>
@@ -113,6 +114,16 @@ Topics read_topics(sdk::Bytes in) {
   return topics;
 }
 
+Buffer group_key(std::int16_t type, std::string_view group) {
+  Buffer key;
+  {
+    protocol::Writer writer{key};
+    writer.write_int16(type);
+    writer.write_string(group, false);
+  }
+  return key;
+}
+
 void emit_note(const Buffer& key, const auto* value, sdk::Decision& out) {
   if (value == nullptr) return out.erase_note(key);
   Buffer bytes;
@@ -128,13 +139,20 @@ std::size_t Pending::bytes() const {
          client_id.size();
 }
 
+StoredSide::StoredSide(Buffer record) : bytes(std::move(record)) {
+  auto decoded = protocol::decode_value<protocol::GroupSide>(bytes);
+  if (!decoded) throw sdk::Failure(MUSTER_CORRUPT, "cannot read the record of a group's side");
+  value = *std::move(decoded);
+}
+
+void store_side(std::string_view group, const protocol::GroupSide* side, sdk::Decision& out) {
+  const Buffer key = group_key(side_type, group);
+  if (side == nullptr) return out.tombstone(key);
+  out.record(key, protocol::encode_value(*side));
+}
+
 void store_membership(std::string_view group, const Membership* membership, sdk::Decision& out) {
-  Buffer key;
-  {
-    protocol::Writer writer{key};
-    writer.write_int16(placeholder_type);
-    writer.write_string(group, false);
-  }
+  const Buffer key = group_key(placeholder_type, group);
   if (membership == nullptr) return out.tombstone(key);
   Buffer value;
   {
@@ -174,11 +192,12 @@ void note_overflow(sdk::Decision& out) { out.note(note_key(NoteType::overflow, 0
 
 State::~State() {
   for (const auto& [id, group] : groups) count(group.placeholder, -1);
+  for (const auto& [id, stored] : sides) count(stored.value, -1);
   metrics_.requests.add(-static_cast<double>(requests.size()));
 }
 
 void State::replay(const sdk::Replayed& replayed) {
-  if (replayed.kind == sdk::Kind::record) return replay_membership(replayed.key, replayed.value);
+  if (replayed.kind == sdk::Kind::record) return replay_record(replayed.key, replayed.value);
   sdk::Bytes key = replayed.key;
   switch (take<NoteType>(key)) {
     case NoteType::request: return replay_request(take<std::uint64_t>(key), replayed.value);
@@ -211,11 +230,32 @@ const Placeholder* State::find_placeholder(std::string_view group) const {
   return found != groups.end() && found->second.placeholder ? &*found->second.placeholder : nullptr;
 }
 
-void State::replay_membership(sdk::Bytes key, std::optional<sdk::Bytes> value) {
+const protocol::GroupSide& State::side(std::string_view group) const {
+  static const protocol::GroupSide blank;
+  const auto found = sides.find(group);
+  return found == sides.end() ? blank : found->second.value;
+}
+
+void State::replay_side(const std::string& group, std::optional<sdk::Bytes> value) {
+  count(side(group), -1);
+  sides.erase(group);
+  if (value) sides.try_emplace(group, Buffer(value->begin(), value->end()));
+  count(side(group), 1);
+}
+
+void State::count(const protocol::GroupSide& side, double by) const {
+  const auto* const move = running_move(side);
+  const bool moves = move != nullptr && !move->dry_run;
+  const auto gauge = metrics_.sides.find(moves ? name_of(phase_of(*move)) : name_of(side_of(side)));
+  if (gauge != metrics_.sides.end()) gauge->second.add(by);
+}
+
+void State::replay_record(sdk::Bytes key, std::optional<sdk::Bytes> value) {
   protocol::Reader key_reader{key};
-  const bool is_placeholder = key_reader.read_int16() == placeholder_type;
+  const std::int16_t type = key_reader.read_int16();
   const std::string group{key_reader.read_string(false)};
-  if (!is_placeholder || !key_reader.ok()) {
+  if (type == side_type && key_reader.ok()) return replay_side(group, value);
+  if (type != placeholder_type || !key_reader.ok()) {
     throw sdk::Failure(MUSTER_CORRUPT, "a placeholder record has an unreadable key");
   }
   if (!value) return set_placeholder(group, std::nullopt);
@@ -302,7 +342,13 @@ Buffer State::digest(sdk::Digest part) const {
       put_field(out, group.placeholder->membership.generation);
     }
   }
-  if (part == sdk::Digest::durable) return out;
+  if (part == sdk::Digest::durable) {
+    for (const auto& [id, stored] : sides) {
+      put_field(out, id);
+      put_field(out, stored.bytes);
+    }
+    return out;
+  }
   for (const auto& [id, request] : requests) put_field(out, id);
   for (const auto& [token, call] : calls) put_note(out, call);
   for (const std::string& group : to_sweep) put_field(out, group);

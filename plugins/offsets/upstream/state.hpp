@@ -1,5 +1,5 @@
-// What a shard remembers, and the records and notes that change it. Only a placeholder's member id
-// is stored; requests and calls end with the load. [shard]
+// What a shard remembers, and the records and notes that change it. A placeholder's member id and
+// a group's side are stored; requests and calls end with the load. [shard]
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include <muster/protocol/moves.hpp>
 #include <muster/protocol/types.hpp>
 #include <muster/sdk/decision.hpp>
 #include <muster/sdk/protocol_slots.hpp>
@@ -74,6 +75,19 @@ struct Placeholder {
   [[nodiscard]] bool is_refused() const {
     return progress.refusal != 0 && membership.member_id.empty();
   }
+  [[nodiscard]] bool is_accepted() const {
+    return progress.is_confirmed || !membership.member_id.empty();
+  }
+};
+
+struct StoredSide {
+  // Throws sdk::Failure(MUSTER_CORRUPT) for what it cannot read.
+  explicit StoredSide(protocol::Buffer record);
+  StoredSide(const StoredSide&) = delete;
+  StoredSide& operator=(const StoredSide&) = delete;
+
+  protocol::Buffer bytes;
+  protocol::GroupSide value;  // It points into the bytes.
 };
 
 enum class Action : std::int8_t {
@@ -164,9 +178,11 @@ class State {
   void replay(const sdk::Replayed& replayed);
   [[nodiscard]] protocol::Buffer digest(sdk::Digest part) const;
   [[nodiscard]] const Placeholder* find_placeholder(std::string_view group) const;
+  [[nodiscard]] const protocol::GroupSide& side(std::string_view group) const;  // or a blank one
 
   // Only groups that have a placeholder or a queue.
   std::map<std::string, Group, std::less<>> groups;
+  std::map<std::string, StoredSide, std::less<>> sides;
   std::map<std::uint64_t, Pending> requests;
   std::map<std::uint64_t, OpenCall> calls;
   std::set<std::string, std::less<>> to_sweep;  // The first one's call is in flight.
@@ -177,17 +193,20 @@ class State {
   std::uint64_t ticks = 0;
 
  private:
-  void replay_membership(sdk::Bytes key, std::optional<sdk::Bytes> value);
+  void replay_record(sdk::Bytes key, std::optional<sdk::Bytes> value);
+  void replay_side(const std::string& group, std::optional<sdk::Bytes> value);
   void replay_request(std::uint64_t id, std::optional<sdk::Bytes> value);
   void replay_call(std::uint64_t token, std::optional<sdk::Bytes> value);
   void set_placeholder(const std::string& group, std::optional<Placeholder> placeholder);
   void count(const std::optional<Placeholder>& placeholder, double by) const;
+  void count(const protocol::GroupSide& side, double by) const;
 
   const Metrics& metrics_;
 };
 
 // A null pointer erases the entry. A placeholder's notes are erased with its membership.
 void store_membership(std::string_view group, const Membership* membership, sdk::Decision& out);
+void store_side(std::string_view group, const protocol::GroupSide* side, sdk::Decision& out);
 void note_progress(std::string_view group, const Progress& progress, sdk::Decision& out);
 void note_topics(std::string_view group, const Topics& topics, sdk::Decision& out);
 void note_request(std::uint64_t id, const Pending* request, sdk::Decision& out);

@@ -74,7 +74,7 @@ constexpr bool rejects_member(std::int16_t error) {
          error == code(group_id_not_found) || error == code(stale_member_epoch);
 }
 
-inline constexpr std::string_view placeholder_instance = "muster";
+using upstream::placeholder_instance;
 inline constexpr std::string_view tick_timer = "tick";
 inline constexpr std::uint32_t tick_ms = 1000;
 
@@ -122,6 +122,12 @@ struct Turn {
   void complete(const Pending& request, sdk::Bytes response) {
     note_request(request.id, nullptr, out);
     out.complete(request.id, response);
+  }
+
+  // Whether the sender has this right on the request's group.
+  [[nodiscard]] bool allows(const sdk::Request& request, sdk::Operation operation) const {
+    return plugin.host.allowed({request.principal(), request.client_host()}, operation,
+                               sdk::Resource::group, request.key());
   }
 
   [[nodiscard]] offsets::Caller caller(const Pending& request) const {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
-#include <base/ascii.hpp>
 #include <base/durable_file.hpp>
+#include <muster/protocol/messages/move_group_response.hpp>
 #include <muster/sdk/coordinator_metrics.hpp>
 
 #include "responses.hpp"
@@ -13,23 +13,14 @@ namespace muster::upstream_offsets {
 
 namespace {
 
-constexpr std::string_view name_rule = "1 to 200 ASCII letters, digits, '.', '_' or '-'";
-
-bool is_valid_name(std::string_view name) {
-  const auto allowed = [](char c) {
-    return base::is_letter_or_digit(c) || c == '.' || c == '_' || c == '-';
-  };
-  return !name.empty() && name.size() <= 200 && std::ranges::all_of(name, allowed);
-}
-
 std::string kept_name(const std::filesystem::path& file, const std::string& fresh) {
   constexpr std::string_view remedy = "delete it, or set upstream.offsets.name";
   const auto stored = base::read_stored_line(file, remedy);
   if (!stored) throw sdk::Failure(MUSTER_UNAVAILABLE, stored.error());
   if (const std::optional<std::string>& name = *stored) {
-    if (is_valid_name(*name)) return *name;
-    throw sdk::Failure(MUSTER_CORRUPT,
-                       sdk::text("'", file.string(), "' must hold ", name_rule, "; ", remedy));
+    if (upstream::is_deployment_name(*name)) return *name;
+    throw sdk::Failure(MUSTER_CORRUPT, sdk::text("'", file.string(), "' must hold ",
+                                                 upstream::deployment_name_rule, "; ", remedy));
   }
   const base::FileResult written = base::replace_file(file, fresh + '\n');
   if (!written) throw sdk::Failure(MUSTER_UNAVAILABLE, written.error());
@@ -37,13 +28,7 @@ std::string kept_name(const std::filesystem::path& file, const std::string& fres
 }
 
 std::string deployment_name(const sdk::Host& host, const sdk::Options& values) {
-  const std::string_view given = sdk::StringOption{values, "upstream.offsets.name"}();
-  if (is_valid_name(given)) return std::string{given};
-  if (!given.empty()) {
-    throw sdk::Failure(MUSTER_INVALID_ARGUMENT,
-                       sdk::text("upstream.offsets.name must be ", name_rule));
-  }
-  if (std::string shared = upstream::cluster_name(values); !shared.empty()) return shared;
+  if (auto given = upstream::configured_deployment_name(values); !given.empty()) return given;
   std::string fresh = offsets::to_protocol(host.random_uuid()).to_string();
   std::filesystem::path folder;
   try {
@@ -54,7 +39,7 @@ std::string deployment_name(const sdk::Host& host, const sdk::Options& values) {
         "the previous placeholder members to time out after every restart");
     return fresh;
   }
-  return kept_name(folder / "name", fresh);
+  return kept_name(folder / upstream::generated_name_file, fresh);
 }
 
 sdk::Metric placeholders(const sdk::Host& host, std::string_view state) {
@@ -89,15 +74,42 @@ Metrics::Metrics(const sdk::Host& host)
                           "Offset requests that are queued or in flight")),
       overflows(unsent(host, "queue_full")),
       expirations(unsent(host, "expired")),
-      commits(sdk::coordinator_counter(host, "offset_commit_count", "Committed offsets")) {}
+      commits(sdk::coordinator_counter(host, "offset_commit_count", "Committed offsets")) {
+  if (!sdk::Selection{host}.is_selective()) return;
+  for (const std::string_view state : {"upstream", "watching", "revoking", "closed"}) {
+    sides.emplace(state, host.gauge("muster_upstream_groups",
+                                    "Opted-in groups that are upstream, or in a phase of a move",
+                                    sdk::label("state", state)));
+  }
+  for (const std::string_view outcome : {"done", "failed"}) {
+    moves.emplace(outcome, host.counter("muster_upstream_moves_total", "Moves that have ended",
+                                        sdk::label("outcome", outcome)));
+  }
+}
 
 UpstreamOffsets::UpstreamOffsets(const sdk::Host& services, const sdk::Options& values)
     : OffsetApis(services),
-      protocol_name("muster-" + deployment_name(host, values)),
+      protocol_name(
+          sdk::text(upstream::placeholder_protocol_prefix, deployment_name(host, values))),
       session_timeout(sdk::Int64Option(values, "upstream.offsets.session.timeout.ms")()),
       retention_check_interval_ms(values, "offsets.retention.check.interval.ms"),
       metrics(host) {
   is_on_every_node = true;
+}
+
+void UpstreamOffsets::route(const sdk::Request& request, sdk::RouteSink& out) const {
+  if (request.api_key() != protocol::MoveGroupRequest::api_key) {
+    return OffsetApis::route(request, out);
+  }
+  out.key(decode_body<protocol::MoveGroupRequest>(request).group_id);
+}
+
+void UpstreamOffsets::refuse(const sdk::Request& request, std::int16_t kafka_error,
+                             std::string_view why, sdk::BytesSink& out) const {
+  if (request.api_key() != protocol::MoveGroupRequest::api_key) {
+    return OffsetApis::refuse(request, kafka_error, why, out);
+  }
+  out.write(encode_message(protocol::MoveGroupResponse{kafka_error, why, is_selective}, 0));
 }
 
 void UpstreamOffsets::join(const sdk::Request& request, sdk::Parts parts,

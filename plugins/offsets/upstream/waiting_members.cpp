@@ -4,16 +4,14 @@
 #include <charconv>
 
 #include <base/ascii.hpp>
-#include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/leave_group_response.hpp>
-#include <muster/protocol/messages/share_group_heartbeat_response.hpp>
-#include <muster/protocol/messages/streams_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 
 #include "empty_assignment.hpp"
 #include "group_turn.hpp"
+#include "member_messages.hpp"
 
 namespace muster::upstream_offsets {
 namespace {
@@ -21,11 +19,12 @@ namespace {
 using protocol::Error;
 using Served = std::optional<protocol::Buffer>;
 
-// A classic member's id is this, a UUID, a dot, and its assignment in hexadecimal digits. Other ids
-// start with the client id, which may be the same, and end with a UUID that has hyphens.
+// A classic member's id is this, a UUID or its former id, a dot, and its assignment in hexadecimal
+// digits. Other ids start with the client id, which may be the same, and end with a UUID that has
+// hyphens.
 constexpr std::string_view waiting_prefix = "waiting-for-upstream-";
 constexpr std::size_t max_assignment_bytes = 1024;
-constexpr std::int32_t waiting_heartbeat_ms = 1000;
+constexpr std::size_t max_former_id_bytes = 16'384;
 // Just below the time for which the host holds a join.
 constexpr std::int64_t slow_placeholder_ms = 1900;
 
@@ -45,9 +44,9 @@ Served assignment_in(std::string_view member_id) {
 
 bool is_waiting(std::string_view member_id) { return assignment_in(member_id).has_value(); }
 
-// A refusal for another reason, such as a missing right, is neither of these. It may never end, so
+// A refusal for another reason, such as a missing right, is none of these. It may never end, so
 // a member must not look healthy then.
-enum class Wait : std::uint8_t { none, for_direct_members, for_slow_placeholder };
+enum class Wait : std::uint8_t { none, for_direct_members, for_slow_placeholder, for_move };
 
 Wait wait_of(const Turn& turn, std::string_view group) {
   const Placeholder* placeholder = turn.state.find_placeholder(group);
@@ -64,14 +63,13 @@ Wait wait_of(const Turn& turn, std::string_view group) {
 
 class WaitingMember {
  public:
-  WaitingMember(Turn& turn, const sdk::Request& request)
-      : turn_(turn), request_(request), wait_(wait_of(turn, request.key())) {}
+  WaitingMember(Turn& turn, const sdk::Request& request, Wait wait)
+      : turn_(turn), request_(request), wait_(wait) {}
 
   Served join() const;
   Served sync() const;
   Served heartbeat() const;
   Served leave() const;
-  template <class Response>
   Served epoch_heartbeat(std::string_view type) const;
 
  private:
@@ -96,7 +94,8 @@ Served WaitingMember::join() const {
   if (!message) return std::nullopt;
   protocol::JoinGroupResponse response;
   // Either its wait has ended, or it belonged to a group that has ended.
-  if (!message->member_id.empty() && is_waiting(message->member_id) == (wait_ == Wait::none)) {
+  if (wait_ != Wait::for_move && !message->member_id.empty() &&
+      is_waiting(message->member_id) == (wait_ == Wait::none)) {
     response.error_code = code(Error::unknown_member_id);
     return respond(response);
   }
@@ -105,7 +104,9 @@ Served WaitingMember::join() const {
   const auto assignment =
       empty_assignment({message->protocol_type, preferred.name, preferred.metadata});
   if (!assignment || assignment->size() > max_assignment_bytes) return std::nullopt;
-  std::string id = sdk::text(waiting_prefix, new_uuid(), ".");
+  const std::string_view former = former_id(message->member_id).value_or(message->member_id);
+  const bool keeps_id = !former.empty() && former.size() <= max_former_id_bytes;
+  std::string id = sdk::text(waiting_prefix, keeps_id ? std::string{former} : new_uuid(), ".");
   for (const std::uint8_t byte : *assignment) id += base::hex_byte(byte);
   response.generation_id = 1;
   response.protocol_type = message->protocol_type;
@@ -131,7 +132,8 @@ Served WaitingMember::heartbeat() const {
   if (wait_ == Wait::none) {
     return respond(protocol::HeartbeatResponse{.error_code = code(Error::rebalance_in_progress)});
   }
-  GroupTurn{turn_, request_.key()}.check_join();  // keeps the placeholder trying
+  // This keeps the placeholder trying.
+  if (wait_ != Wait::for_move) GroupTurn{turn_, request_.key()}.check_join();
   return respond(protocol::HeartbeatResponse{});
 }
 
@@ -148,12 +150,18 @@ Served WaitingMember::leave() const {
 }
 
 // These clients retry a join for ever, so a slow placeholder is no reason to admit them.
-template <class Response>
 Served WaitingMember::epoch_heartbeat(std::string_view type) const {
   protocol::Reader in{request_.body()};  // The three requests start alike.
   in.read_string(true);
   const std::string_view member_id = in.read_string(true);
   const std::int32_t epoch = in.read_int32();
+  const auto admit = [&] {
+    const std::string id = member_id.empty() ? new_uuid() : std::string{member_id};
+    // A move's earlier response with the empty assignment may have been lost.
+    const bool is_new = epoch >= 0 && epoch != waiting_epoch;
+    return epoch_response(request_, {id, epoch < 0 ? epoch : waiting_epoch, is_new});
+  };
+  if (wait_ == Wait::for_move) return admit();
   if (!in.ok() || (epoch != waiting_epoch && wait_ != Wait::for_direct_members)) {
     return std::nullopt;
   }
@@ -162,23 +170,10 @@ Served WaitingMember::epoch_heartbeat(std::string_view type) const {
   if (listed && listed->type == type && listed->state != "Empty") return std::nullopt;
   // A command that removes a direct member must not seem to succeed.
   if (epoch < 0 && offsets::SteeringNotices::is_tool(request_)) return std::nullopt;
-  Response response;
   if (wait_ == Wait::none || (epoch > 0 && epoch != waiting_epoch)) {
-    response.error_code = code(Error::fenced_member_epoch);
-    return respond(response);
+    return member_error(request_, Error::fenced_member_epoch);
   }
-  const std::string id = member_id.empty() ? new_uuid() : std::string{member_id};
-  response.member_id = id;
-  response.member_epoch = epoch < 0 ? epoch : waiting_epoch;
-  response.heartbeat_interval_ms = waiting_heartbeat_ms;
-  if constexpr (requires { response.assignment; }) {
-    if (epoch == 0) response.assignment.emplace();
-  } else if (epoch == 0) {
-    response.active_tasks.emplace();
-    response.standby_tasks.emplace();
-    response.warmup_tasks.emplace();
-  }
-  return respond(response);
+  return admit();
 }
 
 Served serve_by_api(const WaitingMember& member, std::int16_t api_key) {
@@ -188,22 +183,26 @@ Served serve_by_api(const WaitingMember& member, std::int16_t api_key) {
     case protocol::HeartbeatRequest::api_key: return member.heartbeat();
     case protocol::LeaveGroupRequest::api_key: return member.leave();
     case protocol::ConsumerGroupHeartbeatRequest::api_key:
-      return member.epoch_heartbeat<protocol::ConsumerGroupHeartbeatResponse>("consumer");
-    case protocol::ShareGroupHeartbeatRequest::api_key:
-      return member.epoch_heartbeat<protocol::ShareGroupHeartbeatResponse>("share");
-    default: return member.epoch_heartbeat<protocol::StreamsGroupHeartbeatResponse>("streams");
+      return member.epoch_heartbeat("consumer");
+    case protocol::ShareGroupHeartbeatRequest::api_key: return member.epoch_heartbeat("share");
+    default: return member.epoch_heartbeat("streams");
   }
 }
 
 }  // namespace
 
+std::optional<std::string_view> former_id(std::string_view member_id) {
+  if (!is_waiting(member_id)) return std::nullopt;
+  return member_id.substr(0, member_id.rfind('.')).substr(waiting_prefix.size());
+}
+
+Served make_wait(Turn& turn, const sdk::Request& request) {
+  return serve_by_api({turn, request, Wait::for_move}, request.api_key());
+}
+
 Served serve_waiting_member(Turn& turn, const sdk::Request& request) {
-  Served response = serve_by_api({turn, request}, request.api_key());
-  if (response &&
-      !turn.plugin.host.allowed({request.principal(), request.client_host()}, sdk::Operation::read,
-                                sdk::Resource::group, request.key())) {
-    response.reset();
-  }
+  Served response = serve_by_api({turn, request, wait_of(turn, request.key())}, request.api_key());
+  if (response && !turn.allows(request, sdk::Operation::read)) response.reset();
   return response;
 }
 

@@ -7,6 +7,8 @@
 #include <muster/protocol/messages/api_versions_response.hpp>
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/create_topics_request.hpp>
 #include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
@@ -39,6 +41,8 @@
 #include <muster/protocol/messages/share_group_describe_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_request.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
+#include <muster/protocol/messages/streams_group_heartbeat_request.hpp>
+#include <muster/protocol/messages/streams_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
@@ -122,14 +126,19 @@ constexpr ApiCodec group_codec(std::int16_t oldest, std::int16_t newest) {
   return codec;
 }
 
-// For an API that describes a type of group which older upstreams lack.
+// For an API of a type of group which older upstreams lack.
 template <class Request, class Response>
-constexpr ApiCodec description_codec() {
+constexpr ApiCodec optional_codec() {
   ApiCodec codec = group_codec<Request, Response>(Request::min_version, Request::max_version);
-  codec.unsupported = [](std::string_view group, std::int16_t version) {
+  codec.unsupported = []([[maybe_unused]] std::string_view group, std::int16_t version) {
     Response response;
-    response.groups.emplace_back().group_id = group;
-    response.groups.back().error_code = protocol::code(protocol::Error::unsupported_version);
+    constexpr std::int16_t error = protocol::code(protocol::Error::unsupported_version);
+    if constexpr (requires { response.groups; }) {
+      response.groups.emplace_back().group_id = group;
+      response.groups.back().error_code = error;
+    } else {
+      response.error_code = error;
+    }
     return encode_message(response, version);
   };
   return codec;
@@ -145,13 +154,16 @@ constexpr ApiCodec api_codecs[] = {
     broker_codec<protocol::MetadataRequest, protocol::MetadataResponse>(12, 13),
     resource_codec<protocol::CreateTopicsRequest, protocol::CreateTopicsResponse>(7, 7),
     resource_codec<protocol::DescribeConfigsRequest, protocol::DescribeConfigsResponse>(4, 4),
-    description_codec<protocol::ConsumerGroupDescribeRequest,
-                      protocol::ConsumerGroupDescribeResponse>(),
-    description_codec<protocol::DescribeShareGroupOffsetsRequest,
-                      protocol::DescribeShareGroupOffsetsResponse>(),
-    description_codec<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(),
-    description_codec<protocol::StreamsGroupDescribeRequest,
-                      protocol::StreamsGroupDescribeResponse>(),
+    optional_codec<protocol::ConsumerGroupDescribeRequest,
+                   protocol::ConsumerGroupDescribeResponse>(),
+    optional_codec<protocol::DescribeShareGroupOffsetsRequest,
+                   protocol::DescribeShareGroupOffsetsResponse>(),
+    optional_codec<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(),
+    optional_codec<protocol::StreamsGroupDescribeRequest, protocol::StreamsGroupDescribeResponse>(),
+    optional_codec<protocol::ConsumerGroupHeartbeatRequest,
+                   protocol::ConsumerGroupHeartbeatResponse>(),
+    optional_codec<protocol::StreamsGroupHeartbeatRequest,
+                   protocol::StreamsGroupHeartbeatResponse>(),
     group_codec<protocol::DeleteGroupsRequest, protocol::DeleteGroupsResponse>(2, 3),
     group_codec<protocol::DescribeGroupsRequest, protocol::DescribeGroupsResponse>(5, 6),
     group_codec<protocol::HeartbeatRequest, protocol::HeartbeatResponse>(4, 4),

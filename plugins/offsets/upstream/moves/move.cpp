@@ -1,0 +1,139 @@
+#include "move.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace muster::upstream_offsets {
+namespace {
+
+// A relayed join and the call for a description reach the upstream on different connections.
+constexpr std::int64_t join_transit_ms = 300;
+// A member that has never taken up its assignment has no reason to acknowledge an empty one.
+constexpr std::int64_t report_patience_ms = 3000;
+constexpr std::size_t named_members = 5;
+
+Advice revoke_by_heartbeat(Move::Member& member, const MemberEvent& event, std::int64_t now_ms) {
+  member.may_own = event.owns.value_or(member.may_own);
+  // Until it is told, it may be about to take up an assignment that it has not reported.
+  if (!member.told_ms) {
+    member.told_ms = now_ms;
+    return Advice::revoke;
+  }
+  // It is done once it uses the waiting epoch, which proves that it has the empty assignment.
+  if (!member.may_own) return Advice::wait;
+  if (member.has_reported_partitions || now_ms < *member.told_ms + report_patience_ms) {
+    return Advice::revoke;
+  }
+  if (!std::exchange(member.is_asked, true)) return Advice::report;
+  member.may_own = member.is_assigned;  // It does not report, so the old side must know.
+  return Advice::revoke;
+}
+
+}  // namespace
+
+Move::Member* Move::find(std::string_view id) {
+  const auto found = members_.find(id);
+  return found == members_.end() ? nullptr : &found->second;
+}
+
+void Move::describe(const Description& old_side, std::int64_t asked_ms) {
+  std::erase_if(members_, [&](const auto& one) { return !old_side.members.contains(one.first); });
+  // From then on the old side's assignments reach no member, so a late one owns nothing.
+  const bool is_frozen = phase_ == MovePhase::revoking && is_described_;
+  for (const auto& [id, listed] : old_side.members) {
+    Member* const member = is_frozen ? find(id) : &members_[id];
+    if (member == nullptr) continue;
+    const std::int32_t known = member->epoch >= 0 ? member->epoch : generation_;
+    if (!is_frozen) {
+      static_cast<ListedMember&>(*member) = listed;
+      // A description lacks the partitions that a member is giving up.
+      member->may_own =
+          listed.is_assigned || member->has_reported_partitions || !old_side.is_stable;
+      member->is_done = listed.has_left();
+    }
+    member->epoch = listed.epoch >= 0 ? listed.epoch : known;
+  }
+  is_described_ = true;
+  is_settled_ = old_side.is_stable && asked_ms >= quiet_from_ms_;
+}
+
+Advice Move::hear(const MemberEvent& event, std::int64_t now_ms) {
+  if (Member* const member = find(event.id); member != nullptr) {
+    if (!event.is_waiting) member->epoch = std::max(member->epoch, event.epoch);
+    member->has_reported_partitions = event.owns.value_or(member->has_reported_partitions);
+  }
+  if (phase_ == MovePhase::watching) return watch(event, now_ms);
+  const bool is_classic = event.speaks == GroupProtocol::classic;
+  const bool leaves = event.kind == MemberEvent::Kind::leave;
+  if (leaves && is_classic && !event.is_waiting) return Advice::pass;
+  const bool is_new = event.kind == MemberEvent::Kind::join && (!is_classic || event.id.empty());
+  if (!event.is_waiting && !is_new && !leaves) {
+    return phase_ == MovePhase::revoking ? revoke(event, now_ms) : Advice::fence;
+  }
+  if (Member* const member = find(event.id)) {
+    member->is_done = is_classic || !event.is_waiting || !member->has_reported_partitions;
+  } else if (is_new && is_classic && !event.instance.empty()) {
+    // It replaces the static member, as it would on the old side.
+    std::erase_if(members_, [&](const auto& one) { return one.second.instance == event.instance; });
+  }
+  return Advice::wait;
+}
+
+Advice Move::watch(const MemberEvent& event, std::int64_t now_ms) {
+  Member* const member = find(event.id);
+  if (event.kind != MemberEvent::Kind::heartbeat) {
+    is_settled_ = false;
+    quiet_from_ms_ = now_ms + join_transit_ms;
+    if (member != nullptr) member->is_heard = false;
+    return Advice::pass;
+  }
+  if (member == nullptr || event.is_waiting) return Advice::pass;
+  // Only a full heartbeat names the assignor, which the new side must have.
+  if (event.speaks == GroupProtocol::consumer && !std::exchange(member->is_asked, true)) {
+    return Advice::report;
+  }
+  member->is_heard = true;
+  return Advice::pass;
+}
+
+Advice Move::revoke(const MemberEvent& event, std::int64_t now_ms) {
+  const bool is_classic = event.speaks == GroupProtocol::classic;
+  const bool joins = event.kind == MemberEvent::Kind::join;
+  if (!is_described_) return is_classic && !joins ? Advice::revoke : Advice::retry;
+  Member* const member = find(event.id);
+  if (member == nullptr) return Advice::fence;
+  if (!is_classic) return revoke_by_heartbeat(*member, event, now_ms);
+  if (!joins || event.owns == true) return Advice::revoke;
+  member->is_done = true;
+  return Advice::wait;
+}
+
+std::string Move::waits_for() const {
+  if (!is_described_) return "a description of the group";
+  std::string names;
+  std::size_t count = 0;
+  for (const auto& [id, member] : members_) {
+    if (phase_ != MovePhase::closed && member.is_done) continue;
+    if (phase_ == MovePhase::watching && member.is_heard) continue;
+    if (++count <= named_members)
+      names += (count > 1 ? ", " : "") + id + " (" + member.client + ')';
+  }
+  if (count > named_members) names += " and " + std::to_string(count - named_members) + " more";
+  if (phase_ == MovePhase::watching) {
+    if (!is_settled_) return "the group to be stable";
+    return count == 0 ? "" : "a heartbeat through Muster from " + names;
+  }
+  if (count == 0) return {};
+  return (phase_ == MovePhase::revoking ? "the partitions of " : "the removal of ") + names;
+}
+
+void Move::enter(MovePhase next) {
+  phase_ = next;
+  if (next == MovePhase::closed) is_described_ = false;  // Late members count again.
+  for (auto& [id, member] : members_) {
+    member.is_asked = false;
+    if (member.speaks == GroupProtocol::classic) generation_ = std::max(generation_, member.epoch);
+  }
+}
+
+}  // namespace muster::upstream_offsets

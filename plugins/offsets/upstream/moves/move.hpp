@@ -1,0 +1,104 @@
+// The state machine of one move: what is known of the old side's members, what each is told, and
+// when a phase ends. It has no clock and does no I/O. See docs/decisions/moves.md. [pure]
+//
+//   watching -> revoking -> closed
+//
+// Only the phase and the generation are stored. A member that has revoked becomes a waiting member,
+// so its later requests tell that to the shard's next owner.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <muster/protocol/moves.hpp>
+#include <muster/protocol/types.hpp>
+
+namespace muster::upstream_offsets {
+
+using protocol::MovePhase;
+using protocol::Side;
+
+enum class GroupProtocol : std::uint8_t { classic, consumer, streams, share };
+
+struct ListedMember {
+  GroupProtocol speaks = GroupProtocol::classic;
+  std::string instance = {};
+  std::string client = {};  // for operators
+  std::int32_t epoch = -1;  // or the generation, if it is known
+  bool is_assigned = true;
+
+  // A static member keeps its place for a while after it has left.
+  [[nodiscard]] bool has_left() const { return epoch == -2; }
+};
+
+struct Description {
+  bool is_stable = true;
+  std::map<std::string, ListedMember, std::less<>> members = {};
+};
+
+struct MemberEvent {
+  enum class Kind : std::uint8_t { join, sync, heartbeat, leave };
+
+  Kind kind = Kind::heartbeat;
+  GroupProtocol speaks = GroupProtocol::classic;
+  std::string_view id = {};  // of a waiting member, its id on the old side
+  std::string_view instance = {};
+  std::int32_t epoch = -1;
+  bool is_waiting = false;
+  std::optional<bool> owns = std::nullopt;  // whether it reports any partition or active task
+};
+
+enum class Advice : std::uint8_t {
+  pass,    // The old side serves the request.
+  report,  // NOT_COORDINATOR, after which a client sends all fields of its heartbeat.
+  retry,   // The members are not known yet.
+  revoke,  // It is to own nothing, and keeps its epoch so that it can commit.
+  wait,    // It is a waiting member.
+  fence,
+};
+
+class Move {
+ public:
+  struct Member : ListedMember {
+    bool is_heard = false;  // Its heartbeats come through Muster.
+    bool is_asked = false;  // It has got Advice::report in this phase.
+    bool has_reported_partitions = false;
+    bool may_own = true;
+    std::optional<std::int64_t> told_ms = std::nullopt;  // of its first Advice::revoke
+    bool is_done = false;
+    // These two are for the caller.
+    std::int64_t renewal_due_ms = 0;
+    protocol::Buffer empty_assignment = {};
+  };
+
+  Move(MovePhase phase, std::int32_t generation) : phase_(phase), generation_(generation) {}
+
+  [[nodiscard]] MovePhase phase() const { return phase_; }
+  [[nodiscard]] std::int32_t generation() const { return generation_; }
+  [[nodiscard]] Member* find(std::string_view id);
+
+  // `asked_ms` is when the call for this description was made.
+  void describe(const Description& old_side, std::int64_t asked_ms);
+  Advice hear(const MemberEvent& event, std::int64_t now_ms);
+
+  // Returns a phrase for operators, or nothing if the members let the phase end.
+  [[nodiscard]] std::string waits_for() const;
+  // Watching must end right after `describe`.
+  void enter(MovePhase next);
+
+ private:
+  Advice watch(const MemberEvent& event, std::int64_t now_ms);
+  Advice revoke(const MemberEvent& event, std::int64_t now_ms);
+
+  MovePhase phase_;
+  std::int32_t generation_;
+  std::map<std::string, Member, std::less<>> members_;
+  bool is_described_ = false;
+  bool is_settled_ = false;  // The description is stable, and no join can have outdated it.
+  std::int64_t quiet_from_ms_ = 0;
+};
+
+}  // namespace muster::upstream_offsets

@@ -1,0 +1,100 @@
+// Runs a group's Move in its shard: makes its calls, stores each phase before it takes effect, and
+// changes the side. [shard]
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "side_calls.hpp"
+#include "sides.hpp"
+
+namespace muster::upstream_offsets {
+
+// What running moves have seen since the load. It is not state: a move finds all of it out again.
+struct MoveMemory {
+  static constexpr std::uint64_t first_token = std::uint64_t{1} << 62;
+
+  struct Steering {};
+  using Question = std::variant<GroupProtocol, Probe, Steering>;
+
+  struct Run {
+    Move move;
+    std::int64_t since_ms;  // of the phase
+    // One question is in flight at a time.
+    std::uint64_t token = 0;
+    Question question = {};
+    std::int64_t asked_ms = 0;
+    GroupProtocol type = GroupProtocol::classic;
+    std::string classic_protocol = {};
+    std::map<Probe, bool> probes = {{Probe{}, false}};  // true once it has passed
+    bool is_unsteered = false;
+  };
+
+  std::map<std::string, Run, std::less<>> runs;
+  std::map<std::uint64_t, std::string> asking_groups;  // by token
+  std::map<std::uint64_t, protocol::Buffer> delayed;   // the responses to parked requests
+  std::uint64_t next_token = first_token;
+};
+
+class Mover {
+ public:
+  Mover(Turn& turn, MoveMemory& memory, std::string_view group)
+      : turn_(turn), memory_(memory), group_(group), stored_(&turn.state.side(group)) {}
+
+  // Serves MoveGroup; see move_request.cpp.
+  void decide(const sdk::Request& request);
+  void on_timer();
+  static void on_reply(Turn& turn, MoveMemory& memory, std::uint64_t token, const Reply& reply);
+
+  // These require a running move.
+  MoveMemory::Run& run();
+  [[nodiscard]] Side target() const { return target_of(record()); }
+  // With a `client`, the call is made for that request.
+  std::uint64_t call(Side side, const SideCall& call, const sdk::Request* client = nullptr);
+  [[nodiscard]] Side old_side() const {
+    return side_of(*stored_) == Side::muster ? Side::muster : Side::upstream;
+  }
+
+ private:
+  using Record = protocol::GroupSide::Move;
+
+  // Returns why the request is refused, or nothing.
+  std::string start(const protocol::MoveGroupRequest& message, std::string_view by);
+  void add(Record move);
+  void turn_back(std::string_view failure, std::string_view by);
+  [[nodiscard]] std::string waits_for();
+
+  [[nodiscard]] std::optional<MoveMemory::Question> next_check();
+  void ask(const MoveMemory::Question& question);
+  void describe();
+  void on_check(const Finding& finding, bool& has_passed);
+  void on_survey(Survey survey);
+  void watch(const Survey& survey);
+  void vacate(const Description& members);
+  void change_side();
+  void delete_leftover();
+
+  void enter(MovePhase phase);
+  void finish(std::string_view failure = {});
+  void end_record(std::string_view failure);
+  [[nodiscard]] const Record& record() const { return stored_->moves.front(); }
+  // Changes the record and emits it. The change may refer to temporary strings.
+  void store(const auto& change) {
+    protocol::GroupSide next = *stored_;
+    next.seen_ms = turn_.shard.now_ms();
+    change(next);
+    store_side(group_, &next, turn_.out);
+    stored_ = &changed_.emplace(protocol::encode_value(next)).value;
+  }
+
+  Turn& turn_;
+  MoveMemory& memory_;
+  std::string_view group_;
+  const protocol::GroupSide* stored_;  // with this turn's changes
+  std::optional<StoredSide> changed_;
+};
+
+}  // namespace muster::upstream_offsets
