@@ -6,6 +6,7 @@
 #include "admin/inspect/group_filter.hpp"
 #include "admin/inspect/group_lag.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/group_side.hpp"
 #include "admin/inspect/lag_times.hpp"
 #include "cli/group_fleet.hpp"
 #include "cli/group_progress.hpp"
@@ -35,20 +36,18 @@ using protocol::DeleteGroupsResponse;
 
 Form form_of(const RemoteScope& scope) { return scope.json ? Form::json : Form::text; }
 
-Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& id,
+Outcome<GroupDescription> describe(Client& client, const std::string& id,
                                    std::optional<SteeringReport>& steering, std::ostream& err,
                                    nlohmann::ordered_json* progress = nullptr) {
-  auto client = connect(scope);
-  if (!client) return std::unexpected(client.error());
-  auto group = find_group(*client, id);
+  auto group = find_group(client, id);
   if (!group) return std::unexpected(group.error());
   GroupDescription description;
   description.group = std::move(*group);
-  read_members(*client, description);
-  read_offsets(*client, description);
-  read_assignor(*client, description);
+  read_members(client, description);
+  read_offsets(client, description);
+  read_assignor(client, description);
   if (const auto& status = description.assignor_status; status && !status->steered.empty()) {
-    auto report = read_steering(*client, id);
+    auto report = read_steering(client, id);
     if (report) {
       steering = std::move(*report);
     } else {
@@ -58,12 +57,12 @@ Outcome<GroupDescription> describe(const RemoteScope& scope, const std::string& 
   }
   RecordTimes times;
   const auto now = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
-  read_lag_times(*client, times, description, now.time_since_epoch().count());
+  read_lag_times(client, times, description, now.time_since_epoch().count());
   if (!description.lag_times_unknown.empty())
     err << "note: " << printable(description.lag_times_unknown) << "\n";
   // Only Muster describes an assignor. Kafka would log an error for the request.
   if (progress != nullptr && description.assignor_status) {
-    auto reported = read_group_progress(*client, description.group);
+    auto reported = read_group_progress(client, description.group);
     if (reported) {
       *progress = std::move(*reported);
     } else {
@@ -179,7 +178,13 @@ ExitCode group_list_command(const RemoteScope& scope, const GroupFilter& filter,
   const auto groups = read_groups(*client, filter);
   if (!groups) return complain(groups.error(), streams);
   const AssignorCensus census = take_census(*client, *groups);
-  print(*groups, census, form_of(scope), streams.out);
+  std::vector<SideReport> sides;
+  for (const GroupRow& group : *groups) {
+    if (auto side = read_side(*client, group.id)) sides.push_back(std::move(*side));
+  }
+  // After a lost connection, the server may be one without sides.
+  if (sides.size() != groups->size()) sides.clear();
+  print(*groups, census, form_of(scope), streams.out, sides);
   if (!census.incomplete.empty()) {
     streams.err << "note: pauses, failing assignors and shadows may be missing: "
                 << printable(census.incomplete) << "\n";
@@ -191,16 +196,22 @@ ExitCode group_describe_command(const RemoteScope& scope, const std::string& id,
                                 const Streams& streams) {
   std::optional<SteeringReport> steering;
   auto progress = nlohmann::ordered_json::object();
-  const auto description = describe(scope, id, steering, streams.err, &progress);
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  const auto description = describe(*client, id, steering, streams.err, &progress);
   if (!description) return complain(description.error(), streams);
-  print(*description, form_of(scope), streams.out, steering ? &*steering : nullptr, &progress);
+  const auto side = read_side(*client, id);
+  print(*description, form_of(scope), streams.out, steering ? &*steering : nullptr, &progress,
+        side ? &*side : nullptr);
   return ExitCode::ok;
 }
 
 ExitCode group_offsets_command(const RemoteScope& scope, const std::string& id,
                                const Streams& streams) {
   std::optional<SteeringReport> steering;
-  const auto description = describe(scope, id, steering, streams.err);
+  auto client = connect(scope);
+  if (!client) return complain(client.error(), streams);
+  const auto description = describe(*client, id, steering, streams.err);
   if (!description) return complain(description.error(), streams);
   if (steering && !scope.json) print_steering(*steering, streams.out);
   print_offsets(*description, form_of(scope), streams.out);
@@ -233,7 +244,11 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   if (const auto named = check_config_names(*client, id, options, notes); !named) {
     return complain(named.error(), streams);
   }
-  if (!changes.set.empty() || !changes.remove.empty()) {
+  const bool alters = !changes.set.empty() || !changes.remove.empty();
+  const auto caveat = config_caveat(*client, id, alters);
+  if (!caveat) return complain(caveat.error(), streams);
+  if (!caveat->empty()) notes << "note: " << printable(*caveat) << "\n";
+  if (alters) {
     const auto altered = alter_group_configs(*client, id, changes);
     if (!altered) return complain(altered.error(), streams);
   }
@@ -241,7 +256,7 @@ ExitCode group_config_command(const RemoteScope& scope, const std::string& id,
   if (!configs) return complain(configs.error(), streams);
   GroupConfigs group{id, std::move(*configs)};
   streams.err << notes.str();
-  warn_of_new_assignment(*client, id, changes, streams.err);
+  if (caveat->empty()) warn_of_new_assignment(*client, id, changes, streams.err);
   if (!options.all_configs) {
     std::erase_if(group.configs, [](const ConfigRow& row) { return !row.overridden; });
   }
@@ -255,6 +270,8 @@ ExitCode group_rebalance_command(const RemoteScope& scope, const std::string& id
   if (!client) return complain(client.error(), streams);
   const auto group = find_group(*client, id);
   if (!group) return complain(group.error(), streams);
+  const auto own = require_muster_side(*client, id, "cannot rebalance group '" + id + "'");
+  if (!own) return complain(own.error(), streams);
   const auto assignor = assignor_meant_by(options.assignor, *client, *group, scope);
   if (!assignor) return complain(assignor.error(), streams);
   if (const auto valid = check_preview_options(*client, id, options.set, *assignor); !valid) {

@@ -2,6 +2,7 @@
 
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "admin/inspect/group_side.hpp"
 #include "cli/group_report.hpp"
 #include "cli/text_table.hpp"
 
@@ -196,6 +197,7 @@ void print_text(const FleetPreview& fleet, std::ostream& out) {
 GroupRow sample_group(Client& client, const std::vector<GroupRow>& groups) {
   for (const GroupRow& group : groups) {
     if (group.id.empty() || group.assignor_type() == "classic") continue;
+    if (const auto side = read_side(client, group.id); side && !side->is_opted_in) continue;
     const auto tried = alter_group_configs(client, group.id, {{}, {"consumer.assignor.shadow"}},
                                            /*validate_only=*/true);
     if (tried || tried.error().kafka_error != code_of(Error::group_authorization_failed)) {
@@ -207,6 +209,9 @@ GroupRow sample_group(Client& client, const std::vector<GroupRow>& groups) {
 
 Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>& groups,
                                     const std::string& sample_id, const RebalanceOptions& options) {
+  if (const auto side = read_side(client, sample_id); side && !side->is_opted_in) {
+    return std::unexpected(Failure{"upstream.groups names no group that can be previewed"});
+  }
   const auto types = group_fleet::types_of(client, sample_id, options.assignor);
   if (!types) return std::unexpected(types.error());
   if (auto valid = check_preview_options(client, sample_id, options.set, options.assignor);
@@ -225,6 +230,8 @@ Outcome<FleetPreview> preview_fleet(Client& client, const std::vector<GroupRow>&
       fleet.skipped.push_back({group, std::move(why)});
     } else if (!connected) {
       fleet.failed.push_back({group, connected.error().what});
+    } else if (!require_muster_side(client, group.id, {})) {
+      fleet.skipped.push_back({group, "upstream or moving"});
     } else if (auto report = rebalance_group(client, group, options)) {
       report->moves = std::vector<RebalanceReport::Move>();
       fleet.previewed.push_back(std::move(*report));

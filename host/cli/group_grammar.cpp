@@ -4,6 +4,7 @@
 #include "cli/group_commands.hpp"
 #include "cli/group_export.hpp"
 #include "cli/group_history.hpp"
+#include "cli/group_move_command.hpp"
 #include "cli/group_reset_command.hpp"
 #include "cli/group_skip_command.hpp"
 #include "cli/group_steer_command.hpp"
@@ -23,6 +24,7 @@ struct GroupArguments {
   SkipOrder skip;
   std::uint32_t sample_ms = 1000;
   SteerFlags steer;
+  MoveFlags move;
   bool cancel = false;
 };
 
@@ -234,6 +236,35 @@ void add_group_skip(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   });
 }
 
+void add_group_move(Grammar& grammar, CLI::App& group, GroupArguments& args) {
+  MoveOrder& order = args.move.order;
+  CLI::App* move =
+      group.add_subcommand("move", "Move a running group to Muster or to the upstream");
+  move->add_option("ID", args.id)->required()->option_text(" ");
+  move->add_option("--to", order.to, "Who is to coordinate it: muster or upstream")
+      ->required()
+      ->check(CLI::IsMember({"muster", "upstream"}))
+      ->option_text("SIDE");
+  CLI::Option* dry_run = move->add_flag("--dry-run", order.dry_run,
+                                        "Find out whether it can move, but change nothing");
+  move->add_flag("--force", order.force,
+                 "Do not wait for members, which may then read records twice");
+  move->add_option("--watch-timeout", args.move.watch_timeout,
+                   "How long members may take to send a heartbeat through Muster (default: 1m)")
+      ->option_text("DURATION");
+  CLI::Option* wait =
+      move->add_flag("--wait", order.waits, "Return only when the group has changed sides")
+          ->excludes(dry_run);
+  move->add_option("--wait-timeout", args.move.wait_timeout,
+                   "With --wait: fail after this long (default: 10m)")
+      ->needs(wait)
+      ->option_text("DURATION");
+  add_remote_options(*move, args.remote);
+  grammar.on(*move, [&args](const Streams& streams) {
+    return group_move_command(args.remote, args.id, args.move, streams);
+  });
+}
+
 void add_group_export(Grammar& grammar, CLI::App& group, GroupArguments& args) {
   CLI::App* command = group.add_subcommand("export", "Print a group as input for `muster assign`");
   command->add_option("ID", args.id)->required()->option_text(" ");
@@ -287,6 +318,7 @@ void add_group_commands(Grammar& grammar) {
   add_group_reset(grammar, *group, args);
   add_group_skip(grammar, *group, args);
   add_group_steering(grammar, *group, args);
+  add_group_move(grammar, *group, args);
   add_group_export(grammar, *group, args);
 }
 

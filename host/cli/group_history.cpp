@@ -39,6 +39,8 @@ void print_past_moves(const PastRebalance& entry, std::ostream& out) {
 }
 
 void print_history(const GroupHistory& history, bool with_moves, std::ostream& out) {
+  if (!history.note.empty()) out << printable(history.note) << "\n";
+  if (!history.note.empty() && history.rebalances.empty()) return;
   out << "rebalances since " << history_time(history.since_ms)
       << " UTC: " << std::ssize(history.rebalances) + history.dropped;
   if (history.dropped != 0) out << " (" << history.dropped << " no longer kept)";

@@ -1,6 +1,7 @@
 #include "cli/group_report.hpp"
 
 #include "admin/inspect/group_json.hpp"
+#include "cli/group_move_command.hpp"
 #include "cli/group_progress.hpp"
 #include "cli/group_steer_command.hpp"
 #include "cli/text_table.hpp"
@@ -259,10 +260,11 @@ std::string range_text(const RebalanceReport& report,
 }
 
 void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
-           std::ostream& out) {
+           std::ostream& out, const std::vector<SideReport>& sides) {
   if (form == Form::json) {
     Json all = groups;
     for (std::size_t i = 0; i < groups.size(); ++i) {
+      if (!sides.empty()) all[i].update(Json(sides[i]));
       const AssignorStatus* status = census.find(groups[i].id);
       if (status == nullptr) continue;
       if (!status->steered.empty()) all[i]["steered"] = status->steered;
@@ -282,13 +284,20 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
   const bool has_notes = std::ranges::any_of(
       census.groups, [](const auto& entry) { return !assignor_note(&entry.second).empty(); });
   std::vector<Column> columns{{"GROUP"}, {"TYPE"}, {"STATE"}, {"PROTOCOL"}};
+  if (!sides.empty()) columns.push_back({"SIDE"});
   if (has_notes) columns.push_back({"ASSIGNOR"});
   TextTable table(std::move(columns));
-  for (const GroupRow& group : groups) {
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const GroupRow& group = groups[i];
     std::vector cells{group.id, or_dash(group.type), or_dash(group.state),
                       or_dash(group.protocol_type)};
     if (const AssignorStatus* status = census.find(group.id)) {
       for (const std::string& word : status->steered) cells[2] += ", " + word;
+    }
+    if (!sides.empty()) {
+      cells.emplace_back(sides[i].name());
+      if (!sides[i].is_opted_in) cells.back() += ", not opted in";
+      if (sides[i].move() != nullptr) cells.back() += ", moving";
     }
     if (has_notes) cells.push_back(or_dash(assignor_note(census.find(group.id))));
     table.add(std::move(cells));
@@ -297,7 +306,7 @@ void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Fo
 }
 
 void print(const GroupDescription& description, Form form, std::ostream& out,
-           const SteeringReport* steering, const Json* progress) {
+           const SteeringReport* steering, const Json* progress, const SideReport* side) {
   const GroupRow& group = description.group;
   if (form == Form::json) {
     Json json = group;
@@ -312,6 +321,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
     json["assignor_warning"] = json_or_null(status.warning);
     json["assignor_shadow"] = shadow_json(status.shadow);
     json["steering"] = steering != nullptr ? Json(*steering) : Json();
+    if (side != nullptr) json.update(Json(*side));
     if (progress != nullptr) json.update(*progress);
     add_rows(json, "members", description.members, description.members_unknown);
     add_rows(json, "offsets", description.offsets, description.offsets_unknown);
@@ -320,6 +330,7 @@ void print(const GroupDescription& description, Form form, std::ostream& out,
   }
   out << "group     " << printable(group.id) << "\ntype      " << or_dash(group.type)
       << "\nstate     " << or_dash(group.state) << "\n";
+  if (side != nullptr) print_side(*side, out);
   if (steering != nullptr) print_steering(*steering, out);
   if (description.epoch) out << "epoch     " << *description.epoch << "\n";
   if (description.assignment_epoch && description.assignment_epoch != description.epoch) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/inspect/assignor_census.hpp"
+#include "admin/inspect/group_side.hpp"
 #include "cli/topic_report.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -18,12 +19,13 @@ void print_moves(const std::vector<RebalanceReport::Move>& moves, bool of_tasks,
 [[nodiscard]] std::string range_text(const RebalanceReport& report,
                                      std::int32_t RebalanceReport::Member::* count);
 
+// `sides` is empty, or has one entry for each group.
 void print(const std::vector<GroupRow>& groups, const AssignorCensus& census, Form form,
-           std::ostream& out);
+           std::ostream& out, const std::vector<SideReport>& sides = {});
 struct SteeringReport;
 void print(const GroupDescription& description, Form form, std::ostream& out,
            const SteeringReport* steering = nullptr,
-           const nlohmann::ordered_json* progress = nullptr);
+           const nlohmann::ordered_json* progress = nullptr, const SideReport* side = nullptr);
 void print(const GroupConfigs& group, Form form, std::ostream& out);
 void print(const RebalanceReport& report, Form form, std::ostream& out);
 void print_offsets(const GroupDescription& description, Form form, std::ostream& out);

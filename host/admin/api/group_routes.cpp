@@ -5,6 +5,7 @@
 #include "admin/inspect/group_assignor.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "admin/inspect/group_side.hpp"
 #include "admin/inspect/plugin_report.hpp"
 #include "observe/json_text.hpp"
 
@@ -236,6 +237,7 @@ Outcome<Summary> read_summary(Client& client, const std::string& id) {
                           {"report", found->report});
   json["shard"] = found->shard;
   json["assignor"] = nullptr;
+  if (const auto side = read_side(client, id)) json.update(Json(*side));
   GroupDescription description;
   description.group = {id, found->type, found->protocol_type, found->state};
   read_assignor(client, description);

@@ -86,10 +86,6 @@ void add_standstill_series(Metrics& metrics, const GroupFigures& figures,
                 {"muster_group_blocked_partitions",
                  "Partitions whose offset stands still before an open transaction", labels},
                 figures.blocked);
-  set_lag_gauge(metrics,
-                {"muster_group_deleted_records",
-                 "Records between the group's offsets and the logs' starts", labels},
-                figures.deleted);
 }
 
 void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_t rebalancing_ms) {
@@ -106,7 +102,11 @@ void add_group_series(Metrics& metrics, const GroupFigures& figures, std::int64_
                   {"muster_group_partitions",
                    "Partitions for which the group has an offset or a lag", labels},
                   figures.partitions);
-    add_standstill_series(metrics, figures, labels);
+    if (!figures.runs_upstream) add_standstill_series(metrics, figures, labels);
+    set_lag_gauge(metrics,
+                  {"muster_group_deleted_records",
+                   "Records between the group's offsets and the logs' starts", labels},
+                  figures.deleted);
   }
   if (figures.lag_ms) {
     set_lag_gauge(

@@ -3,6 +3,7 @@
 #include "admin/inspect/descriptions.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_lag.hpp"
+#include "admin/inspect/group_reading.hpp"
 #include "admin/inspect/log_offsets.hpp"
 #include "admin/inspect/plugin_report.hpp"
 
@@ -13,6 +14,7 @@
 #include <muster/protocol/messages/offset_fetch_request.hpp>
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 
+#include <chrono>
 #include <map>
 
 namespace muster::host {
@@ -166,6 +168,7 @@ BatchResult read_lags(Client& client, std::span<GroupFigures> batch, const ApiCo
 
 BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
   constexpr std::size_t report_bytes_per_item = 500;
+  constexpr std::size_t items_per_description = 10;
   std::vector<GroupFigures*> asked;
   std::vector<std::string> ids;
   for (GroupFigures& figures : batch) {
@@ -180,6 +183,8 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
   BatchResult result;
   if (ids.empty()) return result;
   const auto inspections = inspect_groups(client, ids, {.report = true});
+  // Each upstream group takes a request, so a silent upstream must not cost a timeout for each.
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
   for (std::size_t i = 0; i < asked.size(); ++i) {
     if (const auto& inspection = inspections[i]) {
       asked[i]->members = parse_fields(inspection->report).member_count;
@@ -187,6 +192,14 @@ BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch) {
                       static_cast<std::uint32_t>(asked[i]->members.value_or(0));
     } else if (inspection.error().kafka_error != no_such_group) {
       result.note(inspection.error().what);
+    } else if (client.has_sides()) {
+      asked[i]->runs_upstream = true;
+      if (std::chrono::steady_clock::now() > until) continue;
+      GroupDescription description;
+      description.group = {ids[i], asked[i]->group->kind->type, {}, {}};
+      read_members(client, description);
+      if (description.members_unknown.empty()) asked[i]->members = std::ssize(description.members);
+      result.items += items_per_description + description.members.size();
     }
   }
   return result;

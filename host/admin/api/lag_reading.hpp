@@ -22,6 +22,7 @@ struct GroupFigures {
   std::int64_t deleted = 0;                 // records
   std::map<std::string_view, std::int64_t> stuck_by_reason = {};
   std::string client_assignor = {};  // of a classic group
+  bool runs_upstream = false;        // Muster then does not watch for standstills.
 };
 
 struct BatchResult {
@@ -53,7 +54,7 @@ bool each_batch(std::span<GroupFigures> groups, Read read) {
 // costs more: lag in seconds, standstills, and partitions without a commit.
 [[nodiscard]] BatchResult read_lags(Client& client, std::span<GroupFigures> batch,
                                     const ApiContext* timing);
-// Sets `members`, unless the group's protocol does not report it.
+// Sets `runs_upstream`, and `members` unless the group's protocol does not report it.
 [[nodiscard]] BatchResult read_member_counts(Client& client, std::span<GroupFigures> batch);
 // Sets `client_assignor` of the stable classic groups.
 BatchResult read_client_assignors(Client& client, std::span<GroupFigures> batch);

@@ -5,6 +5,7 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/group_filter.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "admin/inspect/group_side.hpp"
 #include "config/nearest_name.hpp"
 
 #include <base/ascii.hpp>
@@ -232,6 +233,14 @@ class GroupListRoute {
       // The survey chose the page's groups, but their lag has been read again since.
       std::ranges::stable_sort(page, std::greater{}, &GroupFigures::lag);
     }
+    auto groups = listed_groups_json(page, census);
+    for (std::size_t i = 0; client.has_sides() && i < page.size(); ++i, ++result.items) {
+      if (Pace::Clock::now() > until) {
+        result.note("reading the groups' sides took too long");
+      } else if (const auto side = read_side(client, page[i].group->id)) {
+        groups[i].update(nlohmann::ordered_json(*side));
+      }
+    }
     return {json_response(
                 {{"total", listing.groups.size()},
                  {"matched", matched},
@@ -241,7 +250,7 @@ class GroupListRoute {
                                                          [](const auto& entry) {
                                                            return !entry.second.steered.empty();
                                                          })},
-                 {"groups", listed_groups_json(page, census)},
+                 {"groups", std::move(groups)},
                  {"listed_ms", listing.wall_ms},
                  {"lag_surveyed_ms", json_or_null(surveyed_ms)},
                  {"incomplete", json_or_null(result.problem)}}),

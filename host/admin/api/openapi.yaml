@@ -256,6 +256,19 @@ paths:
       responses:
         "200": {description: The record., content: {application/json: {schema: {$ref: "#/components/schemas/Skip"}}}}
         default: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{key}/move:
+    parameters: [{$ref: "#/components/parameters/key"}]
+    post:
+      summary: Moves a running group to Muster or to the upstream. It responds when the phase `watching` is over, and needs upstream.groups.
+      security: [{token: []}]
+      parameters:
+        - {name: to, in: query, required: true, schema: {enum: [muster, upstream]}}
+        - {name: force, in: query, description: "Does not wait for members, which may then read records twice.", schema: {enum: ["false", "true"], default: "false"}}
+        - {name: watch_timeout_s, in: query, description: How long members may take to send a heartbeat through Muster., schema: {type: integer, minimum: 1, maximum: 40, default: 30}}
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {description: The result., content: {application/json: {schema: {$ref: "#/components/schemas/SideChange"}}}}
+        default: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{key}/configs:
     parameters: [{$ref: "#/components/parameters/key"}]
     get:
@@ -308,6 +321,33 @@ components:
     Number: {type: [integer, "null"], description: Null if it is not known.}
     LagSeconds: {type: [number, "null"], description: "The age of the oldest unread record, or 0 without one. Null if it is not known."}
     Steered: {type: array, items: {enum: [paused, draining, resetting]}}
+    Side:
+      enum: [muster, upstream, none, unknown]
+      description: Who coordinates the group; `none` until a member has come through Muster. Only a host with upstream.groups has the fields about sides.
+    SideReason: {type: [string, "null"], description: "Why the side is not `muster`, unless a move did that."}
+    OptedIn: {type: [boolean, "null"], description: Whether upstream.groups names the group. Null if its side is unknown.}
+    RunningMove:
+      type: [object, "null"]
+      required: [to, phase, waits_for, at_ms]
+      properties:
+        to: {enum: [muster, upstream]}
+        phase: {enum: [watching, revoking, closed]}
+        waits_for: {$ref: "#/components/schemas/Text"}
+        at_ms: {type: integer}
+    SideChange:
+      type: object
+      required: [id, to, dry_run, changed, member_count, notes, side, side_reason, opted_in, move]
+      properties:
+        id: {type: string}
+        to: {enum: [muster, upstream]}
+        dry_run: {type: boolean}
+        changed: {type: boolean, description: False if the group already was on that side.}
+        member_count: {type: integer, description: The members that move.}
+        notes: {type: array, items: {type: string}, description: Which group configs stay behind or begin to apply.}
+        side: {$ref: "#/components/schemas/Side"}
+        side_reason: {$ref: "#/components/schemas/SideReason"}
+        opted_in: {$ref: "#/components/schemas/OptedIn"}
+        move: {$ref: "#/components/schemas/RunningMove"}
     Partitions:
       type: object
       description: Partition numbers by topic, or by sub-topology.
@@ -349,6 +389,7 @@ components:
               problem: {$ref: "#/components/schemas/Text", description: Why the responding host cannot reach it.}
               responded: {type: boolean, description: Whether it is the responding host.}
               shards: {type: integer, description: How many it owns.}
+              groups: {type: array, items: {type: string}, description: "Its upstream.groups, if that is set."}
               assignors: {type: string, description: A hash of its assignors and their options.}
               plugins:
                 type: array
@@ -356,9 +397,10 @@ components:
                   type: object
                   required: [name, id, version]
                   properties: {name: {type: string}, id: {type: string}, version: {type: string}}
+        hindrance: {type: string, description: Why groups cannot change their side now.}
         differences:
           type: array
-          description: "What the hosts disagree on: `version`, `assignors` or a plugin's id."
+          description: "What the hosts disagree on: `version`, `assignors`, `upstream.groups` or a plugin's id."
           items: {type: string}
         spaces:
           type: array
@@ -500,6 +542,10 @@ components:
                 description: Null if the group has no members or is not assigned on the server. With a `fault`, another `name` than `wanted` is a fallback.
                 required: [name, wanted, fault]
                 properties: {name: {$ref: "#/components/schemas/Text"}, wanted: {type: string}, fault: {$ref: "#/components/schemas/Text"}}
+              side: {$ref: "#/components/schemas/Side"}
+              side_reason: {$ref: "#/components/schemas/SideReason"}
+              opted_in: {$ref: "#/components/schemas/OptedIn"}
+              move: {$ref: "#/components/schemas/RunningMove"}
               client_assignor: {$ref: "#/components/schemas/Text", description: The protocol that the members of a classic group have chosen.}
               shadow: {$ref: "#/components/schemas/Shadow"}
         steered_count: {type: integer, description: "Of all groups, those that are paused, draining or being reset."}
@@ -532,6 +578,10 @@ components:
             fault: {$ref: "#/components/schemas/Text"}
         shadow: {$ref: "#/components/schemas/Shadow"}
         steered: {$ref: "#/components/schemas/Steered"}
+        side: {$ref: "#/components/schemas/Side"}
+        side_reason: {$ref: "#/components/schemas/SideReason"}
+        opted_in: {$ref: "#/components/schemas/OptedIn"}
+        move: {$ref: "#/components/schemas/RunningMove"}
         report: {anyOf: [{$ref: "#/components/schemas/Report"}, {type: [string, "null"]}]}
     Report:
       type: object
@@ -750,16 +800,17 @@ components:
       required: [since_ms, dropped, rebalances]
       properties:
         since_ms: {type: integer, description: Since when the group's history is recorded.}
+        note: {type: string, description: "What the history lacks, such as the rebalances of a group that is upstream."}
         dropped: {type: integer, description: Rebalances of this group that no longer fit.}
         actions:
           type: array
-          description: The latest 50, the newest first.
+          description: The latest 50 and the latest moves, the newest first.
           items:
             type: object
             required: [at_ms, action, by, subject, from, to]
             properties:
               at_ms: {type: integer}
-              action: {type: string, description: "pause, pause-ended, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed, skip, skip-undo, skip-failed, topology, topology-orphans, topology-configs or config."}
+              action: {type: string, description: "pause, pause-ended, resume, drain, drain-cancel, drain-ended, remove-member, reset, reset-failed, skip, skip-undo, skip-failed, move, move-failed, topology, topology-orphans, topology-configs or config."}
               by: {$ref: "#/components/schemas/Text"}
               subject: {$ref: "#/components/schemas/Text"}
               from: {$ref: "#/components/schemas/Text"}
@@ -993,6 +1044,7 @@ components:
       type: object
       required: [id, configs]
       properties:
+        warning: {type: string, description: Why the configs have no effect now.}
         id: {type: string}
         configs:
           type: array

@@ -4,6 +4,7 @@
 #include "admin/inspect/group_filter.hpp"
 #include "admin/inspect/group_inspection.hpp"
 #include "admin/inspect/group_json.hpp"
+#include "admin/inspect/group_move.hpp"
 #include "admin/inspect/group_skip.hpp"
 #include "admin/inspect/group_steering.hpp"
 #include "admin/inspect/reset_request.hpp"
@@ -11,6 +12,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <chrono>
 #include <ranges>
 
 namespace muster::host {
@@ -94,10 +96,29 @@ Outcome<Json> skip(Client& client, const GroupRow& group, const Query& query) {
   return Json(*report);
 }
 
+Outcome<Json> change_side(Client& client, const GroupRow& group, const Query& query) {
+  constexpr std::chrono::seconds verdict_patience{5};
+  if (!query.has("to")) {
+    return std::unexpected(Failure{"give the query parameter 'to'", ExitCode::usage});
+  }
+  const std::chrono::seconds watch_timeout(query.integer("watch_timeout_s"));
+  const auto report = move_group(client, group.id,
+                                 {.to = query.text("to"),
+                                  .dry_run = is_set(query, "dry_run"),
+                                  .force = is_set(query, "force"),
+                                  .watch_timeout = watch_timeout,
+                                  .timeout = watch_timeout + verdict_patience});
+  if (!report) return std::unexpected(report.error());
+  return Json(*report);
+}
+
 Outcome<Json> read_configs(Client& client, const GroupRow& group, const Query& /*query*/) {
   auto rows = describe_configs(client, ConfigResource::group, group.id);
   if (!rows) return std::unexpected(rows.error());
-  return configs_json({group.id, std::move(*rows)});
+  Json json = configs_json({group.id, std::move(*rows)});
+  const std::string caveat = config_caveat(client, group.id, /*alters=*/false).value_or("");
+  if (!caveat.empty()) json["warning"] = caveat;
+  return json;
 }
 
 Outcome<Json> change_config(Client& client, const GroupRow& group, const Query& query) {
@@ -119,6 +140,9 @@ Outcome<Json> change_config(Client& client, const GroupRow& group, const Query& 
   const ConfigChanges changes = is_set(query, "delete")
                                     ? ConfigChanges{{}, {name}}
                                     : ConfigChanges{{name + "=" + query.text("value")}, {}};
+  if (const auto caveat = config_caveat(client, group.id, /*alters=*/true); !caveat) {
+    return std::unexpected(caveat.error());
+  }
   auto done = check_changes(group.id, changes);
   if (done) done = alter_group_configs(client, group.id, changes, is_set(query, "dry_run"));
   if (!done) return std::unexpected(done.error());
@@ -176,6 +200,10 @@ void add_all(AdminRoutes& routes, const ApiContext& context) {
        integer_parameter("old_offset", -1, -1, INT64_MAX),
        integer_parameter("revoke_timeout_s", 30, 0, longest_wait_s)},
       skip);
+  add(post, "move",
+      {choice_parameter("to", {"muster", "upstream"}), flag("force"),
+       integer_parameter("watch_timeout_s", 30, 1, longest_wait_s)},
+      change_side);
   add(HttpMethod::get, "configs", {}, read_configs);
   add(post, "set-config",
       {text_parameter("name"), any_text_parameter("value").excludes("delete"), flag("delete")},

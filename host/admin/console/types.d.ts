@@ -82,10 +82,19 @@ export interface Assignor { name: string; type: string; plugin: string; version:
 
 export interface Page { total: number; matched: number }
 
+export interface Side {
+  side?: string;
+  side_reason?: Text;
+  opted_in?: boolean | null;
+  move?: { to: string; phase: string; waits_for: Text; at_ms: number } | null;
+}
+
+export interface SideChange { changed: boolean; member_count: number; notes: string[] }
+
 export interface GroupList extends Page {
   counts: { type: string; state: string; count: number }[];
   assignors: { failing: number; shadow: number; incomplete: Text };
-  groups: {
+  groups: (Side & {
     id: string;
     key: string;
     type: string;
@@ -99,7 +108,7 @@ export interface GroupList extends Page {
     assignor: { name: Text; wanted: string; fault: Text } | null;
     client_assignor: Text;
     shadow: Shadow | null;
-  }[];
+  })[];
   steered_count: number;
   listed_ms: number;
   lag_surveyed_ms: Count;
@@ -157,7 +166,7 @@ export interface Report {
   dead_letter_topic?: string;
 }
 
-export interface Group {
+export interface Group extends Side {
   group: string;
   key: string;
   plugin: string;
@@ -248,6 +257,7 @@ export interface HistoryEntry {
 export interface History {
   since_ms: number;
   dropped: number;
+  note?: string;
   rebalances: HistoryEntry[];
   actions: { at_ms: number; action: string; by: Text; subject: Text; from: Text; to: Text }[];
 }

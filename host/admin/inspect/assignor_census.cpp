@@ -56,6 +56,7 @@ class CensusTaker {
 
   // Kafka logs an error for an unknown request, so a group config has to show that this is Muster.
   bool is_served(const GroupRow& group) {
+    if (client_.has_sides()) return true;
     const auto configs = describe_configs(client_, ConfigResource::group, group.id);
     if (!configs) {
       // A Kafka that has no group configs rejects the request.

@@ -73,6 +73,14 @@ std::vector<client::Address> responsive_first(const Target& target) {
   return servers;
 }
 
+bool needs_coordinator(std::int16_t key) {
+  namespace api = protocol::api;
+  return key == api::describe_groups || key == api::consumer_group_describe ||
+         key == api::streams_group_describe || key == api::share_group_describe ||
+         key == api::offset_fetch || key == api::offset_commit || key == api::delete_groups ||
+         key == api::describe_share_group_offsets || key == api::alter_share_group_offsets;
+}
+
 }  // namespace
 
 std::string Target::text() const {
@@ -141,6 +149,9 @@ Outcome<std::int16_t> Client::common_version(std::int16_t api_key,
 }
 
 client::Result<protocol::Buffer> Client::exchange(client::Call call, protocol::Buffer body) {
+  if (coordinator_ != nullptr && needs_coordinator(call.api_key)) {
+    return coordinator_->exchange(call, std::move(body));
+  }
   return connection_ ? connection_->exchange(call, body)
                      : own_host_.exchange(call, std::move(body));
 }

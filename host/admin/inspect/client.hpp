@@ -61,6 +61,10 @@ class Client {
 
   // Whether the host lists an API that Kafka does not have.
   [[nodiscard]] bool has_third_party_apis() const;
+  // Whether the host has upstream.groups, so that the upstream may coordinate a group.
+  [[nodiscard]] bool has_sides() const { return versions().features.contains("muster.selection"); }
+  // Sends Kafka's requests about groups and their offsets through a result of `broker` from now on.
+  void use_coordinator(Client* coordinator) { coordinator_ = coordinator; }
   // Whether the server has closed the connection, as it does after a request that it does not know.
   [[nodiscard]] bool was_closed() const { return connection_ && connection_->closed_by_peer(); }
   // Whether it may have done so for want of a login. A SASL listener responds to ApiVersions and
@@ -122,6 +126,7 @@ class Client {
   Target target_;
   // A failure is kept too, so that a broker that is down costs one timeout.
   std::map<client::Address, Outcome<std::unique_ptr<Client>>> brokers_;
+  Client* coordinator_ = nullptr;  // one of brokers_
 };
 
 }  // namespace muster::host

@@ -3,6 +3,7 @@
 #include "admin/inspect/assignor_census.hpp"
 #include "admin/inspect/group_config.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/group_side.hpp"
 
 #include <muster/protocol/messages/describe_assignor_request.hpp>
 #include <muster/protocol/messages/describe_assignor_response.hpp>
@@ -281,6 +282,9 @@ Outcome<void> start_measuring(Client& client, const GroupRow& group) {
 
 Outcome<RebalanceReport> rebalance_group(Client& client, const GroupRow& group,
                                          const RebalanceOptions& options) {
+  if (const auto own = require_muster_side(client, group.id, cannot_rebalance(group)); !own) {
+    return std::unexpected(own.error());
+  }
   if (const auto supported = check_assignor_apis(client, group); !supported) {
     return std::unexpected(supported.error());
   }

@@ -27,7 +27,8 @@ std::string config_meant(Client& client, const std::string& id, const ConfigChan
 }  // namespace
 
 Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
-                                                 const std::string& name) {
+                                                 const std::string& name,
+                                                 const std::vector<std::string>& keys) {
   using Response = protocol::DescribeConfigsResponse;
   constexpr std::int8_t dynamic_topic_config = 1;
   constexpr std::int8_t dynamic_group_config = 8;
@@ -37,6 +38,7 @@ Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource 
   resource.resource_type = static_cast<std::int8_t>(type);
   resource.resource_name = name;
   resource.configuration_keys = std::nullopt;
+  if (!keys.empty()) resource.configuration_keys.emplace(keys.begin(), keys.end());
   const auto reply = client.ask_loaded<Response>(request, [](const Response& message) {
     return message.results.empty() ? std::int16_t{0} : message.results.front().error_code;
   });

@@ -14,9 +14,10 @@ struct ConfigChanges {
 // The values are Kafka's resource types.
 enum class ConfigResource : std::int8_t { topic = 2, group = 32 };
 
-// Returns all configs of a resource, including defaults, sorted by name.
-[[nodiscard]] Outcome<std::vector<ConfigRow>> describe_configs(Client& client, ConfigResource type,
-                                                               const std::string& name);
+// Returns the configs `keys` of a resource, or else all, including defaults, sorted by name.
+[[nodiscard]] Outcome<std::vector<ConfigRow>> describe_configs(
+    Client& client, ConfigResource type, const std::string& name,
+    const std::vector<std::string>& keys = {});
 
 // Returns the settings, which are NAME=VALUE, without the values that the host would not show.
 [[nodiscard]] std::vector<std::string> shown_settings(Client& client, const std::string& id,

@@ -1,6 +1,8 @@
 #include "admin/inspect/group_inspection.hpp"
 
 #include "admin/inspect/client.hpp"
+#include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/group_side.hpp"
 #include "config/muster_apis.hpp"
 
 #include <muster/protocol/messages/describe_groups_request.hpp>
@@ -86,24 +88,32 @@ Outcome<GroupInspection> inspection_in(const Outcome<Reply<InspectResponse>>& re
                          history_in(group)};
 }
 
-// No protocol owns a group that has only offsets, but DescribeGroups knows it.
-std::optional<GroupInspection> group_of_offsets(Client& client,
-                                                const InspectResponse::Group& unowned) {
-  if (unowned.error_code != protocol::code(protocol::Error::group_id_not_found)) return {};
+// No protocol owns a group that has only offsets or runs upstream, but Kafka's requests know it.
+std::optional<GroupRow> describe_unowned(Client& client, const std::string& id) {
   protocol::DescribeGroupsRequest request;
-  request.groups = {unowned.group_id};
+  request.groups = {id};
   const auto reply = client.ask<protocol::DescribeGroupsResponse>(request);
-  if (!reply || reply->message.groups.empty()) return {};
-  const auto& described = reply->message.groups.front();
-  if (described.error_code != 0 || described.group_state == "Dead") return {};
-  GroupInspection group;
-  group.id = unowned.group_id;
-  group.type = "classic";
-  group.protocol_type = described.protocol_type;
-  group.state = described.group_state;
-  group.shard = unowned.shard;
-  group.history = history_in(unowned);
-  return group;
+  if (reply && !reply->message.groups.empty()) {
+    const auto& group = reply->message.groups.front();
+    if (group.error_code == 0 && group.group_state != "Dead") {
+      return GroupRow{id, "classic", std::string(group.protocol_type),
+                      std::string(group.group_state)};
+    }
+  }
+  if (!reply || !client.has_sides()) return {};
+  const std::int16_t error = error_of_group(reply->message);
+  const bool has_other_type = error == 0 || error == code_of(Error::group_id_not_found);
+  for (const char* type : {"consumer", "streams", "share"}) {
+    GroupDescription description;
+    description.group = {id, type, type, {}};
+    if (has_other_type) read_members(client, description);
+    if (description.epoch) return description.group;
+  }
+  // For a moment of its move, neither side may have the group.
+  const auto side = read_side(client, id);
+  const bool may_exist =
+      side && (side->move() != nullptr || (side->is_upstream() && side->is_opted_in));
+  return may_exist ? std::optional(GroupRow{id, "classic", {}, "Unknown"}) : std::nullopt;
 }
 
 // No request can carry a longer id, so no such group exists.
@@ -125,12 +135,20 @@ Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
     return response.groups.empty() ? response.error_code : response.groups.front().error_code;
   };
   const auto reply = client.ask_loaded<InspectResponse>(request, error_of);
-  if (reply && !reply->message.groups.empty()) {
-    if (auto group = group_of_offsets(client, reply->message.groups.front())) {
-      return std::move(*group);
+  auto group = inspection_in(reply, 0, id);
+  if (reply && error_of_group(reply->message) == code_of(Error::group_id_not_found)) {
+    const InspectResponse::Group& unowned = reply->message.groups.front();
+    const auto followed = follow_relayed_group(client, std::string(id));
+    if (!followed) return std::unexpected(followed.error());
+    if (const auto row = describe_unowned(client, std::string(id))) {
+      group = GroupInspection{row->id,       {}, row->type,          row->protocol_type, row->state,
+                              unowned.shard, {}, history_in(unowned)};
     }
   }
-  return inspection_in(reply, 0, id);
+  if (group && options.history) {
+    if (const auto side = read_side(client, id)) add_moves(*side, group->history);
+  }
+  return group;
 }
 
 std::vector<Outcome<GroupInspection>> inspect_groups(Client& client,

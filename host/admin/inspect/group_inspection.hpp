@@ -44,6 +44,7 @@ struct GroupHistory {
   std::int64_t dropped = 0;
   std::vector<PastRebalance> rebalances;  // the newest first
   std::vector<PastAction> actions = {};   // the same
+  std::string note = {};                  // what it lacks
 };
 
 struct GroupInspection {
@@ -64,7 +65,8 @@ struct InspectOptions {
 };
 
 // Waits for a shard that is loading. Failure::kafka_error is GROUP_ID_NOT_FOUND for an unknown
-// group. A group that has only offsets is an empty classic group without a plugin.
+// group. A group that has only offsets is an empty classic group without a plugin. A group of
+// the upstream has no plugin either.
 [[nodiscard]] Outcome<GroupInspection> inspect_group(Client& client, std::string_view id,
                                                      InspectOptions options = {});
 

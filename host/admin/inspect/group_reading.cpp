@@ -262,7 +262,15 @@ Outcome<void> move_to_coordinator(Client& client, const std::string& id) {
   const Response& found = reply->message;
   const std::string what = "cannot reach the coordinator of group '" + id + "'";
   if (found.error_code != 0) return std::unexpected(kafka_failure(what, found.error_code));
-  auto moved = client.move_to({std::string(found.host), static_cast<std::uint16_t>(found.port)});
+  const client::Address address{std::string(found.host), static_cast<std::uint16_t>(found.port)};
+  Outcome<void> moved;
+  if (!client.has_sides()) {
+    moved = client.move_to(address);
+  } else if (const auto coordinator = client.broker(address)) {
+    client.use_coordinator(*coordinator);  // Muster's own requests still go to the host.
+  } else {
+    moved = std::unexpected(coordinator.error());
+  }
   if (!moved) moved.error().what.insert(0, what + ": ");
   return moved;
 }
@@ -278,7 +286,8 @@ Outcome<std::optional<GroupRow>> look_up_group(Client& client, const std::string
   const auto is_musters = [](const ConfigRow& row) {
     return row.name.ends_with(".assignor.period.ms");
   };
-  if (!configs || std::ranges::none_of(*configs, is_musters)) return std::nullopt;
+  if (!client.has_sides() && (!configs || std::ranges::none_of(*configs, is_musters)))
+    return std::nullopt;
   const auto found = inspect_group(client, id);
   if (found) return GroupRow{id, found->type, found->protocol_type, found->state};
   if (client.was_closed()) {  // by an older release
@@ -335,6 +344,11 @@ Outcome<GroupRow> find_group(Client& client, const std::string& id) {
     }
   }
   return std::unexpected(Failure{"there is no group '" + id + "'" + did_you_mean(id, ids)});
+}
+
+Outcome<void> follow_relayed_group(Client& client, const std::string& id) {
+  if (!client.has_sides() || why_unlisted(client, id) != code_of(Error::not_coordinator)) return {};
+  return move_to_coordinator(client, id);
 }
 
 void read_members(Client& client, GroupDescription& description) {

@@ -25,6 +25,10 @@ struct GroupFilter {
 // coordinates, so the client may be connected to another broker afterwards.
 [[nodiscard]] Outcome<GroupRow> find_group(Client& client, const std::string& id);
 
+// A gateway relays the requests about an upstream group to any broker. This makes the client send
+// them to the group's coordinator.
+[[nodiscard]] Outcome<void> follow_relayed_group(Client& client, const std::string& id);
+
 // What they cannot tell they say in the description.
 void read_members(Client& client, GroupDescription& description);
 void read_offsets(Client& client, GroupDescription& description);

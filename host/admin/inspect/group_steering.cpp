@@ -3,6 +3,7 @@
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/group_json.hpp"
 #include "admin/inspect/group_reading.hpp"
+#include "admin/inspect/group_side.hpp"
 #include "admin/inspect/near_miss.hpp"
 #include "admin/inspect/reset_arguments.hpp"
 #include "admin/inspect/topic_lookup.hpp"
@@ -71,6 +72,7 @@ using Names = std::vector<std::string>;
 
 // The names by which a pattern can select members, but for their ids; nothing if they are unknown.
 std::optional<Names> member_names(Client& client, const GroupRow& group) {
+  if (!follow_relayed_group(client, group.id)) return std::nullopt;
   GroupDescription description;
   description.group = group;
   read_members(client, description);
@@ -254,6 +256,12 @@ Outcome<SteeringReport> send_steering(Client& client, const protocol::SteerGroup
     return steering::misuse(steering::cannot(request) +
                             ": too many partitions; name fewer at a time with --topic");
   }
+  // Removing a member that hangs lets a move go on. The host refuses that for an upstream group.
+  const auto action = static_cast<SteerAction>(request.action);
+  if (action != SteerAction::describe && action != SteerAction::remove_member) {
+    const auto own = require_muster_side(client, request.group_id, steering::cannot(request));
+    if (!own) return std::unexpected(own.error());
+  }
   const auto reply = steering::ask(client, request);
   if (!reply) {
     Failure failure = reply.error();
@@ -377,10 +385,13 @@ Outcome<FleetSteering> steer_all_groups(Client& client, const SteerOrder& order)
     } else if (report.error().kafka_error == 0) {
       return std::unexpected(report.error());
     } else if (report.error().kafka_error != code_of(Error::unknown_member_id)) {
+      const bool is_away = !require_muster_side(client, group.id, {});
+      if (is_away && !drains) continue;
       // A group that cannot be steered matters only if it may have such a member.
-      const auto names = drains && report.error().kafka_error == code_of(Error::group_id_not_found)
-                             ? steering::member_names(client, group)
-                             : std::nullopt;
+      const auto names =
+          drains && (is_away || report.error().kafka_error == code_of(Error::group_id_not_found))
+              ? steering::member_names(client, group)
+              : std::nullopt;
       if (names && steering::find_meant(order.member, *names) == nullptr) continue;
       fleet.failures.emplace_back(group.id, report.error().what);
     }

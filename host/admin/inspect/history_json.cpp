@@ -43,6 +43,7 @@ void to_json(nlohmann::ordered_json& json, const GroupHistory& history) {
           {"dropped", history.dropped},
           {"rebalances", std::move(rebalances)},
           {"actions", std::move(actions)}};
+  if (!history.note.empty()) json["note"] = history.note;
 }
 
 }  // namespace muster::host

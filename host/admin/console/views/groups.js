@@ -59,6 +59,10 @@ function assignorCell({ assignor, client_assignor: onClient, shadow }) {
       ${badge(shadow.fault ? "bad" : "idle", "shadow")} ${name(shadow.name)} ${shadowText(shadow)}</p>`}`;
 }
 
+/** @param {GroupList["groups"][0]} group */
+const sideCell = ({ side, opted_in: isOptedIn, move }) => html`
+  ${side ?? "–"} ${move ? badge("busy", "moving") : isOptedIn === false && html`<p class="muted">not opted in</p>`}`;
+
 /** @param {GroupList} list */
 function groupTable({ groups }) {
   const most = largest(groups.map(({ lag }) => lag ?? 0)) || 1;
@@ -70,6 +74,7 @@ function groupTable({ groups }) {
     { title: "State", cell: (group) => html`
       ${stateBadge(group.state)}${group.steered.map((word) => html` ${badge("bad", word)}`)}
       ${group.stuck_count > 0 && html` ${badge("bad", "stuck")}`}` },
+    ...groups.some(({ side }) => side) ? [{ title: "Side", cell: sideCell }] : [],
     { title: "Assignor", cell: assignorCell },
     { title: "Members", kind: "number", cell: ({ members }) => number(members) },
     { title: "Lag", kind: "number", sort: "lag", cell: lagFigure },

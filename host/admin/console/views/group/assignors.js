@@ -10,6 +10,7 @@ import { askToApply, changeProgress } from "./apply.js";
 import { assignorType } from "./context.js";
 import { dryRun, isRunning } from "./dry_runs.js";
 import { moveTable } from "./moves.js";
+import { isAway } from "./side.js";
 
 /** @import {Assignor, Rebalance} from "../../types.js" */
 /** @import {Context} from "./context.js" */
@@ -123,6 +124,9 @@ export function assignorsTab(context) {
   const { group, members, memory } = context;
   const title = "Assignors side by side";
   const type = assignorType(group);
+  if (isAway(group)) {
+    return panel({ title }, empty("The group is upstream or moving", "Muster assigns only for its own groups."));
+  }
   if (type === "classic") {
     return panel({ title }, empty("A classic group is assigned by its leader",
       "Muster's assignors can run only for members that are consumers."));

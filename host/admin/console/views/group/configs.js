@@ -1,7 +1,7 @@
 // A group's configs, and changes of them.
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
-import { button, loaded, name, panel } from "../../parts/basics.js";
+import { button, loaded, name, notice, panel } from "../../parts/basics.js";
 import { searchBox, table } from "../../parts/table.js";
 import { parameter } from "../../route.js";
 import { ask } from "./orders.js";
@@ -34,9 +34,10 @@ function configTable(context, configs) {
 
 /** @param {Context} context */
 export function configsTab(context) {
-  /** @type {import("../../live.js").Reading<{configs: Config[]}>} */
+  /** @type {import("../../live.js").Reading<{configs: Config[], warning?: string}>} */
   const reading = watch(`${context.path}/configs`);
   const note = context.acceptsChanges === false && "Changes need an admin token, and this host has none.";
   return panel({ title: "Configs", tools: searchBox("Search configs"), note },
-    loaded(reading, ({ configs }) => configTable(context, configs)));
+    loaded(reading, ({ configs, warning }) => html`
+      ${warning && notice("busy", warning)}${configTable(context, configs)}`));
 }

@@ -17,6 +17,7 @@ import { memberMap } from "./member_map.js";
 import { offsetsTab } from "./offsets.js";
 import { orderProgress } from "./orders.js";
 import { shareTab, unreadableNotice } from "./share.js";
+import { isAway, sideNotice } from "./side.js";
 import { steeringButtons, steeringNotices } from "./steering.js";
 import { streamsStatus, streamsTab } from "./streams.js";
 
@@ -83,10 +84,11 @@ function groupPage(context) {
   const own = tabs.filter(({ type }) => !type || type === group.type);
   const tab = own.find(({ id }) => id === route().tab);
   return html`<div class="stack">
+    ${sideNotice(context)}
     ${steeringNotices(context)}
     ${unreadableNotice(context)}
     ${figures(context)}
-    ${steeringButtons(context)}
+    ${!isAway(group) && steeringButtons(context)}
     ${orderProgress(context)}
     ${assignorNotice(group)}
     ${shadowNotice(group)}

@@ -1,5 +1,5 @@
 // The timeline of a group's rebalances, with their causes and moves.
-import { count, duration, number, time } from "../../format.js";
+import { count, duration, number, sentence, time } from "../../format.js";
 import { html } from "../../libraries.js";
 import { watch } from "../../live.js";
 import { badge, empty, loaded, name, opener, panel } from "../../parts/basics.js";
@@ -62,8 +62,8 @@ function outcome({ group }, { rebalances: [newest] }, entry) {
 const entryKey = ({ at_ms: at, type, epoch, cause: why }) => `${at} ${type} ${epoch} ${why}`;
 
 /** @param {History} history */
-const noRebalances = ({ since_ms: since }) =>
-  empty("No rebalances", `The host has recorded none since ${time(since)}.`);
+const noRebalances = ({ since_ms: since, note }) => (note ? empty("No rebalances are known", sentence(note))
+  : empty("No rebalances", `The host has recorded none since ${time(since)}.`));
 
 /** @param {Context} context @returns {import("../../live.js").Reading<History>} */
 const watchHistory = ({ path }) => watch(`${path}/history`);

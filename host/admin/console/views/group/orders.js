@@ -31,6 +31,7 @@ import { redraw } from "../../state.js";
  * @property {(result: any) => Content} forecast
  * @property {(result: any) => Values} [pin] The values that bind the request to what its dry run showed.
  * @property {string} done
+ * @property {boolean} [skipsDryRun]
  * @property {string} [mayBeEmpty] The parameter that is sent even if it is empty.
  */
 
@@ -50,7 +51,7 @@ const timeoutMs = 90_000;
 async function send({ group }, order, isDryRun) {
   const { action, values } = order;
   const query = action.query(values);
-  if (!query) return;
+  if (!query || (isDryRun && action.skipsDryRun)) return;
   const parameters = queryText({ ...query, dry_run: isDryRun ? "true" : "" }, action.mayBeEmpty);
   const path = `groups/${group.key}/${action.route}${parameters}`;
   const outcome = await request(path, { method: "POST", timeoutMs })
@@ -106,10 +107,10 @@ function form(context, order) {
     ${action.fields.map((field) => input(context, order, field))}
     ${error ? notice("bad", sentence(error.message))
       : result ? notice("idle", html`Dry run: ${action.forecast(result)}`)
-      : action.query(values) && notice("idle", "Making a dry run…")}
+      : !action.skipsDryRun && action.query(values) && notice("idle", "Making a dry run…")}
     <div class="actions">
       ${button("Cancel", cancel)}
-      ${button(action.title, confirm, { primary: true, unavailable: !result })}
+      ${button(action.title, confirm, { primary: true, unavailable: !result && !action.skipsDryRun })}
     </div>`);
 }
 

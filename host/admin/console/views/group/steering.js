@@ -106,7 +106,7 @@ const skip = {
 };
 
 /** @param {Context} context @param {Action} action @param {import("./orders.js").Values} [values] */
-const opens = (context, action, values) => context.acceptsChanges &&
+export const opens = (context, action, values) => context.acceptsChanges &&
   button(`${action.title}…`, () => ask(context, action, values),
     { unavailable: context.memory.order?.step === "sent" });
 
