@@ -113,6 +113,13 @@ groups:
         annotations:
           summary: "Groups on {{ $labels.instance }} cannot start, because the upstream refuses their placeholders."
 
+      - alert: MusterMoveStuck
+        expr: sum without (state) (muster_upstream_groups{state=~"revoking|closed"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A move keeps a group on {{ $labels.instance }} stopped. The console shows for whom it waits."
+
       - alert: MusterUpstreamObstacle
         expr: muster_gateway_obstacles{level="error"} > 0
         for: 2m

@@ -527,3 +527,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations: {summary: "A shard has left a before its log was repaired, so state may be lost."}
+  - name: MusterMoveStuck
+    interval: 1m
+    input_series:
+      - {series: 'muster_upstream_groups{instance="a",state="revoking"}', values: 0x30 1x3 0x5}
+      - {series: 'muster_upstream_groups{instance="a",state="closed"}', values: 0x34 1x5}
+      - {series: 'muster_upstream_groups{instance="b",state="revoking"}', values: 0x34 1 0x4}
+      - {series: 'muster_upstream_groups{instance="b",state="watching"}', values: 1x40}
+      - {series: 'muster_upstream_groups{instance="b",state="upstream"}', values: 1x40}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MusterMoveStuck
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "A move keeps a group on a stopped. The console shows for whom it waits."}

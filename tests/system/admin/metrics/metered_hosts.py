@@ -43,7 +43,8 @@ def start_gateway(stack: ExitStack, upstream: Any) -> Any:
 
 
 def start_deployment(stack: ExitStack, upstream: Any, size: int) -> list[Any]:
-    settings = FEW_SHARDS | {"cluster.name": "metrics", "peer.bind": "127.0.0.1:0", "host.backup_dir": "backups"}
+    settings = FEW_SHARDS | {"cluster.name": "metrics", "peer.bind": "127.0.0.1:0", "host.backup_dir": "backups",
+                             "upstream.groups": "*"}
     hosts = [stack.enter_context(Host(settings, arguments=["--upstream", upstream.bootstrap])) for _ in range(size)]
 
     def is_settled(host: Any) -> bool:
