@@ -19,7 +19,7 @@ from typing import Any
 
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
-from support.host import CHECKOUT, Host
+from support.host import CHECKOUT, MUSTER, Host
 from support.kafka_wire import Connection, Message
 from support.wait import wait_for
 
@@ -177,14 +177,8 @@ class Fixture(unittest.TestCase):
         return {one.topic for one in found.topic_partitions}
 
     def remove_placeholder(self) -> None:
-        """Runs the program that the manual gives."""
-        source = re.search(r'```java\n(.*?)```', (CHECKOUT / 'docs/gateway.md').read_text(), re.S)
-        assert source
-        program = self.muster.work / 'RemovePlaceholder.java'
-        program.write_text(source[1])
-        settings = self.muster.work / 'admin.properties'
-        settings.write_text(f'bootstrap.servers={UPSTREAM}\n')
-        java(str(program), str(settings), self.group)
+        """Works while the host runs too, because the command is not told of its data directory."""
+        subprocess.run([MUSTER, 'group', 'release', self.group, '--upstream', UPSTREAM, '--watch-for', '0'], cwd=self.muster.work, check=True)
 
     def cut_over_and_back(self, direct_protocol: str) -> None:
         old = self.consumer(UPSTREAM, direct_protocol)
