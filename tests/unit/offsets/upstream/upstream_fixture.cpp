@@ -19,6 +19,7 @@
 #include <muster/protocol/messages/offset_delete_response.hpp>
 #include <muster/protocol/messages/share_group_describe_response.hpp>
 #include <muster/protocol/messages/steer_group_request.hpp>
+#include <muster/protocol/messages/steer_group_response.hpp>
 #include <muster/protocol/messages/streams_group_describe_response.hpp>
 #include <muster/protocol/messages/sync_group_request.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
@@ -314,7 +315,7 @@ Buffer ModelCoordinator::serve(const testing::Call& call) {
   }
 }
 
-UpstreamFixture::UpstreamFixture(testing::Door door)
+UpstreamFixture::UpstreamFixture(testing::Door door, const muster_selection_v1* selection)
     : ProtocolRig(testing::plugin_behind(door), "upstream-offsets") {
   metadata.put("orders", {.partitions = 3, .id = 1});
   metadata.put("payments", {.partitions = 2, .id = 2});
@@ -322,6 +323,13 @@ UpstreamFixture::UpstreamFixture(testing::Door door)
   options.set("upstream.offsets.name", "test");
   owner.remove_writes.push_back({.emitter = "", .key = {0, 3, 0, 1, 'g'}, .value = std::nullopt});
   own("g", owner);
+  static const auto other_service = host.table()->get_service;
+  static const void* selection_service = nullptr;
+  selection_service = selection;
+  const_cast<muster_host*>(host.table())->get_service = [](void* self, muster_str id) {
+    const bool selects = std::string_view{id.data, id.size} == MUSTER_SERVICE_SELECTION;
+    return selects ? selection_service : other_service(self, id);
+  };
   open();
 }
 
@@ -339,8 +347,11 @@ void UpstreamFixture::absorb(const testing::Outcome& outcome) {
   for (const testing::Call& call : outcome.calls) {
     const bool is_notice = call.api_key == protocol::SteerGroupRequest::api_key;
     EXPECT_EQ(call.to_broker, !is_notice);
-    if (is_notice) continue;
-    flights.push_back({call, std::nullopt});
+    if (!is_notice) {
+      flights.push_back({call, std::nullopt});
+    } else if (request_of<protocol::SteerGroupRequest>(call).action == 0) {
+      flights.push_back({call, reply_to(call, protocol::SteerGroupResponse{.state = steering})});
+    }
   }
 }
 

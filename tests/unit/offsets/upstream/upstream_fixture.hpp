@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include <muster/abi/selection.h>
 #include <muster/protocol/messages/consumer_group_describe_request.hpp>
 #include <muster/protocol/messages/delete_groups_request.hpp>
 #include <muster/protocol/messages/describe_groups_request.hpp>
@@ -87,7 +88,8 @@ class UpstreamFixture : public testing::ProtocolRig {
  public:
   using Flights = std::list<Flight>;
 
-  explicit UpstreamFixture(testing::Door door = testing::Door::built);
+  explicit UpstreamFixture(testing::Door door = testing::Door::built,
+                           const muster_selection_v1* selection = nullptr);
   ~UpstreamFixture();
 
   // Each returns the id under which `responses` gets the response. A spec with a key is not routed.
@@ -130,6 +132,7 @@ class UpstreamFixture : public testing::ProtocolRig {
   FakeOwner owner{"consumer"};
   ModelCoordinator upstream;
   Flights flights;
+  Buffer steering;  // the GroupSteering of every group
   std::map<std::uint64_t, Buffer> responses;
   std::map<std::uint64_t, std::int64_t> parked;  // deadlines
 
