@@ -6,7 +6,7 @@ BEGIN {
     if (row !~ /^#/ && split(row, part, " ") >= 2) { ++rows; owner[rows] = part[1]; header[rows] = part[2] }
   for (i = 1; i < ARGC; i++) exists[ARGV[i]] = 1
   # Names that belong to one group type: its APIs, its records, its feature.
-  group_words = "consumer[ _.-]?groups?|streams?[ _.-]?groups?|share[ _.-]?groups?|classic[ _.-]?groups?" \
+  group_words = "consumer[ _.-]?groups?|streams[ _.-]?groups?|share[ _.-]?groups?|classic[ _.-]?groups?" \
     "|join[ _]?group|sync[ _]?group|leave[ _]?group|describe[ _]?groups|list[ _]?groups|delete[ _]?groups" \
     "|offset[ _]?commit|offset[ _]?fetch|offset[ _]?delete|share[ _]?fetch|share[ _]?acknowledge" \
     "|(group|share|streams|transaction)[.]version"

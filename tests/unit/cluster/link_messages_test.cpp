@@ -40,7 +40,7 @@ TEST(LinkMessages, AreWrittenAsInVersion1) {
 TEST(LinkMessages, FieldsOfALaterReleaseAreIgnored) {
   for (const std::string_view bytes : link_version_1) {
     const std::string longer =
-        std::string(bytes) + std::string(6, '\0') + "more";  // after no claimed principal or timing
+        std::string(bytes) + std::string(7, '\0') + "more";  // after no claimed principal or timing
     const auto message = decode_link_message(as_bytes(longer));
     ASSERT_TRUE(message);
     EXPECT_EQ(as_text(encode_link_message(*message)), bytes);
@@ -75,6 +75,20 @@ TEST(LinkMessages, AreWrittenAsInVersion2) {
     EXPECT_EQ(as_text(encode_link_message(decode_link_message(as_bytes(bytes)).value())), bytes);
     EXPECT_FALSE(decode_link_message(as_bytes(bytes.substr(0, bytes.size() - 1))));
   }
+}
+
+TEST(LinkMessages, AreWrittenAsInVersion3) {
+  using namespace std::string_view_literals;
+  const auto can_relay = [](Bytes bytes) {
+    return std::get<LinkRequest>(decode_link_message(bytes).value()).timing.can_relay;
+  };
+  const Buffer kept = encode_link_message(LinkRequest{1, 2, "groups", 3, {}, {.can_relay = true}});
+  EXPECT_TRUE(as_text(kept).ends_with("\0\0\0\0\0\0\1"sv));
+  EXPECT_TRUE(can_relay(kept));
+  EXPECT_FALSE(can_relay(as_bytes(link_version_1[2])));
+  const Buffer relay = encode_link_response(1, {AnswerKind::relay, {}, {}});
+  EXPECT_EQ(as_text(relay), "\4\0\0\0\0\0\0\0\1\4\1"sv);
+  EXPECT_TRUE(decode_link_message(relay));
 }
 
 TEST(LinkMessages, TruncatedOnesAreMalformed) {

@@ -342,13 +342,13 @@ TEST_F(Forwarding, AHelloOfAnotherDeploymentOrVersionIsRefusedWithTheCause) {
   EXPECT_EQ(other.router->status().peers[0].problem,
             "it has cluster.name 'prod', but this host has 'test'");
   for (const host::Buffer& first :
-       {host::encode_link_message(host::LinkHello{3, 4, "prod", "z", "y"}),
+       {host::encode_link_message(host::LinkHello{4, 5, "prod", "z", "y"}),
         host::Buffer{0, 18, 0, 4}}) {
     network.dial("y", nullptr)->send(first);
   }
   network.run();
   EXPECT_THAT(y.observer.lines,
-              Contains(HasSubstr("link version 3 to 4, but this host supports 1 to 2")));
+              Contains(HasSubstr("link version 4 to 5, but this host supports 1 to 3")));
   EXPECT_THAT(y.observer.lines, Contains(HasSubstr("is not the hello of a Muster host")));
 }
 

@@ -51,8 +51,9 @@ class LoadConfig : public ::testing::Test {
 TEST_F(LoadConfig, TakesEveryOptionOfTheHostFromAFile) {
   std::string text = std::string(minimal) + "[options]\n";
   for (const muster_option& option : host_options()) {
+    const char* const value = option.type == MUSTER_OPTION_LIST ? "[]" : option.default_value;
     // Quoted, because max.connections is a prefix of max.connections.per.ip.
-    text += '"' + std::string(option.name) + "\" = " + option.default_value + "\n";
+    text += '"' + std::string(option.name) + "\" = " + value + "\n";
   }
   EXPECT_EQ(complaint(text), "");
   EXPECT_THAT(complaint(std::string(minimal) + "[options]\nnode.id = true\n"),

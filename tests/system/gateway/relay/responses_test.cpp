@@ -15,6 +15,8 @@
 #include <muster/protocol/messages/find_coordinator_response.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
+#include <muster/protocol/messages/share_acknowledge_response.hpp>
+#include <muster/protocol/messages/share_fetch_response.hpp>
 
 namespace muster::gateway::responses_test {
 
@@ -69,11 +71,15 @@ bool names_a_port(const protocol::StructLayout& layout) {
 
 TEST(RelayedApis, OnlyThoseThatAreRewrittenHaveAnAddressInTheirSchema) {
   std::set<std::int16_t> found;
-  for (const muster_api_claim& claim : relayed_apis) {
-    if (names_a_port(*protocol::response_layout(claim.key))) found.insert(claim.key);
+  for (const protocol::ApiInfo& info : known_apis()) {
+    if (can_relay(info.key) && names_a_port(*protocol::response_layout(info.key)))
+      found.insert(info.key);
   }
+  // The streams APIs carry the endpoints of members, and none of a broker.
   EXPECT_EQ(found, (std::set{api::produce, api::fetch, api::metadata, api::find_coordinator,
-                             api::describe_quorum, api::describe_cluster}));
+                             api::describe_quorum, api::describe_cluster, api::share_fetch,
+                             api::share_acknowledge, api::streams_group_heartbeat,
+                             api::streams_group_describe}));
 }
 
 bool names_a_group(const protocol::StructLayout& layout) {
@@ -149,6 +155,29 @@ TEST_F(RelayedResponse, ALeaderMoveInFetchNamesTheGatewayAndLeavesTheRecordsAlon
     given.node_endpoints = true_nodes<Node>();
     expected.node_endpoints = clients_nodes<Node>();
     expect_rewritten(given, expected);
+  }
+}
+
+TEST_F(RelayedResponse, ALeaderMoveInAShareResponseNamesTheGateway) {
+  const auto expect_readdressed = [this]<class Response>(Response given) {
+    expect_rewritten(given, given);
+    Response expected = given;
+    given.node_endpoints = true_nodes<typename Response::NodeEndpoint>();
+    expected.node_endpoints = clients_nodes<typename Response::NodeEndpoint>();
+    expect_rewritten(given, expected);
+  };
+  expect_readdressed(protocol::ShareAcknowledgeResponse{});
+  for (const std::size_t bytes : {0U, 100'000U}) {
+    const Buffer records(bytes, 0xee);
+    protocol::ShareFetchResponse fetched;
+    fetched.responses.resize(2);
+    auto& partitions = fetched.responses[0].partitions;
+    partitions.push_back(
+        {.records = protocol::Bytes(records), .acquired_records = {{1, 2, 3}, {4, 5, 6}}});
+    partitions.push_back({.error_message = "moved",
+                          .acknowledge_error_message = "too",
+                          .current_leader = {1001, 4}});
+    expect_readdressed(fetched);
   }
 }
 
