@@ -19,6 +19,9 @@ namespace {
 using Kind = MemberEvent::Kind;
 
 constexpr std::int32_t waiting_heartbeat_ms = 1000;
+// librdkafka drops its connection if a heartbeat takes longer than the interval, and that time
+// includes the next connection's handshake and login.
+constexpr std::int32_t moving_consumer_heartbeat_ms = 3000;
 
 bool has_partitions(const auto& topics) {
   return std::ranges::any_of(topics, [](const auto& one) { return !one.partitions.empty(); });
@@ -123,7 +126,9 @@ protocol::Buffer epoch_response(const sdk::Request& request, const EpochResponse
     if constexpr (requires { response.member_epoch; }) {
       response.member_id = fields.member_id;
       response.member_epoch = fields.epoch;
-      response.heartbeat_interval_ms = waiting_heartbeat_ms;
+      const bool is_consumer = request.api_key() == protocol::api::consumer_group_heartbeat;
+      response.heartbeat_interval_ms =
+          fields.is_for_move && is_consumer ? moving_consumer_heartbeat_ms : waiting_heartbeat_ms;
       if (!fields.has_empty_assignment) return;
       if constexpr (requires { response.assignment; }) {
         response.assignment.emplace();

@@ -26,6 +26,7 @@ struct EpochResponse {
   std::string_view member_id;
   std::int32_t epoch;
   bool has_empty_assignment;
+  bool is_for_move;
 };
 // For a consumer, share or streams heartbeat.
 protocol::Buffer epoch_response(const sdk::Request& request, const EpochResponse& fields);
