@@ -109,11 +109,12 @@ std::optional<GroupRow> describe_unowned(Client& client, const std::string& id) 
     if (has_other_type) read_members(client, description);
     if (description.epoch) return description.group;
   }
-  // For a moment of its move, neither side may have the group.
+  // Neither coordinator has a group for a moment of its move, and its side outlasts its deletion.
   const auto side = read_side(client, id);
   const bool may_exist =
       side && (side->move() != nullptr || (side->is_upstream() && side->is_opted_in));
-  return may_exist ? std::optional(GroupRow{id, "classic", {}, "Unknown"}) : std::nullopt;
+  return may_exist ? std::optional(GroupRow{id, "classic", {}, has_other_type ? "Dead" : "Unknown"})
+                   : std::nullopt;
 }
 
 // No request can carry a longer id, so no such group exists.

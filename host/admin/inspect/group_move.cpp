@@ -2,6 +2,8 @@
 
 #include "admin/inspect/client.hpp"
 #include "admin/inspect/group_config.hpp"
+#include "admin/inspect/group_inspection.hpp"
+#include "admin/inspect/group_reading.hpp"
 #include "config/name_list.hpp"
 
 #include <nlohmann/json.hpp>
@@ -19,6 +21,7 @@ using protocol::MovePhase;
 
 constexpr std::chrono::milliseconds poll_interval{200};
 constexpr std::chrono::seconds start_patience{30};
+constexpr std::chrono::seconds arrival_patience{20};
 
 bool is_transient(const Failure& failure) {
   const auto error = static_cast<Error>(failure.kafka_error);
@@ -106,6 +109,23 @@ Outcome<void> await_move(Client& client, MoveReport& report, Clock::time_point d
   }
 }
 
+// Lets the next command of a script find the members. One may have stopped meanwhile, so their
+// absence is no failure.
+void await_arrival(Client& client, MoveReport& report, Clock::time_point deadline) {
+  deadline = std::min(deadline, Clock::now() + arrival_patience);
+  for (; Clock::now() < deadline; std::this_thread::sleep_for(poll_interval)) {
+    const auto found = inspect_group(client, report.id);
+    if (!found && found.error().code == ExitCode::unreachable) (void)client.reconnect();
+    // Until the first member comes to Muster, this is the placeholder's group.
+    if (!found || found->plugin.empty() != report.side.is_upstream()) continue;
+    GroupDescription description;
+    description.group = {report.id, found->type, found->protocol_type, found->state};
+    if (found->state == "Stable") read_members(client, description);
+    if (std::ssize(description.members) >= report.member_count) return;
+  }
+  report.notes.emplace_back("the group has moved, but has not been seen stable with all members");
+}
+
 }  // namespace
 }  // namespace group_move
 
@@ -156,6 +176,8 @@ Outcome<MoveReport> move_group(Client& client, const std::string& id, const Move
     }
   } else if (const auto ended = group_move::await_move(client, report, deadline); !ended) {
     return std::unexpected(ended.error());
+  } else if (order.waits && !order.force && report.member_count > 0) {
+    group_move::await_arrival(client, report, deadline);
   }
   return report;
 }

@@ -367,6 +367,13 @@ class Steering(unittest.TestCase):
             self.assertIsNone(host.post(group_path("cancelled", "cancel-reset"))["reset"])
         self.assertIn("the reset was cancelled by admin API", reset.result().text)
 
+    def test_only_a_gateway_with_patterns_moves_groups(self):
+        self.assertEqual(host.request("POST", group_path("first", "move?to=muster")).status, 409)
+        with Host({"upstream.groups": "*", "offsets.topic.num.partitions": 1}, token=host.token,
+                  arguments=["--upstream", host.bootstrap]) as gateway:
+            result = gateway.post(group_path("first", "move"), to="muster", force="true", watch_timeout_s=40, dry_run="true")
+        self.assertEqual((result["changed"], result["side"]), (True, "none"))
+
     def test_dry_runs_change_nothing(self):
         start_group("steered", 2)
         member = members("steered")["members"][0]["id"]

@@ -65,6 +65,22 @@ class SteeringRights(unittest.TestCase):
                 self.assertCountEqual(self.actions(group), [
                     *((words[0], self.by('operator')) for words in commands), ('drain-ended', None)])
 
+    def test_a_move_needs_the_same_and_a_viewer_sees_it(self):
+        (self.folder / 'password').write_text('admin-secret')
+        self.world.must('OffsetCommit', {'GroupId': self.world.name('moved'), 'Topics': [
+            {'Name': self.world.name('open'), 'Partitions': [{'CommittedOffset': 0}]}]}, 9)
+        self.host = self.enterContext(Host(self.folder, {
+            'upstream.groups': '*', 'listener.security': 'SASL_PLAINTEXT', 'upstream.security.protocol': 'SASL_PLAINTEXT',
+            'upstream.sasl.mechanism': 'PLAIN', 'upstream.sasl.username': 'admin', 'offsets.topic.num.partitions': 1,
+            'upstream.sasl.password.file': self.folder / 'password'}, ['--upstream', self.host.bootstrap], name='gateway').start())
+        self.host.await_ready()
+        for user, flag in ('viewer', '--dry-run'), ('consumer', '--wait'):
+            self.assertIn('ALTER_CONFIGS', self.run_as(user, 'move', 'moved', '--to', 'upstream', flag).stderr)
+        result = self.run_as('operator', 'move', 'moved', '--to', 'upstream', '--wait')
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertIn('side      upstream', self.run_as('viewer', 'describe', 'moved').stdout)
+        self.assertEqual(self.actions('moved'), [('move', self.by('operator'))])
+
     def test_a_live_reset_also_needs_the_rights_of_a_commit(self):
         words = ['--topic', self.world.name('open'), '--to-earliest', '--live', '--execute']
         self.world.must('ConsumerGroupHeartbeat', self.world.heartbeat('Consumer', 'other', 'member') | {

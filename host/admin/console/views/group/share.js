@@ -90,7 +90,8 @@ function deliveryPanel(report) {
   const { share_partitions: partitions = [], share_partition_count: total = 0, dead_letter_topic: topic } = report;
   const none = empty("No partitions yet", "A partition appears here once it has been assigned to a member.");
   const note = html`
-    <span>Counts start when the shard is loaded or the offset is reset. End follows the delivered or waiting records.</span>
+    <span>Counts start when the shard is loaded or the offset is reset.
+      End follows the delivered or waiting records.</span>
     <span>${topic ? html`Dead letters go to ${name(topic)}.` : "The group has no dead-letter topic."}</span>`;
   return panel({ title: "Delivery", note }, html`
     ${partitions.length < total &&
