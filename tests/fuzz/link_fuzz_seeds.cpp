@@ -1,6 +1,7 @@
 // Writes the seeds of link_fuzz: one message of each type.
 #include <filesystem>
 #include <fstream>
+#include <string>
 
 #include "unit/cluster/version_1.hpp"
 
@@ -11,4 +12,7 @@ int main(int argc, char** argv) {
   for (const std::string_view message : muster::testing::link_version_1) {
     std::ofstream(folder / std::to_string(message.front())) << message;
   }
+  std::ofstream(folder / "can-relay")
+      << muster::testing::link_version_1[2] << std::string(6, '\0') << '\1';
+  std::ofstream(folder / "relay") << '\4' << std::string(7, '\0') << "\1\4\1";
 }

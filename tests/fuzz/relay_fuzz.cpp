@@ -19,6 +19,8 @@
 #include <muster/protocol/messages/sasl_authenticate_response.hpp>
 #include <muster/protocol/messages/sasl_handshake_request.hpp>
 #include <muster/protocol/messages/sasl_handshake_response.hpp>
+#include <muster/protocol/messages/share_acknowledge_response.hpp>
+#include <muster/protocol/messages/share_fetch_response.hpp>
 
 namespace muster::gateway::relay_fuzz {
 
@@ -43,8 +45,9 @@ void check_hosts(Bytes given, std::int16_t version, const std::optional<Buffer>&
 }
 
 void rewrite(std::int16_t key, std::int16_t version, Bytes body) {
-  const muster_api_claim* const api = relayed_api(key);
-  if (api == nullptr || version < api->min || version > api->max) return;
+  const protocol::ApiInfo* const api = protocol::find_api(key);
+  if (api == nullptr || !can_relay(key) || version < 0 || version > api->max_version) return;
+  if (relayed_api(key) == nullptr && version < api->min_version) return;
   if (key == protocol::api::create_topics) {
     for (const auto& topic : created_topics(version, body)) {
       require(protocol::as_text(body).contains(topic.first));
@@ -63,6 +66,8 @@ void rewrite(std::int16_t key, std::int16_t version, Bytes body) {
   };
   check(&protocol::ProduceResponse::node_endpoints);
   check(&protocol::FetchResponse::node_endpoints);
+  check(&protocol::ShareFetchResponse::node_endpoints);
+  check(&protocol::ShareAcknowledgeResponse::node_endpoints);
   check(&protocol::MetadataResponse::brokers);
   check(&protocol::DescribeClusterResponse::brokers);
   check(&protocol::FindCoordinatorResponse::coordinators);

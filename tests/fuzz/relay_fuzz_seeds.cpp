@@ -14,6 +14,8 @@
 #include <muster/protocol/messages/offset_fetch_response.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
 #include <muster/protocol/messages/read_share_group_state_summary_response.hpp>
+#include <muster/protocol/messages/share_acknowledge_response.hpp>
+#include <muster/protocol/messages/share_fetch_response.hpp>
 
 namespace muster::protocol::relay_fuzz_seeds {
 
@@ -73,6 +75,11 @@ void write_all(const std::filesystem::path& folder) {
                                                        .aborted_transactions = {{{1, 2}}},
                                                        .records = as_bytes("records")});
   write_versions(folder, fetch);
+  ShareFetchResponse shared{.node_endpoints = {{1, "a", 1, "r"}, {2, "b", 1, {}}}};
+  shared.responses.emplace_back().partitions.push_back(
+      {.records = as_bytes("records"), .acquired_records = {{1, 2, 3}}});
+  write_versions(folder, shared);
+  write_versions(folder, ShareAcknowledgeResponse{.node_endpoints = {{2, "b", 1, {}}}});
   write_versions(folder, MetadataResponse{.brokers = {{1, "a", 1, "r"}, {2, "b", 1, {}}},
                                           .topics = {{.name = "t"}}});
   write_versions(folder, DescribeClusterResponse{.brokers = {{1, "a", 1, "r"}, {2, "b", 1, {}}}});
