@@ -5,8 +5,9 @@
 # on 127.0.0.1 instead. BENCH_MEGABYTES (500) go through each path in each CPU measurement. BENCH_CLIENTS is 5000.
 # With the argument `tls`, every connection uses TLS, so both proxies terminate and originate it. BENCH_CLIENTS is then 100,
 # since the clients make their handshakes one after the other.
+# With `groups`, it measures the latency of the heartbeats and commits of relayed groups instead.
 set -eu
-[ "${1:-tls}" = tls ] || { echo "usage: gateway.sh [tls]" >&2; exit 2; }
+[[ ${1:-} =~ ^(tls|groups|)$ ]] || { echo "usage: gateway.sh [tls|groups]" >&2; exit 2; }
 # shellcheck source=tests/bench/servers.sh
 . "$(dirname "$0")/servers.sh"
 [ $# = 0 ] && usual_clients=5000 || usual_clients=100
@@ -18,7 +19,12 @@ haproxy=''
 trap '[ -z "$haproxy" ] || kill "$haproxy" 2>/dev/null || true; finish; wait' EXIT
 
 listener=() upstream=() haproxy_bind='' haproxy_server=''
-if [ $# -gt 0 ]; then
+for_groups=()
+if [ "${1:-}" = groups ]; then
+  upstream=(--set 'upstream.groups=opted-in-*')
+  # A disk sync would hide what the proxies add. A member sends no heartbeat while its commits are measured.
+  for_groups=(--set bind.store=memory --set group.consumer.session.timeout.ms=600000 --set group.consumer.max.session.timeout.ms=600000)
+elif [ $# -gt 0 ]; then
   [ -z "${BENCH_BROKER_PORT:-}" ] || { echo "gateway.sh: tls needs its own broker; unset BENCH_BROKER_PORT" >&2; exit 2; }
   certs=$work/certs
   "$here/../system/security/certificates.sh" "$certs"
@@ -30,7 +36,7 @@ fi
 
 broker=${BENCH_BROKER_PORT:-}
 if [ -z "$broker" ]; then
-  start_muster "${listener[@]}"
+  start_muster "${listener[@]}" "${for_groups[@]}"
   broker=$own
 fi
 

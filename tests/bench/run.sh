@@ -24,6 +24,7 @@ set -eu
 "$here/steering.sh"
 "$here/gateway.sh"
 "$here/gateway.sh" tls
+"$here/gateway.sh" groups
 "$here/cluster.sh"
 
 python3 "$here/assignors/compare.py" "$build/bin/assignors_bench" --filter '(uniform|spread).*homogeneous.*members 10000 --topics 1000'

@@ -1,11 +1,12 @@
 // Compares three paths to one broker on loopback: direct, through HAProxy and through Muster.
 //
 //   gateway_load BROKER_PORT HAPROXY_PORT HAPROXY_PID MUSTER_PORT MUSTER_PID MEGABYTES CLIENTS
-//   [tls]
+//   [tls|groups]
 //
 // The paths take turns in short rounds, so that a change in the machine's load affects them alike.
 #include "client/lane.hpp"
 #include "client/setting_up.hpp"
+#include "heartbeats/consumer_member.hpp"
 
 #include <array>
 #include <csignal>
@@ -20,6 +21,8 @@
 #include <muster/protocol/messages/fetch_response.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/protocol/messages/metadata_response.hpp>
+#include <muster/protocol/messages/offset_commit_request.hpp>
+#include <muster/protocol/messages/offset_commit_response.hpp>
 #include <muster/protocol/messages/produce_response.hpp>
 
 namespace muster::bench {
@@ -111,7 +114,7 @@ class Topic {
   protocol::Uuid id_;
 };
 
-void compare_latency(const Paths& paths, const char* what, const Exchange& exchange) {
+void compare_latency(const Paths& paths, const std::string& what, const auto& exchange) {
   std::vector<KafkaConnection> connections;
   connections.reserve(paths.size());
   for (const Path& path : paths) connections.emplace_back(loopback, path.port, path.tls);
@@ -133,7 +136,56 @@ void compare_latency(const Paths& paths, const char* what, const Exchange& excha
   std::printf(
       "median latency, %s: direct %.1f us, HAProxy adds %.1f us, Muster adds %.1f us (%.2f times "
       "HAProxy)\n",
-      what, us[0], us[1] - us[0], us[2] - us[0], (us[2] - us[0]) / (us[1] - us[0]));
+      what.c_str(), us[0], us[1] - us[0], us[2] - us[0], (us[2] - us[0]) / (us[1] - us[0]));
+}
+
+// A member's heartbeat or commit.
+struct GroupExchange {
+  static constexpr std::int16_t commit_version = 9;
+  bool is_commit = false;
+  protocol::Buffer frame{};
+
+  void run(KafkaConnection& connection) const {
+    connection.send_all(frame);
+    const protocol::Buffer response = connection.receive();
+    const protocol::Bytes body = protocol::Bytes(response).subspan(5);
+    const std::int16_t error =
+        is_commit
+            ? read_answer<protocol::OffsetCommitResponse>(body, commit_version)
+                  .topics.at(0)
+                  .partitions.at(0)
+                  .error_code
+            : read_answer<ConsumerProtocol::Response>(body, ConsumerProtocol::version).error_code;
+    if (error != 0) throw std::runtime_error("a member got error " + std::to_string(error));
+  }
+};
+
+// The member joins at the broker, so even an opted-in group stays there.
+void compare_groups(const Paths& paths) {
+  KafkaConnection direct(loopback, paths[0].port, false);
+  KafkaConnection relayed(loopback, paths[2].port, false);
+  for (const char* kind : {"relayed-", "opted-in-"}) {
+    const std::string name = fresh(kind);
+    create_topic(direct, name, 1);
+    find_coordinator(direct, name);
+    ConsumerProtocol::Member member(name, "member", name);
+    for (KafkaConnection* connection : {&direct, &relayed}) {
+      while (!member.bring_to_target(*connection))
+        std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    }
+    GroupExchange heartbeat;
+    direct.frame(member.steady(), ConsumerProtocol::version, heartbeat.frame);
+    compare_latency(paths, std::string(kind) + "group heartbeat", heartbeat);
+
+    protocol::OffsetCommitRequest request{
+        .group_id = name,
+        .generation_id_or_member_epoch = member.steady().member_epoch,
+        .member_id = "member"};
+    request.topics.push_back({.name = name, .partitions = {{.committed_offset = 1}}});
+    GroupExchange commit{true};
+    direct.frame(request, GroupExchange::commit_version, commit.frame);
+    compare_latency(paths, std::string(kind) + "group commit", commit);
+  }
 }
 
 // Four clients move `bytes`. As in Kafka's clients, a producer has five requests in flight and a
@@ -232,14 +284,17 @@ void compare(const Paths& paths, double megabytes, int clients) {
 
 int main(int argc, char** argv) try {
   const bool tls = argc == 9 && std::string_view(argv[8]) == "tls";
-  if (argc != 8 && !tls) throw std::runtime_error("wrong arguments; run tests/bench/gateway.sh");
+  const bool groups = argc == 9 && std::string_view(argv[8]) == "groups";
+  if (argc != 8 && !tls && !groups)
+    throw std::runtime_error("wrong arguments; run tests/bench/gateway.sh");
   std::signal(SIGPIPE, SIG_IGN);
   const auto port = [argv](int index) {
     return static_cast<std::uint16_t>(std::stoi(argv[index]));
   };
-  muster::bench::compare(
-      {{{port(1), 0, tls}, {port(2), std::stoi(argv[3]), tls}, {port(4), std::stoi(argv[5]), tls}}},
-      std::stod(argv[6]), std::stoi(argv[7]));
+  const muster::bench::Paths paths{
+      {{port(1), 0, tls}, {port(2), std::stoi(argv[3]), tls}, {port(4), std::stoi(argv[5]), tls}}};
+  groups ? muster::bench::compare_groups(paths)
+         : muster::bench::compare(paths, std::stod(argv[6]), std::stoi(argv[7]));
   return 0;
 } catch (const std::exception& failure) {
   std::fprintf(stderr, "gateway_load: %s\n", failure.what());
