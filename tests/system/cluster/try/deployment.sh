@@ -25,7 +25,7 @@ address_in_use() {
   for address in $(seq -f 127.0.0.1:%.0f "$port" "$last_node_port") \
     $(for n in 1 2 3; do
       seq -f "127.0.0.1$n:%.0f" "$port" "$peer_port"
-      echo "127.0.0.1:$((kafka_port + n - 1))" "127.0.0.1:$((kafka_port + n + 9))"
+      echo "127.0.0.1:$((kafka_port + n - 1))" "127.0.0.1:$((kafka_port + n + 2))" "127.0.0.1:$((kafka_port + n + 9))"
     done); do
     if is_listening "$address"; then
       echo "$address"
@@ -38,6 +38,20 @@ address_in_use() {
 start_brokers() {
   owns_kafka=true
   "$kafka_cluster" start 4.4.0 3 "$kafka_port" "$@" >/dev/null
+}
+
+# As start_brokers, but broker 3 advertises the balancer. The brokers' own listener takes the ports after the clients'.
+start_fronted_brokers() {
+  local n own configs=()
+  for n in 1 2 3; do
+    own=INTERNAL://127.0.0.1:$((kafka_port + n + 2))
+    configs+=("$n:listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller_port},$own"
+      "$n:advertised.listeners=PLAINTEXT://127.0.0.1:$((n == 3 ? last_node_port : kafka_port + n - 1)),$own")
+  done
+  upstream=${upstream%,*}
+  start_brokers "${configs[@]}" inter.broker.listener.name=INTERNAL min.insync.replicas=1 \
+    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT \
+    {default,transaction.state.log,share.coordinator.state.topic}.replication.factor=2 "$@"
 }
 
 # Writes host1.toml to host3.toml for new hosts of $deployment, and the certificate that they share.

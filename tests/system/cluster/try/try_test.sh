@@ -1,5 +1,5 @@
 #!/bin/bash
-# try_test.sh BUILD: runs try.sh and the commands that it prints, as a user would, and ends it with Ctrl-C.
+# try_test.sh BUILD [--coordinator-only]: runs try.sh and the commands that it prints, as a user would, and ends it with Ctrl-C.
 set -euo pipefail
 # Each background job gets a process group, as in a terminal, and does not ignore SIGINT.
 set -m
@@ -33,7 +33,7 @@ refused() {
 }
 refused "a port from 1024 to 65500, not 'three'" three
 
-"$try" "$port" >"$work/try.log" 2>&1 &
+"$try" "${@:2}" "$port" >"$work/try.log" 2>&1 &
 run=$!
 has_printed() {
   ! has_ended "$run" || fail "try.sh has ended"
@@ -59,6 +59,11 @@ wait_for 30 "three hosts in the status" lists_hosts 1 2 3
 bash -c "$produce" >"$work/produce.log" 2>&1 || fail "the producer failed"
 bash -c "$consume" >"$work/consume.log" 2>&1 &
 wait_for 120 "the consumer to read ten records" has_consumed 10
+if [ $# -gt 1 ]; then
+  "$muster" group describe demo --server "127.0.0.1:$port" --json | grep -E '"side": ?"muster"' || fail "Muster does not coordinate the group"
+  "$muster" check "$MUSTER_BUILD/cluster-$port/host1.toml" >"$work/check.log" 2>&1 || fail "the check failed"
+  ! grep fronted "$work/check.log" || fail "the check warns of the arrangement"
+fi
 
 bash -c "$kill_one"
 wait_for 30 "the report of the killed host" has_printed "Host 1 (pid ${pids[1]}) has ended."
