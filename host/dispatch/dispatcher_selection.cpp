@@ -9,6 +9,7 @@
 #include <muster/protocol/group_apis.hpp>
 #include <muster/protocol/messages/describe_configs_request.hpp>
 #include <muster/protocol/reader.hpp>
+#include <muster/protocol/routed_group.hpp>
 
 #include <base/names.hpp>
 
@@ -65,7 +66,7 @@ bool Dispatcher::divert(const Passing& whole, const RouteParts& routed) {
   const std::int16_t key = request.api_key;
   if (request.connection == 0 || is_from_host(request) || is_muster_api(key)) return false;
   const auto holds_for_all = [&](auto test) {
-    if (routed.whole()) return test(routed.key());
+    if (routed.whole()) return test(protocol::routed_group(key, routed.key()));
     return !routed.parts().empty() &&
            std::ranges::all_of(routed.parts(), [&](const RoutePart& part) {
              return part.kind == RoutePart::Kind::keyed && part.scope == MUSTER_SCOPE_GROUP &&

@@ -4,6 +4,8 @@
 
 #include "dispatch/dispatcher.hpp"
 
+#include <muster/protocol/routed_group.hpp>
+
 #include <algorithm>
 
 namespace muster::host {
@@ -109,7 +111,8 @@ void AcceptedLink::take_request(RouterLock& lock, LinkRequest& message) {
   }
   // The other host has a pattern that this one lacks.
   if (message.timing.can_relay && dispatcher.selection() != nullptr &&
-      !dispatcher.selection()->is_opted_in(from_abi(request.key))) {
+      !dispatcher.selection()->is_opted_in(
+          protocol::routed_group(request.api_key, from_abi(request.key)))) {
     return send(LinkResponse{message.number, LinkResponse::Kind::relay, {}});
   }
   ShardRoute& route = routes_.at(*api->space, message.shard);

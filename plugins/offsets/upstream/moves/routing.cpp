@@ -8,6 +8,7 @@
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/steer_group_response.hpp>
 #include <muster/protocol/messages/sync_group_response.hpp>
+#include <muster/protocol/routed_group.hpp>
 #include <muster/protocol/steering.hpp>
 
 #include "../empty_assignment.hpp"
@@ -70,7 +71,7 @@ class Routing {
   Turn& turn_;
   MoveMemory& memory_;
   const sdk::Request& request_;
-  std::string_view group_ = request_.key();
+  std::string_view group_ = protocol::routed_group(request_.api_key(), request_.key());
   Side side_ = side_now(turn_, group_);
   bool is_moving_ = move_phase(turn_, group_) != MovePhase::done;
 };

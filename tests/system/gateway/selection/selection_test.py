@@ -185,6 +185,18 @@ class Hosts(SelectionTest):
     def status(self, host):
         return json.loads(self.command("cluster", "status", "--json", host=host).stdout)
 
+    def test_an_opted_in_share_group_fetches_from_muster_through_either_host(self):
+        first = self.start("first")
+        self.start_beside(first, "second", "exact,in-*")
+        for group in self.inside:
+            client, member = first.connect(), {"GroupId": group, "MemberId": "A" * 21 + "Q"}
+            join = member | {"SubscribedTopicNames": [self.name]}
+            wait_for("the join", lambda client=client, join=join: not errors_in(client.call("ShareGroupHeartbeat", join)))
+            self.assertEqual(errors_in(client.call("ShareFetch", member | {"MaxRecords": 1, "BatchSize": 1})), set())
+            acknowledge, session_not_found = member | {"ShareSessionEpoch": 1}, 122
+            self.assertEqual(errors_in(self.admin.call("ShareAcknowledge", acknowledge)), {session_not_found})
+            self.assertEqual(errors_in(client.call("ShareAcknowledge", acknowledge)), set())
+
     def test_later_requests_do_not_overtake_one_whose_owner_is_slow(self):
         first = self.start("first")
         second = self.start_beside(first, "second", "exact,in-*")
