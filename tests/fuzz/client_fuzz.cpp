@@ -2,6 +2,7 @@
 // accepts must survive being written and parsed again.
 #include "cli/client/command_config.hpp"
 
+#include <client/fronting.hpp>
 #include <client/oauth.hpp>
 #include <client/setup.hpp>
 #include <client/socket.hpp>
@@ -80,6 +81,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   if (const auto address = client::parse_address(text)) {
     client::require(client::parse_address(address->text()).value() == *address);
+  }
+  if (client::RealAddresses real; client::add_real_address(real, text)) {
+    client::require(real.begin()->first >= 0 && !client::add_real_address(real, text));
   }
   if (const auto config = muster::host::parse_command_config(text, "file")) {
     client::require(!uses_sasl(config->settings.protocol) || !config->settings.password.empty() ||
