@@ -13,3 +13,6 @@ set_tests_properties(trial.restarts PROPERTIES LABELS "full;trial;cluster" TIMEO
 
 add_test(NAME trial.adoption COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9094,9098,9109)
 set_tests_properties(trial.adoption PROPERTIES LABELS "full;trial;gateway" TIMEOUT 1800 SKIP_RETURN_CODE 77 PROCESSORS 4)
+add_test(NAME trial.moves COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run.sh" "${CMAKE_BINARY_DIR}" 9301,9302,9310,9323,9330 --jobs 2)
+set_tests_properties(trial.moves PROPERTIES LABELS "full;trial;gateway" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 4
+                     ENVIRONMENT TRIAL_ROUND_TRIPS=2)

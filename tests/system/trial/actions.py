@@ -15,6 +15,7 @@ from support.wait import wait_for
 from system.cluster.faults.history import Failure
 from system.trial.group import PATIENCE_S, Group, Interrupted, Refused
 from system.trial.moves import build_has, move, reset_to, selector, undo
+from system.trial.sides import expect_refusal, expect_side, move_to
 from system.trial.view import pod_of
 from system.trial.workloads import BACKLOG, RETENTION_S, TOPOLOGIES
 
@@ -409,6 +410,25 @@ def downtime(group: Group, random: Random) -> None:
     group.settle()
 
 
+def visit_upstream(group: Group, random: Random) -> None:
+    """The group comes back within the step, because most other actions need it on Muster."""
+    group.settle()
+    group.record("away")
+    for side in ("upstream", "muster"):
+        if random.random() < 0.4:
+            group.insist(lambda: group.steer("move", "--to", side))
+            time.sleep(random.uniform(0, 4))
+            random.choice([restart, crash])(group, random)
+        move_to(group, side)
+        expect_side(group, side)
+    group.record("back")
+
+
+def refused_move(group: Group, _: Random) -> None:
+    group.settle()
+    expect_refusal(group, "upstream", "share" if group.workload.type == "share" else "pause")
+
+
 STEPS: list[Action[None]] = [
     Action(scale_out, 3, lambda group: len(group.pods) < group.workload.max_members),
     Action(scale_in, 4, lambda group: len(free_pods(group)) > 1),
@@ -427,6 +447,8 @@ STEPS: list[Action[None]] = [
     Action(recreate_topic, 1.5, lambda group: is_stateless(group) and is_untouched(group)),
     Action(change_topology, 8, lambda group: not is_stateless(group) and not group.reserved),
     Action(downtime, 1, lambda group: is_calm(group) and not group.reserved),
+    Action(visit_upstream, 12, lambda group: group.servers.opted_in and group.workload.type != "share" and is_untouched(group)),
+    Action(refused_move, 2, lambda group: group.servers.opted_in and is_calm(group) and (group.workload.type == "share" or group.paused)),
 ]
 
 

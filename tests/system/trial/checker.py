@@ -11,6 +11,9 @@ Beside the events of programs.py, link.py and traffic.py, the history has what t
     moving, moved          a reset or skip with this `id` begins or has ended; see Move
     recreating, recreated  the topic is about to be deleted, or is new and no member of the old one is left
     warm, cold             in between, each task that moves has a running owner
+    steady, unsteady       in between, the group has no reason to rebalance
+    away, back             in between, the upstream may coordinate the group
+    careful                from here on, every commit must succeed
     settled, end           the group is as settling.py demands, in the second case for the last time
 """
 import math
@@ -23,6 +26,7 @@ from system.trial.view import Finding, View, pod_of
 from system.trial.workloads import ACCEPTABLE_LAG, BACKOFF_MS, CLASSIC, DELIVERY_LIMIT, RETENTION_S, Workload
 
 ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS = 22, 27
+RETRIED = (7, 14, 15, 16, 51, 113)  # Timeouts, changes of the coordinator, concurrent transactions and stale member epochs.
 
 
 @dataclass
@@ -65,11 +69,18 @@ class Rule:
 
 class OneReader(Rule):
     name, types = "one reader", ("consumer", "streams")
+    _is_away = False
+
+    def on_away(self, event: Event) -> None:
+        self._is_away = event["type"] == "away"
+
+    on_back = on_away
 
     def on_read(self, event: Event) -> None:
         member, partition = event["member"], event["partition"]
         others = [owner for owner in self.view.owners(partition) if owner != member and not self.view.is_suspect(owner)]
-        if others and not self.view.is_suspect(member):
+        # The upstream's sessions run on while no host relays heartbeats.
+        if others and not self.view.is_suspect(member) and not (self._is_away and self.view.had_outage()):
             self.report(f"{member} read partition {partition}, which {others[0]} owned")
 
 
@@ -151,6 +162,39 @@ class Confined(Rule):
             return
         if others := self.view.owned[member] & set(event["partitions"]) - set(named):
             self.report(f"`{self._action['what']}` took the partitions {sorted(others)} from {member}")
+
+
+class Steady(Rule):
+    """A relayed group does not rebalance, not even in an outage. Nor does one whose move is refused or a dry run."""
+    name = "steady"
+    _is_steady = False
+
+    def on_steady(self, event: Event) -> None:
+        self._is_steady = event["type"] == "steady"
+
+    on_unsteady = on_steady
+
+    def on_revoke(self, event: Event) -> None:
+        if self._is_steady and (event.get("partitions") or event.get("api") == "JoinGroup"):
+            self.report(f"{event['member']} rebalanced")
+
+    on_lost = on_request = on_rejoining = on_revoke
+
+
+class Committed(Rule):
+    """No commit is refused for good. Positions notices if a client does not repeat one that it should."""
+    name = "committed"
+    _applies = False
+
+    def on_careful(self, _: Event) -> None:
+        self._applies = True
+
+    def on_commit(self, event: Event) -> None:
+        errors = {error for _, _, error in event["results"]} - {0, *RETRIED}
+        if self._applies and errors and not self.view.is_suspect(event["member"]):
+            self.report(f"a commit of {event['member']} was refused with {errors}")
+
+    on_transactional_commit = on_commit
 
 
 class Positions(Rule):
@@ -381,7 +425,7 @@ class WarmMoves(Rule):
             self.report(f"task {event['partition']} stood still while {event['member']} restored {event['records']} records")
 
 
-RULES: list[type[Rule]] = [OneReader, Unharmed, GivenUp, Confined, Positions, Deliveries, KeyOrder, ExactlyOnce, WarmMoves]
+RULES: list[type[Rule]] = [OneReader, Unharmed, GivenUp, Confined, Steady, Committed, Positions, Deliveries, KeyOrder, ExactlyOnce, WarmMoves]
 
 
 def check(workload: Workload, events: list[Event]) -> list[Finding]:

@@ -66,6 +66,11 @@ class Rules(unittest.TestCase):
         self.right(takes(A, 0) + event("suspect", A) + takes(B, 1) + read(A, 1))
         self.wrong(f"which {A} owned", takes(A, 0) + event("suspect", A) + event("settled") + takes(B, 1))
 
+    def test_an_outage_excuses_two_readers_only_upstream(self):
+        self.right(event("away") + takes(A, 0) + OUTAGE + takes(B, 1))
+        self.wrong("owned", event("away") + takes(A, 0) + takes(B, 1))
+        self.wrong("owned", event("away") + event("back") + takes(A, 0) + OUTAGE + takes(B, 1))
+
     def test_a_member_is_fenced_only_around_an_outage(self):
         self.right(takes(A) + OUTAGE + event("lost", A, partitions=[0]))
         self.wrong("lost the partitions", takes(A) + OUTAGE + LATER + event("lost", A, partitions=[0]))
@@ -81,6 +86,16 @@ class Rules(unittest.TestCase):
     def test_commits_are_not_refused_in_a_loop(self):
         self.wrong("in a row", commit(A, 0, 113) * 200)
         self.right((commit(A, 0, 113) + commit(A, 0)) * 200)
+
+    def test_a_steady_group_does_not_rebalance_even_in_an_outage(self):
+        self.wrong("rebalanced", takes(A) + event("steady") + OUTAGE + revoke(A))
+        self.wrong("rebalanced", event("steady") + event("request", A, api="JoinGroup"))
+        self.right(takes(A) + event("steady") + event("unsteady") + revoke(A))
+
+    def test_a_careful_group_has_no_commit_refused_for_good(self):
+        self.wrong("refused", event("careful") + commit(A, 0, 22))
+        self.wrong("refused", event("careful") + event("transactional_commit", A, results=[(0, 0, 25)]))
+        self.right(commit(A, 0, 22) + event("careful") + commit(A, 0, 16))
 
     def test_a_paused_partition_is_not_read(self):
         pause = event("paused", partitions=[0])

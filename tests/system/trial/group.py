@@ -69,6 +69,7 @@ class Group:
         self.drains: set[str] = set()  # Of pods for a duration, or of members.
         self.incidents = 0  # The group cannot settle during one.
         self.is_settled = False  # Whether nothing was done since it settled.
+        self.is_over = False
         self.described: Any = None
         self.topology = "first"  # Of the Streams instances that start from now on.
         self.topologies: dict[str, str] = {}  # By pod.
@@ -76,6 +77,7 @@ class Group:
         self._pod_numbers = itertools.count()
         self._state_dirs: dict[str, Path] = {}
         self._program, self._all_events, self._work = program, events, work
+        self.all_groups = events.groups.values()
         events.groups[name] = self
 
     def record(self, kind: str, **fields: object) -> None:
@@ -94,7 +96,7 @@ class Group:
     def muster(self, *words: object, interrupt_after_s: float | None = None) -> Any:
         """Returns the JSON output of a command that exits with 0."""
         began, line = time.monotonic(), " ".join(map(str, words))
-        with subprocess.Popen([MUSTER, *map(str, words), "--json", "--server", self.servers.bootstrap],
+        with subprocess.Popen([MUSTER, *map(str, words), "--json", *self.servers.command_flags],
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
             if interrupt_after_s is not None:
                 time.sleep(interrupt_after_s)
@@ -158,7 +160,7 @@ class Group:
         self.insist(lambda: self.muster("topic", "create", name, "--partitions", partitions), "exists")
 
     def start_traffic(self, partitions: int) -> None:
-        self.traffic = Traffic(self.servers.bootstrap, self.servers.history, self.name, self.workload, partitions)
+        self.traffic = Traffic(self.servers.traffic_bootstrap, self.servers.history, self.name, self.workload, partitions)
         wait_for("the first records", lambda: min(self.traffic.ends[each] for each in self.traffic.busy) >= workloads.BACKLOG,
                  PATIENCE_S, pause=0.2)
 
@@ -173,10 +175,9 @@ class Group:
         self.announce(f"start {member} {topology}".strip())
         self.topologies[pod] = topology or self.topology
         self.servers.link.delays_s[member] = self.workload.delay_ms / 1000
-        self._program.send("start", member, **vars(self.workload), bootstrap=self.bootstrap, group=self.name,
-                           topology=self.topologies[pod],
-                           instance=pod if self.workload.static else "", session_ms=workloads.SESSION_MS,
-                           poll_ms=workloads.POLL_MS, lock_ms=workloads.LOCK_MS, metadata_ms=workloads.METADATA_MS,
+        login = self.servers.login if self.bootstrap == self.servers.bootstrap else {}
+        self._program.send("start", member, **self.workload.member_fields, **login, bootstrap=self.bootstrap,
+                           group=self.name, topology=self.topologies[pod], instance=pod if self.workload.static else "",
                            history=str(self.servers.history.path), state_dir=str(self._state_dirs.setdefault(pod, self._work / "state" / member)))
         return member
 

@@ -7,6 +7,7 @@ import asyncio
 import io
 import itertools
 import re
+import ssl
 import struct
 import threading
 from collections import defaultdict
@@ -20,7 +21,8 @@ from system.cluster.faults.history import History
 MEMBER = re.compile(rb"s\d+g\d+-pod\d+-\d+")
 UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH = 25, 110
 HEARTBEAT = api_key("ConsumerGroupHeartbeat")
-RECORDED = {api_key(api): api for api in ("OffsetCommit", "JoinGroup", "SyncGroup", "LeaveGroup")}
+COMMITS = ("OffsetCommit", "TxnOffsetCommit")
+RECORDED = {api_key(api): api for api in (*COMMITS, "JoinGroup", "SyncGroup", "LeaveGroup")}
 
 
 def decode(name: str, version: int, data: bytes) -> Message:
@@ -62,7 +64,7 @@ class Tap:
             if api == "OffsetCommit":
                 self._record("committing", offsets=list(by_partition(request, "CommittedOffset").items()),
                              epoch=request["GenerationIdOrMemberEpoch"])
-            else:
+            elif api not in COMMITS:
                 self._record("request" if request.get("MemberId") or api != "JoinGroup" else "rejoining", api=api)
 
     def response(self, frame: bytes) -> None:
@@ -76,25 +78,27 @@ class Tap:
         elif awaited := self._awaited.pop(frame[4:8], None):
             api, version, request = awaited
             response = decode(f"{api}Response", version, frame[8:])
-            if api == "OffsetCommit":
+            if api in COMMITS:
                 offsets = by_partition(request, "CommittedOffset")
-                self._record("commit", results=[(partition, offsets[partition], error)
-                                                for partition, error in by_partition(response, "ErrorCode").items()])
+                self._record("commit" if api == "OffsetCommit" else "transactional_commit",
+                             results=[(partition, offsets[partition], error)
+                                      for partition, error in by_partition(response, "ErrorCode").items()])
             else:
                 self._record("response", api=api, error=response["ErrorCode"], epoch=response.get("GenerationId"))
 
 
 class Link:
-    def __init__(self, history: History, routes: dict[int, list[int]]) -> None:
-        """`routes` has the ports to listen on, each with the hosts' ports that it leads to."""
+    def __init__(self, history: History, routes: dict[int, list[int]],
+                 accepting: ssl.SSLContext | None = None, dialling: ssl.SSLContext | None = None) -> None:
+        """`routes` has the ports to listen on, each with the hosts' ports that it leads to. With contexts, both sides use TLS."""
         self.delays_s = {"": 0.0}  # Of the members that may connect. The empty name stands for all other clients.
         self.stalled_until: dict[str, float] = {}
-        self._history = history
+        self._history, self._dialling = history, dialling
         self._writers: defaultdict[str, set[asyncio.StreamWriter]] = defaultdict(set)
         self._turns = itertools.count()
         self._loop = asyncio.new_event_loop()
         for port, targets in routes.items():
-            self._loop.run_until_complete(asyncio.start_server(partial(self._serve, targets), "127.0.0.1", port))
+            self._loop.run_until_complete(asyncio.start_server(partial(self._serve, targets), "127.0.0.1", port, ssl=accepting))
         threading.Thread(target=self._loop.run_forever, daemon=True).start()
 
     def cut(self, member: str) -> None:
@@ -110,7 +114,7 @@ class Link:
         first = next(self._turns) % len(targets)
         for port in targets[first:] + targets[:first]:
             with suppress(OSError):
-                return await asyncio.open_connection("127.0.0.1", port)
+                return await asyncio.open_connection("127.0.0.1", port, ssl=self._dialling)
         raise ConnectionRefusedError
 
     async def _carry(self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, member: str,

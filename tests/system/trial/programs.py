@@ -70,7 +70,8 @@ def built(folder: Path) -> Iterator[Programs]:
                     "--no-fund", f"kafkajs@{kafkajs}"], check=True)
     python, go = [sys.executable, str(SOURCES / "python_members.py")], [str(folder / "go-members")]
     node = ["env", f"NODE_PATH={folder}/node_modules", "node", str(SOURCES / "kafkajs.mjs")]
-    java = ["java", "-Xms512m", "-Xmx2g", *jvm, f"-Djava.io.tmpdir={folder}", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+    # Java's KIP-848 consumers spin while they join. In a session of their own, they do not starve the link.
+    java = ["setsid", "java", "-Xms512m", "-Xmx2g", *jvm, f"-Djava.io.tmpdir={folder}", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
             "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
             "-cp", f"{folder}:{jars}", "Member"]
     older_java = [*java[:-2], f"{older_streams(libs.with_name('streams-4.2.0'))}:{java[-2]}", "Member"]

@@ -7,7 +7,7 @@ import time
 import traceback
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
+from contextlib import ExitStack, nullcontext
 from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
@@ -15,11 +15,15 @@ from random import Random
 from support.host import MUSTER
 from support.wait import TimedOut
 from system.cluster.faults.history import Failure, History
-from system.trial import actions, checker, rollouts, workloads
+from system.trial import actions, checker, rollouts, round_trips, sides, workloads
 from system.trial.group import Events, Group
+from system.trial.moves import build_has
 from system.trial.programs import Program, Programs
+from system.trial.secured_servers import SecuredServers
 from system.trial.servers import MODES, Servers
 from system.trial.view import Finding
+
+JAVA_STARTS = threading.Semaphore(4)  # More groups at once starve each other in a cold JVM.
 
 
 @dataclass
@@ -39,7 +43,10 @@ def draw_workloads(seed: int, random: Random) -> list[workloads.Workload]:
 def set_up(group: Group) -> None:
     workload = group.workload
     group.create_topic(group.name, workload.partitions)
-    group.steer("config", "--set", "lag.stuck.timeout.ms=10000")
+    if not workload.default_timers:
+        group.steer("config", "--set", "lag.stuck.timeout.ms=10000")
+    if workload.assignor:
+        group.steer("config", "--set", f"consumer.assignor.name={workload.assignor}")
     if workload.type == "share":
         group.steer("config", "--set", "share.auto.offset.reset=earliest")
     if workload.ordered:
@@ -59,15 +66,23 @@ def play_rounds(group: Group, seed: int) -> None:
         actions.play_round(group, Random(f"{seed} {group.name} {number}"))
 
 
-def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -> None:
-    try:
+def start_members(group: Group) -> None:
+    is_java = group.workload.client.startswith("java")
+    with JAVA_STARTS if is_java else nullcontext():
         group.run(*(group.new_pod() for _ in range(group.workload.members)))
-        if group.workload.client.startswith("java"):  # On a busy machine, they may hang while the JVM loads their classes.
+        if is_java:  # On a busy machine, they may hang while the JVM loads their classes.
             for member in group.pods.values():
                 group.record("suspect", member=member)
         group.settle()
+
+
+def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -> None:
+    try:
+        start_members(group)
         script(group)
         faults_ended.wait()
+        while group.workload.relayed and not all(one.workload.relayed or one.is_over for one in group.all_groups):
+            time.sleep(1)
         ends = list(group.traffic.ends.items())
         group.announce("end")
         if group.workload.type == "share":
@@ -80,6 +95,7 @@ def play(group: Group, script: rollouts.Script, faults_ended: threading.Event) -
         group.findings.append(Finding("error in the trial", traceback.format_exc()))
     finally:
         group.record("over")
+        group.is_over = True
         for member in group.pods.values():
             group.tell("close", member)
         group.traffic.close()
@@ -89,6 +105,7 @@ def judge(group: Group, result: Result) -> None:
     events = list(itertools.takewhile(lambda event: event["type"] != "over", group.events))
     findings = checker.check(group.workload, events) + group.findings
     result.drawn.update(event["name"] for event in events if event["type"] == "drawn")
+    result.lines += [f"  {event['text']}: {group.workload}" for event in events if event["type"] == "figure"]
     if findings:
         result.lines.append(f"  {group.name}: {group.workload}")
     shown: Counter[str] = Counter()
@@ -105,8 +122,14 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     random = Random(seed)
     mode = MODES[seed % len(MODES)]
     real_kafka = seed % 15 in (4, 8)  # The others have a cheaper upstream: a Muster with the embedded broker.
-    result = Result(f"seed {seed}, {mode}{' on Kafka' * real_kafka}")
-    plan = rollouts.SEEDS.get(seed) or [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
+    layout, plan = round_trips.SEEDS.get(seed, (None, rollouts.SEEDS.get(seed, [])))
+    is_scripted = bool(plan)
+    if not is_scripted:
+        plan = [(one, lambda group: play_rounds(group, seed)) for one in draw_workloads(seed, random)]
+        if mode != "embedded" and seed % 4 < 2 and build_has("move", "--to"):
+            plan.append((workloads.RELAYED, sides.stay_relayed))
+    is_selective = any(workload.relayed for workload, _ in plan)
+    result = Result(f"seed {seed}, {layout or mode + ' on Kafka' * real_kafka}{', upstream.groups' * is_selective}")
     scripts = {f"s{seed}g{number}": script for number, (_, script) in enumerate(plan)}
     drawn = {name: workload for name, (workload, _) in zip(scripts, plan) if not only or name in only}
     logging.basicConfig(filename=work / "trial.log", format="%(asctime)s %(message)s")
@@ -115,13 +138,15 @@ def run(seed: int, work: Path, built: Programs, only: list[str]) -> Result:
     events = Events(history)
     try:
         with ExitStack() as cleanup:
-            servers = Servers(work, history, cleanup, mode, real_kafka * (1 if seed in rollouts.SEEDS else 3))
+            opted_in = [name for name, (workload, _) in zip(scripts, plan) if is_selective and not workload.relayed]
+            servers = (SecuredServers(work, history, cleanup, opted_in).deploy(layout) if layout else
+                       Servers(work, history, cleanup, opted_in).start(mode, real_kafka * (1 if is_scripted else 3)))
             programs = {client: Program(built, client, history.path, cleanup) for client in {workload.client for workload in drawn.values()}}
             groups = [Group(name, workload, servers, programs[workload.client], events, work) for name, workload in drawn.items()]
             pool = ThreadPoolExecutor(len(groups))
             list(pool.map(set_up, groups))
             playing = pool.map(lambda group: play(group, scripts[group.name], faults_ended), groups)
-            for fault in [] if seed in rollouts.SEEDS else servers.faults(random):
+            for fault in [] if is_scripted else servers.faults(random):
                 time.sleep(random.uniform(15, 30))
                 servers.check()
                 fault(servers, random)

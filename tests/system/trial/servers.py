@@ -2,6 +2,7 @@
 import json
 import math
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -10,6 +11,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from random import Random
+from typing import Self
 
 from support.host import MUSTER, Host
 from support.kafka_cluster import KafkaCluster
@@ -52,39 +54,63 @@ def reserve_ports(cleanup: ExitStack) -> int:
     raise Failure(f"no {PORTS.step} free ports from {PORTS.start} to {PORTS.stop}")
 
 
+def active_shards(host: Host) -> int:
+    return sum(map(int, re.findall(r'\nmuster_shards_active{space="groups"} (\d+)', host.http("GET", "/metrics").text)))
+
+
 class Servers:
-    def __init__(self, work: Path, history: History, cleanup: ExitStack, mode: str, kafka_brokers: int) -> None:
+    bootstrap: str
+    traffic_bootstrap: str
+    broker_addresses: list[str]  # They need no login, and never lead to Muster.
+    command_flags: list[str]
+    link: Link
+    shards = SHARDS
+
+    def __init__(self, work: Path, history: History, cleanup: ExitStack, opted_in: list[str]) -> None:
         self.history = history
+        self.opted_in = opted_in  # If it is empty, upstream.groups is not set.
+        self.login: dict[str, str] = {}  # The fields that members need for `bootstrap`.
+        self.hosts: list[Host] = []
         self.outage_ended = -math.inf  # It is infinite during an outage.
         self.rolls = 0  # Completed rolling restarts.
         self._work, self._cleanup = work, cleanup
         self._kafka: KafkaCluster | None = None
+
+    @property
+    def upstream_address(self) -> str:
+        return self.broker_addresses[0]
+
+    def start(self, mode: str, kafka_brokers: int) -> Self:
+        work, history, cleanup = self._work, self.history, self._cleanup
         first = reserve_ports(cleanup)
-        self.bootstrap = f"127.0.0.1:{first}"
-        self.upstream_address = f"127.0.0.1:{first + 20}"
+        self.bootstrap = self.traffic_bootstrap = f"127.0.0.1:{first}"
+        self.broker_addresses = [f"127.0.0.1:{first + 20 + node}" for node in range(kafka_brokers or 1)]
+        self.command_flags = ["--server", self.bootstrap]
         ports = [first + 5, first + 10, first + 15][:3 if mode == "hosts" else 1]
         self.link = Link(history, {first + node: [port + node for port in ports] for node in range(5)})
         self._configure(["uniform", "range"])
         (work / "token").write_text(TOKEN)
         self._upstream_pid = None if mode == "embedded" else self._start_upstream(first + 20, kafka_brokers)
         upstream = ["--upstream", self.upstream_address] if self._upstream_pid else []
-        self.hosts: list[Host] = []
         for number, port in enumerate(ports, 1):
             settings = {**GROUP_SETTINGS, **(GATEWAY_SETTINGS if upstream else BROKER_SETTINGS),
                         "listener.bind": f"127.0.0.1:{port}", "listener.advertised": self.bootstrap}
+            if self.opted_in:
+                settings["upstream.groups"] = ",".join([*self.opted_in, reloads.WITNESS])
             if mode == "hosts":
                 settings |= {"cluster.name": "trial", "peer.bind": f"127.0.0.1:{first + 45 + number}", "admin.token_file": work / "token"}
             self.hosts.append(HostWithToken(work, settings, [*upstream, work / "muster.toml"], name=f"host{number}").start())
             cleanup.callback(self.hosts[-1].kill)
         self._await_ready()
+        return self
 
     def _start_upstream(self, port: int, kafka_brokers: int) -> int:
         if not kafka_brokers:
-            host = Host(self._work, {**BROKER_SETTINGS, "listener.bind": f"127.0.0.1:{port}"}, name="upstream").start()
+            host = Host(self._work, {**BROKER_SETTINGS, **GROUP_SETTINGS, "listener.bind": f"127.0.0.1:{port}"}, name="upstream").start()
             self._cleanup.callback(host.kill)
             host.await_ready()
             return host.process.pid
-        sessions = {name: value for name, value in GROUP_SETTINGS.items() if name.startswith("group.consumer.")}
+        sessions = {name: value for name, value in GROUP_SETTINGS.items() if name.endswith("session.timeout.ms")}
         self._kafka = KafkaCluster(self._cleanup, port, kafka_brokers,
                                    {**BROKER_SETTINGS, **sessions, "transaction.state.log.num.partitions": 1})
         return self._kafka.pid(1)
@@ -95,9 +121,8 @@ class Servers:
     def _await_ready(self) -> None:
         for host in self.hosts:
             host.await_ready()
-        share = f'\nmuster_shards_active{{space="groups"}} {SHARDS // len(self.hosts)}\n'
-        wait_for("the hosts to share the shards", lambda: all(share in host.http("GET", "/metrics").text for host in self.hosts),
-                 pause=0.5)
+        shares = [(self.shards + number) // len(self.hosts) for number in range(len(self.hosts))]
+        wait_for("the hosts to share the shards", lambda: sorted(map(active_shards, self.hosts)) == shares, pause=0.5)
 
     def check(self) -> None:
         for host in self.hosts:

@@ -22,16 +22,27 @@ class Workload:
     members: int = 2
     partitions: int = 6
     static: bool = False
-    commits: str = "auto"  # Or never, or each-poll, which comes on top of the automatic commits.
+    # Or never; each-poll, on top of the automatic commits; only on revocation; or only then and in a transaction.
+    commits: str = "auto"
     delay_ms: int = 0  # Of the link, in each direction.
     heartbeat_ms: int = 3000  # Of classic members.
     old: bool = False  # Whether it outlives every timer before its first round.
     standbys: int = 0
     idle_partition: int | None = None
     unused_store: bool = False
+    transaction_ms: int = 10000  # The timeout of a Streams instance.
     classic_streams: bool = False
     starts_direct: bool = False  # Whether its first members connect to the upstream.
     ordered: bool = False  # Whether it is a share group with order by key and a retry delay.
+    relayed: bool = False  # Whether upstream.groups leaves it out.
+    default_timers: bool = False  # Whether its members have the timeouts of the Java client.
+    assignor: str = ""  # Muster's, which then also assigns for classic members.
+
+    @property
+    def member_fields(self) -> dict[str, object]:
+        session_ms, poll_ms, metadata_ms = (45000, 300000, 300000) if self.default_timers else (SESSION_MS, POLL_MS, METADATA_MS)
+        return {**vars(self), "session_ms": session_ms, "poll_ms": poll_ms, "metadata_ms": metadata_ms, "lock_ms": LOCK_MS,
+                "commits_automatically": self.commits in ("auto", "each-poll")}
 
     @property
     def type(self) -> str:
@@ -55,6 +66,9 @@ class Workload:
     def __str__(self) -> str:
         plain = vars(Workload(self.client, self.protocol))
         return " ".join([self.client, self.protocol, *(f"{name}={value}" for name, value in vars(self).items() if value != plain[name])])
+
+
+RELAYED = Workload("java", "eager", partitions=2, relayed=True, default_timers=True)
 
 
 def draw(random: Random, protocol: str) -> Workload:

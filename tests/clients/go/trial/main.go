@@ -4,7 +4,10 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"io"
 	"log"
+	"net"
 	"os"
 	"sync/atomic"
 	"time"
@@ -17,12 +20,16 @@ import (
 type fields map[string]any
 
 type member struct {
+	login
+
 	Command, Member, Bootstrap, Group, Client, Protocol, Instance, Commits string
 
 	SessionMs   int `json:"session_ms"`
 	HeartbeatMs int `json:"heartbeat_ms"`
 	PollMs      int `json:"poll_ms"`
 	MetadataMs  int `json:"metadata_ms"`
+
+	DefaultTimers bool `json:"default_timers"`
 
 	hangs atomic.Bool
 	open  context.Context
@@ -83,14 +90,14 @@ func (m *member) franzGroupOptions() []kgo.Opt {
 	if m.Instance != "" {
 		options = append(options, kgo.InstanceID(m.Instance))
 	}
-	if m.Commits == "never" {
+	if m.Commits == "never" || m.Commits == "revocation" {
 		options = append(options, kgo.DisableAutoCommit())
 	}
 	return options
 }
 
 func (m *member) runFranz() error {
-	client, err := kgo.NewClient(append(m.franzGroupOptions(), kgo.SeedBrokers(m.Bootstrap), kgo.ClientID(m.Member),
+	client, err := kgo.NewClient(append(m.secureFranz(m.franzGroupOptions()), kgo.SeedBrokers(m.Bootstrap), kgo.ClientID(m.Member),
 		kgo.ConsumeTopics(m.Group), kgo.MetadataMinAge(time.Second), kgo.MetadataMaxAge(ms(m.MetadataMs)),
 		kgo.WithLogger(kgo.BasicLogger(os.Stderr, kgo.LogLevelWarn, func() string { return m.Member + " " })))...)
 	if err != nil {
@@ -140,6 +147,10 @@ func (m *member) runSarama() error {
 	config.Version = sarama.V3_6_0_0
 	config.Metadata.RefreshFrequency = ms(m.MetadataMs)
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
+	m.secureSarama(config)
+	if m.Commits == "revocation" {
+		config.Consumer.Offsets.AutoCommit.Interval = time.Hour
+	}
 	group := &config.Consumer.Group
 	group.InstanceId = m.Instance
 	group.Session.Timeout, group.Heartbeat.Interval, group.Rebalance.Timeout = ms(m.SessionMs), ms(m.HeartbeatMs), ms(m.PollMs)
@@ -152,7 +163,11 @@ func (m *member) runSarama() error {
 	}
 	defer consumer.Close()
 	for m.open.Err() == nil {
-		if err := consumer.Consume(m.open, []string{m.Group}, m); err != nil && m.open.Err() == nil {
+		err := consumer.Consume(m.open, []string{m.Group}, m)
+		// sarama leaves it to the application to repeat a join whose connection has broken.
+		if m.DefaultTimers && (errors.Is(err, sarama.ErrNotConnected) || errors.Is(err, io.EOF) || errors.As(err, new(net.Error))) {
+			m.warn(err)
+		} else if err != nil && m.open.Err() == nil {
 			return err
 		}
 	}

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.ShareConsumer;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 public abstract class Member {
     static final Duration POLL = Duration.ofMillis(500);
@@ -32,6 +33,11 @@ public abstract class Member {
         group = text("group");
         settings.putAll(Map.of("bootstrap.servers", text("bootstrap"), "client.id", name, "enable.metrics.push", "false",
                 "metadata.max.age.ms", text("metadata_ms"), "max.poll.interval.ms", text("poll_ms"), "metric.reporters", ""));
+        if (spec.has("ca")) {
+            settings.putAll(Map.of("security.protocol", "SASL_SSL", "ssl.truststore.type", "PEM", "ssl.truststore.location", text("ca"),
+                    "sasl.mechanism", "SCRAM-SHA-256", "sasl.jaas.config", "%s required username='%s' password='%s';"
+                            .formatted(ScramLoginModule.class.getName(), text("user"), text("password"))));
+        }
     }
 
     /** Returns when the client is closed. */

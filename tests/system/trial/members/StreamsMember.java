@@ -39,6 +39,7 @@ final class StreamsMember extends Member implements StateRestoreListener {
         settings.putAll(Map.of("application.id", group, "group.protocol", "streams", "application.server", name + ":1",
                 "processing.guarantee", "exactly_once_v2", "commit.interval.ms", "1000", "state.dir", text("state_dir"),
                 "poll.ms", "200", "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
+        settings.put("transaction.timeout.ms", text("transaction_ms"));
         if (spec.get("classic_streams").asBoolean()) {
             settings.putAll(Map.of("group.protocol", "classic", "session.timeout.ms", text("session_ms")));
         }

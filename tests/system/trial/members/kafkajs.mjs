@@ -1,5 +1,5 @@
 // The member program for KafkaJS. ../programs.py describes its input and output.
-import { writeSync } from "node:fs";
+import { readFileSync, writeSync } from "node:fs";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,6 +15,8 @@ async function run(spec) {
   const consumer = new Kafka({
     brokers: [spec.bootstrap],
     clientId: spec.member,
+    ssl: spec.ca && { ca: readFileSync(spec.ca) },
+    sasl: spec.ca && { mechanism: "scram-sha-256", username: spec.user, password: spec.password },
     connectionTimeout: spec.session_ms,
     logLevel: logLevel.WARN,
     logCreator: () => (entry) => console.error(spec.member, JSON.stringify(entry.log)),
@@ -41,10 +43,14 @@ async function run(spec) {
     say("assign", { partitions: owned });
   });
 
-  async function eachMessage({ partition, message }) {
+  async function eachMessage({ partition, message, heartbeat }) {
     say("read", { partition, offset: Number(message.offset), sent: Number(message.value) });
     if (spec.command === "hang") say("hanging");
-    while (spec.command === "hang") await sleep(200);
+    while (spec.command === "hang") {
+      // KafkaJS leaves it to a busy application to keep its session alive.
+      if (spec.default_timers) await heartbeat().catch(() => sleep(spec.heartbeat_ms));
+      await sleep(200);
+    }
   }
   try {
     await consumer.connect();

@@ -66,6 +66,9 @@ def librdkafka(member: Member) -> None:
     settings = {"bootstrap.servers": spec["bootstrap"], "group.id": spec["group"], "client.id": spec["member"],
                 "topic.metadata.refresh.interval.ms": spec["metadata_ms"], "metadata.max.age.ms": 900000,
                 "max.poll.interval.ms": spec["poll_ms"], "reconnect.backoff.max.ms": 1000}
+    if "ca" in spec:
+        settings |= {"security.protocol": "SASL_SSL", "ssl.ca.location": spec["ca"], "sasl.mechanism": "SCRAM-SHA-256",
+                     "sasl.username": spec["user"], "sasl.password": spec["password"], "broker.address.family": "v4"}
 
     def report(record: Any) -> bool:
         if error := record.error():
@@ -91,7 +94,7 @@ def librdkafka(member: Member) -> None:
                     logging.warning("%s: %s", spec["member"], failure)
         return
 
-    settings |= {"auto.offset.reset": "earliest", "enable.auto.commit": spec["commits"] != "never"}
+    settings |= {"auto.offset.reset": "earliest", "enable.auto.commit": spec["commits_automatically"]}
     if spec["instance"]:
         settings["group.instance.id"] = spec["instance"]
     if spec["protocol"] == "consumer":
@@ -99,8 +102,15 @@ def librdkafka(member: Member) -> None:
     else:
         settings |= {"session.timeout.ms": spec["session_ms"], "heartbeat.interval.ms": spec["heartbeat_ms"],
                      "partition.assignment.strategy": "range" if spec["protocol"] == "eager" else "cooperative-sticky"}
+
+    def revoke(consumer: Any, partitions: list[Any]) -> None:
+        if spec["commits"] == "revocation":
+            with suppress(confluent_kafka.KafkaException):
+                consumer.commit(asynchronous=False)
+        member.callback("revoke")(consumer, partitions)
+
     with closing(confluent_kafka.Consumer(settings)) as consumer:
-        consumer.subscribe([spec["group"]], **{f"on_{kind}": member.callback(kind) for kind in ("assign", "revoke", "lost")})
+        consumer.subscribe([spec["group"]], on_assign=member.callback("assign"), on_revoke=revoke, on_lost=member.callback("lost"))
         has_read = False
         while member.may_poll():
             if (record := consumer.poll(0 if has_read else POLL_S)) is not None:
@@ -124,6 +134,11 @@ def kafka_python(member: Member) -> None:
                 "enable_auto_commit": spec["commits"] != "never", "metadata_max_age_ms": spec["metadata_ms"],
                 "session_timeout_ms": spec["session_ms"], "heartbeat_interval_ms": spec["heartbeat_ms"],
                 "max_poll_interval_ms": spec["poll_ms"], "reconnect_backoff_max_ms": 1000}
+    if "ca" in spec:
+        settings |= {"security_protocol": "SASL_SSL", "ssl_cafile": spec["ca"], "sasl_mechanism": "SCRAM-SHA-256",
+                     "sasl_plain_username": spec["user"], "sasl_plain_password": spec["password"]}
+    if spec["commits"] == "revocation":  # Its listener may not block, but it commits by itself before each join.
+        settings["auto_commit_interval_ms"] = 3600000
     if spec["protocol"] == "cooperative":
         settings["partition_assignment_strategy"] = [cooperative_sticky.CooperativeStickyAssignor]
     with closing(kafka.KafkaConsumer(**settings)) as consumer:
