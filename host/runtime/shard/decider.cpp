@@ -97,7 +97,8 @@ Decider::Step Decider::route(Life& life, Attempt& attempt) {
     return Step::finished;
   }
   const bool has_group = api.claim.scope == MUSTER_SCOPE_GROUP && frame.key.data != nullptr;
-  if (has_group) {
+  // Some requests of a group are routed as resources.
+  if (has_group || request.pending.to.timing.can_relay) {
     if (const Step step = admit(life, attempt); step != Step::passed) return step;
   }
   const int owner = has_group ? life.directory.find(from_abi(frame.key)) : GroupDirectory::nobody;

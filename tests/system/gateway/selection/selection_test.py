@@ -197,6 +197,19 @@ class Hosts(SelectionTest):
             self.assertEqual(errors_in(self.admin.call("ShareAcknowledge", acknowledge)), {session_not_found})
             self.assertEqual(errors_in(client.call("ShareAcknowledge", acknowledge)), set())
 
+    def test_an_opted_in_share_group_that_runs_upstream_fetches_there(self):
+        first = self.start("first")
+        self.start_beside(first, "second", "exact,in-*")
+        for group in self.inside:
+            client, member = first.connect(), {"GroupId": group, "MemberId": "A" * 21 + "Q"}
+            join = member | {"SubscribedTopicNames": [self.name]}
+            for path in (self.admin, client):
+                wait_for("the join", lambda path=path, join=join: not errors_in(path.call("ShareGroupHeartbeat", join)))
+            self.assertEqual(errors_in(client.call("ShareFetch", member | {"MaxRecords": 1, "BatchSize": 1})), set())
+            for epoch, path in enumerate((self.admin, client), 1):
+                self.assertEqual(errors_in(path.call("ShareAcknowledge", member | {"ShareSessionEpoch": epoch})), set())
+            self.assertIn("share group cannot move", self.command("group", "move", group, "--to", "muster", host=first).stdout)
+
     def test_later_requests_do_not_overtake_one_whose_owner_is_slow(self):
         first = self.start("first")
         second = self.start_beside(first, "second", "exact,in-*")
