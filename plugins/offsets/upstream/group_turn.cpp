@@ -67,7 +67,8 @@ GroupTurn::GroupTurn(Turn& turn, std::string_view group, const Group& current)
       group_(group),
       is_barred_(bars_placeholder(turn, group)),
       has_members_(!is_barred_ && has_members(turn.shard, group)),
-      keeps_idle_offsets_(!has_members_ && keeps_idle_offsets(turn.shard, group)),
+      keeps_idle_offsets_(!has_members_ && keeps_idle_offsets(turn.shard, group) &&
+                          turn.plugin.selection.is_opted_in(group)),
       placeholder_(turn, group, current.placeholder),
       queue_(current.queue) {}
 
@@ -200,6 +201,8 @@ void GroupTurn::recover() {
   if (!wants_placeholder() && !placeholder_.membership().member_id.empty()) {
     return placeholder_.leave();
   }
+  // The stored members of a released group must not lock out those that are now relayed.
+  if (has_members_ && !turn_.plugin.selection.is_opted_in(group_)) return;
   if (placeholder_.has_share_rival()) return placeholder_.describe_share_rival();
   // Half of the joins are kept free for groups with waiting requests.
   if (turn_.joins < (is_idle ? max_joins / 2 : max_joins)) placeholder_.join();

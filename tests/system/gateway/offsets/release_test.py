@@ -10,6 +10,7 @@ import socketserver
 import subprocess
 import tempfile
 import threading
+import time
 import unittest
 import uuid
 from contextlib import closing, suppress
@@ -223,6 +224,8 @@ class Refusal(Deployment):
         self.muster('check', settings={'upstream.groups': self.group})
         self.release(self.group, settings=narrow)
         self.host(narrow).await_ready()
+        time.sleep(3)  # The stored member must not bring the placeholder back at one of the next ticks.
+        self.assertEqual(members(self.group), [])
 
     def test_host_that_would_join_others_is_refused(self):
         self.settings |= {'cluster.name': self.name, 'peer.bind': '127.0.0.1:0'}
