@@ -124,6 +124,7 @@ function may_include(name, quoted,    room) {
   if (file ~ /^sdk\//) return quoted ? own(name, "sdk/") : standard(name) || name ~ /^muster\/(abi|sdk|testing)\// || third(name)
   room = file ~ /^protocol\/client\// ? "protocol/client/" : "protocol/"
   if (file ~ /^protocol\//) return quoted ? own(name, room) : standard(name) || name ~ /^muster\/protocol\// || third(name)
+  if (file ~ /^plugins\/offsets\/upstream\// && quoted && own(name, "plugins/offsets/upstream/")) return 1  # a plugin of its own
   if (file ~ /^plugins\//) {
     room = file
     if (file ~ /^plugins\/assignors\/common\//) match(room, /^plugins\/[^\/]+\/[^\/]+\/[^\/]+\//)

@@ -5,7 +5,7 @@
 
 #include <upstream/client_ids.hpp>
 
-#include "../group_turn.hpp"
+#include "group_turn.hpp"
 
 namespace muster::upstream_offsets {
 namespace {

@@ -11,10 +11,10 @@
 #include <muster/protocol/routed_group.hpp>
 #include <muster/protocol/steering.hpp>
 
-#include "../empty_assignment.hpp"
-#include "../group_turn.hpp"
-#include "../member_messages.hpp"
-#include "../waiting_members.hpp"
+#include "empty_assignment.hpp"
+#include "group_turn.hpp"
+#include "member_messages.hpp"
+#include "waiting_members.hpp"
 
 namespace muster::upstream_offsets {
 namespace {

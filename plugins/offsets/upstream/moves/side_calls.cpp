@@ -12,7 +12,7 @@
 #include <muster/protocol/messages/streams_group_heartbeat_response.hpp>
 #include <muster/protocol/steering.hpp>
 
-#include "../empty_assignment.hpp"
+#include "empty_assignment.hpp"
 
 namespace muster::upstream_offsets {
 namespace {

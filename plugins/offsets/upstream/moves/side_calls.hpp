@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "../turn.hpp"
 #include "move.hpp"
+#include "turn.hpp"
 
 namespace muster::upstream_offsets {
 

@@ -4,8 +4,8 @@
 
 #include <string_view>
 
-#include "../turn.hpp"
 #include "move.hpp"
+#include "turn.hpp"
 
 namespace muster::upstream_offsets {
 
