@@ -22,6 +22,7 @@ from system.trial.workloads import CLASSIC, PROTOCOLS, RELAYED, Workload
 
 ROUND_TRIPS = int(os.environ.get("TRIAL_ROUND_TRIPS", "10"))
 BUSY_S = 70  # Longer than any default session, and than any client retries a join.
+SILENCE_S = 60  # For which a move renews the session of a member that it may have silenced.
 SIDES = {"upstream": 2, "muster": 1}
 PHASES = ("watching", "revoking", "closed", "done", "failed")
 Plan = list[tuple[Workload, Script]]
@@ -71,7 +72,7 @@ def hold_in_revoking(group: Group, side: str) -> str:
 
 def await_move(group: Group, side: str) -> None:
     """A second command would hide that the move was lost."""
-    wait_for("the move to end", lambda: not group.describe().get("move"), PATIENCE_S, pause=3)
+    wait_for("the move to end", lambda: not group.describe().get("move"), SILENCE_S + PATIENCE_S, pause=3)
     expect_side(group, side)
 
 
@@ -80,11 +81,8 @@ def beside_busy_and_joining(group: Group) -> None:
     for side in SIDES:
         busy = group.pods[hold_in_revoking(group, side)]
         group.run(group.new_pod())
-        # With BlockRebalanceOnPoll, any new assignment stops its heartbeats until it polls, so its session expires.
-        if falls_silent := (group.workload.client, group.workload.protocol) == ("franz-go", "consumer"):
-            group.record("suspect", member=busy)
         time.sleep(BUSY_S)
-        if not falls_silent and busy not in str(move := group.describe().get("move")):
+        if busy not in str(move := group.describe().get("move")):
             raise Failure(f"the move does not wait for {busy}: {move}")
         group.tell("wake", busy)
         await_move(group, side)

@@ -10,9 +10,13 @@ namespace {
 constexpr std::int64_t join_transit_ms = 300;
 // A member that has never taken up its assignment has no reason to acknowledge an empty one.
 constexpr std::int64_t report_patience_ms = 3000;
+// A member that falls silent this soon after it was told to revoke is more likely busy than dead.
+constexpr std::int64_t silenced_within_ms = 1500;
+constexpr std::int64_t longest_silence_ms = 60'000;  // franz-go's default rebalance timeout
 constexpr std::size_t named_members = 5;
 
 Advice revoke_by_heartbeat(Move::Member& member, const MemberEvent& event, std::int64_t now_ms) {
+  member.heard_ms = now_ms;
   member.may_own = event.owns.value_or(member.may_own);
   // Until it is told, it may be about to take up an assignment that it has not reported.
   if (!member.told_ms) {
@@ -106,6 +110,18 @@ Advice Move::revoke(const MemberEvent& event, std::int64_t now_ms) {
   if (!joins || event.owns == true) return Advice::revoke;
   member->is_done = true;
   return Advice::wait;
+}
+
+std::vector<std::string_view> Move::silenced(std::int64_t now_ms) const {
+  std::vector<std::string_view> ids;
+  for (const auto& [id, member] : members_) {
+    if (member.speaks == GroupProtocol::consumer && member.may_own && !member.is_done &&
+        member.told_ms && member.heard_ms < *member.told_ms + silenced_within_ms &&
+        now_ms < *member.told_ms + longest_silence_ms) {
+      ids.emplace_back(id);
+    }
+  }
+  return ids;
 }
 
 std::string Move::waits_for() const {

@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <muster/protocol/moves.hpp>
 #include <muster/protocol/types.hpp>
@@ -68,9 +69,10 @@ class Move {
     bool has_reported_partitions = false;
     bool may_own = true;
     std::optional<std::int64_t> told_ms = std::nullopt;  // of its first Advice::revoke
+    std::int64_t heard_ms = 0;
     bool is_done = false;
     // These two are for the caller.
-    std::int64_t renewal_due_ms = 0;
+    std::int64_t renewed_ms = 0;
     protocol::Buffer empty_assignment = {};
   };
 
@@ -83,6 +85,10 @@ class Move {
   // `asked_ms` is when the call for this description was made.
   void describe(const Description& old_side, std::int64_t asked_ms);
   Advice hear(const MemberEvent& event, std::int64_t now_ms);
+
+  // The members whose sessions are to be renewed although they are silent. A busy franz-go consumer
+  // sends no heartbeat from the moment that it is told to revoke.
+  [[nodiscard]] std::vector<std::string_view> silenced(std::int64_t now_ms) const;
 
   // Returns a phrase for operators, or nothing if the members let the phase end.
   [[nodiscard]] std::string waits_for() const;

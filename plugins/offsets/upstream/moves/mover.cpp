@@ -12,6 +12,8 @@ namespace {
 
 constexpr std::uint32_t move_tick_ms = 200;
 constexpr std::int64_t describe_interval_ms = 500;
+constexpr std::int64_t renewal_ms = 1000;
+constexpr std::int64_t silent_renewal_ms = 5000;
 // If the upstream responds for this long without taking the placeholder, the group goes back.
 constexpr std::int64_t longest_closed_ms = 30'000;
 
@@ -45,6 +47,16 @@ std::uint64_t Mover::call(Side side, const SideCall& call, const sdk::Request* c
   return token;
 }
 
+void Mover::renew(std::string_view member_id, const sdk::Request* client) {
+  Move::Member* const member = run().move.find(member_id);
+  if (run().move.phase() != MovePhase::revoking || member == nullptr || member->epoch <= 0 ||
+      turn_.now_ms < member->renewed_ms + (client != nullptr ? renewal_ms : silent_renewal_ms)) {
+    return;
+  }
+  member->renewed_ms = turn_.now_ms;
+  call(old_side(), renewal_call(group_, member_id, *member), client);
+}
+
 void Mover::on_timer() {
   if (running_move(*stored_) == nullptr) return delete_leftover();
   turn_.out.timer(sdk::text(move_timer, group_), move_tick_ms);
@@ -61,6 +73,7 @@ void Mover::on_timer() {
   if (phase == MovePhase::revoking && (record().force || now.move.waits_for().empty())) {
     return enter(MovePhase::closed);
   }
+  for (const std::string_view id : now.move.silenced(turn_.now_ms)) renew(id, nullptr);
   if (now.token != 0) return;
   if (const auto check = next_check()) return ask(*check);
   if (phase == MovePhase::closed || turn_.now_ms >= now.asked_ms + describe_interval_ms) describe();
@@ -157,7 +170,8 @@ void Mover::watch(const Survey& survey) {
   const bool is_there = target() == old_side();
   for (const auto& [id, member] : survey.group.members) {
     if (!is_there) run().probes.try_emplace({target(), member.speaks, !member.instance.empty()});
-    if (survey.classic_protocol.starts_with("muster-") && member.instance == placeholder_instance) {
+    if (survey.classic_protocol.starts_with(upstream::placeholder_protocol_prefix) &&
+        member.instance == placeholder_instance) {
       return finish(
           sdk::text("The placeholder member of '", survey.classic_protocol, "' holds the group."));
     }

@@ -52,14 +52,16 @@ class Mover {
   // These require a running move.
   MoveMemory::Run& run();
   [[nodiscard]] Side target() const { return target_of(record()); }
-  // With a `client`, the call is made for that request.
+  // While revoking, keeps the member's session on the old side. `client` is its request, if any.
+  void renew(std::string_view member_id, const sdk::Request* client);
+
+ private:
+  using Record = protocol::GroupSide::Move;
+
   std::uint64_t call(Side side, const SideCall& call, const sdk::Request* client = nullptr);
   [[nodiscard]] Side old_side() const {
     return side_of(*stored_) == Side::muster ? Side::muster : Side::upstream;
   }
-
- private:
-  using Record = protocol::GroupSide::Move;
 
   // Returns why the request is refused, or nothing.
   std::string start(const protocol::MoveGroupRequest& message, std::string_view by);

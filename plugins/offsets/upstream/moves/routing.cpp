@@ -21,7 +21,6 @@ namespace {
 
 using protocol::Error;
 
-constexpr std::int64_t renewal_interval_ms = 1000;
 // Some clients retry a join at once, and others only a few times.
 constexpr std::uint32_t join_retry_ms = 2000;
 constexpr std::size_t max_probes = 32;
@@ -112,11 +111,7 @@ bool Routing::during_move(const MemberRequest& member) {
     run.probes.try_emplace({mover.target(), member.speaks, false, std::string{member.assignor}});
   }
   // Those that are done stay members too, so that no rebalance there disturbs the others' commits.
-  if (known != nullptr && advice != Advice::pass && run.move.phase() == MovePhase::revoking &&
-      known->epoch > 0 && turn_.now_ms >= known->renewal_due_ms) {
-    known->renewal_due_ms = turn_.now_ms + renewal_interval_ms;
-    mover.call(side_, renewal_call(group_, member.id, *known), &request_);
-  }
+  if (advice != Advice::pass) mover.renew(member.id, &request_);
   switch (advice) {
     case Advice::pass: return false;
     case Advice::report: return respond(member_error(request_, Error::not_coordinator));
