@@ -93,8 +93,10 @@ Advice Move::watch(const MemberEvent& event, std::int64_t now_ms) {
   }
   if (member == nullptr || event.is_waiting) return Advice::pass;
   // Only a full heartbeat names the assignor, which the new side must have.
-  if (event.speaks == GroupProtocol::consumer && !std::exchange(member->is_asked, true)) {
-    return Advice::report;
+  if (event.speaks == GroupProtocol::consumer && !member->is_asked) {
+    // During a rebalance, the renewal that replaces this heartbeat could take its assignment.
+    member->is_asked = is_settled_;
+    return is_settled_ ? Advice::report : Advice::pass;
   }
   member->is_heard = true;
   return Advice::pass;

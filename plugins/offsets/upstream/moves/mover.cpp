@@ -49,7 +49,7 @@ std::uint64_t Mover::call(Side side, const SideCall& call, const sdk::Request* c
 
 void Mover::renew(std::string_view member_id, const sdk::Request* client) {
   Move::Member* const member = run().move.find(member_id);
-  if (run().move.phase() != MovePhase::revoking || member == nullptr || member->epoch <= 0 ||
+  if (run().move.phase() == MovePhase::closed || member == nullptr || member->epoch <= 0 ||
       turn_.now_ms < member->renewed_ms + (client != nullptr ? renewal_ms : silent_renewal_ms)) {
     return;
   }

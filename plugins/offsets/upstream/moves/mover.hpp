@@ -52,7 +52,7 @@ class Mover {
   // These require a running move.
   MoveMemory::Run& run();
   [[nodiscard]] Side target() const { return target_of(record()); }
-  // While revoking, keeps the member's session on the old side. `client` is its request, if any.
+  // Keeps the member's session on the old side. `client` is its request, if any.
   void renew(std::string_view member_id, const sdk::Request* client);
 
  private:

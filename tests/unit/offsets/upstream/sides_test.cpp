@@ -139,6 +139,21 @@ TEST_F(Sides, AMoveSurvivesALoadInEachPhase) {
   }
 }
 
+TEST_F(Sides, AHeartbeatThatIsSentBackForAReportStillRenewsTheSession) {
+  find_upstream();
+  upstream.groups[id].type = "consumer";
+  upstream.groups[id].has_direct_members = true;
+  move(Side::muster, true);
+  run_for(2);
+  EXPECT_FALSE(relays(protocol::ConsumerGroupHeartbeatRequest{id, "", 5}));
+  ASSERT_EQ(flights.size(), 1U);
+  const testing::Call& renewal = flights.front().call;
+  EXPECT_EQ(protocol::decode<protocol::ConsumerGroupHeartbeatRequest>(renewal.body, renewal.version)
+                .value()
+                .member_epoch,
+            5);
+}
+
 TEST_F(Sides, ADryRunChangesNothingAndLeavesTheHistory) {
   find_upstream();
   EXPECT_EQ(complete(Side::muster, true), "");

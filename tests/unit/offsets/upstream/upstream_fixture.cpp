@@ -159,6 +159,7 @@ Buffer ModelCoordinator::describe(const testing::Call& call, std::string_view ty
         code(has_only_classic_groups ? Error::unsupported_version : Error::group_id_not_found);
   } else if (found->second.has_direct_members) {
     if (request_of<Request>(call).include_authorized_operations) out.authorized_operations = 8;
+    out.group_state = "Stable";
     auto& member = out.members.emplace_back();
     if constexpr (requires { out.topology; }) {
       out.topology.emplace().subtopologies.emplace().push_back(
@@ -244,8 +245,10 @@ Buffer ModelCoordinator::administer(const testing::Call& call) {
   }
   if (call.api_key == protocol::DescribeGroupsRequest::api_key) {
     const std::string_view id = request_of<protocol::DescribeGroupsRequest>(call).groups.at(0);
-    return reply_to(call, protocol::DescribeGroupsResponse{
-                              .groups = {{.group_id = id, .group_state = state(id)}}});
+    const bool is_classic = !groups.contains(id) || groups.find(id)->second.type == "classic";
+    return reply_to(
+        call, protocol::DescribeGroupsResponse{
+                  .groups = {{.group_id = id, .group_state = is_classic ? state(id) : "Dead"}}});
   }
   if (call.api_key == protocol::ListGroupsRequest::api_key) {
     EXPECT_THAT(request_of<protocol::ListGroupsRequest>(call).states_filter, ::testing::IsEmpty());
