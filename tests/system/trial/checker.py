@@ -97,6 +97,10 @@ class Unharmed(Rule):
         return not self.view.is_suspect(member) and not self.view.had_outage()
 
     def on_lost(self, event: Event) -> None:
+        # A classic Java consumer that is closed during a rebalance reports a loss, although nothing has fenced it.
+        closing, response, assign = (self.view.latest.get((kind, event["member"])) for kind in ("closing", "response", "assign"))
+        if closing and response and assign and response["time"] > assign["time"] and not response["error"]:
+            return
         if self.view.owned[event["member"]] & set(event["partitions"]) and self._is_healthy(event["member"]):
             self.report(f"{event['member']} lost the partitions {event['partitions']}")
 

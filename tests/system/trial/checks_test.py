@@ -157,6 +157,12 @@ class Rules(unittest.TestCase):
         self.wrong("had got", read(A, 0, 2) + move(1, 2, skip=True) + read(A, 2), SHARE)
         self.wrong("skipped", move(0, 1, skip=True) + read(A, 0), SHARE)
 
+    def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
+        lost = event("closing", A) + event("lost", A, partitions=[0])
+        self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost)
+        self.wrong("lost", takes(A) + event("response", A, api="SyncGroup", error=25, epoch=None) + lost)
+        self.wrong("lost", takes(A) + lost)
+
     def test_work_on_a_key_overlaps_only_if_a_lock_may_have_expired(self):
         begun = works(A, 0)[:1]
         self.right(begun + works(B, 1, "other"), ORDERED)

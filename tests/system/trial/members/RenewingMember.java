@@ -43,6 +43,11 @@ final class RenewingMember extends Member {
     @Override
     void consume() {
         try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.setAcknowledgementCommitCallback((offsets, why) -> {
+                if (why != null) {
+                    offsets.keySet().forEach(at -> say("unacknowledged", Map.of("partition", at.partition(), "why", why.toString())));
+                }
+            });
             consumer.subscribe(List.of(group));
             while (mayPoll()) {
                 boolean renews = false;
@@ -51,9 +56,12 @@ final class RenewingMember extends Member {
                     consumer.acknowledge(record, type);
                     renews |= type == AcknowledgeType.RENEW;
                 }
-                commit(consumer);
                 if (renews) {
+                    // commitSync forgets the renewals if the last broker to respond had none, and poll then waits for them.
+                    consumer.commitAsync();
                     LockSupport.parkNanos(POLL.toNanos());
+                } else {
+                    commit(consumer);
                 }
             }
         }
