@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <common/embedded_protocol.hpp>
+#include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>

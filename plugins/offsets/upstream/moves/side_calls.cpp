@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/consumer_group_describe_response.hpp>
 #include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
 #include <muster/protocol/messages/describe_groups_response.hpp>
