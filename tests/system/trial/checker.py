@@ -301,7 +301,10 @@ class Deliveries(Rule):
     def _may_repeat(self, read: Event) -> bool:
         member, partition, offset = read["member"], read["partition"], read["offset"]
         was_abandoned = self._held.get((partition, offset)) == member and ("closing", member) in self.view.latest
-        if was_abandoned or self.view.is_suspect(member, read["time"]) or self.view.had_outage(read["time"]):
+        # While Java renews a record, it holds back what other brokers have sent. Those locks expire, and the application is told.
+        renewed, refused = self.view.latest.get(("renewed", member)), self.view.latest.get(("unacknowledged", partition))
+        had_expired = renewed and refused and refused["member"] == member and read["time"] - 2 < renewed["time"] <= read["time"] < refused["time"]
+        if was_abandoned or had_expired or self.view.is_suspect(member, read["time"]) or self.view.had_outage(read["time"]):
             return True
         for move in self._moves[partition]:
             if not move.is_skip and (move.new or 0) <= offset and offset not in move.used and read["sent"] < move.ended:

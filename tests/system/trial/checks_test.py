@@ -157,6 +157,12 @@ class Rules(unittest.TestCase):
         self.wrong("had got", read(A, 0, 2) + move(1, 2, skip=True) + read(A, 2), SHARE)
         self.wrong("skipped", move(0, 1, skip=True) + read(A, 0), SHARE)
 
+    def test_a_refused_acknowledgement_explains_a_repeat_only_after_a_renewal(self):
+        renewed, refused = event("renewed", A, partition=1, offset=0), event("unacknowledged", A, partition=0)
+        self.right(renewed + read(A, 0) + refused + read(B, 0), SHARE)
+        self.wrong("had got", renewed + read(A, 0) + read(B, 0), SHARE)
+        self.wrong("had got", read(A, 0) + refused + read(B, 0), SHARE)
+
     def test_a_closing_member_may_lose_partitions_only_during_a_rebalance(self):
         lost = event("closing", A) + event("lost", A, partitions=[0])
         self.right(takes(A) + event("response", A, api="SyncGroup", error=0, epoch=None) + lost)
