@@ -1,86 +1,105 @@
-// Chooses heartbeat intervals from the number of members and from recent delays. See
-// docs/decisions/hand-over.md. Any thread.
+// Chooses heartbeat intervals from the number of members, from recent delays, and from which groups
+// have just changed. See docs/decisions/hand-over.md.
 #pragma once
 
-#include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <mutex>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "runtime/group_directory.hpp"
 
 namespace muster::host {
 
+// What the shards have in common. Any thread.
 class HeartbeatPace {
  public:
   static constexpr std::int64_t heartbeats_per_second = 20'000;
-  // librdkafka disconnects if a response takes a whole interval.
-  static constexpr std::int64_t intervals_per_delay = 3;
-  // Intervals are multiples of this, because a Java client restarts its timer on each change.
-  static constexpr std::int64_t step_ms = 250;
-  static constexpr std::int64_t window_ms = 1000;
+  // Groups share this many more for `changed_for_ms` after a change.
+  static constexpr std::int64_t extra_per_second = heartbeats_per_second / 5;
+  static constexpr std::int64_t changed_for_ms = 60'000;
   // A delay counts for one to two such periods, which is more than the time between two commits.
   static constexpr std::int64_t delay_period_ms = 6000;
 
-  // Counts one heartbeat, whose client is `delay_ms` slower than the others.
-  std::uint32_t interval_ms(std::int64_t now_ms, std::int64_t delay_ms, std::uint32_t shortest_ms,
-                            std::uint32_t longest_ms) {
-    const std::int64_t wanted_ms =
-        std::max(floor_ms(now_ms), in_steps(delay_ms * intervals_per_delay));
-    const std::int64_t chosen_ms =
-        std::min<std::int64_t>(std::max<std::int64_t>(wanted_ms, shortest_ms), longest_ms);
-    given_ms_.fetch_add(chosen_ms, std::memory_order_relaxed);
-    return static_cast<std::uint32_t>(chosen_ms);
-  }
   // Something that responses wait for has taken this long.
-  void note_delay(std::int64_t now_ms, std::int64_t delay_ms) {
-    if (delay_ms * intervals_per_delay <= step_ms) return;
-    const std::lock_guard lock(mutex_);
-    advance(now_ms);
-    delay_ms_ = std::max(delay_ms_, delay_ms);
-    publish();
-  }
-  // The shortest interval that the host can bear.
-  std::int64_t floor_ms(std::int64_t now_ms) {
-    if (now_ms - window_start_ms_.load(std::memory_order_relaxed) >= window_ms) {
-      const std::lock_guard lock(mutex_);
-      advance(now_ms);
-    }
-    return floor_ms_.load(std::memory_order_relaxed);
-  }
+  void note_delay(std::int64_t now_ms, std::int64_t delay_ms);
+  // Counts the members of a shard that has loaded, before their first heartbeats.
+  void expect_members(std::int64_t now_ms, std::int64_t count);
+  // The shortest interval that the host can bear for all members.
+  std::int64_t floor_ms(std::int64_t now_ms);
 
  private:
-  static std::int64_t in_steps(std::int64_t ms) { return (ms + step_ms - 1) / step_ms * step_ms; }
+  friend class ShardPace;
 
-  void advance(std::int64_t now_ms) {
-    const std::int64_t elapsed_ms = now_ms - window_start_ms_;
-    if (elapsed_ms < window_ms) return;
-    window_start_ms_ = now_ms;
-    // Each member is given as much time as passes. The estimate falls slowly, because members with
-    // long intervals may come in waves.
-    constexpr std::int64_t falling_ms = 8000;
-    const std::int64_t seen = given_ms_.exchange(0) / elapsed_ms;
-    members_ = std::max(
-        seen, members_ + (seen - members_) * std::min(elapsed_ms, falling_ms) / falling_ms);
-    if (const std::int64_t age_ms = now_ms - delay_start_ms_; age_ms >= delay_period_ms) {
-      earlier_delay_ms_ = age_ms < 2 * delay_period_ms ? delay_ms_ : 0;
-      delay_ms_ = 0;
-      delay_start_ms_ = now_ms;
-    }
-    publish();
-  }
-  void publish() {
-    const std::int64_t for_delay_ms = std::max(delay_ms_, earlier_delay_ms_) * intervals_per_delay;
-    floor_ms_ =
-        in_steps(std::max({step_ms, members_ * 1000 / heartbeats_per_second, for_delay_ms}));
-  }
+  // One group's part of the extra heartbeats.
+  struct Allowance {
+    std::atomic<double> per_second{0};
+    std::atomic<double> spent{0};  // in this window; infinite if the group wanted more
+    // The mutex guards these.
+    std::int64_t changed_ms = 0;
+    bool is_listed = false;
+  };
 
-  std::atomic<std::int64_t> given_ms_{0};  // the sum of this window's intervals
-  std::mutex mutex_;  // guards what follows; the atomics may be read without it
+  void note_change(std::int64_t changed_ms, const std::shared_ptr<Allowance>& allowance);
+  // These require the mutex.
+  void advance(std::int64_t now_ms);
+  void drop_old_allowances(std::int64_t now_ms);
+  void divide_extra(std::int64_t now_ms, std::int64_t elapsed_ms);
+  void publish();
+
+  // Every heartbeat reads these, and they change only under the mutex.
   std::atomic<std::int64_t> window_start_ms_{0};
-  std::atomic<std::int64_t> floor_ms_{step_ms};
+  std::atomic<std::int64_t> for_members_ms_{0};
+  std::atomic<std::int64_t> for_delay_ms_{0};
+
+  alignas(64) std::atomic<std::int64_t> given_ms_{0};  // the sum of this window's intervals
+  std::mutex mutex_;                                   // guards what follows
   std::int64_t members_ = 0;
   std::int64_t delay_start_ms_ = 0;
   std::int64_t delay_ms_ = 0;
   std::int64_t earlier_delay_ms_ = 0;
+  std::vector<std::shared_ptr<Allowance>> allowances_;
+  double spare_per_second_ = extra_per_second;  // what no allowance has
+};
+
+// One shard's use of the pace, which it writes to only a few times a second. In the shard's turn.
+class ShardPace {
+ public:
+  struct Member {
+    std::string_view group;
+    std::int64_t delay_ms = 0;  // by which its client is slower than the others
+  };
+
+  explicit ShardPace(HeartbeatPace& host) : host_(host) {}
+
+  void changed(std::int64_t now_ms, std::string_view group);
+  // Counts one heartbeat.
+  std::uint32_t interval_ms(std::int64_t now_ms, const Member& member, std::uint32_t shortest_ms,
+                            std::uint32_t longest_ms);
+
+ private:
+  struct ChangedGroup {
+    std::int64_t changed_ms = 0;
+    std::int64_t reported_ms = 0;  // the last change that the host knows of
+    // Null until a member asks for an interval, which no classic one does.
+    std::shared_ptr<HeartbeatPace::Allowance> allowance;
+    double owed = 0;  // the extra heartbeats that the allowance had yet to cover at `owed_at_ms`
+    std::int64_t owed_at_ms = 0;
+  };
+
+  std::int64_t shorten(ChangedGroup& group, std::int64_t now_ms, std::int64_t least_ms,
+                       std::int64_t usual_ms);
+  void forget_old_changes(std::int64_t now_ms);
+
+  HeartbeatPace& host_;
+  std::int64_t given_ms_ = 0;  // since the last report to the host
+  std::int64_t report_at_ms_ = 0;
+  std::int64_t forget_at_ms_ = 0;
+  std::unordered_map<std::string, ChangedGroup, TextHash, std::equal_to<>> changed_;
 };
 
 }  // namespace muster::host

@@ -35,10 +35,12 @@ const muster_sessions_v1* SessionCalls::service() {
          std::uint32_t longest_ms) -> std::uint32_t {
         SessionCalls* const calls = current_calls;
         if (calls == nullptr) return 0;
-        const bool is_parked = token != 0 && calls->delay_of_parked;
-        const std::uint32_t chosen_ms = calls->space_.pace->interval_ms(
-            calls->space_.clock->monotonic_ms(),
-            is_parked ? calls->delay_of_parked(token) : calls->delay_ms, shortest_ms, longest_ms);
+        const bool is_parked = token != 0 && calls->sender_of_parked;
+        const std::uint32_t chosen_ms =
+            calls->pace_.interval_ms(calls->space_.clock->monotonic_ms(),
+                                     is_parked ? calls->sender_of_parked(token)
+                                               : ShardPace::Member{calls->group, calls->delay_ms},
+                                     shortest_ms, longest_ms);
         if (token == 0) calls->heard.lengthened_ms = chosen_ms - std::min(chosen_ms, shortest_ms);
         return chosen_ms;
       },
@@ -56,7 +58,9 @@ const muster_sessions_v1* SessionCalls::service() {
         to.longest_hold_ms = session->longest_hold_ms;
       },
       [](void*, muster_str group) {
-        if (current_calls != nullptr) current_calls->changed.emplace_back(from_abi(group));
+        if (current_calls == nullptr) return;
+        current_calls->changed.emplace_back(from_abi(group));
+        current_calls->pace_.changed(current_calls->space_.clock->monotonic_ms(), from_abi(group));
       },
       [](void*) -> std::int32_t {
         return current_calls != nullptr && current_calls->has_disconnected ? 1 : 0;

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "runtime/space.hpp"
@@ -50,7 +51,8 @@ class SessionCalls {
   }
 
   std::int64_t delay_ms = 0;  // that the current request's client has to expect
-  std::function<std::int64_t(std::uint64_t token)> delay_of_parked;
+  std::string_view group;     // the key of the current request, during `decide`
+  std::function<ShardPace::Member(std::uint64_t token)> sender_of_parked;
   bool has_disconnected = false;
   bool is_settling = false;  // the current request's client
 
@@ -60,6 +62,7 @@ class SessionCalls {
 
  private:
   const SpaceContext& space_;
+  ShardPace pace_{*space_.pace};
 };
 
 }  // namespace muster::host

@@ -241,8 +241,14 @@ void Shard::loaded(std::unique_ptr<Life> life, const LoadResult& result) {
   };
   decider_.on_loaded(*life_);
   for (const auto& by : life_->protocols) {
-    if (run(*by, &muster_group_protocol_v1::on_loaded, "on_loaded")) continue;
-    return fail(MUSTER_INTERNAL, "a protocol could not finish loading");
+    if (!run(*by, &muster_group_protocol_v1::on_loaded, "on_loaded")) {
+      return fail(MUSTER_INTERNAL, "a protocol could not finish loading");
+    }
+    const auto is_session = [&](const Decision::Timer& timer) {
+      return timer.plugin == by->index && timer.after_ms >= space.limits.shortest_timeout_ms;
+    };
+    space.pace->expect_members(space.clock->monotonic_ms(),
+                               std::ranges::count_if(life_->decision.timers, is_session));
   }
   reload_after_ms_ = 0;
   state_ = State::active;

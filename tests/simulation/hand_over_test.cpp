@@ -212,17 +212,16 @@ TEST_F(HandOver, AStallLengthensTheIntervalForAWhile) {
   EXPECT_EQ(member->interval_ms, 250);
 }
 
-TEST(HeartbeatPace, SettlesAtTwentyThousandHeartbeatsASecond) {
-  for (const auto& [members, expected_ms] :
-       {std::pair{4000, 250U}, {19'000, 1000U}, {100'000, 5000U}}) {
-    host::HeartbeatPace pace;
-    std::uint32_t interval_ms = 250;
-    for (std::int64_t now_ms = 0; now_ms < 20'000; now_ms += 50) {
-      const auto due = members * std::int64_t{50} / interval_ms;
-      for (std::int64_t i = 0; i < due; ++i) interval_ms = pace.interval_ms(now_ms, 0, 250, 5000);
-    }
-    EXPECT_EQ(interval_ms, expected_ms) << members;
-  }
+TEST_F(HandOver, OnACrowdedHostAGroupHasTheShortIntervalOnlyAfterAChange) {
+  start();
+  const ClientPtr member = join("a");
+  const host::SpaceContext& space = host->space().context();
+  space.pace->expect_members(space.clock->monotonic_ms(), 200'000);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 5000);
+  EXPECT_EQ(join("b")->interval_ms, 250);
+  beat(member);
+  EXPECT_EQ(member->interval_ms, 250);
 }
 
 class DisconnectTimeout : public HandOver {

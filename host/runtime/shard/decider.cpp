@@ -50,8 +50,8 @@ BatchLimit batch_limit(const SpaceContext& space) {
 }  // namespace
 
 void Decider::on_loaded(Life& life) {
-  life.sessions.delay_of_parked = [this, &life](std::uint64_t token) {
-    return parked_.round_trip_ms(life.protocols.size(), token);
+  life.sessions.sender_of_parked = [this, &life](std::uint64_t token) {
+    return parked_.sender(life.protocols.size(), token);
   };
   disconnects_.on_loaded();
 }
@@ -178,9 +178,11 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   };
 
   life.sessions.relayable = request.pending.to.timing.can_relay ? &decision : nullptr;
+  life.sessions.group = from_abi(frame.key);
   const bool decided = attempt.inquiry.run(
       [&] { return life.ask(by, &muster_group_protocol_v1::decide, "decide", &frame); });
   life.sessions.relayable = nullptr;
+  life.sessions.group = {};
   if (attempt.inquiry.has_misses()) return Step::held;
   if (!decided) return reject({});
   if (decision.reply == Decision::Reply::handed_on) {

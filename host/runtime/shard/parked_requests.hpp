@@ -62,13 +62,15 @@ class ParkedRequests {
       return true;
     });
   }
-  // Of the client whose request has this token, which is unique if it is a request's id.
-  std::int64_t round_trip_ms(std::size_t plugins, std::uint64_t token) const {
+  // Of the request that has this token, which is unique if it is a request's id.
+  ShardPace::Member sender(std::size_t plugins, std::uint64_t token) const {
     for (std::uint32_t plugin = 0; plugin < plugins; ++plugin) {
       const auto found = parked_.find({ShardToken::Kind::parked, plugin, token});
-      if (found != parked_.end()) return found->second.pending.to.timing.round_trip_ms;
+      if (found == parked_.end()) continue;
+      const PendingRequest& pending = found->second.pending;
+      return {from_abi(pending.request->key), pending.to.timing.round_trip_ms};
     }
-    return 0;
+    return {};
   }
   void discard() { parked_.clear(); }
 

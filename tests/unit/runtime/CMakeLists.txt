@@ -5,3 +5,7 @@ add_executable(runtime_test
   share_assignor_test.cpp task_assignor_test.cpp topic_index_test.cpp)
 target_link_libraries(runtime_test PRIVATE muster_test_world muster::sdk_testing muster_warnings "${XXHASH_LIBRARY}" GTest::gmock GTest::gtest_main)
 gtest_discover_tests(runtime_test PROPERTIES LABELS unit)
+
+add_executable(heartbeat_pace_test heartbeat_pace_test.cpp)
+target_link_libraries(heartbeat_pace_test PRIVATE muster_host_runtime muster_warnings GTest::gtest_main)
+gtest_discover_tests(heartbeat_pace_test PROPERTIES LABELS unit)

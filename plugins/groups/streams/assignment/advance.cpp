@@ -181,12 +181,16 @@ void add_last_statuses(const Draft& draft, const Answering& of, std::vector<Stat
 
 // Clients log every status of every response, so a member with a lasting one gets no short
 // interval.
-std::int32_t interval_ms(const Draft& draft, const std::vector<Status>& statuses) {
+std::int32_t interval_ms(const Draft& draft, const std::vector<Status>& statuses,
+                         std::uint64_t token) {
   const Context& context = draft.context;
   const std::int32_t longest_ms = context.settings.heartbeat_interval_ms(draft.group_id);
   const auto lasts = [](const Status& one) { return one.code != StatusCode::assignment_delayed; };
   if (std::ranges::any_of(statuses, lasts)) return longest_ms;
-  const std::int32_t usual_ms = context.settings.timing().heartbeat_interval_ms(draft.group_id);
+  const auto& timing = context.settings.timing();
+  // The draft reports its change when it is emitted, which is too late for this response.
+  if (!draft.records.entries().empty()) timing.sessions().changed(draft.group_id);
+  const std::int32_t usual_ms = timing.heartbeat_interval_ms(draft.group_id, token);
   if (!draft.notes.is_delayed || usual_ms == longest_ms) return usual_ms;
   const auto due_ms =
       context.shard.timer_due_ms(to_text(TimerKey{Timer::delay, draft.group_id, {}}));
@@ -197,9 +201,10 @@ std::int32_t interval_ms(const Draft& draft, const std::vector<Status>& statuses
 
 }  // namespace
 
-void finish_answer(const Draft& draft, const Answering& of, HeartbeatAnswer& answer) {
+void finish_answer(const Draft& draft, const Answering& of, HeartbeatAnswer& answer,
+                   std::uint64_t token) {
   add_last_statuses(draft, of, answer.statuses);
-  answer.heartbeat_interval_ms = interval_ms(draft, answer.statuses);
+  answer.heartbeat_interval_ms = interval_ms(draft, answer.statuses, token);
 }
 
 void answer_waiting(Draft& draft, std::uint64_t token) {
@@ -243,7 +248,7 @@ void answer_waiting(Draft& draft, std::uint64_t token) {
   HeartbeatAnswer answer = make_answer(draft, of);
   answer.statuses = first_statuses(group, *member->metadata, *configured,
                                    draft.assignment_epoch() == group.assignment_epoch);
-  finish_answer(draft, of, answer);
+  finish_answer(draft, of, answer, token);
   if (waiting.ends_shutdown) draft.notes.shutdown_requested_by.clear();
   protocol::Buffer body;
   encode(answer, waiting.version, body);

@@ -56,7 +56,9 @@ HeartbeatAnswer make_answer(Draft& draft, const Answering& of);
 
 // What Kafka says last: to all, that the application is to shut down; to the member, which tags it
 // should have. It also sets the heartbeat interval, which depends on all statuses.
-void finish_answer(const Draft& draft, const Answering& of, HeartbeatAnswer& answer);
+// `token` is that of a parked heartbeat, or 0.
+void finish_answer(const Draft& draft, const Answering& of, HeartbeatAnswer& answer,
+                   std::uint64_t token = 0);
 
 // Completes a parked heartbeat with the draft's target.
 void answer_waiting(Draft& draft, std::uint64_t token);
