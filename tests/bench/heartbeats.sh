@@ -1,10 +1,10 @@
 #!/bin/bash
-# heartbeats.sh [muster] [single] [echo] [kafka] [forwarded] [paced]: the server's CPU per steady heartbeat, with 50 and 5,000
+# heartbeats.sh [muster] [release] [single] [echo] [kafka] [forwarded] [paced]: the server's CPU per steady heartbeat, with 50 and 5,000
 # connections that have 1 or 16 requests in flight. `single` is Muster with one thread, like the echo server. `forwarded` is
 # three hosts, of which one has all clients. `paced` is 100,000 members at the interval that Muster hands out.
 # Prints figures and ratios, and asserts nothing.
 # BENCH_SECONDS (10) are measured, after a warm-up that lets the JVM compile (BENCH_WARM, 20). BENCH_PROTOCOLS
-# ("consumer share streams") run with 50 connections. MUSTER names another build's binary.
+# ("consumer share streams") run with 50 connections. MUSTER names another build's binary, and BENCH_RELEASE that of `release`.
 set -eu
 # shellcheck source=tests/bench/servers.sh
 . "$(dirname "$0")/servers.sh"
@@ -23,6 +23,8 @@ measure() {
         "$flight" "$3" "$seconds" "${@:6}")
       echo "$1 $protocol $line"
       echo "$1 ${protocol/echo/consumer} $connections $flight $(figure "$line" server_cpu_us_per_heartbeat)" >>"$work/cpu"
+      [[ $protocol != consumer && $protocol != echo ]] ||
+        echo "heartbeat_${connections}_${flight}_us $1 $(figure "$line" server_cpu_us_per_heartbeat)" >>"${BENCH_FIGURES:-/dev/null}"
     done
   done
 }
@@ -71,6 +73,7 @@ for server; do
   case $server in kafka | forwarded) [ -n "$kafka" ] || start_kafka ;; esac
   case $server in
     muster) measure_host muster "$protocols" ;;
+    release) binary=$BENCH_RELEASE measure_host release "$protocols" ;;
     single) measure_host single consumer --set host.threads=1 ;;
     echo | paced) "measure_$server" ;;
     forwarded) (measure_forwarded) ;;
