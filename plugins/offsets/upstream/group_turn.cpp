@@ -87,7 +87,12 @@ bool GroupTurn::expire(const Pending& request) {
 
 void GroupTurn::on_reply(const OpenCall& call, const Reply& reply) {
   if (call.purpose != Purpose::request) {
-    if (placeholder_.on_reply(call, reply, wants_placeholder())) return;
+    if (placeholder_.on_reply(call, reply, wants_placeholder())) {
+      // A request that came during a join may name a topic that the join lacks.
+      const auto has_news = [](const Queued& queued) { return queued.request->may_change_topics; };
+      if (std::ranges::any_of(queue_, has_news)) placeholder_.review(Search::full);
+      return;
+    }
     if (placeholder_.progress().refusal != 0 && !is_barred_ && wants_placeholder() &&
         leave_upstream(turn_, group_, placeholder_.progress())) {
       is_barred_ = true;
@@ -143,7 +148,7 @@ void GroupTurn::advance(bool is_tick) {
   const bool deletion_waits = may_send && any_unsent && send_unblocked();
   // A confirmed placeholder has no earlier member id to fence, and none yet to commit with.
   if (!may_send && placeholder_.progress().is_confirmed) send_unblocked(true);
-  if (placeholder_.is(Phase::stale)) return recover();
+  if (placeholder_.is(Phase::stale)) return recover(is_tick);
   if (!placeholder_.is(Phase::ready)) return;
   if ((is_tick || deletion_waits) && !wants_placeholder()) return placeholder_.leave();
   if (is_tick && turn_.now_ms >= placeholder_.progress().due_ms) placeholder_.heartbeat();
@@ -192,11 +197,13 @@ void GroupTurn::delete_local() {
   });
 }
 
-void GroupTurn::recover() {
+void GroupTurn::recover(bool is_tick) {
   const std::int64_t due_ms = placeholder_.progress().due_ms;
   const bool holds_members =
       placeholder_.is_reserved() || (has_members_ && placeholder_.has_running_rival());
   const bool is_idle = queue_.empty() && !holds_members && !is_barred_;
+  // Joins would slow the loads of other shards, so one that nothing waits for starts with a tick.
+  if (is_idle && placeholder_.is_inherited() && !is_tick && turn_.state.ticks == 0) return;
   if (due_ms != 0 && turn_.now_ms < due_ms + (is_idle ? idle_retry_ms : 0)) return;
   if (!wants_placeholder() && !placeholder_.membership().member_id.empty()) {
     return placeholder_.leave();

@@ -47,7 +47,7 @@ class GroupTurn {
   // True if offset requests go upstream as if there were no placeholder.
   [[nodiscard]] bool bypasses_placeholder() const;
   void delete_local();
-  void recover();
+  void recover(bool is_tick);
   void review_topics();
   bool send_unblocked(bool only_fetches = false);
   void send(Queued& queued);

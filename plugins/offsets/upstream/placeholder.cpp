@@ -261,8 +261,11 @@ bool PlaceholderDraft::on_synced(Purpose purpose, const Reply& reply) {
     set({Phase::outdated});
     return true;
   }
+  // The join has searched all topics, which is enough unless members have arrived while it was
+  // held.
+  const bool was_early = topics().empty() || progress().is_confirmed;
   set({Phase::ready, next_heartbeat_ms()});
-  review(Search::full);
+  review(was_early ? Search::full : Search::published_only);
   return true;
 }
 
@@ -367,6 +370,7 @@ void PlaceholderDraft::set(Progress progress) {
   progress.reserved_until_ms = value_->progress.reserved_until_ms;
   progress.reserved_since_ms = value_->progress.reserved_since_ms;
   value_->progress = progress;
+  value_->is_as_loaded = false;
   note_progress(group_, progress, turn_.out);
 }
 

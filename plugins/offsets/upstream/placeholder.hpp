@@ -36,6 +36,10 @@ class PlaceholderDraft {
   // The rest require exists(), except for `create`.
   [[nodiscard]] const Membership& membership() const { return value_->membership; }
   [[nodiscard]] const Progress& progress() const { return value_->progress; }
+  // True if it joined under an earlier load, and nothing has happened to it since.
+  [[nodiscard]] bool is_inherited() const {
+    return value_->is_as_loaded && !membership().member_id.empty();
+  }
   [[nodiscard]] bool has_running_rival() const { return progress().has_running_rival(); }
   [[nodiscard]] bool has_share_rival() const {
     return progress().rival == Rival::share_members || progress().rival == Rival::empty_share;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/metadata_request.hpp>
 #include <muster/sdk/reply_body.hpp>
 #include <upstream/client_ids.hpp>
@@ -43,6 +44,22 @@ bool has_room(const State& state, const Pending& request) {
   const auto group = state.groups.find(request.group);
   return !request.is_queued() || group == state.groups.end() ||
          group->second.queue.size() < max_group_requests;
+}
+
+// True if the group's placeholder is ready, and the group is neither upstream nor moving.
+bool is_settled_here(const State& state, std::string_view group) {
+  const Placeholder* placeholder = state.find_placeholder(group);
+  if (placeholder == nullptr || placeholder->progress.phase != Phase::ready) return false;
+  const protocol::GroupSide& side = state.side(group);
+  return side_of(side) != Side::upstream && running_move(side) == nullptr;
+}
+
+// Nearly all requests are heartbeats that this plugin would hand on. This finds them cheaply.
+bool passes_unread(const State& state, const sdk::ShardHost& shard, const sdk::Request& request) {
+  const std::string_view group = request.key();
+  if (!is_ordinary_heartbeat(request) || !is_settled_here(state, group)) return false;
+  return request.api_key() == protocol::api::heartbeat || !state.sides.contains(group) ||
+         has_member_epochs(shard, group);
 }
 
 void start(Turn& turn, const Pending& request) {
@@ -145,7 +162,7 @@ void continue_sweep(Turn& turn, const std::string& group, const Reply& reply) {
 }  // namespace
 
 void Shard::on_loaded(sdk::Decision& out) const {
-  if (!state_.groups.empty()) out.timer(tick_timer, 0);
+  if (!state_.groups.empty()) out.timer(tick_timer, tick_ms);
   for (const auto& [group, side] : state_.sides) {
     if (!plugin_.is_selective || running_move(side.value) == nullptr) continue;
     out.timer(sdk::text(move_timer, group), 0);
@@ -155,6 +172,7 @@ void Shard::on_loaded(sdk::Decision& out) const {
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
+  if (passes_unread(state_, host_, request)) return out.hand_on();
   // No group has the empty id, and the API's own plugin knows what to say about that.
   const auto* const claim =
       std::ranges::find(UpstreamOffsets::apis, request.api_key(), &muster_api_claim::key);
@@ -200,9 +218,9 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
 
 std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const {
   if (group.empty()) return 0;  // The group's protocol refuses it.
+  if (is_settled_here(state_, group)) return 0;
   const Placeholder* placeholder = state_.find_placeholder(group);
   const bool is_ready = placeholder != nullptr && placeholder->progress.phase == Phase::ready;
-  if (is_ready && !plugin_.is_selective) return 0;
   Turn turn{plugin_, host_, state_, notices_, out};
   if (const auto result = check_side(turn, group)) return code(*result);
   if (is_ready) return 0;

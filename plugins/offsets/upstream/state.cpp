@@ -206,6 +206,7 @@ void State::replay(const sdk::Replayed& replayed) {
       const auto group = take<std::string>(key);
       Placeholder placeholder = groups.at(group).placeholder.value();
       placeholder.progress = read_note<Progress>(replayed.value.value());
+      placeholder.is_as_loaded = false;
       return set_placeholder(group, std::move(placeholder));
     }
     case NoteType::topics:

@@ -70,6 +70,7 @@ struct Placeholder {
   Progress progress;
   // What its latest join told the upstream, or else what the upstream turned out to have. Noted.
   std::shared_ptr<const Topics> topics = std::make_shared<const Topics>();
+  bool is_as_loaded = true;  // No progress has been noted for it.
 
   // True if the upstream refuses it, and no commit can carry a member id of its.
   [[nodiscard]] bool is_refused() const {

@@ -28,6 +28,11 @@ inline bool keeps_idle_offsets(const sdk::ShardHost& shard, std::string_view gro
          shard.find_group(group)->expires(group).when == sdk::Expiry::When::never;
 }
 
+inline bool has_member_epochs(const sdk::ShardHost& shard, std::string_view group) {
+  const auto listed = listed_here(shard, group);
+  return listed && listed->type != "classic";
+}
+
 inline bool is_share_group(const sdk::ShardHost& shard, std::string_view group) {
   const auto listed = listed_here(shard, group);
   return listed && listed->type == "share";

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include <base/ascii.hpp>
+#include <muster/protocol/apis.hpp>
 #include <muster/protocol/messages/heartbeat_response.hpp>
 #include <muster/protocol/messages/join_group_response.hpp>
 #include <muster/protocol/messages/leave_group_response.hpp>
@@ -43,6 +44,13 @@ Served assignment_in(std::string_view member_id) {
 }
 
 bool is_waiting(std::string_view member_id) { return assignment_in(member_id).has_value(); }
+
+// Consumer, share and streams heartbeats start alike. Returns the member's id and epoch.
+std::pair<std::string_view, std::int32_t> read_sender(protocol::Reader& in) {
+  in.read_string(true);
+  const std::string_view member_id = in.read_string(true);
+  return {member_id, in.read_int32()};
+}
 
 // A refusal for another reason, such as a missing right, is none of these. It may never end, so
 // a member must not look healthy then.
@@ -151,10 +159,8 @@ Served WaitingMember::leave() const {
 
 // These clients retry a join for ever, so a slow placeholder is no reason to admit them.
 Served WaitingMember::epoch_heartbeat(std::string_view type) const {
-  protocol::Reader in{request_.body()};  // The three requests start alike.
-  in.read_string(true);
-  const std::string_view member_id = in.read_string(true);
-  const std::int32_t epoch = in.read_int32();
+  protocol::Reader in{request_.body()};
+  const auto [member_id, epoch] = read_sender(in);
   const auto admit = [&] {
     const std::string id = member_id.empty() ? new_uuid() : std::string{member_id};
     // A move's earlier response with the empty assignment may have been lost.
@@ -195,6 +201,23 @@ Served serve_by_api(const WaitingMember& member, std::int16_t api_key) {
 std::optional<std::string_view> former_id(std::string_view member_id) {
   if (!is_waiting(member_id)) return std::nullopt;
   return member_id.substr(0, member_id.rfind('.')).substr(waiting_prefix.size());
+}
+
+bool is_ordinary_heartbeat(const sdk::Request& request) {
+  protocol::Reader in{request.body()};
+  switch (request.api_key()) {
+    case protocol::api::heartbeat: {
+      const bool is_flexible =
+          request.version() >= protocol::HeartbeatRequest::first_flexible_version;
+      in.read_string(is_flexible);
+      in.read_int32();
+      return !is_waiting(in.read_string(is_flexible));
+    }
+    case protocol::api::consumer_group_heartbeat:
+    case protocol::api::share_group_heartbeat:
+    case protocol::api::streams_group_heartbeat: return read_sender(in).second != waiting_epoch;
+    default: return false;
+  }
 }
 
 Served make_wait(Turn& turn, const sdk::Request& request) {

@@ -17,6 +17,9 @@ inline constexpr std::int32_t waiting_epoch = 16'000'000;
 // one, the result is its id on the old side.
 std::optional<std::string_view> former_id(std::string_view member_id);
 
+// True for a heartbeat whose sender is no waiting member. It reads only the start of the request.
+bool is_ordinary_heartbeat(const sdk::Request& request);
+
 // For a member that a move makes wait. Returns nothing if its protocol has no empty assignment.
 std::optional<protocol::Buffer> make_wait(Turn& turn, const sdk::Request& request);
 

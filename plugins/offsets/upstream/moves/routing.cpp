@@ -88,8 +88,7 @@ bool Routing::member() {
   if (side_ == Side::muster) {
     if (is_classic || member->kind != MemberEvent::Kind::heartbeat) return false;
     // A member of the old side would get GROUP_ID_NOT_FOUND, which is fatal to librdkafka.
-    const auto listed = listed_here(turn_.shard, group_);
-    return (!listed || listed->type == "classic") &&
+    return !has_member_epochs(turn_.shard, group_) &&
            respond(member_error(request_, Error::unknown_member_id));
   }
   // A member that may be the upstream's must not become a waiting one.

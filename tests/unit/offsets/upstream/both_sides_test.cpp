@@ -127,6 +127,19 @@ TEST_F(PlaceholderTopics, ReachAPlaceholderThatAnEarlierReleaseLeftWithoutAny) {
   EXPECT_THAT(group().subscription, Optional(ElementsAre("orders")));
 }
 
+TEST_F(PlaceholderTopics, IncludeOneThatIsSubscribedDuringAJoinBeforeItIsFetched) {
+  restart();
+  pass(1000);
+  owner.subscribed.insert("payments");
+  fetch(payments0);
+  for (const char* call : {"join", "sync", "join", "sync"}) {
+    ASSERT_EQ(awaited(), Apis{call});
+    reply(first_awaited());
+  }
+  EXPECT_THAT(group().subscription, Optional(ElementsAre("orders", "payments")));
+  EXPECT_EQ(awaited(), Apis{"fetch"});
+}
+
 TEST_F(PlaceholderTopics, KeepASubscribedTopicThatTheMetadataLoses) {
   owner.subscribed.insert("payments");
   run_for(1);
@@ -264,6 +277,16 @@ TEST_F(JoinGuard, MembersYieldToDirectMembersThatTookTheGroupOver) {
     pass(100);
     EXPECT_EQ(may_join(), held);
   }
+}
+
+TEST_F(JoinGuard, MembersYieldASecondAfterALoadIfTheirPlaceholderWasReplaced) {
+  owner.state = "Stable";
+  make_ready();
+  group().member.clear();
+  group().has_direct_members = true;
+  restart();
+  run_for(1);
+  EXPECT_EQ(may_join(), Error::unknown_member_id);
 }
 
 TEST_F(JoinGuard, ShareGroupDoesNotYieldToAnotherTypeOfGroup) {

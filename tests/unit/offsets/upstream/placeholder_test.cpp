@@ -152,6 +152,16 @@ TEST_F(Placeholder, OfAnIdleGroupJoinsAgainAfterALoad) {
   EXPECT_EQ(group().member, "muster-2");
 }
 
+TEST_F(Placeholder, RightAfterALoadJoinsForACommitButNotForAHeartbeat) {
+  make_ready();
+  restart();
+  pass(999);
+  EXPECT_EQ(may_join(), Error::none);
+  EXPECT_THAT(awaited(), IsEmpty());
+  commit(orders0, 2);
+  EXPECT_EQ(awaited(), Apis{"join"});
+}
+
 TEST_F(Placeholder, GroupsWithWaitingRequestsGoFirstAfterALoad) {
   shard.owners.erase("g");
   for (int i = 100; i < 200; ++i) {
@@ -162,7 +172,7 @@ TEST_F(Placeholder, GroupsWithWaitingRequestsGoFirstAfterALoad) {
   settle();
   EXPECT_EQ(metric("placeholders{state=ready}"), 100);
   restart();
-  pass(0);
+  pass(1000);
   EXPECT_EQ(awaited(), Apis(4, "join"));
   const auto id = fetch(orders0, "199");
   for (int i = 0; i < 3; ++i) reply(std::prev(flights.end()));
@@ -251,7 +261,7 @@ TEST_F(Placeholder, OfAnIdleGroupReplacesItsEarlierMemberDespiteACrashAtAnyStep)
     make_ready();
     group().protocol = "muster-earlier";
     restart();
-    pass(0);
+    pass(1000);
     for (int step = 0; step < steps; ++step) reply(first_awaited());
     execute(first_awaited());
     restart();
