@@ -1,24 +1,30 @@
 #!/bin/bash
-# cluster.sh [failover] [load]: several hosts beside the coordinator of Kafka 4.4.0, on the same three brokers.
-#   failover  the time from `kill -9` of a host or a broker until every group is served again
+# cluster.sh [failover] [load] [brief]: several hosts beside the coordinator of Kafka 4.4.0, on the same three brokers.
+#   failover  the time from `kill -9` of a host or a broker until every group is served again, with committed
+#             offsets, among 1 and 1,000 topics
 #   load      the time and memory that one host needs to load all shards, at two sizes
+#   brief     only the larger size, one round of Kafka, and no fault of Muster but `kill -9` of a host
 # Prints figures and ratios. It fails only if a member loses its id or epoch, or is never served.
 # Needs Java 17, Maven, haproxy, curl and `./dev build release failover_load`. BENCH_MEMBERS (100000) are in
-# groups of 100; the second size is ten times that. BENCH_ROUNDS (2) kills of each kind follow
-# BENCH_WARM (15) seconds of heartbeats. BENCH_PORT (21200) is the first of 30 ports.
+# groups of 100; the second size is ten times that. BENCH_ROUNDS (3) is the number of loads and of kills of each kind.
+# Kafka warms up for BENCH_WARM (15) seconds. BENCH_PORT (21200) is the first of 30 ports.
+# BENCH_RELEASE names the `muster` of a release to measure too. BENCH_FIGURES gets lines of MEASURE SERVER VALUE.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 build=${MUSTER_BUILD:-$here/../../build/release}
-members=${BENCH_MEMBERS:-100000} rounds=${BENCH_ROUNDS:-2} warm=${BENCH_WARM:-15}
-[ $# -gt 0 ] || set -- failover load
-for part; do
-  [[ $part =~ ^(failover|load)$ ]] || { echo "cluster.sh: the parts are failover and load, not '$part'" >&2; exit 2; }
+members=${BENCH_MEMBERS:-100000} rounds=${BENCH_ROUNDS:-3} warm=${BENCH_WARM:-15}
+is_brief=false
+for word; do
+  [[ $word =~ ^(failover|load|brief)$ ]] || { echo "cluster.sh: the words are failover, load and brief, not '$word'" >&2; exit 2; }
+  [ "$word" != brief ] || is_brief=true
 done
-
-muster=$build/bin/muster port=${BENCH_PORT:-21200} work=$(mktemp -d) client=''
+[[ $* =~ failover|load ]] || set -- failover load
+declare -A executable=([muster]=$build/bin/muster [release]=${BENCH_RELEASE:-}) client=() to_client=() from_client=()
+servers=(${BENCH_RELEASE:+release} muster)
+muster=${executable[muster]} port=${BENCH_PORT:-21200} work=$(mktemp -d)
 # shellcheck source=tests/system/cluster/try/deployment.sh
 . "$here/../system/cluster/try/deployment.sh"
-trap 'stop_client; stop_deployment; rm -rf "$work"' EXIT
+trap 'stop_clients; stop_deployment; rm -rf "$work"' EXIT
 
 # The flags of Kafka's own start scripts, with twice their heap. The coordinator does not log each join.
 export KAFKA_JVM=${KAFKA_JVM:--Xms2g -Xmx2g -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \
@@ -26,28 +32,45 @@ export KAFKA_JVM=${KAFKA_JVM:--Xms2g -Xmx2g -XX:+UseG1GC -XX:MaxGCPauseMillis=20
 # Members do not heartbeat between measurements, so their sessions are long on both sides.
 sessions=(group.consumer.session.timeout.ms=3600000 group.consumer.max.session.timeout.ms=3600000)
 host_options=(--set "${sessions[0]}" --set "${sessions[1]}")
+# Nor do the placeholders of one measurement expire during the next.
+host_options+=(--set upstream.offsets.session.timeout.ms=1800000)
 
 figure() { sed -n "s/.*\"$1\":\([0-9.]*\).*/\1/p" <<<"$result"; }
 
-# read_result LABEL: sets $result to the client's next line.
+# record MEASURE VALUE
+record() { echo "$1 $server $2" >>"${BENCH_FIGURES:-/dev/null}"; }
+
+# Of an even number of lines, it takes the greater one.
+median() { sort -g | awk '{ line[NR] = $0 } END { print line[int(NR / 2) + 1] }'; }
+
+# read_result LABEL: sets $result to the next line of the client of $server.
 read_result() {
-  read -r result <&"$from_client" || fail "the client ended during: $1"
-  echo "$1 $result"
+  read -r result <&"${from_client[$server]}" || fail "the client ended during: $server $1"
+  echo "$server $1 $result"
 }
-# start_client LABEL MEMBERS PORT...
+
+# start_client MEMBERS PORT...
 start_client() {
-  coproc fleet { exec "$build/bin/failover_load" $(($2 / 100)) "${@:3}"; }
-  client=$! from_client=${fleet[0]} to_client=${fleet[1]}
-  read_result "$1 join"
+  local input output
+  mkfifo "$work/input" "$work/output"
+  "$build/bin/failover_load" $(($1 / 100)) "${@:2}" <"$work/input" >"$work/output" &
+  client[$server]=$!
+  exec {input}>"$work/input" {output}<"$work/output"
+  rm "$work/input" "$work/output"
+  to_client[$server]=$input from_client[$server]=$output
+  read_result join
 }
+
 # tell_client LABEL COMMAND NUMBER
 tell_client() {
-  echo "$2 $3" >&"$to_client"
+  echo "$2 $3" >&"${to_client[$server]}"
   read_result "$1"
 }
-stop_client() {
-  [ -z "$client" ] || { kill "$client" && wait "$client"; } 2>/dev/null || true
-  client=''
+
+stop_clients() {
+  local pid
+  for pid in "${client[@]}"; do { kill "$pid" && wait "$pid"; } 2>/dev/null || true; done
+  client=()
 }
 
 broker_data() {
@@ -82,48 +105,89 @@ start_hosts() {
   await_settled
 }
 
-failover() {
-  local round n ours=() theirs=() stopped without_broker
-  start_client kafka "$members" "$kafka_port" $((kafka_port + 1)) $((kafka_port + 2))
-  for ((round = 0; round < rounds; ++round)); do
-    tell_client "kafka steady" serve "$warm"
-    kill_broker "kafka kill -9 of a broker"
-    theirs+=("$(figure all_groups_seconds)")
-    restore_broker
-  done
-  stop_client
-
-  deployment=failover
+# deploy NAME HOST...: replaces the running hosts with those of $server's deployment of that name.
+deploy() {
+  [ "$deployment" != "$1$server" ] || return 0
+  kill_hosts
+  deployment=$1$server muster=${executable[$server]}
   configure_hosts
-  start_hosts 1 2 3
+  start_hosts "${@:2}"
   # The balancer has to see all hosts before the client connects.
   sleep 2
-  start_client muster "$members" "$port"
-  tell_client "muster steady" serve "$warm"
+}
+
+fault_times() { echo "$(figure all_groups_seconds) $(figure all_commits_seconds)"; }
+
+# add_row TOPICS FAULT TIMES
+add_row() { echo "$server|$1|$2|${3/ /|}" >>"$work/faults"; }
+
+# kill_hosts_in_turn TOPICS MEASURE
+kill_hosts_in_turn() {
+  local round n times
+  deploy failover 1 2 3
   for ((round = 0; round < rounds; ++round)); do
     n=$((round % 3 + 1))
-    tell_client "muster kill -9 of a host" kill "${host_pid[$n]}"
-    ours+=("$(figure all_groups_seconds)")
+    tell_client "kill -9 of a host, topics=$1" kill "${host_pid[$n]}"
+    fault_times >>"$work/$2.$server"
     kill_host $n
     start_hosts $n
   done
-  n=$((rounds % 3 + 1))
-  tell_client "muster SIGSTOP of a host" stop "${host_pid[$n]}"
-  stopped=$(figure all_groups_seconds)
-  kill_host $n
-  start_hosts $n
-  kill_broker "muster kill -9 of a broker"
-  without_broker=$(figure all_groups_seconds)
-  stop_client
-  kill_hosts
+  times=$(median <"$work/$2.$server")
+  add_row "$1" "kill -9 of a host" "$times"
+  record "$2" "${times% *}"
+}
 
-  awk -v members="$members" -v rounds="$rounds" -v stopped="$stopped" -v broker="$without_broker" \
-    -v ours="$(printf '%s\n' "${ours[@]}" | sort -g | tail -1)" -v theirs="$(printf '%s\n' "${theirs[@]}" | sort -g | head -1)" 'BEGIN {
-    printf "\nseconds until all groups of %d members are served again\n", members
-    printf "  Kafka, kill -9 of a broker, best of %d   %6.2f\n", rounds, theirs
-    printf "  Muster, kill -9 of a host, worst of %d   %6.2f  ratio %.3f (target: at most 0.25)\n", rounds, ours, ours / theirs
-    printf "  Muster, SIGSTOP of a host               %6.2f  ratio %.3f\n", stopped, stopped / theirs
-    printf "  Muster, kill -9 of a broker             %6.2f  ratio %.3f\n\n", broker, broker / theirs }'
+other_faults() {
+  deploy failover 1 2 3
+  tell_client "SIGSTOP of a host" stop "${host_pid[1]}"
+  add_row 1000 "SIGSTOP of a host" "$(fault_times)"
+  kill_host 1
+  start_hosts 1
+  kill_broker "kill -9 of a broker"
+  add_row 1000 "kill -9 of a broker" "$(fault_times)"
+  restore_broker
+}
+
+kill_brokers_in_turn() {
+  local round times
+  start_client "$members" "$kafka_port" $((kafka_port + 1)) $((kafka_port + 2))
+  tell_client commit commit 100
+  for ((round = 0; round < rounds; ++round)); do
+    [ $round = 0 ] || restore_broker
+    tell_client steady serve "$warm"
+    kill_broker "kill -9 of a broker"
+    fault_times >>"$work/kafka"
+    ! $is_brief || break
+  done
+  times=$(sort -g "$work/kafka" | sed -n 1p)
+  add_row 1000 "kill -9 of a broker" "$times"
+  record failover_1000_topics_s "${times% *}"
+}
+
+has_other_topics() { [ "$(find "$(broker_data)" -maxdepth 1 -name 'other-*' | wc -l)" -ge 250 ]; }
+
+failover() {
+  # All joins come first, so that no server is measured on cold brokers.
+  for server in "${servers[@]}"; do
+    deploy failover 1 2 3
+    start_client "$members" "$port"
+    tell_client commit commit 100
+  done
+  for server in muster ${BENCH_RELEASE:+release}; do kill_hosts_in_turn 1 failover_1_topic_s; done
+  tell_client topics topics 999
+  wait_for 120 "the brokers to create the topics" has_other_topics
+  for server in "${servers[@]}"; do kill_hosts_in_turn 1000 failover_1000_topics_s; done
+  $is_brief || other_faults
+  stop_clients
+  kill_hosts
+  server=kafka
+  kill_brokers_in_turn
+
+  printf "\nseconds until all groups of %d members are served, and until each has then committed\n" "$members"
+  echo "kills of a host: the median of $rounds; Kafka: its best round"
+  awk -F'|' -v kafka="$(tail -1 "$work/faults" | cut -d'|' -f4)" '
+    BEGIN { printf "%-8s %6s  %-20s %7s %9s %10s\n", "server", "topics", "fault", "served", "of Kafka", "committed" }
+    { printf "%-8s %6d  %-20s %7.2f %9.3f %10.2f\n", $1, $2, $3, $4, $4 / kafka, $5 }' "$work/faults"
 }
 
 status_mb() { awk -v name="$1:" '$1 == name { print $2 / 1024 }' "/proc/${host_pid[1]}/status"; }
@@ -141,27 +205,29 @@ load_once() {
 }
 
 load() {
-  local size
-  for size in 0 "$members" $((members * 10)); do
-    deployment=load$size
-    configure_hosts
-    start_hosts 1
-    if [ "$size" != 0 ]; then
-      sleep 2
-      start_client "muster" "$size" "$port"
-    fi
-    for _ in 1 2 3; do load_once; done >"$work/loads"
-    [ "$size" = 0 ] || tell_client "muster after the load" serve 0
-    echo "$size $(sort -g "$work/loads" | sed -n 2p)" \
-      "$(du -cb "$(broker_data)/__muster_$deployment"-*/*.log | awk 'END { print $1 / 2^20 }')" >>"$work/sizes"
-    stop_client
+  local size round seconds resident peak stored sizes=(0 "$members")
+  ! $is_brief || sizes=()
+  for size in "${sizes[@]}" $((members * 10)); do
+    deploy "load$size" 1
+    [ "$size" = 0 ] || start_client "$size" "$port"
+    for ((round = 0; round < rounds; ++round)); do load_once; done >"$work/loads"
+    [ "$size" = 0 ] || tell_client "after the load" serve 0
+    read -r seconds resident peak < <(median <"$work/loads")
+    stored=$(du -cb "$(broker_data)/__muster_$deployment"-*/*.log | awk 'END { print $1 / 2^20 }')
+    echo "$size $seconds $resident $peak $stored" >>"$work/sizes.$server"
+    stop_clients
     stop_host 1
   done
-  awk 'BEGIN { printf "\none host loads all 50 shards, median of 3\n%10s %9s %12s %9s %9s\n", "members", "seconds", "resident MB", "peak MB", "topic MB" }
+  record load_s "$seconds"
+  record resident_mb "$resident"
+  record stored_mb "$stored"
+  printf '\n%s: one host loads all 50 shards, median of %d\n' "$server" "$rounds"
+  awk 'BEGIN { printf "%10s %9s %12s %9s %9s\n", "members", "seconds", "resident MB", "peak MB", "topic MB" }
     { printf "%10d %9.2f %12.0f %9.0f %9.1f\n", $1, $2, $3, $4, $5; for (i = 2; i <= 5; ++i) value[NR, i] = $i }
     function growth(i,  small) { small = value[2, i] - value[1, i]; return small > 0 ? sprintf("%.2f", (value[3, i] - value[1, i]) / small / 10) : "-" }
-    END { printf "%10s %9s %12s %9s %9s\n", "growth", growth(2), growth(3), growth(4), growth(5)
-      print "growth is the cost per member, above that of no members, at the larger size over the smaller; 1 is linear" }' "$work/sizes"
+    END { if (NR < 3) exit
+      printf "%10s %9s %12s %9s %9s\n", "growth", growth(2), growth(3), growth(4), growth(5)
+      print "growth is the cost per member, above that of no members, at the larger size over the smaller; 1 is linear" }' "$work/sizes.$server"
 }
 
 taken=$(address_in_use)
@@ -170,6 +236,6 @@ taken=$(address_in_use)
 start_brokers "${sessions[@]}" leader.imbalance.check.interval.seconds=5
 start_balancer
 # The failover comes last, because it leaves a broker dead.
-[[ " $* " != *" load "* ]] || load
+[[ " $* " != *" load "* ]] || for server in "${servers[@]}"; do load; done
 [[ " $* " != *" failover "* ]] || failover
 echo "the benchmark took $SECONDS s"

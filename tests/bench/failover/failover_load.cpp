@@ -1,17 +1,26 @@
 // Members of many consumer groups (KIP-848) that follow their coordinators through a failure.
 //
-//   failover_load GROUPS PORT...
+//   failover_load [--idle] GROUPS PORT...
 //
 // The ports are bootstrap servers on 127.0.0.1. The tool joins 100 members to each group, and then
 // runs the commands on its standard input. It prints a JSON line after the join and each command.
 //   serve SECONDS   heartbeats for that long, and until every group has been served
 //   kill PID        heartbeats until every member has been served, sends SIGKILL, and does so again
 //   stop PID        the same with SIGSTOP
+//   commit COUNT    commits the offsets of that many partitions of each group
+//   topics COUNT    creates that many topics of one partition, to which nobody subscribes
+// After a signal, each group commits one offset as soon as all groups have been served.
+// With --idle there are no commands. Members heartbeat at the interval that the server gives them,
+// and the tool prints a line every 5 s until it is killed.
 // It fails if a member loses its id or its epoch. docs/performance.md describes the method.
 #include <muster/protocol/messages/consumer_group_heartbeat_request.hpp>
 #include <muster/protocol/messages/consumer_group_heartbeat_response.hpp>
+#include <muster/protocol/messages/create_topics_request.hpp>
+#include <muster/protocol/messages/create_topics_response.hpp>
 #include <muster/protocol/messages/find_coordinator_request.hpp>
 #include <muster/protocol/messages/find_coordinator_response.hpp>
+#include <muster/protocol/messages/offset_commit_request.hpp>
+#include <muster/protocol/messages/offset_commit_response.hpp>
 
 #include <csignal>
 #include <cstdio>
@@ -31,6 +40,7 @@ using protocol::ConsumerGroupHeartbeatResponse;
 
 constexpr const char* loopback = "127.0.0.1";
 constexpr std::int16_t heartbeat_version = 1;
+constexpr std::int16_t commit_version = 9;
 constexpr std::int16_t lookup_version = 6;
 constexpr std::int16_t coordinator_load_in_progress = 14;
 constexpr std::int16_t coordinator_not_available = 15;
@@ -53,18 +63,20 @@ struct Member {
   std::int32_t epoch = 0;
   std::vector<std::int32_t> partitions;
   bool sends_all_fields = true;  // as a client does after a change or an error
+  Clock::time_point due;         // with --idle
 };
 
 struct Group;
-struct Heartbeat {
+struct Call {
   Group* group;
   Member* member;
+  bool is_commit = false;
 };
 
 struct Group {
   std::string id = fresh("group-");
   std::vector<Member> members{group_size};
-  Link<Heartbeat>* coordinator = nullptr;
+  Link<Call>* coordinator = nullptr;
   std::size_t in_flight = 0;
   Clock::time_point reconcile_at;
   bool stable = false;
@@ -73,6 +85,7 @@ struct Group {
   std::size_t served = 0;
   Clock::time_point last_served;
   bool interrupted = false;
+  bool committed = false;
 };
 
 // What has happened since `start`.
@@ -85,12 +98,16 @@ struct Phase {
   std::size_t groups_served = 0;
   std::size_t groups_fully_served = 0;  // each member at least once
   double all_groups_seconds = 0;
+  std::int32_t partitions_to_commit = 0;
+  std::size_t groups_committed = 0;
+  double all_commits_seconds = 0;
   Clock::duration longest_pause{};
 };
 
 class Fleet {
  public:
-  Fleet(std::size_t groups, const std::vector<std::uint16_t>& ports) : groups_(groups) {
+  Fleet(std::size_t groups, const std::vector<std::uint16_t>& ports, bool idles)
+      : control_port_(ports.front()), idles_(idles), groups_(groups) {
     KafkaConnection control(loopback, ports.front());
     create_topic(control, topic_, group_size);
     for (const std::uint16_t port : ports) bootstrap_.emplace_back(loopback, port);
@@ -98,6 +115,7 @@ class Fleet {
 
   void join() {
     run_phase([&] { return phase_.groups_stable == groups_.size(); });
+    if (idles_) return;
     joined_ = true;
     for (Group& group : groups_) group.coordinator = nullptr;
     link_by_port_and_number_.clear();
@@ -108,51 +126,75 @@ class Fleet {
       return phase_.groups_served == groups_.size() && seconds_since(phase_.start) >= seconds;
     });
   }
-  void serve_all_members() {
-    run_phase([&] { return phase_.groups_fully_served == groups_.size(); });
+  void serve_all_members(std::int32_t partitions_to_commit = 0) {
+    run_phase([&] { return phase_.groups_fully_served == groups_.size(); }, partitions_to_commit);
+  }
+  void commit(std::int32_t partitions) {
+    run_phase([] { return true; }, partitions);
+  }
+  void add_topics(int count) {
+    phase_ = {};
+    KafkaConnection control(loopback, control_port_);
+    protocol::CreateTopicsRequest request;
+    std::deque<std::string> names;
+    for (; count > 0; --count)
+      request.topics.push_back({names.emplace_back(fresh("other-")), 1, 1, {}, {}});
+    protocol::Buffer body;
+    const auto response = control.ask<protocol::CreateTopicsResponse>(request, 7, body);
+    for (const auto& topic : response.topics) {
+      if (topic.error_code == 0) continue;
+      throw std::runtime_error("CreateTopics failed with error " +
+                               std::to_string(topic.error_code));
+    }
   }
   void report() const;
 
  private:
   using Lookup = std::map<std::string_view, Group*>;
 
-  void run_phase(const std::function<bool()>& done);
+  void run_phase(const std::function<bool()>& done, std::int32_t partitions_to_commit = 0);
   void look_up_coordinators();
   void take_coordinators(const Lookup& lookup, protocol::Bytes body);
   void send_heartbeats(Group& group);
   void send_heartbeat(Group& group, Member& member);
-  void take_heartbeat(Heartbeat heartbeat, protocol::Bytes body, Clock::time_point sent_at);
+  void take_heartbeat(Call heartbeat, protocol::Bytes body, Clock::time_point sent_at);
   void reconcile(Group& group, Member& member, const ConsumerGroupHeartbeatResponse& response);
+  void send_commit(Group& group);
+  void take_commit(Call call, protocol::Bytes body);
   void count_served(Group& group);
   void receive_until(Clock::time_point end);
 
-  static void heartbeat_failed(Heartbeat heartbeat) {
-    --heartbeat.group->in_flight;
-    heartbeat.group->coordinator = nullptr;
-    heartbeat.group->interrupted = true;
-    heartbeat.member->sends_all_fields = true;
+  static void call_failed(Call call) {
+    --call.group->in_flight;
+    call.group->coordinator = nullptr;
+    call.group->interrupted = true;
+    call.member->sends_all_fields = true;
+    call.member->due = {};
   }
   Link<Lookup>& bootstrap() { return bootstrap_[lookup_failures_ % bootstrap_.size()]; }
 
+  const std::uint16_t control_port_;
+  const bool idles_;
   const std::string topic_ = fresh("bench-");
   protocol::Uuid topic_id_{};
   std::vector<Group> groups_;
   std::deque<Link<Lookup>> bootstrap_;
   std::size_t lookup_failures_ = 0;
-  std::deque<Link<Heartbeat>> links_;
-  std::map<std::pair<std::int32_t, std::size_t>, Link<Heartbeat>*> link_by_port_and_number_;
+  std::deque<Link<Call>> links_;
+  std::map<std::pair<std::int32_t, std::size_t>, Link<Call>*> link_by_port_and_number_;
   Phase phase_;
   bool joined_ = false;
 };
 
-void Fleet::run_phase(const std::function<bool()>& done) {
+void Fleet::run_phase(const std::function<bool()>& done, std::int32_t partitions_to_commit) {
   phase_ = {};
+  phase_.partitions_to_commit = partitions_to_commit;
   for (Group& group : groups_) {
     group.served = 0;
     group.last_served = phase_.start;
-    group.interrupted = false;
+    group.interrupted = group.committed = false;
   }
-  while (!done()) {
+  while (!done() || (partitions_to_commit > 0 && phase_.groups_committed < groups_.size())) {
     const auto now = Clock::now();
     if (now - phase_.last_progress > patience) {
       throw std::runtime_error("no progress for two minutes; " +
@@ -160,7 +202,7 @@ void Fleet::run_phase(const std::function<bool()>& done) {
                                " of " + std::to_string(groups_.size()) + " groups were served");
     }
     for (Group& group : groups_) send_heartbeats(group);
-    for (auto& link : links_) link.flush(heartbeat_failed);
+    for (auto& link : links_) link.flush(call_failed);
     look_up_coordinators();
     receive_until(now + tick);
   }
@@ -200,7 +242,14 @@ void Fleet::take_coordinators(const Lookup& lookup, protocol::Bytes body) {
 // A stable group has one heartbeat in flight. The members of any other group send theirs together.
 void Fleet::send_heartbeats(Group& group) {
   if (group.coordinator == nullptr || group.in_flight != 0) return;
-  if (group.stable) {
+  if (group.stable && idles_) {
+    const auto now = Clock::now();
+    for (Member& member : group.members) {
+      if (member.due <= now && group.coordinator != nullptr) send_heartbeat(group, member);
+    }
+  } else if (group.stable) {
+    const bool commits = phase_.partitions_to_commit > 0 && phase_.groups_served == groups_.size();
+    if (commits && !group.committed) return send_commit(group);
     if (joined_) send_heartbeat(group, group.members[group.turn]);
   } else if (group.coordinator->in_flight() < group_size && Clock::now() >= group.reconcile_at) {
     for (Member& member : group.members) {
@@ -223,17 +272,48 @@ void Fleet::send_heartbeat(Group& group, Member& member) {
     }
   }
   ++group.in_flight;
-  const Heartbeat heartbeat{&group, &member};
-  if (!group.coordinator->add(request, heartbeat_version, heartbeat)) heartbeat_failed(heartbeat);
+  const Call heartbeat{&group, &member};
+  if (!group.coordinator->add(request, heartbeat_version, heartbeat)) call_failed(heartbeat);
 }
 
-void Fleet::take_heartbeat(Heartbeat heartbeat, protocol::Bytes body, Clock::time_point sent_at) {
+void Fleet::send_commit(Group& group) {
+  Member& member = group.members[group.turn];
+  protocol::OffsetCommitRequest request;
+  request.group_id = group.id;
+  request.member_id = member.id;
+  request.generation_id_or_member_epoch = member.epoch;
+  auto& topic = request.topics.emplace_back();
+  topic.name = topic_;
+  for (std::int32_t index = 0; index < phase_.partitions_to_commit; ++index) {
+    topic.partitions.emplace_back().partition_index = index;
+  }
+  ++group.in_flight;
+  const Call call{&group, &member, true};
+  if (!group.coordinator->add(request, commit_version, call)) call_failed(call);
+}
+
+void Fleet::take_commit(Call call, protocol::Bytes body) {
+  const auto response = read_answer<protocol::OffsetCommitResponse>(body, commit_version);
+  for (const auto& partition : response.topics.at(0).partitions) {
+    const std::int16_t error = partition.error_code;
+    if (error == 0) continue;
+    if (coordinator_load_in_progress <= error && error <= not_coordinator) return call_failed(call);
+    throw std::runtime_error("a commit of " + call.group->id + " got error " +
+                             std::to_string(error));
+  }
+  --call.group->in_flight;
+  call.group->committed = true;
+  ++phase_.groups_committed;
+  phase_.all_commits_seconds = seconds_since(phase_.start);
+}
+
+void Fleet::take_heartbeat(Call heartbeat, protocol::Bytes body, Clock::time_point sent_at) {
   Group& group = *heartbeat.group;
   Member& member = *heartbeat.member;
   const auto response = read_answer<ConsumerGroupHeartbeatResponse>(body, heartbeat_version);
   const std::int16_t error = response.error_code;
   if (error == coordinator_not_available || error == not_coordinator) {
-    return heartbeat_failed(heartbeat);
+    return call_failed(heartbeat);
   }
   --group.in_flight;
   member.sends_all_fields = error != 0;
@@ -247,6 +327,7 @@ void Fleet::take_heartbeat(Heartbeat heartbeat, protocol::Bytes body, Clock::tim
                              " and epoch " + std::to_string(response.member_epoch));
   }
   ++phase_.heartbeats;
+  member.due = sent_at + std::chrono::milliseconds(response.heartbeat_interval_ms);
   if (!group.stable) return reconcile(group, member, response);
   // The server may have responded to an earlier heartbeat before it got the signal.
   if (sent_at >= phase_.start) count_served(group);
@@ -269,7 +350,11 @@ void Fleet::reconcile(Group& group, Member& member,
   group.stable = std::ranges::all_of(group.members, [&](const Member& other) {
     return other.epoch == member.epoch && other.partitions.size() == 1;
   });
-  if (group.stable) ++phase_.groups_stable;
+  if (!group.stable) return;
+  ++phase_.groups_stable;
+  // They have joined together, but real members do not heartbeat in step.
+  auto due = Clock::now();
+  for (Member& other : group.members) other.due = due += tick;
 }
 
 void Fleet::count_served(Group& group) {
@@ -294,7 +379,11 @@ void Fleet::receive_until(Clock::time_point end) {
     ::poll(entries.data(), entries.size(), static_cast<int>(std::max(left, 0ms).count()));
     for (std::size_t i = 0; i + 1 < entries.size(); ++i) {
       if (entries[i].revents == 0) continue;
-      links_[i].receive(std::bind_front(&Fleet::take_heartbeat, this), heartbeat_failed);
+      links_[i].receive(
+          [&](Call call, protocol::Bytes body, Clock::time_point sent_at) {
+            call.is_commit ? take_commit(call, body) : take_heartbeat(call, body, sent_at);
+          },
+          call_failed);
     }
     if (entries.back().revents == 0) continue;
     bootstrap().receive([&](const Lookup& lookup, protocol::Bytes body,
@@ -308,13 +397,20 @@ void Fleet::report() const {
   std::printf(
       "{\"members\":%zu,\"seconds\":%.2f,\"all_groups_seconds\":%.3f,"
       "\"longest_pause_seconds\":%.3f,\"groups_interrupted\":%td,\"heartbeats_per_second\":%.0f,"
-      "\"client_cpu_percent\":%.0f}\n",
+      "\"all_commits_seconds\":%.3f,\"client_cpu_percent\":%.0f}\n",
       groups_.size() * group_size, seconds, phase_.all_groups_seconds,
       std::chrono::duration<double>(phase_.longest_pause).count(),
       std::ranges::count_if(groups_, &Group::interrupted),
-      static_cast<double>(phase_.heartbeats) / seconds,
+      static_cast<double>(phase_.heartbeats) / seconds, phase_.all_commits_seconds,
       (cpu_seconds(::getpid()) - phase_.cpu_at_start) / seconds * 100);
   std::fflush(stdout);
+}
+
+[[noreturn]] void idle(Fleet& fleet) {
+  for (;;) {
+    fleet.serve(5);
+    fleet.report();
+  }
 }
 
 void run_commands(Fleet& fleet) {
@@ -322,15 +418,21 @@ void run_commands(Fleet& fleet) {
   int number = 0;
   while (std::cin >> command) {
     const bool signals = command == "kill" || command == "stop";
-    if (!(std::cin >> number) || (signals ? number <= 0 : command != "serve")) {
-      throw std::runtime_error("the commands are serve SECONDS, kill PID and stop PID");
+    const bool is_positive = signals || command == "commit" || command == "topics";
+    if (!(std::cin >> number) || (is_positive ? number <= 0 : command != "serve")) {
+      throw std::runtime_error(
+          "the commands are serve SECONDS, kill PID, stop PID, commit COUNT and topics COUNT");
     }
     if (signals) {
       fleet.serve_all_members();
       if (::kill(number, command == "kill" ? SIGKILL : SIGSTOP) != 0) {
         throw std::runtime_error("cannot signal process " + std::to_string(number));
       }
-      fleet.serve_all_members();
+      fleet.serve_all_members(1);
+    } else if (command == "commit") {
+      fleet.commit(number);
+    } else if (command == "topics") {
+      fleet.add_topics(number);
     } else {
       fleet.serve(number);
     }
@@ -342,18 +444,21 @@ void run_commands(Fleet& fleet) {
 }  // namespace muster::bench
 
 int main(int argc, char** argv) {
-  if (argc < 3) {
-    std::cerr << "usage: failover_load GROUPS PORT...\n";
+  const bool idles = argc > 1 && std::string_view(argv[1]) == "--idle";
+  const int first = idles ? 2 : 1;
+  if (argc < first + 2) {
+    std::cerr << "usage: failover_load [--idle] GROUPS PORT...\n";
     return 2;
   }
   try {
     std::vector<std::uint16_t> ports;
     ports.reserve(static_cast<std::size_t>(argc));
-    for (int i = 2; i < argc; ++i) ports.push_back(static_cast<std::uint16_t>(std::stoi(argv[i])));
-    muster::bench::Fleet fleet(std::stoul(argv[1]), ports);
+    for (int i = first + 1; i < argc; ++i)
+      ports.push_back(static_cast<std::uint16_t>(std::stoi(argv[i])));
+    muster::bench::Fleet fleet(std::stoul(argv[first]), ports, idles);
     fleet.join();
     fleet.report();
-    muster::bench::run_commands(fleet);
+    idles ? muster::bench::idle(fleet) : muster::bench::run_commands(fleet);
   } catch (const std::exception& error) {
     std::cerr << "failover_load: " << error.what() << "\n";
     return 1;

@@ -1,6 +1,8 @@
 """Causes the events on one running server and measures them."""
+import json
 import os
 import random
+import subprocess
 import threading
 import time
 import uuid
@@ -18,7 +20,7 @@ from confluent_kafka.admin import (  # type: ignore[import-not-found]
 from kafka import KafkaProducer  # type: ignore[import-not-found]
 
 from bench.handover.members import Group, MemberProcess, program
-from bench.handover.plan import Case
+from bench.handover.plan import RESTARTS, Case
 from support.cpu import cpu_s
 from support.wait import TIMEOUT_S
 
@@ -29,6 +31,8 @@ ROLLING_PROCESSES, ROLLING_MEMBERS, ROLLING_AWAY_S = 5, 200, 2
 LONGEST_INTERVAL_S = 5
 # A new owner would skip the waiting records if its predecessor had made no automatic commit yet.
 FIRST_COMMIT_S = 6
+# On a crowded host, a group keeps the short interval for this long after a change.
+CHANGED_FOR_S = 60
 
 
 @dataclass
@@ -37,6 +41,7 @@ class Result:
 
     samples: dict[Case, list[float]] = field(default_factory=dict)
     cpu: dict[str, dict[str, tuple[float, float]]] = field(default_factory=dict)  # Phase, process: CPU and wall seconds.
+    idle_rates: list[int] = field(default_factory=list)  # Heartbeats a second, over 5 s each.
     overlaps: list[str] = field(default_factory=list)
     warnings: dict[str, Counter[str]] = field(default_factory=dict)  # By client.
     failures: list[str] = field(default_factory=list)
@@ -59,10 +64,10 @@ class Run:
         self.result = Result()
 
     def measure(self, cases: Sequence[Case]) -> Result:
-        if small := [case for case in cases if case.event != "rolling"]:
+        if small := [case for case in cases if case.event not in RESTARTS]:
             self.together([("small groups", partial(self.small_groups, small))])
         for case in cases:
-            if case.event == "rolling":
+            if case.event in RESTARTS:
                 self.together([(" ".join(case), partial(self.rolling, case))])
         return self.result
 
@@ -139,6 +144,25 @@ class Run:
         self.result.cpu[phase] = {name: (seconds - before[name], time.monotonic() - began)
                                   for name, seconds in used().items()}
 
+    @contextmanager
+    def crowd(self) -> Iterator[None]:
+        """Adds idle members in groups of 100, and waits until the groups that were there before count as idle too."""
+        began = time.monotonic()
+        command = [f"{os.environ['MUSTER_BUILD']}/bin/failover_load", "--idle",
+                   str(int(os.environ.get("BENCH_MEMBERS", "100000")) // 100), self.bootstrap.rpartition(":")[2]]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as tool:
+            assert tool.stdout
+            try:
+                # Its first line follows the joins, and three more outlast the delays that those have caused.
+                for number, _ in enumerate(tool.stdout):
+                    if number >= 3 and time.monotonic() > began + CHANGED_FOR_S:
+                        break
+                yield
+                assert tool.poll() is None, "the idle members have failed"
+            finally:
+                tool.kill()
+            self.result.idle_rates += [json.loads(line)["heartbeats_per_second"] for line in tool.stdout]
+
     def fill(self, group: Group, processes: Iterable[MemberProcess], *, reading: bool = True) -> None:
         """Starts a member in each of `processes`, at random times so that their heartbeats are not in step."""
         members = list(processes)
@@ -209,6 +233,8 @@ class Run:
             topic = self.new_topic(ROLLING_MEMBERS)
             group = stack.enter_context(self.group(case.protocol, case.client, topic, ROLLING_MEMBERS))
             self.fill(group, processes * (ROLLING_MEMBERS // ROLLING_PROCESSES), reading=False)
+            if case.event == "crowded":
+                stack.enter_context(self.crowd())
             began = time.time()
             with self.cpu_of(" ".join(case)):
                 for process in processes:

@@ -13,9 +13,9 @@ from pathlib import Path
 
 from bench.handover.events import ROLLING_MEMBERS, Result, Run
 from bench.handover.members import program
-from bench.handover.plan import KAFKAS, Case, Plan, as_on
+from bench.handover.plan import KAFKAS, RESTARTS, Case, Plan, as_on
 
-COLUMNS = ("kafka", "tuned", "embedded", "gateway", "hosts")
+COLUMNS = ("kafka", "tuned", "release", "embedded", "gateway", "hosts")
 
 
 def rounds() -> int:
@@ -52,7 +52,7 @@ def measure(folder: Path, server: str, bootstrap: str, pids: str, words: list[st
 def print_times(plan: Plan, results: dict[str, Result]) -> None:
     def median(server: str, case: Case) -> float | None:
         samples = results[server].samples.get(as_on(server, case), []) if server in results else []
-        return statistics.median(samples) if len(samples) == (1 if case.event == "rolling" else rounds()) else None
+        return statistics.median(samples) if len(samples) == (1 if case.event in RESTARTS else rounds()) else None
 
     def cell(server: str, case: Case) -> str:
         seconds, baseline = median(server, case), median("kafka", case)
@@ -61,7 +61,7 @@ def print_times(plan: Plan, results: dict[str, Result]) -> None:
         return f"{seconds:.2f}" + (f" ({seconds / baseline:.3f})" if baseline and server != "kafka" else "")
 
     print(f"\nSeconds from the event until the last new owner has its first record; median of {rounds()}.")
-    print(f"rolling: seconds without an owner, summed over {ROLLING_MEMBERS} partitions, in one restart of "
+    print(f"rolling, crowded: seconds without an owner, summed over {ROLLING_MEMBERS} partitions, in one restart of "
           f"{ROLLING_MEMBERS} members.")
     print("In brackets: the ratio to Kafka with its defaults. Kafka's figures for server-side are those for classic.")
     print(f"{'event':8}{'protocol':12}{'client':11}" + "".join(f"{server:>17}" for server in results))
@@ -73,11 +73,23 @@ def print_times(plan: Plan, results: dict[str, Result]) -> None:
         print(f"Left out: {reason}.")
 
 
+def record_restarts(results: dict[str, Result]) -> None:
+    with Path(os.environ.get("BENCH_FIGURES") or os.devnull).open("a") as figures:
+        for server, name in ("embedded", "muster"), ("release", "release"), ("kafka", "kafka"):
+            for event, figure in zip(RESTARTS, ("rolling_empty_s", "rolling_crowded_s")):
+                for seconds in results.get(server, Result()).samples.get(Case(event, "consumer", "librdkafka"), []):
+                    print(figure, name, f"{seconds:.1f}", file=figures)
+
+
 def report(folder: Path, words: list[str]) -> None:
     plan = Plan(words)
     results: dict[str, Result] = {server: pickle.loads((folder / f"{server}.result").read_bytes())
                                   for server in COLUMNS if server in plan.servers}
     print_times(plan, results)
+    record_restarts(results)
+    for server, result in results.items():
+        if result.idle_rates:
+            print(f"{server}: the idle members sent {min(result.idle_rates)} to {max(result.idle_rates)} heartbeats a second.")
     print("\nThe servers' CPU during the events, in percent of one core. It includes producing and fetching,")
     print(f"and Kafka's JIT compiler. Times grow when the whole machine nears {100 * (os.cpu_count() or 1)}.")
     for server, result in results.items():

@@ -1,4 +1,5 @@
 """Turns the words of the command line into what is measured."""
+import os
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -8,7 +9,8 @@ from bench.handover.members import CLIENTS
 SERVERS = ("kafka", "gateway", "hosts", "tuned", "embedded")
 KAFKAS = ("kafka", "tuned")
 PROTOCOLS = ("consumer", "classic", "server-side", "streams", "share")
-EVENTS = ("join", "leave", "kill", "rolling")
+EVENTS = ("join", "leave", "kill", "rolling", "crowded")
+RESTARTS = ("rolling", "crowded")
 
 
 class Case(NamedTuple):
@@ -29,14 +31,18 @@ class Plan:
         self._words = words
         self.servers, self.protocols, self.clients, self.events = (
             [word for word in kind if word in words] or list(kind) for kind in kinds.values())
+        if os.environ.get("BENCH_RELEASE"):
+            self.servers.append("release")
 
     def omission(self, case: Case) -> str | None:
         """Returns why a selected case is not measured, if so."""
         if case.protocol == "streams" and case.client != "java":
             return "only Java has Kafka Streams"
-        if case.event in ("kill", "rolling") and case.protocol in ("streams", "share"):
+        if case.event == "crowded" and case.event not in self._words:
+            return "the restart beside idle members runs only if `crowded` is named"
+        if case.event in ("kill", *RESTARTS) and case.protocol in ("streams", "share"):
             return "streams and share groups are measured for join and leave only"
-        if case.event == "rolling" and not (
+        if case.event in RESTARTS and not (
                 (case.protocol == "consumer" or case.protocol in self._words)
                 and (case.client == "librdkafka" or case.client in self._words)):
             return "a rolling restart uses consumer and librdkafka, unless other protocols or clients are named"
