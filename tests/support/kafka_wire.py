@@ -46,6 +46,13 @@ def api_key(api: str) -> int:
     return int(SCHEMAS[api + 'Request']['apiKey'])
 
 
+def errors_in(value: object) -> set[int]:
+    """Returns the error codes at all levels of a response."""
+    if isinstance(value, dict):
+        return ({value.get('ErrorCode', 0)} | errors_in(list(value.values()))) - {0}
+    return set().union(*map(errors_in, value)) if isinstance(value, list) else set()
+
+
 def varint(value: int) -> bytes:
     return bytes([value]) if value < 0x80 else bytes([value & 0x7f | 0x80]) + varint(value >> 7)
 

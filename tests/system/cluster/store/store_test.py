@@ -12,8 +12,9 @@ import unittest
 from pathlib import Path
 
 from support.host import BUILD, MUSTER, command_line
+from support.record_batch import crc32c
 from support.wait import TIMEOUT_S, wait_for
-from system.gateway.relay.processes_test import GROUP_AUTHORIZATION_FAILED, ProcessTest, crc32c
+from system.gateway.relay.processes_test import GROUP_AUTHORIZATION_FAILED, ProcessTest
 
 LIBRARY = BUILD / "plugins/kafka/kafka.so"
 SHARDS = 3

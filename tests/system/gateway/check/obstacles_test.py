@@ -3,10 +3,10 @@ import re
 import unittest
 from contextlib import suppress
 
+from support.record_batch import BATCH
 from support.wait import wait_for
 from system.gateway.check import check_test
 from system.gateway.check.check_test import ALL, CLUSTER, DESCRIBE_CONFIGS, GROUP, LITERAL, PREFIXED, READ, TOPIC, TRANSACTIONAL_ID, WRITE
-from system.gateway.relay.processes_test import BATCH
 
 CREATE, DELETE, DENY = 5, 6, 2
 UNKNOWN_SERVER_ERROR, LOAD_IN_PROGRESS, STORAGE_ERROR = -1, 14, 56

@@ -2,7 +2,6 @@
 
 import base64
 import os
-import struct
 import tempfile
 import time
 import unittest
@@ -10,29 +9,11 @@ from pathlib import Path
 
 from support.host import Host
 from support.kafka_wire import Connection, LoginError, salted_password, trusting
+from support.record_batch import BATCH
 from support.wait import wait_for
 
 GROUP_AUTHORIZATION_FAILED, ILLEGAL_SASL_STATE, SASL_AUTHENTICATION_FAILED = 30, 34, 58
 INVALID_TOPIC_EXCEPTION, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, OPERATION_NOT_ATTEMPTED = 17, 53, 55
-
-
-def crc32c(data):
-    crc = 0xFFFFFFFF
-    for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = (crc >> 1) ^ (0x82F63B78 * (crc & 1))
-    return crc ^ 0xFFFFFFFF
-
-
-def batch():
-    """One record with a value of 4,096 bytes. Its two long lengths are zigzag varints."""
-    record = b"\x8e\x40" + b"\0\0\0\x01" + b"\x80\x40" + b"v" * 4096 + b"\0"
-    signed = struct.pack(">hiqqqhii", 0, 0, 0, 0, -1, -1, -1, 1) + record
-    return struct.pack(">qiibI", 0, 9 + len(signed), -1, 2, crc32c(signed)) + signed
-
-
-BATCH = batch()
 
 
 class ProcessTest(unittest.TestCase):

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from support.host import CHECKOUT, MUSTER, Host, command_line
-from support.kafka_wire import api_key, trusting
+from support.kafka_wire import api_key, errors_in, trusting
 from support.wait import TIMEOUT_S, wait_for
 from system.cluster.store.store_test import GROUP_CONFIG, SHARDS, StoreTest
 from system.gateway.versions.versions_test import array, exchange, string
@@ -21,12 +21,6 @@ NEWER_APIS = ["ConsumerGroupHeartbeat", "ConsumerGroupDescribe", "ShareGroupHear
               "StreamsGroupTopologyDescriptionUpdate"]
 HAS_NEWER_APIS = not os.environ.get("KAFKA_VERSION", "").startswith("3.")
 TIMEOUT_CONFIG = "consumer.session.timeout.ms"
-
-
-def errors_in(value):
-    if isinstance(value, dict):
-        return ({value.get("ErrorCode", 0)} | errors_in(list(value.values()))) - {0}
-    return set().union(*map(errors_in, value)) if isinstance(value, list) else set()
 
 
 class SelectionTest(StoreTest):

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from support.host import MUSTER, Host
-from system.gateway.relay.processes_test import BATCH
+from support.record_batch import BATCH
 from world import ALLOW, ALTER_CONFIGS, DESCRIBE, GROUP, PREFIXED, READ, TOPIC, World, acl
 
 RIGHTS = {
