@@ -4,6 +4,7 @@
 
 #include <muster/protocol/record_batch.hpp>
 
+#include "log/compression.hpp"
 #include "log/format.hpp"
 #include "unit/state_log/fake_partition.hpp"
 
@@ -20,6 +21,7 @@ int main(int argc, char** argv) try {
   kafka.append(store::encode_write({1, -1, 0}, runs));
   kafka.append(store::encode_write({1, -1, 0}, runs));
   kafka.append(store::encode_write({3, 1, 3}, runs));
+  kafka.append(store::encode_compressed_write({4, 3, 3}, store::compress(runs)));
   const protocol::Buffer log = kafka.fetch(0).value();
   std::ofstream(folder / "batches") << protocol::as_text(log);
   std::ofstream values(folder / "values");

@@ -25,6 +25,11 @@ class KafkaStore {
   static constexpr const char* batch_limit_name = "half of the state topic's max.message.bytes";
   static constexpr auto options = upstream::access_options_and(
       {upstream::cluster_name_option,
+       sdk::bool_option("store.compression.enable")
+           .by_default("true")
+           .doc("Compress writes to the state topic, if every running host can read them and has "
+                "this setting.")
+           .since("0.1.0"),
        sdk::list_option("store.check.discard")
            .internal()
            .doc("Set by `muster plugin check` at its end: the scratch spaces to delete.")
@@ -84,6 +89,7 @@ class KafkaStore {
   const std::string cluster_name_;
   const upstream::Access access_;
   const LogSettings log_settings_;
+  const std::uint32_t own_flags_;  // added to those of the host
   client::Cluster cluster_;
   client::Routes routes_;
   std::atomic<bool> closing_{false};

@@ -16,6 +16,7 @@
 #include <base/log_throttle.hpp>
 #include <muster/sdk/shared_store.hpp>
 
+#include "decompressor.hpp"
 #include "hosts/membership.hpp"
 #include "owned_shards.hpp"
 #include "topic/stored_id.hpp"
@@ -32,7 +33,7 @@ inline sdk::Peer to_peer(const Host& host) {
           host.address,
           host.requirements,
           {host.details.begin(), host.details.end()},
-          host.flags};
+          host.flags & ~(reads_compressed_flag | allows_compression_flag)};
 }
 
 struct SpaceSetup {
@@ -90,6 +91,7 @@ class Space {
   StoredId stored_id_;
   StoredEnds stored_ends_{host_, topic_, routes_};
   OwnedShards shards_;
+  Decompressor decompressor_{host_, topic_, setup_.log};
   std::optional<Membership> membership_;
 
   Opened opened_;  // empty once it has been called

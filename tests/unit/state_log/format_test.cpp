@@ -6,6 +6,7 @@
 #include <muster/protocol/record_batch.hpp>
 
 #include "fake_partition.hpp"
+#include "log/compression.hpp"
 #include "log/format.hpp"
 #include "simulation/random.hpp"
 #include "support/contents.hpp"
@@ -13,9 +14,8 @@
 
 namespace muster::kafka_store::fake::format_test {
 
-Kafka version_1_partition() {
-  std::istringstream lines(
-      testing::contents(testing::source_path("tests/unit/state_log/format-1.hex")));
+Kafka stored_partition(const std::string& file) {
+  std::istringstream lines(testing::contents(testing::source_path("tests/unit/state_log/" + file)));
   protocol::Buffer bytes;
   for (std::string line; std::getline(lines, line);) {
     for (std::size_t i = 0; !line.starts_with('#') && i < line.size(); i += 2) {
@@ -29,6 +29,8 @@ Kafka version_1_partition() {
   }
   return kafka;
 }
+
+Kafka version_1_partition() { return stored_partition("format-1.hex"); }
 
 void expect_unreadable(Kafka& kafka, LossCause cause, const std::string& text) {
   const auto state = read_now(kafka);
@@ -58,6 +60,25 @@ TEST(StateFormat, Version1IsWritten) {
   EXPECT_EQ(claim, stored.batches.at(8));
 }
 
+TEST(StateFormat, Version2IsRead) {
+  Kafka kafka = stored_partition("format-2.hex");
+  EXPECT_EQ(read_now(kafka).value(), (State{{"kept", {2, std::string(100, 'x')}}}));
+}
+
+TEST(StateFormat, CutOrOversizedCompressedWriteIsCorrupt) {
+  protocol::Buffer body = compress(encode(0, {{"key", std::string(100, 'v')}}).bytes);
+  std::vector<protocol::Buffer> bodies{{0xFF, 0xFF, 0xFF, 0xFF, 0x0F, 0}};
+  while (!body.empty()) {
+    body.pop_back();
+    bodies.push_back(body);
+  }
+  for (const protocol::Buffer& bad : bodies) {
+    Kafka kafka;
+    kafka.append(encode_compressed_write({}, bad));
+    expect_unreadable(kafka, LossCause::corrupt, "offset 0 is malformed");
+  }
+}
+
 TEST(StateFormat, EmptyPartitionIsAnEmptyState) {
   Kafka kafka;
   EXPECT_EQ(read_now(kafka).value(), State{});
@@ -66,8 +87,8 @@ TEST(StateFormat, EmptyPartitionIsAnEmptyState) {
 
 TEST(StateFormat, NewerVersionStopsTheReader) {
   Kafka kafka = version_1_partition();
-  kafka.append(batch_with_value(protocol::Buffer{0x89, 'M', 'S', 'T', 0, 2}));
-  expect_unreadable(kafka, LossCause::newer_format, "offset 11 has format version 2");
+  kafka.append(batch_with_value(protocol::Buffer{0x89, 'M', 'S', 'T', 0, 3}));
+  expect_unreadable(kafka, LossCause::newer_format, "offset 11 has format version 3");
 }
 
 TEST(StateFormat, StartAboveTheFloorIsCorrupt) {
@@ -127,6 +148,33 @@ TEST(StateMap, AgreesWithAnOrderedMapAndReusesPositions) {
     for (const auto& [key, entry] : model) bytes += key.size() + entry.second.size();
     EXPECT_EQ(map->bytes(), bytes);
   }
+}
+
+TEST(StateMap, KeepsEntriesThroughCompressionAndFreesReplacedOnes) {
+  simulation::Random random(2);
+  auto map = std::make_shared<StateMap>();
+  State model;
+  for (std::uint64_t sequence = 0; sequence < 40'000; ++sequence) {
+    Changes change{{"k" + std::to_string(random.below(1 + random.below(4'000))), std::nullopt}};
+    if (random.chance(800)) {
+      change[0].second = std::to_string(sequence) +
+                         std::string(random.below(random.chance(1) ? 300'000 : 1'000), 'v');
+    }
+    ASSERT_TRUE(apply_runs(encode(sequence, change).bytes, *map));
+    apply_changes(model, sequence, change);
+    if (sequence % 10'000 != 9'999) continue;
+    State by_position;
+    for (std::size_t position = 0; position < map->positions(); ++position) {
+      if (const auto entry = map->at(position)) {
+        by_position[std::string(sdk::as_text(entry->key))] = {
+            entry->sequence, std::string(sdk::as_text(entry->value.value()))};
+      }
+    }
+    ASSERT_TRUE(by_position == model);
+    if (sequence > 20'000) map = std::make_shared<StateMap>(*map);
+    ASSERT_TRUE(to_state(StateSnapshot(map)) == model);
+  }
+  EXPECT_LT(map->held_bytes(), map->bytes() / 4);
 }
 
 }  // namespace muster::kafka_store::fake::format_test

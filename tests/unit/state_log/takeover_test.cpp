@@ -26,6 +26,7 @@ class Contest {
                  .write_bytes = 200,
                  .trim_slack_bytes = random_.below(2'000),
                  .trim_step_bytes = 1 + random_.below(150),
+                 .compress_from_bytes = 0,
                  .expected_offset_rule = expected_offset_rule};
     kafka_.fetch_bytes = 100 + random_.below(4'000);
   }
@@ -98,6 +99,8 @@ class Contest {
       host.log.reset();
     } else if (random_.chance(3)) {
       host.log->release();
+    } else if (random_.chance(30)) {
+      host.log->set_compression(random_.chance(700));
     } else if (random_.chance(100)) {
       host.log->observe_end(kafka_.end);
     } else if (host.head) {
@@ -151,7 +154,8 @@ class Contest {
     for (std::size_t left = random_.below(4); left > 0; --left) {
       // The high keys are rarely written, so only trims keep them.
       changes.emplace_back(sdk::text("key", random_.below(1 + random_.below(30))), std::nullopt);
-      if (random_.chance(700)) changes.back().second = sdk::text(number);
+      if (random_.chance(700))
+        changes.back().second = sdk::text(number, std::string(random_.below(30), '.'));
     }
     commits_.push_back({*host.head, host.log->epoch(), commits_[*host.head].state});
     apply_changes(commits_.back().state, host.sequence, changes);

@@ -7,14 +7,21 @@
 
 namespace muster::kafka_store {
 
+// Flags that only stores see: the host's release reads compressed writes, and its options allow
+// them.
+inline constexpr std::uint32_t reads_compressed_flag = 1U << 29;
+inline constexpr std::uint32_t allows_compression_flag = 1U << 30;
+
 // As muster_peer.
 struct Host {
   std::string id{};
   std::string address{};
-  std::uint32_t flags = 0;  // MUSTER_PEER_*
+  std::uint32_t flags = 0;  // MUSTER_PEER_* and those above
   std::string requirements{};
   std::string details{};  // opaque bytes
 
+  [[nodiscard]] bool reads_compressed() const { return (flags & reads_compressed_flag) != 0; }
+  [[nodiscard]] bool allows_compression() const { return (flags & allows_compression_flag) != 0; }
   bool operator==(const Host&) const = default;
 };
 

@@ -3,12 +3,15 @@
 #include <muster/protocol/record_batch.hpp>
 #include <muster/sdk/text.hpp>
 
+#include "log/compression.hpp"
+
 namespace muster::kafka_store {
 namespace {
 
 // The first byte cannot begin UTF-8 text, so a message typed into the topic never looks like ours.
 constexpr std::uint32_t state_magic = 0x894D5354;
 constexpr std::int16_t state_version = 1;
+constexpr std::int16_t compressed_version = 2;
 constexpr std::int8_t claim_kind = 0;
 constexpr std::int8_t write_kind = 1;
 constexpr std::int8_t loss_mark_kind = 2;
@@ -21,12 +24,12 @@ constexpr std::uint32_t empty_value_type = 1;
 constexpr std::uint32_t value_type = 2;
 
 protocol::Buffer encode_state_record(std::int8_t kind, const std::optional<WriteHeader>& header,
-                                     protocol::Bytes body) {
+                                     protocol::Bytes body, std::int16_t version = state_version) {
   protocol::Buffer value;
   {
     protocol::Writer out(value);
     out.write_uint32(state_magic);
-    out.write_int16(state_version);
+    out.write_int16(version);
     out.write_int8(kind);
     if (header) {
       out.write_int64(header->expected_offset);
@@ -58,22 +61,25 @@ std::expected<LogRecord, Loss> parse_state_record(const protocol::RecordBatchVie
   protocol::Reader in(sole_value(batch));
   if (in.read_uint32() != state_magic) return record;
   const std::int16_t version = in.read_int16();
-  if (version > state_version) {
-    return std::unexpected(
-        Loss{LossCause::newer_format,
-             sdk::text("the record at offset ", record.offset, " has format version ", version,
-                       ", but this host reads version ", state_version, "; upgrade Muster")});
+  if (version > compressed_version) {
+    return std::unexpected(Loss{
+        LossCause::newer_format,
+        sdk::text("the record at offset ", record.offset, " has format version ", version,
+                  ", but this host reads up to version ", compressed_version, "; upgrade Muster")});
   }
   const std::int8_t kind = in.read_int8();
   if (kind == write_kind) record.header = {in.read_int64(), in.read_int64(), in.read_int64()};
   if (kind == release_kind)
     record.release = {in.read_int64(), std::chrono::milliseconds(in.read_uint32())};
-  if (!in.ok() || version != state_version) return record;
+  record.is_compressed = in.ok() && version == compressed_version && kind == write_kind;
+  if (!in.ok() || (version != state_version && !record.is_compressed)) return record;
   if (kind == claim_kind) record.kind = LogRecord::Kind::claim;
   if (kind == write_kind) record.kind = LogRecord::Kind::write;
   if (kind == loss_mark_kind) record.kind = LogRecord::Kind::loss_mark;
   if (kind == release_kind) record.kind = LogRecord::Kind::release;
   record.body = in.rest();
+  if (record.is_compressed)
+    record.batch_bytes = batch.size() - record.body.size() + plain_size(record.body);
   return record;
 }
 
@@ -103,6 +109,10 @@ protocol::Buffer encode_release(const Release& release) {
 
 protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs) {
   return encode_state_record(write_kind, header, runs);
+}
+
+protocol::Buffer encode_compressed_write(const WriteHeader& header, protocol::Bytes compressed) {
+  return encode_state_record(write_kind, header, compressed, compressed_version);
 }
 
 void write_run_start(protocol::Writer& out, std::uint64_t sequence, std::uint32_t count) {
@@ -138,6 +148,14 @@ bool apply_runs(protocol::Bytes runs, StateMap& map) {
     }
   }
   return in.ok();
+}
+
+bool apply_write(const LogRecord& write, StateMap& map) {
+  if (!write.is_compressed) return apply_runs(write.body, map);
+  const std::size_t size = plain_size(write.body);
+  if (size > max_record_batch_bytes) return false;
+  const auto runs = std::make_unique_for_overwrite<std::uint8_t[]>(size);
+  return decompress(write.body, {runs.get(), size}) && apply_runs({runs.get(), size}, map);
 }
 
 std::expected<std::int64_t, Loss> visit_batches(protocol::Bytes fetched, std::int64_t from,

@@ -1,4 +1,4 @@
-// Version 1 of the records in a state topic, as docs/state-topic.md specifies it.
+// The records in a state topic, as docs/state-topic.md specifies them.
 #pragma once
 
 #include <expected>
@@ -34,6 +34,8 @@ protocol::Buffer encode_claim(std::string_view claimant);
 protocol::Buffer encode_loss_mark();
 protocol::Buffer encode_release(const Release& release);
 protocol::Buffer encode_write(const WriteHeader& header, protocol::Bytes runs);
+// A write of version 2, which releases up to 7be8ed3e refuse. Its runs come from `compress`.
+protocol::Buffer encode_compressed_write(const WriteHeader& header, protocol::Bytes compressed);
 
 // A run is its start, followed by `count` entries.
 void write_run_start(protocol::Writer& out, std::uint64_t sequence, std::uint32_t count);
@@ -46,11 +48,15 @@ struct LogRecord {
   enum class Kind : std::uint8_t { foreign, claim, write, loss_mark, release };
   Kind kind = Kind::foreign;
   std::int64_t offset = 0;
-  std::uint64_t batch_bytes = 0;
+  std::uint64_t batch_bytes = 0;  // as if it were not compressed
   WriteHeader header{};
   protocol::Bytes body{};  // a claim's text or a write's runs
   Release release{};
+  bool is_compressed = false;  // this applies to the body
 };
+
+// As `apply_runs`, for a write of either version.
+[[nodiscard]] bool apply_write(const LogRecord& write, StateMap& map);
 
 using LogVisitor = std::function<std::expected<void, Loss>(const LogRecord&)>;
 using DamageVisitor = std::function<void(const Loss&)>;

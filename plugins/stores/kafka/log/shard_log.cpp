@@ -6,6 +6,7 @@
 
 #include <muster/sdk/text.hpp>
 
+#include "log/compression.hpp"
 #include "log/log_task.hpp"
 
 namespace muster::kafka_store {
@@ -64,6 +65,8 @@ class ShardLog::Owner final : public LogTask {
     watch();
     taking_since_ = partition->now();
     replay_all([this](Replay& replayed, std::int64_t until) {
+      if (settings.takes_only_compressed && replayed.state().last_compressed < 0)
+        return give_up(given_up());
       const auto needs_copy = replayed.needs(usable_copy());
       if (!needs_copy) return give_up(needs_copy.error());
       append_claim(*needs_copy ? nullptr : std::make_shared<Replay>(std::move(replayed)), until);
@@ -135,6 +138,15 @@ class ShardLog::Owner final : public LogTask {
     advance();
   }
 
+  void set_compression(bool is_allowed) {
+    compresses_ = is_allowed;
+    if (is_decompressing() || is_retired_) advance();
+  }
+  [[nodiscard]] bool is_decompressing() const {
+    return epoch() != 0 && !compresses_ && state_.last_compressed >= state_.start &&
+           untrimmed_bytes_ == 0;
+  }
+
   void interrupt(const Loss& loss) { fail(loss); }
   std::optional<StateCopy> take_copy() { return std::exchange(copy_, std::nullopt); }
   [[nodiscard]] bool is_repairing() const { return is_repairing_ && !ended(); }
@@ -147,7 +159,8 @@ class ShardLog::Owner final : public LogTask {
   [[nodiscard]] std::uint64_t epoch() const { return ended() ? 0 : epoch_; }
   [[nodiscard]] LogSizes sizes() const {
     if (epoch() == 0) return {};
-    return {state_.map->size(), state_.map->bytes(), state_.log_bytes, state_.last_write};
+    return {state_.map->size(), state_.map->bytes(), state_.log_bytes, state_.last_write,
+            state_.last_compressed >= state_.start};
   }
 
  private:
@@ -178,6 +191,7 @@ class ShardLog::Owner final : public LogTask {
     std::size_t trim_position = 0;
     std::int64_t floor = 0;
     std::uint64_t bytes = 0;
+    std::uint64_t saved_bytes = 0;  // by compression
     Time sent{};
   };
 
@@ -342,14 +356,15 @@ class ShardLog::Owner final : public LogTask {
     const StateMap& map = *state_.map;
     const std::uint64_t rewritten_bytes = map.bytes() + max_entry_overhead * map.size();
     const std::uint64_t allowed = std::max(2 * rewritten_bytes, untrimmed_bytes_);
-    if (std::exchange(must_trim_, false) ||
-        (!trim_ && state_.log_bytes > allowed + settings.trim_slack_bytes)) {
+    const bool wants_trim = state_.log_bytes > allowed + settings.trim_slack_bytes ||
+                            (is_decompressing() && state_.last_compressed >= state_.floor);
+    if (std::exchange(must_trim_, false) || (!trim_ && wants_trim)) {
       trim_ = Trim{.floor = next_, .log_bytes_below = state_.log_bytes, .end = map.positions()};
       untrimmed_bytes_ = 0;
     }
     if (trim_) give_up_impossible_trim();
-    if (is_retired_ && !is_repairing_) return check_before_release();
-    if (is_retired_ && !trim_) return fail(given_up());
+    if (is_retired_ && !is_repairing_ && !is_decompressing()) return check_before_release();
+    if (is_retired_ && is_repairing_ && !trim_) return fail(given_up());
     if (trim_ || !queue_.empty()) send();
   }
 
@@ -404,8 +419,15 @@ class ShardLog::Owner final : public LogTask {
       runs.insert(runs.end(), job.runs.begin(), job.runs.end());
       ++write.commits;
     }
+    protocol::Buffer compressed;
+    if (compresses_ && state_.log_bytes >= settings.compress_from_bytes) {
+      compressed = compress(runs);
+      write.saved_bytes = runs.size() - std::min(runs.size(), compressed.size());
+    }
+    const WriteHeader header{next_, state_.last_write, write.floor};
     const auto batch = std::make_shared<const protocol::Buffer>(
-        encode_write({next_, state_.last_write, write.floor}, runs));
+        write.saved_bytes > 0 ? encode_compressed_write(header, compressed)
+                              : encode_write(header, runs));
     write.bytes = batch->size();
     busy_ = true;
     append(batch, [this, write](std::int64_t offset) { appended(write, offset); });
@@ -452,6 +474,7 @@ class ShardLog::Owner final : public LogTask {
   void check(std::int64_t until, Step done, std::optional<Write> sent = std::nullopt) {
     const auto visit = [this, sent](const LogRecord& record) -> std::expected<void, Loss> {
       if (ended()) return {};
+      if (record.is_compressed) state_.last_compressed = record.offset;
       if (record.kind == LogRecord::Kind::release) note_release(record.release);
       if (record.kind == LogRecord::Kind::claim) {
         return std::unexpected(
@@ -489,7 +512,8 @@ class ShardLog::Owner final : public LogTask {
       assert(well_formed);
     }
     state_.last_write = offset;
-    state_.log_bytes += write.bytes;
+    state_.log_bytes += write.bytes + write.saved_bytes;
+    if (write.saved_bytes > 0) state_.last_compressed = offset;
     const bool trimmed = write.floor != state_.floor;
     if (trimmed) {
       state_.floor = write.floor;
@@ -522,6 +546,7 @@ class ShardLog::Owner final : public LogTask {
         floor, while_running([=, this](const auto& deleted) {
           if (deleted) {
             state_.start = std::max(state_.start, floor);
+            if (is_retired_) advance();
             return;
           }
           const bool warn = deleted.error().kind == PartitionError::Kind::refused ||
@@ -577,6 +602,7 @@ class ShardLog::Owner final : public LogTask {
   bool seemed_harmed_ = false;  // at the last report of the start
   bool must_trim_ = false;      // from the beginning, even if a trim is in progress
   bool is_repairing_ = false;
+  bool compresses_ = settings.compresses;
 };
 
 ShardLog::ShardLog(std::shared_ptr<Partition> partition, LogSettings settings, LogEvents events,
@@ -605,6 +631,12 @@ void ShardLog::observe_start(std::int64_t offset) {
   std::shared_ptr(owner_)->observe_start(offset);
 }
 void ShardLog::repair(std::string_view harm) { std::shared_ptr(owner_)->repair(harm); }
+void ShardLog::set_compression(bool is_allowed) {
+  std::shared_ptr(owner_)->set_compression(is_allowed);
+}
+
+bool ShardLog::is_decompressing() const { return owner_->is_decompressing(); }
+
 void ShardLog::interrupt(const Loss& loss) { std::shared_ptr(owner_)->interrupt(loss); }
 std::optional<StateCopy> ShardLog::take_copy() { return owner_->take_copy(); }
 bool ShardLog::is_repairing() const { return owner_->is_repairing(); }

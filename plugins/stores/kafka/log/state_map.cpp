@@ -1,115 +1,200 @@
 #include "log/state_map.hpp"
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <cstring>
+#include <random>
+#include <stdexcept>
+#include <utility>
+
+#include "log/compression.hpp"
 
 namespace muster::kafka_store {
 namespace {
 
-struct CellHeader {
+constexpr std::size_t recent_limit = 120 << 10;
+constexpr std::size_t block_limit = 16 << 10;
+
+// An entry in memory is this header, its key and its value.
+struct [[gnu::packed]] HeldHeader {
+  std::uint32_t position;
   std::uint64_t sequence;
   std::uint32_t key_size;
   std::uint32_t value_size;
 };
 
-StateEntry read_cell(const std::uint8_t* cell) {
-  CellHeader header{};
-  std::memcpy(&header, cell, sizeof header);
-  const std::uint8_t* key = cell + sizeof header;
-  return {header.sequence, sdk::Bytes{key, header.key_size},
-          sdk::Bytes{key + header.key_size, header.value_size}};
+struct HeldEntry {
+  explicit HeldEntry(const std::uint8_t* bytes) : start(bytes) {
+    std::memcpy(&header, bytes, sizeof header);
+  }
+  [[nodiscard]] std::uint32_t weight() const {
+    return std::uint32_t{sizeof header} + header.key_size + header.value_size;
+  }
+  [[nodiscard]] sdk::Bytes key() const { return {start + sizeof header, header.key_size}; }
+  [[nodiscard]] sdk::Bytes value() const {
+    return {start + sizeof header + header.key_size, header.value_size};
+  }
+  [[nodiscard]] StateEntry entry() const { return {header.sequence, key(), value()}; }
+
+  const std::uint8_t* start;
+  HeldHeader header{};
+};
+
+// Calls `visit` with each entry and its offset.
+template <class Visit>
+void each_held(protocol::Bytes plain, const Visit& visit) {
+  for (std::uint32_t offset = 0; offset < plain.size();) {
+    const HeldEntry held(plain.data() + offset);
+    visit(held, offset);
+    offset += held.weight();
+  }
 }
 
-std::size_t payload_size(const StateEntry& live) { return live.key.size() + live.value->size(); }
+void decompress_block(protocol::Bytes compressed, std::span<std::uint8_t> plain) {
+  if (!decompress(compressed, plain))
+    throw std::logic_error("a block of state in memory is corrupt");
+}
 
-std::unique_ptr<std::uint8_t[]> make_cell(const StateEntry& live) {
-  const CellHeader header{live.sequence, static_cast<std::uint32_t>(live.key.size()),
-                          static_cast<std::uint32_t>(live.value->size())};
-  auto cell = std::make_unique_for_overwrite<std::uint8_t[]>(sizeof header + payload_size(live));
-  std::memcpy(cell.get(), &header, sizeof header);
-  std::ranges::copy(*live.value, std::ranges::copy(live.key, cell.get() + sizeof header).out);
-  return cell;
+template <class Item>
+std::uint32_t take_vacant(std::vector<Item>& items, std::vector<std::uint32_t>& vacant) {
+  if (vacant.empty()) {
+    items.emplace_back();
+    return static_cast<std::uint32_t>(items.size() - 1);
+  }
+  const std::uint32_t taken = vacant.back();
+  vacant.pop_back();
+  return taken;
+}
+
+// Clients choose parts of keys. The secret keeps them from choosing two with one fingerprint.
+XXH128_hash_t fingerprint_of(sdk::Bytes key) {
+  static const auto secret = [] {
+    std::random_device random;
+    std::array<std::uint32_t, 48> words{};
+    std::ranges::generate(words, std::ref(random));
+    return words;
+  }();
+  return XXH3_128bits_withSecret(key.data(), key.size(), secret.data(), sizeof secret);
 }
 
 }  // namespace
 
 StateMap::StateMap(const StateMap& other)
-    : vacant_(other.vacant_), buckets_(other.buckets_), bytes_(other.bytes_) {
-  cells_.reserve(other.cells_.size());
-  for (const Cell& cell : other.cells_) {
-    cells_.push_back(cell ? make_cell(read_cell(cell.get())) : nullptr);
-  }
-}
+    : cells_(other.cells_),
+      vacant_cells_(other.vacant_cells_),
+      index_(other.index_),
+      recent_(other.recent_),
+      blocks_(other.blocks_),
+      vacant_blocks_(other.vacant_blocks_),
+      bytes_(other.bytes_) {}
 
 void StateMap::apply(const StateEntry& entry) {
   assert(!pinned());
-  const auto hash =
-      static_cast<std::uint32_t>(std::hash<std::string_view>{}(sdk::as_text(entry.key)));
-  const std::size_t index = find(entry.key, hash);
-  Bucket& bucket = buckets_[index];
-  if (bucket.used()) bytes_ -= payload_size(read_cell(cells_[bucket.position].get()));
-  if (!entry.value) {
-    if (bucket.used()) erase(index);
+  const XXH128_hash_t fingerprint = fingerprint_of(entry.key);
+  const auto hash = static_cast<std::uint32_t>(fingerprint.low64);
+  std::uint32_t position = index_.find(
+      hash, [&](std::uint32_t at) { return cells_[at].fingerprint == fingerprint.high64; });
+  if (position != nowhere) {
+    release(cells_[position]);
+  } else if (entry.value) {
+    position = take_vacant(cells_, vacant_cells_);
+    cells_[position].fingerprint = fingerprint.high64;
+    index_.insert(hash, position);
+  } else {
     return;
   }
-  if (!bucket.used()) {
-    if (vacant_.empty()) {
-      vacant_.push_back(static_cast<std::uint32_t>(cells_.size()));
-      cells_.emplace_back();
-    }
-    bucket = {hash, vacant_.back()};
-    vacant_.pop_back();
+  if (entry.value) {
+    add_recent(position, entry);
+    bytes_ += cells_[position].size;
+  } else {
+    index_.erase(hash, position);
+    vacant_cells_.push_back(position);
   }
-  cells_[bucket.position] = make_cell(entry);
-  bytes_ += payload_size(entry);
-  if (4 * size() > 3 * buckets_.size()) grow();
+  if (recent_.size() > recent_limit) compress_recent();
 }
 
 std::optional<StateEntry> StateMap::at(std::size_t position) const {
-  if (!cells_[position]) return std::nullopt;
-  return read_cell(cells_[position].get());
+  const std::uint32_t place = cells_[position].place;
+  if (place == nowhere) return std::nullopt;
+  if (place >= in_recent) return HeldEntry(&recent_[place - in_recent]).entry();
+  HeldEntry held(open(place).data());
+  while (held.header.position != position) held = HeldEntry(held.start + held.weight());
+  return held.entry();
 }
 
-// Returns the bucket that holds the key, or the unused one where it belongs.
-std::size_t StateMap::find(sdk::Bytes key, std::uint32_t hash) const {
-  const std::size_t mask = buckets_.size() - 1;
-  for (std::size_t index = hash & mask;; index = (index + 1) & mask) {
-    const Bucket& bucket = buckets_[index];
-    if (!bucket.used()) return index;
-    if (bucket.hash == hash &&
-        sdk::as_text(read_cell(cells_[bucket.position].get()).key) == sdk::as_text(key)) {
-      return index;
-    }
+std::size_t StateMap::held_bytes() const {
+  std::size_t held = recent_.capacity();
+  for (const OpenedBlock& opened : opened_) held += opened.plain.capacity();
+  for (const Block& block : blocks_) held += block.compressed.capacity();
+  return held;
+}
+
+void StateMap::add_recent(std::uint32_t position, const StateEntry& live) {
+  const sdk::Bytes value = live.value.value_or(sdk::Bytes{});
+  const HeldHeader header{position, live.sequence, static_cast<std::uint32_t>(live.key.size()),
+                          static_cast<std::uint32_t>(value.size())};
+  cells_[position].place = in_recent + static_cast<std::uint32_t>(recent_.size());
+  cells_[position].size = header.key_size + header.value_size;
+  for (const sdk::Bytes part :
+       {sdk::Bytes{reinterpret_cast<const std::uint8_t*>(&header), sizeof header}, live.key,
+        value}) {
+    recent_.insert(recent_.end(), part.data(), part.data() + part.size());
   }
 }
 
-// Closes the hole by moving back each later bucket whose probe passed through it.
-void StateMap::erase(std::size_t bucket) {
-  cells_[buckets_[bucket].position].reset();
-  vacant_.push_back(buckets_[bucket].position);
-  const std::size_t mask = buckets_.size() - 1;
-  std::size_t hole = bucket;
-  for (std::size_t next = (hole + 1) & mask; buckets_[next].used(); next = (next + 1) & mask) {
-    if (((next - buckets_[next].hash) & mask) >= ((next - hole) & mask)) {
-      buckets_[hole] = buckets_[next];
-      hole = next;
-    }
+void StateMap::release(Cell& cell) {
+  bytes_ -= cell.size;
+  const std::uint32_t place = std::exchange(cell.place, nowhere);
+  if (place >= in_recent) return;
+  Block& block = blocks_[place];
+  block.live_weight -= std::uint32_t{sizeof(HeldHeader)} + cell.size;
+  if (block.live_weight > block.weight / 3) return;
+  if (block.live_weight != 0) {
+    each_held(open(place), [&](const HeldEntry& held, std::uint32_t) {
+      if (cells_[held.header.position].place == place)
+        add_recent(held.header.position, held.entry());
+    });
   }
-  buckets_[hole] = {};
+  block = {};
+  vacant_blocks_.push_back(place);
+  opened_[place % opened_.size()] = {};
 }
 
-// The buckets keep their hashes, so this reads no key.
-void StateMap::grow() {
-  std::vector<Bucket> larger(2 * buckets_.size());
-  const std::size_t mask = larger.size() - 1;
-  for (const Bucket& bucket : buckets_) {
-    if (!bucket.used()) continue;
-    std::size_t index = bucket.hash & mask;
-    while (larger[index].used()) index = (index + 1) & mask;
-    larger[index] = bucket;
+// The live entries move to the front of the buffer, one block at a time.
+void StateMap::compress_recent() {
+  std::uint32_t place = nowhere;
+  std::uint32_t weight = 0;
+  const auto finish_block = [&] {
+    if (weight != 0) blocks_[place] = {compress({recent_.data(), weight}), weight, weight};
+    weight = 0;
+  };
+  each_held(recent_, [&](const HeldEntry& held, std::uint32_t offset) {
+    Cell& cell = cells_[held.header.position];
+    if (cell.place != in_recent + offset) return;
+    if (weight + held.weight() > block_limit) finish_block();
+    if (weight == 0) place = take_vacant(blocks_, vacant_blocks_);
+    cell.place = place;
+    std::memmove(&recent_[weight], held.start, held.weight());
+    weight += held.weight();
+  });
+  finish_block();
+  opened_ = {};
+  recent_.clear();
+  if (recent_.capacity() > 2 * recent_limit) recent_.shrink_to_fit();
+}
+
+protocol::Bytes StateMap::open(std::uint32_t block) const {
+  OpenedBlock& opened = opened_[block % opened_.size()];
+  if (opened.number != block) {
+    opened.plain.resize(blocks_[block].weight);
+    decompress_block(blocks_[block].compressed, opened.plain);
+    opened.number = block;
   }
-  buckets_ = std::move(larger);
+  return opened.plain;
 }
 
 StateSnapshot::StateSnapshot(std::shared_ptr<const StateMap> map) : map_(std::move(map)) {
@@ -122,15 +207,31 @@ StateSnapshot::~StateSnapshot() {
 
 void StateSnapshot::for_each(
     const std::function<void(std::uint64_t, sdk::Bytes, sdk::Bytes)>& visit) const {
-  std::vector<std::pair<std::uint64_t, std::size_t>> order;
-  order.reserve(map_->size());
-  for (std::size_t position = 0; position < map_->positions(); ++position) {
-    if (const auto entry = map_->at(position)) order.emplace_back(entry->sequence, position);
+  const StateMap& map = *map_;
+  std::vector<std::pair<std::uint64_t, const std::uint8_t*>> order;
+  order.reserve(map.size());
+  const auto add_if_at = [&](const HeldEntry& held, std::uint32_t place) {
+    if (map.cells_[held.header.position].place != place) return;
+    order.emplace_back(std::uint64_t{held.header.sequence}, held.start);
+  };
+  std::vector<std::unique_ptr<std::uint8_t[]>> plain_blocks(map.blocks_.size());
+  for (std::uint32_t place = 0; place < map.blocks_.size(); ++place) {
+    const StateMap::Block& block = map.blocks_[place];
+    if (block.weight == 0) continue;
+    plain_blocks[place] = std::make_unique_for_overwrite<std::uint8_t[]>(block.weight);
+    const std::span plain(plain_blocks[place].get(), block.weight);
+    decompress_block(block.compressed, plain);
+    each_held({plain.data(), plain.size()},
+              [&](const HeldEntry& held, std::uint32_t) { add_if_at(held, place); });
   }
-  std::ranges::sort(order);
-  for (const auto& [sequence, position] : order) {
-    const StateEntry entry = read_cell(map_->cells_[position].get());
-    visit(sequence, entry.key, *entry.value);
+  each_held(map.recent_, [&](const HeldEntry& held, std::uint32_t offset) {
+    add_if_at(held, StateMap::in_recent + offset);
+  });
+  // Merging is quick for entries that are mostly in order.
+  std::ranges::stable_sort(order, {}, [](const auto& entry) { return entry.first; });
+  for (const auto& [sequence, start] : order) {
+    const HeldEntry held(start);
+    visit(sequence, held.key(), held.value());
   }
 }
 

@@ -1,5 +1,6 @@
 """A reader of the state topic that follows docs/state-topic.md and shares no code with the store."""
 
+import ctypes
 import io
 import struct
 from dataclasses import dataclass, field
@@ -27,6 +28,14 @@ def uvarint(data: io.BytesIO) -> int:
         number |= (byte & 0x7F) << shift
         shift += 7
     return number | byte << shift
+
+
+def decompress(data: io.BytesIO) -> bytes:
+    runs = ctypes.create_string_buffer(uvarint(data))
+    block = data.read()
+    if ctypes.CDLL("liblz4.so.1").LZ4_decompress_safe(block, runs, len(block), len(runs)) != len(runs):
+        raise Corrupt("a write has a malformed LZ4 block")
+    return runs.raw
 
 
 def entries(runs: bytes) -> list[Entry]:
@@ -62,21 +71,22 @@ class Shard:
         data = io.BytesIO(value)
         magic, version, kind = HEADER.unpack(take(data, HEADER.size))
         # A reader would skip a foreign record, but in this test only Muster writes to the topic.
-        if magic != MAGIC or version != 1 or kind not in (0, 1, 2, 3):
+        if magic != MAGIC or (version, kind) not in ((1, 0), (1, 1), (1, 2), (1, 3), (2, 1)):
             raise Corrupt(f"the record at {offset} is foreign")
         if kind != 1:
             self.claims += kind == 0
             return
         expected, previous, floor = WRITE.unpack(take(data, WRITE.size))
+        written = entries(decompress(data) if version == 2 else data.read())
         if expected != offset:
-            self.skipped.append(entries(data.read()))
+            self.skipped.append(written)
             return
         last_write = self._writes[-1][0] if self._writes else -1
         if previous != last_write or floor > offset:
             self._damage = (offset + (floor > offset),
                             f"the write at {offset} has floor {floor} and follows {previous}, not {last_write}")
         self._floor = floor
-        self._writes.append((offset, entries(data.read())))
+        self._writes.append((offset, written))
 
     @property
     def state(self) -> dict[bytes, bytes]:

@@ -30,6 +30,8 @@ foreach(part Harm Damage Newcomers Routine)
 endforeach()
 set(losing_state ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/lost_state_test.py" -v)
 store_test(lost_state "sockets;cluster" ${losing_state} -k is_loud -k shared_store)
+store_test(compression "full;cluster" ${muster_python} "${CMAKE_CURRENT_SOURCE_DIR}/compression_test.py" -v)
+set_tests_properties(cluster.store.compression PROPERTIES TIMEOUT 3600 RUN_SERIAL ON)  # It may build a release.
 store_test(outages "full;cluster" ${run} Outages)
 foreach(version 3.9.1 4.4.0)
   store_test(kafka.${version} "full;cluster" "${with_kafka}" ${version} 3 ${run} Contract Start Changes)

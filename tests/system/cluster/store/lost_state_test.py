@@ -29,6 +29,11 @@ class LossTest(OperatorTest):
         wait_for("the reason", self.readiness, until=lambda got: got.status == 503 and AFRESH in got.text)
         return host
 
+    def start_released(self):
+        host = Host(self.folder, self.options, ["--upstream", self.upstream], name="released")
+        host.words[0] = os.fsdecode(subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"]).strip())
+        return self.enterContext(host.start())
+
     def await_state(self, timeouts):
         self.host.await_ready()
         self.assertEqual(self.timeouts(), timeouts)
@@ -98,11 +103,6 @@ class Deployments(LossTest):
     def stored_upstream(self):
         request = {"GroupId": f"{self.topic}:id", "Topics": None}
         return any(self.connect(port).call("OffsetFetch", request, 7)["Topics"] for port in self.brokers.values())
-
-    def start_released(self):
-        host = Host(self.folder, self.options, ["--upstream", self.upstream], name="released")
-        host.words[0] = os.fsdecode(subprocess.check_output([CHECKOUT / "tests/system/released/build.sh", "7be8ed3e"]).strip())
-        return self.enterContext(host.start())
 
     def test_hosts_without_volumes_notice_and_an_import_needs_no_restart(self):
         self.start_with_state()

@@ -1,0 +1,76 @@
+// A hash table of pointers or numbers whose keys are kept elsewhere. It takes one allocation and no
+// copy of any key, which matters for tables with an entry for each member. Not thread-safe.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+namespace muster::base {
+
+inline std::uint32_t hash_of(std::string_view text) {
+  return static_cast<std::uint32_t>(std::hash<std::string_view>{}(text));
+}
+
+// `absent` is a value that is never inserted.
+template <class Value, Value absent = Value{}>
+class HashIndex {
+ public:
+  // Returns the value with this hash that `matches` accepts, or `absent`.
+  template <class Matches>
+  [[nodiscard]] Value find(std::uint32_t hash, const Matches& matches) const {
+    if (size_ == 0) return absent;
+    for (std::size_t at = wrap(hash);; at = wrap(at + 1)) {
+      const Value value = buckets_[at].value;
+      if (value == absent || (buckets_[at].hash == hash && matches(value))) return value;
+    }
+  }
+
+  // The value's key must be new.
+  void insert(std::uint32_t hash, Value value) {
+    if (5 * (size_ + 1) > 4 * buckets_.size()) {
+      std::vector<Bucket> former(buckets_.empty() ? 2 : 2 * buckets_.size());
+      former.swap(buckets_);
+      for (const Bucket& bucket : former) {
+        if (bucket.value != absent) place(bucket);
+      }
+    }
+    place({hash, value});
+    ++size_;
+  }
+
+  // The value must be present. Each later bucket whose probe passed through it moves back.
+  void erase(std::uint32_t hash, Value value) {
+    std::size_t hole = wrap(hash);
+    while (buckets_[hole].value != value) hole = wrap(hole + 1);
+    for (std::size_t at = wrap(hole + 1); buckets_[at].value != absent; at = wrap(at + 1)) {
+      if (wrap(at - buckets_[at].hash) < wrap(at - hole)) continue;
+      buckets_[hole] = buckets_[at];
+      hole = at;
+    }
+    buckets_[hole] = {};
+    --size_;
+  }
+
+  [[nodiscard]] std::size_t size() const { return size_; }
+
+ private:
+  struct [[gnu::packed]] Bucket {
+    std::uint32_t hash = 0;
+    Value value = absent;
+  };
+
+  [[nodiscard]] std::size_t wrap(std::size_t at) const { return at & (buckets_.size() - 1); }
+  void place(const Bucket& bucket) {
+    std::size_t at = wrap(bucket.hash);
+    while (buckets_[at].value != absent) at = wrap(at + 1);
+    buckets_[at] = bucket;
+  }
+
+  std::vector<Bucket> buckets_;  // for linear probing; their number is a power of two
+  std::size_t size_ = 0;
+};
+
+}  // namespace muster::base
