@@ -102,6 +102,7 @@ muster_code replay(void* shard, std::uint64_t sequence, std::int32_t kind, muste
   if (!reader.ok() || reader.remaining() != 0 || version != value_version) return MUSTER_CORRUPT;
   shard_of(shard).levels.insert_or_assign(std::string(feature), level);
   shard_of(shard).published().update(feature, level, static_cast<std::int64_t>(sequence) + 1);
+  if (const auto& changed = shard_of(shard).protocol->service->group_changed) changed({});
   return MUSTER_OK;
 }
 

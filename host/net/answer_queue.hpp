@@ -27,6 +27,8 @@ class AnswerQueue {
   // after what was appended.
   [[nodiscard]] bool fill(std::uint64_t slot, Answer answer, OutBuffer& out);
 
+  // Frames a response. Only a request without a slot, and with none before it, needs this call.
+  static void append(const ResponseShape& shape, Answer answer, OutBuffer& out);
   // The request in `slot`, or null if fill() would drop its response.
   const ResponseShape* awaited(std::uint64_t slot) const;
 
@@ -44,7 +46,6 @@ class AnswerQueue {
     OwnedAnswer answer;
   };
 
-  static void append(const ResponseShape& shape, Answer answer, OutBuffer& out);
   void send_front(Answer answer, OutBuffer& out);
 
   std::uint64_t head_ = 0;

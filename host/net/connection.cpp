@@ -277,7 +277,6 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   request.api_key = key;
   request.version = version;
   request.body = to_abi(Bytes(split->body));
-  request.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
   request.connection = identity_.id;
   request.node = transport_.node();
   if (request.node == MUSTER_NO_NODE && identity_.role.node_by_name) note_missing_node(key);
@@ -294,12 +293,12 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
   const ReplyTiming timing = timing_.on_request(request, read_us / 1000);
   // A hold is no latency, so such a request counts as instant.
   const std::int64_t timed_from_us = timing.hold_ms == 0 ? read_us : INT64_MAX;
-  const std::uint64_t slot = answers_.open({correlation_id,
-                                            header == 1,
-                                            frame.size(),
-                                            {key, version, timed_from_us},
-                                            ordered,
-                                            guard_.login().expects_token()});
+  const ResponseShape shape{correlation_id, header == 1,
+                            frame.size(),   {key, version, timed_from_us},
+                            ordered,        guard_.login().expects_token()};
+  if (repeats_.has_any_of(key) && repeat_response(request, shape, timing)) return true;
+  request.id = parts_.request_ids->fetch_add(1, std::memory_order_relaxed) + 1;
+  const std::uint64_t slot = answers_.open(shape);
   tally_.received(key);
   if (timing.hold_ms != 0 && timing_.holds_until_next_request()) held_slot_ = slot;
   ReplyTo to{shared_from_this(), slot, timing};
@@ -311,11 +310,27 @@ bool Connection::handle_frame(Bytes frame, protocol::RequestPrefix prefix, const
     relay_order_.keep(slot, request);
     to.timing.can_relay = true;
   }
+  const Repeats::Offer offer(repeats_, request);
   runner_.run(api, request, std::move(to), [this](bool has_failed) {
     if (has_failed) evict("cannot allocate memory for a request; lower limits.request_bytes");
     if (owes_end_) report_end();
     sleep_.cancel();
   });
+  return true;
+}
+
+bool Connection::repeat_response(const muster_request& request, const ResponseShape& shape,
+                                 ReplyTiming timing) {
+  const std::int64_t now_ms = shape.start.read_us / 1000;
+  if (answers_.unanswered() != 0 || !guard_.login().serves_at(now_ms) ||
+      !parts_.dispatcher->can_authorize(request)) {
+    return false;
+  }
+  const auto response = repeats_.respond(request, timing, now_ms);
+  if (!response) return false;
+  tally_.succeeded(shape.start);
+  parts_.observer->repeated_heartbeat();
+  AnswerQueue::append(shape, {AnswerKind::body, *response, {}}, writer_.out());
   return true;
 }
 

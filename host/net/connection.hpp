@@ -20,6 +20,7 @@
 #include "net/relay_order.hpp"
 #include "net/response_writer.hpp"
 #include "net/version_report.hpp"
+#include "runtime/repeats.hpp"
 
 #include <muster/protocol/request_header.hpp>
 
@@ -90,6 +91,8 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   void release_heartbeat();
   bool handle_frame(Bytes frame, protocol::RequestPrefix prefix, const ApiEntry& api,
                     std::int64_t read_us);
+  bool repeat_response(const muster_request& request, const ResponseShape& shape,
+                       ReplyTiming timing);
   bool refuse(std::string_view why) const;
 
   void take(std::uint64_t slot, Answer answer);
@@ -116,6 +119,7 @@ class Connection : public AnswerSink, public std::enable_shared_from_this<Connec
   RelayOrder relay_order_;
   VersionReport versions_{*parts_.observer, identity_};
   ClientTiming timing_{shared_->fetch_waits};
+  Repeats repeats_;
   RequestRunner runner_{context_, parts_};
   Mailbox mailbox_;
   AnswerQueue answers_;

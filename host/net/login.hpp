@@ -82,6 +82,11 @@ class Login {
   // Whether admit() would return `serve` at any time, so that the caller can skip it.
   [[nodiscard]] bool ignores(std::int16_t api_key) const;
 
+  // Whether it would do so now, for any API but those of SASL.
+  [[nodiscard]] bool serves_at(std::int64_t now_ms) const {
+    return state_ == State::without_sasl ||
+           (state_ == State::session && now_ms < session_end_ms_.value_or(INT64_MAX));
+  }
   // Judges the request in `slot`. An error says why the connection must close.
   [[nodiscard]] std::expected<Admission, std::string> admit(const muster_request& request,
                                                             std::uint64_t slot,

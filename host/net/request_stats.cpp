@@ -96,6 +96,12 @@ void RequestTally::answered(const RequestStart& request, const Answer& answer) {
   codes_.clear();
 }
 
+void RequestTally::succeeded(const RequestStart& request) {
+  Api& api = api_of(request.api_key);
+  api.requests.add(1);
+  timed_.push_back({&api, request.read_us});
+}
+
 void RequestTally::stop_timing(Clock& clock) {
   if (timed_.empty()) return;
   const std::int64_t now_us = clock.monotonic_us();

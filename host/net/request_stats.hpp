@@ -48,6 +48,8 @@ class alignas(64) RequestTally {
   void received(std::int16_t api_key);
   // Counts the response's errors. Its latency ends with the next call of `stop_timing`.
   void answered(const RequestStart& request, const Answer& answer);
+  // Both of them, for a request that has succeeded at once.
+  void succeeded(const RequestStart& request);
   // Reads the clock once for all responses since the last call.
   void stop_timing(Clock& clock);
 

@@ -49,6 +49,7 @@ class NetObserver {
   virtual void opened() = 0;
   virtual void closed() = 0;
   virtual void requests(std::uint64_t count) = 0;
+  virtual void repeated_heartbeat() {}
   // Where the connections of one thread count their requests; see RequestStats::tally_of.
   virtual RequestTally& tally_of(const void* thread) = 0;
   virtual void unread(int by) = 0;  // connections that are open but not read, more or less

@@ -135,6 +135,13 @@ void HeartbeatPace::publish() {
   for_delay_ms_ = in_interval_steps(std::max(delay_ms_, earlier_delay_ms_) * intervals_per_delay);
 }
 
+void PaceCount::add(HeartbeatPace& host, std::int64_t now_ms, std::int64_t interval_ms) {
+  given_ms_ += interval_ms;
+  if (now_ms < report_at_ms_) return;
+  report_at_ms_ = now_ms + pace_report_ms;
+  host.given_ms_ += std::exchange(given_ms_, 0);
+}
+
 void ShardPace::changed(std::int64_t now_ms, std::string_view group) {
   if (host_.for_members_ms_ <= interval_step_ms) return;
   forget_old_changes(now_ms);
@@ -150,17 +157,16 @@ std::uint32_t ShardPace::interval_ms(std::int64_t now_ms, const Member& member,
       std::max({interval_step_ms, std::int64_t{shortest_ms}, host_.for_delay_ms_.load(),
                 in_interval_steps(member.delay_ms * intervals_per_delay)});
   std::int64_t chosen_ms = std::min<std::int64_t>(std::max(floor_ms, least_ms), longest_ms);
-  if (least_ms < chosen_ms && !changed_.empty()) {
-    const auto found = changed_.find(member.group);
-    if (found != changed_.end()) chosen_ms = shorten(found->second, now_ms, least_ms, chosen_ms);
-  }
-  given_ms_ += chosen_ms;
-  if (now_ms >= report_at_ms_) {
-    report_at_ms_ = now_ms + pace_report_ms;
-    host_.given_ms_ += std::exchange(given_ms_, 0);
-    forget_old_changes(now_ms);
-  }
-  return static_cast<std::uint32_t>(chosen_ms);
+  forget_old_changes(now_ms);
+  const auto found = changed_.empty() ? changed_.end() : changed_.find(member.group);
+  const bool has_changed = found != changed_.end() && shortest_ms < chosen_ms;
+  if (has_changed && least_ms < chosen_ms)
+    chosen_ms = shorten(found->second, now_ms, least_ms, chosen_ms);
+  count_.add(host_, now_ms, chosen_ms);
+  const auto ms = static_cast<std::uint32_t>(chosen_ms);
+  // The allowance is charged for each heartbeat that comes when it is due.
+  last_ = {ms, has_changed ? ms / 2 : UINT32_MAX, floor_ms};
+  return ms;
 }
 
 // A member returns when the allowance has covered its heartbeat and all that were brought forward

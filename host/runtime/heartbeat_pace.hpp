@@ -33,6 +33,7 @@ class HeartbeatPace {
   std::int64_t floor_ms(std::int64_t now_ms);
 
  private:
+  friend class PaceCount;
   friend class ShardPace;
 
   // One group's part of the extra heartbeats.
@@ -66,6 +67,24 @@ class HeartbeatPace {
   double spare_per_second_ = extra_per_second;  // what no allowance has
 };
 
+// Adds up the intervals that were given, and passes the sum on a few times a second. Not
+// thread-safe.
+class PaceCount {
+ public:
+  void add(HeartbeatPace& host, std::int64_t now_ms, std::int64_t interval_ms);
+
+ private:
+  std::int64_t given_ms_ = 0;
+  std::int64_t report_at_ms_ = 0;
+};
+
+// The member would get the same interval for `holds_ms`, unless the floor or its group changes.
+struct PacedInterval {
+  std::uint32_t ms = 0;
+  std::uint32_t holds_ms = UINT32_MAX;
+  std::int64_t floor_ms = 0;
+};
+
 // One shard's use of the pace, which it writes to only a few times a second. In the shard's turn.
 class ShardPace {
  public:
@@ -80,6 +99,7 @@ class ShardPace {
   // Counts one heartbeat.
   std::uint32_t interval_ms(std::int64_t now_ms, const Member& member, std::uint32_t shortest_ms,
                             std::uint32_t longest_ms);
+  [[nodiscard]] const PacedInterval& last() const { return last_; }
 
  private:
   struct ChangedGroup {
@@ -96,8 +116,8 @@ class ShardPace {
   void forget_old_changes(std::int64_t now_ms);
 
   HeartbeatPace& host_;
-  std::int64_t given_ms_ = 0;  // since the last report to the host
-  std::int64_t report_at_ms_ = 0;
+  PaceCount count_;
+  PacedInterval last_;
   std::int64_t forget_at_ms_ = 0;
   std::unordered_map<std::string, ChangedGroup, TextHash, std::equal_to<>> changed_;
 };

@@ -42,6 +42,7 @@ const muster_sessions_v1* SessionCalls::service() {
                                                : ShardPace::Member{calls->group, calls->delay_ms},
                                      shortest_ms, longest_ms);
         if (token == 0) calls->heard.lengthened_ms = chosen_ms - std::min(chosen_ms, shortest_ms);
+        if (token == 0) calls->interval = calls->pace_.last();
         return chosen_ms;
       },
       [](void*, std::uint32_t expected_ms) {
@@ -67,6 +68,12 @@ const muster_sessions_v1* SessionCalls::service() {
       },
       [](void*) -> std::int32_t {
         return current_calls != nullptr && current_calls->is_settling ? 1 : 0;
+      },
+      [](void*) {
+        if (current_calls != nullptr) current_calls->may_repeat = true;
+      },
+      [](void*) {
+        if (current_calls != nullptr) current_calls->ends_repeats = true;
       }};
   return &table;
 }

@@ -48,6 +48,8 @@ class SessionCalls {
   void clear() {
     heard.disconnect_timeout_ms = heard.longest_hold_ms = heard.lengthened_ms = 0;
     changed.clear();
+    may_repeat = ends_repeats = false;
+    interval = {};
   }
 
   std::int64_t delay_ms = 0;  // that the current request's client has to expect
@@ -59,6 +61,9 @@ class SessionCalls {
   Decision* relayable = nullptr;  // set during `decide`, if the request can be relayed
   Heard heard;
   std::vector<std::string> changed;
+  PacedInterval interval;  // in the response
+  bool may_repeat = false;
+  bool ends_repeats = false;
 
  private:
   const SpaceContext& space_;

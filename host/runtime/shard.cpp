@@ -94,6 +94,7 @@ void Shard::metadata_changed(std::shared_ptr<const MetadataChange> change) {
     life_->lag_watch.see(*life_->snapshot, *kept, space.clock->wall_ms());
     life_->snapshot = kept->snapshot;
     if (kept->changes.empty() && kept->snapshot->view()->version > 1) return;
+    deadlines.end_repeats();
     notify_protocols(&muster_group_protocol_v1::on_metadata, "on_metadata", kept->snapshot->view(),
                      kept->changes.data(), static_cast<std::uint32_t>(kept->changes.size()));
   });
@@ -101,6 +102,7 @@ void Shard::metadata_changed(std::shared_ptr<const MetadataChange> change) {
 
 void Shard::reconfigured(std::string_view group) {
   queue.push(Lane::ordinary, [this, kept = std::string(group)] {
+    deadlines.end_repeats();
     decider_.reconfigured(kept);
     notify_protocols(&muster_group_protocol_v1::on_reconfigured, "on_reconfigured", to_abi(kept));
   });
@@ -202,6 +204,7 @@ void Shard::drain() {
 void Shard::close() {
   if (!queue.close()) return;
   state_ = State::draining;
+  deadlines.end_repeats();
   decider_.discard();
   awaiting_load_.clear();
   life_.reset();

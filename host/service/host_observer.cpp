@@ -44,6 +44,9 @@ HostObserver::HostObserver(Log& log, Metrics& metrics)
       metrics_(metrics),
       connections_(metrics.gauge({"muster_connections", "Open client connections"})),
       requests_(metrics.counter({"muster_requests_total", "Requests received"})),
+      repeated_(metrics.counter(
+          {"muster_repeated_heartbeats_total",
+           "Heartbeats that got their last response again without entering a shard"})),
       unread_(metrics.gauge(
           {"muster_connections_unread",
            "Client connections on which reading is paused by a limit or a rejected frame"})),

@@ -39,6 +39,7 @@ class HostObserver : public Observer, public NetObserver {
   void opened() override { connections_.add(1); }
   void closed() override { connections_.add(-1); }
   void requests(std::uint64_t count) override { requests_.add(count); }
+  void repeated_heartbeat() override { repeated_.add(); }
   RequestTally& tally_of(const void* thread) override { return request_stats_.tally_of(thread); }
   void unread(int by) override { unread_.add(by); }
   void closed_idle() override { idle_.add(); }
@@ -57,6 +58,7 @@ class HostObserver : public Observer, public NetObserver {
   Metrics& metrics_;
   Gauge& connections_;
   Counter& requests_;
+  Counter& repeated_;
   Gauge& unread_;
   Counter& idle_;
   Counter& limited_;

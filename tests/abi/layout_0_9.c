@@ -13,6 +13,8 @@ _Static_assert(MUSTER_CLAIM_SCREENS == 2, "value of the claim");
 _Static_assert(MUSTER_OPTION_SECRET == 4 && MUSTER_OPTION_FOLLOWS_LEADERS == 8, "flags of options");
 _Static_assert(MUSTER_RUN_MEASURED == 256 && MUSTER_RUN_SAMPLE_ONLY == 512, "bits of a purpose");
 AT(muster_sessions_v1, is_settling, 64);
+AT(muster_sessions_v1, may_repeat, 72);
+AT(muster_sessions_v1, end_repeats, 80);
 AT(muster_selection_v1, self, 8);
 AT(muster_selection_v1, is_selective, 16);
 AT(muster_selection_v1, is_opted_in, 24);

@@ -32,6 +32,35 @@ bool has_own_error(const Protocol& creator, const muster_request& frame) {
   return refusal(Error::coordinator_load_in_progress) == refusal(Error::not_coordinator);
 }
 
+void grant_repeat(ShardCore& shard, const Life& life, const PendingRequest& pending) {
+  const Decision& made = life.decision;
+  const bool only_renews = made.reply == Decision::Reply::body && made.timers.size() == 1 &&
+                           made.entries.empty() && made.completions.empty() && made.parks.empty() &&
+                           made.offloads.empty() && made.calls.empty() && made.closes.empty();
+  Repeat* const repeat =
+      only_renews ? shard.deadlines.grant_repeat(*pending.request, made) : nullptr;
+  if (repeat == nullptr) return;
+  repeat->shard = &shard;
+  repeat->timing = pending.to.timing;
+  repeat->interval = life.sessions.interval;
+  repeat->until_ms =
+      repeat->heard_ms + std::min<std::int64_t>(repeat->timeout_ms, repeat->interval.holds_ms);
+}
+
+void end_outdated_repeats(Deadlines& deadlines, const Life& life) {
+  if (life.sessions.ends_repeats) return deadlines.end_repeats();
+  for (const Decision::Entry& entry : life.decision.entries) {
+    const auto owner =
+        entry.note ? entry.plugin
+                   : static_cast<std::uint32_t>(life.owner_of(life.decision.record(entry).key));
+    if (!entry.note &&
+        offers(life.protocols[owner]->protocol.table, &muster_group_protocol_v1::check_join)) {
+      return deadlines.end_repeats();
+    }
+    deadlines.end_repeats(owner);
+  }
+}
+
 constexpr std::int64_t longest_join_hold_ms = 2000;
 
 struct BatchLimit {
@@ -154,6 +183,7 @@ Decider::Step Decider::check_join(Life& life, Attempt& attempt, Error& verdict) 
         !carry_out(*by, "check_join")) {
       return refuse(attempt, Error::coordinator_not_available, "the group could not be checked");
     }
+    attempt.may_repeat = attempt.may_repeat && life.sessions.may_repeat;
     verdict = static_cast<Error>(code);
     if (verdict != Error::none) break;
   }
@@ -185,6 +215,7 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   life.sessions.group = {};
   if (attempt.inquiry.has_misses()) return Step::held;
   if (!decided) return reject({});
+  attempt.may_repeat = attempt.may_repeat && life.sessions.may_repeat;
   if (decision.reply == Decision::Reply::handed_on) {
     if (api.screen && by.index == api.screen->protocol) return Step::passed;
     const int found = life.directory.find(from_abi(frame.key));
@@ -212,6 +243,7 @@ Decider::Step Decider::decide(ProtocolShard& by, Attempt& attempt, int owner) {
   if (decision.reply == Decision::Reply::body && heartbeats_.hold(request, heard)) {
     return Step::finished;
   }
+  if (attempt.may_repeat && !attempt.held_since_ms) grant_repeat(shard_, life, request.pending);
   decision.reply == Decision::Reply::parked
       ? parked_.park(by, std::move(request))
       : commits_.respond(std::move(request), decision.take_answer());
@@ -279,6 +311,7 @@ muster_code Decider::apply(Life& life, const muster_request* caller) {
     }
     shard_.queue.set_large_records(life.has_large_records());
   }
+  end_outdated_repeats(shard_.deadlines, life);
   if (!life.recorder.empty()) {
     life.recorder.apply(life.history, life.now_ms(),
                         [&](std::string_view group) { return life.directory.find(group) >= 0; });

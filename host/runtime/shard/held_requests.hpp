@@ -13,6 +13,7 @@ struct Attempt {
   Inquiry inquiry{};
   std::int64_t join_deadline_ms = 0;  // 0 unless check_join has held it back
   std::optional<std::int64_t> held_since_ms = std::nullopt;
+  bool may_repeat = true;  // Every callback so far has said so.
 };
 
 class HeldRequests {

@@ -367,6 +367,7 @@ void PlaceholderDraft::store(const Membership& membership) {
 }
 
 void PlaceholderDraft::set(Progress progress) {
+  if (is(Phase::ready) && progress.phase != Phase::ready) turn_.plugin.sessions.end_repeats();
   progress.reserved_until_ms = value_->progress.reserved_until_ms;
   progress.reserved_since_ms = value_->progress.reserved_since_ms;
   value_->progress = progress;

@@ -1,7 +1,5 @@
 #include "shard.hpp"
 
-#include <muster/sdk/sessions.hpp>
-
 #include <algorithm>
 
 #include <muster/protocol/apis.hpp>
@@ -172,7 +170,10 @@ void Shard::on_loaded(sdk::Decision& out) const {
 }
 
 void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
-  if (passes_unread(state_, host_, request)) return out.hand_on();
+  if (passes_unread(state_, host_, request)) {
+    plugin_.sessions.may_repeat();
+    return out.hand_on();
+  }
   // No group has the empty id, and the API's own plugin knows what to say about that.
   const auto* const claim =
       std::ranges::find(UpstreamOffsets::apis, request.api_key(), &muster_api_claim::key);
@@ -218,7 +219,10 @@ void Shard::decide(const sdk::Request& request, sdk::Decision& out) const {
 
 std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const {
   if (group.empty()) return 0;  // The group's protocol refuses it.
-  if (is_settled_here(state_, group)) return 0;
+  if (is_settled_here(state_, group)) {
+    plugin_.sessions.may_repeat();
+    return 0;
+  }
   const Placeholder* placeholder = state_.find_placeholder(group);
   const bool is_ready = placeholder != nullptr && placeholder->progress.phase == Phase::ready;
   Turn turn{plugin_, host_, state_, notices_, out};
@@ -226,7 +230,7 @@ std::int16_t Shard::check_join(std::string_view group, sdk::Decision& out) const
   if (is_ready) return 0;
   // Commits wait for the placeholder, and the member's heartbeats wait behind them.
   constexpr std::uint32_t placeholder_join_ms = 500;
-  sdk::Sessions(plugin_.host).expect_delay(placeholder_join_ms);
+  plugin_.sessions.expect_delay(placeholder_join_ms);
   turn.start_ticks();
   return GroupTurn{turn, group}.check_join();
 }

@@ -37,6 +37,7 @@
 #include <muster/protocol/messages/txn_offset_commit_request.hpp>
 #include <muster/sdk/host.hpp>
 #include <muster/sdk/selection.hpp>
+#include <muster/sdk/sessions.hpp>
 #include <upstream/deployment.hpp>
 #include <upstream/placeholder_names.hpp>
 
@@ -132,6 +133,7 @@ class UpstreamOffsets : public offsets::OffsetApis {
   SessionTimeout session_timeout;
   sdk::Int64Option retention_check_interval_ms;
   Metrics metrics;
+  sdk::Sessions sessions{host};
   sdk::Selection selection{host};
   bool is_selective = selection.is_selective();
 };

@@ -22,7 +22,7 @@ std::optional<std::string> owned(std::optional<std::string_view> text) {
   return std::string(*text);
 }
 
-bool same(const std::optional<std::string_view>& sent, const std::optional<std::string>& known) {
+bool same(const std::optional<std::string_view>& sent, std::optional<std::string_view> known) {
   return !sent || (known && *sent == *known);
 }
 
@@ -63,7 +63,7 @@ bool may_have_missed_response(const Member* member, const sdk::Request& request)
 std::optional<Refusal> ask_for_list(Draft& draft, const Subject& subject,
                                     const HeartbeatRequest& message) {
   const Member& member = subject.member;
-  if (message.topic_partitions || member.revocation.told_on || member.metadata.classic ||
+  if (message.topic_partitions || member.revocation().told_on || member.metadata.classic ||
       member.current.state != MemberState::unrevoked_partitions) {
     return std::nullopt;
   }
@@ -136,14 +136,17 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
   const Member* member = group.find_member(message_.member_id);
   if (member == nullptr || message_.member_epoch != member->current.epoch ||
       !member->current.is_reconciled_to(group.assignment_epoch) || sends_everything() ||
-      (message_.topic_partitions && !member->revocation.has_listed_all) ||
+      (message_.topic_partitions && !member->has_listed_all) ||
       may_have_missed_response(member, request_) ||
       !brings_nothing_new(message_, request_, member->metadata)) {
     return false;
   }
-  decision.timer(member->session_key, context_.settings.session_timeout_ms(message_.group_id));
-  context_.settings.timing().heard({message_.group_id, member->session_key, group.members().size(),
+  const std::string_view session_key = group.session_key(message_.member_id);
+  decision.timer(session_key, context_.settings.session_timeout_ms(message_.group_id));
+  context_.settings.timing().heard({message_.group_id, session_key, group.members().size(),
                                     member->metadata.instance_id.has_value()});
+  // A regular expression falls due for its next match as time passes.
+  if (group.subscribed_regexes().size() == 0) context_.settings.timing().sessions().may_repeat();
   respond(decision, message_.member_id, member->current.epoch, nullptr);
   return true;
 }

@@ -135,9 +135,10 @@ bool Heartbeat::renew_steady(const Group& group, const Member& member,
       !is_settled(context_, group)) {
     return false;
   }
-  decision.timer(member.session_key, context_.settings.session_timeout_ms(message_.group_id));
-  context_.settings.timing().heard(
-      {message_.group_id, member.session_key, group.members().size(), false});
+  const std::string_view session_key = group.session_key(message_.member_id);
+  decision.timer(session_key, context_.settings.session_timeout_ms(message_.group_id));
+  context_.settings.timing().heard({message_.group_id, session_key, group.members().size(), false});
+  context_.settings.timing().sessions().may_repeat();
   respond(decision, epoch, nullptr);
   return true;
 }

@@ -126,9 +126,13 @@ bool Heartbeat::renew_steady(const Group& group, sdk::Decision& decision) const 
     return false;
   }
   const Settings& settings = context_.settings;
-  decision.timer(member->session_key, settings.session_timeout_ms(message_.group_id));
-  settings.timing().heard({message_.group_id, member->session_key, group.members().size(),
+  const std::string_view session_key = group.session_key(message_.member_id);
+  decision.timer(session_key, settings.session_timeout_ms(message_.group_id));
+  settings.timing().heard({message_.group_id, session_key, group.members().size(),
                            member->metadata->instance_id.has_value()});
+  // A missing description is asked for again as time passes.
+  if (!lacks_description(context_, group, request_.version()))
+    settings.timing().sessions().may_repeat();
   HeartbeatAnswer answer;
   answer.member_id = message_.member_id;
   answer.member_epoch = member->current.epoch;

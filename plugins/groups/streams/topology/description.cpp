@@ -53,9 +53,13 @@ std::optional<Refusal> check_group(const Group* group, const DescriptionUpdate& 
 
 }  // namespace
 
+bool lacks_description(const Context& context, const Group& group, std::int16_t version) {
+  return version >= 1 && !is_known(context.settings, group.metadata, group.topology->epoch);
+}
+
 bool wants_description(const Context& context, const Group& group, std::int16_t version) {
   const std::int32_t epoch = group.topology->epoch;
-  if (version < 1 || is_known(context.settings, group.metadata, epoch)) return false;
+  if (!lacks_description(context, group, version)) return false;
   const DescriptionAsked& asked = group.notes.description_asked;
   return asked.topology_epoch != epoch || context.monotonic_ms() >= asked.not_before_ms;
 }

@@ -19,6 +19,7 @@ struct DescriptionQuestion {
   std::int16_t version;         // of the heartbeat
 };
 
+bool lacks_description(const Context& context, const Group& group, std::int16_t version);
 // Whether somebody with a heartbeat of this version is to be asked. Reads only.
 bool wants_description(const Context& context, const Group& group, std::int16_t version);
 

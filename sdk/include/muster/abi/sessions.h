@@ -49,6 +49,14 @@ typedef struct muster_sessions_v1 {
    * new partitions, so that a change of its assignment could make it repeat or skip records. That
    * lasts at most 5 s. For a SyncGroup, `longest_hold_ms` then always takes effect. */
   int32_t (*is_settling)(void* self);
+  /* Since ABI 0.9. In decide and check_join: the same request on the same connection would get the
+   * same result, as long as its client may read the group. If every callback that sees a request
+   * says so, and the decision is only a successful response and one timer, the host may repeat both
+   * without any callback. That ends when the deciding protocol replays anything in this shard, a
+   * protocol with check_join replays a record, or options or metadata change. */
+  void (*may_repeat)(void* self);
+  /* Since ABI 0.9. Ends all repeats in this shard, for a change that the host cannot see. */
+  void (*end_repeats)(void* self);
 } muster_sessions_v1;
 
 #ifdef __cplusplus

@@ -53,11 +53,20 @@ class Sessions {
     return table_ != nullptr && call(&muster_sessions_v1::has_disconnected) != 0;
   }
   [[nodiscard]] bool is_settling() const {
-    return table_ != nullptr && member_or(*table_, &muster_sessions_v1::is_settling) != nullptr &&
-           call(&muster_sessions_v1::is_settling) != 0;
+    return has(&muster_sessions_v1::is_settling) && call(&muster_sessions_v1::is_settling) != 0;
+  }
+  void may_repeat() const {
+    if (has(&muster_sessions_v1::may_repeat)) call(&muster_sessions_v1::may_repeat);
+  }
+  void end_repeats() const {
+    if (has(&muster_sessions_v1::end_repeats)) call(&muster_sessions_v1::end_repeats);
   }
 
  private:
+  template <class Function>
+  [[nodiscard]] bool has(Function muster_sessions_v1::* function) const {
+    return table_ != nullptr && member_or(*table_, function) != nullptr;
+  }
   template <class Result, class... Parameters, class... Arguments>
   Result call(Result (*muster_sessions_v1::*function)(void*, Parameters...),
               Arguments... arguments) const {
