@@ -27,8 +27,7 @@ class HelpFormatter final : public CLI::Formatter {
   }
 };
 
-void add_commands(Grammar& grammar, const CliHooks& hooks) {
-  add_host_commands(grammar, hooks);
+void add_tool_commands(Grammar& grammar) {
   add_topic_commands(grammar);
   add_group_commands(grammar);
   add_group_release_command(grammar);
@@ -105,7 +104,9 @@ int parse_and_run(std::span<const char* const> words, const CliHooks& hooks) {
   app.formatter(std::make_shared<HelpFormatter>());
   app.set_version_flag("--version", version_line, "Print the version");
   Grammar grammar(app, streams);
-  add_commands(grammar, hooks);
+  add_host_commands(grammar, hooks);
+  // The grammar stays in memory for as long as a host serves.
+  if (words.size() < 2 || std::string_view(words[1]) != "serve") add_tool_commands(grammar);
   if (words.size() > 1 && words[1] == complete_flag) {
     for (const std::string& word : completions(app, words.subspan(2))) streams.out << word << "\n";
     return 0;

@@ -99,6 +99,8 @@ int serve(const HostConfig& config) {
     std::fprintf(stderr, "%s\n", printable_lines(composition.error().to_string()).c_str());
     return static_cast<int>(exit_code_of(composition.error()));
   }
+  // Buffers that stay mostly untouched would otherwise inherit the pages of the plugins' images.
+  return_freed_memory();
   Host host(config, std::move(*composition));
   const auto fail = [&host](const std::string& why, ExitCode code) {
     std::fprintf(stderr, "%s\n", printable_lines(why).c_str());
@@ -124,6 +126,7 @@ int serve(const HostConfig& config) {
     reaping = base::start_periodic_thread(reap_interval_ms,
                                           [signals](const auto&) { signals->ask(Signals::reap); });
   }
+  return_freed_memory();
   while (signals->await_reload()) host.reload();
   host.drain(drain_deadline_ms);
   // A service manager must not restart it: a new process would adopt a replaced state topic.
